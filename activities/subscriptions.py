@@ -25,14 +25,14 @@ class SubscriptionActivities:
         now = asyncio.get_running_loop().time
         until = now() + SPELL.total_seconds()
         while now() < until and not activity.is_worker_shutdown():
-            sent = await self._beating(subscription_id)
+            sent = await self._send_with_heartbeats(subscription_id)
             if sent is SendResult.OVER:
                 return False
             if sent is SendResult.NOTHING:
                 await asyncio.sleep(PAUSE.total_seconds())
         return True
 
-    async def _beating(self, subscription_id: str) -> SendResult:
+    async def _send_with_heartbeats(self, subscription_id: str) -> SendResult:
         """Send the pending events, with heartbeats meanwhile."""
         sending = asyncio.ensure_future(self._courier.send(subscription_id))
         try:

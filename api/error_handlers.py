@@ -16,11 +16,11 @@ from starlette.responses import JSONResponse, RedirectResponse, Response
 from starlette.routing import Match
 from starlette.types import ASGIApp, Scope
 
-from api.errors import FAULTS, REFUSALS, RETRY_AFTER_SECONDS, ApiFault
-from api.pages.base.error_page import fault_page
+from api.errors import API_ERROR_STATUSES, REFUSALS, RETRY_AFTER_SECONDS, ApiFault
+from api.pages.base.error_page import render_error_page
 from api.pages.base.forms import local_path
-from api.services.queries.case_names import name_cases
-from api.services.queries.finding_text import word_facts
+from api.services.queries.case_names import replace_ids_with_names
+from api.services.queries.finding_text import format_refusal_facts
 from api.services.visibility import refusal_as_told
 from api.web.auth.identity import language_of
 from api.web.container import READING, container_of
@@ -32,7 +32,7 @@ from api.web.openapi import PROBLEM_TYPE, problem_document
 from suyton.adapters.monitoring.logs import request_id
 from suyton.domain.errors import DomainError, TemplateFailed, WordTemplateFaulty, WordTemplateUnfit
 
-FOR_PROGRAMS = ("/api/", "/health/", "/codec/")
+JSON_PATH_PREFIXES = ("/api/", "/health/", "/codec/")
 
 UNREAD = ("JSON decode error", "Input should be a valid dictionary")
 """FastAPI's messages for a body that is not JSON or lacks the JSON content type."""
@@ -47,7 +47,7 @@ def install(app: FastAPI) -> None:
 
     @app.exception_handler(DomainError)
     async def refusal(request: Request, error: DomainError) -> Response:
-        error = await _as_told(request, error)
+        error = await _redact_request_refusal(request, error)
         return await answer(request, error.code, error.facts, error.concerns)
 
     @app.exception_handler(ApiFault)
@@ -85,7 +85,7 @@ async def _answer_http(request: Request, error: HTTPException) -> Response:
         target = local_path(path.rstrip("/")) + (f"?{query}" if query else "")
         return RedirectResponse(target, HTTPStatus.TEMPORARY_REDIRECT)
     is_form = error.status_code == HTTPStatus.METHOD_NOT_ALLOWED
-    if is_form and request.method == "GET" and not path.startswith(FOR_PROGRAMS):
+    if is_form and request.method == "GET" and not path.startswith(JSON_PATH_PREFIXES):
         return RedirectResponse(_page_above(request), HTTPStatus.SEE_OTHER)
     code, facts = _code_of(request, error)
     response = await answer(request, code, facts)
@@ -94,7 +94,7 @@ async def _answer_http(request: Request, error: HTTPException) -> Response:
     return response
 
 
-async def _as_told(request: Request, error: DomainError) -> DomainError:
+async def _redact_request_refusal(request: Request, error: DomainError) -> DomainError:
     """Return the refusal, or Unknown if the request names a case hidden from the user."""
     actor = getattr(request.state, "actor", None)
     if actor is None:
@@ -136,18 +136,18 @@ async def answer(
     ``concerns`` names the fields that may have caused it.
     """
     note_refusal(request, code)
-    status = REFUSALS.get(code) or FAULTS[code]
+    status = REFUSALS.get(code) or API_ERROR_STATUSES[code]
     key, values = f"error.{code}" if code in REFUSALS else f"problem.{code}", facts
     if code == "request_invalid":
-        key, values = _said_of_fields(facts)
+        key, values = _describe_field_errors(facts)
     wait = str(RETRY_AFTER_SECONDS) if status == HTTPStatus.SERVICE_UNAVAILABLE else ""
     wait = facts.get("seconds", wait)
     language = language_of(request)
-    sentence = await run_in_threadpool(_say, request, key, values)
+    sentence = await run_in_threadpool(_format_error_message, request, key, values)
     title = container_of(request).wording.say(language, f"problem_title.{status}")
-    if not request.url.path.startswith(FOR_PROGRAMS):
+    if not request.url.path.startswith(JSON_PATH_PREFIXES):
         seconds = facts.get("seconds", "")
-        page = await run_in_threadpool(fault_page, request, status, title, sentence, seconds)
+        page = await run_in_threadpool(render_error_page, request, status, title, sentence, seconds)
         if wait:
             page.headers["Retry-After"] = wait
         return page
@@ -162,13 +162,17 @@ async def answer(
     return JSONResponse(document, status, headers, PROBLEM_TYPE)
 
 
-def _say(request: Request, key: str, facts: Facts) -> str:
+def _format_error_message(request: Request, key: str, facts: Facts) -> str:
     """Format the error message, with names in place of the ids that the user may read."""
     container, language = container_of(request), language_of(request)
     if actor := getattr(request.state, "actor", None):
         now = datetime.now(UTC)
-        facts = name_cases(container.database, container.wording, language, facts, actor, now)
-    return container.wording.say(language, key, **word_facts(container.wording, language, facts))
+        facts = replace_ids_with_names(
+            container.database, container.wording, language, facts, actor, now
+        )
+    return container.wording.say(
+        language, key, **format_refusal_facts(container.wording, language, facts)
+    )
 
 
 def _fields(error: RequestValidationError) -> Facts:
@@ -182,7 +186,7 @@ def _fields(error: RequestValidationError) -> Facts:
     return found
 
 
-def _said_of_fields(facts: Facts) -> tuple[str, Facts]:
+def _describe_field_errors(facts: Facts) -> tuple[str, Facts]:
     """Return the message key and values for missing fields, or else for invalid ones."""
     wrong = {place.partition(".")[2]: why for place, why in facts.items()}
     if wrong.get("") == REQUIRED or any(why.startswith(UNREAD) for why in wrong.values()):

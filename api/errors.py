@@ -18,7 +18,7 @@ REFUSALS: dict[str, int] = {
 }
 """Status by code, for every refusal of the domain."""
 
-FAULTS: dict[str, int] = {
+API_ERROR_STATUSES: dict[str, int] = {
     "idempotency_key_missing": 400,
     "request_refused": 400,
     "not_signed_in": 401,
@@ -47,7 +47,7 @@ RETRY_AFTER_SECONDS = 2
 
 
 class ApiFault(Exception):
-    """An error of the HTTP layer; ``code`` is a key of `FAULTS`."""
+    """An error of the HTTP layer; ``code`` is a key of `API_ERROR_STATUSES`."""
 
     def __init__(self, code: str, **facts: str) -> None:
         self.code = code

@@ -14,7 +14,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.bodies import AccountRow, UnitRow
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.demo.dossiers import people
-from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.names import fold_for_search
 from tests.factories.populated import populate
 from tests.factories.registers import open_register
@@ -263,7 +263,7 @@ def _units_and_people(connection: Connection) -> None:
                 "place": place,
                 "name": name,
                 "folded": fold_for_search(name),
-                "sort_name": place_in_alphabet(name, is_person=True),
+                "sort_name": vietnamese_sort_key(name, is_person=True),
             }
             for place, name in enumerate(people())
         ],

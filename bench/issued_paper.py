@@ -24,11 +24,11 @@ from suyton.adapters.documents.signing.signer import PadesSigner
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.documents.store import FolderStore
 from suyton.demo.keys import PASSWORD, certificate_file, make_demonstration
-from suyton.domain.decision.certificates import seal_of
-from suyton.papers.decision import content_of
+from suyton.domain.decision.certificates import seal_holder_id
+from suyton.papers.decision import build_decision_content
 from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
 
-SIGNER, OFFICE_SEAL = "pho-chu-tich", seal_of("bac-kan")
+SIGNER, OFFICE_SEAL = "pho-chu-tich", seal_holder_id("bac-kan")
 PAPERS = 9
 Result = TypeVar("Result")
 
@@ -61,7 +61,7 @@ class PaperTools:
     def issue(self, nth: int) -> None:
         """One paper of the aim's size, all the way."""
         at = datetime.now(UTC)
-        kind, content = content_of(
+        kind, content = build_decision_content(
             decision_for(AIM_RECIPIENTS, nth), OFFICE, RULES, at.date(), address="https://e.vn/v/1"
         )
         drawn = self.timed("draw", lambda: self.renderer.render(kind, content, at))

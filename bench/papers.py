@@ -13,7 +13,7 @@ from suyton.adapters.documents.offices import read_office
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.rules import RulePacks
 from suyton.domain.decision.decision import Decision, DecisionStage, Recipient
-from suyton.papers.decision import content_of
+from suyton.papers.decision import build_decision_content
 from tests.factories.blanks import MERIT, blank_decision
 
 SIZES = (1, 40, 400, 2_000)
@@ -88,7 +88,7 @@ def peak_mb() -> float:
 
 def _drawn(renderer: TypstRenderer, recipients: int, nth: int) -> tuple[float, int]:
     """Milliseconds and bytes. ``nth`` makes it another paper, so that nothing is remembered."""
-    kind, content = content_of(
+    kind, content = build_decision_content(
         decision_for(recipients, nth), OFFICE, RULES, AT.date(), address=f"https://example.vn/{nth}"
     )
     begun = time.perf_counter()

@@ -228,7 +228,7 @@ def prepare(
     with Database.connect(database_url, hasher=hasher) as database:
         database.migrate()
         province.load(database, path=file)
-        signing.give_keys(
+        signing.create_and_bind_demo_keys(
             read_province(file),
             database.accounts,
             database.certificates,

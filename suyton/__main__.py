@@ -12,7 +12,7 @@ from pathlib import Path
 
 from suyton.demo.phases import Phase
 from suyton.domain.calendar import HANOI
-from suyton.process import CannotStart, end, foreign_package, language_of_console
+from suyton.process import CannotStart, end, find_shadowing_package, language_of_console
 
 VAR = Path("var")
 KEY_ACTIONS = {
@@ -38,7 +38,7 @@ def _parser() -> argparse.ArgumentParser:
         help="the demonstration: Bắc Kạn in 2023, or the invented Sơn Hà for `suyton demo`",
     )
     serve.add_argument("--metrics", default="", metavar="HOST:PORT", help="serve figures there")
-    _of_console(serve)
+    _add_language_option(serve)
     commands.add_parser("worker", help="run a Temporal worker (SUYTON_* settings)")
     commands.add_parser("check-worker", help="tell whether a worker of this machine is at work")
     commands.add_parser("api", help="run the API (SUYTON_* settings)")
@@ -55,7 +55,7 @@ def _parser() -> argparse.ArgumentParser:
     demo.add_argument("--dossiers", type=int, default=400)
     demo.add_argument("--seed", type=int, default=1, help="the same one gives the same dossiers")
     demo.add_argument("--at", default="http://127.0.0.1:8080", help="the service's address")
-    _of_console(demo)
+    _add_language_option(demo)
     verify = commands.add_parser(
         "verify", help="check the whole audit log, all cases and documents"
     )
@@ -72,8 +72,8 @@ def _parser() -> argparse.ArgumentParser:
         type=Path,
         help="keeps the result for the next check; store it outside the database",
     )
-    _of_a_file(verify)
-    _keeping(commands)
+    _add_verify_commands(verify)
+    _add_backup_commands(commands)
     access = commands.add_parser("access", help="reset a password that no administrator can reset")
     access.add_argument("login", help="username; the old password and all passkeys stop working")
     access.add_argument("--reason", required=True, help="recorded in the audit log")
@@ -82,33 +82,39 @@ def _parser() -> argparse.ArgumentParser:
     actions = province.add_subparsers(dest="action", required=True, metavar="ACTION")
     load = actions.add_parser("load", help="load a province file; again changes nothing")
     load.add_argument("file", type=Path)
-    _payload_keys(
+    _add_payload_key_commands(
         commands.add_parser("payload-keys", help="keys that encrypt what Temporal carries")
     )
     log_key = commands.add_parser("log-key", help="make the key that signs the transparency log")
     log_key.add_argument("file", type=Path)
     log_key.add_argument("name", help="of the log, for good: its address, as thidua.example.vn/log")
-    _witness(commands.add_parser("witness", help="follow another office's log, and confirm it"))
-    _certificates(commands.add_parser("certificate", help="link signing certificates to people"))
-    _rules(commands.add_parser("rules", help="check, list, explain and compare the rule packs"))
-    _client(commands)
+    _add_witness_options(
+        commands.add_parser("witness", help="follow another office's log, and confirm it")
+    )
+    _add_certificate_commands(
+        commands.add_parser("certificate", help="link signing certificates to people")
+    )
+    _add_rules_commands(
+        commands.add_parser("rules", help="check, list, explain and compare the rule packs")
+    )
+    _add_client_commands(commands)
     return parser
 
 
-def _payload_keys(keys: argparse.ArgumentParser) -> None:
+def _add_payload_key_commands(keys: argparse.ArgumentParser) -> None:
     actions = keys.add_subparsers(dest="action", required=True, metavar="ACTION")
     for action, help_text in KEY_ACTIONS.items():
         actions.add_parser(action, help=help_text).add_argument("file", type=Path)
     actions.add_parser("check", help="tell whether the older keys are still needed")
 
 
-def _of_console(command: argparse.ArgumentParser) -> None:
+def _add_language_option(command: argparse.ArgumentParser) -> None:
     """Add `--lang`, which defaults to the language of the locale."""
     language = language_of_console(os.environ)
     command.add_argument("--lang", choices=("vi", "en"), default=language, help="(as LANG says)")
 
 
-def _keeping(commands: "argparse._SubParsersAction[argparse.ArgumentParser]") -> None:
+def _add_backup_commands(commands: "argparse._SubParsersAction[argparse.ArgumentParser]") -> None:
     backup = commands.add_parser(
         "backup", help="copy Temporal, database and documents, at any time"
     )
@@ -147,7 +153,7 @@ def _keeping(commands: "argparse._SubParsersAction[argparse.ArgumentParser]") ->
         action.add_argument("--var", type=Path, default=VAR, help="an embedded service's folder")
 
 
-def _client(commands: "argparse._SubParsersAction[argparse.ArgumentParser]") -> None:
+def _add_client_commands(commands: "argparse._SubParsersAction[argparse.ArgumentParser]") -> None:
     """Add the commands that call the API from any machine; see docs/other-systems.md."""
     everywhere = argparse.ArgumentParser(add_help=False)
     everywhere.add_argument("--at", help="the service's address (where one signed in)")
@@ -170,7 +176,7 @@ def _client(commands: "argparse._SubParsersAction[argparse.ArgumentParser]") -> 
     history.add_argument("case", nargs="?", default="", help="a nomination; or noun:id for others")
 
 
-def _certificates(certificate: argparse.ArgumentParser) -> None:
+def _add_certificate_commands(certificate: argparse.ArgumentParser) -> None:
     actions = certificate.add_subparsers(dest="action", required=True, metavar="ACTION")
     bind = actions.add_parser("bind", help="link a signing certificate to a person, or to the seal")
     bind.add_argument("holder", help="a username; or “seal” for the digital seal of the office")
@@ -184,7 +190,7 @@ def _certificates(certificate: argparse.ArgumentParser) -> None:
         action.add_argument("--by", required=True, help="the administrator's username")
 
 
-def _witness(witness: argparse.ArgumentParser) -> None:
+def _add_witness_options(witness: argparse.ArgumentParser) -> None:
     witness.add_argument("file", type=Path, help="holds its key and what it has seen; begun if new")
     witness.add_argument("--name", default="", help="its own, for a new file: noivu.example.vn")
     witness.add_argument(
@@ -199,7 +205,7 @@ def _witness(witness: argparse.ArgumentParser) -> None:
     witness.add_argument("--port", type=int, help="serve there, so that logs can ask")
 
 
-def _of_a_file(verify: argparse.ArgumentParser) -> None:
+def _add_verify_commands(verify: argparse.ArgumentParser) -> None:
     what = verify.add_subparsers(dest="what", metavar="WHAT")
     invariants = what.add_parser("invariants", help="check only that cases agree with each other")
     invariants.add_argument(
@@ -239,7 +245,7 @@ def _of_a_file(verify: argparse.ArgumentParser) -> None:
         one.add_argument("--lang", choices=("vi", "en"), default="vi")
 
 
-def _rules(rules: argparse.ArgumentParser) -> None:
+def _add_rules_commands(rules: argparse.ArgumentParser) -> None:
     actions = rules.add_subparsers(dest="action", required=True, metavar="ACTION")
     check = actions.add_parser("check", help="read every pack strictly; name the first fault")
     check.add_argument("directory", type=Path, nargs="?", help="a folder with packs/ (our own)")
@@ -269,17 +275,17 @@ def _rules(rules: argparse.ArgumentParser) -> None:
 def run(arguments: Sequence[str]) -> int:
     """Run one command and return its exit status."""
     args = _parser().parse_args(arguments)
-    if fault := foreign_package():
+    if fault := find_shadowing_package():
         sys.stderr.write(f"{fault}\n")
         return 1
-    return COMMANDS.get(args.command, _in_production)(args)
+    return COMMANDS.get(args.command, _run_production_command)(args)
 
 
 # Each handler imports lazily, so that a command that checks one file starts without loading the
 # service.
 
 
-def _serving(args: argparse.Namespace) -> int:
+def _run_serve(args: argparse.Namespace) -> int:
     from suyton.wording import Wording
 
     # Before the imports: the first ones after an installation take seconds.
@@ -301,20 +307,20 @@ def _serving(args: argparse.Namespace) -> int:
     )
 
 
-def _playing(args: argparse.Namespace) -> int:
+def _run_demo(args: argparse.Namespace) -> int:
     from suyton.demo.season import SeasonOptions, play
 
     options = SeasonOptions(args.year, args.stage, args.dossiers, args.seed)
     return play(args.at, options, language=args.lang)
 
 
-def _reading_rules(args: argparse.Namespace) -> int:
+def _run_rules(args: argparse.Namespace) -> int:
     from suyton.cli.rules import rules
 
     return rules(args)
 
 
-def _verifying(args: argparse.Namespace) -> int:
+def _run_verify(args: argparse.Namespace) -> int:
     """Verify the whole audit log, the invariants, or one self-contained file."""
     match args.what:
         case "case":
@@ -330,21 +336,21 @@ def _verifying(args: argparse.Namespace) -> int:
 
             return verify_paper(args)
         case "invariants":
-            return _on_invariants(args)
-    return _in_production(args)
+            return _run_invariants(args)
+    return _run_production_command(args)
 
 
-def _repairing(args: argparse.Namespace) -> int:
+def _run_repair(args: argparse.Namespace) -> int:
     if args.what and (args.only_look or args.by_register):
         sys.stderr.write(
             f"`suyton repair {args.what}` takes neither --only-look nor --by-register. "
             "To look, run `suyton verify invariants`.\n"
         )
         return 2
-    return _on_invariants(args) if args.what else _keep(args)
+    return _run_invariants(args) if args.what else _run_backup_command(args)
 
 
-def _on_invariants(args: argparse.Namespace) -> int:
+def _run_invariants(args: argparse.Namespace) -> int:
     from suyton.cli import invariants
     from suyton.cli.production import run_on_database
 
@@ -357,37 +363,37 @@ def _on_invariants(args: argparse.Namespace) -> int:
     return run(partial(invariants.verify_invariants, at_once=args.at_once))
 
 
-def _binding(args: argparse.Namespace) -> int:
+def _run_certificate(args: argparse.Namespace) -> int:
     from suyton.cli.certificates import certificate
 
     return certificate(args, os.environ)
 
 
-def _witnessing(args: argparse.Namespace) -> int:
+def _run_witness(args: argparse.Namespace) -> int:
     from suyton.cli.witness import new_log_key, witness
 
     return witness(args) if args.command == "witness" else new_log_key(args.file, args.name)
 
 
-def _from_elsewhere(args: argparse.Namespace) -> int:
+def _run_client_command(args: argparse.Namespace) -> int:
     from suyton.cli.client import client
 
     return client(args, os.environ)
 
 
-def _checking_worker(_args: argparse.Namespace) -> int:
+def _run_check_worker(_args: argparse.Namespace) -> int:
     from suyton.cli.check_worker import check_worker
 
     return check_worker(os.environ)
 
 
-def _working(_args: argparse.Namespace) -> int:
+def _run_worker_command(_args: argparse.Namespace) -> int:
     import worker
 
     return worker.work(os.environ)
 
 
-def _in_production(args: argparse.Namespace) -> int:
+def _run_production_command(args: argparse.Namespace) -> int:
     from suyton.cli import production as commands
 
     match args.command:
@@ -406,11 +412,11 @@ def _in_production(args: argparse.Namespace) -> int:
         case "payload-keys":
             return commands.change_keys(args.action, args.file)
         case "migrate":
-            return commands.in_production("migrate", os.environ, is_restored=args.restored)
-    return commands.in_production(args.command, os.environ)
+            return commands.run_production_command("migrate", os.environ, is_restored=args.restored)
+    return commands.run_production_command(args.command, os.environ)
 
 
-def _keep(args: argparse.Namespace) -> int:
+def _run_backup_command(args: argparse.Namespace) -> int:
     """Run `backup`, `restore` or `repair`."""
     from suyton.cli.backup import Stores, backup, check, restore
     from suyton.cli.repair import repair
@@ -438,20 +444,20 @@ def _keep(args: argparse.Namespace) -> int:
 
 
 COMMANDS: Mapping[str, Callable[[argparse.Namespace], int]] = {
-    "serve": _serving,
-    "demo": _playing,
-    "rules": _reading_rules,
-    "verify": _verifying,
-    "certificate": _binding,
-    "log-key": _witnessing,
-    "witness": _witnessing,
-    "worker": _working,
-    "check-worker": _checking_worker,
-    "repair": _repairing,
-    **dict.fromkeys(("backup", "restore"), _keep),
-    **dict.fromkeys(("sign-in", "tasks", "submit", "sign", "history"), _from_elsewhere),
+    "serve": _run_serve,
+    "demo": _run_demo,
+    "rules": _run_rules,
+    "verify": _run_verify,
+    "certificate": _run_certificate,
+    "log-key": _run_witness,
+    "witness": _run_witness,
+    "worker": _run_worker_command,
+    "check-worker": _run_check_worker,
+    "repair": _run_repair,
+    **dict.fromkeys(("backup", "restore"), _run_backup_command),
+    **dict.fromkeys(("sign-in", "tasks", "submit", "sign", "history"), _run_client_command),
 }
-"""Handlers by command. `_in_production` handles all others."""
+"""Handlers by command. `_run_production_command` handles all others."""
 
 
 def main() -> None:

@@ -4,7 +4,7 @@ import os
 from pathlib import Path
 
 
-def begin(file: Path, text: str) -> None:
+def create_private_file(file: Path, text: str) -> None:
     """Create a file with mode 0600; raises FileExistsError or another OSError."""
     handle = os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
     with os.fdopen(handle, "w", encoding="utf-8") as out:
@@ -17,5 +17,5 @@ def replace(file: Path, text: str) -> None:
     """Replace a file's content atomically; raises OSError."""
     temporary = file.with_name(f"{file.name}.new")
     temporary.unlink(missing_ok=True)
-    begin(temporary, text)
+    create_private_file(temporary, text)
     temporary.replace(file)

@@ -11,15 +11,15 @@ from temporalio.client import Client, Interceptor
 from temporalio.runtime import Runtime
 from temporalio.service import RetryConfig, RPCError, TLSConfig
 
-from suyton.adapters.payloads.codec import encrypting
+from suyton.adapters.payloads.codec import with_payload_encryption
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.keys import PayloadKeys
-from suyton.adapters.payloads.rules_by_hash import RunQuery, naming_rules
+from suyton.adapters.payloads.rules_by_hash import RunQuery, with_rules_by_hash
 from suyton.ports import RulebookArchive
 from suyton.settings import Settings
 from workflows.base.ids import TASK_QUEUE
 
-IMPATIENT = RetryConfig(max_elapsed_time_millis=3_000)
+FAIL_FAST_RETRY = RetryConfig(max_elapsed_time_millis=3_000)
 """A user is waiting behind most calls, so fail soon when Temporal is unavailable."""
 
 
@@ -54,21 +54,21 @@ async def connect(
     Raises:
         RuntimeError: the server cannot be reached (unless `lazy`).
     """
-    converter = encrypting(DATA_CONVERTER, keys) if keys else DATA_CONVERTER
+    converter = with_payload_encryption(DATA_CONVERTER, keys) if keys else DATA_CONVERTER
     return await Client.connect(
         address,
         namespace=namespace,
         api_key=api_key or None,
         tls=tls,
         lazy=lazy,
-        data_converter=naming_rules(converter, rules, run_query) if rules else converter,
-        retry_config=IMPATIENT,
+        data_converter=with_rules_by_hash(converter, rules, run_query) if rules else converter,
+        retry_config=FAIL_FAST_RETRY,
         runtime=runtime,
         interceptors=interceptors,
     )
 
 
-async def connect_by(
+async def connect_from_settings(
     settings: Settings,
     keys: PayloadKeys | None = None,
     *,
@@ -108,18 +108,20 @@ def _tls(settings: Settings) -> bool | TLSConfig | None:
 RPC_LIMIT = timedelta(seconds=10)
 """The timeout of one call to Temporal."""
 
-AWAY = (RPCError, RuntimeError, TimeoutError)
+TEMPORAL_UNAVAILABLE_ERRORS = (RPCError, RuntimeError, TimeoutError)
 """The exceptions that the client may raise when Temporal is unavailable."""
 
-ASKS_AGAIN_WITHIN = timedelta(seconds=90)
+WORKER_POLLS_WITHIN = timedelta(seconds=90)
 """A live worker polls again within this time: one long poll lasts a minute at most."""
 
 
-async def workers(client: Client, *, within: timedelta = RPC_LIMIT) -> Mapping[str, bool]:
+async def list_temporal_workers(
+    client: Client, *, within: timedelta = RPC_LIMIT
+) -> Mapping[str, bool]:
     """Map each worker on our task queue (`process@machine`) to whether it gets tasks.
 
     Only workers of the current version get tasks. A killed worker stays listed for
-    `ASKS_AGAIN_WITHIN`.
+    `WORKER_POLLS_WITHIN`.
 
     Raises:
         AWAY: Temporal is unavailable.
@@ -130,7 +132,7 @@ async def workers(client: Client, *, within: timedelta = RPC_LIMIT) -> Mapping[s
     # The RPC timeout excludes connecting, which takes 30 s if the server does not respond.
     async with asyncio.timeout(within.total_seconds()):
         response = await client.workflow_service.describe_task_queue(request)
-    since = datetime.now(UTC) - ASKS_AGAIN_WITHIN
+    since = datetime.now(UTC) - WORKER_POLLS_WITHIN
     current = response.versioning_info.current_deployment_version.build_id
     return {
         one.identity: _version(one) == current

@@ -15,4 +15,4 @@ class LettersWorkflow:
     async def run(self, at_once: bool = False) -> int:
         today = workflow.now().astimezone(HANOI).date().isoformat()
         send = LetterActivities.send_news if at_once else LetterActivities.send_letters
-        return await workflow.execute_activity_method(send, today, **options.AT_LENGTH)
+        return await workflow.execute_activity_method(send, today, **options.LONG_ACTIVITY_OPTIONS)

@@ -27,7 +27,7 @@ from workflows.portal import PortalWorkflow
 from workflows.reminders import RemindersWorkflow
 from workflows.verification import VerificationWorkflow
 
-NIGHTLY = Schedule(
+VERIFICATION_SCHEDULE = Schedule(
     action=ScheduleActionStartWorkflow(
         VerificationWorkflow.run, id=VERIFICATION, task_queue=TASK_QUEUE
     ),
@@ -38,7 +38,7 @@ NIGHTLY = Schedule(
 )
 """Verifies the audit log at 02:00. Skipped while the previous run is still going."""
 
-BEFORE_LETTERS = Schedule(
+REMINDERS_SCHEDULE = Schedule(
     action=ScheduleActionStartWorkflow(RemindersWorkflow.run, id=REMINDERS, task_queue=TASK_QUEUE),
     spec=ScheduleSpec(
         calendars=[ScheduleCalendarSpec(hour=[ScheduleRange(6)])],
@@ -47,7 +47,7 @@ BEFORE_LETTERS = Schedule(
 )
 """Creates reminders at 06:00, in time for the morning e-mails."""
 
-MORNINGS = Schedule(
+MORNING_EMAIL_SCHEDULE = Schedule(
     action=ScheduleActionStartWorkflow(LettersWorkflow.run, id=LETTERS, task_queue=TASK_QUEUE),
     spec=ScheduleSpec(
         calendars=[
@@ -58,7 +58,7 @@ MORNINGS = Schedule(
 )
 """Sends e-mails at 06:30, before work. The mailer itself skips non-working days."""
 
-NEWS = Schedule(
+IMMEDIATE_EMAIL_SCHEDULE = Schedule(
     action=ScheduleActionStartWorkflow(
         LettersWorkflow.run, True, id=LETTERS_AT_ONCE, task_queue=TASK_QUEUE
     ),
@@ -72,14 +72,14 @@ NEWS = Schedule(
 """Sends immediate e-mails every five minutes during office hours."""
 
 
-EACH_MINUTE = Schedule(
+PORTAL_SCHEDULE = Schedule(
     action=ScheduleActionStartWorkflow(PortalWorkflow.run, id=PORTAL, task_queue=TASK_QUEUE),
     spec=ScheduleSpec(intervals=[ScheduleIntervalSpec(every=timedelta(minutes=1))]),
 )
 """Reports the progress of dossiers to the public-service portal."""
 
 
-async def prepare(client: Client, *, tells_portal: bool = False) -> None:
+async def prepare_namespace(client: Client, *, tells_portal: bool = False) -> None:
     """Register the search attributes, and create or update the schedules.
 
     Safe to repeat and to run concurrently. A paused schedule stays paused.
@@ -94,15 +94,17 @@ async def prepare(client: Client, *, tells_portal: bool = False) -> None:
         with suppress(RPCError):
             await client.operator_service.add_search_attributes(request)
     # Verify at once the first time, so that an error shows before the night.
-    await _keep(client, VERIFICATION, NIGHTLY, at_once=True)
-    await _keep(client, REMINDERS, BEFORE_LETTERS)
-    await _keep(client, LETTERS, MORNINGS)
+    await _upsert_schedule(client, VERIFICATION, VERIFICATION_SCHEDULE, at_once=True)
+    await _upsert_schedule(client, REMINDERS, REMINDERS_SCHEDULE)
+    await _upsert_schedule(client, LETTERS, MORNING_EMAIL_SCHEDULE)
     if tells_portal:
-        await _keep(client, PORTAL, EACH_MINUTE)
-    await _keep(client, LETTERS_AT_ONCE, NEWS)
+        await _upsert_schedule(client, PORTAL, PORTAL_SCHEDULE)
+    await _upsert_schedule(client, LETTERS_AT_ONCE, IMMEDIATE_EMAIL_SCHEDULE)
 
 
-async def _keep(client: Client, name: str, schedule: Schedule, *, at_once: bool = False) -> None:
+async def _upsert_schedule(
+    client: Client, name: str, schedule: Schedule, *, at_once: bool = False
+) -> None:
     def keep_state(found: ScheduleUpdateInput) -> ScheduleUpdate:
         return ScheduleUpdate(replace(schedule, state=found.description.schedule.state))
 

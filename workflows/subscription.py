@@ -13,7 +13,7 @@ class SubscriptionWorkflow:
     @workflow.run
     async def run(self, subscription_id: str) -> None:
         while await workflow.execute_activity_method(
-            SubscriptionActivities.send_events, subscription_id, **options.IN_SPELLS
+            SubscriptionActivities.send_events, subscription_id, **options.WEBHOOK_ACTIVITY_OPTIONS
         ):
             if workflow.info().is_continue_as_new_suggested():
                 workflow.continue_as_new(subscription_id)

@@ -19,5 +19,5 @@ class VerificationWorkflow:
         return await workflow.execute_activity_method(
             VerificationActivities.verify_book,
             args=[workflow.info().run_id, last.book_sum if last else ""],
-            **options.AT_LENGTH,
+            **options.LONG_ACTIVITY_OPTIONS,
         )

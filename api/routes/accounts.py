@@ -8,7 +8,7 @@ from api.routes.act_table import PEOPLE
 from api.schemas import examples
 from api.schemas.answers import Listed
 from api.schemas.people import LinkShown, PasswordChange
-from api.services.visibility import check_keeps, staffed_province
+from api.services.visibility import check_administers, staffed_province
 from api.web.auth.identity import SignedIn, change_password
 from api.web.container import AppContainer
 from api.web.openapi import listing, operation
@@ -45,7 +45,7 @@ def link(account_id: str, caller: SignedIn, container: AppContainer) -> LinkShow
     For administrators; a read-only token is refused.
     """
     person = container.database.people.person(account_id)
-    check_keeps(caller.actor, person, caller.at)
+    check_administers(caller.actor, person, caller.at)
     if caller.reads_only:  # the link gives full access to the account
         raise ApiFault("token_reads_only")
     PROCEDURE.check_proved(caller.actor)

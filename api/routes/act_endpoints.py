@@ -43,7 +43,7 @@ from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
 from suyton.domain.openings import Opening
-from suyton.domain.request import Request, asked_of, kinds, name_of
+from suyton.domain.request import Request, kinds, list_input_fields, name_of
 
 AnyRequest = type[Request[Any]]
 
@@ -172,7 +172,7 @@ def _refusals(operation: Operation) -> tuple[str, ...]:
 def body_of(operation: Operation, in_path: Sequence[str]) -> type[BaseModel] | None:
     """Build the request body's model, or None if all fields are in the path."""
     request: type = operation.request
-    hints = {name: one for name, one in asked_of(request).items() if name not in in_path}
+    hints = {name: one for name, one in list_input_fields(request).items() if name not in in_path}
     if not hints:
         return None
     name = f"{operation.first_act.procedure.noun.capitalize()}{request.__name__}"

@@ -5,7 +5,7 @@ from functools import partial
 from fastapi import Request, Response
 from starlette.concurrency import run_in_threadpool
 
-from api.routes.decisions import SIGNING_FAULTS
+from api.routes.decisions import SIGNING_PROBLEMS
 from api.schemas import examples
 from api.schemas.answers import (
     Listed,
@@ -25,7 +25,7 @@ from api.services.papers.sources import PDF, as_file
 from api.services.visibility import check_visible, own_certificate
 from api.web.auth.identity import Key, SignedIn, language_of
 from api.web.container import AppContainer, Container
-from api.web.files import file_form, the_file
+from api.web.files import file_form, require_form_file
 from api.web.middleware.body_limit import takes_files
 from api.web.openapi import entering, fetching, listing, operation
 from api.web.routing import json_router
@@ -133,7 +133,7 @@ def test_page(fingerprint: str, caller: SignedIn, container: AppContainer) -> Re
     **entering(
         "Try a certificate on the test page",
         _certificate_receipt("signer:certificate:tried", "bound"),
-        *SIGNING_FAULTS,
+        *SIGNING_PROBLEMS,
     ),
 )
 async def try_certificate(
@@ -151,7 +151,7 @@ async def try_certificate(
     sha256 = wanted.document.sha256
     with await run_in_threadpool(container.file_access.opened, actor, sha256, caller.at) as content:
         signed = await run_in_threadpool(content.read)
-    return await signing.tried_outside(actor, key, own, signed)
+    return await signing.verify_test_page(actor, key, own, signed)
 
 
 _AUTHORITY = {
@@ -229,7 +229,7 @@ async def enter_authority(
 ) -> Receipt:
     """Upload a PEM or DER file, as the administrator. A revocation list replaces the last one."""
     async with request.form() as fields:
-        file = the_file(fields)
+        file = require_form_file(fields)
         content = await file.read()
     entered = await container.acts.enter_authority(caller.actor, key, content, file.filename or "")
     response.headers["Location"] = "/api/v1/certificates/authorities"

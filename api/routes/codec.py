@@ -21,7 +21,7 @@ from api.services.visibility import may_read_histories
 from api.web.auth.identity import Asking
 from api.web.container import AppContainer
 from suyton.adapters.payloads.cipher import PayloadUnreadable
-from suyton.domain.ballot.ballot import TELLS_VOTE
+from suyton.domain.ballot.ballot import REVEALS_VOTE
 from suyton.domain.sitting.requests import REQUESTS
 from suyton.domain.sitting.state import Opinion
 
@@ -29,13 +29,13 @@ PREFIX = "/codec"
 
 
 def _find_vote_fields(*kinds: type) -> dict[str, set[str]]:
-    """Map each required field marked ``TELLS_VOTE`` to all marked fields of its class.
+    """Map each required field marked ``REVEALS_VOTE`` to all marked fields of its class.
 
     JSON does not name its class, so an object is recognised by such a required field.
     """
     found: dict[str, set[str]] = {}
     for kind in kinds:
-        marked = [one for one in fields(kind) if one.metadata == TELLS_VOTE]
+        marked = [one for one in fields(kind) if one.metadata == REVEALS_VOTE]
         for required in (one for one in marked if one.default is MISSING):
             found.setdefault(required.name, set()).update(one.name for one in marked)
     return found
@@ -47,12 +47,12 @@ VOTES = _find_vote_fields(*REQUESTS, Opinion, BallotCount)
 router = APIRouter(prefix=PREFIX)
 
 
-class OpenToTemporal:
+class CodecCorsMiddleware:
     """ASGI middleware: CORS with credentials for the Temporal UI, on the codec's paths only."""
 
     def __init__(self, app: ASGIApp, page: str) -> None:
         self._app = app
-        self._opened = CORSMiddleware(
+        self._wait_until_opened = CORSMiddleware(
             app,
             allow_origins=[page] if page else [],
             allow_credentials=True,
@@ -62,7 +62,7 @@ class OpenToTemporal:
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         is_codec = scope["type"] == "http" and scope["path"].startswith(f"{PREFIX}/")
-        await (self._opened if is_codec else self._app)(scope, receive, send)
+        await (self._wait_until_opened if is_codec else self._app)(scope, receive, send)
 
 
 @router.post("/decode")
@@ -83,11 +83,13 @@ async def decode(request: Request, caller: Asking, container: AppContainer) -> R
     except (ParseError, ValueError) as error:
         raise ApiFault("request_invalid", payloads=str(error)) from error
     codec = container.client.data_converter.payload_codec
-    decrypted = Payloads(payloads=[await _open_payload(codec, one) for one in encrypted.payloads])
+    decrypted = Payloads(
+        payloads=[await _decrypt_payload(codec, one) for one in encrypted.payloads]
+    )
     return Response(MessageToJson(decrypted), media_type="application/json")
 
 
-async def _open_payload(codec: PayloadCodec | None, encrypted: Payload) -> Payload:
+async def _decrypt_payload(codec: PayloadCodec | None, encrypted: Payload) -> Payload:
     try:
         (decrypted,) = await codec.decode([encrypted]) if codec else [encrypted]
     except PayloadUnreadable:

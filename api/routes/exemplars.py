@@ -7,7 +7,7 @@ from fastapi import Depends, Request, Response
 
 from api.routes.act_endpoints import add_operations
 from api.routes.act_table import EXEMPLARS
-from api.routes.query_params import CallerVisibility, for_anyone
+from api.routes.query_params import CallerVisibility, describe_public_operation
 from api.schemas.answers import Listed
 from api.schemas.examples import AT, EXEMPLAR
 from api.schemas.fields import Year
@@ -30,7 +30,7 @@ _SUGGESTED = ExemplarSuggestion(
 _UPTAKE = Uptake(AT.date(), AT.date(), Decimal(12), Decimal(5), AT)
 
 
-@router.get("/published", **for_anyone(listing, "Published models", _SHOWN))
+@router.get("/published", **describe_public_operation(listing, "Published models", _SHOWN))
 def list_published(
     container: AppContainer, wanted: Annotated[ExemplarFilter, Depends()]
 ) -> Listed[ShownExemplar]:
@@ -39,7 +39,8 @@ def list_published(
 
 
 @router.get(
-    "/published/{exemplar_id}", **for_anyone(operation, "A published model", _SHOWN, "unknown")
+    "/published/{exemplar_id}",
+    **describe_public_operation(operation, "A published model", _SHOWN, "unknown"),
 )
 def get_published(exemplar_id: str, container: AppContainer) -> ShownExemplar:
     """Get a published model. Refresh any copy at each of its events, and delete it on a 404."""

@@ -13,8 +13,8 @@ from suyton.domain.errors import Unknown
 from suyton.transparency.tiles import read_path
 from suyton.transparency.tree import ProofFault
 
-FOR_GOOD = "public, max-age=31536000, immutable"
-FOR_SECONDS = "public, max-age=5"
+CACHE_FOREVER = "public, max-age=31536000, immutable"
+CACHE_BRIEFLY = "public, max-age=5"
 
 router = APIRouter(prefix="/log")
 
@@ -24,7 +24,7 @@ def checkpoint(request: Request, container: AppContainer) -> Response:
     """Return the newest signed checkpoint: the log's size and root hash."""
     container.public_limits.questions.take(address_of(request))
     found = require_found(container.database.log.newest(), "log", "checkpoint")
-    return PlainTextResponse(str(found), headers={"Cache-Control": FOR_SECONDS})
+    return PlainTextResponse(str(found), headers={"Cache-Control": CACHE_BRIEFLY})
 
 
 @router.get("/tile/{path:path}")
@@ -37,10 +37,10 @@ def tile(path: str, request: Request, container: AppContainer) -> Response:
     except ProofFault as error:
         raise Unknown(noun="log", id=path[:64]) from error
     if is_entries:
-        found = [len(seal).to_bytes(2) + seal for seal in log.seals(index, width)]
+        found = [len(seal).to_bytes(2) + seal for seal in log.read_entry_hashes(index, width)]
     else:
         found = [*log.tile(level, index, width)]
     if len(found) < width:
         raise Unknown(noun="log", id=path[:64])
-    headers = {"Cache-Control": FOR_GOOD}
+    headers = {"Cache-Control": CACHE_FOREVER}
     return Response(b"".join(found), media_type="application/octet-stream", headers=headers)

@@ -131,7 +131,7 @@ def join_program(
     The account can then no longer sign in with a password. A new link revokes the token.
     """
     now, code = datetime.now(UTC), wanted.link.rpartition("/")[2]
-    account = container.database.accounts.give_to_program(code, now)
+    account = container.database.accounts.make_service_account(code, now)
     return _issue_token(container, response, account, wanted, now)
 
 

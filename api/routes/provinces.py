@@ -17,7 +17,7 @@ from api.schemas.answers import (
     SigningShown,
 )
 from api.schemas.fields import Year
-from api.services.queries.retention import awaiting, lacks, since, until
+from api.services.queries.retention import list_awaiting_handover, list_missing_papers, since, until
 from api.services.visibility import check_centre, check_visible
 from api.web.archive_package import pack_year
 from api.web.auth.identity import SignedIn
@@ -89,9 +89,17 @@ def archive(
     check_visible(
         visibility.has_all_of(province_id), "province", container.records.province(province_id).id
     )
-    found = awaiting(container.database, container.rulebooks, province_id, year, caller.today)
+    found = list_awaiting_handover(
+        container.database, container.rulebooks, province_id, year, caller.today
+    )
     items = [
-        DossierShown(one.chain, one.title, since(one), until(one), lacks(one, container.rulebooks))
+        DossierShown(
+            one.chain,
+            one.title,
+            since(one),
+            until(one),
+            list_missing_papers(one, container.rulebooks),
+        )
         for one in found
     ]
     return Listed(items=items)

@@ -61,17 +61,17 @@ def caller_province(caller: SignedIn, container: AppContainer) -> str:
     return province_for(container.records, caller.actor, caller.at)
 
 
-def count_question(request: Request, container: AppContainer) -> None:
+def limit_public_reads(request: Request, container: AppContainer) -> None:
     """Apply the per-IP rate limit for anonymous reads; raise ApiFault if exceeded."""
     container.public_limits.questions.take(address_of(request))
 
 
-def for_anyone(
+def describe_public_operation(
     describe: Callable[..., dict[str, Any]], summary: str, example: Any, *codes: str
 ) -> dict[str, Any]:
     """Describe a public operation, and add its rate limit."""
     described = describe(summary, example, *codes, "too_many_requests", public=True)
-    return described | {"dependencies": [Depends(count_question)]}
+    return described | {"dependencies": [Depends(limit_public_reads)]}
 
 
 CallerProvince = Annotated[str, Depends(caller_province)]

@@ -11,7 +11,7 @@ from temporalio.client import Client, WorkflowExecutionStatus
 
 from api.routes.query_params import CallerVisibility
 from api.schemas import examples
-from api.services.temporal.errors import NotRunning, absences
+from api.services.temporal.errors import NotRunning, translate_temporal_errors
 from api.services.visibility import find_decision, find_round, find_sitting, own_nomination
 from api.web.container import AppContainer
 from api.web.openapi import operation
@@ -44,7 +44,7 @@ async def show_workflow(client: Client, chain: str) -> WorkflowShown:
     """Describe a case's workflow and query its status; may raise EngineAway."""
     handle = client.get_workflow_handle(chain)
     try:
-        with absences():
+        with translate_temporal_errors():
             found = await handle.describe(rpc_timeout=RPC_LIMIT)
             status = await handle.query("status", result_type=CaseStatus, rpc_timeout=RPC_LIMIT)
     except NotRunning:

@@ -15,7 +15,7 @@ from suyton.adapters.webhooks import public_keys
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import AwardBallotRule, BallotStage, Candidate, Tally, Turnout
 from suyton.domain.ballot.published import Arithmetic, Revealing, arithmetic, revealing
-from suyton.domain.decision.issue import prize_of
+from suyton.domain.decision.issue import calculate_prize
 from suyton.domain.decision.signing import BatchAct, BatchStanding, ItemStanding, SigningBatch
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.errors import PrizeUncertain
@@ -231,7 +231,7 @@ class AwardShown:
 
 def _amount(rule: AwardRule, subject: SubjectKind, rulebook: Rulebook, on: date) -> int | None:
     try:
-        return prize_of(rule, subject, rulebook, on) or None
+        return calculate_prize(rule, subject, rulebook, on) or None
     except PrizeUncertain:
         return None
 

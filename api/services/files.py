@@ -18,9 +18,9 @@ from starlette.datastructures import UploadFile
 from api.services.visibility import (
     check_visible,
     find_decision,
+    find_visible_nomination,
     may_read_case,
     may_read_decision,
-    seen_nomination,
     visibility_of,
 )
 from suyton.adapters.documents.sandbox import AT_ONCE
@@ -28,7 +28,7 @@ from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExamine
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.documents.uploads.scans import Scan, Scans
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.documents import HandedIn
+from suyton.adapters.persistence.documents import UploadRecords
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import HistoryFilter, RegisterQueries
 from suyton.adapters.persistence.transactions import read_all
@@ -37,9 +37,9 @@ from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import (
     PaperStage,
     PaperStanding,
+    build_paper_standing,
     papers_of,
-    read_code,
-    standing_of,
+    parse_lookup_code,
 )
 from suyton.domain.decision.signing import Examination
 from suyton.domain.documents import UNUSED_DAYS, DocumentReference, clean_name
@@ -56,7 +56,7 @@ from suyton.transparency.tree import ProofFault
 
 def take_in(
     uploads: Uploads,
-    upload_log: HandedIn,
+    upload_log: UploadRecords,
     file: UploadFile,
     kind: str,
     account_id: str,
@@ -67,7 +67,7 @@ def take_in(
     Raises FilesUnused, and as :meth:`Uploads.take` does.
     """
     unused = upload_log.unused(account_id, at - timedelta(days=UNUSED_DAYS))
-    uploads.check_room(unused, file.size or 0)
+    uploads.check_upload_quota(unused, file.size or 0)
     name = file.filename or ""
     reference = uploads.take(file.file, name, kind)
     upload_log.note(reference, account_id, clean_name(name), at)
@@ -95,7 +95,7 @@ class FileAccess:
         if handed_in.is_from(sha256, actor.account_id):
             return True
         visibility = visibility_of(self._records, actor, at)
-        chains = handed_in.chains_naming(sha256)
+        chains = handed_in.list_referring_chains(sha256)
         if visibility.everything and (chains or actor.scopes(Role.AUDITOR, at)):
             return True
         return any(self._is_shown_in(chain, visibility, sha256) for chain in chains) or any(
@@ -113,7 +113,7 @@ class FileAccess:
         if not may_read_case(self._database, visibility, chain):
             return False
         if noun == "nomination":
-            case = seen_nomination(self._records, visibility, subject)
+            case = find_visible_nomination(self._records, visibility, subject)
             return _names_file(case, sha256) or _names_file(
                 self._records.chain(chain, visibility), sha256
             )
@@ -217,7 +217,7 @@ def find_log_entry(database: Database, standing: PaperStanding) -> LoggedEntry |
 
 def standing_by_code(records: RegisterQueries, typed: str) -> PaperStanding | None:
     """Return the status of the issued paper with this code; None if unknown or not issued."""
-    code = read_code(typed)
+    code = parse_lookup_code(typed)
     decision = records.decision_by_code(code) if code else None
     return _standing(records, decision) if decision else None
 
@@ -228,17 +228,17 @@ class PublicChecks:
     def __init__(self, database: Database, examiner: SandboxedExaminer) -> None:
         self._database = database
         self._examiner = examiner
-        self._places = asyncio.Semaphore(AT_ONCE)
+        self._slots = asyncio.Semaphore(AT_ONCE)
 
-    def require_place(self) -> None:
+    def require_free_slot(self) -> None:
         """Raise CheckerBusy if no slot is free. Call it before reading the upload."""
-        if self._places.locked():
+        if self._slots.locked():
             raise CheckerBusy()
 
     async def check(self, content: BinaryIO) -> CheckedFile:
         """Run :func:`check_file` in a free slot."""
-        self.require_place()
-        async with self._places:
+        self.require_free_slot()
+        async with self._slots:
             return await run_in_threadpool(check_file, self._database, self._examiner, content)
 
 
@@ -248,7 +248,7 @@ def check_file(database: Database, examiner: SandboxedExaminer, content: BinaryI
     Raises FileTooLarge, FileTooHard or CheckerBusy.
     """
     with tempfile.NamedTemporaryFile(prefix="suyton-check-", suffix=".pdf") as temporary:
-        file_hash = _copy(content, temporary.file)
+        file_hash = _copy_and_hash(content, temporary.file)
         temporary.flush()
         found = replace(examiner.examine(Path(temporary.name)), sha256=file_hash)
     records, log_entry = database.records, _find_log_entry(database, found)
@@ -267,16 +267,16 @@ def _find_log_entry(database: Database, found: Examination) -> LoggedEntry | Non
     """Find the log entry by the file's embedded proof; None if that is missing or invalid."""
     with suppress(ProofFault):
         proof = Proof.read(found.proof)
-        if proof.is_of({one.sha256 for one in found.signatures}):
+        if proof.matches_content({one.sha256 for one in found.signatures}):
             return database.log.standing(proof)
     return None
 
 
 def _standing(records: RegisterQueries, decision: Decision) -> PaperStanding | None:
-    return standing_of(decision, records.changes_of(decision.id))
+    return build_paper_standing(decision, records.changes_of(decision.id))
 
 
-def _copy(content: BinaryIO, to: IO[bytes]) -> str:
+def _copy_and_hash(content: BinaryIO, to: IO[bytes]) -> str:
     digest, size = sha256(), 0
     while chunk := content.read(CHUNK_BYTES):
         size += len(chunk)

@@ -25,7 +25,7 @@ class PeriodicTask(ABC):
         self._nudged = asyncio.Event()
 
     @abstractmethod
-    async def take_turn(self) -> object:
+    async def run_once(self) -> object:
         """Run the task once."""
 
     def nudge(self) -> None:
@@ -37,7 +37,7 @@ class PeriodicTask(ABC):
         while True:
             self._nudged.clear()
             try:
-                await self.take_turn()
+                await self.run_once()
             except Exception as error:
                 log = logging.getLogger(f"suyton.{self.name}")
                 log.warning("%s.waiting %s", self.name, type(error).__name__)
@@ -48,7 +48,7 @@ class PeriodicTask(ABC):
                     await self._nudged.wait()
 
 
-class WorkInHand:
+class RunningTasks:
     """Tracks asyncio tasks that requests started and did not wait for."""
 
     def __init__(self) -> None:

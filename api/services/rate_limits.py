@@ -19,7 +19,7 @@ from api.errors import ApiFault, SignInRefused
 REMEMBERED = 10_000
 """Callers tracked per rate limit; the least recently seen is evicted first."""
 
-_OF_ONE_HOUSEHOLD = 64
+_IPV6_PREFIX_BITS = 64
 """One IPv6 subscriber gets a /64 network, which counts as one caller (RFC 6177)."""
 
 
@@ -52,7 +52,7 @@ class RateLimit:
 
     def take(self, caller: str) -> None:
         """Take a token, or raise the refusal with the seconds until the next one."""
-        seconds = self._wait(caller_at(caller))
+        seconds = self._wait(rate_limit_key(caller))
         if seconds:
             raise self._refusal(seconds=str(seconds))
 
@@ -71,7 +71,7 @@ class RateLimit:
             raise
         finally:
             with self._lock:
-                bucket = self._buckets.get(caller_at(caller))
+                bucket = self._buckets.get(rate_limit_key(caller))
                 if bucket and not is_wrong:
                     bucket.tokens += 1
 
@@ -98,7 +98,7 @@ class RateLimit:
             return 0
 
 
-def caller_at(address: str) -> str:
+def rate_limit_key(address: str) -> str:
     """Return the rate-limit key of an IP address: itself, or its /64 network for IPv6."""
     try:
         found = ipaddress.ip_address(address.partition("%")[0])
@@ -107,7 +107,7 @@ def caller_at(address: str) -> str:
     if isinstance(found, ipaddress.IPv6Address):
         if found.ipv4_mapped is not None:
             return str(found.ipv4_mapped)
-        return str(ipaddress.ip_network((found, _OF_ONE_HOUSEHOLD), strict=False))
+        return str(ipaddress.ip_network((found, _IPV6_PREFIX_BITS), strict=False))
     return str(found)
 
 
@@ -117,7 +117,7 @@ EXPORT_SECONDS = 15
 """The Retry-After when all export slots are taken."""
 
 
-class ExportPlaces:
+class ExportSlots:
     """Limits how many long lists and packages are exported concurrently."""
 
     def __init__(self) -> None:
@@ -146,7 +146,7 @@ class PublicLimits:
     """Transparency log tiles of 256 entries: a burst of 600, then 5 a second."""
 
 
-LETTERS_OF_A_LOGIN = 200
+MAX_LOGIN_LENGTH = 200
 """No login is longer; the rate-limit key is truncated to this length."""
 
 _guesses = partial(RateLimit, refusal=partial(ApiFault, "too_many_attempts"))
@@ -179,8 +179,8 @@ class SignInLimits:
         Raises:
             ApiFault: too_many_attempts, with the seconds to wait.
         """
-        login = login[:LETTERS_OF_A_LOGIN]
-        here = f"{login} {device or caller_at(address)}"
+        login = login[:MAX_LOGIN_LENGTH]
+        here = f"{login} {device or rate_limit_key(address)}"
         async with self.here.turn(here):
             with ExitStack() as counted:
                 counted.enter_context(self.here.guess(here, SignInRefused))

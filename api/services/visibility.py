@@ -26,12 +26,12 @@ from suyton.domain.authority import BLOC_ROLES, Actor, Role
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published import CAST_TAG, own_receipts
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.certificates import BoundCertificate, seal_of
+from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.decision.signing import SigningBatch
 from suyton.domain.errors import DomainError, SubjectElsewhere, Unknown, Unsettled
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.outline import as_told, matter_as_told, outline_of
+from suyton.domain.nomination.outline import as_told, outline_of, redact_hold_for_unit
 from suyton.domain.person import Person
 from suyton.domain.record.keeping import RecordedFact
 from suyton.domain.record.record import FactKind, RecordedHold, SubjectRecord
@@ -53,13 +53,13 @@ AT_THE_CENTRE = (
     Role.AUDITOR,
 )
 
-KEEPERS = frozenset({Role.ADMINISTRATOR, Role.AUDITOR})
+OPERATOR_ROLES = frozenset({Role.ADMINISTRATOR, Role.AUDITOR})
 """The roles that operate the service and watch the audit log's integrity."""
 
 
 def may_see_service_state(actor: Actor, at: datetime) -> bool:
     """Return whether the user may see the service's health, which reveals no case."""
-    return any(actor.scopes(role, at) for role in KEEPERS)
+    return any(actor.scopes(role, at) for role in OPERATOR_ROLES)
 
 
 def staffed_province(provinces: Iterable[Province], actor: Actor, at: datetime) -> str:
@@ -116,7 +116,7 @@ def colleague(database: Database, actor: Actor, account_id: str, at: datetime) -
     return database.accounts.actor(account_id)
 
 
-def check_keeps(actor: Actor, person: Person, at: datetime) -> None:
+def check_administers(actor: Actor, person: Person, at: datetime) -> None:
     """Raise Unknown unless the user administers this person's account."""
     check_visible(actor.holds(Role.ADMINISTRATOR, person.province_id, at), "account", person.id)
 
@@ -171,7 +171,7 @@ def may_read_nomination(visibility: Visibility, nomination: Nomination) -> bool:
     )
 
 
-def as_seen(visibility: Visibility, nomination: Nomination) -> Nomination:
+def redact_nomination(visibility: Visibility, nomination: Nomination) -> Nomination:
     """Redact a nomination for the reader.
 
     The centre sees everything, and the unit all but the centre's notes. Others see nothing that
@@ -184,7 +184,7 @@ def as_seen(visibility: Visibility, nomination: Nomination) -> Nomination:
     return outline_of(nomination, visibility.agency_ids)
 
 
-def seen_nomination(
+def find_visible_nomination(
     records: RegisterQueries, visibility: Visibility, nomination_id: str, on: date | None = None
 ) -> Nomination:
     """Load a redacted nomination, now or as of the end of day `on`.
@@ -193,7 +193,7 @@ def seen_nomination(
     """
     found = records.nomination(nomination_id)
     check_visible(may_read_nomination(visibility, found), "nomination", nomination_id)
-    return as_seen(visibility, records.nomination_on(nomination_id, on) if on else found)
+    return redact_nomination(visibility, records.nomination_on(nomination_id, on) if on else found)
 
 
 def own_nomination(
@@ -296,7 +296,9 @@ def may_read_case(database: Database, visibility: Visibility, chain: str) -> boo
     return noun in {"unit", "bloc", "movement"} or records.is_of_centre(visibility, chain)
 
 
-HIDING = frozenset({"nomination", "round", "ballot", "sitting", "decision", "subject"})
+RESTRICTED_CASE_TYPES = frozenset(
+    {"nomination", "round", "ballot", "sitting", "decision", "subject"}
+)
 """The case types with restricted visibility, as URL parameters and fields name them."""
 
 
@@ -308,7 +310,9 @@ def refusal_as_told(
     ``named`` holds the request's fields, such as ``round_id``, with their ids.
     """
     cases = [(name.removesuffix("s").removesuffix("_id"), subject) for name, subject in named]
-    cases = [(noun, subject) for noun, subject in cases if noun in HIDING and subject]
+    cases = [
+        (noun, subject) for noun, subject in cases if noun in RESTRICTED_CASE_TYPES and subject
+    ]
     if not cases:
         return error
     visibility = visibility_of(database.records, actor, datetime.now(UTC))
@@ -327,7 +331,7 @@ def refusal_as_told(
     return error
 
 
-def looked_through(
+def select_units_to_search(
     visibility: Visibility, actor: Actor, units: UnitHistories, unit_id: str, at: datetime
 ) -> tuple[list[str], bool]:
     """Return the units whose records to search, and whether to include their people.
@@ -388,7 +392,7 @@ def stored_record(
 ) -> SubjectRecord:
     """Load the facts that count for a subject, for its unit or the centre; else raise Unknown."""
     check_visible(may_read(visibility, records.subject(subject_id).unit_id), "subject", subject_id)
-    return record_as_told(records.record(subject_id), visibility)
+    return redact_record(records.record(subject_id), visibility)
 
 
 def read_record_to_judge(
@@ -418,14 +422,14 @@ def read_nominee_record(
         return SubjectRecord(subject_id, nomination.subject_kind, nomination.honoured_name, unit_id)
     if record.unit_id != unit_id:
         raise SubjectElsewhere(subject=subject_id)
-    return record_as_told(record, visibility)
+    return redact_record(record, visibility)
 
 
-def record_as_told(record: SubjectRecord, visibility: Visibility) -> SubjectRecord:
+def redact_record(record: SubjectRecord, visibility: Visibility) -> SubjectRecord:
     """Redact the record's holds, unless the reader works at the centre."""
     if visibility.is_central:
         return record
-    return replace(record, holds=tuple(map(matter_as_told, record.holds)))
+    return replace(record, holds=tuple(map(redact_hold_for_unit, record.holds)))
 
 
 def stored_file(records: SubjectRecords, subject_id: str, visibility: Visibility) -> SubjectFile:
@@ -434,13 +438,15 @@ def stored_file(records: SubjectRecords, subject_id: str, visibility: Visibility
     check_visible(may_read(visibility, file.subject.unit_id), "subject", subject_id)
     if visibility.is_central:
         return file
-    return replace(file, facts=tuple(map(_fact_as_told, file.facts)))
+    return replace(file, facts=tuple(map(_redact_fact, file.facts)))
 
 
-def _fact_as_told(fact: RecordedFact) -> RecordedFact:
+def _redact_fact(fact: RecordedFact) -> RecordedFact:
     matter = fact.content
     return (
-        replace(fact, content=matter_as_told(matter)) if isinstance(matter, RecordedHold) else fact
+        replace(fact, content=redact_hold_for_unit(matter))
+        if isinstance(matter, RecordedHold)
+        else fact
     )
 
 
@@ -462,7 +468,7 @@ def own_certificates(
     certificates: Certificates, actor: Actor, at: datetime
 ) -> tuple[BoundCertificate, ...]:
     """List the user's current certificates, including the seal's for a records clerk."""
-    seals = map(seal_of, actor.scopes(Role.RECORDS_CLERK, at))
+    seals = map(seal_holder_id, actor.scopes(Role.RECORDS_CLERK, at))
     return tuple(one for of in (actor.account_id, *seals) for one in certificates.bound_to(of, at))
 
 

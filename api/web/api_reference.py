@@ -58,7 +58,7 @@ def group_of(operation_id: str) -> str:
     return _GROUP_OF.get(operation_id) or _GROUP_OF[operation_id.partition("-")[0]]
 
 
-def place_of(one: "DescribedOperation") -> int:
+def position_in_group(one: "DescribedOperation") -> int:
     """Return an operation's sort position within its section."""
     names = GROUPS[group_of(one.id)]
     return names.index(one.id if one.id in names else one.id.partition("-")[0])
@@ -131,7 +131,7 @@ def _read_operation(method: str, path: str, spec: Json, schemas: Json) -> Descri
         spec["summary"],
         " ".join(spec.get("description", "").split()),
         tuple(fields),
-        _call(method, path, spec, kind, example),
+        _build_curl_command(method, path, spec, kind, example),
         _answer(spec),
         tuple(sorted(_refusals(spec))),
     )
@@ -166,7 +166,7 @@ def _field(
     )
 
 
-def _call(method: str, path: str, spec: Json, kind: str, example: object) -> str:
+def _build_curl_command(method: str, path: str, spec: Json, kind: str, example: object) -> str:
     """Build a curl command. ``$api`` is the base URL and ``$me`` the Authorization header."""
     parameters = spec.get("parameters", ())
     words = ["curl"]

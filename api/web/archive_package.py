@@ -10,16 +10,23 @@ from typing import Any, BinaryIO
 from fastapi.responses import StreamingResponse
 
 from api.errors import ApiFault
-from api.services.queries.retention import Dossier, awaiting, lacks, since, title, until
-from api.services.rate_limits import ExportPlaces
+from api.services.queries.retention import (
+    Dossier,
+    list_awaiting_handover,
+    list_missing_papers,
+    since,
+    title,
+    until,
+)
+from api.services.rate_limits import ExportSlots
 from api.web.case_files import case_file, file_name
 from api.web.container import Container
-from suyton.adapters.evidence.bag import bag
+from suyton.adapters.evidence.bag import stream_bagit_zip
 from suyton.adapters.spreadsheets.list_writing import workbook
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision
-from suyton.domain.documents import DocumentReference, kept_name
+from suyton.domain.documents import DocumentReference, make_safe_file_name
 from suyton.domain.errors import NothingToHandOver
 
 
@@ -31,7 +38,9 @@ def pack_year(container: Container, province_id: str, year: int, at: datetime) -
         ApiFault: the service has no signed transparency log, or no export slot is free.
     """
     today = at.astimezone(HANOI).date()
-    dossiers = awaiting(container.database, container.rulebooks, province_id, year, today)
+    dossiers = list_awaiting_handover(
+        container.database, container.rulebooks, province_id, year, today
+    )
     if not dossiers:
         raise NothingToHandOver(year=year)
     if container.database.log.key is None:
@@ -40,12 +49,12 @@ def pack_year(container: Container, province_id: str, year: int, at: datetime) -
     named = {"Content-Disposition": f'attachment; filename="{package.name}.zip"'}
     # Start the generator while an error response is still possible. Once started, it always
     # releases its slot.
-    chunks = _hold_place(container.exports, package.written())
+    chunks = _hold_export_slot(container.exports, package.written())
     whole = chain([next(chunks)], chunks)
     return StreamingResponse(whole, media_type="application/zip", headers=named)
 
 
-def _hold_place(slots: ExportPlaces, chunks: Iterator[bytes]) -> Iterator[bytes]:
+def _hold_export_slot(slots: ExportSlots, chunks: Iterator[bytes]) -> Iterator[bytes]:
     with slots.take():
         yield from chunks
 
@@ -72,13 +81,13 @@ class Package:
             "External-Description": self._say("description", year=self.year),
             "Bagging-Date": f"{self.at.astimezone(HANOI):%Y-%m-%d}",
         }
-        return bag(self.name, info, self._payload(), self.at)
+        return stream_bagit_zip(self.name, info, self._payload(), self.at)
 
     def _payload(self) -> Iterator[tuple[str, BinaryIO]]:
         files: list[Sequence[Value]] = []
         papers: list[Sequence[Value]] = []
         for number, case in enumerate(self.dossiers, start=1):
-            path = f"ho-so/{kept_name(f'{number:04} {case.title}', 'zip')}"
+            path = f"ho-so/{make_safe_file_name(f'{number:04} {case.title}', 'zip')}"
             yield path, case_file(self.container, case)
             named = self._papers(case)
             missing = [paper for _, paper in named if not self.container.store.has(paper.sha256)]
@@ -106,7 +115,10 @@ class Package:
         papers: int,
         missing: Sequence[DocumentReference],
     ) -> Sequence[Value]:
-        kinds = [*lacks(case, self.container.rulebooks), *(paper.kind for paper in missing)]
+        kinds = [
+            *list_missing_papers(case, self.container.rulebooks),
+            *(paper.kind for paper in missing),
+        ]
         lacking = ", ".join(self._term("paper", kind) for kind in dict.fromkeys(kinds))
         is_public = isinstance(case, Decision)
         return (

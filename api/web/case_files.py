@@ -7,8 +7,8 @@ from typing import BinaryIO
 from fastapi.responses import StreamingResponse
 
 from api.errors import ApiFault
-from api.services.queries.finding_text import actor_said
-from api.services.visibility import check_visible, seen_nomination
+from api.services.queries.finding_text import format_entry_actor
+from api.services.visibility import check_visible, find_visible_nomination
 from api.web.container import Container
 from api.web.files import stream_file
 from suyton.adapters.ballot_encryption import count_file
@@ -21,22 +21,22 @@ from suyton.domain.documents import (
     MEDIA_TYPES,
     DocumentKind,
     DocumentReference,
-    kept_name,
+    make_safe_file_name,
 )
 from suyton.domain.nomination.nomination import Nomination
 from suyton.papers.case_history import case_history
 
 
-def of_nomination(
+def stream_nomination_case_file(
     container: Container, visibility: Visibility, nomination_id: str
 ) -> StreamingResponse:
     """Stream a nomination's case file to a user who may read the whole province."""
-    case = seen_nomination(container.records, visibility, nomination_id)
+    case = find_visible_nomination(container.records, visibility, nomination_id)
     check_visible(visibility.has_all_of(case.province_id), "nomination", nomination_id)
     return stream_file(case_file(container, case), f"{case.chain.replace(':', '-')}.zip")
 
 
-def of_decision(
+def stream_decision_case_file(
     container: Container, visibility: Visibility, decision_id: str
 ) -> StreamingResponse:
     """Stream a decision's case file, which excludes its nominations' case files."""
@@ -79,7 +79,10 @@ def _pack_case(
     placed = log.placed([chain, *also])
     content = case_history(
         case.title,
-        [(one.place, _who(container, one.sealed), one.sealed.entry) for one in placed],
+        [
+            (one.place, _format_entry_author(container, one.sealed), one.sealed.entry)
+            for one in placed
+        ],
         container.papers.office_of(case.province_id),
         container.papers.term,
     )
@@ -103,9 +106,9 @@ def _pack_case(
     return pack(proofs, key, files(), rendered.pdf)
 
 
-def _who(container: Container, sealed: SealedEntry) -> str:
+def _format_entry_author(container: Container, sealed: SealedEntry) -> str:
     """Return who is responsible for an audit entry, in Vietnamese like all papers."""
-    return actor_said(container.wording, "vi", sealed) or sealed.entry.account_name
+    return format_entry_actor(container.wording, "vi", sealed) or sealed.entry.account_name
 
 
 _ENDINGS = {media_type: ending for ending, media_type in MEDIA_TYPES.items()}
@@ -114,4 +117,4 @@ _ENDINGS = {media_type: ending for ending, media_type in MEDIA_TYPES.items()}
 def file_name(paper: DocumentReference) -> str:
     """Return a portable file name with a known extension; the given name is untrusted."""
     ending = _ENDINGS.get(paper.media_type, "txt")
-    return f"{paper.sha256[:12]}-{kept_name(paper.name or paper.kind, ending)}"
+    return f"{paper.sha256[:12]}-{make_safe_file_name(paper.name or paper.kind, ending)}"

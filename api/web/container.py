@@ -29,13 +29,13 @@ from api.services.files import FileAccess, PublicChecks, take_in
 from api.services.openid_providers import Provider, read_providers
 from api.services.papers.sources import PaperSources
 from api.services.periodic_task import PeriodicTask
-from api.services.rate_limits import ExportPlaces, PublicLimits, SignInLimits
+from api.services.rate_limits import ExportSlots, PublicLimits, SignInLimits
 from api.services.temporal.lost_updates import ForgottenActs
 from api.services.temporal.repairs import Repairs
 from api.web.templating import build_environment
-from suyton.adapters.documents.configured import uploads_of
+from suyton.adapters.documents.configured import build_uploads
 from suyton.adapters.documents.drafts.docx_drafts import DocxDrafts
-from suyton.adapters.documents.laid_files import LaidFiles
+from suyton.adapters.documents.laid_files import MirroredFiles
 from suyton.adapters.documents.offices import IssuingOffices
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.documents.signing.binding import CertificateBinder
@@ -44,7 +44,7 @@ from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.documents.uploads.previews import PagePreviews
 from suyton.adapters.payloads.cipher import Secrets
-from suyton.adapters.payloads.keys import keys_of
+from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.portal.interface import Access
@@ -87,7 +87,7 @@ class Container:
     environment: Environment = field(default_factory=build_environment)
     sign_in_limits: SignInLimits = field(default_factory=SignInLimits)
     public_limits: PublicLimits = field(default_factory=PublicLimits)
-    exports: ExportPlaces = field(default_factory=ExportPlaces)
+    exports: ExportSlots = field(default_factory=ExportSlots)
     providers: Mapping[str, Provider] = field(default_factory=dict)
     """OpenID Connect providers by id."""
 
@@ -102,9 +102,9 @@ class Container:
     ) -> Self:
         """Build and wire all services."""
         repairs = Repairs(client, database, rulebooks)
-        relay = TurnoutRelay(database.outbox, client, repairs.bring_back)
+        relay = TurnoutRelay(database.outbox, client, repairs.restart_if_lost)
         file_access = FileAccess(paperwork.store, database)
-        uploads = uploads_of(settings, paperwork.store)
+        uploads = build_uploads(settings, paperwork.store)
         wording = Wording.load().with_terms(_rule_names(rulebooks))
         papers = PaperSources(
             database.records,
@@ -124,8 +124,10 @@ class Container:
         )
         subscribed = SubscriptionStarter(database.subscriptions, client)
         nudges = relay.nudge, subscribed.nudge
-        secrets = Secrets(keys_of(settings))
-        uploaded_folder = LaidFiles(paperwork.store, database.centres.laid_files).folder
+        secrets = Secrets(read_payload_keys(settings))
+        uploaded_folder = MirroredFiles(
+            paperwork.store, database.centres.list_uploaded_files
+        ).folder
         trust = TrustFolder(settings.trust_dir, uploaded_folder, database.revocations)
         binder = CertificateBinder(trust, database.certificates, database.revocations)
         refresher = RevocationRefresher(trust, database)
@@ -143,7 +145,7 @@ class Container:
             binder,
             refresher.nudge,
         )
-        forgotten = ForgottenActs(database.records, client, repairs.bring_back)
+        forgotten = ForgottenActs(database.records, client, repairs.restart_if_lost)
         returner = DraftReturner(database.laid_drafts)
         departures = DepartureWatch(database.records, client)
         changes = ChangeWatcher(database.watching)

@@ -9,11 +9,11 @@ from starlette.responses import Response
 from api.services.visibility import check_visible, may_read
 from api.web.container import Container
 from api.web.files import stream_file
-from suyton.adapters.documents.uploads.kinds import kind_of
+from suyton.adapters.documents.uploads.kinds import detect_file_kind
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import require_found
 from suyton.domain.calendar import HANOI
-from suyton.domain.documents import MEDIA_TYPES, DocumentReference, name_to_give
+from suyton.domain.documents import MEDIA_TYPES, DocumentReference, make_download_name
 from suyton.domain.exemplar.exemplar import Exemplar, ExemplarCounts, ExemplarStage, count_year
 from suyton.domain.exemplar.showing import ShownExemplar, show_exemplar
 
@@ -63,10 +63,10 @@ def send_method_file(container: Container, model: Exemplar, sha256: str) -> Resp
     paper = require_found(found, "document", sha256[:64])
     with container.store.open(sha256) as content:
         # Detect the type from the content: the uploader's media type is untrusted.
-        is_picture = MEDIA_TYPES.get(kind_of(content), "").startswith("image/")
+        is_picture = MEDIA_TYPES.get(detect_file_kind(content), "").startswith("image/")
     if is_picture or paper in model.method.pictures:
         return Response(container.previews.photo(sha256), media_type="image/jpeg")
-    return stream_file(container.store.open(sha256), name_to_give(paper.name or sha256))
+    return stream_file(container.store.open(sha256), make_download_name(paper.name or sha256))
 
 
 def list_earned_proofs(
@@ -76,7 +76,7 @@ def list_earned_proofs(
     for model in container.database.exemplars.every():
         uptake = model.uptakes.get(unit_id)
         if uptake and uptake.confirmed_on and uptake.proof:
-            used = container.database.handed_in.chains_naming(uptake.proof.sha256)
+            used = container.database.handed_in.list_referring_chains(uptake.proof.sha256)
             if all(one == round_chain for one in used if one.startswith("round:")):
                 yield model.title, uptake.proof
 

@@ -9,7 +9,7 @@ from starlette.responses import Response, StreamingResponse
 
 from api.errors import ApiFault
 from api.services.files import CHUNK_BYTES
-from suyton.adapters.documents.uploads.kinds import kind_of
+from suyton.adapters.documents.uploads.kinds import detect_file_kind
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.spreadsheets.sheet_writing import SheetToFill, write
 from suyton.domain.documents import MEDIA_TYPES
@@ -21,7 +21,7 @@ REQUIRED = "Field required"
 """FastAPI's message for a missing field."""
 
 
-def the_file(fields: FormData, name: str = "file") -> UploadFile:
+def require_form_file(fields: FormData, name: str = "file") -> UploadFile:
     """Return the form's file `name`; raise ApiFault request_invalid if it is missing."""
     given = fields.get(name)
     if not isinstance(given, UploadFile):
@@ -29,7 +29,7 @@ def the_file(fields: FormData, name: str = "file") -> UploadFile:
     return given
 
 
-def the_text(fields: FormData, name: str, default: str, longest: int) -> str:
+def read_form_text(fields: FormData, name: str, default: str, longest: int) -> str:
     """Return the form's text `name`; raise ApiFault request_invalid if it is too long."""
     given = fields.get(name, default)
     if not isinstance(given, str) or len(given) > longest:
@@ -56,7 +56,7 @@ def stream_file(
 
 def stream_decision_file(content: BinaryIO, stem: str) -> StreamingResponse:
     """Stream a decision's file with its detected type: old scans may not be PDFs."""
-    kind = kind_of(content)
+    kind = detect_file_kind(content)
     content.seek(0)
     kind = kind if kind in MEDIA_TYPES else "pdf"
     return stream_file(content, f"{stem}.{kind}", MEDIA_TYPES[kind])

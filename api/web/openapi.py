@@ -9,7 +9,7 @@ from fastapi import FastAPI, Response
 from fastapi.routing import APIRoute
 from pydantic import TypeAdapter
 
-from api.errors import FAULTS, REFUSALS
+from api.errors import API_ERROR_STATUSES, REFUSALS
 from api.web.api_reference import GROUPS, group_of
 from suyton.domain.errors import ALL_ERRORS
 from suyton.domain.event import TYPES, schema_of
@@ -28,7 +28,7 @@ PROBLEM = {
         },
         "status": {"type": "integer", "description": "The HTTP status."},
         "detail": {"type": "string", "description": "What stands in the way and what to do."},
-        "code": {"type": "string", "enum": sorted({*REFUSALS, *FAULTS})},
+        "code": {"type": "string", "enum": sorted({*REFUSALS, *API_ERROR_STATUSES})},
         "facts": {"type": "object", "additionalProperties": {"type": "string"}},
         "concerns": {
             "type": "array",
@@ -43,10 +43,10 @@ KEY_SCHEMA = {"type": "string", "minLength": 1, "maxLength": KEY_LENGTH}
 
 WITH_A_KEY = ("idempotency_key_missing", "idempotency_key_reused", "csrf_missing")
 """Problems of any request with an idempotency key."""
-IN_THE_REGISTER = (*WITH_A_KEY, "not_authorised", "unknown")
+DATABASE_ACT_PROBLEMS = (*WITH_A_KEY, "not_authorised", "unknown")
 """Problems of any act, with or without a workflow."""
 EVERY_ACT = (
-    *IN_THE_REGISTER,
+    *DATABASE_ACT_PROBLEMS,
     "token_reads_only",
     "key_needed",
     "wrong_stage",
@@ -99,7 +99,7 @@ def fetching(summary: str, *codes: str, public: bool = False) -> dict[str, Any]:
 
 def entering(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
     """Describe an act that is written to the database without a workflow."""
-    return operation(summary, example, *IN_THE_REGISTER, *codes, status=status)
+    return operation(summary, example, *DATABASE_ACT_PROBLEMS, *codes, status=status)
 
 
 def act(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
@@ -123,7 +123,7 @@ def problems(*codes: str) -> dict[int | str, dict[str, Any]]:
     """Return the OpenAPI responses for these codes by status, each with an example."""
     responses: dict[int | str, dict[str, Any]] = {}
     for code in sorted(codes):
-        status = REFUSALS.get(code) or FAULTS[code]
+        status = REFUSALS.get(code) or API_ERROR_STATUSES[code]
         title = _wording.say("en", f"problem_title.{status}")
         sentence = _wording.say("en", f"{'error' if code in REFUSALS else 'problem'}.{code}")
         concerns = ALL_ERRORS[code].concerns if code in ALL_ERRORS else ()
@@ -183,7 +183,7 @@ def keep_published_names(document: dict[str, Any]) -> None:
                 part[place] = moved[value]
 
 
-def tell_schemas_apart(schemas: dict[str, Any]) -> None:
+def deduplicate_schema_titles(schemas: dict[str, Any]) -> None:
     """Make duplicate schema titles unique, because client generators use the titles."""
     title_counts = Counter(one.get("title") for one in schemas.values())
     for name, schema in schemas.items():
@@ -200,16 +200,16 @@ def describe(app: FastAPI) -> None:
         keep_published_names(document)
         schemas = document.setdefault("components", {}).setdefault("schemas", {})
         schemas["Problem"] = PROBLEM
-        tell_schemas_apart(schemas)
+        deduplicate_schema_titles(schemas)
         document["webhooks"] = {kind: _webhook(kind) for kinds in TYPES.values() for kind in kinds}
         document["tags"] = [{"name": _wording.say("en", f"manual.{one}")} for one in GROUPS]
         document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
         for path in document["paths"].values():
             for spec in path.values():
-                _restore(spec)
+                _restore_examples(spec)
                 _write_as_3_1(spec)
                 _demand_key(spec)
-                _add_what_follows(spec)
+                _add_implied_problems(spec)
                 spec["tags"] = [_wording.say("en", f"manual.{group_of(spec['operationId'])}")]
         return document
 
@@ -224,7 +224,7 @@ def _webhook(kind: str) -> dict[str, Any]:
     return {"post": {"summary": summary, "requestBody": body, "responses": taken}}
 
 
-def _restore(spec: dict[str, Any]) -> None:
+def _restore_examples(spec: dict[str, Any]) -> None:
     """Restore the examples, from which FastAPI drops null values."""
     for status, answer in spec["responses"].items():
         content = answer.get("content", {}).get("application/json", {})
@@ -251,7 +251,7 @@ def _demand_key(spec: dict[str, Any]) -> None:
             one |= {"required": True, "schema": KEY_SCHEMA}
 
 
-def _add_what_follows(spec: dict[str, Any]) -> None:
+def _add_implied_problems(spec: dict[str, Any]) -> None:
     """Add the problems implied by the inputs: an oversized body, an unknown cursor."""
     codes = ["request_too_large"] if "requestBody" in spec else []
     codes += ["unknown" for one in spec.get("parameters", ()) if one["name"] == "cursor"]

@@ -56,7 +56,7 @@ def build_environment() -> Environment:
         auto_reload=False,
         bytecode_cache=CompiledTemplates(),
     )
-    environment.filters.update(field_time=field_time, kept=kept_value)
+    environment.filters.update(field_time=field_time, kept=serialize_paper_reference)
     environment.globals.update(
         case_address=case_address,
         gathered=gather_tasks,
@@ -258,6 +258,6 @@ def gather_tasks(tasks: Iterable[Task], names: Names, dues: DeadlineSources) -> 
     ]
 
 
-def kept_value(paper: DocumentReference) -> str:
+def serialize_paper_reference(paper: DocumentReference) -> str:
     """Serialise a stored paper's reference for the hidden form field ``kept``."""
     return json.dumps(asdict(paper), ensure_ascii=False)

@@ -12,24 +12,24 @@ from pathlib import Path
 from pydantic import TypeAdapter
 from temporalio.client import Client
 
-from api.services.acts.openings import draft_nomination, judging
+from api.services.acts.openings import choose_nomination_rulebook, draft_nomination
 from api.services.temporal.lost_updates import LOOKS_BACK
 from api.services.temporal.starts import Starts
 from bench.december.installation import SHAPE, Installation
 from bench.load import PASSWORD, units_of
 from bench.signing import KINDS
 from bench.world import running_service
-from suyton.adapters.payloads.keys import keys_of
+from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.database import Database
-from suyton.cli.production import rulebooks_of
+from suyton.cli.production import load_and_store_rulebooks
 from suyton.demo.site import Site
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.candidature import Candidature, route_of
+from suyton.domain.nomination.candidature import Candidature, resolve_candidature_route
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.rules.terms import CommendationKind
 from suyton.settings import Settings
 from tests.factories.blanks import MERIT
-from workflows.connection import connect_by
+from workflows.connection import connect_from_settings
 from workflows.messages import NominationCase
 
 Dossier = tuple[DocumentReference, ...]
@@ -57,8 +57,10 @@ class Proposals:
         accounts = database.accounts
         self._actors = {one.login: accounts.actor(one.id) for one in accounts.accounts()}
         self._province = database.records.province_of(UNITS[0])
-        rulebooks = rulebooks_of(settings, database)
-        rulebook = judging(rulebooks, self._candidature(0), self._province, self._at.date())
+        rulebooks = load_and_store_rulebooks(settings, database)
+        rulebook = choose_nomination_rulebook(
+            rulebooks, self._candidature(0), self._province, self._at.date()
+        )
         self._rulebook = rulebook.only([MERIT])
 
     def _candidature(self, number: int) -> Candidature:
@@ -77,7 +79,7 @@ class Proposals:
         """Record one, and return the input of its workflow."""
         wanted = self._candidature(number)
         draft = draft_nomination(wanted, self._province, self._rulebook, self._at)
-        draft = replace(draft, route=route_of(wanted, self._rulebook.award(MERIT)))
+        draft = replace(draft, route=resolve_candidature_route(wanted, self._rulebook.award(MERIT)))
         request = Propose(self._actors[wanted.unit_id], SUMMARY, self._dossier)
         step = request.step(draft, request.to_act(f"december-{number}", self._at), self._rulebook)
         self._database.register.record_nomination(step)
@@ -103,7 +105,9 @@ async def fill(installation: Installation, count: int) -> None:
         settings = Settings.read(environ | {"SUYTON_TEMPORAL_ADDRESS": world.temporal.address})
         with Database.connect(settings.database_url) as database:
             proposals = Proposals(settings, database, _upload_dossier(world.base_url))
-            client = await connect_by(settings, keys_of(settings), rules=database.rulebooks)
+            client = await connect_from_settings(
+                settings, read_payload_keys(settings), rules=database.rulebooks
+            )
             starts = Starts(client)
             for first in range(len(filled_cases(home)), count, AT_ONCE):
                 numbers = range(first, min(first + AT_ONCE, count))

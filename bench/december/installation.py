@@ -9,7 +9,7 @@ from pathlib import Path
 from bench.bare import Workload
 from bench.postgres_cluster import Cluster
 from bench.world import prepare, settings
-from suyton.adapters.payloads.keys import new_file
+from suyton.adapters.payloads.keys import create_key_file
 from suyton.adapters.persistence.database import Database
 from suyton.process import free_port
 from tests.factories.registers import QUICK_HASHER
@@ -44,7 +44,7 @@ def installed(home: Path, postgres_settings: tuple[str, ...]) -> Iterator[Instal
                 database.migrate()
         else:
             prepare(home, SHAPE, url, QUICK_HASHER)
-            new_file(keys)
+            create_key_file(keys)
         changed = {
             "SUYTON_DATABASE_URL": url,
             "SUYTON_PAYLOAD_KEYS_FILE": str(keys),

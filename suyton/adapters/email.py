@@ -31,18 +31,18 @@ from suyton.ports import PostAway
 from suyton.settings import Settings
 from suyton.wording import Wording
 
-NAMED = 20
+MAX_ITEMS_PER_TOPIC = 20
 """How many items an e-mail lists per topic; the rest are only counted."""
 SOON = timedelta(days=3)
 PATIENCE_SECONDS = 30
 PLAIN = policy.SMTP.clone(cte_type="7bit")
 """7-bit encoding, which also passes servers without 8BITMIME."""
-WRITTEN = frozenset({"reason", "question", "answer"})
+FREE_TEXT_FACTS = frozenset({"reason", "question", "answer"})
 """The facts of a notice that hold free text, which e-mails leave out."""
 
 
 @dataclass(frozen=True)
-class Mailbox:
+class SmtpServer:
     """An SMTP server, given as `smtp://user:password@host:587` or `smtps://…`."""
 
     url: str
@@ -78,14 +78,14 @@ def _task_id(part: LetterTopic, task: Task) -> str:
     return _short_hash(part, task.subject, task.act, task.scope_id, task.since, task.until)
 
 
-class OfficePost:
+class SmtpMailer:
     """Composes, sends and records e-mails. Without an SMTP server they only appear on users' pages."""
 
     def __init__(
         self,
         database: Database,
         public_url: str = "",
-        mailbox: Mailbox | None = None,
+        mailbox: SmtpServer | None = None,
         overlay: str = "",
     ) -> None:
         """Take as `overlay` the province's rules file, which may have its own calendar."""
@@ -98,7 +98,7 @@ class OfficePost:
     @classmethod
     def of(cls, settings: Settings, database: Database) -> Self:
         """Build the mailer from the settings."""
-        mailbox = Mailbox(settings.smtp_url, settings.mail_from) if settings.smtp_url else None
+        mailbox = SmtpServer(settings.smtp_url, settings.mail_from) if settings.smtp_url else None
         return cls(database, settings.public_url, mailbox, settings.province_overlay)
 
     def deliver(self, day: date) -> int:
@@ -112,7 +112,7 @@ class OfficePost:
         """
         sent = 0
         for letter, wish in self._database.letters.put_off(day):
-            again = self._sent(letter, wish)
+            again = self._send_email(letter, wish)
             self._database.letters.note(again)
             sent += not again.is_put_off
         return sent + self._deliver(Rhythm.AT_ONCE, day)
@@ -127,8 +127,8 @@ class OfficePost:
             of_the_day = {one.rhythm for one in before if one.day == day}
             if rhythm is Rhythm.MORNING and rhythm in of_the_day:
                 continue
-            if letter := self._letter(wish, rhythm, day, before):
-                self._database.letters.note(self._sent(letter, wish))
+            if letter := self._compose_email(wish, rhythm, day, before):
+                self._database.letters.note(self._send_email(letter, wish))
                 sent += 1
         return sent
 
@@ -145,7 +145,7 @@ class OfficePost:
             day, replace(rulebook, days_off=days.days_off, days_worked=days.days_worked)
         )
 
-    def _letter(
+    def _compose_email(
         self, wish: MailWish, rhythm: Rhythm, day: date, before: Sequence[Letter]
     ) -> Letter | None:
         """Compose a user's e-mail, or return None if there is nothing to report."""
@@ -166,7 +166,7 @@ class OfficePost:
                 elif id_ not in reported:
                     known_by_text[line] -= 1
 
-        news = dict(self._news(wish, person, wish.of(rhythm), now))
+        news = dict(self._collect_topics(wish, person, wish.of(rhythm), now))
         ids = {part: [*unreported(part, items)] for part, items in news.items()}
         parts = {part: [news[part][id_] for id_ in new] for part, new in ids.items()}
         if not any(parts.values()):
@@ -177,7 +177,7 @@ class OfficePost:
         every = tuple(id_ for new in ids.values() for id_ in new)
         return Letter(person.account_id, day, subject, text, now, rhythm, reported=every)
 
-    def _news(
+    def _collect_topics(
         self, wish: MailWish, person: Actor, topics: Collection[LetterTopic], now: datetime
     ) -> Iterator[tuple[LetterTopic, dict[str, str]]]:
         """Yield each wanted topic with its lines of text, keyed by the id of the task or notice."""
@@ -209,7 +209,9 @@ class OfficePost:
             since = max(wish.chosen_at, now - KEPT)
             notices = read_all(partial(records.notices, person, now, since=since))
             news = {
-                _short_hash(one.key): say(f"notice.{one.code}", **self._told(wish, one.told))
+                _short_hash(one.key): say(
+                    f"notice.{one.code}", **self._redact_free_text(wish, one.told)
+                )
                 for one in notices
             }
             yield LetterTopic.NEWS, news
@@ -221,9 +223,13 @@ class OfficePost:
         yield say("mail.greeting", name=name)
         for part, lines in parts.items():
             if lines:
-                yield from ("", say(f"mail.{part}"), *(f"- {one}" for one in lines[:NAMED]))
-            if len(lines) > NAMED:
-                yield say("mail.more", count=len(lines) - NAMED)
+                yield from (
+                    "",
+                    say(f"mail.{part}"),
+                    *(f"- {one}" for one in lines[:MAX_ITEMS_PER_TOPIC]),
+                )
+            if len(lines) > MAX_ITEMS_PER_TOPIC:
+                yield say("mail.more", count=len(lines) - MAX_ITEMS_PER_TOPIC)
         yield from ("", say("mail.open", address=f"{self._at}/tasks"))
         yield say("mail.change", address=f"{self._at}/account")
 
@@ -231,11 +237,11 @@ class OfficePost:
         short = self._wording.term(wish.language, "todo", one.act)
         return short if short != one.act else self._wording.term(wish.language, "act", one.act)
 
-    def _told(self, wish: MailWish, facts: Mapping[str, str]) -> Mapping[str, str]:
+    def _redact_free_text(self, wish: MailWish, facts: Mapping[str, str]) -> Mapping[str, str]:
         inside = self._wording.say(wish.language, "mail.inside")
-        return {name: inside if name in WRITTEN else value for name, value in facts.items()}
+        return {name: inside if name in FREE_TEXT_FACTS else value for name, value in facts.items()}
 
-    def _sent(self, letter: Letter, wish: MailWish) -> Letter:
+    def _send_email(self, letter: Letter, wish: MailWish) -> Letter:
         if self._mailbox is None:
             return letter
         if not ADDRESS.fullmatch(wish.address):

@@ -18,7 +18,7 @@ import httpcore
 PATIENCE_SECONDS = 20
 """The timeout of the whole request, however slowly the response arrives."""
 
-TRANSLATED = IPv6Network("64:ff9b::/96")
+NAT64_PREFIX = IPv6Network("64:ff9b::/96")
 """The NAT64 prefix, whose addresses embed an IPv4 address."""
 
 
@@ -60,7 +60,7 @@ class PublicSender:
         """POST the body and return the outcome. Network errors are returned, not raised."""
         if not self._inside and not address.lower().startswith("https:"):
             return DeliveryResult("plain")
-        backend = None if self._inside else _LookingFirst()
+        backend = None if self._inside else _PublicOnlyBackend()
         try:
             async with (
                 asyncio.timeout(PATIENCE_SECONDS),
@@ -81,7 +81,7 @@ class PublicSender:
             return DeliveryResult("unreachable")
 
 
-class _LookingFirst(httpcore.AnyIOBackend):
+class _PublicOnlyBackend(httpcore.AnyIOBackend):
     """Connects only to public IP addresses. TLS still verifies the host name."""
 
     async def connect_tcp(
@@ -103,7 +103,7 @@ def is_public(address: str) -> bool:
     """Return whether an IP address is a public unicast address with no IPv4 address embedded."""
     ip = ip_address(address.partition("%")[0])
     if isinstance(ip, IPv6Address) and (
-        ip.ipv4_mapped or ip.sixtofour or ip.teredo or ip in TRANSLATED
+        ip.ipv4_mapped or ip.sixtofour or ip.teredo or ip in NAT64_PREFIX
     ):
         return False
     return ip.is_global and not ip.is_multicast

@@ -25,7 +25,7 @@ class Section:
         self.file = file
         self.path = path
         self._values = values
-        self._asked: dict[str, None] = {}
+        self._read_keys: dict[str, None] = {}
 
     @classmethod
     def read(cls, file: Path) -> "Section":
@@ -56,7 +56,7 @@ class Section:
 
     def value(self, name: str, allowed: str) -> object:
         """Return the raw value of a required key."""
-        self._asked[name] = None
+        self._read_keys[name] = None
         if name not in self._values:
             self.fault(name, "is missing", allowed)
         return self._values[name]
@@ -65,7 +65,7 @@ class Section:
         """Return a non-blank string. The key is optional if there is a default."""
         allowed = "a text that is not blank"
         if default is not None and not self.has(name):
-            self._asked[name] = None
+            self._read_keys[name] = None
             return default
         value = self.value(name, allowed)
         if not isinstance(value, str) or not value.strip():
@@ -122,5 +122,5 @@ class Section:
     def finish(self) -> None:
         """Raise DataFileFault if the table has a key that was never read."""
         for name in self._values:
-            if name not in self._asked:
-                self.fault(name, "is not known here", ", ".join(self._asked) or "nothing")
+            if name not in self._read_keys:
+                self.fault(name, "is not known here", ", ".join(self._read_keys) or "nothing")

@@ -21,7 +21,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence import backup as copying
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.migrating import let_serve
+from suyton.adapters.persistence.migrating import grant_service_role
 from suyton.process import CannotStart, Instance, database_url
 from suyton.settings import Settings
 
@@ -72,7 +72,7 @@ def backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
         if database.records.is_ready():  # a database of another version is backed up too
             database.note_backup(datetime.now(UTC))
     if keep_days:
-        _clear(folder, timedelta(days=keep_days))
+        _prune_backups(folder, timedelta(days=keep_days))
     return _report_copies(f"In {taken}", stores, damaged)
 
 
@@ -95,7 +95,7 @@ def _copy(stores: Stores, folder: Path, suffix: str = "") -> tuple[Path, tuple[s
     return taken, damaged
 
 
-def _clear(folder: Path, age: timedelta) -> None:
+def _prune_backups(folder: Path, age: timedelta) -> None:
     """Remove backups and documents older than ``age``, and interrupted backups."""
     now = datetime.now(UTC).timestamp()
 
@@ -112,7 +112,7 @@ def _clear(folder: Path, age: timedelta) -> None:
 
 def check(stores: Stores, folder: Path) -> int:
     """Restore the newest backup in ``folder`` into an empty database, and verify it."""
-    from suyton.cli.production import verify_register
+    from suyton.cli.production import verify_audit_log_and_documents
 
     taken = _find_newest(folder)
     sys.stdout.write(f"Checks {taken}: {_about(taken)}.\n")
@@ -120,7 +120,7 @@ def check(stores: Stores, folder: Path) -> int:
         copying.open_copy(taken / REGISTER, stores.databases[REGISTER]) as url,
         Database.connect(url) as database,
     ):
-        return verify_register(database, FolderStore(folder / DOCUMENTS))
+        return verify_audit_log_and_documents(database, FolderStore(folder / DOCUMENTS))
 
 
 def _find_newest(folder: Path) -> Path:
@@ -142,7 +142,7 @@ def restore(
         taken = _find_newest(taken)
     if without_engine:
         stores = replace(stores, databases={REGISTER: stores.databases[REGISTER]})
-    _check_parts(stores, taken, without_engine=without_engine)
+    _check_backup_databases(stores, taken, without_engine=without_engine)
     with nullcontext() if stores.home is None else Instance.claim(stores.home):
         for name, address in stores.databases.items():
             copying.check(taken / name, address)
@@ -151,10 +151,12 @@ def restore(
         )
         if not (is_agreed or not sys.stdin.isatty() or input("Go on? [y/N] ").lower() == "y"):
             raise CannotStart("Nothing was changed.")
-        existing = {name: url for name, url in stores.databases.items() if copying.is_there(url)}
+        existing = {
+            name: url for name, url in stores.databases.items() if copying.database_exists(url)
+        }
         before, last_event = taken, None
         if REGISTER in existing:
-            last_event = _last_told(existing[REGISTER])
+            last_event = _last_sent_event(existing[REGISTER])
             before, _ = _copy(replace(stores, databases=existing), taken.parent, "-before-restore")
             sys.stdout.write(f"What was there is kept in {before}.\n")
         damaged: tuple[str, ...] = ()
@@ -165,7 +167,7 @@ def restore(
     return _report_copies("Put back", stores, damaged)
 
 
-def _check_parts(stores: Stores, taken: Path, *, without_engine: bool) -> None:
+def _check_backup_databases(stores: Stores, taken: Path, *, without_engine: bool) -> None:
     """Raise CannotStart unless the backup and the settings name the same databases."""
     parts = {one.name for one in taken.glob("*") if one.name != ABOUT}
     if lacking := [name for name in stores.databases if name not in parts]:
@@ -179,11 +181,11 @@ def _check_parts(stores: Stores, taken: Path, *, without_engine: bool) -> None:
         )
 
 
-def _last_told(url: str) -> int | None:
+def _last_sent_event(url: str) -> int | None:
     """Return the position of the last event sent to other systems, or None if unreadable."""
     with Database.connect(url) as database:
         try:
-            return database.order.last_told()
+            return database.order.last_public_position()
         except SQLAlchemyError:
             return None
 
@@ -192,19 +194,19 @@ def _replace_databases(stores: Stores, taken: Path, before: Path, last_event: in
     replaced = []
     try:
         for name, url in stores.databases.items():
-            copying.put_back(taken / name, url)
+            copying.restore_database(taken / name, url)
             replaced.append(name)
         with Database.connect(stores.databases[REGISTER]) as database:
             database.migrate()
-            database.order.go_on_after_restore(last_event)
+            database.order.skip_positions_after_restore(last_event)
     except CannotStart:
         for name in replaced:
-            copying.put_back(before / name, stores.databases[name])
+            copying.restore_database(before / name, stores.databases[name])
         raise
     finally:
         if stores.service:
             with Database.connect(stores.databases[REGISTER]) as database:
-                let_serve(database.engine, stores.service)
+                grant_service_role(database.engine, stores.service)
 
 
 def _about(taken: Path) -> str:

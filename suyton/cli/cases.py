@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from functools import partial
 from typing import Any
 
-from suyton.adapters.evidence.case_file import Examined, NoCaseFile, examine
+from suyton.adapters.evidence.case_file import CaseFileReport, NoCaseFile, examine
 from suyton.cli.terminal import printable
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.signatures import ENTERED_BY_OFFICE
@@ -27,7 +27,7 @@ def verify_case(args: Any) -> int:
     except (NoCaseFile, OSError, ProofFault) as error:
         sys.stderr.write(f"{say('case_file.unreadable', file=args.file, why=error)}\n")
         return UNREADABLE
-    lines = [*_tell_lines(found, wording, args.lang)]
+    lines = [*_format_audit_entries(found, wording, args.lang)]
     lines += [f"✗ {say(f'case_file.fault.{one.code}', **one.facts)}" for one in found.faults]
     if not keys:
         lines.append(say("case_file.own_key", key=found.key))
@@ -36,7 +36,7 @@ def verify_case(args: Any) -> int:
     return FAILS if found.faults else HOLDS
 
 
-def _tell_lines(found: Examined, wording: Wording, language: Any) -> Iterator[str]:
+def _format_audit_entries(found: CaseFileReport, wording: Wording, language: Any) -> Iterator[str]:
     yield wording.say(language, "case_file.of", lines=len(found.lines), files=found.files)
     for position, entry in found.lines:
         fields = entry.said

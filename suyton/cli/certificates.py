@@ -7,24 +7,24 @@ from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
 from pathlib import Path
 
-from suyton.adapters.documents.configured import store_of
-from suyton.adapters.documents.laid_files import LaidFiles
+from suyton.adapters.documents.configured import build_document_store
+from suyton.adapters.documents.laid_files import MirroredFiles
 from suyton.adapters.documents.signing.binding import CertificateBinder, find_problem
 from suyton.adapters.documents.signing.certificates import read_certificate
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.certificates import BoundCertificate, seal_of
+from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.errors import DomainError, Unknown
-from suyton.settings import RegisterSettings, SettingsFault, StoreSettings, name_of
+from suyton.settings import DatabaseSettings, SettingsFault, StoreSettings, name_of
 from suyton.wording import Wording
 
 
 def certificate(asked: argparse.Namespace, environ: Mapping[str, str]) -> int:
     """Bind, unbind or list certificates, and return the exit status."""
     try:
-        with Database.connect(RegisterSettings.read(environ).database_url) as database:
+        with Database.connect(DatabaseSettings.read(environ).database_url) as database:
             lines = _ACTIONS[asked.action](database, asked, environ)
     except SettingsFault as error:
         sys.stderr.write(f"{error}\n")
@@ -43,7 +43,9 @@ def _say(refusal: DomainError) -> str:
 def _open_trust(database: Database, environ: Mapping[str, str]) -> TrustFolder:
     """Open the store of trusted authorities. Raises SettingsFault if it is not configured."""
     settings, folder = StoreSettings.read(environ), environ.get(name_of("trust_dir"))
-    uploaded = LaidFiles(store_of(settings), database.centres.laid_files).folder
+    uploaded = MirroredFiles(
+        build_document_store(settings), database.centres.list_uploaded_files
+    ).folder
     return TrustFolder(Path(folder) if folder else None, uploaded, database.revocations)
 
 
@@ -53,7 +55,7 @@ def _bind(database: Database, args: argparse.Namespace, environ: Mapping[str, st
     actor = _person(database, args.by)
     holder = args.holder
     if holder == "seal":
-        holder = seal_of(args.province)
+        holder = seal_holder_id(args.province)
     elif not holder.startswith("seal:"):
         holder = _person(database, holder).account_id
     bound = BoundCertificate(holder, args.province, found, now)

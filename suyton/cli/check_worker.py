@@ -6,13 +6,17 @@ import sys
 from collections.abc import Mapping
 
 from suyton.settings import Settings, SettingsFault
-from workflows.connection import AWAY, connect_by, workers
+from workflows.connection import (
+    TEMPORAL_UNAVAILABLE_ERRORS,
+    connect_from_settings,
+    list_temporal_workers,
+)
 
 
 def check_worker(environ: Mapping[str, str]) -> int:
     """Return 0 if a worker on this host polls Temporal, 1 if none, 2 for invalid settings."""
     try:
-        at_work = asyncio.run(is_at_work(Settings.read(environ)))
+        at_work = asyncio.run(is_worker_polling(Settings.read(environ)))
     except SettingsFault as error:
         sys.stderr.write(f"{error}\n")
         return 2
@@ -21,10 +25,10 @@ def check_worker(environ: Mapping[str, str]) -> int:
     return 0 if at_work else 1
 
 
-async def is_at_work(settings: Settings) -> bool:
+async def is_worker_polling(settings: Settings) -> bool:
     """Return whether a worker on this host or container has polled Temporal recently."""
     try:
-        pollers = await workers(await connect_by(settings, lazy=True))
-    except AWAY:
+        pollers = await list_temporal_workers(await connect_from_settings(settings, lazy=True))
+    except TEMPORAL_UNAVAILABLE_ERRORS:
         return False
     return any(one.endswith(f"@{socket.gethostname()}") for one in pollers)

@@ -23,7 +23,7 @@ from suyton.client.operations import Suyton
 DONE, REFUSED, WRONG = 0, 1, 2
 TOKEN, TOKEN_FILE, ADDRESS = "SUYTON_CLIENT_TOKEN", "SUYTON_CLIENT_FILE", "SUYTON_CLIENT_ADDRESS"
 LOCAL = "http://127.0.0.1:8080"
-FOR_OTHERS = 0o077
+GROUP_AND_OTHER_BITS = 0o077
 """The file permission bits for group and others."""
 MOST_LINES = 50
 DAYS = 90
@@ -43,7 +43,7 @@ def client(asked: Namespace, environ: Mapping[str, str]) -> int:
     try:
         if asked.command == "sign-in":
             return _sign_in(terminal, asked, environ)
-        address, token = _token(terminal, asked, environ)
+        address, token = _read_url_and_token(terminal, asked, environ)
         with Suyton(address, token, language=asked.lang) as suyton:
             return _COMMANDS[asked.command](suyton, terminal, asked)
     except UsageFault as error:
@@ -68,21 +68,27 @@ def say_refusal(refusal: Refused) -> str:
 # --- the token -----------------------------------------------------------------------------------
 
 
-def _file(environ: Mapping[str, str]) -> Path:
+def _token_file_path(environ: Mapping[str, str]) -> Path:
     return Path(environ.get(TOKEN_FILE) or Path.home() / ".config" / "suyton" / "token")
 
 
-def _token(terminal: Terminal, args: Namespace, environ: Mapping[str, str]) -> tuple[str, str]:
+def _read_url_and_token(
+    terminal: Terminal, args: Namespace, environ: Mapping[str, str]
+) -> tuple[str, str]:
     """Return the service URL and the token, from the environment or the token file.
 
     The file holds both, or only the token.
     """
-    url, token, file = args.at or environ.get(ADDRESS, ""), environ.get(TOKEN, ""), _file(environ)
+    url, token, file = (
+        args.at or environ.get(ADDRESS, ""),
+        environ.get(TOKEN, ""),
+        _token_file_path(environ),
+    )
     if token:
         return url or LOCAL, token
     if not file.is_file():
         raise UsageFault(terminal.say("no_token", file=file, variable=TOKEN))
-    if file.stat().st_mode & FOR_OTHERS:
+    if file.stat().st_mode & GROUP_AND_OTHER_BITS:
         raise UsageFault(terminal.say("token_open", file=file))
     words = file.read_text("utf-8").split()
     if not 1 <= len(words) <= 2:
@@ -96,12 +102,15 @@ def _sign_in(terminal: Terminal, args: Namespace, environ: Mapping[str, str]) ->
     A password signs a person in; an invitation link turns its account into a service account.
     """
     home, is_link, _ = args.login.partition("/join/")
-    address, file = args.at or (home if is_link else environ.get(ADDRESS)) or LOCAL, _file(environ)
+    address, file = (
+        args.at or (home if is_link else environ.get(ADDRESS)) or LOCAL,
+        _token_file_path(environ),
+    )
     if is_link:
         path, body = "/tokens/of-programs", {"link": args.login}
     else:
         path, body = "/tokens", {"login": args.login, "days": DAYS}
-        body["password"] = _secret(terminal.say("password"))
+        body["password"] = _read_secret(terminal.say("password"))
     with ServiceConnection(address) as connection:
         headers = {"Accept-Language": args.lang}
         response = connection.send("POST", path, json=body | {"name": "suyton"}, headers=headers)
@@ -113,7 +122,7 @@ def _sign_in(terminal: Terminal, args: Namespace, environ: Mapping[str, str]) ->
     return DONE
 
 
-def _secret(prompt: str) -> str:
+def _read_secret(prompt: str) -> str:
     """Prompt for a secret without echo, or read one line from piped standard input."""
     return getpass(f"{prompt}: ") if sys.stdin.isatty() else sys.stdin.readline().rstrip("\n")
 
@@ -166,7 +175,7 @@ def _who(terminal: Terminal, line: Json) -> str:
 
 def _submit(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
     """Submit proposal files, reading all first so that a typo leaves nothing half done."""
-    proposals = [_proposal(terminal, file) for file in args.files]
+    proposals = [_read_proposal(terminal, file) for file in args.files]
     outcomes: list[Json] = []
     for position, (file, proposal) in enumerate(zip(args.files, proposals, strict=True), start=1):
         terminal.progress(f"{position}/{len(proposals)}  {file}")
@@ -188,7 +197,7 @@ def _submit(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
     return REFUSED if any("refused" in one for one in outcomes) else DONE
 
 
-def _proposal(terminal: Terminal, file: Path) -> Json:
+def _read_proposal(terminal: Terminal, file: Path) -> Json:
     """Read a TOML proposal and resolve its dossier into (kind, path) pairs."""
     try:
         proposal = tomllib.loads(file.read_text("utf-8-sig"))
@@ -244,7 +253,7 @@ def _sign(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
         )
     terminal.show(decisions, "decision", "title", "recipients", "file", rows=rows)
     has_key = decisions and suyton.organisation.signing(decisions[0]["province_id"])["has_own_key"]
-    secret = _secret(terminal.say("pin")) if has_key else ""
+    secret = _read_secret(terminal.say("pin")) if has_key else ""
     if not secret:
         terminal.tell(terminal.say("not_signed"))
         return DONE

@@ -11,7 +11,7 @@ from suyton.adapters.rules import RulePacks
 from suyton.cli.terminal import printable
 from suyton.domain.ballot.published import CountExamination, PublishedCount, examine, receipt_stands
 from suyton.wording import Language, Wording
-from suyton.wording.counts import finding_said, line_said
+from suyton.wording.counts import format_count_finding, format_counted_line
 
 HOLDS, FAILS, UNREADABLE = 0, 1, 2
 
@@ -41,12 +41,12 @@ class CountPrinter:
             opinions=len(published.opinions),
         )
         for one in found.findings:
-            yield f"{_mark(one.holds)} {finding_said(self._wording, self._language, one)}"
+            yield f"{_mark(one.holds)} {format_count_finding(self._wording, self._language, one)}"
         for line in ballot.rules:
             if line.rule.quota is not None:
                 yield f"  {self.say('quota', award=line.award_id, quota=line.rule.quota)}"
         for counted in found.lines:
-            text = line_said(self._wording, self._language, ballot, counted)
+            text = format_counted_line(self._wording, self._language, ballot, counted)
             yield f"{_mark(counted.holds)} {text}"
         if not found.lines:
             yield self.say("not_counted")

@@ -12,10 +12,10 @@ from temporalio.client import Client, WorkflowExecutionStatus
 
 from api.services.temporal.errors import NotRunning, missing_workflow
 from suyton.adapters.payloads.codec import KEY_ID
-from suyton.adapters.payloads.keys import KeysFault, keys_of
+from suyton.adapters.payloads.keys import KeysFault, read_payload_keys
 from suyton.adapters.persistence.database import Database
 from suyton.settings import Settings, SettingsFault
-from workflows.connection import AWAY, connect_by
+from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS, connect_from_settings
 
 
 def check_keys(environ: Mapping[str, str]) -> int:
@@ -25,7 +25,7 @@ def check_keys(environ: Mapping[str, str]) -> int:
     except SettingsFault as error:
         sys.stderr.write(f"{error}\n")
         return 2
-    except (*AWAY, SQLAlchemyError) as error:
+    except (*TEMPORAL_UNAVAILABLE_ERRORS, SQLAlchemyError) as error:
         sys.stderr.write(f"Temporal or the database did not answer. Keep every key ({error}).\n")
         return 2
     for key_id, uses in usage.items():
@@ -40,14 +40,14 @@ def check_keys(environ: Mapping[str, str]) -> int:
 
 
 async def _check(settings: Settings) -> dict[str, Counter[str]]:
-    keys = keys_of(settings)
+    keys = read_payload_keys(settings)
     if keys is None:
         raise KeysFault("SUYTON_PAYLOAD_KEYS_FILE is not set. Set it to the service's key file.")
     _current, *older = keys.keys
     if not older:
         return {}
     with Database.connect(settings.database_url) as database:
-        return await count_uses(await connect_by(settings, keys), database, older)
+        return await count_uses(await connect_from_settings(settings, keys), database, older)
 
 
 async def count_uses(
@@ -61,7 +61,7 @@ async def count_uses(
         for key_id, mark in marks.items():
             if mark in stored:
                 usage[key_id][what] += 1
-    for chain in database.subscriptions.going_on():
+    for chain in database.subscriptions.list_active_chains():
         encrypted = database.subscriptions.receiver(chain.partition(":")[2]).signing_keys.values()
         for key_id in usage.keys() & {one.partition(" ")[0] for one in encrypted}:
             usage[key_id]["subscriptions"] += 1

@@ -3,7 +3,7 @@
 import argparse
 import sys
 
-from suyton.adapters.documents.signing.evidence import proof_of
+from suyton.adapters.documents.signing.evidence import read_proof_and_hashes
 from suyton.transparency.notes import Verifier
 from suyton.transparency.proofs import LoggedEntry, Proof
 from suyton.transparency.tree import ProofFault
@@ -15,7 +15,7 @@ def verify_paper(args: argparse.Namespace) -> int:
     wording = Wording.load()
     try:
         logs, witnesses = (list(map(Verifier.read, keys)) for keys in (args.log, args.witness))
-        written, hashes = proof_of(args.file.read_bytes())
+        written, hashes = read_proof_and_hashes(args.file.read_bytes())
     except (ProofFault, OSError) as error:
         sys.stderr.write(f"{error}\n")
         return 2
@@ -24,17 +24,17 @@ def verify_paper(args: argparse.Namespace) -> int:
         return 2
     try:
         proof = Proof.read(written)
-        if not proof.is_of(hashes):
+        if not proof.matches_content(hashes):
             raise ProofFault("it is of another file")
         found = proof.check(logs, witnesses)
     except ProofFault as error:
         sys.stdout.write(f"✗ {wording.say(args.lang, 'page.verify.log_false')}: {error}\n")
         return 1
-    _tell(wording, args.lang, found)
+    _print_log_entry(wording, args.lang, found)
     return 0
 
 
-def _tell(wording: Wording, language: Language, found: LoggedEntry) -> None:
+def _print_log_entry(wording: Wording, language: Language, found: LoggedEntry) -> None:
     place = wording.say(language, "page.verify.log_place", place=found.place, at=found.at)
     lines = [f"✓ {place} ({found.log})"]
     for witness, at in found.seen.items():

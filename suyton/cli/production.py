@@ -15,17 +15,17 @@ import uvicorn
 import uvloop
 from sqlalchemy.exc import SQLAlchemyError
 
-from suyton.adapters.documents.configured import store_of
-from suyton.adapters.documents.offices import IssuingOffices, drawn_samples, read_office
-from suyton.adapters.documents.paperwork import paperwork_of
+from suyton.adapters.documents.configured import build_document_store
+from suyton.adapters.documents.offices import IssuingOffices, read_office, render_sample_papers
+from suyton.adapters.documents.paperwork import build_paperwork
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.monitoring.logs import start_logging
 from suyton.adapters.payloads import keys as payload_keys
-from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, keys_of
+from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, read_payload_keys
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.migrating import let_serve
+from suyton.adapters.persistence.migrating import grant_service_role
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.keeping import KeptRulebooks, keep_rulebooks
+from suyton.adapters.rules.keeping import KeptRulebooks, archive_rulebooks
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.cli.invariants import report_violations
 from suyton.demo import province
@@ -37,8 +37,8 @@ from suyton.domain.errors import DomainError, StoreAway
 from suyton.domain.person import RenewAccess
 from suyton.ports import DocumentStore
 from suyton.process import CannotStart, database_url
-from suyton.settings import RegisterSettings, Settings, SettingsFault, StoreSettings
-from suyton.transparency.configured import log_keys_of
+from suyton.settings import DatabaseSettings, Settings, SettingsFault, StoreSettings
+from suyton.transparency.configured import load_log_keys
 from suyton.transparency.notes import Checkpoint
 from suyton.transparency.tree import ProofFault
 from suyton.wording import Language, Wording
@@ -68,7 +68,9 @@ def verify(
 
     def check(database: Database) -> int:
         saved = [Checkpoint.read(file.read_text("utf-8")) for file in checkpoints]
-        status = verify_register(database, store_of(_stores(environ, home)), sum_file, saved)
+        status = verify_audit_log_and_documents(
+            database, build_document_store(_stores(environ, home)), sum_file, saved
+        )
         report_violations(database.consistency.find_violations(), sys.stderr)
         return status
 
@@ -80,7 +82,7 @@ def run_on_database(
 ) -> int:
     """Return the status of a command on the service's database, or 2 if it cannot be run."""
     try:
-        with _register(_stores(environ, home)) as database:
+        with _open_ready_database(_stores(environ, home)) as database:
             return command(database)
     except (SettingsFault, CannotStart, ProofFault, OSError, UnicodeError) as error:
         sys.stderr.write(f"{error}\n")
@@ -104,7 +106,7 @@ def _stores(environ: Mapping[str, str], home: Path) -> StoreSettings:
 
 
 @contextmanager
-def _register(settings: StoreSettings) -> Iterator[Database]:
+def _open_ready_database(settings: StoreSettings) -> Iterator[Database]:
     with Database.connect(settings.database_url) as database:
         if not database.records.is_ready():
             raise CannotStart("The database does not answer, or needs `suyton migrate`.")
@@ -118,7 +120,7 @@ def renew_access(environ: Mapping[str, str], home: Path, login: str, reason: str
     """
     now, renew = datetime.now(UTC), RenewAccess(PROCESS, reason)
     try:
-        with _register(_stores(environ, home)) as database:
+        with _open_ready_database(_stores(environ, home)) as database:
             person = database.people.person(database.accounts.id_of(login) or login)
             rules = RulePacks.load().packs()[-1]
             database.people.do(person, renew, f"command:{now.isoformat()}", now, rules)
@@ -135,7 +137,7 @@ def renew_access(environ: Mapping[str, str], home: Path, login: str, reason: str
     return 0
 
 
-def verify_register(
+def verify_audit_log_and_documents(
     database: Database,
     documents: DocumentStore,
     sum_file: Path | None = None,
@@ -148,7 +150,7 @@ def verify_register(
     for link in database.verifications.walk(documents, before, _progress(chains), kept):
         errors += 1
         _say(f"✗ {link.chain}, entry {link.sequence}: {link.fault}")
-    log_hash = database.marks.to_keep(before)
+    log_hash = database.marks.choose_hash_to_store(before)
     if sum_file:
         sum_file.write_text(f"{log_hash}\n")
     if errors:
@@ -170,7 +172,7 @@ def _progress(chains: int) -> Callable[[int], object]:
 def load_province(environ: Mapping[str, str], file: Path) -> int:
     """Validate a province file and its office file, and load it into the database."""
     try:
-        settings = RegisterSettings.read(environ)
+        settings = DatabaseSettings.read(environ)
         province_file = read_province(file)
         _check_names(settings, province_file, file)
         _check_office(settings, province_file.province.id)
@@ -190,7 +192,7 @@ def load_province(environ: Mapping[str, str], file: Path) -> int:
     return 0
 
 
-def _check_names(settings: RegisterSettings, wanted: ProvinceFile, file: Path) -> None:
+def _check_names(settings: DatabaseSettings, wanted: ProvinceFile, file: Path) -> None:
     """Raise DataFileFault for a name that cannot be printed on papers."""
     names = (
         *(wanted.province.name, wanted.province.standing_body_name, wanted.council.name),
@@ -208,7 +210,7 @@ def _check_names(settings: RegisterSettings, wanted: ProvinceFile, file: Path) -
             raise DataFileFault(str(file), "name", problem, allowed) from refusal
 
 
-def _check_office(settings: RegisterSettings, province_id: str) -> None:
+def _check_office(settings: DatabaseSettings, province_id: str) -> None:
     """Render sample papers with the province's office file, if it has one.
 
     Raises:
@@ -221,7 +223,7 @@ def _check_office(settings: RegisterSettings, province_id: str) -> None:
     rulebook = RulePacks.load(overlay=settings.province_overlay).packs()[-1]
     terms = partial(wording.term, "vi")
     try:
-        drawn_samples(office, TypstRenderer(folder), rulebook, datetime.now(UTC), terms)
+        render_sample_papers(office, TypstRenderer(folder), rulebook, datetime.now(UTC), terms)
     except DomainError as refusal:
         message = wording.say("en", f"error.{refusal.code}", **refusal.facts)
         file = f"offices/{province_id}.toml"
@@ -231,7 +233,7 @@ def _check_office(settings: RegisterSettings, province_id: str) -> None:
 def change_keys(action: str, file: Path) -> int:
     """Create the payload key file, add a key to it, or promote its newest key."""
     acts = {
-        "new": (payload_keys.new_file, "is in use"),
+        "new": (payload_keys.create_key_file, "is in use"),
         "add": (payload_keys.add_key, "opens from the next start on, and closes once promoted"),
         "promote": (payload_keys.promote_key, "closes from the next start on"),
     }
@@ -245,40 +247,42 @@ def change_keys(action: str, file: Path) -> int:
     return 0
 
 
-def in_production(command: str, environ: Mapping[str, str], *, is_restored: bool = False) -> int:
+def run_production_command(
+    command: str, environ: Mapping[str, str], *, is_restored: bool = False
+) -> int:
     """Run ``api`` or ``migrate``; each requires only the settings that it uses.
 
     ``is_restored`` means that the database was restored by external tools before the migration.
     """
     try:
         if command == "migrate":
-            return _migrate(RegisterSettings.read(environ), is_restored)
+            return _migrate(DatabaseSettings.read(environ), is_restored)
         settings = Settings.read(environ)
         start_logging(settings.log_level, form=settings.log_format)
-        return uvloop.run(_api(settings, keys_of(settings)))
+        return uvloop.run(_api(settings, read_payload_keys(settings)))
     except (SettingsFault, CannotStart, DataFileFault) as error:
         sys.stderr.write(f"{error}\n")
         return 2 if isinstance(error, SettingsFault) else 1
 
 
-def _migrate(settings: RegisterSettings, is_restored: bool) -> int:
+def _migrate(settings: DatabaseSettings, is_restored: bool) -> int:
     """Migrate the schema, then store the rule packs, to detect a changed pack before serving."""
     start_logging(settings.log_level, form=settings.log_format)
     with Database.connect(settings.owner_database_url or settings.database_url) as database:
         database.migrate()
         if is_restored:
-            database.order.go_on_after_restore()
+            database.order.skip_positions_after_restore()
         if settings.owner_database_url:
-            let_serve(database.engine, settings.database_url)
-        rulebooks_of(settings, database)
+            grant_service_role(database.engine, settings.database_url)
+        load_and_store_rulebooks(settings, database)
     return 0
 
 
-def rulebooks_of(settings: RegisterSettings, database: Database) -> KeptRulebooks:
+def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> KeptRulebooks:
     """Load the rule packs with the province's overlay, and store them. Raises CannotStart."""
     packs = RulePacks.load(overlay=settings.province_overlay)
     try:
-        rulebooks = keep_rulebooks(packs, database.rulebooks)
+        rulebooks = archive_rulebooks(packs, database.rulebooks)
         for province in database.records.provinces():
             for rule, why in (
                 rulebooks.in_force(province.id).left_out(datetime.now(HANOI).date()).items()
@@ -292,7 +296,7 @@ def rulebooks_of(settings: RegisterSettings, database: Database) -> KeptRulebook
         ) from error
 
 
-def how_to_begin(database: Database, public_url: str, language: Language = "en") -> str:
+def build_first_run_message(database: Database, public_url: str, language: Language = "en") -> str:
     """Return the first-run message with its sign-up link; empty once a province exists."""
     link = database.accounts.first_link(datetime.now(UTC))
     if link is None:
@@ -303,22 +307,22 @@ def how_to_begin(database: Database, public_url: str, language: Language = "en")
 
 async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
     from api.app import create_app, warm_up
-    from suyton.adapters.monitoring.monitor import watch_process
-    from workflows.connection import connect_by
+    from suyton.adapters.monitoring.monitor import monitor_process
+    from workflows.connection import connect_from_settings
 
     with (
         Database.connect(
             settings.database_url,
-            log_keys=log_keys_of(settings),
+            log_keys=load_log_keys(settings),
             connections=settings.database_connections,
             wait_seconds=settings.database_wait_seconds,
         ) as database,
-        watch_process(database, settings.metrics_address, settings.traces_url) as monitor,
+        monitor_process(database, settings.metrics_address, settings.traces_url) as monitor,
     ):
-        rulebooks = await asyncio.to_thread(rulebooks_of, settings, database)
-        if begin := await asyncio.to_thread(how_to_begin, database, settings.public_url):
+        rulebooks = await asyncio.to_thread(load_and_store_rulebooks, settings, database)
+        if begin := await asyncio.to_thread(build_first_run_message, database, settings.public_url):
             log.warning(begin)
-        client = await connect_by(
+        client = await connect_from_settings(
             settings,
             keys,
             rules=database.rulebooks,
@@ -329,11 +333,11 @@ async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
         app = create_app(
             settings,
             database=database,
-            paperwork=paperwork_of(
+            paperwork=build_paperwork(
                 settings,
-                store_of(settings),
+                build_document_store(settings),
                 database.centres.heading,
-                database.centres.laid_files,
+                database.centres.list_uploaded_files,
                 database.revocations,
             ),
             rulebooks=rulebooks,

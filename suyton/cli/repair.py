@@ -7,15 +7,15 @@ from datetime import timedelta
 
 from temporalio.client import Client
 
-from api.services.temporal.repairs import TO_MEND, CaseGap, Gap, Repairs
+from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, Repairs
 from suyton.adapters.monitoring.logs import start_logging
-from suyton.adapters.payloads.keys import keys_of
+from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.consistency import SETTLING
 from suyton.adapters.persistence.database import Database
-from suyton.cli.production import rulebooks_of
+from suyton.cli.production import load_and_store_rulebooks
 from suyton.process import CannotStart
 from suyton.settings import Settings
-from workflows.connection import connect_by, workers
+from workflows.connection import connect_from_settings, list_temporal_workers
 
 FOUND = {
     Gap.GONE: "no workflow runs, though the case is not over",
@@ -40,17 +40,23 @@ def repair(environ: Mapping[str, str], *, only_look: bool, by_register: bool) ->
 async def _repair(settings: Settings, only_look: bool, by_register: bool) -> int:
     with Database.connect(settings.database_url) as database:
         try:
-            client = await connect_by(settings, keys_of(settings), rules=database.rulebooks)
+            client = await connect_from_settings(
+                settings, read_payload_keys(settings), rules=database.rulebooks
+            )
         except RuntimeError as error:
             address = settings.temporal_address
             raise CannotStart(f"Temporal does not answer at {address}.") from error
-        await _worker_there(client)
-        repairs = Repairs(client, database, rulebooks_of(settings, database))
+        await _wait_for_worker(client)
+        repairs = Repairs(client, database, load_and_store_rulebooks(settings, database))
         found = await repairs.compare()
-        repaired = [one for one in found if not only_look and (by_register or one.gap in TO_MEND)]
+        repaired = [
+            one for one in found if not only_look and (by_register or one.gap in REPAIRABLE_GAPS)
+        ]
         await repairs.mend(repaired)
         # After the urgent part: this reads every case.
-        unheard = await asyncio.to_thread(find_unheard, database, {one.chain for one in found})
+        unheard = await asyncio.to_thread(
+            find_missed_signals, database, {one.chain for one in found}
+        )
         found = (*found, *unheard)
         if not only_look:
             await repairs.mend(unheard)
@@ -59,7 +65,7 @@ async def _repair(settings: Settings, only_look: bool, by_register: bool) -> int
     return int(len(repaired) < len(found))
 
 
-def find_unheard(
+def find_missed_signals(
     database: Database, known: Collection[str], settling: timedelta = SETTLING
 ) -> list[CaseGap]:
     """List the rounds, sittings and decisions whose signal a nomination has missed."""
@@ -74,7 +80,7 @@ def report_gaps(
     found: Collection[CaseGap], mended: Collection[CaseGap], *, only_look: bool
 ) -> Iterator[str]:
     """Yield the summary and advice first, then each case, since there may be hundreds."""
-    lost = sum(one.gap in TO_MEND for one in found)
+    lost = sum(one.gap in REPAIRABLE_GAPS for one in found)
     if only_look:
         yield f"{len(found)} cases differ; `suyton repair` starts {lost} of them again."
     else:
@@ -86,10 +92,10 @@ def report_gaps(
         yield f"{'✓' if one in mended else '✗'} {one.chain}: {gap}."
 
 
-async def _worker_there(client: Client) -> None:
+async def _wait_for_worker(client: Client) -> None:
     """Wait for a worker, which may have just started: workflows need one to answer queries."""
     for _ in range(WORKER_WITHIN_SECONDS):
-        if any((await workers(client)).values()):
+        if any((await list_temporal_workers(client)).values()):
             return
         await asyncio.sleep(1)
     raise CannotStart(

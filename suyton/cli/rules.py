@@ -18,9 +18,9 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.event import PROCEDURES
 from suyton.domain.rules.edition import Difference, Stated, differences
 from suyton.domain.rules.terms import Ratio
-from suyton.settings import RegisterSettings, SettingsFault
+from suyton.settings import DatabaseSettings, SettingsFault
 from suyton.wording import Language, Wording
-from suyton.wording.provisions import provision_said
+from suyton.wording.provisions import format_provision
 
 SHORT_HASH = 12
 EXAMPLES = (10, 15, 17)
@@ -45,7 +45,7 @@ class RulePrinter:
 
     def said(self, one: Stated) -> str:
         """Format a provision; for a threshold or quorum, add example numbers of votes."""
-        words = provision_said(self._wording, self._language, one)
+        words = format_provision(self._wording, self._language, one)
         if one.key not in {"threshold", "quorum"}:
             return words
         share = Ratio.parse(dict(one.facts)["value"])
@@ -170,7 +170,7 @@ def _load_packs(args: Any) -> RulePacks:
     packs = RulePacks.load(getattr(args, "directory", None), args.overlay)
     if not args.province:
         return packs
-    with Database.connect(RegisterSettings.read(os.environ).database_url) as database:
+    with Database.connect(DatabaseSettings.read(os.environ).database_url) as database:
         return packs.with_own(database.rulebooks.own(args.province))
 
 

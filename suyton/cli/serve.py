@@ -18,19 +18,19 @@ import uvloop
 from temporalio.service import RPCError
 
 from api.app import create_app, warm_up
-from api.services.temporal.repairs import TO_MEND, Repairs
+from api.services.temporal.repairs import REPAIRABLE_GAPS, Repairs
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
-from suyton.adapters.documents.paperwork import paperwork_of
+from suyton.adapters.documents.paperwork import build_paperwork
 from suyton.adapters.documents.store import FolderStore
-from suyton.adapters.email import OfficePost
+from suyton.adapters.email import SmtpMailer
 from suyton.adapters.monitoring.logs import start_logging
-from suyton.adapters.monitoring.monitor import watch_process
-from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, new_file
+from suyton.adapters.monitoring.monitor import monitor_process
+from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, create_key_file
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.keeping import KeptRulebooks, keep_rulebooks
+from suyton.adapters.rules.keeping import KeptRulebooks, archive_rulebooks
 from suyton.adapters.webhooks import Webhooks
-from suyton.cli.production import how_to_begin
+from suyton.cli.production import build_first_run_message
 from suyton.cli.temporal_server import TemporalServer
 from suyton.client import NoAnswer
 from suyton.demo import province, signing, subject_records
@@ -44,7 +44,7 @@ from suyton.transparency.witnesses import LogKeys
 from suyton.wording import Language, Wording
 from worker import build_worker
 from workflows.connection import connect
-from workflows.schedules import prepare as prepare_namespace
+from workflows.schedules import prepare_namespace as prepare_namespace
 
 WORKER_STOPS_WITHIN_SECONDS = 8
 
@@ -112,20 +112,20 @@ async def _serve(options: ServeOptions, instance: Instance) -> int:
         await temporal.start()
         watching = asyncio.create_task(temporal.watch())
         stack.callback(watching.cancel)
-        monitor = stack.enter_context(watch_process(database, options.metrics_address))
+        monitor = stack.enter_context(monitor_process(database, options.metrics_address))
         client = await connect(
             temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime
         )
         await prepare_namespace(client)
         settings = _settings(options, instance, temporal, _overlay(demonstration))
-        paperwork = paperwork_of(
+        paperwork = build_paperwork(
             settings,
             store,
             database.centres.heading,
-            database.centres.laid_files,
+            database.centres.list_uploaded_files,
             database.revocations,
         )
-        mailer, webhooks = OfficePost.of(settings, database), Webhooks.of(settings, database)
+        mailer, webhooks = SmtpMailer.of(settings, database), Webhooks.of(settings, database)
         worker = build_worker(client, database, paperwork, mailer, webhooks)
         working = asyncio.create_task(worker.run())
         stack.push_async_callback(_end_worker, working, worker.shutdown)
@@ -143,7 +143,7 @@ async def _serve(options: ServeOptions, instance: Instance) -> int:
         stack.push_async_callback(server.end)
         warming = asyncio.create_task(warm_up(app))
         stack.callback(warming.cancel)
-        repairing = asyncio.create_task(_mend(app.state.container.repairs))
+        repairing = asyncio.create_task(_restart_lost_workflows(app.state.container.repairs))
         stack.callback(repairing.cancel)
         # Open event streams would keep the server from shutting down.
         stack.callback(app.state.container.close_streams)
@@ -151,7 +151,7 @@ async def _serve(options: ServeOptions, instance: Instance) -> int:
         if demonstration:
             greet = partial(_demonstrate, options, instance, pages, demonstration, stop.is_set)
         else:
-            greet = partial(_begin, options, pages, database)
+            greet = partial(_print_first_run_help, options, pages, database)
         return await _serve_until(stop, options, greet, {"worker": working, "api": server.serving})
 
 
@@ -176,11 +176,11 @@ async def _serve_until(
     return 0
 
 
-async def _mend(repairs: Repairs) -> None:
+async def _restart_lost_workflows(repairs: Repairs) -> None:
     """Restart, in the background, the workflows that Temporal has lost, as after a restore."""
     with contextlib.suppress(RPCError):
         found = await repairs.compare()
-        await repairs.mend(one for one in found if one.gap in TO_MEND)
+        await repairs.mend(one for one in found if one.gap in REPAIRABLE_GAPS)
 
 
 def prepare(database: Database, store: FolderStore, wanted: str = "bac-kan") -> KeptRulebooks:
@@ -196,7 +196,7 @@ def prepare(database: Database, store: FolderStore, wanted: str = "bac-kan") -> 
             subject_records.load(database, store, loaded)
     try:
         packs = RulePacks.load(overlay=_overlay(begun))
-        return keep_rulebooks(packs, database.rulebooks)
+        return archive_rulebooks(packs, database.rulebooks)
     except CannotStart as error:
         raise CannotStart(f"{error} Or begin a new demonstration: --var ANOTHER_FOLDER.") from error
 
@@ -218,7 +218,7 @@ def _overlay(demonstration: str) -> str:
 
 def _give_keys(database: Database, instance: Instance, demonstration: str) -> None:
     """Create and bind the demo's signing keys."""
-    signing.give_keys(
+    signing.create_and_bind_demo_keys(
         read_province(province.DEMONSTRATIONS[demonstration]),
         database.accounts,
         database.certificates,
@@ -238,7 +238,7 @@ def _payload_keys(instance: Instance, database: Database) -> PayloadKeys | None:
         if not file.exists():
             if find_demonstration(database):
                 return None
-            new_file(file)
+            create_key_file(file)
         return PayloadKeys.read(file)
     except KeysFault as error:
         raise CannotStart(str(error)) from error
@@ -300,12 +300,14 @@ def _demonstrate(
         tour = Tour(site, pages, options.language, is_stopped=is_stopped)
         if has_story and not instance.story_played.exists() and tour.play():
             instance.story_played.touch()
-        tour.look_around(has_cases=demonstration == "bac-kan")
+        tour.print_demo_guide(has_cases=demonstration == "bac-kan")
 
 
-def _begin(options: ServeOptions, pages: Mapping[str, str], database: Database) -> None:
+def _print_first_run_help(
+    options: ServeOptions, pages: Mapping[str, str], database: Database
+) -> None:
     """Print the URLs, and the link for setting up a province."""
-    begin = how_to_begin(database, options.base_url, options.language)
+    begin = build_first_run_message(database, options.base_url, options.language)
     lines = (
         *list_pages(pages, options.say),
         *(("", begin) if begin else ()),

@@ -23,14 +23,14 @@ VERSION = "1.7.0"
 Its server has the same minor version as the one in docker-compose.yml.
 """
 
-PORT, PAGE_PORT = 7233, 8233
+PORT, WEB_UI_PORT = 7233, 8233
 """The default ports of Temporal and its Web UI, which the Temporal CLI expects too."""
 
 READY_WITHIN_SECONDS = 30
 STOP_WITHIN_SECONDS = 5
 
 
-def find_program() -> Path:
+def find_temporal_cli() -> Path:
     """Find the Temporal CLI next to the interpreter or on PATH, or else download it.
 
     Raises:
@@ -84,7 +84,7 @@ class TemporalServer:
         self._process: asyncio.subprocess.Process | None = None
         self._stopping = False
         self._end_leftover()
-        self._held = hold_port(PORT), hold_port(PAGE_PORT)
+        self._held = hold_port(PORT), hold_port(WEB_UI_PORT)
         self.port, self.page_port = (one.getsockname()[1] for one in self._held)
 
     @property
@@ -107,7 +107,7 @@ class TemporalServer:
         Raises:
             CannotStart: there is no Temporal CLI, or the server exited or did not answer in time.
         """
-        program = await asyncio.to_thread(find_program)
+        program = await asyncio.to_thread(find_temporal_cli)
         self._log = self._log or self._log_path.open("ab")
         self._process = await asyncio.create_subprocess_exec(
             *self._command(str(program)),
@@ -188,6 +188,6 @@ class TemporalServer:
 
 if __name__ == "__main__":  # `make` runs this on install, to download the CLI early
     try:
-        find_program()
+        find_temporal_cli()
     except CannotStart as fault:
         sys.exit(str(fault))

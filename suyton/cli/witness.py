@@ -14,9 +14,9 @@ from starlette.routing import Route
 from suyton.settings import SettingsFault
 from suyton.transparency.configured import new_key
 from suyton.transparency.tree import ProofFault
-from suyton.transparency.witnessing import WitnessBook, WitnessResponse
+from suyton.transparency.witnessing import WitnessResponse, WitnessState
 
-MOST_BYTES = 64 * 1024
+MAX_CHECKPOINT_BYTES = 64 * 1024
 """The size limit of a checkpoint with its proof: enough for 60 hashes and 100 signatures."""
 
 
@@ -36,19 +36,19 @@ def new_log_key(file: Path, name: str) -> int:
 def witness(args: argparse.Namespace) -> int:
     """Check a log once, or serve as a witness. Return 1 if the log was rewritten."""
     try:
-        state = WitnessBook.open(args.file, args.name, args.follow)
+        state = WitnessState.open(args.file, args.name, args.follow)
     except (ProofFault, OSError, ValueError, KeyError) as error:
         sys.stderr.write(f"{args.file} cannot be used: {error}.\n")
         return 2
     sys.stdout.write(f"This witness signs with\n{state.key}\n")
     if args.look:
-        return _look(state, args.look)
+        return _check_log_once(state, args.look)
     if args.port:
-        uvicorn.run(serving(state), host=args.host, port=args.port, log_level="warning")
+        uvicorn.run(create_witness_app(state), host=args.host, port=args.port, log_level="warning")
     return 0
 
 
-def _look(state: WitnessBook, url: str) -> int:
+def _check_log_once(state: WitnessState, url: str) -> int:
     try:
         seen = state.look(url.rstrip("/"))
     except ProofFault as error:
@@ -61,14 +61,14 @@ def _look(state: WitnessBook, url: str) -> int:
     return 0
 
 
-def serving(state: WitnessBook) -> Starlette:
+def create_witness_app(state: WitnessState) -> Starlette:
     """Build the witness's HTTP application (C2SP, tlog-witness)."""
 
     async def add_checkpoint(request: Request) -> Response:
         body = b""
         async for chunk in request.stream():
             body += chunk
-            if len(body) > MOST_BYTES:
+            if len(body) > MAX_CHECKPOINT_BYTES:
                 return Response(status_code=413)
         return _make_response(
             await run_in_threadpool(state.add_checkpoint, body.decode(errors="replace"))

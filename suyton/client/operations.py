@@ -64,7 +64,9 @@ class Suyton(ServiceConnection):
         for path, methods in described["paths"].items():
             for method, spec in methods.items():
                 group, _, name = spec["operationId"].partition("-")
-                operation = _operation(self, method, path, spec, described["components"]["schemas"])
+                operation = _build_operation(
+                    self, method, path, spec, described["components"]["schemas"]
+                )
                 found.setdefault(group, {})[name] = operation
         return {group: SimpleNamespace(**operations) for group, operations in found.items()}
 
@@ -74,7 +76,7 @@ class Suyton(ServiceConnection):
         return self.groups[group]
 
 
-def _operation(
+def _build_operation(
     client: Suyton, method: str, path: str, spec: Json, schemas: Mapping[str, Json]
 ) -> Callable[..., Any]:
     """Build a function for an API operation: path parameters first, all others by keyword.
@@ -92,14 +94,20 @@ def _operation(
     kind, body = _body(spec, schemas)
     needed = body.get("required", ())
     takes = [Parameter(name, Parameter.POSITIONAL_OR_KEYWORD) for name in in_path]
-    takes += [_by_name(name, is_needed=name in needed) for name in body.get("properties", ())]
-    takes += [_by_name(name) for name in (*in_query, *(["key"] if KEY in parameters else ()))]
+    takes += [
+        _keyword_parameter(name, is_needed=name in needed) for name in body.get("properties", ())
+    ]
+    takes += [
+        _keyword_parameter(name) for name in (*in_query, *(["key"] if KEY in parameters else ()))
+    ]
     signature = Signature(takes)
 
     def call(*given: Any, **named: Any) -> Any:
         values = signature.bind(*given, **named).arguments
         place = path.format_map({name: quote(_id(values.pop(name)), "") for name in in_path})
-        query = {name: _plain(client, values.pop(name)) for name in in_query if name in values}
+        query = {
+            name: _to_json_value(client, values.pop(name)) for name in in_query if name in values
+        }
         content: Json = {"params": query}
         if KEY in parameters:
             content["headers"] = {KEY: values.pop("key", None) or str(uuid4())}
@@ -107,8 +115,10 @@ def _operation(
             file: Path = values.pop("file")
             content |= {"files": {"file": (file.name, file.read_bytes())}, "data": values}
         elif kind:
-            content["json"] = {name: _plain(client, value) for name, value in values.items()}
-        return _every(client, method, place.removeprefix(API), content)
+            content["json"] = {
+                name: _to_json_value(client, value) for name, value in values.items()
+            }
+        return _send_and_paginate(client, method, place.removeprefix(API), content)
 
     call.__name__ = spec["operationId"].partition("-")[2]
     call.__doc__ = f"{spec['summary']}. {spec.get('description', '')}"
@@ -127,7 +137,7 @@ def _body(spec: Json, schemas: Mapping[str, Json]) -> tuple[str, Json]:
     return "", {}
 
 
-def _every(connection: ServiceConnection, method: str, path: str, content: Json) -> Any:
+def _send_and_paginate(connection: ServiceConnection, method: str, path: str, content: Json) -> Any:
     """Send a request and return the response, or for a list an iterator over all its pages."""
     answer = connection.send(method, path, **content)
     if not (isinstance(answer, dict) and "next_cursor" in answer):
@@ -143,7 +153,7 @@ def _every(connection: ServiceConnection, method: str, path: str, content: Json)
     return items()
 
 
-def _by_name(name: str, *, is_needed: bool = False) -> Parameter:
+def _keyword_parameter(name: str, *, is_needed: bool = False) -> Parameter:
     default = Parameter.empty if is_needed else None
     return Parameter(name, Parameter.KEYWORD_ONLY, default=default)
 
@@ -153,12 +163,12 @@ def _id(given: Any) -> str:
     return str(given["chain"]).partition(":")[2] if isinstance(given, dict) else str(given)
 
 
-def _plain(client: Suyton, value: Any) -> Any:
+def _to_json_value(client: Suyton, value: Any) -> Any:
     """Convert a value for JSON: dates to ISO text, and paths, by uploading, to references."""
     if isinstance(value, date):
         return value.isoformat()
     if isinstance(value, Path):
         return client.documents.store(file=value, kind=value.stem)
     if isinstance(value, list | tuple | Iterator):
-        return [_plain(client, one) for one in value]
+        return [_to_json_value(client, one) for one in value]
     return value

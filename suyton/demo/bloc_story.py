@@ -9,7 +9,7 @@ from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province
 from suyton.demo.story_file import CandidateScript, RoundScript
 from suyton.demo.subjects import read_subjects
-from suyton.demo.unit_papers import UnitPaper, draw_paper, find_unit
+from suyton.demo.unit_papers import UnitPaper, find_unit, render_unit_paper
 
 DOSSIER = ("submission_letter", "achievement_report", "selection_minutes")
 SCORING_TIME = timedelta(days=10)
@@ -171,9 +171,9 @@ def _paper(player: Player, login: str, kind: str, year: int) -> Json:
     except LookupError:
         return person.upload(f"{kind}-{login}-{year}.txt", kind, f"{title} năm {year}: {login}.\n")
     paper = UnitPaper(kind, title, year, _tell_deed(unit.id, year), unit.name)
-    return person.upload(f"{title} {year}.pdf", kind, draw_paper(province, unit, paper))
+    return person.upload(f"{title} {year}.pdf", kind, render_unit_paper(province, unit, paper))
 
 
 def _tell_deed(unit_id: str, year: int) -> str:
     """Invent a sentence on the unit's achievements in the year."""
-    return read_subjects().tell_deed("collective", f"{unit_id}:{year}", unit_id)
+    return read_subjects().invent_achievement("collective", f"{unit_id}:{year}", unit_id)

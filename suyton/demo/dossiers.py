@@ -23,7 +23,7 @@ WOMEN = ("Thị Ngọc Thu Hồng Thanh", "An Chi Giang Hà Hạnh Lan Linh Mai 
 OF_WOMEN = frozenset(WOMEN[0].split())
 
 
-OF_A_HUNDRED = {
+AWARD_PERCENTAGES = {
     "provincial_certificate_of_merit": 34,
     "grassroots_emulation_fighter": 14,
     "excellent_labour_collective": 10,
@@ -91,7 +91,7 @@ class Dossier:
 def claims(awards: Iterable[Json]) -> Iterator[PossibleClaim]:
     """Yield claims endlessly. Each award comes once first, so a small sample covers all."""
     ways = {award["id"]: cycle(_claims(award)) for award in awards}
-    often = {award_id: OF_A_HUNDRED.get(award_id, 1) for award_id in ways}
+    often = {award_id: AWARD_PERCENTAGES.get(award_id, 1) for award_id in ways}
     for turn in cycle(range(max(often.values()))):
         yield from (next(way) for award_id, way in ways.items() if turn < often[award_id])
 
@@ -116,7 +116,7 @@ def route(award: Json, kind: str, *, within: bool) -> Json:
     return found
 
 
-def draw_dossiers(
+def generate_dossiers(
     seed: int, wanted: int, claims: Iterator[PossibleClaim], units: Sequence[str], known: Subjects
 ) -> list[Dossier]:
     """Generate ``wanted`` dossiers, every second one with a fate.
@@ -144,7 +144,7 @@ def draw_dossiers(
             continue  # every possible subject has already been proposed
         sent[unit] += 1
         proposed.add((claim.award_id, unit, subject))
-        deed = _tell_deed(claim, known.of(unit), subject, f"{seed}:{number}", known)
+        deed = _invent_achievement(claim, known.of(unit), subject, f"{seed}:{number}", known)
         fate = next(fates) if number % 2 else Fate.NOTHING
         found.append(Dossier(number, claim, unit, subject, deed, fate))
     return found
@@ -170,16 +170,16 @@ def _subjects(claim: PossibleClaim, unit: UnitSubjects, name: str) -> tuple[str,
     return ("",) if claim.units_alone else ("", *unit.parts)
 
 
-def _tell_deed(
+def _invent_achievement(
     claim: PossibleClaim, unit: UnitSubjects, subject: str, seed: str, known: Subjects
 ) -> str:
     if claim.kind == "sudden":
-        return known.tell_deed("sudden", seed)
+        return known.invent_achievement("sudden", seed)
     if claim.subject_kind != "collective":
-        return known.tell_deed(claim.subject_kind, seed)
+        return known.invent_achievement(claim.subject_kind, seed)
     if subject:
-        return known.tell_deed("village" if subject in unit.villages else "part", seed)
-    return known.tell_deed("collective", seed, unit.unit_id)
+        return known.invent_achievement("village" if subject in unit.villages else "part", seed)
+    return known.invent_achievement("collective", seed, unit.unit_id)
 
 
 def people() -> Iterator[str]:

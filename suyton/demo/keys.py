@@ -19,7 +19,7 @@ from cryptography.hazmat.primitives.serialization import pkcs12
 from cryptography.x509.oid import NameOID
 from PIL import Image, ImageDraw, ImageFont
 
-from suyton.adapters.documents.faces import COMES_ALONG
+from suyton.adapters.documents.faces import BUNDLED_FONTS_DIR
 from suyton.adapters.documents.signing.trust import CRLS, ROOTS
 from suyton.domain.decision.certificates import SEAL
 
@@ -243,7 +243,7 @@ def _write_text(
     pen: ImageDraw.ImageDraw, at: tuple[float, float], height_mm: int, colour: tuple[int, ...]
 ) -> None:
     face = ImageFont.truetype(
-        str(COMES_ALONG / "LiberationSerif-Bold.ttf"), height_mm * PIXELS_PER_MM
+        str(BUNDLED_FONTS_DIR / "LiberationSerif-Bold.ttf"), height_mm * PIXELS_PER_MM
     )
     pen.text(at, PICTURE_MARK, font=face, fill=colour, anchor="mm")
 

@@ -14,24 +14,24 @@ from functools import partial
 
 from suyton.client import Json, NoAnswer, Refused
 from suyton.demo.council_story import STANDING_OFFICER
-from suyton.demo.dossiers import Dossier, claims, draw_dossiers
+from suyton.demo.dossiers import Dossier, claims, generate_dossiers
 from suyton.demo.phases import Phase
-from suyton.demo.player import Echo, Overdue, Player, ended_by
+from suyton.demo.player import Echo, Overdue, Player, explain_story_failure
 from suyton.demo.proposals import code_subject, open_round, propose
 from suyton.demo.province import BAC_KAN, DEMONSTRATIONS
 from suyton.demo.province_file import read_province
 from suyton.demo.site import Site
-from suyton.demo.staff import HABITS, LISTS, Staff
+from suyton.demo.staff import LISTS, TASK_HANDLERS, Staff
 from suyton.demo.subjects import read_subjects
 from suyton.domain.errors import EnteredUntold
 from suyton.domain.nomination.procedure import CLOSED
 from suyton.wording import Language, Wording
 
-HANDS = 8
+CONCURRENT_ACTS = 8
 """The number of acts performed concurrently."""
 PATIENCE_SECONDS = 120
 """Give up on a phase after this long without progress. Under load one act can take 30 s."""
-IMPATIENCE_SECONDS = 3
+PARTIAL_STALL_TIMEOUT_SECONDS = 3
 """The shorter timeout when half of the tasks are skipped, since cases then stall anyway."""
 PAUSE_SECONDS = 0.3
 
@@ -77,7 +77,7 @@ def play(
             season.play()
             return season.tell()
     except (Refused, Overdue, NoAnswer) as error:
-        echo(f"\n{ended_by(error, Wording.load(), language)}")
+        echo(f"\n{explain_story_failure(error, Wording.load(), language)}")
     return 1
 
 
@@ -91,7 +91,7 @@ class Season:
         self._language = language
         self._stages = frozenset[str]()
         self._left: dict[str, bool] = {}
-        self._seen: Counter[str] = Counter()
+        self._run_preview: Counter[str] = Counter()
         self.refusals: dict[str, Refused] = {}
         """The refused acts that have not succeeded since."""
 
@@ -117,7 +117,7 @@ class Season:
         for bloc in staff.province.blocs:
             members = open_round(staff, bloc.id)
             staff.round_of |= dict.fromkeys(members, f"{options.year}.{bloc.id}")
-        dossiers = draw_dossiers(
+        dossiers = generate_dossiers(
             options.seed,
             options.dossiers,
             claims(staff.awards.values()),
@@ -141,7 +141,7 @@ class Season:
         """Perform tasks until none is left. With ``half``, skip every second task."""
         staff = self._staff
         so_far = list(Phase)[: list(Phase).index(phase) + 1]
-        timeout = IMPATIENCE_SECONDS if half else PATIENCE_SECONDS
+        timeout = PARTIAL_STALL_TIMEOUT_SECONDS if half else PATIENCE_SECONDS
         progressed_at = time.monotonic()
         while True:
             done = staff.player.done
@@ -159,7 +159,7 @@ class Season:
         self, phases: list[Phase], *, half: bool
     ) -> Iterator[tuple[str, Callable[[], None]]]:
         """Yield the name and the handler of each open task in these phases."""
-        habits = {act: habit for phase in phases for act, habit in HABITS[phase].items()}
+        habits = {act: habit for phase in phases for act, habit in TASK_HANDLERS[phase].items()}
         for login, task in self._staff.tasks():
             act, name = task["act"], f"{task['act']} {task['subject']} {login}"
             if act in habits and not (half and self._is_left(act, name)):
@@ -168,8 +168,8 @@ class Season:
     def _is_left(self, act: str, name: str) -> bool:
         """Return whether to skip this task: every second task of each kind is skipped."""
         if name not in self._left:
-            self._left[name] = self._seen[act] % 2 == 1
-            self._seen[act] += 1
+            self._left[name] = self._run_preview[act] % 2 == 1
+            self._run_preview[act] += 1
         return self._left[name]
 
     def _do(self, acts: Mapping[str, Callable[[], None]]) -> None:
@@ -183,7 +183,7 @@ class Season:
                 if refusal.code != EnteredUntold.code:  # the act is in the audit log nevertheless
                     self.refusals[name] = refusal
 
-        with ThreadPoolExecutor(HANDS) as pool:
+        with ThreadPoolExecutor(CONCURRENT_ACTS) as pool:
             list(pool.map(attempt, acts))
 
     def _is_awaited(self) -> bool:

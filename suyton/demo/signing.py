@@ -8,11 +8,11 @@ from suyton.adapters.persistence.accounts import Accounts
 from suyton.demo.keys import certificate_file, make_demonstration
 from suyton.demo.province_file import ProvinceFile
 from suyton.domain.authority import Role
-from suyton.domain.decision.certificates import BoundCertificate, seal_of
+from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.ports import Certificates
 
 
-def give_keys(
+def create_and_bind_demo_keys(
     province: ProvinceFile,
     accounts: Accounts,
     certificates: Certificates,
@@ -23,7 +23,7 @@ def give_keys(
     """Create keys for each signer and the seal, and bind their certificates. Idempotent."""
     province_id = province.province.id
     holders = {one.id: one.name for one, _ in province.holders(Role.CHAIRMAN, Role.VICE_CHAIRMAN)}
-    holders[seal_of(province_id)] = f"Ủy ban nhân dân {province.province.name}"
+    holders[seal_holder_id(province_id)] = f"Ủy ban nhân dân {province.province.name}"
     make_demonstration(keys, trust, holders)
     # Backdated, so that a process with a slow clock also finds them valid.
     since = datetime.now(UTC) - timedelta(hours=1)

@@ -4,7 +4,7 @@ from pathlib import Path
 
 from suyton.client import Json, NoAnswer, Refused
 from suyton.demo import bloc_story, council_story, score_table_story
-from suyton.demo.player import Echo, Overdue, Player, ended_by
+from suyton.demo.player import Echo, Overdue, Player, explain_story_failure
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province
 from suyton.demo.site import Site
@@ -30,9 +30,9 @@ def play(base_url: str, *, echo: Echo = print, name: str = "bac-kan-2023") -> in
         with Site(base_url, read_province(BAC_KAN).initial_password) as site:
             player = Player(site, story.id, echo)
             echo(f"\n■ {story.title}")
-            found = take_place(player, story)
+            found = play_and_compare_story(player, story)
     except (Refused, Overdue, NoAnswer) as error:
-        echo(f"\n{ended_by(error, Wording.load())}")
+        echo(f"\n{explain_story_failure(error, Wording.load())}")
         return 1
     for difference in found:
         echo(f"✗ Khác với bài báo: {difference}")
@@ -40,7 +40,7 @@ def play(base_url: str, *, echo: Echo = print, name: str = "bac-kan-2023") -> in
     return 1 if found else 0
 
 
-def take_place(player: Player, story: Story) -> list[str]:
+def play_and_compare_story(player: Player, story: Story) -> list[str]:
     """Play the story to its end, and return its differences from the article."""
     _bloc(player, story)
     nominations = [_list_named(story, decision.award_id) for decision in story.decisions]
@@ -57,7 +57,7 @@ def _bloc(player: Player, story: Story) -> None:
     bloc_story.propose_all(player, script)
     score_table_story.score_by_table(player, script)
     player.step("conference")
-    _tell_tally(player, bloc_story.vote(player, script))
+    _print_tally(player, bloc_story.vote(player, script))
     bloc_story.report(player, script)
 
 
@@ -69,11 +69,11 @@ def _council(player: Player, story: Story, nominations: list[str]) -> Json:
     player.sign_in((*story.sitting.present, *story.sitting.opinions))
     council_story.open_vote(player, sitting, story.sitting.present)
     ended = council_story.vote(player, sitting, story.sitting)
-    _tell_tally(player, ended, f"/{story.sitting.members}")
+    _print_tally(player, ended, f"/{story.sitting.members}")
     return ended
 
 
-def _tell_tally(player: Player, case: Json, out_of: str = "") -> None:
+def _print_tally(player: Player, case: Json, out_of: str = "") -> None:
     for line in case["tally"]["lines"] if case["tally"] else ():
         result = player.term("result", line["result"]).lower()
         player.note(f"{line['unit_name']}: {line['yes']}{out_of} phiếu thuận, {result}")

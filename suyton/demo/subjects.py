@@ -35,7 +35,7 @@ class Subjects:
         """Return a unit's subjects; a unit missing from the file has only itself and its people."""
         return self.units.get(unit_id, UnitSubjects(unit_id))
 
-    def tell_deed(self, kind: str, seed: str, unit_id: str = "") -> str:
+    def invent_achievement(self, kind: str, seed: str, unit_id: str = "") -> str:
         """Invent a sentence on an achievement, with figures. The same seed gives the same text."""
         rng = Random(seed)  # noqa: S311 (a game, no secret)
         template = rng.choice((kind == "collective" and self.of(unit_id).deeds) or self.deeds[kind])

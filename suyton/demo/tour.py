@@ -7,11 +7,11 @@ from functools import partial
 from suyton.client import Json, NoAnswer, Refused
 from suyton.demo import second_round
 from suyton.demo.council_story import RECORDS_CLERK
-from suyton.demo.player import Echo, Overdue, Player, ended_by
+from suyton.demo.player import Echo, Overdue, Player, explain_story_failure
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province
 from suyton.demo.site import Site
-from suyton.demo.story import STORIES, take_place
+from suyton.demo.story import STORIES, play_and_compare_story
 from suyton.demo.story_file import Story, read_story
 from suyton.wording import Language, Wording
 
@@ -57,30 +57,32 @@ class Tour:
         Raises:
             Stopped: the service is shutting down.
         """
-        self._tell(self._say("early", login=SUBMITS, password=self._province.initial_password))
-        self._tell(f"\n{self._say('playing')}")
-        self._tell(self._say("watch", address=self._pages["temporal"]))
+        self._print_line(
+            self._say("early", login=SUBMITS, password=self._province.initial_password)
+        )
+        self._print_line(f"\n{self._say('playing')}")
+        self._print_line(self._say("watch", address=self._pages["temporal"]))
         story = read_story(STORIES["bac-kan-2023"])
         began = time.monotonic()
 
         def print_step(step: str) -> None:
             minutes, seconds = divmod(round(time.monotonic() - began), 60)
-            self._tell(f"  {minutes}:{seconds:02}  {self._say(f'step.{step}')}")
+            self._print_line(f"  {minutes}:{seconds:02}  {self._say(f'step.{step}')}")
 
         def player(story_id: str) -> Player:
-            return Guided(self._site, story_id, self._heed, print_step)
+            return Guided(self._site, story_id, self._raise_if_stopped, print_step)
 
         try:
-            found = take_place(player(story.id), story)
+            found = play_and_compare_story(player(story.id), story)
             second_round.leave_open(player(second_round.STORY_ID), self._province)
         except (Refused, Overdue, NoAnswer) as error:
-            self._tell(ended_by(error, self._wording, self._language))
+            self._print_line(explain_story_failure(error, self._wording, self._language))
             return False
         for line in self._outcome(story, found):
-            self._tell(line)
+            self._print_line(line)
         return not found
 
-    def look_around(self, *, has_cases: bool = True) -> None:
+    def print_demo_guide(self, *, has_cases: bool = True) -> None:
         """Print the URLs, the demo logins, and what to try or, without cases, how to add some.
 
         Raises:
@@ -103,7 +105,7 @@ class Tour:
             ),
             f"\n{self._say('to_end')}",
         ):
-            self._tell(line)
+            self._print_line(line)
 
     def _outcome(self, story: Story, differing: list[str]) -> Iterator[str]:
         """Yield the differences from the article or, if there are none, the awards it reports."""
@@ -137,11 +139,11 @@ class Tour:
     def _say(self, key: str, **facts: object) -> str:
         return self._wording.say(self._language, f"console.{key}", **facts)
 
-    def _tell(self, line: str) -> None:
-        self._heed()
+    def _print_line(self, line: str) -> None:
+        self._raise_if_stopped()
         self._echo(line)
 
-    def _heed(self, _act: str = "") -> None:
+    def _raise_if_stopped(self, _act: str = "") -> None:
         if self._is_stopped():
             raise Stopped
 

@@ -59,7 +59,7 @@ def find_unit(province: ProvinceFile, login: str) -> Unit:
     return found[0]
 
 
-def draw_paper(province: ProvinceFile, unit: Unit, paper: UnitPaper) -> bytes:
+def render_unit_paper(province: ProvinceFile, unit: Unit, paper: UnitPaper) -> bytes:
     """Render the paper as PDF. The same content gives the same bytes on the same day."""
     office = read_office(province.province.id)
     body = unit_body(unit, office)

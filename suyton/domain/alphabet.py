@@ -9,7 +9,7 @@ import re
 import unicodedata
 from functools import lru_cache
 
-from suyton.domain.names import without_courtesy, without_mark
+from suyton.domain.names import strip_namesake_suffix, without_courtesy
 
 _VARIANTS = {"\u0306": "1", "\u0302": "2", "\u031b": "3"}
 """Breve, circumflex and horn make other letters: ă comes after a, â after ă, ơ after ô."""
@@ -17,18 +17,18 @@ _TONES = {"\u0300": "1", "\u0309": "2", "\u0303": "3", "\u0301": "4", "\u0323": 
 
 
 @lru_cache(maxsize=10_000)
-def place_in_alphabet(name: str, *, is_person: bool = False) -> str:
+def vietnamese_sort_key(name: str, *, is_person: bool = False) -> str:
     """Return a name's sort key. People sort by given name, which is the last word."""
     called = unicodedata.normalize("NFC", name).casefold()
     if is_person:
-        called = without_courtesy(without_mark(called))
+        called = without_courtesy(strip_namesake_suffix(called))
     words = re.findall(r"[^\W_]+", called)
     if is_person:
         words = words[-1:] + words[:-1]
-    return "".join(map(_place, words))
+    return "".join(map(_word_sort_key, words))
 
 
-def _place(word: str) -> str:
+def _word_sort_key(word: str) -> str:
     """Return a word's sort key: its letters, then its tone. A prefix sorts first."""
     letters: list[str] = []
     tone = "0"
@@ -38,11 +38,11 @@ def _place(word: str) -> str:
         elif char in _TONES:
             tone = _TONES[char]
         elif not unicodedata.combining(char):
-            letters.append(_two_signs(char))
+            letters.append(_char_sort_key(char))
     return "".join(letters) + "0" + tone
 
 
-def _two_signs(char: str) -> str:
+def _char_sort_key(char: str) -> str:
     """Return a two-character sort key: digits first, then a to z, then other letters."""
     if "a" <= char <= "z":
         return f"{char}0"

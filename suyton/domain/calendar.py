@@ -19,7 +19,7 @@ def end_of(day: date) -> datetime:
     return datetime.combine(day, time.max, HANOI)
 
 
-def day_in_words(on: date) -> str:
+def format_official_date(on: date) -> str:
     """Format a date as ``ngày 05 tháng 01 năm 2024`` (Decree 30/2020/NĐ-CP, Annex I, II.4)."""
     month = f"{on.month:02}" if on.month < 3 else str(on.month)
     return f"ngày {on.day:02} tháng {month} năm {on.year}"
@@ -42,7 +42,7 @@ def working_days_after(start: datetime, days: int, rulebook: Rulebook) -> dateti
     The day of ``start`` is not counted (Civil Code 2015 Art. 147.2, from general knowledge,
     unconfirmed). ``days`` is at least 1.
     """
-    day = _count_off(start.astimezone(HANOI).date(), days, _DAY, rulebook)
+    day = _add_working_days(start.astimezone(HANOI).date(), days, _DAY, rulebook)
     return datetime.combine(day, CLOSE_OF_BUSINESS, HANOI).astimezone(UTC)
 
 
@@ -55,11 +55,11 @@ def days_after(start: datetime, days: int) -> datetime:
 def working_days_before(end: datetime, days: int, rulebook: Rulebook) -> datetime:
     """Return the same time of day ``days`` working days before ``end``, in UTC."""
     local = end.astimezone(HANOI)
-    day = _count_off(local.date(), days, -_DAY, rulebook)
+    day = _add_working_days(local.date(), days, -_DAY, rulebook)
     return datetime.combine(day, local.time(), HANOI).astimezone(UTC)
 
 
-def _count_off(day: date, days: int, stride: timedelta, rulebook: Rulebook) -> date:
+def _add_working_days(day: date, days: int, stride: timedelta, rulebook: Rulebook) -> date:
     while days > 0:
         day += stride
         days -= is_working_day(day, rulebook)

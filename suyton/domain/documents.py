@@ -58,13 +58,13 @@ class DraftPaper(StrEnum):
 ALLOWED = ("txt", "rtf", "doc", "docx", "odt", "pdf", "csv", "xls", "xlsx", "ods", "png", "jpg")
 """File types that can be detected from their content, each by its usual extension."""
 
-NAME_LETTERS = 50
+MAX_NAME_LENGTH = 50
 
 UNUSED_MB = 500
 UNUSED_DAYS = 30
 """How long an upload that no case uses counts against the uploader's quota."""
 
-SENT_NAME_LETTERS = 150
+MAX_ORIGINAL_NAME_LENGTH = 150
 """Maximum characters of an original file name.
 
 Some file systems allow only 255 bytes, and accented letters take several.
@@ -85,8 +85,8 @@ MEDIA_TYPES = {
     "jpg": "image/jpeg",
 }
 
-_SAME = {"jpeg": "jpg", "jpe": "jpg", "jfif": "jpg"}
-_LONGEST_ENDING = 5
+_EXTENSION_ALIASES = {"jpeg": "jpg", "jpe": "jpg", "jfif": "jpg"}
+_MAX_EXTENSION_LENGTH = 5
 """A longer suffix after the last dot is part of the name, not an extension."""
 _NAMELESS = "tep"
 _DEVICES = frozenset(
@@ -100,7 +100,7 @@ class UploadRule:
     """A province's limits on uploads. ``name_letters`` is the longest name, extension included."""
 
     kinds: tuple[str, ...] = ALLOWED
-    name_letters: int = NAME_LETTERS
+    name_letters: int = MAX_NAME_LENGTH
     unused_mb: int = UNUSED_MB
     """How many megabytes one account may upload that no case uses yet."""
 
@@ -115,25 +115,25 @@ def is_scan(paper: str) -> bool:
     return paper in {"paper_original", "assignment_scan"}
 
 
-def kind_named(name: str) -> str:
+def get_file_extension(name: str) -> str:
     """Return a file name's normalized lower-case extension, or "" if it has none."""
     _, dot, ending = _without_folders(name).rpartition(".")
     ending = ending.strip().lower()
     # “Tờ trình số 15.2026” has no extension.
-    if not dot or not ending.isalnum() or ending.isdigit() or len(ending) > _LONGEST_ENDING:
+    if not dot or not ending.isalnum() or ending.isdigit() or len(ending) > _MAX_EXTENSION_LENGTH:
         return ""
-    return _SAME.get(ending, ending)
+    return _EXTENSION_ALIASES.get(ending, ending)
 
 
-def kept_name(given: str, kind: str, letters: int = NAME_LETTERS) -> str:
+def make_safe_file_name(given: str, kind: str, letters: int = MAX_NAME_LENGTH) -> str:
     """Return a safe ASCII file name of at most ``letters`` characters.
 
     Diacritics are removed (``Đề nghị.PDF`` becomes ``De-nghi.pdf``) and other special characters
     become hyphens. The extension is always ``kind``, so that the name cannot claim another type.
     """
     own = _without_folders(given)
-    stem = own.rpartition(".")[0] if kind_named(own) else own
-    stem = _plain(stem)[: letters - len(kind) - 1].rstrip("-")
+    stem = own.rpartition(".")[0] if get_file_extension(own) else own
+    stem = _slugify(stem)[: letters - len(kind) - 1].rstrip("-")
     if not stem or stem.lower() in _DEVICES:
         stem = f"{_NAMELESS}-{stem}".rstrip("-")
     return f"{stem}.{kind}"
@@ -148,12 +148,12 @@ def clean_name(name: str) -> str:
     own = _without_folders(unicodedata.normalize("NFC", name))
     cleaned = "".join(letter for letter in own if unicodedata.category(letter)[0] != "C").strip()
     stem, dot, ending = cleaned.rpartition(".")
-    if len(cleaned) <= SENT_NAME_LETTERS or not dot or len(ending) > 10:
-        return cleaned[:SENT_NAME_LETTERS]
-    return f"{stem[: SENT_NAME_LETTERS - len(ending) - 1]}.{ending}"
+    if len(cleaned) <= MAX_ORIGINAL_NAME_LENGTH or not dot or len(ending) > 10:
+        return cleaned[:MAX_ORIGINAL_NAME_LENGTH]
+    return f"{stem[: MAX_ORIGINAL_NAME_LENGTH - len(ending) - 1]}.{ending}"
 
 
-def name_to_give(name: str) -> str:
+def make_download_name(name: str) -> str:
     """Return a download file name that is safe to open with a double click.
 
     Names come from references and URLs, which anyone can forge: text uploaded as ``a.txt`` must not
@@ -162,14 +162,18 @@ def name_to_give(name: str) -> str:
     cleaned = clean_name(name)
     _, dot, ending = cleaned.rpartition(".")
     ending = ending.lower()
-    return cleaned if not dot or _SAME.get(ending, ending) in ALLOWED else f"{cleaned}.txt"
+    return (
+        cleaned
+        if not dot or _EXTENSION_ALIASES.get(ending, ending) in ALLOWED
+        else f"{cleaned}.txt"
+    )
 
 
 def _without_folders(name: str) -> str:
     return re.split(r"[\\/]", name)[-1]
 
 
-def _plain(text: str) -> str:
+def _slugify(text: str) -> str:
     """Return a slug: ASCII letters and digits, joined by single hyphens."""
     decomposed = unicodedata.normalize("NFKD", text.replace("đ", "d").replace("Đ", "D"))
     without_marks = "".join(char for char in decomposed if not unicodedata.combining(char))

@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError
 
-SILENCE = timedelta(seconds=60)
+BULK_HEARTBEAT_TIMEOUT = timedelta(seconds=60)
 """A bulk act without a heartbeat for this long is considered abandoned."""
 
 
@@ -52,9 +52,9 @@ class ManyActs:
         return tuple(one for one in self.case_ids if one not in self.results)
 
     def is_under_way(self, at: datetime) -> bool:
-        return self.ended_at is None and at - self.beat_at <= SILENCE
+        return self.ended_at is None and at - self.beat_at <= BULK_HEARTBEAT_TIMEOUT
 
-    def asks_the_same_as(self, other: "ManyActs") -> bool:
+    def is_same_request_as(self, other: "ManyActs") -> bool:
         """Return whether both are the same form, submitted twice."""
         # If the act creates its cases, the ids may differ on resubmission, so compare the files.
         asked, again = ((one.act, one.papers or one.case_ids) for one in (self, other))

@@ -48,7 +48,7 @@ _GIVING = (Role.ADMINISTRATOR, Role.PROCESS)
 """The system assigns the roles that an identity provider reports, and resets a password that nobody
 else can reset, see ``suyton access``.
 """
-PASSED_ON = (
+STAND_IN_ROLES = (
     Role.UNIT_OFFICER,
     Role.AGENCY_OFFICER,
     Role.STANDING_OFFICER,
@@ -59,11 +59,11 @@ PASSED_ON = (
 
 Personal ones never do: voting in the council, signing, auditing, managing accounts.
 """
-_ONESELF = (Role.ADMINISTRATOR, *PASSED_ON)
+_ONESELF = (Role.ADMINISTRATOR, *STAND_IN_ROLES)
 ABSENCE = "account:absence:entered"
 DISMISSED = "administrator:account:closed"
 APPOINTED = "administrator:office:given"
-SOLE = frozenset({Role.CHAIRMAN})
+SINGLE_HOLDER_ROLES = frozenset({Role.CHAIRMAN})
 """Offices that one person holds at a time."""
 
 # fmt: off
@@ -98,7 +98,7 @@ class Office:
     def __str__(self) -> str:
         return f"{self.role.value}/{self.scope_id}"
 
-    def is_of(self, one: Appointment) -> bool:
+    def matches_content(self, one: Appointment) -> bool:
         return (one.role, one.scope_id) == (self.role, self.scope_id)
 
 
@@ -285,8 +285,8 @@ class Relieve(OnPerson):
     act = PersonAct.RELIEVE
 
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        office = office_of(self.office)
-        if not any(office.is_of(one) for one in case.held(act.at)):
+        office = parse_office(self.office)
+        if not any(office.matches_content(one) for one in case.held(act.at)):
             raise errors.OfficeNotHeld(name=case.name)
         ends, end_facts = _end_after(self.last_day, act.at)
         return Change(_end_offices(case, ends, office), {"office": self.office, **end_facts})
@@ -382,7 +382,7 @@ class EnterAbsence(OnPerson):
                 self.substitute, replace(one, valid_from=first, valid_to=last, in_place_of=case.id)
             )
             for one in case.held(begins)
-            if one.role in PASSED_ON and not one.in_place_of
+            if one.role in STAND_IN_ROLES and not one.in_place_of
             for first, last in [(max(one.valid_from, begins), min(one.valid_to or ends, ends))]
             if first < last
         )
@@ -425,7 +425,7 @@ REQUESTS: tuple[type[OnPerson], ...] = (
 """The acts on an existing account."""
 
 
-def office_of(written: str) -> Office:
+def parse_office(written: str) -> Office:
     """Parse the output of ``str(office)``. Raise OfficeNotHeld for anything else."""
     role, _, scope_id = written.partition("/")
     if role not in set(Role) or not scope_id:
@@ -460,11 +460,11 @@ def _add_office(
     if last is not None and last < first:
         raise errors.PeriodReversed(first=first.isoformat(), last=last.isoformat())
     # Never backdate an office: that would contradict the audit log.
-    office, begins = office_of(written), max(midnight(first), at)
+    office, begins = parse_office(written), max(midnight(first), at)
     ends = None if last is None else midnight(last + _DAY)
     if ends is not None:
         check_future(ends, begins)
-    if any(office.is_of(one) and _overlap(one, begins, ends) for one in case.offices):
+    if any(office.matches_content(one) and _overlap(one, begins, ends) for one in case.offices):
         raise errors.OfficeHeld(name=case.name)
     given = Appointment(office.role, office.scope_id, begins, ends)
     facts = {"office": written, "begins_on": first.isoformat()}
@@ -490,7 +490,10 @@ def _end_offices(case: Person, at: datetime, office: Office | None = None) -> Pe
 
     Appointments that have not begun by then are removed.
     """
-    kept = (_cut(one, at) if office is None or office.is_of(one) else one for one in case.offices)
+    kept = (
+        _cut(one, at) if office is None or office.matches_content(one) else one
+        for one in case.offices
+    )
     return replace(
         case,
         offices=tuple(filter(None, kept)),
@@ -503,7 +506,10 @@ def _end_stand_ins(
 ) -> tuple[Substitute, ...]:
     """Return the substitutes, with those for ``office`` (or all) ended at ``at``."""
     cut = (
-        (one, _cut(one.held, at) if office is None or office.is_of(one.held) else one.held)
+        (
+            one,
+            _cut(one.held, at) if office is None or office.matches_content(one.held) else one.held,
+        )
         for one in stand_ins
     )
     return tuple(replace(one, held=held) for one, held in cut if held)

@@ -12,7 +12,7 @@ from enum import StrEnum
 from typing import Any, ClassVar, Generic, Protocol, TypeVar
 
 from suyton.domain import errors
-from suyton.domain.audit import ASKED, IN_PLACE_OF, Entry
+from suyton.domain.audit import IN_PLACE_OF, INPUT_HASH_FACT, Entry
 from suyton.domain.authority import PROCESS, Actor, Capacity, Role
 from suyton.domain.documents import DocumentReference
 
@@ -235,7 +235,7 @@ def make_entry(
     An act is done on behalf of the unit, bloc or body where the role is held, unless
     ``on_behalf_of`` names another (the Chairman, for whom a vice-chairman signs).
     """
-    noted = {ASKED: act.asked, IN_PLACE_OF: permit.capacity.in_place_of}
+    noted = {INPUT_HASH_FACT: act.asked, IN_PLACE_OF: permit.capacity.in_place_of}
     return Entry(
         chain=chain,
         key=act.key,

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Mapping
 
-from suyton.domain.names import spell_alike
+from suyton.domain.names import canonicalize_name
 from suyton.domain.rules.terms import Occupation
 
 SHORT_FORMS = {
@@ -52,16 +52,16 @@ _MARKS = re.compile('[“”"«»]|^danh hiệu |^đề nghị (?:tặng|xét) '
 _Y = re.compile("(?<=[bcdđghklmnpqrstvx])y(?=[\u0300\u0309\u0303\u0301\u0323]?\\b)")
 
 
-def spell_out(name: str) -> str:
+def canonicalize_award_name(name: str) -> str:
     """Return the canonical form of an award's or office's name, for comparison only."""
     words = _MARKS.sub("", name.strip().casefold()).replace("&", " và ").split()
-    return _Y.sub("i", spell_alike(" ".join(SHORT_FORMS.get(one, one) for one in words)))
+    return _Y.sub("i", canonicalize_name(" ".join(SHORT_FORMS.get(one, one) for one in words)))
 
 
-def spell_choices(known: Mapping[str, str]) -> dict[str, str]:
+def index_name_variants(known: Mapping[str, str]) -> dict[str, str]:
     """Map the canonical form of each ``known`` name, and of its aliases, to its code."""
     also = {other: code for code in known.values() for other in ALSO_CALLED.get(code, ())}
-    return {spell_out(words): code for words, code in (also | dict(known)).items()}
+    return {canonicalize_award_name(words): code for words, code in (also | dict(known)).items()}
 
 
 _LEADS = re.compile(

@@ -57,7 +57,7 @@ PROCEDURE: Procedure[SubscriptionAct, SubscriptionStage] = Procedure(
 )
 # fmt: on
 
-BOTH_KEYS = timedelta(days=7)
+KEY_ROTATION_OVERLAP = timedelta(days=7)
 """How long messages are also signed with the previous key, so that the receiver can switch."""
 
 RETRIES = (
@@ -73,7 +73,7 @@ RETRIES = (
 )
 """The delay after each failed delivery, as in Standard Webhooks: three days in all."""
 
-LONGEST_REST = RETRIES[-1]
+MAX_RETRY_AFTER = RETRIES[-1]
 """The longest ``Retry-After`` that is honoured."""
 
 
@@ -137,7 +137,7 @@ class Subscribe(OnSubscription):
     act = SubscriptionAct.SUBSCRIBE
 
     def on(self, case: Subscription, act: Act, rulebook: Rulebook) -> Change[Subscription]:
-        check_address(self.address)
+        check_webhook_url(self.address)
         after = replace(case, key=self.fresh_key)
         return Change(after, {"title": self.name, "address": self.address})
 
@@ -158,7 +158,7 @@ class ChangeKey(OnSubscription):
     act = SubscriptionAct.CHANGE_KEY
 
     def on(self, case: Subscription, act: Act, rulebook: Rulebook) -> Change[Subscription]:
-        until = act.at + BOTH_KEYS
+        until = act.at + KEY_ROTATION_OVERLAP
         after = replace(case, key=self.fresh_key, key_before=case.key, both_until=until)
         return Change(after, {"until": until.isoformat()})
 
@@ -188,7 +188,7 @@ def enter_answer(case: Subscription, act: SubscriptionAct, at: datetime) -> Step
     return make_step(case, case, permission, Act(f"{act}:{case.revision}", PROCESS, at), {})
 
 
-def check_address(address: str) -> None:
+def check_webhook_url(address: str) -> None:
     """Raise AddressUnfit unless this is a valid HTTP(S) URL without credentials."""
     try:
         parts = urlsplit(address)

@@ -8,9 +8,9 @@ border are taken from Art. 104 and are unconfirmed.
 from dataclasses import asdict
 from datetime import date
 
-from suyton.domain.calendar import day_in_words
+from suyton.domain.calendar import format_official_date
 from suyton.domain.decision.decision import Decision, Recipient
-from suyton.domain.names import without_mark
+from suyton.domain.names import strip_namesake_suffix
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import SubjectKind
 from suyton.papers.award_names import award_facts, award_name, award_verb
@@ -33,7 +33,7 @@ def certificates_of(
         "authority": office.authority,
         "province": office.province,
         "award": award_facts(award, decision.standing),
-        "decision": {"number": decision.number, "dated": day_in_words(on)},
+        "decision": {"number": decision.number, "dated": format_official_date(on)},
         "dated": office.dated(on),
         "posts": posts(decision, office),
         "signer": decision.signer_name,
@@ -56,5 +56,5 @@ def certificates_of(
 def _name_alone(one: Recipient) -> str:
     """Return the recipient's name without the mark that distinguishes namesakes."""
     is_person = one.subject_kind is SubjectKind.INDIVIDUAL
-    name = without_mark(one.honoured_name) if is_person else one.honoured_name
+    name = strip_namesake_suffix(one.honoured_name) if is_person else one.honoured_name
     return one.particulars.name(name)

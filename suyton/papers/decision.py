@@ -8,9 +8,9 @@ from collections.abc import Mapping, Sequence
 from datetime import date
 from unicodedata import normalize
 
-from suyton.domain.calendar import day_in_words
+from suyton.domain.calendar import format_official_date
 from suyton.domain.decision.decision import CorrectedDetails, Decision, DecisionKind, Recipient
-from suyton.domain.decision.issue import day_of
+from suyton.domain.decision.issue import decision_date
 from suyton.domain.decision.prints import print_url
 from suyton.domain.documents import DocumentKind
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -64,10 +64,10 @@ def subject_of_cancellation(issued: Decision, award: AwardRule) -> str:
 
 
 def _cite(issued: Decision) -> str:
-    return f"Quyết định số {issued.number} {day_in_words(day_of(issued))}"
+    return f"Quyết định số {issued.number} {format_official_date(decision_date(issued))}"
 
 
-def content_of(
+def build_decision_content(
     decision: Decision,
     office: IssuingOffice,
     rulebook: Rulebook,
@@ -84,7 +84,7 @@ def content_of(
     content = _issued_by(decision, office, on) | _describe_award(decision, office, rulebook)
     content["refers_to"] = {
         "number": decision.refers_to_number,
-        "dated": day_in_words(refers_on) if refers_on else "",
+        "dated": format_official_date(refers_on) if refers_on else "",
     }
     return KINDS[decision.kind], content | _footer(decision, address)
 
@@ -110,7 +110,7 @@ def _issued_by(decision: Decision, office: IssuingOffice, on: date) -> Content:
             "by": office.standing.led_by,
             "paper": decision.proposal,
         },
-        "effective": day_in_words(decision.effective_on) if decision.effective_on else "",
+        "effective": format_official_date(decision.effective_on) if decision.effective_on else "",
         "carried_out_by": list(office.carried_out_by),
         "copies_to": list(decision.copies_to or _usual_copies(decision, office)),
         "signatures": [
@@ -143,7 +143,9 @@ def _describe_award(decision: Decision, office: IssuingOffice, rulebook: Ruleboo
             for one in standing
         ],
         **(
-            {"corrects": _tell_corrected(standing)} if decision.kind is DecisionKind.CORRECT else {}
+            {"corrects": _name_what_is_corrected(standing)}
+            if decision.kind is DecisionKind.CORRECT
+            else {}
         ),
         "listed": len(standing) <= office.listed_up_to,
         "money": _money(decision),
@@ -152,7 +154,7 @@ def _describe_award(decision: Decision, office: IssuingOffice, rulebook: Ruleboo
     }
 
 
-def _tell_corrected(standing: Sequence[Recipient]) -> str:
+def _name_what_is_corrected(standing: Sequence[Recipient]) -> str:
     """Return the Vietnamese word for what a correction changes: details or names."""
     return "thông tin" if any(map(correction_facts, standing)) else "tên"
 

@@ -13,7 +13,7 @@ from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.organisation import Unit
 from suyton.papers.certificate import certificates_of
-from suyton.papers.decision import content_of
+from suyton.papers.decision import build_decision_content
 from suyton.papers.flag_order import flag_order_of
 from suyton.papers.money_table import money_table_of
 from suyton.papers.office import IssuingOffice
@@ -34,7 +34,7 @@ SAMPLED = (
 """The kinds that have a sample. The first three together show all of an office's details."""
 
 
-def sample_said(
+def build_sample_content(
     kind: DocumentKind, office: IssuingOffice, rulebook: Rulebook, on: date, terms: TermLookup
 ) -> Content:
     """Build the content of a sample paper about fictitious people."""
@@ -45,7 +45,7 @@ def sample_said(
             nomination = replace(sample_nomination(rulebook), proposed_at=at)
             return submission_letter(nomination, UNIT, _award(rulebook), office, terms)
         case DocumentKind.DECISION:
-            return content_of(decision, office, rulebook, on)[1]
+            return build_decision_content(decision, office, rulebook, on)[1]
         case DocumentKind.MONEY_TABLE:
             return money_table_of(decision, office, rulebook, on, on)
         case DocumentKind.FLAG_ORDER_SHEET:

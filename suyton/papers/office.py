@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field, replace
 from datetime import date
 
-from suyton.domain.calendar import day_in_words
+from suyton.domain.calendar import format_official_date
 from suyton.domain.decision.decision import GOLDEN_BOOK, DecisionKind
 from suyton.domain.errors import BasesMissing, PeriodReversed, SymbolFaulty
 from suyton.domain.units.organisation import Province
@@ -177,7 +177,7 @@ class IssuingOffice:
 
     def dated(self, on: date) -> str:
         """Format place and date. Days below 10 and months 1 and 2 get a leading zero."""
-        return f"{self.place}, {day_in_words(on)}"
+        return f"{self.place}, {format_official_date(on)}"
 
     def check(self, on: date) -> None:
         """Validate the details that every paper needs, wherever they were entered.
@@ -227,7 +227,7 @@ class IssuingOffice:
             copies_to=self.copies_to,
         )
 
-    def saying(self, own: OwnOffice) -> "IssuingOffice":
+    def with_overrides(self, own: OwnOffice) -> "IssuingOffice":
         """Return the office with the province's overrides applied.
 
         If the standing body is renamed, the texts that mention it are updated too.
@@ -286,7 +286,7 @@ class IssuingOffice:
             "body": list(body.lines),
             "symbol": symbol or (f"{kind}-{body.symbol}" if kind else ""),
             "place": place,
-            "dated": f"{place}, {day_in_words(on)}" if on else "",
+            "dated": f"{place}, {format_official_date(on)}" if on else "",
             **more,
         }
 
@@ -297,7 +297,7 @@ def head_of_body(name: str) -> str:
     return next(posts, "Thủ trưởng")
 
 
-def named_after(province: Province, model: IssuingOffice) -> IssuingOffice:
+def derive_office(province: Province, model: IssuingOffice) -> IssuingOffice:
     """Derive the office of a province that has no file: standard names, the rest from ``model``."""
     written = next((one for one in KINDS if province.name.lower().startswith(one)), "")
     kind, place = written or "tỉnh", province.name[len(written) :].strip()

@@ -6,7 +6,7 @@ Source: Law 06/2022/QH15 Art. 90.4 (the council advises), Art. 79.4 (the Chairma
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from suyton.domain.calendar import HANOI, day_in_words
+from suyton.domain.calendar import HANOI, format_official_date
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.sitting.minutes import minutes_of
 from suyton.domain.sitting.state import Sitting
@@ -39,7 +39,7 @@ def submission_to_chairman(
     on = sitting.stage_since.astimezone(HANOI).date()
     subject = "Về việc đề nghị khen thưởng theo kết quả họp Hội đồng Thi đua - Khen thưởng"
     return {
-        "title": f"Tờ trình {subject[0].lower()}{subject[1:]}, {day_in_words(on)}",
+        "title": f"Tờ trình {subject[0].lower()}{subject[1:]}, {format_official_date(on)}",
         "letterhead": office.letterhead(office.standing, "TTr"),
         "heading": {"kind": "TỜ TRÌNH", "subject": subject},
         "addressees": [f"Chủ tịch {office.committee.name}"],
@@ -47,7 +47,7 @@ def submission_to_chairman(
         "standing": office.standing.name,
         "council": sitting.council_name,
         "body": sitting.body.value,
-        "held": day_in_words(sitting.meets_at.astimezone(HANOI).date()),
+        "held": format_official_date(sitting.meets_at.astimezone(HANOI).date()),
         "counts": [
             {"kind": terms("subject_kind", kind.value), "count": two_digits(count)}
             for kind in SubjectKind

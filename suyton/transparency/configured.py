@@ -9,7 +9,7 @@ from suyton.transparency.tree import ProofFault
 from suyton.transparency.witnesses import LogKeys, Witness
 
 
-def log_keys_of(settings: Settings) -> LogKeys | None:
+def load_log_keys(settings: Settings) -> LogKeys | None:
     """Load the key and witnesses, or return None if no key is set. Raises SettingsFault."""
     if settings.log_key_file is None:
         return None
@@ -34,7 +34,7 @@ def new_key(file: Path, name: str) -> Verifier:
     """Create an owner-only key file and return the public key. Raises SettingsFault."""
     try:
         key = SigningKey.new(name, LOG)
-        secret_file.begin(file, f"{key.written()}\n")
+        secret_file.create_private_file(file, f"{key.written()}\n")
     except FileExistsError as error:
         raise SettingsFault(f"{file} is there already; nothing was changed.") from error
     except (OSError, ProofFault) as error:

@@ -3,7 +3,7 @@
 import re
 
 from suyton.transparency.tree import TILE, Hashes, ProofFault, ReadTile
-from suyton.transparency.web import ask
+from suyton.transparency.web import send_http_request
 
 HASH_BYTES = 32
 
@@ -30,9 +30,9 @@ def read_path(path: str) -> tuple[int, int, int]:
     return tile
 
 
-def fetch_address(url: str) -> bytes:
+def fetch_url(url: str) -> bytes:
     """Return the body of a GET request. Raises OSError unless the status is 200."""
-    status, body = ask("GET", url)
+    status, body = send_http_request("GET", url)
     if status != 200:
         raise OSError(f"{url} answers with {status}")
     return body
@@ -42,7 +42,7 @@ def tiles_at(url: str) -> ReadTile:
     """Return a function that fetches tiles from the log at this URL."""
 
     def read(level: int, index: int, width: int) -> Hashes:
-        body = fetch_address(f"{url}/tile/{path_of(level, index, width)}")
+        body = fetch_url(f"{url}/tile/{path_of(level, index, width)}")
         if len(body) != width * HASH_BYTES:
             raise ProofFault("a tile of the log has another length than it should")
         return [body[start : start + HASH_BYTES] for start in range(0, len(body), HASH_BYTES)]

@@ -17,7 +17,7 @@ TILE = 1 << TILE_LEVELS
 ReadTile = Callable[[int, int, int], Hashes]
 """``(level, index, width)``: the first ``width`` hashes of a tile."""
 
-NOTHING = hashlib.sha256().digest()
+EMPTY_ROOT = hashlib.sha256().digest()
 """The root of a tree without leaves."""
 
 
@@ -25,12 +25,12 @@ class ProofFault(Exception):
     """A proof, note or key is malformed or fails verification; the message says why."""
 
 
-def of_leaf(record: bytes) -> bytes:
+def hash_leaf(record: bytes) -> bytes:
     """Hash a leaf."""
     return hashlib.sha256(b"\x00" + record).digest()
 
 
-def of_node(left: bytes, right: bytes) -> bytes:
+def hash_node(left: bytes, right: bytes) -> bytes:
     """Hash two sibling nodes into their parent."""
     return hashlib.sha256(b"\x01" + left + right).digest()
 
@@ -38,7 +38,7 @@ def of_node(left: bytes, right: bytes) -> bytes:
 def fold_hashes(hashes: Hashes) -> bytes:
     """Return the root of a full subtree. The number of hashes must be a power of two."""
     while len(hashes) > 1:
-        hashes = [of_node(*hashes[one : one + 2]) for one in range(0, len(hashes), 2)]
+        hashes = [hash_node(*hashes[one : one + 2]) for one in range(0, len(hashes), 2)]
     return hashes[0]
 
 
@@ -55,7 +55,7 @@ class Tree:
         self._tile = lru_cache(read_tile)
 
     def root(self) -> bytes:
-        return self._range(0, self.size) if self.size else NOTHING
+        return self._range(0, self.size) if self.size else EMPTY_ROOT
 
     def inclusion(self, index: int) -> list[bytes]:
         """Prove that the leaf ``index`` (from 0) is in this tree: RFC 6962, 2.1.1."""
@@ -91,7 +91,7 @@ class Tree:
         if end - start == 1 << height:
             return self._full(height, start >> height)
         middle = start + _split(end - start)
-        return of_node(self._range(start, middle), self._range(middle, end))
+        return hash_node(self._range(start, middle), self._range(middle, end))
 
     def _full(self, height: int, index: int) -> bytes:
         """Return the hash of the ``index``-th full subtree of 2**height leaves."""
@@ -116,14 +116,14 @@ class StreamedTree:
         """Append a leaf hash."""
         beside = self.size
         while beside & 1:
-            leaf, beside = of_node(self._full.pop(), leaf), beside >> 1
+            leaf, beside = hash_node(self._full.pop(), leaf), beside >> 1
         self._full.append(leaf)
         self.size += 1
 
     def root(self) -> bytes:
         if not self._full:
-            return NOTHING
-        return reduce(lambda right, left: of_node(left, right), reversed(self._full))
+            return EMPTY_ROOT
+        return reduce(lambda right, left: hash_node(left, right), reversed(self._full))
 
 
 def check_inclusion(leaf: bytes, index: int, size: int, path: Hashes, root: bytes) -> None:
@@ -141,8 +141,8 @@ def _climb_path(leaf: bytes, index: int, size: int, path: Hashes) -> bytes:
         raise ProofFault("the proof has another length than the tree")
     split = _split(size)
     if index < split:
-        return of_node(_climb_path(leaf, index, split, path[:-1]), path[-1])
-    return of_node(path[-1], _climb_path(leaf, index - split, size - split, path[:-1]))
+        return hash_node(_climb_path(leaf, index, split, path[:-1]), path[-1])
+    return hash_node(path[-1], _climb_path(leaf, index - split, size - split, path[:-1]))
 
 
 def check_consistency(old_size: int, old_root: bytes, size: int, root: bytes, path: Hashes) -> None:
@@ -150,7 +150,7 @@ def check_consistency(old_size: int, old_root: bytes, size: int, root: bytes, pa
     if not 0 <= old_size <= size:
         raise ProofFault(f"a tree of {size} leaves does not follow one of {old_size}")
     if old_size in (0, size):
-        is_false = old_size == 0 and old_root != NOTHING
+        is_false = old_size == 0 and old_root != EMPTY_ROOT
         if path or is_false or (old_size == size and old_root != root):
             raise ProofFault("the same number of leaves comes to another root")
         return
@@ -169,9 +169,9 @@ def _rebuilt(old: int, size: int, path: Hashes, known: bytes | None) -> tuple[by
     split, sibling = _split(size), path[-1]
     if old <= split:
         before, after = _rebuilt(old, split, path[:-1], known)
-        return before, of_node(after, sibling)
+        return before, hash_node(after, sibling)
     before, after = _rebuilt(old - split, size - split, path[:-1], None)
-    return of_node(sibling, before), of_node(sibling, after)
+    return hash_node(sibling, before), hash_node(sibling, after)
 
 
 def _split(size: int) -> int:

@@ -12,7 +12,7 @@ MOST_BYTES = 256 * 1024
 """The most bytes read of a response. A tile has 8 KB, and a checkpoint less than 64 KB."""
 
 
-def check_address(url: str) -> str:
+def check_http_url(url: str) -> str:
     """Return the URL without a trailing slash. Raises ProofFault unless it is HTTP(S)."""
     parts = urlsplit(url)
     if parts.scheme not in ("http", "https") or not parts.hostname:
@@ -20,7 +20,9 @@ def check_address(url: str) -> str:
     return url.rstrip("/")
 
 
-def ask(method: str, address: str, body: str = "", seconds: float = SECONDS) -> tuple[int, bytes]:
+def send_http_request(
+    method: str, address: str, body: str = "", seconds: float = SECONDS
+) -> tuple[int, bytes]:
     """Send an HTTP request and return the status and body. Raises OSError on failure."""
     parts = urlsplit(address)
     kind = http.client.HTTPSConnection if parts.scheme == "https" else http.client.HTTPConnection

@@ -21,7 +21,7 @@ from suyton.transparency.notes import (
     number,
 )
 from suyton.transparency.tree import ProofFault, Tree
-from suyton.transparency.web import ask, check_address
+from suyton.transparency.web import check_http_url, send_http_request
 
 SECONDS = 3.0
 """The timeout per request. An act may be waiting, and a checkpoint is valid without a witness."""
@@ -40,7 +40,7 @@ class Witness:
     def read(cls, written: str) -> Self:
         """Read a witness from ``name+id+key=https://…``. Raises ProofFault."""
         end = written.find("=http")  # a base64 key may also end with "="
-        found = cls(Verifier.read(written[:end]), check_address(written[end + 1 :]))
+        found = cls(Verifier.read(written[:end]), check_http_url(written[end + 1 :]))
         if found.key.kind == LOG:
             raise ProofFault(f"the key of {found.key.name} is no witness's")
         return found
@@ -72,7 +72,9 @@ class Witness:
             raise ProofFault(f"it has seen {since} entries: this log was put back")
         path = hash_lines(tree.consistency(since))
         request_body = f"old {since}\n{path}\n{checkpoint}"
-        status, body = ask("POST", f"{self.address}/add-checkpoint", request_body, SECONDS)
+        status, body = send_http_request(
+            "POST", f"{self.address}/add-checkpoint", request_body, SECONDS
+        )
         return status, body.decode()
 
 

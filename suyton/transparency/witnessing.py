@@ -23,8 +23,8 @@ from suyton.transparency.notes import (
     number,
     read_hashes,
 )
-from suyton.transparency.tiles import fetch_address, tiles_at
-from suyton.transparency.tree import NOTHING, Hashes, ProofFault, Tree, check_consistency
+from suyton.transparency.tiles import fetch_url, tiles_at
+from suyton.transparency.tree import EMPTY_ROOT, Hashes, ProofFault, Tree, check_consistency
 
 
 @dataclass(frozen=True)
@@ -36,16 +36,16 @@ class WitnessResponse:
     kind: str = "text/plain; charset=utf-8"
 
 
-class WitnessBook:
+class WitnessState:
     """A witness's state: its key, the logs that it follows, and their last checkpoints."""
 
     def __init__(self, file: Path, key: SigningKey) -> None:
         self._file = file
         self._key = key
         self._logs: set[Verifier] = set()
-        self._seen: dict[str, Checkpoint] = {}
+        self._run_preview: dict[str, Checkpoint] = {}
         """Keyed by the log's name, which outlives its keys."""
-        self._one_at_a_time = threading.Lock()
+        self._lock = threading.Lock()
 
     @classmethod
     def open(cls, file: Path, name: str = "", follow: Iterable[str] = ()) -> Self:
@@ -63,7 +63,7 @@ class WitnessBook:
         if wrong := next((one for one in witness._logs if one.kind != LOG), None):
             raise ProofFault(f"the key of {wrong.name} is no log's")
         seen = map(Checkpoint.read, stored["seen"])
-        witness._seen = {checkpoint.origin: checkpoint for checkpoint in seen}
+        witness._run_preview = {checkpoint.origin: checkpoint for checkpoint in seen}
         witness._keep()
         return witness
 
@@ -71,7 +71,7 @@ class WitnessBook:
         stored = {
             "key": self._key.written(),
             "logs": sorted(map(str, self._logs)),
-            "seen": list(map(str, self._seen.values())),
+            "seen": list(map(str, self._run_preview.values())),
         }
         secret_file.replace(self._file, json.dumps(stored, ensure_ascii=False, indent=1))
 
@@ -82,11 +82,11 @@ class WitnessBook:
 
     def last(self, origin: str) -> Checkpoint | None:
         """Return the checkpoint of a log that the witness saw last, signed by both."""
-        return self._seen.get(origin)
+        return self._run_preview.get(origin)
 
     def shown(self, origin_hash: str) -> WitnessResponse:
         """Respond with the last checkpoint of the log whose name has this SHA-256."""
-        for origin, checkpoint in self._seen.items():
+        for origin, checkpoint in self._run_preview.items():
             if sha256(origin.encode()).hexdigest() == origin_hash:
                 return WitnessResponse(200, str(checkpoint))
         return WitnessResponse(404, "nothing was seen of such a log\n")
@@ -100,7 +100,7 @@ class WitnessBook:
             checkpoint = Checkpoint.read(note)
         except ProofFault as error:
             return WitnessResponse(400, f"{error}\n")
-        with self._one_at_a_time:
+        with self._lock:
             return self._answer(checkpoint, since, hashes)
 
     def _answer(self, checkpoint: Checkpoint, since: int, path: Hashes) -> WitnessResponse:
@@ -116,7 +116,7 @@ class WitnessBook:
         if since > checkpoint.size:
             return WitnessResponse(400, "the old size is above the new one\n")
         last = self.last(checkpoint.origin)
-        size, root = (last.size, last.root) if last else (0, NOTHING)
+        size, root = (last.size, last.root) if last else (0, EMPTY_ROOT)
         if since != size:
             return WitnessResponse(409, f"{size}\n", "text/x.tlog.size")
         try:
@@ -125,7 +125,7 @@ class WitnessBook:
             return WitnessResponse(422, f"{error}\n")
         cosignature = self._key.sign(checkpoint.note.text, datetime.now(UTC))
         by_log = (one for one in checkpoint.note.signatures if any(map(one.is_by, logs)))
-        self._seen[checkpoint.origin] = checkpoint.signed_by((*by_log, cosignature))
+        self._run_preview[checkpoint.origin] = checkpoint.signed_by((*by_log, cosignature))
         self._keep()
         return WitnessResponse(200, str(cosignature))
 
@@ -136,7 +136,7 @@ class WitnessBook:
             ProofFault: it does not extend the last checkpoint, or the log is not followed.
             OSError: the log is unreachable.
         """
-        checkpoint = Checkpoint.read(fetch_address(f"{address}/checkpoint").decode())
+        checkpoint = Checkpoint.read(fetch_url(f"{address}/checkpoint").decode())
         last = self.last(checkpoint.origin)
         since = last.size if last else 0
         if since > checkpoint.size:
@@ -145,4 +145,4 @@ class WitnessBook:
         answer = self.add_checkpoint(f"old {since}\n{hash_lines(path)}\n{checkpoint}")
         if answer.status != 200:
             raise ProofFault(answer.body.strip())
-        return self._seen[checkpoint.origin]
+        return self._run_preview[checkpoint.origin]

@@ -6,13 +6,15 @@ from suyton.wording.figures import Language
 from suyton.wording.wording import Wording
 
 
-def finding_said(wording: Wording, language: Language, found: CountFinding) -> str:
+def format_count_finding(wording: Wording, language: Language, found: CountFinding) -> str:
     """Format the result of one check of a count."""
     outcome = "holds" if found.holds else "fails"
     return wording.say(language, f"count.{outcome}.{found.code}", **found.facts)
 
 
-def arithmetic_said(wording: Wording, language: Language, ballot: Ballot, line: TallyLine) -> str:
+def format_vote_arithmetic(
+    wording: Wording, language: Language, ballot: Ballot, line: TallyLine
+) -> str:
     """Format how a candidate's votes add up to the electorate, the threshold and the result."""
     facts: dict[str, object] = {
         "uncast": ballot.electorate - line.yes - line.no - line.abstain - line.recused,
@@ -26,11 +28,13 @@ def arithmetic_said(wording: Wording, language: Language, ballot: Ballot, line: 
     return wording.say(language, "count.arithmetic_recused", **_figures(line), **facts)
 
 
-def line_said(wording: Wording, language: Language, ballot: Ballot, line: CountedLine) -> str:
+def format_counted_line(
+    wording: Wording, language: Language, ballot: Ballot, line: CountedLine
+) -> str:
     """Format a candidate's votes, showing published and recounted totals if they differ."""
     named = {"name": line.counted.unit_name, "award": line.counted.award_id}
     if line.holds:
-        arithmetic = arithmetic_said(wording, language, ballot, line.counted)
+        arithmetic = format_vote_arithmetic(wording, language, ballot, line.counted)
         return wording.say(language, "count.line", **named, arithmetic=arithmetic)
     totals = {
         whose: wording.say(language, "count.figures", **_figures(one))

@@ -5,7 +5,7 @@ from suyton.wording.figures import Language
 from suyton.wording.wording import Wording
 
 
-def provision_said(wording: Wording, language: Language, one: Stated) -> str:
+def format_provision(wording: Wording, language: Language, one: Stated) -> str:
     """Format a provision's value, with the name of its ground and the required papers."""
     words = wording.say(language, f"provision.{one.code}", **dict(one.facts))
     papers = ", ".join(wording.term(language, "paper", kind) for kind in one.papers)

@@ -17,7 +17,7 @@ _FACTS = {"": "(?P<{}>.*)", "pack": r"(?P<{}>[\w-]+)\S*", "day": r"(?P<{}>\d\d/\
 """The pattern of each kind of placeholder; of an edition, only the pack is captured."""
 
 
-def _form(text: str) -> re.Pattern[str]:
+def _compile_template(text: str) -> re.Pattern[str]:
     """Compile a message template into a regular expression that captures its placeholders."""
     parts = (
         re.escape(before) + (_FACTS.get(name, _FACTS[""]).format(name) if name else "")
@@ -26,10 +26,13 @@ def _form(text: str) -> re.Pattern[str]:
     return re.compile("".join(parts), re.DOTALL)
 
 
-_FORMS = {code: _form(text) for code, text in {**incidents.KEPT, **choice.KEPT}.items()}
+_FORMS = {
+    code: _compile_template(text)
+    for code, text in {**incidents.STORED_REASONS, **choice.KEPT}.items()
+}
 
 
-def known_again(written: str) -> tuple[str, Mapping[str, str]] | None:
+def match_service_text(written: str) -> tuple[str, Mapping[str, str]] | None:
     """Return the code and facts of a text that the service wrote; None for any other text."""
     for code, pattern in _FORMS.items():
         if found := pattern.fullmatch(written):

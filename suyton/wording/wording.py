@@ -30,7 +30,7 @@ from suyton.wording.figures import (
     shown_number,
     shown_time,
 )
-from suyton.wording.retelling import known_again
+from suyton.wording.retelling import match_service_text
 
 LANGUAGES: tuple[Language, ...] = ("vi", "en")
 """Vietnamese comes first because it is the default."""
@@ -106,10 +106,10 @@ class _Speaker(string.Formatter):
         self._language = language
 
     def get_field(self, name: str, args: Sequence[Any], facts: Mapping[str, Any]) -> Any:
-        return facts.get(name, _Lacking("{" + name + "}")), name
+        return facts.get(name, _MissingFact("{" + name + "}")), name
 
     def format_field(self, value: Any, vocabulary: str) -> str:
-        if vocabulary == "" or isinstance(value, _Lacking):
+        if vocabulary == "" or isinstance(value, _MissingFact):
             return str(value)
         if "|" in vocabulary:
             one, many = vocabulary.split("|")
@@ -123,7 +123,7 @@ class _Speaker(string.Formatter):
         if vocabulary == "cited":
             return self._phrases.sub(lambda found: self._terms[f"{_CITED}{found[0]}"], str(value))
         if vocabulary in _WRITTEN:
-            return self._written(value, vocabulary)
+            return self._format_number_or_date(value, vocabulary)
         if vocabulary == "share":
             bound = "more_than" if str(value).startswith(">") else "at_least"
             return f"{self._terms[f'share.{bound}']} {str(value).removeprefix('>')}"
@@ -140,10 +140,10 @@ class _Speaker(string.Formatter):
         return re.compile(rf"\b(?:{'|'.join(longest_first)})\b")
 
     def _retold(self, written: str) -> str:
-        found = known_again(written)
+        found = match_service_text(written)
         return self.vformat(self._terms[f"retold.{found[0]}"], (), found[1]) if found else written
 
-    def _written(self, value: Any, how: str) -> str:
+    def _format_number_or_date(self, value: Any, how: str) -> str:
         """Format a number, date or time, given as a value or text; return other text as it is."""
         if how in {"number", "amount"}:
             if isinstance(value, str) and not _FIGURE.fullmatch(value):
@@ -176,7 +176,7 @@ _SMALL_INSIDE = re.compile(
 _CITED = "citation."
 
 
-class _Lacking(str):
+class _MissingFact(str):
     """Marks the placeholder of a fact that was not given."""
 
 
@@ -185,12 +185,12 @@ def read_sentences(language: Language) -> Iterator[tuple[str, str]]:
     folder = files("suyton.wording") / language
     for file in sorted(folder.iterdir(), key=lambda entry: entry.name):
         if file.name.endswith(".toml"):
-            yield from _flat("", tomllib.loads(file.read_text(encoding="utf-8")))
+            yield from _flatten_table("", tomllib.loads(file.read_text(encoding="utf-8")))
 
 
-def _flat(prefix: str, table: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def _flatten_table(prefix: str, table: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
     for key, value in table.items():
         if isinstance(value, dict):
-            yield from _flat(f"{prefix}{key}.", value)
+            yield from _flatten_table(f"{prefix}{key}.", value)
         else:
             yield prefix + key, str(value)

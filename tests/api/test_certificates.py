@@ -139,14 +139,14 @@ async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(
         issued = online.issue("Người ký mới")
         await enter(keeper, online.authority.own.der)
         await keeper.do("/certificates", {"holder": "chu-tich", "certificate": _pem(issued)}, 201)
-        await refresher.take_turn()
+        await refresher.run_once()
         assert await keeper.read(status) == {"is_fetching": False, "sources": []}
         assert (online.asked, await find_problem(keeper, issued)) == ([], "list_missing")
 
         receipt = await keeper.do_twice(switch, {"is_fetching": True})
         assert receipt["tag"] == "administrator:revocations:set"
         for _ in range(2):  # the second finds nothing due
-            await refresher.take_turn()
+            await refresher.run_once()
         sources = (await keeper.read(status))["sources"]
         assert [(one["kind"], one["failure"]) for one in sources] == [("crl", None), ("ocsp", None)]
         assert await find_problem(keeper, issued) is None
@@ -160,5 +160,5 @@ async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(
         for is_fetching, asked in ((True, ["/crl", "/ocsp"]), (False, [])):
             online.asked.clear()
             await keeper.do(switch, {"is_fetching": is_fetching})
-            await refresher.take_turn()
+            await refresher.run_once()
             assert sorted(online.asked) == asked

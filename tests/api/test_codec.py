@@ -13,9 +13,9 @@ from google.protobuf.json_format import MessageToDict
 from temporalio.api.common.v1 import Payload, Payloads
 
 from suyton.adapters.payloads.codec import AesGcmCodec
-from suyton.adapters.payloads.keys import PayloadKeys, new_file
+from suyton.adapters.payloads.keys import PayloadKeys, create_key_file
 from suyton.adapters.persistence.database import Database
-from suyton.domain.ballot.ballot import TELLS_VOTE, Choice
+from suyton.domain.ballot.ballot import REVEALS_VOTE, Choice
 from suyton.domain.documents import DocumentReference
 from suyton.domain.sitting.requests import REQUESTS, GiveOpinion, RecordOpinion
 from suyton.domain.sitting.state import Opinion
@@ -32,7 +32,7 @@ SECRET = "Thiếu chữ ký"
 
 
 def keys_in(folder: Path, name: str) -> PayloadKeys:
-    new_file(folder / name)
+    create_key_file(folder / name)
     return PayloadKeys.read(folder / name)
 
 
@@ -109,7 +109,7 @@ async def test_neither_the_rest_of_an_opinion_nor_its_scan_is_shown(site, keys):
 def test_every_field_of_a_request_that_holds_a_choice_is_marked():
     holding = [one for kind in REQUESTS for one in fields(kind) if "Choice" in str(one.type)]
     assert holding
-    assert [one.name for one in holding if one.metadata != TELLS_VOTE] == []
+    assert [one.name for one in holding if one.metadata != REVEALS_VOTE] == []
 
 
 @pytest.mark.parametrize(

@@ -13,8 +13,8 @@ from sqlalchemy import event, text
 from api.services.background import service_health
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.portal import PortalBacklogItem
-from suyton.cli.check_worker import is_at_work
-from suyton.domain.decision.certificates import BoundCertificate, seal_of
+from suyton.cli.check_worker import is_worker_polling
+from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.settings import Settings
 from tests.fixtures.province import actor, settle
 from tests.fixtures.service import NO_SERVER, application, running, settings_for
@@ -45,9 +45,9 @@ async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(tmp_path, 
     async with running_dev_server() as server:
         address = server.client.service_client.config.target_host
         settings = replace(settings_for(tmp_path), temporal_address=address)
-        assert not await is_at_work(settings)
+        assert not await is_worker_polling(settings)
         async with running(server.client, tmp_path) as service:
-            await until(lambda: is_at_work(settings))  # once it has asked for its first task
+            await until(lambda: is_worker_polling(settings))  # once it has asked for its first task
             answer = await readiness(settings, service.database, address)
             assert answer.json() == {
                 "status": "ok",
@@ -92,7 +92,7 @@ async def test_each_trouble_is_named_while_questions_are_still_answered(
     ended = authority.crl(until=NOW - timedelta(hours=1))
     (trust / "crls" / "0.crl").write_bytes(ended)
     seal = authority.issue(SIGNER, valid_to=NOW + timedelta(days=9)).described
-    bound = BoundCertificate(seal_of("bac-kan"), "bac-kan", seal, NOW)
+    bound = BoundCertificate(seal_holder_id("bac-kan"), "bac-kan", seal, NOW)
     sqlite_database.certificates.bind(bound, actor("quan-tri"), "bind", NOW)
     stranger = Authority.root("Nơi chưa được tin cậy").issue("Chủ tịch").described
     theirs = BoundCertificate("chu-tich", "bac-kan", stranger, NOW)

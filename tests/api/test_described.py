@@ -5,7 +5,7 @@ from collections.abc import Iterator
 import jsonschema
 import pytest
 
-from api.errors import FAULTS, REFUSALS
+from api.errors import API_ERROR_STATUSES, REFUSALS
 from suyton.adapters.persistence.database import Database
 from suyton.domain.event import TYPES
 from tests.api.callers import API, Json
@@ -87,7 +87,7 @@ def test_every_operation_has_a_summary_an_example_and_its_problems(described):
             .get("examples", {})
         ]
         assert problems, name
-        assert set(problems) <= {*REFUSALS, *FAULTS}, name
+        assert set(problems) <= {*REFUSALS, *API_ERROR_STATUSES}, name
 
 
 def test_every_act_on_a_case_takes_a_key(described):
@@ -123,7 +123,7 @@ def test_every_problem_is_documented_somewhere(described):
     at_the_portal = {"bloc_takes_none"}  # where whoever filed there reads it
     as_template_failed = {"word_template_faulty", "word_template_unfit"}
     exempt = everywhere | at_the_count | by_command | by_page | at_the_portal | as_template_failed
-    wanted = {*REFUSALS, *FAULTS} - exempt
+    wanted = {*REFUSALS, *API_ERROR_STATUSES} - exempt
     assert {code for code in wanted if f"problem:{code}'" not in text} == set()
 
 

@@ -22,7 +22,7 @@ from api.services.papers.of_decisions import (
 )
 from api.services.papers.of_nominations import NominationPaper
 from api.services.papers.sources import PaperSources, Reader
-from suyton.adapters.documents.offices import unheard
+from suyton.adapters.documents.offices import no_province_settings
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility
 from suyton.adapters.rules import RulePacks
@@ -72,7 +72,7 @@ def sources_of(
         **more,
     )
     register = SimpleNamespace(recipients_on=lambda decision, _: decision.recipients)
-    centres = SimpleNamespace(heading=unheard)
+    centres = SimpleNamespace(heading=no_province_settings)
     database = SimpleNamespace(
         records=records, subject_records=None, accounts=None, register=register, centres=centres
     )
@@ -197,7 +197,7 @@ def test_a_notice_tells_how_the_nomination_ended(stage):
 
 
 def test_a_notice_of_award_names_decision_and_recipient():
-    answer = of_decisions.notice_of(sources_of(), "n-2", NoticePaper.NOTICE_OF_AWARD, SEES)
+    answer = of_decisions.render_notice(sources_of(), "n-2", NoticePaper.NOTICE_OF_AWARD, SEES)
     text = told(answer)
     assert CODED.number in text
     assert "bà Nguyễn Thị Phượng Huyền" in text
@@ -206,7 +206,7 @@ def test_a_notice_of_award_names_decision_and_recipient():
 def test_no_notice_of_award_for_a_name_that_was_struck():
     sources = sources_of(nomination=replace(AWARDED, id="n-3"))
     with pytest.raises(NotDrawn):
-        of_decisions.notice_of(sources, "n-3", NoticePaper.NOTICE_OF_AWARD, SEES)
+        of_decisions.render_notice(sources, "n-3", NoticePaper.NOTICE_OF_AWARD, SEES)
 
 
 @pytest.mark.parametrize(
@@ -220,7 +220,7 @@ def test_no_notice_of_award_for_a_name_that_was_struck():
 def test_a_notice_of_non_award_shows_the_count_that_ended_the_case(stage, count):
     case = replace(AWARDED, stage=stage, sitting_id="s-1", round_id="2023.vhxh")
     sources = sources_of(nomination=case)
-    text = told(of_decisions.notice_of(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
+    text = told(of_decisions.render_notice(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
     assert (count in text) if count else ("Số phiếu đồng ý" not in text)
 
 
@@ -232,7 +232,7 @@ def test_a_notice_gives_the_share_by_the_rules_of_its_round():
     case = replace(AWARDED, stage=NominationStage.NOT_ACCLAIMED, round_id=round_.id)
     sources = replace(sources_of(nomination=case), rulebooks=SimpleNamespace(of=lambda _: rules))
     sources.records.round = lambda _: round_
-    text = told(of_decisions.notice_of(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
+    text = told(of_decisions.render_notice(sources, "n-2", NoticePaper.NOTICE_OF_NON_AWARD, SEES))
     assert "1/3 (33,33%)" in text
 
 

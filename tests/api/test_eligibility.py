@@ -3,7 +3,7 @@
 import httpx
 import pytest
 
-from api.services.queries.finding_text import used_said, word_facts
+from api.services.queries.finding_text import format_refusal_facts, format_used_fact
 from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.wording import LANGUAGES, Wording
@@ -64,7 +64,9 @@ FINDINGS = (
 def test_a_refusal_says_in_one_breath_what_fails(language):
     wording = Wording.load()
     said = wording.say(
-        language, "error.not_eligible", **word_facts(wording, language, {"findings": FINDINGS})
+        language,
+        "error.not_eligible",
+        **format_refusal_facts(wording, language, {"findings": FINDINGS}),
     )
     assert "2023" in said
     assert "{" not in said
@@ -82,7 +84,7 @@ SAID = {
 
 @pytest.mark.parametrize("used", SAID)
 def test_a_fact_that_a_rule_looked_at_is_said_in_the_readers_words(used):
-    assert SAID[used] in used_said(Wording.load(), "vi", used)
+    assert SAID[used] in format_used_fact(Wording.load(), "vi", used)
 
 
 async def test_a_unit_is_not_told_that_somebody_has_denounced_it(without_engine, office, case):

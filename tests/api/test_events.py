@@ -76,7 +76,7 @@ async def test_a_register_that_was_put_back_tells_no_place_twice(auditor, sqlite
     lost = kept + 5
     """Others heard of so many more, which the backup does not have."""
     for unit in UNITS[1:]:
-        sqlite_database.order.go_on_after_restore(lost if told_of == "last" else None)
+        sqlite_database.order.skip_positions_after_restore(lost if told_of == "last" else None)
         samples.propose(sqlite_database, unit)
         back = await auditor.ask("/events", after=lost)
         assert code(back) == (404, "unknown")

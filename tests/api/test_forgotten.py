@@ -12,7 +12,7 @@ from temporalio.client import Client, RPCError, WorkflowUpdateStage
 from temporalio.service import RPCStatusCode
 from temporalio.worker import Worker
 
-from api.services.temporal.errors import absences
+from api.services.temporal.errors import translate_temporal_errors
 from api.services.temporal.lost_updates import LOOKS_BACK, SETTLED_AFTER, ForgottenActs
 from suyton.adapters.persistence.register_queries import HistoryFilter, RegisterQueries
 from suyton.adapters.persistence.transactions import Page
@@ -72,12 +72,12 @@ class Engine:
             raise RPCError("workflow over", RPCStatusCode.NOT_FOUND, b"")
         self.told.append(f"{self._at} {unknown.key}")
 
-    async def bring_back(self, chain: str) -> bool:
+    async def restart_if_lost(self, chain: str) -> bool:
         return chain not in self.over
 
 
 def watch(book: Book, engine: Engine) -> ForgottenActs:
-    return ForgottenActs(cast(RegisterQueries, book), cast(Client, engine), engine.bring_back)
+    return ForgottenActs(cast(RegisterQueries, book), cast(Client, engine), engine.restart_if_lost)
 
 
 async def test_only_a_persons_latest_act_that_its_running_case_does_not_know_is_told():
@@ -133,11 +133,11 @@ async def test_a_service_that_stops_while_it_waits_for_temporal_does_stop(dev_se
         sent = await case.start_update("act", id="k", wait_for_stage=WorkflowUpdateStage.ACCEPTED)
 
         async def await_answer() -> None:
-            with absences():
+            with translate_temporal_errors():
                 await sent.result()
 
-        looking = ForgottenActs(Book([act(chain, "k")]), client, Engine().bring_back)
-        for wait in (looking.take_turn, await_answer):
+        looking = ForgottenActs(Book([act(chain, "k")]), client, Engine().restart_if_lost)
+        for wait in (looking.run_once, await_answer):
             task = asyncio.create_task(wait())
             await asyncio.sleep(0.5)
             task.cancel()

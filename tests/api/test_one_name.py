@@ -4,7 +4,7 @@ from dataclasses import replace
 
 from api.services.acts.proposal_defaults import whom
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.requests import proposed_before
+from suyton.domain.nomination.requests import already_proposed_error
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.rules.terms import SubjectKind
 from suyton.wording import Wording
@@ -35,7 +35,7 @@ def test_nobody_is_told_to_withdraw_somebody_elses_nomination(sqlite_database):
     person = store(sqlite_database, NominationStage.IN_BLOC, **lan)
     unit = store(sqlite_database, NominationStage.IN_BLOC, id="n-2")
     said = [
-        Wording.load().say("vi", "error.already_proposed", **proposed_before(one).facts)
+        Wording.load().say("vi", "error.already_proposed", **already_proposed_error(one).facts)
         for one in (person, unit)
     ]
     assert ["năm sinh" in one for one in said] == [True, False]

@@ -8,7 +8,7 @@ import pytest
 from suyton.cli.production import renew_access
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.names import code_of
+from suyton.domain.names import slugify_name
 from suyton.domain.person import midnight
 from tests.api.callers import API, Program, code, program
 
@@ -181,7 +181,7 @@ async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(
     bloc = {"name": "Khối thi đua các xã"}
     await office.do("/blocs", bloc, 201)
     assert code(await office.act("/blocs", bloc)) == (409, "name_taken")
-    ids = [code_of(name) for name in communes]
+    ids = [slugify_name(name) for name in communes]
     leaders = {"leader_unit_id": ids[0], "deputy_unit_id": ids[1], "member_unit_ids": ids}
     path = "/blocs/khoi-thi-dua-cac-xa/years/2026/leaders"
     taken = {**leaders, "member_unit_ids": [*ids, "ban-dan-toc"]}

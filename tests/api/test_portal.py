@@ -128,7 +128,7 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
         desk._access = access(tmp_path, address)
         place = service.database.order.last()
         for _ in range(2):
-            await desk.take_turn()
+            await desk.run_once()
         service.database.order.last()
         entered = [one.sealed.entry for one in service.database.order.after(place, 99)]
         (entry,) = [one for one in entered if one.account_id.startswith(SOURCE)]
@@ -149,7 +149,7 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
         place = await told(portal, place)
         small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa", content=pdf("more"))
         for _ in range(2):
-            await desk.take_turn()
+            await desk.run_once()
         await told(portal, place)
     steps = [one["TrangThai"] for one in small.progress if one["MaHoSo"] == "H03-1"]
     assert steps == ["4", "5", "4"]

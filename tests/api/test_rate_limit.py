@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from api.errors import ApiFault
-from api.services.rate_limits import REMEMBERED, RateLimit, caller_at
+from api.services.rate_limits import REMEMBERED, RateLimit, rate_limit_key
 
 
 class Clock:
@@ -65,7 +65,7 @@ def test_only_so_many_callers_are_remembered():
     ],
 )
 def test_the_addresses_of_one_line_are_one_caller(one, other, same):
-    assert (caller_at(one) == caller_at(other)) is same
+    assert (rate_limit_key(one) == rate_limit_key(other)) is same
 
 
 def test_questions_at_the_same_instant_are_each_counted():

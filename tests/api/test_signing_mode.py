@@ -8,11 +8,11 @@ from datetime import UTC, date, datetime
 import httpx
 import pytest
 
-from suyton.adapters.documents.configured import store_of
-from suyton.adapters.documents.paperwork import paperwork_of
-from suyton.adapters.email import OfficePost
+from suyton.adapters.documents.configured import build_document_store
+from suyton.adapters.documents.paperwork import build_paperwork
+from suyton.adapters.email import SmtpMailer
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.certificates import seal_of
+from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.letters import MailWish
 from tests.api.callers import MERIT, code, fresh_key, program
 from tests.fixtures.province import settle
@@ -31,7 +31,7 @@ CERTIFIED, UNCERTIFIED, CLERK = "pho-chu-tich", "chu-tich", "van-thu"
 
 def without_the_chairmans_certificate(database):
     settle(database)
-    for holder in (CERTIFIED, seal_of("bac-kan")):
+    for holder in (CERTIFIED, seal_holder_id("bac-kan")):
         database.certificates.bind(bound_to(holder), ADMINISTRATOR, holder, LONG_AGO)
 
 
@@ -193,7 +193,7 @@ async def test_the_clerks_e_mail_names_the_draft_to_print_and_its_limit(province
     await province.choose("paper")
     site.database.letters.choose(MailWish(CLERK, "van-thu@example.vn", "vi", datetime.now(UTC)))
     await province.draft(CERTIFIED)
-    OfficePost(site.database).deliver(date(2024, 3, 5))  # a working day
+    SmtpMailer(site.database).deliver(date(2024, 3, 5))  # a working day
     (letter,) = site.database.letters.written(CLERK)
     assert re.search(r"In dự thảo, ghi văn bản đã ký: Tặng Bằng khen, hạn .*\d", letter.text)
     assert "ký tay, rồi ghi văn bản đã ký" in letter.text
@@ -239,7 +239,7 @@ async def test_with_both_a_signer_without_a_certificate_is_led_to_paper(province
     await province.choose("both")
     draft = await province.draft(UNCERTIFIED)
     assert await province.tasks(CLERK, draft) == ["issue_on_paper"]
-    site.database.laid_drafts.hand_back(datetime.now(UTC))
+    site.database.laid_drafts.refresh_draft_tasks(datetime.now(UTC))
     assert len(await province.listed(CLERK, "/notices", draft)) == 1
     for path in ("/tasks", draft, "/signing"):
         page = await province.page(UNCERTIFIED, path)
@@ -284,5 +284,5 @@ async def test_whoever_has_a_key_in_the_service_is_asked_for_its_pin(province):
 def test_the_service_has_the_keys_that_are_in_its_folder(tmp_path):
     (tmp_path / "seal_bac-kan.p12").touch()
     settings = settings_for(tmp_path, signing_keys_dir=tmp_path)
-    has_key = paperwork_of(settings, store_of(settings)).has_key
-    assert (has_key(seal_of("bac-kan")), has_key(CERTIFIED)) == (True, False)
+    has_key = build_paperwork(settings, build_document_store(settings)).has_key
+    assert (has_key(seal_holder_id("bac-kan")), has_key(CERTIFIED)) == (True, False)

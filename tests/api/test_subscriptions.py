@@ -2,7 +2,7 @@
 
 from datetime import UTC, datetime
 
-from suyton.adapters.persistence.audit_order import OrderedLine
+from suyton.adapters.persistence.audit_order import OrderedEntry
 from tests.api.callers import code, fresh_key
 from tests.fixtures.province import PASSWORD
 
@@ -56,10 +56,12 @@ async def test_what_has_not_arrived_is_searched_and_sent_again(keeper, sqlite_da
     begun = (await keeper.act("/subscriptions", WANTED)).json()
     id_ = begun["chain"].partition(":")[2]
     here, kept = f"/subscriptions/{id_}", sqlite_database.subscriptions
-    lost = OrderedLine(7, "unit:nomination:proposed", now, "nomination:x")
+    lost = OrderedEntry(7, "unit:nomination:proposed", now, "nomination:x")
     for _ in range(10):
-        kept.not_arrived(id_, lost, "500", now)
-    kept.keep_back(id_, OrderedLine(8, "unit:nomination:withdrawn", now, "nomination:x"), now)
+        kept.record_failed_delivery(id_, lost, "500", now)
+    kept.queue_behind_earlier(
+        id_, OrderedEntry(8, "unit:nomination:withdrawn", now, "nomination:x"), now
+    )
 
     found = await keeper.read_list(f"{here}/unsent", case="nomination:x")
     assert [(one["place"], one["answer"], one["tries"]) for one in found] == [

@@ -3,7 +3,7 @@
 import pytest
 from temporalio.service import RPCError, RPCStatusCode
 
-from api.services.temporal.errors import NotRunning, absences
+from api.services.temporal.errors import NotRunning, translate_temporal_errors
 from suyton.domain.errors import EngineAway
 
 
@@ -21,5 +21,5 @@ from suyton.domain.errors import EngineAway
     ],
 )
 def test_only_what_may_pass_is_answered_with_try_again(status, told):
-    with pytest.raises(told), absences():
+    with pytest.raises(told), translate_temporal_errors():
         raise RPCError("words of another version of the server", status, b"")

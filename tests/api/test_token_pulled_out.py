@@ -9,10 +9,10 @@ import pytest
 from temporalio.testing import WorkflowEnvironment
 
 from api.app import create_app
-from suyton.adapters.documents.paperwork import paperwork_of
+from suyton.adapters.documents.paperwork import build_paperwork
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
-from suyton.domain.decision.certificates import BoundCertificate, seal_of
+from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreFull
@@ -29,7 +29,7 @@ from tests.workflows.test_real_papers import laid_before_the_signer
 
 pytestmark = needs_softhsm
 
-SIGNER, SEAL = "pho-chu-tich", seal_of("bac-kan")
+SIGNER, SEAL = "pho-chu-tich", seal_holder_id("bac-kan")
 
 
 @dataclass(frozen=True)
@@ -71,7 +71,7 @@ async def counter(
     keys, trust = tmp_path / "keys", tmp_path / "trust"
     _plug_in(tokens, sqlite_database, keys, trust)
     settings = replace(settings_for(tmp_path), signing_keys_dir=keys, trust_dir=trust)
-    paperwork = paperwork_of(settings, FolderStore(tmp_path / "documents", 5))
+    paperwork = build_paperwork(settings, FolderStore(tmp_path / "documents", 5))
     async with office_on(dev_server, sqlite_database, paperwork=paperwork) as office:
         decision = await laid_before_the_signer(office)
         app = create_app(

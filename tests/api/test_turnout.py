@@ -10,7 +10,7 @@ from temporalio.client import Client, RPCError
 from temporalio.service import RPCStatusCode
 
 from api.services.background.tasks import DepartureWatch, TurnoutRelay
-from suyton.adapters.persistence.ballot_box import TurnoutOutbox, TurnoutWord
+from suyton.adapters.persistence.ballot_box import TurnoutOutbox, TurnoutUpdate
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.ballot.ballot import Turnout
 from workflows.messages import VotersLeft
@@ -18,9 +18,9 @@ from workflows.messages import VotersLeft
 
 @dataclass
 class Outbox:
-    words: list[TurnoutWord]
+    words: list[TurnoutUpdate]
 
-    def pending(self, limit: int) -> tuple[TurnoutWord, ...]:
+    def pending(self, limit: int) -> tuple[TurnoutUpdate, ...]:
         return tuple(self.words[:limit])
 
     def sent(self, ids: Sequence[int]) -> None:
@@ -47,17 +47,17 @@ class Engine:
             raise RPCError("away", self.status, b"")
         self.told.append((self._workflow, cast_.cast))
 
-    async def bring_back(self, chain: str) -> bool:
+    async def restart_if_lost(self, chain: str) -> bool:
         self.asked.append(chain)
         return False
 
 
 def relay(outbox: Outbox, engine: Engine) -> TurnoutRelay:
-    return TurnoutRelay(cast(TurnoutOutbox, outbox), cast(Client, engine), engine.bring_back)
+    return TurnoutRelay(cast(TurnoutOutbox, outbox), cast(Client, engine), engine.restart_if_lost)
 
 
-def word(number: int, ballot: str, papers: int) -> TurnoutWord:
-    return TurnoutWord(number, f"round:{ballot}", Turnout(ballot, papers, 10))
+def word(number: int, ballot: str, papers: int) -> TurnoutUpdate:
+    return TurnoutUpdate(number, f"round:{ballot}", Turnout(ballot, papers, 10))
 
 
 async def test_each_ballots_workflow_hears_the_latest_count():
@@ -85,7 +85,7 @@ class Members:
 
     left: dict[str, tuple[str, ...]]
 
-    def awaited_in_vain(self, _: datetime) -> dict[str, tuple[str, ...]]:
+    def list_awaited_former_members(self, _: datetime) -> dict[str, tuple[str, ...]]:
         return self.left
 
 

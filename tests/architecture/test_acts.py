@@ -15,7 +15,7 @@ from suyton.domain.movement.movement import LaunchMovement
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
 from suyton.domain.person import REQUESTS as ON_PEOPLE
 from suyton.domain.person import AdmitPerson
-from suyton.domain.request import Request, asked_of, kinds, name_of
+from suyton.domain.request import Request, kinds, list_input_fields, name_of
 from suyton.domain.round.requests import REQUESTS as ON_ROUNDS
 from suyton.domain.round.sheets import SHEET_REQUESTS
 from suyton.domain.sitting.requests import REQUESTS as ON_SITTINGS
@@ -70,7 +70,7 @@ def lacking(request: type[Request[Any]]) -> Iterator[str]:
     wanted = {f"act.{request.act.value}", *(f"tag.{row.tag}" for row in rows)}
     if request.told is not None:
         wanted.add(f"notice.{request.told[1]}")
-    for field in asked_of(request).keys() - OF_OWN_FORMS:
+    for field in list_input_fields(request).keys() - OF_OWN_FORMS:
         if kinds(request).get(field) not in {"file", "files"}:
             own = f"field_of.{name}.{field}"
             wanted.add(own if WORDING.has("vi", own) else f"field.{field}")

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from suyton.domain.audit import GENESIS, Entry, seal, told_apart
+from suyton.domain.audit import GENESIS, Entry, seal, with_personal_data_hash
 from suyton.domain.documents import DocumentReference
 from tests.architecture.source import PRODUCT, sources
 from tests.faults.checker import QUESTIONS, Evidence, Row, examine
@@ -86,7 +86,7 @@ def _entry(chain: str) -> Entry:
     paper = DocumentReference(SUM, len(PAPER), "text/plain")
     who = ("u", "Unit", "unit_officer", "u")
     entry = Entry(chain, "u:1", "unit:case:done", at, *who, "", "", attachments=(paper,))
-    return told_apart(entry, "5a17")
+    return with_personal_data_hash(entry, "5a17")
 
 
 def _row(entry: Entry) -> Row:

@@ -60,7 +60,7 @@ def test_what_is_not_found_is_called_by_a_name():
         if isinstance(call, ast.Call)
         for noun in (*call.args[1:2], *(one.value for one in call.keywords if one.arg == "noun"))
         if isinstance(noun, ast.Constant)
-        and ast.unparse(call.func).split(".")[-1] in {"Unknown", "require_found", "check_sight"}
+        and ast.unparse(call.func).split(".")[-1] in {"Unknown", "require_found", "check_visible"}
     }
     assert {"nomination", "paper", "bloc_year"} <= called
     assert {noun for noun in called if f"noun.{noun}" not in SENTENCES} == set()

@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Sequence
 from itertools import islice
 
-from suyton.demo.dossiers import Dossier, PossibleClaim, claims, draw_dossiers
+from suyton.demo.dossiers import Dossier, PossibleClaim, claims, generate_dossiers
 from suyton.demo.subjects import read_subjects
 
 AWARDS = [
@@ -47,7 +47,7 @@ def test_every_award_comes_before_any_comes_twice():
 
 
 def drawn(seed: int, wanted: int = 400, units: Sequence[str] = UNITS) -> list[Dossier]:
-    return draw_dossiers(seed, wanted, claims(AWARDS), units, read_subjects())
+    return generate_dossiers(seed, wanted, claims(AWARDS), units, read_subjects())
 
 
 def test_the_same_seed_draws_the_same_dossiers():

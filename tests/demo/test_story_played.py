@@ -56,7 +56,7 @@ def _led_through(base_url: str, lines: list[str]) -> bool:
     with Site(base_url, PASSWORD) as site:
         tour = Tour(site, PAGES, "en", echo=lines.append)
         went_well = tour.play()
-        tour.look_around()
+        tour.print_demo_guide()
     return went_well
 
 
@@ -81,7 +81,7 @@ async def test_whoever_stops_the_service_is_told_nothing_more(played):
 
     def look() -> None:
         with Site(played.base_url, PASSWORD) as site:
-            Tour(site, PAGES, "vi", is_stopped=lambda: True, echo=lines.append).look_around()
+            Tour(site, PAGES, "vi", is_stopped=lambda: True, echo=lines.append).print_demo_guide()
 
     with pytest.raises(Stopped):
         await asyncio.to_thread(look)

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from suyton.domain.authority import PROCESS, Actor, Assignment
 from suyton.domain.decision.decision import Decision, Recipient
-from suyton.domain.decision.issue import enter_numbered_paper, signing_capacity
+from suyton.domain.decision.issue import enter_numbered_paper, with_signing_capacity
 from suyton.domain.decision.requests import DrawnPaper, Number, Prepare, Sign
 from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Step
@@ -21,7 +21,7 @@ def prepared(
     """Drawn in the office of whoever signs; with the names it has, unless others are given."""
     asked = Prepare(by)
     done(laid, asked)
-    draft = signing_capacity(laid, assignment, act_of(asked, NOW))
+    draft = with_signing_capacity(laid, assignment, act_of(asked, NOW))
     return done(laid, Prepare(by, DrawnPaper(draft, names or laid.recipients, PREPARED_FILE)))
 
 

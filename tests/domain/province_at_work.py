@@ -288,7 +288,7 @@ class ProvinceAtWork:
         new = replace(
             samples.sitting(),
             id=f"s-{len(self.sittings)}",
-            agenda=tuple(map(drafting.candidate, listed)),
+            agenda=tuple(map(drafting.build_candidate, listed)),
             body=body,
             meets_at=self.now + DAY,
         )
@@ -317,7 +317,7 @@ class ProvinceAtWork:
         called, self.now = self.sittings[called.id], max(self.now, called.meets_at)
         there = tuple(seat.account_id for seat in called.seats)
         held = self._sit(called, RecordPresence(SECRETARY, there, self.now + DAY))
-        box = sitting_ballot.ballot(held, self.rules)
+        box = sitting_ballot.build_council_ballot(held, self.rules)
         slate = tuple(
             one for one in box.slate if self.cases[one.nomination_id].sitting_id == held.id
         )
@@ -333,7 +333,7 @@ class ProvinceAtWork:
             samples.decision(), id=f"d-{len(self.decisions)}", recipients=recipients_of(listed)
         )
         if listed:
-            kind, award = drafting.destination(listed), listed[0].award_id
+            kind, award = drafting.decision_kind_for(listed), listed[0].award_id
             new = replace(new, kind=kind, award_id=award)
         self._take("decision", new.chain, listed)
         self.tell(
@@ -394,7 +394,7 @@ class ProvinceAtWork:
         laid, for_him = self._as_rendered(self.decisions[laid.id]), samples.assignment(until=None)
         self._check_change(laid)
         drawn = DrawnPaper(
-            issue.signing_capacity(laid, for_him, self.act(SIGNER)),
+            issue.with_signing_capacity(laid, for_him, self.act(SIGNER)),
             laid.recipients,
             paper("decision"),
         )

@@ -12,7 +12,7 @@ from suyton.domain.errors import DomainError
 from suyton.domain.nomination import requests as on_case
 from suyton.domain.nomination.disclosure import Past, disclosures
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.past import without_what_came_since
+from suyton.domain.nomination.past import rewind_nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.rules.terms import Silence, SubjectKind
 from tests.domain import test_no_dead_end as walk
@@ -176,7 +176,7 @@ class AfterTheOutcome:
         still_there = {one.at for one in self.case.complaints}
         for then in (step.state for step in steps):
             listed = replace(self.case, **{name: getattr(then, name) for name in IN_LISTS})
-            told = without_what_came_since(listed, book, book[then.revision - 1].at)
+            told = rewind_nomination(listed, book, book[then.revision - 1].at)
             assert told.reason == then.reason
             made = [one.at for one in then.complaints if one.at in still_there]
             assert [one.at for one in told.complaints] == made

@@ -15,7 +15,7 @@ from suyton.domain.audit import (
     SealedEntry,
     first_broken_link,
     seal,
-    told_apart,
+    with_personal_data_hash,
 )
 from tests.domain.cases import HOUR, NOW, paper
 
@@ -46,7 +46,7 @@ def chain_of(length: int) -> list[SealedEntry]:
     sealed: list[SealedEntry] = []
     previous = GENESIS
     for place in range(1, length + 1):
-        line = told_apart(entry(place), "5a17")
+        line = with_personal_data_hash(entry(place), "5a17")
         sealed.append(SealedEntry(place, previous, seal(previous, place, line), line))
         previous = sealed[-1].hash
     return sealed
@@ -69,7 +69,7 @@ def emptied(sealed: SealedEntry) -> SealedEntry:
 
 def test_what_was_told_of_people_can_go_and_the_chain_holds_if_an_act_says_so():
     links = chain_of(3)
-    last = told_apart(replace(entry(4), tag=DESTROYED), "0f")
+    last = with_personal_data_hash(replace(entry(4), tag=DESTROYED), "0f")
     act = SealedEntry(4, links[-1].hash, seal(links[-1].hash, 4, last), last)
     assert broken_at([*map(emptied, links), act]) is None
     assert broken_at([*links[:1], *map(emptied, links[1:])]) == 2
@@ -120,7 +120,7 @@ def test_a_forger_who_seals_the_changed_entry_again_is_found_at_the_next(field):
     links = chain_of(5)
     old = links[1]
     changed = CHANGED[field](old.entry)
-    forged = told_apart(changed, changed.salt)
+    forged = with_personal_data_hash(changed, changed.salt)
     links[1] = SealedEntry(2, old.previous_hash, seal(old.previous_hash, 2, forged), forged)
     assert broken_at(links) == (2 if field == "chain" else 3)
 

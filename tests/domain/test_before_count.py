@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.sitting.sitting import without_partial_result
+from suyton.domain.sitting.sitting import hide_uncounted_opinions
 from suyton.domain.sitting.state import Opinion, SittingStage
 from tests.adapters.persistence.samples import NOW, new_nomination, new_sitting, tally
 
@@ -16,11 +16,11 @@ SITTING = replace(new_sitting((new_nomination(),)), opinions=(OPINION,))
 @pytest.mark.parametrize("tally", [None, tally()], ids=["first vote", "voted on again"])
 def test_before_the_count_one_sees_who_answered_and_not_what(tally):
     voting = replace(SITTING, stage=SittingStage.VOTING, tally=tally)
-    (shown,) = without_partial_result(voting).opinions
+    (shown,) = hide_uncounted_opinions(voting).opinions
     assert shown == Opinion("uv-4", "Ủy viên 4", {}, NOW, "")
 
 
 @pytest.mark.parametrize("stage", [SittingStage.TIED, SittingStage.CONCLUDED])
 def test_after_the_count_the_opinions_stand_open_again(stage):
     counted = replace(SITTING, stage=stage, tally=tally())
-    assert without_partial_result(counted) == counted
+    assert hide_uncounted_opinions(counted) == counted

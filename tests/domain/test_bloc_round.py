@@ -195,7 +195,9 @@ def test_who_would_not_stand_is_known_with_the_reason_before_the_ballot_opens():
     flag, returned = replace(merit, award_id=FLAG), replace(merit, stage=NominationStage.RETURNED)
     found = [round_ballot.hindrance(RANKED, one, rulebook()) for one in (merit, flag, returned)]
     assert found == [None, Hindrance.NOT_TOP_SCORER, Hindrance.NOT_BEFORE_BLOC]
-    ballot, needed = round_ballot.foreseen(RANKED, (merit, flag, returned), rulebook(), NOW)
+    ballot, needed = round_ballot.preview_bloc_ballot(
+        RANKED, (merit, flag, returned), rulebook(), NOW
+    )
     assert [one.award_id for one in ballot.slate] == [MERIT]
     assert (needed.cast, needed.lines[0].needed) == (0, 1)
 

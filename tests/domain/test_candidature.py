@@ -11,10 +11,10 @@ from suyton.domain import errors
 from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
-    as_usual,
     check_dated,
-    route_of,
+    resolve_candidature_route,
     with_achievement,
+    with_default_kinds,
 )
 from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
 
@@ -32,18 +32,18 @@ PERSON = Candidature(
 
 
 def test_a_ground_for_people_honours_a_person_and_no_collective():
-    assert route_of(PERSON, MERIT)
+    assert resolve_candidature_route(PERSON, MERIT)
     collective = replace(PERSON, subject_kind=SubjectKind.COLLECTIVE)
     with pytest.raises(errors.GroundForOthers) as refusal:
-        route_of(collective, MERIT)
+        resolve_candidature_route(collective, MERIT)
     assert refusal.value.facts["subjects"] == "individual"
 
 
 def test_a_ground_for_the_year_does_not_serve_a_sudden_achievement():
     with pytest.raises(errors.GroundForOthers):
-        route_of(replace(PERSON, kind=CommendationKind.SUDDEN), MERIT)
+        resolve_candidature_route(replace(PERSON, kind=CommendationKind.SUDDEN), MERIT)
     with pytest.raises(errors.GroundUnknown):
-        route_of(replace(PERSON, ground_id="because"), MERIT)
+        resolve_candidature_route(replace(PERSON, ground_id="because"), MERIT)
 
 
 @pytest.mark.parametrize("kind", [SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE])
@@ -51,9 +51,9 @@ def test_a_record_without_a_name_is_not_taken_for_the_units_own(kind):
     """Else the round would list the unit where a person was meant."""
     typed = Candidature("so-y-te", MERIT.id, 2024, subject_kind=kind, subject_id="nguyen-van-a")
     with pytest.raises(errors.SubjectNameless):
-        route_of(typed, MERIT)
+        resolve_candidature_route(typed, MERIT)
     with pytest.raises(errors.SubjectNameless):
-        route_of(replace(PERSON, subject_name=""), MERIT)
+        resolve_candidature_route(replace(PERSON, subject_name=""), MERIT)
 
 
 PART = replace(PERSON, subject_kind=SubjectKind.COLLECTIVE, subject_id="phong-a", ground_id="")
@@ -63,25 +63,25 @@ HOUSEHOLD = replace(PART, subject_kind=SubjectKind.HOUSEHOLD)
 @pytest.mark.parametrize("within", [PERSON, PART, HOUSEHOLD], ids=["person", "part", "household"])
 def test_a_bloc_ranks_its_units_and_nobody_within_them(within):
     """A person's year of merit never has to win a ballot against whole departments."""
-    assert route_of(within, MERIT)[0] is Station.APPRAISAL
+    assert resolve_candidature_route(within, MERIT)[0] is Station.APPRAISAL
     with pytest.raises(errors.NoRoundNeeded):
-        route_of(replace(within, round_id="2024.vhxh"), MERIT)
+        resolve_candidature_route(replace(within, round_id="2024.vhxh"), MERIT)
     unit = Candidature("so-y-te", MERIT.id, 2024, round_id="2024.vhxh")
-    assert route_of(unit, MERIT)[0] is Station.BLOC
+    assert resolve_candidature_route(unit, MERIT)[0] is Station.BLOC
     with pytest.raises(errors.RoundNeeded):
-        route_of(replace(unit, round_id=""), MERIT)
+        resolve_candidature_route(replace(unit, round_id=""), MERIT)
 
 
 def test_what_leads_a_bloc_is_a_unit():
     flag = PACKS.for_year(2024).award("provincial_emulation_flag")
     with pytest.raises(errors.UnitsAlone):
-        route_of(replace(PART, award_id=flag.id), flag)
+        resolve_candidature_route(replace(PART, award_id=flag.id), flag)
 
 
 def test_nobody_is_put_forward_for_whom_the_award_has_no_ground():
     """A household could be sent in as one abroad, and no appraisal could ever have passed it."""
     with pytest.raises(errors.SubjectNotAllowed) as refusal:
-        route_of(replace(HOUSEHOLD, kind=CommendationKind.EXTERNAL), MERIT)
+        resolve_candidature_route(replace(HOUSEHOLD, kind=CommendationKind.EXTERNAL), MERIT)
     assert "household" not in refusal.value.facts["allowed"]
 
 
@@ -107,8 +107,8 @@ def test_a_sudden_achievement_has_a_name():
     """What has none could be rewarded again and again."""
     sudden = replace(PERSON, kind=CommendationKind.SUDDEN, ground_id="person_sudden")
     with pytest.raises(errors.AchievementNameless):
-        route_of(sudden, MERIT)
-    assert route_of(replace(sudden, achievement_id="cuu-nguoi"), MERIT)
+        resolve_candidature_route(sudden, MERIT)
+    assert resolve_candidature_route(replace(sudden, achievement_id="cuu-nguoi"), MERIT)
 
 
 @pytest.mark.parametrize("said", ["achieved_from", "achieved_to"])
@@ -132,9 +132,9 @@ def test_a_deed_of_one_day_lasts_one_day(said):
 def test_what_is_left_unsaid_is_what_the_award_leaves_no_choice_of(award_id, kind, subject):
     rule = PACKS.for_year(2026).award(award_id)
     said = Candidature("so-y-te", award_id, 2026)
-    usual = as_usual(said, rule, {"kind", "subject_kind"})
+    usual = with_default_kinds(said, rule, {"kind", "subject_kind"})
     assert (usual.kind, usual.subject_kind) == (kind, subject)
-    assert as_usual(said, rule, ()) == said
+    assert with_default_kinds(said, rule, ()) == said
 
 
 @pytest.mark.parametrize(

@@ -18,8 +18,8 @@ from suyton.domain.units.organisation import (
     UnitEnding,
     UnitHistories,
     UnitHistory,
-    following,
-    leading,
+    derive_bloc_roles,
+    derive_merged_unit_roles,
 )
 from tests.domain import cases
 from tests.domain.cases import BLOC, BODY, NOW, act, someone
@@ -47,26 +47,28 @@ def officer(unit_id: str, until: datetime | None = None) -> Appointment:
 
 def leader_of(unit_id: str) -> Actor:
     held = (officer(unit_id),)
-    return Actor("x", "X", (*held, *leading(held, YEARS)))
+    return Actor("x", "X", (*held, *derive_bloc_roles(held, YEARS)))
 
 
 def test_an_officer_of_the_successor_acts_for_the_merged_unit_from_midnight_of_that_day():
     units = histories(ended("a", date(2024, 1, 1), "b"))
-    (follows,) = following([officer("b")], units)
+    (follows,) = derive_merged_unit_roles([officer("b")], units)
     midnight = datetime(2023, 12, 31, 17, tzinfo=UTC)
     assert follows == Appointment(Role.UNIT_OFFICER, "a", midnight)
-    assert following([officer("a")], units) == ()
+    assert derive_merged_unit_roles([officer("a")], units) == ()
 
 
 def test_a_chain_of_mergers_is_followed_from_its_last_day():
     units = histories(ended("a", date(2024, 1, 1), "b"), ended("b", date(2025, 1, 1), "c"))
-    since = {one.scope_id: one.valid_from for one in following([officer("c")], units)}
+    since = {
+        one.scope_id: one.valid_from for one in derive_merged_unit_roles([officer("c")], units)
+    }
     assert since == dict.fromkeys(("a", "b"), datetime(2024, 12, 31, 17, tzinfo=UTC))
 
 
 def test_what_follows_ends_with_the_appointment_it_follows_from():
     units = histories(ended("a", date(2021, 1, 1), "b"), ended("d", date(2021, 1, 1)))
-    (follows,) = following([officer("b", until=NOW)], units)
+    (follows,) = derive_merged_unit_roles([officer("b", until=NOW)], units)
     assert not follows.is_live(NOW)
     assert follows.is_live(NOW - timedelta(days=1))
 

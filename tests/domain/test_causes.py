@@ -3,7 +3,7 @@
 from suyton.domain.authority import Role
 from suyton.domain.decision import decision
 from suyton.domain.nomination import procedure as nomination_procedure
-from suyton.domain.nomination.causes import BEHIND, READ
+from suyton.domain.nomination.causes import BODY_TAGS_TO_LOAD, CAUSING_TAGS
 from suyton.domain.round import bloc_round
 from suyton.domain.sitting import state
 
@@ -15,9 +15,9 @@ def test_somebody_can_be_named_for_all_that_another_body_does():
     entered = {
         row.tag for row in nomination_procedure.PROCEDURE.transitions if Role.PROCESS in row.roles
     }
-    assert {*BEHIND} == entered - NOBODY_S_ACT
+    assert {*CAUSING_TAGS} == entered - NOBODY_S_ACT
 
 
 def test_what_is_read_of_the_bodies_is_what_they_enter():
     bodies = (bloc_round.PROCEDURE, state.PROCEDURE, decision.PROCEDURE)
-    assert {row.tag for body in bodies for row in body.transitions} >= READ
+    assert {row.tag for body in bodies for row in body.transitions} >= BODY_TAGS_TO_LOAD

@@ -9,7 +9,7 @@ from suyton.domain.authority import Role
 from suyton.domain.decision import decision as drafting
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
 from suyton.domain.decision.requests import Reassign, StrikeRecipient, WordMerit
-from suyton.domain.decision.signing import sum_of_words
+from suyton.domain.decision.signing import hash_decision_content
 from suyton.domain.nomination.incidents import CancellationGround, Recovery
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -76,7 +76,9 @@ def test_the_standing_body_words_a_merit_within_the_room_of_the_certificate():
     assert {one.merit for one in all_of_them.standing} == {"Đã vượt mọi chỉ tiêu"}
     one = done(all_of_them, WordMerit(OFFICE, "Đã cứu người", ("n2",))).state
     assert [one.merit for one in one.standing] == ["Đã vượt mọi chỉ tiêu", "Đã cứu người"]
-    assert sum_of_words(one) != sum_of_words(all_of_them), "whoever read it reads it again"
+    assert hash_decision_content(one) != hash_decision_content(all_of_them), (
+        "whoever read it reads it again"
+    )
     with pytest.raises(errors.MeritTooLong):
         done(LAID, WordMerit(OFFICE, "Đ" * 251))
     with pytest.raises(errors.NotARecipient):
@@ -126,10 +128,10 @@ def test_a_draft_is_laid_only_before_the_chairman_or_a_vice_chairman():
 def test_the_route_says_whether_an_award_is_granted_or_submitted():
     here = awarded()
     above = replace(here, route=(Station.APPRAISAL, Station.FORWARDING))
-    assert drafting.destination([here]) is DecisionKind.GRANT
-    assert drafting.destination([above]) is DecisionKind.FORWARD
+    assert drafting.decision_kind_for([here]) is DecisionKind.GRANT
+    assert drafting.decision_kind_for([above]) is DecisionKind.FORWARD
     with pytest.raises(errors.MixedDestinations):
-        drafting.destination([here, above])
+        drafting.decision_kind_for([here, above])
     kinds = DecisionKind.FORWARD, DecisionKind.CANCEL, DecisionKind.GRANT
     assert [one.abbreviation for one in kinds] == ["TTr", "QĐ", "QĐ"]
 

@@ -3,14 +3,14 @@
 from dataclasses import fields, replace
 from datetime import date
 
-from suyton.adapters.persistence.tables.cases import StoodRow
+from suyton.adapters.persistence.tables.cases import NominationHistoryRow
 from suyton.domain.authority import Role
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.disclosure import Past, ReadBy, disclosures, leave_out
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
-from suyton.domain.nomination.nomination import Nomination, without_people
+from suyton.domain.nomination.nomination import Nomination, without_personal_data
 from suyton.domain.nomination.outline import outline_of
-from suyton.domain.nomination.past import without_what_came_since
+from suyton.domain.nomination.past import rewind_nomination
 from suyton.domain.nomination.procedure import NominationStage
 from tests.domain.cases import AGENCY, DAY, NOW, done, nomination, paper, someone
 
@@ -36,7 +36,7 @@ def test_each_field_of_a_case_says_who_reads_it_when_and_how_long():
 
 def test_lists_keep_for_each_day_what_says_so():
     kept = {name for name, one in SAID.items() if one.past is Past.IN_LISTS}
-    assert kept <= {column.key for column in StoodRow.__table__.columns}
+    assert kept <= {column.key for column in NominationHistoryRow.__table__.columns}
 
 
 def test_a_past_day_shows_the_case_as_it_was():
@@ -48,7 +48,7 @@ def test_a_past_day_shows_the_case_as_it_was():
     of_lists = [name for name, one in SAID.items() if one.past is Past.IN_LISTS]
     for then in steps:
         now = replace(case, **{name: getattr(then.state, name) for name in of_lists})
-        told = without_what_came_since(now, [one.entry for one in steps], then.entry.at)
+        told = rewind_nomination(now, [one.entry for one in steps], then.entry.at)
         assert told == leave_out(then.state, lambda field: field.past is Past.FORGOTTEN)
 
 
@@ -57,7 +57,7 @@ def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossie
     for request in (LIFE[0], LIFE[4]):
         case = done(case, request).state
     case = replace(case, subject_name="Somebody", summary="Did well")
-    read, left = outline_of(case), without_people(case, NOW)
+    read, left = outline_of(case), without_personal_data(case, NOW)
     assert (read.holds, read.consultations, read.reason, read.outcome) == ((), (), "", "")
     assert read.subject_name == "Somebody"
     assert (left.holds, left.subject_name, left.summary, left.outcome) == ((), "", "", "held")

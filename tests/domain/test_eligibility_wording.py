@@ -6,7 +6,7 @@ import string
 import pytest
 from hypothesis import given
 
-from suyton.domain.record.eligibility import UNCHANGEABLE, change_named
+from suyton.domain.record.eligibility import UNCHANGEABLE, parse_would_change
 from suyton.domain.record.record import Answer, RatingLevel
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, SubjectKind
 from suyton.wording import LANGUAGES, Wording
@@ -24,7 +24,7 @@ def test_each_finding_is_said_with_its_own_facts(record, claim):
             sentence = WORDING.say(language, f"finding.{finding.code}", **dict(finding.facts))
             assert not UNFILLED.search(sentence), sentence
             for wanted in finding.would_change:
-                head, facts = change_named(wanted)
+                head, facts = parse_would_change(wanted)
                 assert not UNFILLED.search(WORDING.say(language, f"change.{head}", **facts)), wanted
 
 
@@ -68,6 +68,6 @@ def test_each_vocabulary_in_a_finding_is_one_that_exists(language):
 
 
 def test_a_change_is_taken_apart_into_what_and_year():
-    assert change_named("honour:title:2023") == ("honour", {"what": "title", "year": "2023"})
-    assert change_named("rating:2023") == ("rating", {"year": "2023"})
-    assert change_named("movement_years") == ("movement_years", {})
+    assert parse_would_change("honour:title:2023") == ("honour", {"what": "title", "year": "2023"})
+    assert parse_would_change("rating:2023") == ("rating", {"year": "2023"})
+    assert parse_would_change("movement_years") == ("movement_years", {})

@@ -144,7 +144,7 @@ def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more
 
 
 def test_a_word_of_the_first_vote_that_comes_late_does_not_end_it_again(reported):
-    for words in outcomes.so_far(reported, (BACK,)):
+    for words in outcomes.replay_outcomes(reported, (BACK,)):
         assert heard(BACK, words) == BACK
 
 

@@ -4,7 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.decision.decision import candidate, check_one_award, check_one_pack, check_ready
+from suyton.domain.decision.decision import (
+    build_candidate,
+    check_one_award,
+    check_one_pack,
+    check_ready,
+)
 from suyton.domain.errors import MixedAwards, MixedRules, NominationNotReady
 from suyton.domain.nomination.procedure import NominationStage
 from tests.domain.cases import FLAG, MERIT, nomination
@@ -36,6 +41,6 @@ def test_one_list_is_judged_by_one_rule_pack():
 
 def test_a_person_stands_on_the_paper_by_name_with_their_unit():
     case = nomination(NominationStage.AWAITING_COUNCIL)
-    assert candidate(case).unit_name == case.unit_name
+    assert build_candidate(case).unit_name == case.unit_name
     person = replace(case, subject_name="Hoàng Thị B")
-    assert candidate(person).unit_name == f"Hoàng Thị B, {case.unit_name}"
+    assert build_candidate(person).unit_name == f"Hoàng Thị B, {case.unit_name}"

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain.decision.decision import DecisionKind, DecisionStage, Recipient
-from suyton.domain.decision.issue import add_prizes, check_wage, pay_highest, prize_of
+from suyton.domain.decision.issue import add_prizes, calculate_prize, check_wage, pay_highest
 from suyton.domain.errors import DocumentNotPrepared, PrizeUncertain, WageChanged
 from suyton.domain.rules.terms import AwardCategory, BaseWage, Prize, SubjectKind
 from tests.domain.cases import FLAG, SOURCE, award_rule, decision, rulebook
@@ -53,7 +53,7 @@ MIDNIGHT, AUGUST = datetime(2024, 6, 30, 17, 0, tzinfo=UTC), datetime(2024, 8, 1
     ],
 )
 def test_the_sums_are_those_of_the_decrees(award, subject, on, sum_vnd):
-    assert prize_of(PACK.award(award), subject, PACK, on) == sum_vnd
+    assert calculate_prize(PACK.award(award), subject, PACK, on) == sum_vnd
 
 
 def test_a_mixed_decision_of_sixty_names_comes_to_what_is_worked_out_by_hand():
@@ -93,23 +93,23 @@ def test_only_the_money_of_titles_is_compared():
     ],
 )
 def test_an_order_brings_what_its_class_does_as_far_as_it_is_known(order, sum_vnd):
-    found = prize_of(PACK.award("state_order"), UNIT, PACK, date(2026, 12, 24), order)
+    found = calculate_prize(PACK.award("state_order"), UNIT, PACK, date(2026, 12, 24), order)
     assert found == sum_vnd
 
 
 def test_an_award_without_a_prize_for_this_kind_of_subject_carries_none():
-    assert prize_of(PAID, HOUSEHOLD, BOOK, date(2024, 1, 1)) == 0
+    assert calculate_prize(PAID, HOUSEHOLD, BOOK, date(2024, 1, 1)) == 0
 
 
 def test_a_day_of_which_no_wage_is_known_is_refused():
     with pytest.raises(PrizeUncertain):
-        prize_of(PAID, UNIT, BOOK, date(2023, 6, 30))
+        calculate_prize(PAID, UNIT, BOOK, date(2023, 6, 30))
 
 
 @given(on=st.dates(date(2023, 7, 1), date(2030, 1, 1)))
 def test_the_wage_of_the_day_counts_in_whatever_order_they_stand(on):
-    forth = prize_of(PAID, UNIT, BOOK, on)
-    assert forth == prize_of(PAID, UNIT, replace(BOOK, base_wages=WAGES[::-1]), on)
+    forth = calculate_prize(PAID, UNIT, BOOK, on)
+    assert forth == calculate_prize(PAID, UNIT, replace(BOOK, base_wages=WAGES[::-1]), on)
     assert forth == (14_400_000 if on < date(2024, 7, 1) else 18_720_000)
 
 

@@ -7,13 +7,13 @@ import pytest
 from suyton.domain.names import (
     LONGEST_CODE,
     KnownNames,
-    code_of,
+    fix_all_caps,
     fold_for_search,
-    is_same,
-    is_seen,
+    has_visible_text,
+    is_same_name,
+    slugify_name,
+    strip_namesake_suffix,
     tidy,
-    without_mark,
-    write_small,
 )
 
 DEED = "Chống lũ tháng 9 ở xã Đồng Phúc"
@@ -25,8 +25,8 @@ DEED = "Chống lũ tháng 9 ở xã Đồng Phúc"
     ids=["taken apart", "capitals", "around it", "wide blanks"],
 )
 def test_another_spelling_is_the_same_name(typed):
-    assert is_same(typed, DEED)
-    assert code_of(typed) == code_of(DEED) == "chong-lu-thang-9-o-xa-dong-phuc"
+    assert is_same_name(typed, DEED)
+    assert slugify_name(typed) == slugify_name(DEED) == "chong-lu-thang-9-o-xa-dong-phuc"
 
 
 @pytest.mark.parametrize(
@@ -42,23 +42,23 @@ def test_another_spelling_is_the_same_name(typed):
     ],
 )
 def test_keyboards_and_courtesy_make_nobody_else(typed, name):
-    assert is_same(typed, name)
+    assert is_same_name(typed, name)
 
 
 def test_another_name_is_not():
     for one, other in (("Hoàng Thị Lan", "Hoàng Thị Lân"), ("Xã Đông Sơn", "Xã Đồng Sơn")):
-        assert not is_same(one, other)
-    assert not is_same("Ông Bình", "Bình")
+        assert not is_same_name(one, other)
+    assert not is_same_name("Ông Bình", "Bình")
     long = "Thành tích xuất sắc trong phong trào thi đua cứu hộ, cứu nạn sau bão số 3 tại xã "
-    codes = {code_of(name) for name in (long + "A", long + "B", "洪水", "地震", "")}
+    codes = {slugify_name(name) for name in (long + "A", long + "B", "洪水", "地震", "")}
     assert len(codes) == 5
     assert all(len(code) <= LONGEST_CODE for code in codes)
 
 
 def test_a_mark_tells_namesakes_apart_and_is_no_part_of_the_name():
-    assert not is_same("Nguyễn Thị Lan (1985)", "Nguyễn Thị Lan")
-    assert without_mark("Nguyễn Thị Lan (1985)") == without_mark("Nguyễn Thị Lan")
-    assert without_mark("(1985)") == "(1985)"
+    assert not is_same_name("Nguyễn Thị Lan (1985)", "Nguyễn Thị Lan")
+    assert strip_namesake_suffix("Nguyễn Thị Lan (1985)") == strip_namesake_suffix("Nguyễn Thị Lan")
+    assert strip_namesake_suffix("(1985)") == "(1985)"
 
 
 @pytest.mark.parametrize(
@@ -70,13 +70,13 @@ def test_a_mark_tells_namesakes_apart_and_is_no_part_of_the_name():
     ],
 )
 def test_a_name_in_capitals_is_proposed_as_offices_write_it(name):
-    assert write_small(name.upper()) == name
-    assert write_small(name) == name
+    assert fix_all_caps(name.upper()) == name
+    assert fix_all_caps(name) == name
 
 
 @pytest.mark.parametrize("name", ["UBND", "THPT", "VNPT CMC", "UBND TP HCM", "Trường THPT", "Y"])
 def test_abbreviations_are_no_name_in_capitals(name):
-    assert write_small(name) == name
+    assert fix_all_caps(name) == name
 
 
 @pytest.mark.parametrize(
@@ -87,8 +87,8 @@ def test_abbreviations_are_no_name_in_capitals(name):
     ],
 )
 def test_a_person_in_capitals_too(name):
-    assert write_small(name.upper(), is_person=True) == name
-    assert write_small(name, is_person=True) == name
+    assert fix_all_caps(name.upper(), is_person=True) == name
+    assert fix_all_caps(name, is_person=True) == name
 
 
 def test_search_finds_either_apostrophe():
@@ -124,4 +124,4 @@ def test_a_text_is_kept_composed_and_with_its_lines():
 def test_what_nobody_can_see_is_not_kept(sign):
     """A name could otherwise be empty to the eye, or be read backwards."""
     assert tidy(f"Sở{sign} Y tế").split() == ["Sở", "Y", "tế"]
-    assert not is_seen(tidy(sign))
+    assert not has_visible_text(tidy(sign))

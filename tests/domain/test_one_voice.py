@@ -62,8 +62,8 @@ def test_who_leaves_answers_the_later_items_and_who_comes_late_the_earlier():
     for number in (12, 13, 14, 15):
         case = answer(case, number)
     assert asked(case) == {}
-    assert voice.list_authors(case, FIRST) == (M13, M14, M15)
-    assert voice.list_authors(case, SECOND) == (M12, M15)
+    assert voice.list_opinion_accounts(case, FIRST) == (M13, M14, M15)
+    assert voice.list_opinion_accounts(case, SECOND) == (M12, M15)
     ballot = item_ballot(case, case.item_votes[0], rulebook())
     assert tuple(one.id for one in ballot.roll) == members(12)
 
@@ -98,7 +98,7 @@ def test_the_paper_of_a_stand_in_is_the_members_voice():
     sent = StandIn(M13, "deputy", "Deputy", "1/GUQ", NOW.date(), came=True)
     case = attend(vote_on(replace(BY_ITEM, stand_ins=(sent,)), FIRST), *members(12))
     assert asked(case)[M13] == [SECOND]
-    assert voice.list_authors(answer(case, 13), SECOND) == (M13, "deputy")
+    assert voice.list_opinion_accounts(answer(case, 13), SECOND) == (M13, "deputy")
 
 
 def test_who_has_a_paper_in_a_box_is_never_left_out_of_the_electorate():

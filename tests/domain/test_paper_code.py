@@ -4,7 +4,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.decision.issue import ALPHABET, LENGTH, read_code, shown_code, verify_address
+from suyton.domain.decision.issue import (
+    ALPHABET,
+    LENGTH,
+    build_verification_url,
+    format_lookup_code,
+    parse_lookup_code,
+)
 
 CODES = st.text(ALPHABET, min_size=LENGTH, max_size=LENGTH)
 
@@ -20,7 +26,7 @@ CODES = st.text(ALPHABET, min_size=LENGTH, max_size=LENGTH)
     ],
 )
 def test_a_code_is_read_however_it_is_typed(typed):
-    assert read_code(typed) == "7K3M9QX120ND"
+    assert parse_lookup_code(typed) == "7K3M9QX120ND"
 
 
 @pytest.mark.parametrize(
@@ -28,29 +34,30 @@ def test_a_code_is_read_however_it_is_typed(typed):
     ["", "7K3M-9QX1-20N", "7K3M-9QX1-20NDD", "7K3M-9QX1-20NU", "7K3M-9QX1-20N'", "7K3M-9QX1-20NÐ"],
 )
 def test_what_cannot_be_a_code_is_none(typed):
-    assert read_code(typed) == ""
+    assert parse_lookup_code(typed) == ""
 
 
 def test_a_letter_whose_capital_is_plain_is_not_taken_for_it():
     assert "ſ".upper() == "S"
-    assert read_code("7K3M9QX120Nſ") == ""
+    assert parse_lookup_code("7K3M9QX120Nſ") == ""
 
 
 @given(CODES)
 def test_a_printed_code_is_read_back(code):
-    assert read_code(shown_code(code)) == code
-    assert read_code(shown_code(code).lower()) == code
+    assert parse_lookup_code(format_lookup_code(code)) == code
+    assert parse_lookup_code(format_lookup_code(code).lower()) == code
 
 
 @given(st.text(max_size=80))
 def test_whatever_is_typed_is_read_as_a_code_or_as_none(typed):
-    code = read_code(typed)
+    code = parse_lookup_code(typed)
     assert code == "" or (len(code) == LENGTH and set(code) <= set(ALPHABET))
 
 
 def test_an_address_needs_a_site_and_a_code():
     assert (
-        verify_address("https://tdkt.vn/", "7K3M9QX120ND") == "https://tdkt.vn/verify/7K3M9QX120ND"
+        build_verification_url("https://tdkt.vn/", "7K3M9QX120ND")
+        == "https://tdkt.vn/verify/7K3M9QX120ND"
     )
-    assert verify_address("", "7K3M9QX120ND") == ""
-    assert verify_address("https://tdkt.vn", "") == ""
+    assert build_verification_url("", "7K3M9QX120ND") == ""
+    assert build_verification_url("https://tdkt.vn", "") == ""

@@ -5,7 +5,7 @@ from dataclasses import replace
 from datetime import date
 
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
-from suyton.domain.decision.issue import PaperStanding, standing_of
+from suyton.domain.decision.issue import PaperStanding, build_paper_standing
 from tests.domain.cases import decision, paper
 
 ISSUED = replace(
@@ -28,7 +28,7 @@ def change(
 
 
 def told(issued: Decision, changes: Sequence[Decision]) -> PaperStanding:
-    standing = standing_of(issued, changes)
+    standing = build_paper_standing(issued, changes)
     assert standing is not None
     return standing
 
@@ -42,8 +42,8 @@ def test_an_issued_paper_is_told_as_it_shows_itself():
 
 def test_nothing_is_said_of_what_is_not_issued():
     for stage in set(DecisionStage) - {DecisionStage.ISSUED}:
-        assert standing_of(replace(ISSUED, stage=stage), ()) is None
-    assert standing_of(replace(ISSUED, issued_paper=None), ()) is None
+        assert build_paper_standing(replace(ISSUED, stage=stage), ()) is None
+    assert build_paper_standing(replace(ISSUED, issued_paper=None), ()) is None
 
 
 def test_whom_a_later_decision_cancels_is_named_and_the_rest_stands():

@@ -103,11 +103,11 @@ def test_a_total_never_falls_below_nothing():
 
 def test_evidence_is_wanted_only_where_the_table_asks_and_points_are_claimed():
     bare = tuple(replace(line, evidence=()) for line in sheet())
-    (fault,) = score_table.evidence_faults(TABLE, bare)
+    (fault,) = score_table.find_missing_evidence(TABLE, bare)
     assert isinstance(fault, errors.EvidenceMissing)
     assert fault.facts == {"criterion": "I.1"}
     nothing = tuple(replace(line, evidence=()) for line in sheet(FULL | {"I.1": "0"}))
-    assert not list(score_table.evidence_faults(TABLE, nothing))
+    assert not list(score_table.find_missing_evidence(TABLE, nothing))
 
 
 def test_each_change_has_its_reason_beside_its_criterion():

@@ -91,7 +91,7 @@ def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened):
     box = ballot(held.state.second.slate, electorate=ELECTORATE)
     missed = count(replace(box, id=held.state.ballot_id), ())
     if is_opened:
-        void = council.vote_again(held.state, missed, act(PROCESS, "too few")).state
+        void = council.record_missed_vote_quorum(held.state, missed, act(PROCESS, "too few")).state
     else:
         void = council.void_vote(held.state, act(PROCESS, "shut")).state
     assert (void.stage, void.tally, void.opinions) == (SittingStage.TIED, tied_sitting().tally, ())

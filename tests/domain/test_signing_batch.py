@@ -5,7 +5,13 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from suyton.domain.decision import signing as signing_batch
-from suyton.domain.decision.signing import SILENCE, BatchAct, BatchItem, BatchStanding, ItemStanding
+from suyton.domain.decision.signing import (
+    BATCH_HEARTBEAT_TIMEOUT,
+    BatchAct,
+    BatchItem,
+    BatchStanding,
+    ItemStanding,
+)
 from suyton.domain.errors import NotTheSigner, WrongSecret
 
 AT = datetime(2024, 1, 5, 3, tzinfo=UTC)
@@ -33,7 +39,7 @@ def test_a_refused_decision_keeps_its_own_error_and_the_next_is_tried():
     assert batch.standing(LATER) is BatchStanding.RUNNING
 
 
-@pytest.mark.parametrize("kind", signing_batch.FATAL)
+@pytest.mark.parametrize("kind", signing_batch.BATCH_FATAL_ERRORS)
 def test_what_every_decision_would_meet_ends_the_batch_before_a_second_try(kind):
     batch = signing_batch.mark_failed(BATCH, "d-1", kind(), LATER)
     assert signing_batch.next_item(batch) is None
@@ -42,11 +48,11 @@ def test_what_every_decision_would_meet_ends_the_batch_before_a_second_try(kind)
 
 
 def test_a_wrong_secret_is_among_what_ends_a_batch():
-    assert WrongSecret in signing_batch.FATAL
+    assert WrongSecret in signing_batch.BATCH_FATAL_ERRORS
 
 
 def test_a_stop_lets_the_decision_in_hand_end_and_begins_no_other():
-    batch = signing_batch.stop_wanted(BATCH)
+    batch = signing_batch.request_batch_stop(BATCH)
     assert batch.standing(LATER) is BatchStanding.STOPPING
     batch = signing_batch.mark_done(batch, "d-1", LATER)
     assert signing_batch.next_item(batch) is None
@@ -56,31 +62,31 @@ def test_a_stop_lets_the_decision_in_hand_end_and_begins_no_other():
 
 def test_a_stop_after_the_end_changes_nothing():
     batch = signing_batch.end_batch(BATCH, LATER)
-    assert signing_batch.stop_wanted(batch) == batch
-    assert signing_batch.end_batch(batch, LATER + SILENCE) == batch
+    assert signing_batch.request_batch_stop(batch) == batch
+    assert signing_batch.end_batch(batch, LATER + BATCH_HEARTBEAT_TIMEOUT) == batch
 
 
 def test_a_batch_whose_process_died_shows_as_interrupted():
-    silent = AT + SILENCE + timedelta(microseconds=1)
-    assert BATCH.standing(AT + SILENCE) is BatchStanding.RUNNING
+    silent = AT + BATCH_HEARTBEAT_TIMEOUT + timedelta(microseconds=1)
+    assert BATCH.standing(AT + BATCH_HEARTBEAT_TIMEOUT) is BatchStanding.RUNNING
     assert BATCH.standing(silent) is BatchStanding.INTERRUPTED
     assert signing_batch.mark_done(BATCH, "d-1", LATER).standing(silent) is BatchStanding.RUNNING
-    assert signing_batch.stop_wanted(BATCH).standing(silent) is BatchStanding.INTERRUPTED
+    assert signing_batch.request_batch_stop(BATCH).standing(silent) is BatchStanding.INTERRUPTED
 
 
 def test_an_ended_batch_is_never_interrupted():
     batch = signing_batch.end_batch(BATCH, LATER)
-    assert batch.standing(LATER + 10 * SILENCE) is BatchStanding.STOPPED
+    assert batch.standing(LATER + 10 * BATCH_HEARTBEAT_TIMEOUT) is BatchStanding.STOPPED
 
 
 def test_only_the_same_confirmation_asks_the_same():
     wanted = ("d-1", "d-2", "d-3")
     again = signing_batch.begin_batch("b-1", "chu-tich", BatchAct.SIGN, wanted, LATER)
-    assert again.asks_the_same_as(signing_batch.mark_done(BATCH, "d-1", LATER))
+    assert again.is_same_request_as(signing_batch.mark_done(BATCH, "d-1", LATER))
     others = (
         signing_batch.begin_batch("b-1", "pho-chu-tich", BatchAct.SIGN, wanted, AT),
         signing_batch.begin_batch("b-1", "chu-tich", BatchAct.ISSUE, wanted, AT),
         signing_batch.begin_batch("b-1", "chu-tich", BatchAct.SIGN, wanted, AT, publish=True),
         signing_batch.begin_batch("b-1", "chu-tich", BatchAct.SIGN, wanted[:2], AT),
     )
-    assert not any(one.asks_the_same_as(BATCH) for one in others)
+    assert not any(one.is_same_request_as(BATCH) for one in others)

@@ -216,9 +216,9 @@ def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
     there = replace(VOTING, present=members(13))
     voted = opine(opine(there, 14, EVERY_YES), 15, EVERY_YES)
     papers = tuple(opinion.choices for opinion in voted.opinions)
-    tally = count(sitting_ballot.ballot(voted, RULES), papers)
+    tally = count(sitting_ballot.build_council_ballot(voted, RULES), papers)
     assert (tally.cast, tally.quorum_needed, tally.quorum_met) == (2, 12, False)
-    missed = council.vote_again(voted, tally, act(PROCESS, "too few")).state
+    missed = council.record_missed_vote_quorum(voted, tally, act(PROCESS, "too few")).state
     assert (missed.stage, missed.tally) == (SittingStage.CONVENED, tally)
     anew = presence(missed, members(13)).state
     assert (anew.ballot_id, anew.opinions, anew.tally) == ("s-1.b2", (), None)

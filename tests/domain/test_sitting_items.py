@@ -66,7 +66,7 @@ def test_a_sitting_whose_items_were_all_set_aside_before_its_vote_concludes_with
     assert sitting_items.is_emptied(empty)
     with pytest.raises(errors.NoCandidates):
         done(empty, RecordPresence(SECRETARY, VOTING.present, NOW + DAY, NOW + DAY))
-    step = sitting_items.concluded_empty(empty, act(PROCESS))
+    step = sitting_items.conclude_empty_sitting(empty, act(PROCESS))
     assert (step.state.stage, step.entry.facts) == (SittingStage.CONCLUDED, {"set_aside": "2"})
 
 

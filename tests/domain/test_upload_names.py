@@ -8,12 +8,12 @@ from hypothesis import strategies as st
 
 from suyton.domain.documents import (
     ALLOWED,
-    NAME_LETTERS,
-    SENT_NAME_LETTERS,
+    MAX_NAME_LENGTH,
+    MAX_ORIGINAL_NAME_LENGTH,
     clean_name,
-    kept_name,
-    kind_named,
-    name_to_give,
+    get_file_extension,
+    make_download_name,
+    make_safe_file_name,
 )
 
 
@@ -36,12 +36,12 @@ from suyton.domain.documents import (
     ],
 )
 def test_a_name_is_kept_plain(sent, kept):
-    assert kept_name(sent, "pdf") == kept
+    assert make_safe_file_name(sent, "pdf") == kept
 
 
 @given(st.text(max_size=300), st.sampled_from(ALLOWED), st.integers(20, 80))
 def test_every_name_becomes_one_that_any_system_takes(sent, kind, letters):
-    kept = kept_name(sent, kind, letters)
+    kept = make_safe_file_name(sent, kind, letters)
     stem, dot, ending = kept.rpartition(".")
     assert (dot, ending) == (".", kind)
     assert 1 <= len(stem) <= letters - len(kind) - 1
@@ -49,18 +49,18 @@ def test_every_name_becomes_one_that_any_system_takes(sent, kind, letters):
     assert not stem.startswith("-")
     assert not stem.endswith("-")
     assert stem.lower() not in {"con", "prn", "aux", "nul", "com1", "lpt9"}
-    assert kept_name(kept, kind, letters) == kept
-    assert kind_named(kept) == kind
+    assert make_safe_file_name(kept, kind, letters) == kept
+    assert get_file_extension(kept) == kind
 
 
 def test_a_name_that_is_a_device_is_caught_in_every_spelling():
     for device in ("nul", "Prn", "AUX", "lpt1", "ＣＯＮ"):
-        assert kept_name(f"{device}.txt", "txt").startswith("tep-")
+        assert make_safe_file_name(f"{device}.txt", "txt").startswith("tep-")
 
 
 def test_a_long_name_keeps_its_ending():
-    kept = kept_name("Báo cáo " * 20 + ".docx", "docx")
-    assert len(kept) <= NAME_LETTERS
+    kept = make_safe_file_name("Báo cáo " * 20 + ".docx", "docx")
+    assert len(kept) <= MAX_NAME_LENGTH
     assert kept.endswith(".docx")
 
 
@@ -82,7 +82,7 @@ def test_a_name_as_it_was_sent_loses_folders_and_tricks(given, kept):
 
 def test_a_long_name_as_it_was_sent_keeps_its_ending():
     kept = clean_name("á" * 400 + ".pdf")
-    assert len(kept) == SENT_NAME_LETTERS
+    assert len(kept) == MAX_ORIGINAL_NAME_LENGTH
     assert kept.endswith(".pdf")
 
 
@@ -101,4 +101,4 @@ def test_a_long_name_as_it_was_sent_keeps_its_ending():
     ],
 )
 def test_a_file_is_given_under_no_name_that_would_run_it(asked, name):
-    assert name_to_give(asked) == name
+    assert make_download_name(asked) == name

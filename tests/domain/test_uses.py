@@ -7,8 +7,8 @@ import pytest
 
 from suyton.domain.errors import AchievementRewarded, InitiativeUsed
 from suyton.domain.nomination.appraisal import (
-    LETTING_GO,
-    USING,
+    RELEASING_STAGES,
+    RESERVING_STAGES,
     Use,
     already_used_error,
     honour_of,
@@ -23,10 +23,10 @@ Stage = NominationStage
 
 
 def test_every_end_either_keeps_what_was_used_or_lets_go_of_it():
-    assert not USING & LETTING_GO
-    assert CLOSED <= USING | LETTING_GO
-    assert {Stage.AWARDED, Stage.FORWARDED} == CLOSED & USING
-    assert Stage.IN_RECOVERY in LETTING_GO
+    assert not RESERVING_STAGES & RELEASING_STAGES
+    assert CLOSED <= RESERVING_STAGES | RELEASING_STAGES
+    assert {Stage.AWARDED, Stage.FORWARDED} == CLOSED & RESERVING_STAGES
+    assert Stage.IN_RECOVERY in RELEASING_STAGES
 
 
 def test_a_case_takes_when_it_passes_and_not_again_on_its_way():

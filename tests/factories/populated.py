@@ -8,7 +8,7 @@ from decimal import Decimal
 
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.accounts import Account
-from suyton.adapters.persistence.audit_order import OrderedLine
+from suyton.adapters.persistence.audit_order import OrderedEntry
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.webhooks import with_fresh_key
 from suyton.demo.province import BAC_KAN
@@ -273,9 +273,9 @@ def _subscribed(there: Registrar) -> None:
         there.database.order.after(10, 3), ("503", "slow", "500"), strict=True
     ):
         entry = placed.sealed.entry
-        line = OrderedLine(placed.place, entry.tag, entry.at, entry.chain)
+        line = OrderedEntry(placed.place, entry.tag, entry.at, entry.chain)
         for _ in range(10 if answer == "500" else 1):
-            kept.not_arrived(case.id, line, answer, there.now)
+            kept.record_failed_delivery(case.id, line, answer, there.now)
 
 
 def _to_vote_by_item(there: Registrar) -> None:

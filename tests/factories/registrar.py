@@ -18,11 +18,11 @@ from suyton.domain.decision.decision import (
     Decision,
     DecisionKind,
     DecisionStage,
-    candidate,
+    build_candidate,
     recipients_of,
     recipients_of_change,
 )
-from suyton.domain.decision.issue import enter_numbered_paper, signing_capacity
+from suyton.domain.decision.issue import enter_numbered_paper, with_signing_capacity
 from suyton.domain.decision.requests import Draft, DrawnPaper, Issue, Number, Prepare, Sign
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination
@@ -161,7 +161,7 @@ class Registrar:
         closes_at = self.now + timedelta(days=2)
         opening = OpenBallot(self.actor(leader), closes_at, nominations=proposed)
         step = opening.step(round_, self.act(opening.actor), self.rulebook)
-        slate = tuple(map(candidate, proposed))
+        slate = tuple(map(build_candidate, proposed))
         round_ = self.kept(replace(step, state=replace(step.state, slate=slate)))
         roll = tuple(Voter(line.unit_id, line.unit_name) for line in round_.scores)
         box = self.ballot(round_.ballot_id, round_.chain, slate, roll, Role.UNIT_OFFICER)
@@ -271,7 +271,7 @@ class Registrar:
             sitting_id,
             council,
             self.now,
-            agenda=tuple(map(candidate, items)),
+            agenda=tuple(map(build_candidate, items)),
             meets_at=self.now + timedelta(minutes=30),
             pack_id=self.rulebook.pack_id,
         )
@@ -365,7 +365,7 @@ class Registrar:
         signer = self.actor("pho-chu-tich")
         act = self.act(signer)
         live = self.database.register.assignment_for(draft.signer_id, "bac-kan", act.at)
-        drawn = DrawnPaper(signing_capacity(draft, live, act), draft.recipients, FILE)
+        drawn = DrawnPaper(with_signing_capacity(draft, live, act), draft.recipients, FILE)
         prepared = self.done(draft, Prepare(signer, drawn))
         return self.done(prepared, Sign(signer, FILE, live, is_looked_up=True))
 

@@ -9,7 +9,7 @@ from bench.signing import draft
 from suyton.client import Json
 from suyton.demo.council_story import KEY_PASSWORD, STANDING_OFFICER
 from suyton.demo.site import Site, SiteUser
-from suyton.domain.decision.signing import SILENCE, BatchStanding
+from suyton.domain.decision.signing import BATCH_HEARTBEAT_TIMEOUT, BatchStanding
 from tests.fixtures.province import PASSWORD
 
 UNITS = ("so-y-te", "so-khoa-hoc", "so-van-hoa", "so-giao-duc")
@@ -32,7 +32,7 @@ def test_a_killed_api_leaves_a_batch_that_is_seen_to_be_interrupted_and_can_be_d
         left = database.signing_batches.batch(batch["id"])
         assert left.ended_at is None
         assert left.left
-        later = datetime.now(UTC) + SILENCE
+        later = datetime.now(UTC) + BATCH_HEARTBEAT_TIMEOUT
         assert left.standing(later) is BatchStanding.INTERRUPTED
         # The confirmation sent again starts nothing: its secret died with the process.
         assert signer.act("/signing-batches", "first", wanted)["id"] == batch["id"]

@@ -4,7 +4,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from api.pages.base.concurrent_changes import news_before, news_of
+from api.pages.base.concurrent_changes import find_conflicting_entry, find_last_stage_change
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Actor, Appointment, Role
 
@@ -35,10 +35,12 @@ ADOPTED = entry("bloc:score:adopted", Role.BLOC_LEADER, "vhxh", moves=True)
     ],
 )
 def test_an_act_waits_only_for_what_may_change_a_persons_mind(act, happened, is_told):
-    assert news_before(act, [happened], OFFICER, AT) == (happened if is_told else None)
+    assert find_conflicting_entry(act, [happened], OFFICER, AT) == (happened if is_told else None)
 
 
 def test_an_open_page_is_told_of_the_last_move_alone():
     last = entry("x", Role.PROCESS, "", moves=True)
-    assert news_of([ADOPTED, last, entry(SCORED, Role.UNIT_OFFICER, "so-y-te")]) is last
-    assert news_of([entry(SCORED, Role.UNIT_OFFICER, "so-y-te")]) is None
+    assert (
+        find_last_stage_change([ADOPTED, last, entry(SCORED, Role.UNIT_OFFICER, "so-y-te")]) is last
+    )
+    assert find_last_stage_change([entry(SCORED, Role.UNIT_OFFICER, "so-y-te")]) is None

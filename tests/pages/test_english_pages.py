@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import MetaData, select
 
 from suyton.adapters.persistence.database import Database
-from suyton.wording.retelling import known_again
+from suyton.wording.retelling import match_service_text
 from tests.pages.page_reading import VOID
 from tests.pages.signing_in import sign_in
 from tests.pages.test_every_eye import PAGES
@@ -65,7 +65,7 @@ def _kept(database: Database) -> re.Pattern[str]:
             for cell in row
         ]
     texts = {one for cell in cells for one in _texts(cell) if VIETNAMESE.search(one)}
-    known = {" ".join(one.split()) for one in texts if not known_again(one)} | NAMES
+    known = {" ".join(one.split()) for one in texts if not match_service_text(one)} | NAMES
     return re.compile("|".join(map(re.escape, sorted(known, key=len, reverse=True))))
 
 

@@ -13,15 +13,15 @@ from starlette.datastructures import FormData, UploadFile
 
 from api.pages.base.forms import (
     Form,
-    FormFault,
-    FormFaults,
+    FormError,
+    FormErrors,
     local_path,
     read_all,
     receipt_from_cookie,
     receipt_to_cookie,
 )
 from api.schemas.fields import Count, Day, Moment, Points, Text
-from api.web.templating import kept_value
+from api.web.templating import serialize_paper_reference
 from suyton.domain.audit import Receipt
 from suyton.domain.documents import DocumentReference
 
@@ -42,7 +42,7 @@ def test_a_score_may_have_a_comma_or_a_point(typed, meant):
     "typed", ["", "chín", "9,5,1", "96.5.2", "--1", "NaN", "Infinity", "1e999999"]
 )
 def test_what_is_no_score_is_said_so(typed):
-    with pytest.raises(FormFault) as fault:
+    with pytest.raises(FormError) as fault:
         form(score=typed).score("score")
     assert fault.value.code == "score_unreadable"
 
@@ -68,7 +68,7 @@ def test_a_time_may_be_written_as_people_do_and_a_day_alone_lasts_to_its_end(typ
 def test_a_day_may_be_written_as_people_do():
     for typed in ("5/1/2024", "05.01.2024", "2024-01-05"):
         assert form(on=typed).day("on") == date(2024, 1, 5)
-    with pytest.raises(FormFault) as fault:
+    with pytest.raises(FormError) as fault:
         form(on="31/02/2024").day("on")
     assert (fault.value.code, fault.value.field) == ("day_unreadable", "on")
 
@@ -80,7 +80,7 @@ def test_all_that_cannot_be_read_is_named_at_once():
         "year": lambda: typed.whole("year"),
         "until": lambda: typed.time("until"),
     }
-    with pytest.raises(FormFaults) as refused:
+    with pytest.raises(FormErrors) as refused:
         read_all(readers)
     assert [fault.field for fault in refused.value.faults] == ["score", "until"]
 
@@ -89,7 +89,7 @@ def test_all_that_cannot_be_read_is_named_at_once():
     "typed", ["", "mai", "2024-13-01T10:00", "9999-12-31T23:59", "0001-01-01T00:00"]
 )
 def test_what_is_no_time_is_said_so(typed):
-    with pytest.raises(FormFault) as fault:
+    with pytest.raises(FormError) as fault:
         form(until=typed).time("until")
     assert fault.value.code == "time_unreadable"
 
@@ -97,13 +97,13 @@ def test_what_is_no_time_is_said_so(typed):
 def test_a_form_without_the_sessions_token_is_not_from_here():
     form(csrf="abc").check("abc")
     for wrong in ("", "abd", "abcd"):
-        with pytest.raises(FormFault):
+        with pytest.raises(FormError):
             form(csrf=wrong).check("abc")
 
 
 def test_a_sign_that_nobody_can_read_is_refused_and_shown_where_it_stands():
     given = form(csrf="abc", reason="Chậm\0 một báo cáo\r\n\tvà hai")
-    with pytest.raises(FormFault) as fault:
+    with pytest.raises(FormError) as fault:
         given.check("abc")
     assert fault.value.code == "text_unprintable"
     assert given.text("reason") == "Chậm� một báo cáo\r\n\tvà hai"
@@ -112,14 +112,14 @@ def test_a_sign_that_nobody_can_read_is_refused_and_shown_where_it_stands():
 
 @pytest.mark.parametrize("typed", ["", "2024.5", "9" * 16, "9" * 5_000])
 def test_what_is_no_whole_number_is_said_so(typed):
-    with pytest.raises(FormFault) as fault:
+    with pytest.raises(FormError) as fault:
         form(year=typed).whole("year")
     assert fault.value.code == "number_unreadable"
 
 
 def test_a_form_without_a_key_is_refused():
     assert form(key="k").key == "k"
-    with pytest.raises(FormFault):
+    with pytest.raises(FormError):
         _ = form().key
 
 
@@ -132,7 +132,7 @@ def test_files_are_read_with_the_kind_of_paper_they_are_and_empty_fields_left_ou
 
 def test_papers_kept_from_an_earlier_try_come_back_whole():
     paper = DocumentReference("ab" * 32, 12, "application/pdf", "báo cáo “1”.pdf", "other")
-    assert form(kept=kept_value(paper)).kept == (paper,)
+    assert form(kept=serialize_paper_reference(paper)).kept == (paper,)
 
 
 def test_a_secret_is_never_shown_again():
@@ -142,7 +142,7 @@ def test_a_secret_is_never_shown_again():
 
 @pytest.mark.parametrize("forged", ["{}", "[]", "no json", '{"sha256": "x", "weight": 1}'])
 def test_forged_papers_are_refused(forged):
-    with pytest.raises(FormFault):
+    with pytest.raises(FormError):
         _ = form(kept=forged).kept
 
 
@@ -196,6 +196,6 @@ SENT = {"text": Text, "time": Moment, "day": Day, "score": Points, "whole": Coun
 @example(typed="9" * 12 + "," + "9" * 8)
 def test_a_form_gives_nothing_that_programs_may_not_send(reader, typed):
     sent = form(csrf="abc", said=typed)
-    with suppress(FormFault):
+    with suppress(FormError):
         sent.check("abc")
         TypeAdapter(SENT[reader]).validate_python(getattr(sent, reader)("said"))

@@ -5,7 +5,7 @@ from urllib.parse import parse_qs, urlsplit
 import httpx
 import pytest
 
-from api.pages.reports.history import DEEDS
+from api.pages.reports.history import TAGS_BY_ACTION
 from suyton.wording import Wording
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
@@ -83,7 +83,7 @@ async def test_the_same_lines_are_given_as_a_file(visitor):
 
 def test_every_deed_is_made_of_lines_that_the_book_knows():
     known = {key.removeprefix("tag.") for key in Wording.load().sentences["vi"]}
-    assert {tag for tags in DEEDS.values() for tag in tags} - known == set()
+    assert {tag for tags in TAGS_BY_ACTION.values() for tag in tags} - known == set()
 
 
 async def test_a_decision_is_found_by_its_number_as_it_is_printed(visitor):

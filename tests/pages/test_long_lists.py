@@ -5,7 +5,7 @@ from datetime import timedelta
 
 import pytest
 
-from api.pages.base.bulk_acts import many_address
+from api.pages.base.bulk_acts import bulk_act_url
 from suyton.domain.audit import Entry
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.nomination.procedure import NominationStage
@@ -124,7 +124,7 @@ async def test_a_units_home_leads_to_all_that_is_under_way(there, visitor, monke
 async def test_an_act_on_many_says_how_many_are_left_for_another_time(there, visitor, monkeypatch):
     monkeypatch.setattr("api.pages.base.bulk_acts.MOST", 2)
     ids = add_people(there, NominationStage.IN_APPRAISAL, 5)
-    page = await open_as(visitor, "so-noi-vu", many_address("consult", "/tasks", ids))
+    page = await open_as(visitor, "so-noi-vu", bulk_act_url("consult", "/tasks", ids))
     assert "Mỗi lần làm được tối đa 2 hồ sơ. Còn 3 hồ sơ" in page.words
     assert page.form("consult").untouched["nomination_id"] == ids[:2]
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from api.pages.base.forms import LETTERS_KEPT
+from api.pages.base.forms import MAX_DRAFT_CHARS
 from suyton.adapters.persistence.personal import MOST_LINKS
 from tests.pages.page_reading import csrf_of, open_page
 from tests.pages.signing_in import sign_in
@@ -36,7 +36,7 @@ async def test_a_draft_is_no_store_for_anything(visitor):
     typed = {**(await open_page(visitor, here)).form("withdraw").fields, "review": "keep"}
     kept = await visitor.post(f"{here}/acts/withdraw", data={**typed, "reason": "x"})
     assert kept.status_code == 303
-    for more in ({"reason": "x" * LETTERS_KEPT}, {"act": "x" * 3000}):
+    for more in ({"reason": "x" * MAX_DRAFT_CHARS}, {"act": "x" * 3000}):
         refused = await visitor.post(f"{here}/acts/withdraw", data={**typed, **more})
         assert refused.status_code == 422
 

@@ -36,8 +36,8 @@ class Proposed(Told):
         self._openings = app.state.container.acts.openings
         self.sent: dict[str, tuple[Any, ...]] = {}
 
-    def drawn_up(self, request: Propose, wanted: Candidature) -> NominationCase:
-        drawn: NominationCase = self._openings.drawn_up(request, wanted)
+    def build_nomination_case(self, request: Propose, wanted: Candidature) -> NominationCase:
+        drawn: NominationCase = self._openings.build_nomination_case(request, wanted)
         return drawn
 
     def _noted(self, key: str, *asked: Any) -> Any:

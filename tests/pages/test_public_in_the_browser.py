@@ -9,7 +9,7 @@ import pytest
 from fastapi import FastAPI
 from playwright.async_api import Browser, FilePayload, Page
 
-from suyton.adapters.documents.configured import store_of
+from suyton.adapters.documents.configured import build_document_store
 from suyton.wording import Language, Wording
 from tests.adapters.documents.signing.desk import Desk
 from tests.fixtures.browser import served, window
@@ -44,7 +44,7 @@ def filled(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[FastAPI, 
     desk = Desk(folder / "desk")
     settings = replace(settings_for(folder), trust_dir=desk.folder / "trust")
     with filling.filled(folder) as there:
-        listed = published(there, store_of(settings), desk.sealed)
+        listed = published(there, build_document_store(settings), desk.sealed)
         client = asyncio.run(connect(NO_SERVER, lazy=True))
         yield application(settings, there.database, client), listed, desk
 

@@ -5,7 +5,7 @@ from io import BytesIO
 
 import pytest
 
-from api.pages.base.forms import FormFault
+from api.pages.base.forms import FormError
 from api.pages.rounds.score_tables import (
     check_codes,
     kinds_by_name,
@@ -37,7 +37,7 @@ def test_lines_of_a_spreadsheet_become_rows():
 @pytest.mark.parametrize("line", ["Tên|nhiều", "A|I|Tên|1|lạ", "A|I|Tên|nhiều"])
 def test_a_row_that_cannot_be_read_is_named(line):
     (row,) = read_pasted(line).rows
-    with pytest.raises(FormFault):
+    with pytest.raises(FormError):
         read_criterion(row, KINDS)
 
 
@@ -102,6 +102,6 @@ def test_buttons_move_add_and_remove_rows(how, place, order):
 
 
 def test_a_code_that_stands_twice_is_named_with_its_rows():
-    with pytest.raises(FormFault) as fault:
+    with pytest.raises(FormError) as fault:
         check_codes([Criterion(code, "Tên") for code in "121"])
     assert fault.value.facts == {"code": "1", "rows": "1, 3"}

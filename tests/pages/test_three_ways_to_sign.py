@@ -17,8 +17,8 @@ import pytest
 from pypdf import PdfReader
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.calendar import HANOI, day_in_words
-from suyton.domain.decision.certificates import seal_of
+from suyton.domain.calendar import HANOI, format_official_date
+from suyton.domain.decision.certificates import seal_holder_id
 from suyton.ports.documents import DATE, NUMBER, SEAL, SIGNATURE
 from tests.api.callers import API, MERIT, Json, Program, code, fresh_key, in_days, program
 from tests.fixtures.service import running
@@ -174,7 +174,7 @@ async def enter_certificates(
         SIGNATURE: issuer.issue(PEOPLE[SIGNER][0], "rsa"),
         SEAL: issuer.issue("Ủy ban nhân dân tỉnh Sơn Hà", "rsa"),
     }
-    for holder, key in zip((SIGNER, seal_of(PROVINCE)), keys.values(), strict=True):
+    for holder, key in zip((SIGNER, seal_holder_id(PROVINCE)), keys.values(), strict=True):
         bound = {"holder": holder, "certificate": key.pem.decode()}
         await province.do(ADMINISTRATOR, "/certificates", bound)
     return keys
@@ -327,14 +327,14 @@ async def compare_public_check(province: Province, decision: str, paper: Paper) 
 
 async def compare_certificate(province: Province, decision: str, paper: Paper) -> None:
     text = text_of(await province.download(OFFICER, f"{decision}/drawn/certificate"))
-    assert f"Quyết định số: {paper.number} {day_in_words(paper.day).capitalize()}" in text
+    assert f"Quyết định số: {paper.number} {format_official_date(paper.day).capitalize()}" in text
     assert f"KT. CHỦ TỊCH PHÓ CHỦ TỊCH {paper.signer}" in text
     assert units_in(text) == paper.units
 
 
 async def compare_money_table(province: Province, decision: str, paper: Paper) -> None:
     text = text_of(await province.download(OFFICER, f"{decision}/drawn/money_table"))
-    assert f"Quyết định số {paper.number} {day_in_words(paper.day)}" in text
+    assert f"Quyết định số {paper.number} {format_official_date(paper.day)}" in text
     assert f"Tổng cộng {paper.total} " in text
     assert units_in(text) == paper.units
 
@@ -395,7 +395,9 @@ async def keep_keys(province: Province) -> tuple[Authority, dict[str, Issued]]:
     root = Authority.root("CA gốc thử nghiệm")
     issuer = root.below("CA thử nghiệm")
     keys = await enter_certificates(province, root, issuer)
-    lay_keys(province.keys_dir, {SIGNER: keys[SIGNATURE], seal_of(PROVINCE): keys[SEAL]}, PIN)
+    lay_keys(
+        province.keys_dir, {SIGNER: keys[SIGNATURE], seal_holder_id(PROVINCE): keys[SEAL]}, PIN
+    )
     return issuer, keys
 
 

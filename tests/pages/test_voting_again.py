@@ -40,7 +40,7 @@ async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_agai
     also = there.proposed(round_, "so-cong-thuong", MERIT)
     other = replace(one, nomination_id=also.id, unit_name=also.unit_name)
     tied = replace(tally, lines=(one, other))
-    round_ = replace(round_, slate=(*round_.slate, decision.candidate(also)))
+    round_ = replace(round_, slate=(*round_.slate, decision.build_candidate(also)))
     round_ = there.kept(bloc_round.enter_count(round_, tied, there.act(PROCESS)))
     page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te")
     assert "report_round" not in page.acts

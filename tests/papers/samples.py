@@ -10,7 +10,7 @@ from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStag
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import SubjectKind
-from suyton.papers.decision import content_of
+from suyton.papers.decision import build_decision_content
 from suyton.papers.phrases import Content
 
 AT = datetime(2024, 1, 5, 1, 30, tzinfo=UTC)
@@ -117,4 +117,6 @@ def mixed_grant(recipients: int) -> Decision:
 
 def said(decision: Decision) -> Content:
     """What its paper says on the fifth of January 2024."""
-    return content_of(decision, OFFICE, RULES, ON, address=ADDRESS, refers_on=date(2023, 12, 29))[1]
+    return build_decision_content(
+        decision, OFFICE, RULES, ON, address=ADDRESS, refers_on=date(2023, 12, 29)
+    )[1]

@@ -16,7 +16,7 @@ from suyton.papers.award_names import award_in_words
 from suyton.papers.bloc_minutes import bloc_minutes
 from suyton.papers.certificate import certificates_of
 from suyton.papers.decision import subject_of_cancellation, subject_of_correction, subject_of_grant
-from suyton.papers.office import named_after
+from suyton.papers.office import derive_office
 from suyton.papers.phrases import recipient_facts, unit_body
 from suyton.papers.submission_letter import submission_letter
 from suyton.papers.vote_count import vote_count_of_round
@@ -98,7 +98,7 @@ def test_a_report_does_not_tell_of_the_award_that_it_asks_for():
 
 
 def test_letters_are_kept_by_the_division_that_drafts_them_where_it_is_known():
-    other = named_after(
+    other = derive_office(
         Province("lang-son", "Tỉnh Lạng Sơn", "so-noi-vu", "Sở Nội vụ", "hd"), OFFICE
     )
     assert (OFFICE.standing.kept_by, other.standing.kept_by) == ("Lưu: VT, TĐKT", "Lưu: VT")

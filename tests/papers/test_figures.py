@@ -6,7 +6,7 @@ from decimal import Decimal
 import pytest
 
 from suyton.domain.units.organisation import Unit
-from suyton.papers.phrases import moment_in_words, number, percent, symbol_of, two_digits
+from suyton.papers.phrases import number, percent, symbol_of, time_in_words, two_digits
 
 
 @pytest.mark.parametrize(
@@ -31,7 +31,7 @@ def test_points_have_a_comma(value, said):
 
 def test_a_moment_is_said_by_the_clock_of_hanoi():
     late = datetime(2024, 1, 4, 17, 5, tzinfo=UTC)
-    assert moment_in_words(late) == "00 giờ 05 phút, ngày 05 tháng 01 năm 2024"
+    assert time_in_words(late) == "00 giờ 05 phút, ngày 05 tháng 01 năm 2024"
 
 
 @pytest.mark.parametrize(

@@ -3,7 +3,7 @@
 import pytest
 
 from api.services.temporal.lost_updates import SETTLED_AFTER, ForgottenActs
-from suyton.domain.decision.certificates import seal_of
+from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.decision.requests import (
     AnnulEntry,
@@ -106,7 +106,7 @@ async def annulled_and_forgotten(office: Office) -> None:
     await office.forget(office.decision(draft), AnnulEntry(office.signer, "Chưa ký"))
     placing = office.database.register.find_placing(draft)
     assert (placing.awaited, placing.ended) == (2, ())
-    assert await office.repairs.bring_back(f"decision:{draft}")
+    assert await office.repairs.restart_if_lost(f"decision:{draft}")
     await office.reaches((first, second), "in_signing")
     await office.sign(draft)
     await office.reaches((first, second), "awarded")
@@ -127,7 +127,7 @@ async def handed_in_by_the_office(office: Office) -> None:
     first, _, draft = await office.bring_to_signer()
     await office.prepare(draft, office.clerk)
     assert office.decision(draft).capacity == "for_the_chairman"
-    own = office.with_signature(draft, "paper", SIGNATURE, seal_of("bac-kan"))
+    own = office.with_signature(draft, "paper", SIGNATURE, seal_holder_id("bac-kan"))
     with pytest.raises(WrongCertificate):
         await office.act(f"decision:{draft}", HandInSigned(office.clerk, own))
     signed = office.with_signature(draft, "paper", SIGNATURE, office.signer.account_id)
@@ -259,12 +259,12 @@ async def issued_and_forgotten(office: Office) -> None:
     first, second, draft = await office.bring_to_signer()
     await office.prepare_and_sign(draft)
     records = office.database.records
-    watch = ForgottenActs(records, office.client, office.repairs.bring_back)
+    watch = ForgottenActs(records, office.client, office.repairs.restart_if_lost)
     assert await watch.look(await office.now() + 2 * SETTLED_AFTER) == 0  # the signature is known
     await office.number(draft)
-    sealed = office.with_signature(draft, "numbered_paper", SEAL, seal_of("bac-kan"))
+    sealed = office.with_signature(draft, "numbered_paper", SEAL, seal_holder_id("bac-kan"))
     at = (await office.forget(office.decision(draft), Issue(office.clerk, sealed))).receipt.at
-    watch = ForgottenActs(records, office.client, office.repairs.bring_back)
+    watch = ForgottenActs(records, office.client, office.repairs.restart_if_lost)
     assert await watch.look(at + SETTLED_AFTER) == 0  # it may still be on its way
     assert await watch.look(at + 2 * SETTLED_AFTER) == 1
     await office.reaches((first, second), "awarded")

@@ -8,7 +8,7 @@ from datetime import date, datetime
 from itertools import product
 from typing import Any
 
-from api.services.papers.of_decisions import as_it_stands
+from api.services.papers.of_decisions import with_later_changes
 from api.services.queries.honours import find_honoured
 from api.services.visibility import visibility_of
 from suyton.domain.authority import Actor, Role
@@ -248,7 +248,9 @@ class Checks:
         notes, grant = self._ledger.notes[case.id], award.grant
         pairs = {}
         if award.cancellation is None:
-            papers = as_it_stands(self._world.container.papers, self._records.decision(grant.id))
+            papers = with_later_changes(
+                self._world.container.papers, self._records.decision(grant.id)
+            )
             printed = [one for one in papers.standing if one.nomination_id == case.id]
             shown = [(one.honoured_name, one.particulars.post) for one in printed]
             pairs["the standing of a granted award"] = case.stage, "awarded"

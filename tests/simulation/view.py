@@ -90,7 +90,7 @@ class View:
         stageless = {
             "province": lambda: [PROVINCE],
             "bloc": lambda: [BLOC],
-            "unit": lambda: set(database.records.units_kept(PROVINCE)) - {OUTSIDER},
+            "unit": lambda: set(database.records.list_administered_units(PROVINCE)) - {OUTSIDER},
             "ballot": lambda: {t.subject[7:] for t in self.tasks if t.subject[:7] == "ballot:"},
             "assignment": lambda: [one.id for one in database.accounts.assignments(PROVINCE)],
         }

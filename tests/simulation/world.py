@@ -19,10 +19,10 @@ from PIL import Image
 from temporalio.client import Client
 
 from api.services.background.tasks import TurnoutRelay, send_signal
-from suyton.adapters.ballot_encryption.configured import ballot_keys_of
-from suyton.adapters.documents.configured import store_of
+from suyton.adapters.ballot_encryption.configured import build_ballot_keys
+from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.payloads.converter import DATA_CONVERTER
-from suyton.adapters.payloads.rules_by_hash import naming_rules
+from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from suyton.adapters.persistence.database import Database
 from suyton.demo import province
 from tests.factories.registers import LOG_KEYS, QUICK_HASHER
@@ -130,7 +130,7 @@ class World:
         Raises TimeoutError if a workflow is stuck.
         """
         temporal, deadlines = self.container.client, self._clock.deadlines
-        await self._relay.take_turn()
+        await self._relay.run_once()
         while True:
             async with asyncio.timeout(PATIENCE_SECONDS):
                 await self._traffic.wait_until_quiet(temporal)
@@ -187,20 +187,20 @@ async def new_world(postgres_server: str = "") -> AsyncIterator[World]:
             url = settings.database_url
             if postgres_server:
                 url = stack.enter_context(new_postgres_database(postgres_server))
-            keys = {"ballot_keys": ballot_keys_of(settings), "log_keys": LOG_KEYS}
+            keys = {"ballot_keys": build_ballot_keys(settings), "log_keys": LOG_KEYS}
             database = stack.enter_context(Database.connect(url, hasher=QUICK_HASHER, **keys))
             database.migrate()
             province.load(database, path=PROVINCE_FILE)
             bind_plain(database)
             database.rulebooks.keep(rule_packs().packs(), START)
-            converter = naming_rules(DATA_CONVERTER, database.rulebooks)
+            converter = with_rules_by_hash(DATA_CONVERTER, database.rulebooks)
             client = Client(
                 **server.client.config() | {"data_converter": converter, "interceptors": [traffic]}
             )
             app = application(settings, database, client)
             transport = httpx.ASGITransport(app, raise_app_exceptions=False)
             async with (
-                build_worker(client, database, plain_paperwork(store_of(settings))),
+                build_worker(client, database, plain_paperwork(build_document_store(settings))),
                 httpx.AsyncClient(
                     transport=transport, base_url="http://service.test/api/v1"
                 ) as http,

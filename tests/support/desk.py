@@ -22,7 +22,7 @@ from temporalio.common import WorkflowIDConflictPolicy
 from temporalio.testing import WorkflowEnvironment
 
 from activities.failures import refusal_in
-from api.services.temporal.errors import ASKED_WRONGLY
+from api.services.temporal.errors import NON_RETRYABLE_STATUSES
 from api.services.temporal.repairs import Repairs
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Receipt
@@ -193,7 +193,7 @@ class Desk:
             raise refusal_in(failure) or failure from failure
         except RPCError as error:
             # The server lost a task, not the act: people send the form again, and so does this desk.
-            if error.status in ASKED_WRONGLY:
+            if error.status in NON_RETRYABLE_STATUSES:
                 raise
             return await self.start(kind, workflow_id, case, request, key=key)
         run = await start.workflow_handle()

@@ -6,7 +6,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.migrating import let_serve
+from suyton.adapters.persistence.migrating import grant_service_role
 from suyton.demo import province, signing
 from suyton.demo.province_file import read_province
 from suyton.process import free_port
@@ -47,9 +47,9 @@ class Machine:
         with Database.connect(self.database_url, hasher=QUICK_HASHER) as database:
             database.migrate()
             if database.engine.dialect.name == "postgresql":
-                let_serve(database.engine, service_address(self.database_url))
+                grant_service_role(database.engine, service_address(self.database_url))
             province.load(database)
-            signing.give_keys(
+            signing.create_and_bind_demo_keys(
                 read_province(province.BAC_KAN),
                 database.accounts,
                 database.certificates,

@@ -15,7 +15,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import decision as drafting
-from suyton.domain.decision.certificates import seal_of
+from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.decision import Decision, recipients_of
 from suyton.domain.decision.requests import Draft, Issue, IssueOnPaper, Number, Prepare, Sign
 from suyton.domain.documents import DocumentReference
@@ -189,7 +189,7 @@ class Office(BlocDesk):
             now,
             seats=self.council.seats_of(body),
             body=body,
-            agenda=tuple(map(drafting.candidate, listed)),
+            agenda=tuple(map(drafting.build_candidate, listed)),
             meets_at=now + timedelta(minutes=1),
             pack_id=self.rulebook.pack_id,
         )
@@ -257,7 +257,7 @@ class Office(BlocDesk):
             recipients=recipients_of(listed),
             signer_id=self.signer.account_id,
             signer_name=self.signer.name,
-            kind=drafting.destination(listed),
+            kind=drafting.decision_kind_for(listed),
         )
         decision = replace(blank, **terms)
         case = DecisionCase(decision, self.rulebook, history_limit_events=self.history_limit_events)
@@ -292,7 +292,7 @@ class Office(BlocDesk):
         return await self.act(f"decision:{decision_id}", Number(self.clerk))
 
     async def issue(self, decision_id: str, *, publish: bool = False) -> Receipt:
-        sealed = self.with_signature(decision_id, "numbered_paper", SEAL, seal_of("bac-kan"))
+        sealed = self.with_signature(decision_id, "numbered_paper", SEAL, seal_holder_id("bac-kan"))
         return await self.act(f"decision:{decision_id}", Issue(self.clerk, sealed, publish))
 
     async def issue_on_paper(self, decision_id: str, number: int, **terms: Any) -> Receipt:

@@ -3,9 +3,9 @@
 from functools import cache
 
 from api.services.papers.sources import PaperSources
-from suyton.adapters.documents.decision_papers import DrawnDecisions
+from suyton.adapters.documents.decision_papers import DecisionRenderer
 from suyton.adapters.documents.drafts.docx_drafts import DocxDrafts
-from suyton.adapters.documents.offices import Heading, IssuingOffices, unheard
+from suyton.adapters.documents.offices import Heading, IssuingOffices, no_province_settings
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.documents.signing.appearance import Appearances
 from suyton.adapters.documents.signing.number_fields import NumberFields
@@ -25,10 +25,10 @@ def _renderer() -> TypstRenderer:
 
 
 @cache
-def drawn_papers(heading: Heading = unheard) -> DrawnDecisions:
+def drawn_papers(heading: Heading = no_province_settings) -> DecisionRenderer:
     """Decisions as they are laid before their signer."""
     fields = NumberFields(Appearances(system_fonts=False))
-    return DrawnDecisions(_renderer(), fields, IssuingOffices(None, heading), PUBLIC_URL)
+    return DecisionRenderer(_renderer(), fields, IssuingOffices(None, heading), PUBLIC_URL)
 
 
 def paper_sources(database: Database, rulebooks: Rulebooks | None = None) -> PaperSources:

@@ -11,7 +11,7 @@ from datetime import date, datetime, timedelta
 from typing import BinaryIO
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.decision.certificates import BoundCertificate, Certificate, seal_of
+from suyton.domain.decision.certificates import BoundCertificate, Certificate, seal_holder_id
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.signing import Examination, SignatureFacts
 from suyton.domain.documents import DocumentReference
@@ -31,7 +31,7 @@ from suyton.ports import DocumentStore, Paperwork, SigningWish
 from tests.support.people import ADMINISTRATOR, LONG_AGO
 
 SECRET = "suyton-demo"
-HOLDERS = ("pho-chu-tich", "pho-chu-tich-2", "chu-tich", seal_of("bac-kan"))
+HOLDERS = ("pho-chu-tich", "pho-chu-tich-2", "chu-tich", seal_holder_id("bac-kan"))
 
 EMPTY_PAGE = """%PDF-1.4
 1 0 obj <</Type/Catalog/Pages 2 0 R>> endobj

@@ -9,7 +9,7 @@ from typing import Any
 
 from fastapi import FastAPI, HTTPException
 
-from suyton.adapters.persistence.audit_order import BookOrder
+from suyton.adapters.persistence.audit_order import AuditLogOrder
 from tests.support.plain_papers import pdf
 
 Json = dict[str, Any]
@@ -92,7 +92,7 @@ class SmallPortal:
 class PlainPortal:
     """The Portal port: hears of the book two entries at a time, and remembers from where."""
 
-    def __init__(self, order: BookOrder) -> None:
+    def __init__(self, order: AuditLogOrder) -> None:
         self._order = order
         self.heard_from: list[int] = []
 

@@ -7,18 +7,18 @@ from typing import Any
 from sqlalchemy import Connection, delete, select, text
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import sealed_from
+from suyton.adapters.persistence.audit_log import chained_entry_from_row
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables import Base
 from suyton.adapters.persistence.tables.audit_log import (
+    AuditPositionRow,
     ChainRow,
     CheckpointRow,
     EntryRow,
     MarkRow,
-    PlaceRow,
     TileRow,
 )
-from suyton.domain.audit import GENESIS, seal, told_apart
+from suyton.domain.audit import GENESIS, seal, with_personal_data_hash
 
 GUARDED = ("audit_entries", "audit_marks", "audit_places")
 Copy = dict[str, list[dict[str, Any]]]
@@ -79,7 +79,7 @@ def seal_anew(database: Database) -> None:
     """Make a book that was rewritten whole again: places without a gap, every chain sealed from its
     first entry on, and no trace of what was seen or signed before."""
     with unguarded(database) as connection, Session(connection) as session:
-        places = session.scalars(select(PlaceRow).order_by(PlaceRow.place)).all()
+        places = session.scalars(select(AuditPositionRow).order_by(AuditPositionRow.place)).all()
         for row in places:
             row.place = -1000 - row.entry_id
         session.flush()
@@ -91,8 +91,8 @@ def seal_anew(database: Database) -> None:
         for one in session.scalars(select(EntryRow).order_by(EntryRow.chain, EntryRow.sequence)):
             head = heads[one.chain]
             one.previous_hash, one.sequence = head.hash, head.length + 1
-            entry = sealed_from(one).entry
-            entry = told_apart(entry, entry.salt) if entry.salt else entry
+            entry = chained_entry_from_row(one).entry
+            entry = with_personal_data_hash(entry, entry.salt) if entry.salt else entry
             one.told_sum, one.hash = entry.told_sum, seal(head.hash, one.sequence, entry)
             head.length, head.hash = one.sequence, one.hash
         for kind in (MarkRow, TileRow, CheckpointRow):

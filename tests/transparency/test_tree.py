@@ -9,7 +9,7 @@ from tamperlog import merkle
 
 from suyton.transparency.notes import decode_body
 from suyton.transparency.tree import (
-    NOTHING,
+    EMPTY_ROOT,
     TILE,
     Hashes,
     ProofFault,
@@ -17,7 +17,7 @@ from suyton.transparency.tree import (
     check_consistency,
     check_inclusion,
     fold_hashes,
-    of_leaf,
+    hash_leaf,
     width_of,
 )
 
@@ -57,8 +57,8 @@ def tree_of(leaves: Hashes, size: int | None = None) -> Tree:
     return Tree(size, read_tile)
 
 
-HASHES = [of_leaf(bytes.fromhex(leaf)) for leaf in LEAVES]
-MANY = [of_leaf(number.to_bytes(4)) for number in range(70_000)]
+HASHES = [hash_leaf(bytes.fromhex(leaf)) for leaf in LEAVES]
+MANY = [hash_leaf(number.to_bytes(4)) for number in range(70_000)]
 
 
 @pytest.mark.parametrize("size", range(1, 9))
@@ -67,7 +67,7 @@ def test_the_published_trees_come_to_the_published_roots(size):
 
 
 def test_an_empty_tree_is_the_hash_of_nothing():
-    assert tree_of([]).root() == NOTHING == merkle.merkle_root([])
+    assert tree_of([]).root() == EMPTY_ROOT == merkle.merkle_root([])
 
 
 def test_every_proof_of_small_trees_is_the_other_implementations():
@@ -109,7 +109,11 @@ def test_a_proof_with_anything_changed_is_refused(data):
     for leaf, index in ((MANY[old - 1], old), (MANY[old], old - 1), (MANY[old], size)):
         with pytest.raises(ProofFault):
             check_inclusion(leaf, index, size, path, tree.root())
-    for before, after in ((tree.root(), tree.root()), (earlier, earlier), (NOTHING, tree.root())):
+    for before, after in (
+        (tree.root(), tree.root()),
+        (earlier, earlier),
+        (EMPTY_ROOT, tree.root()),
+    ):
         with pytest.raises(ProofFault):
             check_consistency(old, before, size, after, way)
 
@@ -123,12 +127,12 @@ def _changed(path: list[bytes], where: int) -> list[list[bytes]]:
 
 def test_a_tree_does_not_shrink_and_grows_from_nothing():
     root = tree_of(HASHES).root()
-    check_consistency(0, NOTHING, 8, root, [])
-    for old, before in ((9, root), (0, root), (8, NOTHING)):
+    check_consistency(0, EMPTY_ROOT, 8, root, [])
+    for old, before in ((9, root), (0, root), (8, EMPTY_ROOT)):
         with pytest.raises(ProofFault):
             check_consistency(old, before, 8, root, [])
     with pytest.raises(ProofFault):
-        check_consistency(0, NOTHING, 0, root, [])
+        check_consistency(0, EMPTY_ROOT, 0, root, [])
 
 
 ARGON = 961_984_013, "dwlueapdd7LaOEnX2W2Wp9v2XE+KzejHRQGHwEx0oaM="

@@ -27,7 +27,9 @@ FACTS = {
 
 
 @pytest.mark.parametrize(
-    ("code", "text"), [*incidents.KEPT.items(), *choice.KEPT.items()], ids=lambda one: one[:20]
+    ("code", "text"),
+    [*incidents.STORED_REASONS.items(), *choice.KEPT.items()],
+    ids=lambda one: one[:20],
 )
 def test_every_text_that_a_case_keeps_is_said_in_both_languages(code, text):
     written = text.format(**FACTS)
@@ -47,7 +49,7 @@ def test_no_text_that_a_case_keeps_is_forgotten(module):
 
 
 def test_each_way_a_count_ends_without_the_award_has_its_text():
-    assert set(LineResult) - {LineResult.CARRIED} <= set(incidents.KEPT)
+    assert set(LineResult) - {LineResult.CARRIED} <= set(incidents.STORED_REASONS)
 
 
 @pytest.mark.parametrize(

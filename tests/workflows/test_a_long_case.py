@@ -10,7 +10,7 @@ import pytest
 import suyton.adapters.rules
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.keeping import KeptRulebooks, keep_rulebooks
+from suyton.adapters.rules.keeping import KeptRulebooks, archive_rulebooks
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision
@@ -71,7 +71,7 @@ def enact(home: Path, day: date) -> None:
 
 def opened(home: Path, database: Database) -> KeptRulebooks:
     """What a process that starts now judges by."""
-    return keep_rulebooks(RulePacks.load(home), database.rulebooks)
+    return archive_rulebooks(RulePacks.load(home), database.rulebooks)
 
 
 def in_hanoi(at: datetime) -> date:

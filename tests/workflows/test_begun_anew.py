@@ -19,7 +19,7 @@ from temporalio.client import Client
 from temporalio.service import RPCError
 from temporalio.testing import WorkflowEnvironment
 
-from api.services.background.tasks import patiently
+from api.services.background.tasks import retry_act
 from api.services.temporal.repairs import CaseGap, Gap
 from api.services.temporal.sender import ActSender, SentAct
 from suyton.adapters.persistence.database import Database
@@ -170,7 +170,7 @@ async def test_a_case_of_which_the_register_has_lost_acts_is_told_and_left_as_it
     (found,) = await differing(office)
     assert (found.chain, found.gap, found.registered) == (office.round_chain, Gap.AHEAD, 1)
     assert found.known > found.registered
-    assert not await office.repairs.bring_back(office.round_chain)
+    assert not await office.repairs.restart_if_lost(office.round_chain)
     await office.repairs.mend([found])  # somebody has decided to give those acts up
     await office.score()
     assert await differing(office) == []
@@ -215,7 +215,7 @@ async def test_an_act_on_a_case_that_a_worker_remembers_too_well_is_done(sqlite_
         engine = ActSender(office.client, sqlite_database.records, office.repairs)
         named = sqlite_database.register.nominations_named([office.of(UNITS[0])])
         opening = OpenBallot(office.leader, await office.soon(days=9), nominations=named)
-        await patiently(partial(engine.act, SentAct(office.round_id, opening, "open")))
+        await retry_act(partial(engine.act, SentAct(office.round_id, opening, "open")))
         await office.reaches(office.of(UNITS[0]), "in_ballot")
 
 
@@ -247,7 +247,7 @@ async def test_a_unit_that_waits_for_a_lost_draft_to_strike_it_is_let_go(office)
     going = asyncio.create_task(withdraw(office, leaving))
     await asyncio.sleep(0.5)
     assert office.stage(leaving) == "in_signing"
-    await office.repairs.bring_back_lists(f"nomination:{leaving}")
+    await office.repairs.restart_lost_lists(f"nomination:{leaving}")
     assert await going == "withdrawn"
     await office.sign(drafted)
     await office.reaches(staying, "awarded")

@@ -10,7 +10,7 @@ import pytest
 
 from tests.fixtures.service import settings_for
 from tests.support.pki import Authority
-from workflows.connection import connect_by
+from workflows.connection import connect_from_settings
 
 
 async def test_a_key_never_goes_out_in_the_clear(tmp_path):
@@ -28,7 +28,7 @@ async def test_a_key_never_goes_out_in_the_clear(tmp_path):
             settings_for(tmp_path, temporal_api_key="k"), temporal_address=f"127.0.0.1:{port}"
         )
         with suppress(RuntimeError):
-            await asyncio.wait_for(connect_by(settings), 20)
+            await asyncio.wait_for(connect_from_settings(settings), 20)
         assert await heard == b"\x16", "a TLS handshake"
 
 
@@ -78,7 +78,7 @@ async def test_an_own_authority_and_a_client_certificate(dev_server, tmp_path):
             temporal_certificate_file=tmp_path / "client",
             temporal_certificate_key_file=tmp_path / "client-key",
         )
-        client = await connect_by(settings)
+        client = await connect_from_settings(settings)
         assert await client.service_client.check_health()
         with pytest.raises(RuntimeError):
-            await connect_by(trusting_nobody)
+            await connect_from_settings(trusting_nobody)

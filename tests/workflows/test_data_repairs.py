@@ -3,7 +3,7 @@
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
-from suyton.cli.repair import find_unheard
+from suyton.cli.repair import find_missed_signals
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.requests import IssueOnPaper
@@ -23,7 +23,7 @@ CANCELLING = {
 
 
 async def resend(office, chain):
-    unheard = find_unheard(office.database, (), timedelta())
+    unheard = find_missed_signals(office.database, (), timedelta())
     assert [one.chain for one in unheard] == [chain]
     await office.repairs.mend(unheard)
 

@@ -34,7 +34,7 @@ async def test_signing_and_issuing_go_on_once_the_store_is_well(desk, monkeypatc
                 await act()
 
     await refused_while(full, FolderStore, "put", desk.sign)
-    await refused_while(unread, DocumentActivities, "_bytes", desk.sign)
+    await refused_while(unread, DocumentActivities, "_read_document", desk.sign)
     await desk.sign()
     await refused_while(unread, DocumentActivities, "_check", desk.issue)
     await desk.issue()

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.decision.certificates import seal_of
+from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.decision.requests import Issue, Sign, StrikeRecipient
 from suyton.domain.documents import DocumentReference
@@ -27,7 +27,7 @@ from tests.support.office import Office
 from tests.support.people import CHAIRMAN
 from tests.support.plain_papers import PlainChecker, certificate_of, signed_by
 
-SEALED_BY = seal_of("bac-kan")
+SEALED_BY = seal_holder_id("bac-kan")
 CERTIFICATE_FAULTS = (CertificateExpired, CertificateRevoked, CertificateUntrusted)
 FILES: dict[str, type[DomainError]] = {
     "unsigned": NotSigned,

@@ -11,10 +11,10 @@ from temporalio.worker import Replayer, UnsandboxedWorkflowRunner
 
 from api.schemas.examples import NOMINATION
 from suyton.adapters.payloads.cipher import PayloadUnreadable
-from suyton.adapters.payloads.codec import encrypting
+from suyton.adapters.payloads.codec import with_payload_encryption
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.keys import PayloadKeys
-from suyton.adapters.payloads.rules_by_hash import naming_rules
+from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.rules import CarriedRulesRow
 from suyton.domain.nomination.procedure import NominationStage
@@ -24,7 +24,7 @@ from tests.support.desk import UNITS
 from worker import WORKFLOWS
 from workflows.messages import NominationCase
 
-ENCRYPTING = encrypting(DATA_CONVERTER, PayloadKeys({"k1": b"1" * 32}))
+ENCRYPTING = with_payload_encryption(DATA_CONVERTER, PayloadKeys({"k1": b"1" * 32}))
 CASE = NominationCase(NOMINATION, rule_packs().for_year(2023).only([NOMINATION.award_id]))
 
 
@@ -44,10 +44,10 @@ async def test_cases_leave_their_rules_in_the_register_once_and_share_them_in_me
 ):
     cases = [CASE, replace(CASE, woken=True)]
     whole = await under.encode(cases)
-    named = await naming_rules(under, database.rulebooks).encode(cases)
+    named = await with_rules_by_hash(under, database.rulebooks).encode(cases)
     assert len(named[0].data) < len(whole[0].data) / 4
     assert count_kept(database) == 1
-    another_process = naming_rules(under, database.rulebooks)
+    another_process = with_rules_by_hash(under, database.rulebooks)
     one, other = await another_process.decode(named, [NominationCase] * 2)
     assert [one, other] == cases
     assert one.rulebook is other.rulebook
@@ -55,7 +55,7 @@ async def test_cases_leave_their_rules_in_the_register_once_and_share_them_in_me
 
 async def test_what_only_looks_like_rules_travels_as_it_is(sqlite_database):
     typed = [{"facts": {"rulebook": {}}}, [{"rulebook": {}}], '"rulebook":{']
-    named = await naming_rules(DATA_CONVERTER, sqlite_database.rulebooks).encode(typed)
+    named = await with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks).encode(typed)
     assert named == await DATA_CONVERTER.encode(typed)
 
 
@@ -63,15 +63,15 @@ async def test_what_only_looks_like_rules_travels_as_it_is(sqlite_database):
     "loss", [delete(CarriedRulesRow), update(CarriedRulesRow).values(content="{}")]
 )
 async def test_no_case_goes_on_by_rules_that_were_lost_or_changed(sqlite_database, loss):
-    named = await naming_rules(DATA_CONVERTER, sqlite_database.rulebooks).encode([CASE])
+    named = await with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks).encode([CASE])
     with sqlite_database.engine.begin() as connection:
         connection.execute(loss)
     with pytest.raises(PayloadUnreadable, match="suyton repair --by-register"):
-        await naming_rules(DATA_CONVERTER, sqlite_database.rulebooks).decode(named)
+        await with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks).decode(named)
 
 
 async def test_a_register_that_was_put_back_is_given_the_rules_again(sqlite_database):
-    converter = naming_rules(DATA_CONVERTER, sqlite_database.rulebooks)
+    converter = with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks)
     await converter.encode([CASE])
     with sqlite_database.engine.begin() as connection:
         connection.execute(delete(CarriedRulesRow))
@@ -82,7 +82,7 @@ async def test_a_register_that_was_put_back_is_given_the_rules_again(sqlite_data
 async def test_a_history_that_names_its_rules_replays_in_another_process(
     dev_server, sqlite_database
 ):
-    naming = naming_rules(DATA_CONVERTER, sqlite_database.rulebooks)
+    naming = with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks)
     async with office_on(speaking(dev_server, naming), sqlite_database) as office:
         nomination = await office.bring_one("in_appraisal")
         handle = office.client.get_workflow_handle(f"nomination:{nomination}")
@@ -93,7 +93,7 @@ async def test_a_history_that_names_its_rules_replays_in_another_process(
     await Replayer(
         workflows=WORKFLOWS,
         workflow_runner=UnsandboxedWorkflowRunner(),
-        data_converter=naming_rules(DATA_CONVERTER, sqlite_database.rulebooks),
+        data_converter=with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks),
     ).replay_workflow(history)
 
 
@@ -101,7 +101,7 @@ async def test_a_case_that_began_with_its_rules_inside_goes_on(dev_server, sqlit
     before = office_of(dev_server, sqlite_database)
     async with at_work(before):
         nomination = await before.bring_one("in_appraisal")
-    naming = speaking(dev_server, naming_rules(DATA_CONVERTER, sqlite_database.rulebooks))
+    naming = speaking(dev_server, with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks))
     after = replace(before, client=naming.client)
     async with at_work(after):
         await after.appraise(nomination)

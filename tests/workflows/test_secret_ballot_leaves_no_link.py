@@ -21,7 +21,7 @@ from suyton.adapters.ballot_encryption import count_file, paper
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.monitoring.logs import PlainFormatter
 from suyton.adapters.monitoring.traces import Traces
-from suyton.adapters.payloads.codec import AesGcmCodec, encrypting
+from suyton.adapters.payloads.codec import AesGcmCodec, with_payload_encryption
 from suyton.adapters.payloads.keys import PayloadKeys
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, Choices
@@ -125,7 +125,7 @@ async def polling(
         closing(Traces(spans)) as traces,
     ):
         settle(database)
-        traces.follow_statements(database.engine)
+        traces.trace_statements(database.engine)
         async with _open(dev_server, database, tmp_path, traces) as (office, site):
             yield Polling(office, database, site, caplog, capfd, keys, traces, spans)
 
@@ -136,7 +136,7 @@ async def _open(
 ) -> AsyncIterator[tuple[Office, httpx.AsyncClient]]:
     """The bloc's ballot, open, each of its units standing in it; and the API before it."""
     config = server.client.config()
-    config["data_converter"] = encrypting(pydantic_data_converter, KEYS)
+    config["data_converter"] = with_payload_encryption(pydantic_data_converter, KEYS)
     config["interceptors"] = traces.interceptors
     environment = WorkflowEnvironment.from_client(Client(**config))
     async with office_on(environment, database) as office:
@@ -145,7 +145,7 @@ async def _open(
         year = BlocYear(office.bloc, 2023, office.units[0], office.units[1], tuple(office.units))
         database.organisation.save_bloc_year(year)
         app = application(settings_for(folder), database, environment.client)
-        traces.follow_requests(app)
+        traces.trace_requests(app)
         async with (
             served(app, log_config=None, log_level="debug") as address,
             httpx.AsyncClient(base_url=address, timeout=30) as site,

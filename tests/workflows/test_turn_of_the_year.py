@@ -4,8 +4,8 @@ from datetime import UTC, datetime, time, timedelta
 
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.adapters.persistence.register_queries import DecisionFilter
-from suyton.domain.calendar import HANOI, day_in_words, end_of
-from suyton.domain.decision.issue import day_of, signed_on
+from suyton.domain.calendar import HANOI, end_of, format_official_date
+from suyton.domain.decision.issue import decision_date, signed_on
 from suyton.domain.yearly_table import period_of
 from suyton.papers.certificate import certificates_of
 from suyton.papers.money_table import money_table_of
@@ -29,7 +29,7 @@ async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlit
 
         records = sqlite_database.records
         decision, case = records.decision(decision_id), records.nomination(nomination)
-        assert (signed_on(decision), day_of(decision)) == (new_years_eve, new_year)
+        assert (signed_on(decision), decision_date(decision)) == (new_years_eve, new_year)
         assert decision.number == "01/QĐ-UBND"
         assert records.next_number(decision, new_year.year) == "02/QĐ-UBND"
         assert records.next_number(decision, new_years_eve.year) == "01/QĐ-UBND"
@@ -39,16 +39,16 @@ async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlit
         ]
         assert found == [set(), {decision_id}]
 
-        certificate = certificates_of(decision, OFFICE, office.rulebook, day_of(decision))
+        certificate = certificates_of(decision, OFFICE, office.rulebook, decision_date(decision))
         money = money_table_of(
-            decision, OFFICE, office.rulebook, signed_on(decision), day_of(decision)
+            decision, OFFICE, office.rulebook, signed_on(decision), decision_date(decision)
         )
         assert certificate["decision"] == {
             "number": decision.number,
-            "dated": day_in_words(new_year),
+            "dated": format_official_date(new_year),
         }
         assert certificate["dated"] == OFFICE.dated(new_year)
-        assert money["decision"]["dated"] == day_in_words(new_year)
+        assert money["decision"]["dated"] == format_official_date(new_year)
 
         [honour] = sqlite_database.subject_records.record(case.honoured_id).honours
         assert (honour.year, honour.decided_on) == (case.year, new_year)

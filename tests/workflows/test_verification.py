@@ -14,7 +14,7 @@ from tests.support.plain_papers import HeldFiles, plain_paperwork
 from tests.support.waiting import until
 from worker import build_worker
 from workflows.base.ids import VERIFICATION
-from workflows.schedules import prepare
+from workflows.schedules import prepare_namespace
 
 
 def two_cases_one_changed(database: Database) -> str:
@@ -33,14 +33,14 @@ async def test_a_new_installation_looks_through_its_book_by_itself(sqlite_databa
     changed = two_cases_one_changed(sqlite_database)
     async with running_dev_server() as server:
         client = server.client
-        await asyncio.gather(prepare(client), prepare(client))
+        await asyncio.gather(prepare_namespace(client), prepare_namespace(client))
         async with build_worker(client, sqlite_database, plain_paperwork()):
             found, *_ = await until(sqlite_database.verifications.latest)
         assert (found.chains, found.broken) == (2, 1)
         assert [link.chain for link in found.links] == [changed]
         schedule = client.get_schedule_handle(VERIFICATION)
         await schedule.pause()
-        await prepare(client)
+        await prepare_namespace(client)
         assert (await schedule.describe()).schedule.state.paused
 
 

@@ -17,7 +17,7 @@ from tests.support.plain_papers import plain_paperwork
 from tests.support.waiting import until
 from worker import build_worker
 from workflows.base.ids import DEPLOYMENT, TASK_QUEUE
-from workflows.connection import workers
+from workflows.connection import list_temporal_workers
 
 
 async def worker_of(server: WorkflowEnvironment, database: Database, version: str) -> Worker:
@@ -45,7 +45,7 @@ async def make_current(client: Client, version: str) -> None:
 
 
 async def are(client: Client, wanted: Mapping[str, bool]) -> None:
-    await until(lambda: workers(client), lambda found: found == wanted)
+    await until(lambda: list_temporal_workers(client), lambda found: found == wanted)
 
 
 @pytest.mark.timeout(60)

@@ -25,14 +25,14 @@ async def call_activity(activity: Callable[[Any, Any], R], question: object) -> 
     try:
         try:
             return await workflow.execute_local_activity_method(
-                activity, question, **options.QUICKLY, summary=_summary_of(question)
+                activity, question, **options.LOCAL_ACTIVITY_OPTIONS, summary=_summary_of(question)
             )
         except (ActivityError, ApplicationError) as failure:
             if refusal_in(failure) is not None:
                 raise
             workflow.logger.warning("register.away", extra={"activity": activity.__name__})
             return await workflow.execute_activity_method(
-                activity, question, **options.PATIENTLY, summary=_summary_of(question)
+                activity, question, **options.RETRY_FOREVER_OPTIONS, summary=_summary_of(question)
             )
     except ActivityError as failure:
         refusal = refusal_in(failure)
@@ -69,7 +69,7 @@ async def wait_until(done: Callable[[], bool], at: datetime | None, until: str =
 
 
 DueAt = Callable[[], datetime | None]
-Tell = Callable[[], Awaitable[None]]
+NotifyCallback = Callable[[], Awaitable[None]]
 
 
 class Deadline:
@@ -79,7 +79,7 @@ class Deadline:
     reminder is sent.
     """
 
-    def __init__(self, due_at: DueAt, remind_at: DueAt, remind: Tell) -> None:
+    def __init__(self, due_at: DueAt, remind_at: DueAt, remind: NotifyCallback) -> None:
         self._due_at = due_at
         self._remind_at = remind_at
         self._remind = remind

@@ -52,15 +52,15 @@ _AGAIN = "\n"
 """Separates an act's key from the attempt in an update id. No key contains a line break."""
 
 
-def asked_again(done_as: str, attempt: str) -> str:
+def retry_update_id(done_as: str, attempt: str) -> str:
     """Build a new update id to retry an act whose reason for refusal no longer holds.
 
     Within a run, Temporal answers a repeated update id with the first result. The act keeps its
-    idempotency key (see `key_of`).
+    idempotency key (see `act_key_of_update`).
     """
     return f"{done_as}{_AGAIN}{attempt}"
 
 
-def key_of(update: str) -> str:
+def act_key_of_update(update: str) -> str:
     """Return the act's idempotency key: the update id without the attempt."""
     return update.partition(_AGAIN)[0]

@@ -24,7 +24,7 @@ from suyton.domain.nomination.bodies import AFTER_THE_DECISION, UNDOING_AN_ENTRY
 from suyton.domain.nomination.nomination import Nomination, has_new_outcome, scopes
 from suyton.domain.nomination.notices import list_notice_facts
 from suyton.domain.nomination.procedure import NominationAct
-from suyton.domain.nomination.requests import TakeBack, who_heard
+from suyton.domain.nomination.requests import TakeBack, find_notified_role
 from suyton.domain.nomination.tasks import awaited_tasks
 from suyton.domain.procedure import CaseT
 from suyton.domain.request import Request
@@ -195,7 +195,7 @@ class NominationNotices(Notices[Nomination]):
         match acted.cause:
             case BodyAct() as body:
                 yield from self._of_later_decision(body)
-            case TakeBack() if done.last_act and (role := who_heard(done)) is not None:
+            case TakeBack() if done.last_act and (role := find_notified_role(done)) is not None:
                 asked = [one.agency_id for one in done.consultations][-1:]
                 where = scopes(done, *asked)[role]
                 yield self._to("act_taken_back", role, where, {"act": done.last_act.act})

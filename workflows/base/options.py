@@ -6,7 +6,7 @@ from typing import TypedDict
 from temporalio.common import RetryPolicy
 
 
-class Quickly(TypedDict):
+class LocalActivityOptions(TypedDict):
     """Options of a local activity."""
 
     start_to_close_timeout: timedelta
@@ -14,14 +14,14 @@ class Quickly(TypedDict):
     retry_policy: RetryPolicy
 
 
-class Patiently(TypedDict):
+class RegularActivityOptions(TypedDict):
     """Options of a regular activity."""
 
     start_to_close_timeout: timedelta
     retry_policy: RetryPolicy
 
 
-class AtLength(TypedDict):
+class HeartbeatActivityOptions(TypedDict):
     """Options of a long-running activity that sends heartbeats."""
 
     schedule_to_close_timeout: timedelta
@@ -29,7 +29,7 @@ class AtLength(TypedDict):
     retry_policy: RetryPolicy
 
 
-QUICKLY = Quickly(
+LOCAL_ACTIVITY_OPTIONS = LocalActivityOptions(
     # One transaction takes milliseconds; a lock may queue for some seconds.
     start_to_close_timeout=timedelta(seconds=10),
     # After this, assume that the database is unavailable: release the workflow task and fall back
@@ -39,7 +39,7 @@ QUICKLY = Quickly(
 )
 """For database reads and writes. A local activity costs a third of a regular one."""
 
-PATIENTLY = Patiently(
+RETRY_FOREVER_OPTIONS = RegularActivityOptions(
     start_to_close_timeout=timedelta(seconds=30),
     # The act was accepted and must be written eventually; only a refusal stops the retries.
     retry_policy=RetryPolicy(
@@ -48,14 +48,14 @@ PATIENTLY = Patiently(
 )
 """For the same reads and writes during a database outage."""
 
-WITH_THE_PORTAL = Patiently(
+PORTAL_ACTIVITY_OPTIONS = RegularActivityOptions(
     # It runs for about 20 seconds, plus the portal's responses for the last dossier.
     start_to_close_timeout=timedelta(minutes=3),
-    retry_policy=PATIENTLY["retry_policy"],
+    retry_policy=RETRY_FOREVER_OPTIONS["retry_policy"],
 )
 """For reports to the public-service portal, which may be slow."""
 
-AT_LENGTH = AtLength(
+LONG_ACTIVITY_OPTIONS = HeartbeatActivityOptions(
     # End before the next daily run starts.
     schedule_to_close_timeout=timedelta(hours=20),
     # A killed worker is noticed after this long, and another one starts over.
@@ -66,7 +66,7 @@ AT_LENGTH = AtLength(
 )
 """For verifying the audit log, and for sending e-mails and reminders."""
 
-IN_SPELLS = AtLength(
+WEBHOOK_ACTIVITY_OPTIONS = HeartbeatActivityOptions(
     # One run takes ten minutes, but must not expire while no worker is available.
     schedule_to_close_timeout=timedelta(days=365),
     heartbeat_timeout=timedelta(minutes=1),
@@ -110,5 +110,5 @@ that limit too.
 SHORT_BYTES = 2_000
 """How much one act may still add to a case that exceeds `CASE_BYTES`."""
 
-NAMED_AT_ONCE = 100
+NOMINATIONS_PER_BATCH = 100
 """Nominations per activity result: 300 came to 385 kB, and Temporal warns at 256 kB."""

@@ -27,12 +27,12 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.task import Task
 from suyton.ports import Notice
 from workflows.base import options, signals
-from workflows.base.activity_calls import Deadline, DueAt, Tell, wait_until
-from workflows.base.ids import key_of
+from workflows.base.activity_calls import Deadline, DueAt, NotifyCallback, wait_until
+from workflows.base.ids import act_key_of_update
 from workflows.base.notices import Acted, Cause, Notices
 from workflows.base.outbox import ANSWERS_FIRST, Outbox
 from workflows.base.patches import WRITES_LESS, has_earlier_patch
-from workflows.base.search_attributes import show_stage
+from workflows.base.search_attributes import upsert_stage_attribute
 from workflows.messages import CaseStatus, NominationWithdrawn, Unheard, UnknownAct, WorkerProgress
 
 
@@ -73,7 +73,7 @@ class RunningCase(Generic[T]):
     ) -> None:
         self.state = state
         self._receipts = dict(receipts)
-        self._noun = noun
+        self._workflow = noun
         self._state_before_catching_up: T | None = None
         self.history_limit_events = history_limit_events
         self.limit_moved_at: datetime | None = None
@@ -87,7 +87,7 @@ class RunningCase(Generic[T]):
         self._act_lock = asyncio.Lock()
         """Guards `state` from validating an act until it is written.
 
-        Otherwise another act could be validated against stale state, or `catch_up_with_register`
+        Otherwise another act could be validated against stale state, or `catch_up_with_database`
         could replace it in between.
         """
         self._signal_lock = asyncio.Lock()
@@ -104,7 +104,7 @@ class RunningCase(Generic[T]):
             with refusals(self.state.revision):
                 take(act)
 
-    def check_room(self, after: T) -> None:
+    def check_upload_quota(self, after: T) -> None:
         """Raise `CaseFull` if a long text is added to a case near Temporal's payload limit.
 
         Short acts still pass, so that one user cannot block the others by filling the case.
@@ -132,7 +132,7 @@ class RunningCase(Generic[T]):
                     if act.key not in self._receipts:
                         self._receipts[act.key] = await self._write_act(take, act, first, cause)
                         if not self.writes_less:
-                            self._noun.show_status()
+                            self._workflow.show_status()
                     return self._receipts[act.key]
         finally:
             await self._announce_what_was_missed()
@@ -152,7 +152,7 @@ class RunningCase(Generic[T]):
     def _end_act(self) -> None:
         self.acts_under_way -= 1
         if self.writes_less:
-            self._noun.show_status()
+            self._workflow.show_status()
 
     async def _write_act(
         self, take: Take[T], act: Act, first: Callable[[], Awaitable[None]] | None, cause: Cause
@@ -163,15 +163,15 @@ class RunningCase(Generic[T]):
             if first is not None:
                 await first()
             try:
-                receipt, after = await self._noun.write_with_notices(step, cause)
+                receipt, after = await self._workflow.write_with_notices(step, cause)
             except ApplicationError as failure:
                 if failure.type != StaleRevision.code or not await self._load_newer_state():
                     raise
                 continue
             if receipt.sequence == step.state.revision:
-                due_at = self._noun.find_due_at()
+                due_at = self._workflow.find_due_at()
                 self.state = after
-                if self._noun.find_due_at() != due_at:
+                if self._workflow.find_due_at() != due_at:
                     self.limit_moved_at = act.at
             else:
                 # An earlier run wrote this act, and others followed it: load the latest state.
@@ -184,7 +184,7 @@ class RunningCase(Generic[T]):
         An act is written before Temporal records that its update was accepted. If the server or the
         worker dies in between, the act is in the audit log but not in this workflow's state.
         """
-        stored = await self._noun.stored()
+        stored = await self._workflow.stored()
         if stored is None or stored.revision <= self.state.revision:
             return False
         workflow.logger.warning("case.caught_up", extra={"chain": stored.chain})
@@ -192,7 +192,7 @@ class RunningCase(Generic[T]):
         self.state = stored
         return True
 
-    async def catch_up_with_register(self) -> bool:
+    async def catch_up_with_database(self) -> bool:
         """Load newer state from the database and send what was missed; return whether it was."""
         async with self._act_lock:
             was_behind = await self._load_newer_state()
@@ -203,7 +203,7 @@ class RunningCase(Generic[T]):
         # Outside the lock: a signalled workflow may signal back, and that handler needs it.
         if self._state_before_catching_up is not None:
             before, self._state_before_catching_up = self._state_before_catching_up, None
-            await self._noun.announce_since(before)
+            await self._workflow.announce_since(before)
 
     async def run_exclusively(self, body: Callable[[], Awaitable[bool]]) -> bool:
         """Run `body` under the lock, while no act is being validated or written."""
@@ -273,7 +273,7 @@ class RunningCase(Generic[T]):
             else:
                 return True
             if self._looks_up:
-                await self.catch_up_with_register()
+                await self.catch_up_with_database()
             if not self._looks_up or self.state.revision == judged:
                 break
         workflow.logger.info(
@@ -298,7 +298,7 @@ class RunningCase(Generic[T]):
         return dict(latest)
 
     @property
-    def is_long(self) -> bool:
+    def has_long_history(self) -> bool:
         """Whether the history is long enough for continue-as-new."""
         run = workflow.info()
         return (
@@ -317,7 +317,7 @@ def act_of(request: Request[Any]) -> Act:
     update = workflow.current_update_info()
     if update is None:
         raise RuntimeError("an act of a person comes by update")
-    return request.to_act(key_of(update.id), workflow.now())
+    return request.to_act(act_key_of_update(update.id), workflow.now())
 
 
 def act_of_process(
@@ -399,7 +399,7 @@ class CaseWorkflow(ABC, Generic[T]):
         def take(act: Act) -> None:
             after = self._judge_of(request)(act).state
             request.check_new(self._state, act.at)
-            self._case.check_room(after)
+            self._case.check_upload_quota(after)
 
         self._case.check(take, act_of(request))
 
@@ -407,7 +407,7 @@ class CaseWorkflow(ABC, Generic[T]):
     async def look_up(self, unknown: UnknownAct) -> None:
         """Catch up with the database if this run has no receipt for the given act."""
         if unknown.key not in self._case.receipts:
-            await self._case.catch_up_with_register()
+            await self._case.catch_up_with_database()
 
     @workflow.signal
     async def say_again(self, unheard: Unheard) -> None:
@@ -437,7 +437,7 @@ class CaseWorkflow(ABC, Generic[T]):
         if self._case.acts_under_way and self._case.writes_less:
             return  # the last queued act updates it
         workflow.set_current_details(self.status().as_markdown())
-        show_stage(self._state.stage)
+        upsert_stage_attribute(self._state.stage)
 
     def _say_whom_it_waits_for(self) -> str:
         return self._waits_for
@@ -483,7 +483,7 @@ class CaseWorkflow(ABC, Generic[T]):
         ):
             return True
         await workflow.wait_condition(workflow.all_handlers_finished)
-        await self._case.catch_up_with_register()
+        await self._case.catch_up_with_database()
         return self._state.stage != "new"
 
     async def _wait_for_reopening(self) -> bool:
@@ -500,7 +500,11 @@ class CaseWorkflow(ABC, Generic[T]):
         return workflow.now() + options.START_WITHIN
 
     async def _wait_for(
-        self, whom: str, due_at: DueAt = no_limit, remind: Tell = nobody, overdue: Tell = nobody
+        self,
+        whom: str,
+        due_at: DueAt = no_limit,
+        remind: NotifyCallback = nobody,
+        overdue: NotifyCallback = nobody,
     ) -> None:
         """Wait until an act changes the case's stage or deadline.
 
@@ -511,7 +515,7 @@ class CaseWorkflow(ABC, Generic[T]):
         since = (self._state.stage, due_at())
 
         def moved() -> bool:
-            return (self._state.stage, due_at()) != since or self._case.is_long
+            return (self._state.stage, due_at()) != since or self._case.has_long_history
 
         if not await self._deadline(due_at, remind).wait_for(moved):
             await overdue()
@@ -522,7 +526,7 @@ class CaseWorkflow(ABC, Generic[T]):
         self._waits_for, self._due_at = whom, due_at
         self.show_status()
 
-    def _deadline(self, due_at: DueAt, remind: Tell) -> Deadline:
+    def _deadline(self, due_at: DueAt, remind: NotifyCallback) -> Deadline:
         return Deadline(due_at, lambda: self._find_reminder_time(due_at()), remind)
 
     def find_due_at(self) -> datetime | None:
@@ -541,8 +545,8 @@ class CaseWorkflow(ABC, Generic[T]):
 
     async def _wait_until(self, done: Callable[[], bool]) -> None:
         """Wait for `done` without a deadline; continue-as-new if the history grows too long."""
-        await workflow.wait_condition(lambda: done() or self._case.is_long)
-        if self._case.is_long:
+        await workflow.wait_condition(lambda: done() or self._case.has_long_history)
+        if self._case.has_long_history:
             await self._continue_as_new()
 
     async def _continue_as_new(self) -> NoReturn:

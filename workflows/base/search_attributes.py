@@ -45,7 +45,7 @@ def search_attributes_of_child(chain: str, case: AnyCase) -> TypedSearchAttribut
     return search_attributes_of(chain, case) if is_known else None
 
 
-def show_stage(stage: str) -> None:
+def upsert_stage_attribute(stage: str) -> None:
     """Update the `Stage` search attribute, if the workflow started with it.
 
     It is missing in older runs, and in namespaces where it is not registered.

@@ -55,10 +55,10 @@ async def tell_nominations(acts: Iterable[Done]) -> tuple[str, ...]:
 
 async def tell_or_reopen(acts: Iterable[Done], rulebook: Rulebook) -> None:
     """Signal acts to nominations, and restart the workflows of those that have ended."""
-    await asyncio.gather(*(_tell_or_reopen(one, act, rulebook) for one, act in acts))
+    await asyncio.gather(*(_signal_or_reopen_one(one, act, rulebook) for one, act in acts))
 
 
-async def _tell_or_reopen(nomination_id: str, act: BodyAct, rulebook: Rulebook) -> None:
+async def _signal_or_reopen_one(nomination_id: str, act: BodyAct, rulebook: Rulebook) -> None:
     while await tell_nominations([(nomination_id, act)]):
         (stored,) = await find_nominations((nomination_id,))
         case = NominationCase(stored, rulebook, woken=True)
@@ -87,13 +87,13 @@ async def find_ended(nomination_ids: tuple[str, ...]) -> tuple[NominationWithdra
 async def find_nominations(nomination_ids: tuple[str, ...]) -> tuple[Nomination, ...]:
     """Load nominations by id, in batches to stay within Temporal's payload limit."""
     found: list[Nomination] = []
-    for start in range(0, len(nomination_ids), options.NAMED_AT_ONCE):
-        batch = nomination_ids[start : start + options.NAMED_AT_ONCE]
+    for start in range(0, len(nomination_ids), options.NOMINATIONS_PER_BATCH):
+        batch = nomination_ids[start : start + options.NOMINATIONS_PER_BATCH]
         found += await call_activity(RegisterActivities.nominations_named, batch)
     return tuple(found)
 
 
-async def ask_again(nominations: Iterable[str], by: str) -> None:
+async def request_resend(nominations: Iterable[str], by: str) -> None:
     """Signal nominations to resend their requests to a list that was restarted."""
     restarted = Unheard(by)
     await asyncio.gather(
@@ -122,7 +122,7 @@ def holder(nomination: Nomination, stage: NominationStage) -> str | None:
     }.get(stage)
 
 
-async def tell_list_withdrawn(after: Nomination, stage: NominationStage, key: str) -> None:
+async def signal_withdrawal_to_list(after: Nomination, stage: NominationStage, key: str) -> None:
     """Signal a withdrawal to the round or sitting. For a decision, use `ask_to_strike`."""
     workflow_id = holder(after, stage)
     if workflow_id is not None and stage is not NominationStage.IN_SIGNING:

@@ -12,42 +12,42 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.errors import SignInRefused
-from api.pages.accounts.sign_in import from_elsewhere, let_in
+from api.pages.accounts.sign_in import complete_sign_in, is_cross_site_form
 from api.pages.base.act_forms import Offer, Offers, build_form, build_forms, do_act, read_act
 from api.pages.base.context import AnyContext, PageContext, SignedIn
-from api.pages.base.form_handling import answer_form, answers_form
-from api.pages.base.formatting import Options, in_alphabet
+from api.pages.base.form_handling import form_route, handle_submitted_form
+from api.pages.base.formatting import Options, sort_options_by_name
 from api.pages.base.forms import (
     AnyReceipt,
-    FieldFault,
+    FieldError,
     Form,
-    FormFault,
+    FormError,
     Refusal,
     Review,
-    password_of,
-    sent_form,
+    read_form_password,
+    read_posted_form,
 )
 from api.pages.base.reviews import check_reviewed, is_repeated
-from api.schemas.fields import SEARCH_LETTERS
+from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.schemas.people import LinkShown
 from api.services.papers.sources import as_file
 from api.services.queries.history_search import says
 from api.services.visibility import check_staffed, check_visible
-from api.web.auth.identity import change_password, own_secret
+from api.web.auth.identity import change_password, read_session_secret
 from api.web.routing import page_router
 from api.web.templating import case_address
 from suyton.adapters.persistence.accounts import Link
 from suyton.adapters.persistence.register_queries import HistoryFilter
 from suyton.adapters.persistence.transactions import read_pages
-from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.errors import PasswordKnown, PasswordShort
 from suyton.domain.letters import ADDRESS, LetterTopic, MailWish, Rhythm
 from suyton.domain.person import (
-    PASSED_ON,
     PROCEDURE,
     REQUESTS,
-    SOLE,
+    SINGLE_HOLDER_ROLES,
+    STAND_IN_ROLES,
     AdmitPerson,
     Appoint,
     DismissPerson,
@@ -59,8 +59,8 @@ from suyton.domain.person import (
     PersonStage,
     Relieve,
     midnight,
-    office_of,
     offices,
+    parse_office,
 )
 from suyton.domain.request import name_of
 
@@ -74,7 +74,7 @@ GivenT = TypeVar("GivenT", AdmitPerson, Appoint)
 
 
 @dataclass(frozen=True)
-class PersonLine:
+class PersonRow:
     """A row of the staff list: a person with their current and future appointments."""
 
     person: Person
@@ -87,7 +87,7 @@ class PersonLine:
         return self.person.stage is PersonStage.AT_WORK
 
 
-NARROWED: Mapping[str, Callable[[PersonLine], bool]] = {
+STAFF_FILTERS: Mapping[str, Callable[[PersonRow], bool]] = {
     "": lambda line: line.is_here,
     "waiting": lambda line: line.is_here and not line.person.has_password,
     "ending": lambda line: line.ends_at is not None,
@@ -101,17 +101,17 @@ def list_people(ctx: SignedIn) -> Response:
     """List the province's staff, for users who work in its central offices."""
     province_id = ctx.find_staffed_province()
     found = ctx.container.database.people.every(province_id)
-    people = sorted(found, key=lambda one: place_in_alphabet(one.name, is_person=True))
-    lines = [_line(one, ctx.now) for one in people]
-    only, q = ctx.asked.get("only", ""), ctx.asked.get("q", "")[:SEARCH_LETTERS]
-    matching = filter(NARROWED.get(only, NARROWED[""]), lines)
+    people = sorted(found, key=lambda one: vietnamese_sort_key(one.name, is_person=True))
+    lines = [_build_person_row(one, ctx.now) for one in people]
+    only, q = ctx.asked.get("only", ""), ctx.asked.get("q", "")[:MAX_SEARCH_LENGTH]
+    matching = filter(STAFF_FILTERS.get(only, STAFF_FILTERS[""]), lines)
     admits = ctx.actor.holds(Role.ADMINISTRATOR, province_id, ctx.now)
-    waiting = [one.person.id for one in lines if NARROWED["waiting"](one)]
+    waiting = [one.person.id for one in lines if STAFF_FILTERS["waiting"](one)]
     links = ctx.container.database.accounts.links(waiting) if admits and only == "waiting" else {}
     return ctx.page(
         "people/list.html",
         people=[one for one in matching if says(f"{one.person.name} {one.person.login}", q)],
-        counts={name: sum(map(meant, lines)) for name, meant in NARROWED.items()},
+        counts={name: sum(map(meant, lines)) for name, meant in STAFF_FILTERS.items()},
         q=q,
         forms=[build_form(ctx, AdmitPerson, _offer_offices(ctx))] if admits else [],
         links={one: show_link(ctx, link) for one, link in links.items()},
@@ -124,16 +124,18 @@ def show_link(ctx: PageContext, link: Link) -> LinkShown:
     return shown.model_copy(update={"address": ""}) if ctx.actor.is_unproved else shown
 
 
-def _line(person: Person, at: datetime) -> PersonLine:
+def _build_person_row(person: Person, at: datetime) -> PersonRow:
     held = person.held(at)
     ends = [one.valid_to for one in held if one.valid_to and one.valid_to < at + SOON]
-    return PersonLine(person, held, min(ends, default=None))
+    return PersonRow(person, held, min(ends, default=None))
 
 
 def list_offices(ctx: PageContext) -> list[Office]:
     """List the offices that can be assigned in the user's province, units sorted by name."""
     province = ctx.names.provinces[ctx.find_staffed_province()]
-    units = in_alphabet(ctx.names.to_choose(ctx.container.records.units_kept(province.id)))
+    units = sort_options_by_name(
+        ctx.names.to_choose(ctx.container.records.list_administered_units(province.id))
+    )
     return list(offices(province, (one for one, _ in units if ctx.names.is_active(one))))
 
 
@@ -143,15 +145,15 @@ def _offer_offices(ctx: PageContext) -> Offer:
 
 
 @router.post("/acts/admit_person")
-@answers_form(list_people)
+@form_route(list_people)
 async def admit_person(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Create an account for a new person."""
     request = read_act(form, AdmitPerson, ctx.actor)
-    request = await _question_replacing(ctx, form, request, request.login)
+    request = await _confirm_replacement(ctx, form, request, request.login)
     return await ctx.container.acts.admit_person(ctx.actor, form.key, request)
 
 
-async def _question_replacing(
+async def _confirm_replacement(
     ctx: PageContext, form: Form, request: GivenT, account_id: str
 ) -> GivenT:
     """Ask the user to confirm whom an appointment to a single-holder office replaces.
@@ -163,7 +165,7 @@ async def _question_replacing(
     holder = await run_in_threadpool(_find_replaced, ctx, request, account_id)
     if holder is None:
         return request
-    role = ctx.term("role", office_of(request.office).role)
+    role = ctx.term("role", parse_office(request.office).role)
     message = ctx.say("page.people.replaced", role=role, day=request.begins_on)
     review = Review([(holder.name, message)], "people/replacing.html", holder.id)
     await check_reviewed(ctx, form, lambda: review, is_required=True)
@@ -173,10 +175,14 @@ async def _question_replacing(
 def _find_replaced(
     ctx: PageContext, request: AdmitPerson | Appoint, account_id: str
 ) -> Person | None:
-    office, begins = office_of(request.office), midnight(request.begins_on)
+    office, begins = parse_office(request.office), midnight(request.begins_on)
     province_id = ctx.find_staffed_province()
-    people = ctx.container.database.people.every(province_id) if office.role in SOLE else ()
-    holders = (one for one in people if any(map(office.is_of, one.held(begins))))
+    people = (
+        ctx.container.database.people.every(province_id)
+        if office.role in SINGLE_HOLDER_ROLES
+        else ()
+    )
+    holders = (one for one in people if any(map(office.matches_content, one.held(begins))))
     return next((one for one in holders if one.id != account_id), None)
 
 
@@ -186,11 +192,11 @@ def show_person(account_id: str, ctx: SignedIn) -> Response:
     person, acts = _find_person(ctx, account_id)
     held = person.held(ctx.now)
     given = dict.fromkeys(Office(one.role, one.scope_id) for one in held)
-    waiting = _waiting(ctx, person)
+    waiting = _describe_own_tasks(ctx, person)
     offers: Offers = {
         Appoint: _offer_offices(ctx),
         Relieve: Offer({"office": [(str(one), ctx.office(one)) for one in given]}, lead=waiting),
-        EnterAbsence: Offer({"substitute": _colleagues(ctx, person)}),
+        EnterAbsence: Offer({"substitute": _list_substitutes(ctx, person)}),
     }
     idle = set() if person.away(ctx.now) else {PersonAct.COME_BACK}
     if person.stage is PersonStage.AT_WORK and person.closes_at is None:
@@ -219,7 +225,7 @@ def _find_person(ctx: PageContext, account_id: str) -> tuple[Person, tuple[Perso
     return person, () if person.id == ctx.actor.account_id else acts
 
 
-def _waiting(ctx: PageContext, person: Person) -> tuple[str, ...]:
+def _describe_own_tasks(ctx: PageContext, person: Person) -> tuple[str, ...]:
     """Describe the tasks assigned to this person by name, as a warning before they leave."""
     own = ctx.container.records.tasks(Actor(person.id, person.name), ctx.now)
     acts = Counter(task.act for task in own)
@@ -227,7 +233,7 @@ def _waiting(ctx: PageContext, person: Person) -> tuple[str, ...]:
     return (ctx.say("page.people.waits", what=what),) if what else ()
 
 
-def _colleagues(ctx: PageContext, absent: Person) -> Options:
+def _list_substitutes(ctx: PageContext, absent: Person) -> Options:
     """List possible substitutes for an absent person, labelled with their offices.
 
     Users choose among those who work in the same place; an administrator may choose anyone.
@@ -235,7 +241,7 @@ def _colleagues(ctx: PageContext, absent: Person) -> Options:
     where = {one.scope_id for one in absent.held(ctx.now)}
     anyone = absent.id != ctx.actor.account_id
     return [
-        (one.id, ctx.tell_apart(one))
+        (one.id, ctx.name_with_offices(one))
         for one in ctx.container.database.people.every(absent.province_id)
         if one.may_stand_in_for(absent, ctx.now) and one.id != ctx.actor.account_id
         if anyone or where & {held.scope_id for held in one.held(ctx.now)}
@@ -257,14 +263,14 @@ def show_leaving(account_id: str, ctx: SignedIn) -> Response:
     for task in waiting:
         # A bloc leader's tasks belong to their appointment as unit officer.
         office = Office(task.role, task.scope_id)
-        appointment = next(filter(office.is_of, held), own.get(Role.UNIT_OFFICER))
+        appointment = next(filter(office.matches_content, held), own.get(Role.UNIT_OFFICER))
         tasks[appointment][task.act] += 1
     return ctx.page(
         "people/leaving.html",
-        waiting=_waiting(ctx, person),
+        waiting=_describe_own_tasks(ctx, person),
         person=person,
         held=[(Office(one.role, one.scope_id), tasks[one]) for one in held],
-        colleagues=_colleagues(ctx, person),
+        colleagues=_list_substitutes(ctx, person),
     )
 
 
@@ -279,10 +285,10 @@ async def do_person_act(account_id: str, name: str, ctx: SignedIn) -> Response:
 
     async def submit(form: Form) -> AnyReceipt:
         request = read_act(form, Appoint, ctx.actor)
-        request = await _question_replacing(ctx, form, request, account_id)
+        request = await _confirm_replacement(ctx, form, request, account_id)
         return await ctx.container.acts.do(account_id, form.key, request)
 
-    return await answer_form(ctx, submit, then=case_address(case), again=again)
+    return await handle_submitted_form(ctx, submit, then=case_address(case), again=again)
 
 
 # --- the user's own account -----------------------------------------------------------------------
@@ -296,19 +302,21 @@ def show_own_account(ctx: SignedIn) -> Response:
     accounts, account_id = ctx.container.database.accounts, ctx.actor.account_id
     person = ctx.container.database.people.person(account_id)
     own = [EndAbsence] if person.away(ctx.now) else []
-    offers: Offers = {EnterAbsence: Offer({"substitute": _colleagues(ctx, person)})}
+    offers: Offers = {EnterAbsence: Offer({"substitute": _list_substitutes(ctx, person)})}
     return ctx.page(
         "people/account.html",
         held=ctx.appointments,
         sessions=accounts.sessions(
             account_id,
-            own_secret(ctx.request),
+            read_session_secret(ctx.request),
             ctx.now,
             timedelta(minutes=ctx.container.settings.session_idle_minutes),
         ),
         tokens=accounts.tokens(account_id),
         away=person.away(ctx.now),
-        forms=build_forms(ctx, [EnterAbsence, *own], offers) if _passes_on(person, ctx) else [],
+        forms=build_forms(ctx, [EnterAbsence, *own], offers)
+        if _can_delegate_office(person, ctx)
+        else [],
         keys=ctx.container.database.passkeys.of(account_id),
         wish=ctx.container.database.letters.wish(account_id),
         letter=next(iter(ctx.container.database.letters.written(account_id)), None),
@@ -330,7 +338,9 @@ def _read_own_data(ctx: PageContext) -> dict[str, object]:
     own_acts = partial(database.records.history, HistoryFilter(account_id=account_id))
     return {
         "person": database.people.person(account_id),
-        "sessions": database.accounts.sessions(account_id, own_secret(ctx.request), ctx.now),
+        "sessions": database.accounts.sessions(
+            account_id, read_session_secret(ctx.request), ctx.now
+        ),
         "tokens": database.accounts.tokens(account_id),
         "passkeys": [
             (one.name, one.created_at, one.used_at) for one in database.passkeys.of(account_id)
@@ -343,8 +353,8 @@ def _read_own_data(ctx: PageContext) -> dict[str, object]:
     }
 
 
-def _passes_on(person: Person, ctx: PageContext) -> bool:
-    return any(one.role in PASSED_ON and not one.in_place_of for one in person.held(ctx.now))
+def _can_delegate_office(person: Person, ctx: PageContext) -> bool:
+    return any(one.role in STAND_IN_ROLES and not one.in_place_of for one in person.held(ctx.now))
 
 
 @own_router.post("/account/acts/{name}")
@@ -355,38 +365,40 @@ async def do_own_act(name: str, ctx: SignedIn) -> Response:
 
 
 @own_router.post("/account/password")
-@answers_form(show_own_account, "/account?changed=yes")
+@form_route(show_own_account, "/account?changed=yes")
 async def change_own_password(ctx: SignedIn, form: Form) -> None:
     """Change the user's password, which ends their other sessions and revokes their tokens."""
-    present, new_password = password_of(form, "secret"), _typed_twice(form)
+    present, new_password = read_form_password(form, "secret"), _read_new_password(form)
     account = await run_in_threadpool(ctx.container.database.accounts.account, ctx.actor.account_id)
     try:
         await change_password(ctx.request, account, present, new_password, ctx.now)
     except SignInRefused:
-        raise FormFault("password_wrong", "secret") from None
+        raise FormError("password_wrong", "secret") from None
 
 
 @own_router.post("/account/sessions")
-@answers_form(show_own_account, "/account")
+@form_route(show_own_account, "/account")
 def end_sessions(ctx: SignedIn, form: Form) -> None:
     """End all of the user's sessions except the current one."""
-    ctx.container.database.accounts.end_sessions(ctx.actor.account_id, own_secret(ctx.request))
+    ctx.container.database.accounts.end_sessions(
+        ctx.actor.account_id, read_session_secret(ctx.request)
+    )
 
 
 @own_router.post("/account/mail")
-@answers_form(show_own_account, "/account")
+@form_route(show_own_account, "/account")
 def choose_mail(ctx: SignedIn, form: Form) -> None:
     """Save the user's e-mail address and frequency per topic; no address turns e-mail off."""
     address = form.text("address")
     if address and not ADDRESS.fullmatch(address):
-        raise FormFault("address_unreadable", "address", given=address)
+        raise FormError("address_unreadable", "address", given=address)
     rhythms = {one.value: form.one_of(one.value, Rhythm) for one in LetterTopic}
     wish = MailWish(ctx.actor.account_id, address, ctx.language, ctx.now, **rhythms)
     ctx.container.database.letters.choose(wish)
 
 
 @own_router.post("/account/tokens/{token_id}/end")
-@answers_form(show_own_account, "/account")
+@form_route(show_own_account, "/account")
 def end_token(token_id: str, ctx: SignedIn, form: Form) -> None:
     """Revoke one of the user's API tokens."""
     ctx.container.database.accounts.revoke_token(ctx.actor.account_id, token_id)
@@ -402,24 +414,24 @@ def show_join(code: str, ctx: AnyContext) -> Response:
 @own_router.post("/join/{code}")
 async def join_by_link(code: str, ctx: AnyContext) -> Response:
     """Set the password through an invitation link and sign the user in."""
-    form = await sent_form(ctx.request)
+    form = await read_posted_form(ctx.request)
     try:
-        if from_elsewhere(ctx):
-            raise FormFault("not_from_here")
-        password, accounts = _typed_twice(form), ctx.container.database.accounts
+        if is_cross_site_form(ctx):
+            raise FormError("not_from_here")
+        password, accounts = _read_new_password(form), ctx.container.database.accounts
         account = await run_in_threadpool(accounts.choose_password, code, password, ctx.now)
-    except FormFault as exc:
-        wrong = FieldFault(ctx.say_fault(exc), exc.field)
+    except FormError as exc:
+        wrong = FieldError(ctx.format_form_error(exc), exc.field)
     except (PasswordShort, PasswordKnown) as error:
-        wrong = FieldFault(ctx.refused(error), "password")
+        wrong = FieldError(ctx.refused(error), "password")
     else:
-        return await run_in_threadpool(let_in, ctx, account, "/")
+        return await run_in_threadpool(complete_sign_in, ctx, account, "/")
     ctx.refusal = Refusal(wrong.sentence, form, 422, faults=(wrong,))
     return await run_in_threadpool(show_join, code, ctx)
 
 
-def _typed_twice(form: Form) -> str:
-    password = password_of(form, "password")
+def _read_new_password(form: Form) -> str:
+    password = read_form_password(form, "password")
     if form.fields.get("again") != password:
-        raise FormFault("password_differs", "again")
+        raise FormError("password_differs", "again")
     return password

@@ -7,7 +7,7 @@ from starlette.responses import Response
 
 from api.pages.accounts.accounts import show_link
 from api.pages.base.context import PageContext, Proved
-from api.pages.base.form_handling import answers_form
+from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form
 from api.schemas.people import LinkShown
 from api.services.visibility import check_visible
@@ -38,7 +38,7 @@ class Invitation:
             f"{ctx.actor.name}, {body}",
         )
 
-    def works(self, ctx: PageContext) -> bool:
+    def is_unexpired(self, ctx: PageContext) -> bool:
         """Return whether the link has not expired."""
         return self.link.works_until > ctx.now
 
@@ -47,30 +47,30 @@ class Invitation:
 def list_invitations(ctx: Proved, of: str = "") -> Response:
     """List valid and expired invitations, and show the letter for one of them."""
     every = _invitations(ctx)
-    live = [one for one in every if one.works(ctx)]
+    live = [one for one in every if one.is_unexpired(ctx)]
     return ctx.page(
         "people/invitations.html",
         live=live,
-        over=[one for one in every if not one.works(ctx)],
+        over=[one for one in every if not one.is_unexpired(ctx)],
         chosen=next((one for one in live if one.person.id == of), next(iter(live), None)),
-        body=_body(ctx),
+        body=_inviting_body_name(ctx),
     )
 
 
 @router.get("/letters")
 def show_letters(ctx: Proved) -> Response:
     """Show the letters of all valid invitations on one page for printing."""
-    live = [one for one in _invitations(ctx) if one.works(ctx)]
-    return ctx.page("people/letters.html", live=live, body=_body(ctx))
+    live = [one for one in _invitations(ctx) if one.is_unexpired(ctx)]
+    return ctx.page("people/letters.html", live=live, body=_inviting_body_name(ctx))
 
 
 @router.post("/renewal")
-@answers_form(list_invitations, "/people/invitations")
+@form_route(list_invitations, "/people/invitations")
 async def renew_invitations(ctx: Proved, form: Form) -> AnyReceipt | None:
     """Replace every expired invitation link with a new one."""
     receipt, why = None, ctx.say("page.invitations.over_reason")
     every = await run_in_threadpool(_invitations, ctx)
-    for one in (one for one in every if not one.works(ctx)):
+    for one in (one for one in every if not one.is_unexpired(ctx)):
         key = f"{form.key}.{one.person.id}"
         receipt = await ctx.container.acts.do(one.person.id, key, RenewAccess(ctx.actor, why))
     return receipt
@@ -90,7 +90,7 @@ def _invitations(ctx: PageContext) -> list[Invitation]:
     ]
 
 
-def _body(ctx: PageContext) -> str:
+def _inviting_body_name(ctx: PageContext) -> str:
     """Return the name of the province's standing body, which sends the invitations."""
     return ctx.names.provinces[_find_province(ctx)].standing_body_name
 

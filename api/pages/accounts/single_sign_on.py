@@ -9,9 +9,9 @@ from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
-from api.pages.accounts.sign_in import let_in
+from api.pages.accounts.sign_in import complete_sign_in
 from api.pages.base.context import AnyContext, PageContext
-from api.pages.base.forms import Refusal, local_path, sent_form
+from api.pages.base.forms import Refusal, local_path, read_posted_form
 from api.services.openid_providers import Attempt, Provider
 from api.web.auth.identity import cookie_name
 from api.web.routing import page_router
@@ -41,7 +41,7 @@ async def redirect_to_provider(
     )
     try:
         url, attempt = await run_in_threadpool(
-            openid.begin, provider, _back(ctx, provider), local_path(next), ties=is_linking
+            openid.begin, provider, _callback_url(ctx, provider), local_path(next), ties=is_linking
         )
     except openid.ProviderRefused:
         return await _show_refusal(ctx, "fault.provider_away", provider)
@@ -70,18 +70,18 @@ async def return_from_provider(provider_id: str, ctx: AnyContext) -> Response:
     if attempt is None or attempt.provider != provider.id:
         return await _show_refusal(ctx, "fault.provider_refused", provider)
     # Behind a proxy, the request's URL differs from the redirect URI given to the provider.
-    sent = f"{_back(ctx, provider)}?{ctx.request.url.query}"
+    sent = f"{_callback_url(ctx, provider)}?{ctx.request.url.query}"
     try:
         claims = await run_in_threadpool(
-            openid.claims_of, provider, _back(ctx, provider), sent, attempt
+            openid.claims_of, provider, _callback_url(ctx, provider), sent, attempt
         )
     except openid.ProviderRefused:
         return await _show_refusal(ctx, "fault.provider_refused", provider)
-    account = await run_in_threadpool(_account, ctx, provider, attempt, claims)
+    account = await run_in_threadpool(_find_or_link_account, ctx, provider, attempt, claims)
     if account is None:
         return await _show_refusal(ctx, "fault.provider_unknown", provider)
-    await _follow(ctx, provider, account, claims)
-    response = await run_in_threadpool(let_in, ctx, account, attempt.next)
+    await _sync_offices(ctx, provider, account, claims)
+    response = await run_in_threadpool(complete_sign_in, ctx, account, attempt.next)
     response.delete_cookie(name, secure=ctx.container.settings.cookie_secure)
     return response
 
@@ -92,11 +92,11 @@ def _provider(ctx: PageContext, provider_id: str) -> Provider:
     return ctx.container.providers[provider_id]
 
 
-def _back(ctx: PageContext, provider: Provider) -> str:
+def _callback_url(ctx: PageContext, provider: Provider) -> str:
     return f"{ctx.container.settings.public_url}{router.prefix}/back/{provider.id}"
 
 
-def _account(
+def _find_or_link_account(
     ctx: PageContext, provider: Provider, attempt: Attempt, claims: Mapping[str, Any]
 ) -> Account | None:
     """Find the account linked to the provider's subject, or link one now if allowed."""
@@ -110,7 +110,7 @@ def _account(
     return accounts.tie(named, provider.id, subject) if named else None
 
 
-async def _follow(
+async def _sync_offices(
     ctx: PageContext, provider: Provider, account: Account, claims: Mapping[str, Any]
 ) -> None:
     """Grant and revoke the offices that the provider manages, according to its claims.
@@ -132,6 +132,6 @@ async def _follow(
 
 
 async def _show_refusal(ctx: PageContext, sentence: str, provider: Provider) -> Response:
-    form = await sent_form(ctx.request)
+    form = await read_posted_form(ctx.request)
     ctx.refusal = Refusal(ctx.say(sentence, name=provider.name), form, 401)
     return await run_in_threadpool(ctx.page, "sign_in.html", next="/", unsent=None)

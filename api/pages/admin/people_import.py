@@ -10,9 +10,9 @@ from api.pages.base.forms import Form
 from api.pages.base.import_steps import ListOutcome, ListStep, find_capitals, find_unprintable
 from api.pages.nominations.proposal_import import NAMES
 from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
-from suyton.adapters.spreadsheets.sheet_reading import CellFault
+from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.authority import Role
-from suyton.domain.names import code_of, is_same
+from suyton.domain.names import is_same_name, slugify_name
 from suyton.domain.person import LOGIN, AdmitPerson, Appoint, Office, Person
 from suyton.domain.units.centre import NEEDED
 from suyton.wording import Language
@@ -21,7 +21,7 @@ SEATS = 9
 """The number of template rows for a council without members. Rows left empty are skipped."""
 
 
-def ask_for_people(ctx: PageContext, *languages: Language) -> list[Column]:
+def list_people_columns(ctx: PageContext, *languages: Language) -> list[Column]:
     """List the columns of the spreadsheet of people."""
     given = {
         _name_office(ctx, one, language): str(one)
@@ -52,10 +52,10 @@ def list_empty_offices(ctx: PageContext) -> Iterator[dict[str, str]]:
 
 def _make_login(name: str) -> str:
     """Derive a default login from a name, such as ``nguyen.thi.lan``."""
-    return code_of(name).replace("-", ".")
+    return slugify_name(name).replace("-", ".")
 
 
-def plan_people(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
+def plan_people_import(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
     """Plan the import: admit new people from today, and appoint existing ones to the office."""
     outcome, acts = ListOutcome(), ctx.container.acts
     known = {
@@ -91,7 +91,7 @@ def plan_people(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -> List
     return outcome
 
 
-def _check_person(row: ListEntry, login: str, owner: str | None) -> Iterator[CellFault]:
+def _check_person(row: ListEntry, login: str, owner: str | None) -> Iterator[CellError]:
     """Yield errors for missing cells, and for a login that is taken or invalid."""
     for needed in ("name", "office"):
         if not row.values[needed]:
@@ -99,7 +99,7 @@ def _check_person(row: ListEntry, login: str, owner: str | None) -> Iterator[Cel
     if not row.values["login"] and owner is not None:
         # Without a login, a namesake cannot be told from one person with two offices.
         yield row.fault("login", "cell_fault.namesake", login=login)
-    elif owner and row.values["name"] and not is_same(owner, row.values["name"]):
+    elif owner and row.values["name"] and not is_same_name(owner, row.values["name"]):
         yield row.fault("login", "cell_fault.login_of_another", login=login, owner=owner)
     elif row.values["name"] and not LOGIN.fullmatch(login):
         yield row.fault("login", "error.login_unfit", login=login)

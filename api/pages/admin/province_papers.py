@@ -8,7 +8,12 @@ from functools import partial
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.admin.provinces import check_archive, check_own, open_acts, show_part
+from api.pages.admin.provinces import (
+    check_archive,
+    check_province_staff,
+    open_acts,
+    render_province_tab,
+)
 from api.pages.base.act_forms import (
     FileField,
     Offer,
@@ -20,13 +25,19 @@ from api.pages.base.act_forms import (
     takes_papers_of,
 )
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import answer_form
-from api.pages.base.forms import AnyReceipt, Form, Refusal, Review, year_of
+from api.pages.base.form_handling import handle_submitted_form
+from api.pages.base.forms import AnyReceipt, Form, Refusal, Review, parse_year
 from api.pages.base.reviews import check_reviewed
 from api.schemas.fields import Year
-from api.services.papers.previews import PaperShown, picture_of_page, shown_at_once
+from api.services.papers.previews import PaperShown, build_inline_preview, picture_of_page
 from api.services.papers.samples import sample_draft, sample_paper, samples, template_of
-from api.services.queries.retention import awaiting, lacks, since, title, until
+from api.services.queries.retention import (
+    list_awaiting_handover,
+    list_missing_papers,
+    since,
+    title,
+    until,
+)
 from api.web.archive_package import pack_year
 from api.web.routing import page_router
 from suyton.adapters.rules.retention import retention
@@ -42,7 +53,7 @@ from suyton.domain.units.centre import (
     OnCentre,
     ShareRegister,
     UseTemplate,
-    write_field,
+    format_office_field,
 )
 from suyton.domain.units.own_papers import OwnOffice
 from suyton.papers.draft_samples import SAMPLED
@@ -79,7 +90,7 @@ def show_office(province_id: str, ctx: SignedIn) -> Response:
     """Show the header and footer details of papers, which the administrator can edit."""
     offices = ctx.container.papers.office_of
     along = offices.along(province_id)
-    return show_part(
+    return render_province_tab(
         ctx,
         province_id,
         PapersPart.OFFICE,
@@ -87,8 +98,12 @@ def show_office(province_id: str, ctx: SignedIn) -> Response:
         groups=GROUPS,
         shown_now=_find_own_office(ctx, province_id),
         along=along.said,
-        laws=[(one.text, _law(ctx, one)) for one in along.bases if one.is_needed(ctx.today)],
-        looks=_looks(ctx, province_id, ctx.refusal) if ctx.refusal else {},
+        laws=[
+            (one.text, _describe_legal_basis(ctx, one))
+            for one in along.bases
+            if one.is_needed(ctx.today)
+        ],
+        looks=_render_previews(ctx, province_id, ctx.refusal) if ctx.refusal else {},
     )
 
 
@@ -104,7 +119,7 @@ def list_templates(province_id: str, ctx: SignedIn) -> Response:
         DropTemplate: Offer({"draft": [one for one in drafts if one[0] in own]}),
     }
     offered: list[type[OnCentre]] = [UseTemplate, *([DropTemplate] if own else [])]
-    return show_part(
+    return render_province_tab(
         ctx,
         province_id,
         PapersPart.TEMPLATES,
@@ -128,7 +143,7 @@ def list_number_series(province_id: str, ctx: SignedIn) -> Response:
         ContinueNumbers: Offer({"symbol": [(one, one) for one in symbols]}),
         ShareRegister: Offer(defaults={"is_shared": is_shared}),
     }
-    return show_part(
+    return render_province_tab(
         ctx,
         province_id,
         PapersPart.NUMBERS,
@@ -141,7 +156,7 @@ def list_number_series(province_id: str, ctx: SignedIn) -> Response:
 def show_signing_mode(province_id: str, ctx: SignedIn) -> Response:
     """Show how the province signs; its administrator chooses it here."""
     policy = ctx.container.papers.office_of.own(province_id).signing
-    return show_part(
+    return render_province_tab(
         ctx,
         province_id,
         PapersPart.SIGNING,
@@ -160,15 +175,19 @@ def show_archive(province_id: str, ctx: SignedIn) -> Response:
     known = container.records.years(container.records.visibility_of_centre(province_id))
     years = range(known.start, ctx.register_year) if known else range(0)
     of_year = partial(
-        awaiting, container.database, container.rulebooks, province_id, today=ctx.today
+        list_awaiting_handover,
+        container.database,
+        container.rulebooks,
+        province_id,
+        today=ctx.today,
     )
     # Default to the oldest year that has dossiers to hand over, and no handover yet.
     untouched = (one for one in years if one not in {of.year for of in taken} and of_year(one))
-    year = year_of(asked) or next(untouched, ctx.register_year - 1)
+    year = parse_year(asked) or next(untouched, ctx.register_year - 1)
     dossiers = of_year(year)
     may = dossiers and HandOver.act in open_acts(ctx, province_id)
     offer = Offer(defaults={"year": year}, hidden=["year"])
-    return show_part(
+    return render_province_tab(
         ctx,
         province_id,
         PapersPart.ARCHIVE,
@@ -182,7 +201,7 @@ def show_archive(province_id: str, ctx: SignedIn) -> Response:
         title_of=partial(title, ctx.term),
         since=since,
         until=until,
-        lacks=partial(lacks, rulebooks=container.rulebooks),
+        lacks=partial(list_missing_papers, rulebooks=container.rulebooks),
         forms=[build_form(ctx, HandOver, offer)] if may else [],
     )
 
@@ -199,7 +218,7 @@ def show_sample_paper(
     province_id: str, kind: DocumentKind, ctx: SignedIn, page: int = 0
 ) -> Response:
     """Render a sample paper with the province's current settings."""
-    check_own(ctx, province_id)
+    check_province_staff(ctx, province_id)
     paper = sample_paper(ctx.container.papers, province_id, kind, ctx.now)
     return picture_of_page(paper, page) if page else paper
 
@@ -207,14 +226,14 @@ def show_sample_paper(
 @router.get("/{province_id}/drafts/{draft}")
 def download_sample_draft(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
     """Download a Word draft filled with sample data."""
-    check_own(ctx, province_id)
+    check_province_staff(ctx, province_id)
     return sample_draft(ctx.container.papers, province_id, draft, ctx.now)
 
 
 @router.get("/{province_id}/drafts/{draft}/template")
 def download_province_template(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
     """Download the Word template that the province uses."""
-    check_own(ctx, province_id)
+    check_province_staff(ctx, province_id)
     return template_of(ctx.container.papers, draft, province_id)
 
 
@@ -225,7 +244,9 @@ async def do_papers_act(province_id: str, part: PapersPart, name: str, ctx: Sign
     here = f"/provinces/{province_id}/{part}"
     again = partial(_PAGES[part], province_id, ctx)
     if name == name_of(EnterOffice):
-        return await answer_form(ctx, partial(_enter, ctx, province_id), then=here, again=again)
+        return await handle_submitted_form(
+            ctx, partial(_enter, ctx, province_id), then=here, again=again
+        )
     allowed = (
         UseTemplate,
         DropTemplate,
@@ -240,7 +261,7 @@ async def do_papers_act(province_id: str, part: PapersPart, name: str, ctx: Sign
 # --- letterhead details ---
 
 
-def _law(ctx: PageContext, basis: Basis) -> str:
+def _describe_legal_basis(ctx: PageContext, basis: Basis) -> str:
     """Describe a legal basis of papers, noting if its title is unconfirmed."""
     key = "page.office.law" if basis.confirmed else "page.office.law_unread"
     return ctx.say(key, text=basis.text, since=basis.valid_from)
@@ -254,7 +275,7 @@ def _find_own_office(ctx: PageContext, province_id: str) -> OwnOffice:
 
 
 def _read_own_office(ctx: PageContext, province_id: str, form: Form) -> EnterOffice:
-    """Read the form into a request with only the province's overrides. Raises FormFaults."""
+    """Read the form into a request with only the province's overrides. Raises FormErrors."""
     offices = ctx.container.papers.office_of
     typed = read_act(form, EnterOffice, ctx.actor).with_content_sum()
     own = typed.beyond(
@@ -267,26 +288,27 @@ def _read_own_office(ctx: PageContext, province_id: str, form: Form) -> EnterOff
 
 async def _enter(ctx: PageContext, province_id: str, form: Form) -> AnyReceipt:
     wanted = await run_in_threadpool(_read_own_office, ctx, province_id, form)
-    await check_reviewed(ctx, form, partial(_changes, ctx, province_id, wanted))
+    await check_reviewed(ctx, form, partial(_review_office_changes, ctx, province_id, wanted))
     return await ctx.container.acts.do(province_id, form.key, wanted)
 
 
-def _changes(ctx: PageContext, province_id: str, request: EnterOffice) -> Review:
+def _review_office_changes(ctx: PageContext, province_id: str, request: EnterOffice) -> Review:
     """Describe the changes for review. Raises if papers could not be rendered with them."""
     sources = ctx.container.papers
-    check_own(ctx, province_id)
+    check_province_staff(ctx, province_id)
     samples(sources, province_id, request, ctx.now)
-    after = sources.office_of.along(province_id).saying(request)
+    after = sources.office_of.along(province_id).with_overrides(request)
     proposed = replace(after.said, left_out=request.left_out, bases=request.bases)
     before = _find_own_office(ctx, province_id)
     changed = proposed.changes(before)
     rows = [
-        (ctx.field(name_of(EnterOffice), name), write_field(one)) for name, one in changed.items()
+        (ctx.field(name_of(EnterOffice), name), format_office_field(one))
+        for name, one in changed.items()
     ] or [(ctx.say("page.office.changes"), ctx.say("page.office.no_changes"))]
     return Review(rows, details=before)
 
 
-def _looks(
+def _render_previews(
     ctx: PageContext, province_id: str, refusal: Refusal
 ) -> Mapping[DocumentKind, PaperShown]:
     """Render sample papers with the typed details, to show beside the review."""
@@ -294,7 +316,7 @@ def _looks(
         return {}
     request = _read_own_office(ctx, province_id, refusal.form)
     pdfs = samples(ctx.container.papers, province_id, request, ctx.now)
-    return {kind: shown_at_once(pdf) for kind, pdf in pdfs.items()}
+    return {kind: build_inline_preview(pdf) for kind, pdf in pdfs.items()}
 
 
 _PAGES: Mapping[PapersPart, Callable[..., Response]] = {

@@ -6,8 +6,8 @@ from urllib.parse import quote
 from fastapi import HTTPException
 from starlette.responses import Response
 
-from api.pages.admin.certificates import holders_of
-from api.pages.admin.provinces import check_own, open_acts, show_part
+from api.pages.admin.certificates import list_certificate_holders
+from api.pages.admin.provinces import check_province_staff, open_acts, render_province_tab
 from api.pages.base.act_forms import (
     FileField,
     Offer,
@@ -19,7 +19,7 @@ from api.pages.base.act_forms import (
     takes_papers_of,
 )
 from api.pages.base.context import SignedIn
-from api.pages.base.form_handling import answer_form
+from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.forms import AnyReceipt, Form
 from api.services.papers.previews import picture_of_page
 from api.services.papers.samples import print_test
@@ -33,7 +33,7 @@ from suyton.domain.units.centre import (
     ShiftPrint,
     UsePicture,
 )
-from suyton.domain.units.own_papers import PrintShift, place_of_picture
+from suyton.domain.units.own_papers import PrintShift, signature_picture_path
 
 router = page_router("/provinces")
 
@@ -46,11 +46,11 @@ _ACTS = (FetchRevocations, UsePicture, DropFile)
 @router.get("/{province_id}/authorities")
 def list_authorities(province_id: str, ctx: SignedIn) -> Response:
     """List the trusted authorities with their expiry, and the files uploaded for signing."""
-    check_own(ctx, province_id)
+    check_province_staff(ctx, province_id)
     acts = open_acts(ctx, province_id)
     own = ctx.container.papers.office_of.own(province_id)
-    holders = holders_of(ctx, province_id)
-    pictured = {place_of_picture(one): name for one, name in holders.items()}
+    holders = list_certificate_holders(ctx, province_id)
+    pictured = {signature_picture_path(one): name for one, name in holders.items()}
     named = [
         (place, ctx.say("page.authorities.picture_of", name=pictured[place]))
         if place in pictured
@@ -65,7 +65,7 @@ def list_authorities(province_id: str, ctx: SignedIn) -> Response:
         DropFile: Offer({"place": named}),
     }
     offered: list[type[OnCentre]] = [one for one in _ACTS if one.act in acts]
-    return show_part(
+    return render_province_tab(
         ctx,
         province_id,
         "authorities",
@@ -91,11 +91,11 @@ async def do_signing_act(province_id: str, name: str, ctx: SignedIn) -> Response
         return await do_act(ctx, case, _ACTS, name, again, then=here)
 
     async def doing(form: Form) -> AnyReceipt:
-        sent = form.needed_file("file")
+        sent = form.required_file("file")
         enter, content = ctx.container.acts.enter_authority, await sent.read()
         return await enter(ctx.actor, form.key, content, sent.filename or "")
 
-    return await answer_form(ctx, doing, then=here, again=again)
+    return await handle_submitted_form(ctx, doing, then=here, again=again)
 
 
 # --- print offsets ---
@@ -104,7 +104,7 @@ async def do_signing_act(province_id: str, name: str, ctx: SignedIn) -> Response
 @router.get("/{province_id}/print")
 def show_print(province_id: str, ctx: SignedIn) -> Response:
     """Show the text offsets on each award's preprinted certificates, with a test page."""
-    check_own(ctx, province_id)
+    check_province_staff(ctx, province_id)
     office = ctx.container.papers.office_of(province_id)
     awards = {one.id: one for one in ctx.container.rulebooks.packs()[-1].awards}
     printed = [
@@ -117,7 +117,7 @@ def show_print(province_id: str, ctx: SignedIn) -> Response:
     stock = office.stock_of(award_id)
     shift = {"shift_right": f"{stock.shift_right:g}", "shift_down": f"{stock.shift_down:g}"}
     offer = Offer(defaults={**shift, "award_id": award_id}, hidden=["award_id"])
-    return show_part(
+    return render_province_tab(
         ctx,
         province_id,
         "print",
@@ -134,7 +134,7 @@ def show_print(province_id: str, ctx: SignedIn) -> Response:
 @router.get("/{province_id}/print/papers/test")
 def show_print_test(province_id: str, award_id: str, ctx: SignedIn, page: int = 0) -> Response:
     """Render a test page to print and compare with the preprinted stock."""
-    check_own(ctx, province_id)
+    check_province_staff(ctx, province_id)
     paper = print_test(ctx.container.papers, province_id, award_id, ctx.now)
     return picture_of_page(paper, page) if page else paper
 
@@ -153,4 +153,4 @@ async def do_print_act(province_id: str, name: str, ctx: SignedIn) -> Response:
         return await ctx.container.acts.do(province_id, form.key, wanted)
 
     again = partial(show_print, province_id, ctx)
-    return await answer_form(ctx, doing, then=lambda _: shown, again=again)
+    return await handle_submitted_form(ctx, doing, then=lambda _: shown, again=again)

@@ -11,7 +11,7 @@ from starlette.responses import Response
 
 from api.pages.base.act_forms import Offer, build_form, read_act, require_request
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import answer_form
+from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.formatting import Options
 from api.pages.base.forms import AnyReceipt, Form, Review
 from api.pages.base.reviews import check_reviewed
@@ -22,18 +22,18 @@ from suyton.adapters.rules.own import (
     Settable,
     Shape,
     awards_with,
+    list_valid_routes,
     papers,
     path_of,
     settable,
     state_own,
     suppose_rule,
-    ways,
     write_as_typed,
 )
 from suyton.domain.authority import Role
 from suyton.domain.calendar import is_working_day
 from suyton.domain.request import name_of
-from suyton.domain.rules.edition import Edition, Origin, Stated, differences, held_on
+from suyton.domain.rules.edition import Edition, Origin, Stated, differences, find_edition_in_force
 from suyton.domain.rules.own import WAGE
 from suyton.domain.units.centre import (
     ON_RULES,
@@ -61,16 +61,16 @@ def list_packs(ctx: SignedIn) -> Response:
         today=ctx.today,
         own=[(one, state_own(one)) for one in own.rules],
         left_out={one: ctx.refused(why) for one, why in ctx.rules.left_out(ctx.today).items()},
-        by_file=[one for one in _today(ctx).provisions if one.origin is Origin.FILE],
+        by_file=[one for one in _current_edition(ctx).provisions if one.origin is Origin.FILE],
         days=own.days,
         changes=[one.entry for one in entries if one.entry.facts.get("edition")][-LATEST:],
-        day_form=build_form(ctx, SetDay, Offer(is_grave=True)) if _keeps(ctx) else None,
+        day_form=build_form(ctx, SetDay, Offer(is_grave=True)) if _may_set_rules(ctx) else None,
     )
 
 
-def _today(ctx: PageContext) -> Edition:
+def _current_edition(ctx: PageContext) -> Edition:
     """Return the edition that applies to a case opened today."""
-    return held_on(ctx.rules.editions(), ctx.today)
+    return find_edition_in_force(ctx.rules.editions(), ctx.today)
 
 
 def _by_path(ctx: PageContext, edition: Edition) -> dict[str, Stated]:
@@ -80,7 +80,7 @@ def _by_path(ctx: PageContext, edition: Edition) -> dict[str, Stated]:
     return found | ({WAGE: found[max(days)]} if days else {})
 
 
-def _keeps(ctx: PageContext) -> bool:
+def _may_set_rules(ctx: PageContext) -> bool:
     """Return whether the user may set rules for the province."""
     return ctx.actor.holds(Role.ADMINISTRATOR, ctx.province_id, ctx.now)
 
@@ -114,8 +114,8 @@ def show_pack_diff(ctx: SignedIn, a: str = "", b: str = "") -> Response:
 @router.get("/own")
 def list_settable_rules(ctx: SignedIn) -> Response:
     """List the rules that the province may set, with their current values."""
-    _check_keeps(ctx)
-    today = _today(ctx)
+    _require_rule_permission(ctx)
+    today = _current_edition(ctx)
     now = _by_path(ctx, today)
     offered = (
         one
@@ -136,8 +136,8 @@ def list_settable_rules(ctx: SignedIn) -> Response:
 @router.get("/own/{rule}")
 def show_rule_form(rule: str, ctx: SignedIn, award_id: str = "") -> Response:
     """Show the form for one rule, beside its current value."""
-    _check_keeps(ctx)
-    known, today = settable(rule), _today(ctx)
+    _require_rule_permission(ctx)
+    known, today = settable(rule), _current_edition(ctx)
     by_path = _by_path(ctx, today)
     awards = awards_with(known, today.award_ids, by_path) if known.is_of_awards else ("",)
     if not awards:
@@ -158,15 +158,15 @@ def show_rule_form(rule: str, ctx: SignedIn, award_id: str = "") -> Response:
         "rules/setting.html",
         known=known,
         award_id=award_id,
-        held=list(_alike(by_award)),
+        held=list(_group_equal_rules(by_award)),
         options=_options(ctx, known, award_id, today),
         chosen=chosen,
         form=build_form(ctx, SetRule),
     )
 
 
-def _check_keeps(ctx: PageContext) -> None:
-    if not _keeps(ctx):
+def _require_rule_permission(ctx: PageContext) -> None:
+    if not _may_set_rules(ctx):
         raise HTTPException(404)
 
 
@@ -178,7 +178,7 @@ class RuleToday:
     award_ids: tuple[str, ...]
 
 
-def _alike(by_award: Mapping[str, Stated | None]) -> Iterator[RuleToday]:
+def _group_equal_rules(by_award: Mapping[str, Stated | None]) -> Iterator[RuleToday]:
     """Group the awards that have the same value from the same source."""
     groups: dict[object, list[str]] = {}
     for award_id, one in by_award.items():
@@ -197,7 +197,7 @@ def _options(ctx: PageContext, known: Settable, award_id: str, today: Edition) -
     rows: Iterable[tuple[str, ...]] = ((one,) for one in known.options)
     if known.shape is Shape.WAY:
         decided_by = next(one for one in today.of_award(award_id) if one.rest == "decided_by")
-        rows = ways(known.rule, dict(decided_by.facts)["value"])
+        rows = list_valid_routes(known.rule, dict(decided_by.facts)["value"])
     return [("\n".join(row), ctx.said(suppose_rule(known.rule, award_id, row))) for row in rows]
 
 
@@ -225,7 +225,7 @@ async def do_rule_act(name: str, ctx: SignedIn) -> Response:
             return show_rule_form(ctx.given("rule"), ctx, ctx.given("award_id"))
         return list_packs(ctx)
 
-    return await answer_form(ctx, doing, then="/rules", again=again)
+    return await handle_submitted_form(ctx, doing, then="/rules", again=again)
 
 
 def _describe_change(ctx: PageContext, request: OnOwnRules) -> Sequence[tuple[str, str]]:

@@ -12,26 +12,30 @@ from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.admin.people_import import ask_for_people, list_empty_offices, plan_people
-from api.pages.admin.unit_import import ask_for_units, list_known_units, plan_units
-from api.pages.base.bulk_acts import REFRESH_SECONDS, many_id_of
+from api.pages.admin.people_import import (
+    list_empty_offices,
+    list_people_columns,
+    plan_people_import,
+)
+from api.pages.admin.unit_import import list_known_units, list_unit_columns, plan_units_import
+from api.pages.base.bulk_acts import REFRESH_SECONDS, derive_bulk_act_id
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import answer_form, store_files
+from api.pages.base.form_handling import handle_submitted_form, store_files
 from api.pages.base.forms import (
     PAPER_FIELD,
     AnyReceipt,
     ConfirmationNeeded,
     Form,
-    FormFault,
+    FormError,
     Review,
 )
 from api.pages.base.import_steps import (
-    Doubt,
+    AmbiguousName,
     ListOutcome,
     ListStep,
-    group_faults,
-    tell_passed,
-    tell_steps,
+    describe_import_steps,
+    describe_skipped_rows,
+    group_cell_errors,
 )
 from api.pages.nominations.proposal_import import check_text
 from api.services.papers.sources import as_file
@@ -41,22 +45,22 @@ from api.web.routing import page_router
 from suyton.adapters.spreadsheets import choice_lists
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, ListEntry
-from suyton.adapters.spreadsheets.sheet_reading import CellFault
+from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain import person
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.many import ManyActs
-from suyton.domain.units.changes import KEEPERS
+from suyton.domain.units.changes import UNIT_MANAGER_ROLES
 from suyton.wording import LANGUAGES
 
 router = page_router("/lists")
 
-WHILE_ONE_WAITS = 100
+MAX_FOREGROUND_IMPORT = 100
 """An import with more new items than this runs in the background."""
 
 
 @dataclass(frozen=True)
-class Listing:
+class ImportKind:
     """A kind of import: its columns, the template's prefilled rows and its planning function."""
 
     columns: Callable[..., list[Column]]
@@ -67,18 +71,20 @@ class Listing:
     then: str
 
 
-LISTINGS = {
-    "units": Listing(ask_for_units, list_known_units, plan_units, KEEPERS, "/blocs"),
-    "people": Listing(
-        *(ask_for_people, list_empty_offices, plan_people),
+IMPORT_KINDS = {
+    "units": ImportKind(
+        list_unit_columns, list_known_units, plan_units_import, UNIT_MANAGER_ROLES, "/blocs"
+    ),
+    "people": ImportKind(
+        *(list_people_columns, list_empty_offices, plan_people_import),
         (Role.ADMINISTRATOR,),
         "/people?only=waiting",
     ),
 }
 
 
-def _listing(ctx: PageContext, what: str) -> Listing:
-    listing = LISTINGS.get(what)
+def _require_import_kind(ctx: PageContext, what: str) -> ImportKind:
+    listing = IMPORT_KINDS.get(what)
     if listing is None or not any(ctx.actor.scopes(one, ctx.now) for one in listing.keepers):
         raise HTTPException(404)
     return listing
@@ -87,7 +93,7 @@ def _listing(ctx: PageContext, what: str) -> Listing:
 @router.get("/{what}.xlsx")
 def download_list_template(what: str, ctx: SignedIn) -> Response:
     """Download the import template, prefilled with the existing data."""
-    listing = _listing(ctx, what)
+    listing = _require_import_kind(ctx, what)
     written = choice_lists.write(
         (ctx.say("list.title"), ctx.say("list.choices")),
         ctx.term("entry_list_how", what),
@@ -106,11 +112,11 @@ def show_list_upload(what: str, ctx: SignedIn) -> Response:
 def _page(
     ctx: PageContext,
     what: str,
-    faults: Sequence[CellFault] = (),
-    doubts: Sequence[Doubt] = (),
+    faults: Sequence[CellError] = (),
+    doubts: Sequence[AmbiguousName] = (),
 ) -> Response:
-    messages = group_faults(ctx, faults)
-    back = _listing(ctx, what).then
+    messages = group_cell_errors(ctx, faults)
+    back = _require_import_kind(ctx, what).then
     return ctx.page("province/list.html", what=what, back=back, faults=messages, doubts=doubts)
 
 
@@ -118,18 +124,18 @@ def _page(
 @takes_files
 async def enter_list(what: str, ctx: SignedIn) -> Response:
     """Import the new rows after a preview; if any row has an error, list all and import nothing."""
-    listing = _listing(ctx, what)
+    listing = _require_import_kind(ctx, what)
     outcome = ListOutcome()
 
     def plan(papers: Sequence[DocumentReference], form: Form) -> None:
         nonlocal outcome
         if not papers:
-            raise FormFault("file_missing", f"{PAPER_FIELD}{what}_list")
+            raise FormError("file_missing", f"{PAPER_FIELD}{what}_list")
         try:
             with ctx.container.file_access.opened(ctx.actor, papers[0].sha256, ctx.now) as content:
                 filled = choice_lists.read_list(content, listing.columns(ctx, *LANGUAGES))
         except FileUnusable as error:
-            outcome.faults.append(CellFault("", f"cell_fault.{error.code}", error.facts))
+            outcome.faults.append(CellError("", f"cell_fault.{error.code}", error.facts))
         else:
             outcome.faults += _check_cells(filled)
             if not outcome.faults:
@@ -138,20 +144,23 @@ async def enter_list(what: str, ctx: SignedIn) -> Response:
             hashes = [step.content_hash for step in outcome.steps]
             is_unseen = form.asks_for_review or not form.confirms(hashes)
             if outcome.doubts or (is_unseen and not outcome.faults):
-                summary = (*tell_steps(ctx, outcome), *tell_passed(ctx, filled.passed))
+                summary = (
+                    *describe_import_steps(ctx, outcome),
+                    *describe_skipped_rows(ctx, filled.passed),
+                )
                 raise ConfirmationNeeded(Review(summary, "province/list_review.html", hashes))
         if outcome.faults:
-            raise FormFault("list_faulty", count=str(len(outcome.faults)))
+            raise FormError("list_faulty", count=str(len(outcome.faults)))
 
     async def submit(form: Form) -> AnyReceipt | ManyActs | None:
         papers = await store_files(ctx, form)
         await run_in_threadpool(plan, papers, form)
-        return await _take_steps(ctx, what, form.key, outcome.steps, papers)
+        return await _run_import_steps(ctx, what, form.key, outcome.steps, papers)
 
     def then(done: object) -> str:
         return f"/lists/{what}/{done.id}" if isinstance(done, ManyActs) else _next_page(ctx, what)
 
-    return await answer_form(
+    return await handle_submitted_form(
         ctx,
         submit,
         then=then,
@@ -162,10 +171,10 @@ async def enter_list(what: str, ctx: SignedIn) -> Response:
 def _next_page(ctx: PageContext, what: str) -> str:
     """Return the URL to go to after an import; after units, an administrator continues setup."""
     admin_scopes = ctx.actor.scopes(Role.ADMINISTRATOR, ctx.now)
-    return "/tasks" if what == "units" and admin_scopes else LISTINGS[what].then
+    return "/tasks" if what == "units" and admin_scopes else IMPORT_KINDS[what].then
 
 
-async def _take_steps(
+async def _run_import_steps(
     ctx: PageContext,
     what: str,
     key: str,
@@ -173,14 +182,14 @@ async def _take_steps(
     papers: tuple[DocumentReference, ...],
 ) -> AnyReceipt | ManyActs | None:
     """Run the import steps in order, in the background if there are many."""
-    if sum(len(step.whom) for step in steps) <= WHILE_ONE_WAITS:
+    if sum(len(step.whom) for step in steps) <= MAX_FOREGROUND_IMPORT:
         receipts = [await step.take(key) for step in steps]
         return receipts[-1] if receipts else None
     if what == "people":  # a background task cannot ask for the passkey
         person.PROCEDURE.check_proved(ctx.actor)
     names = {str(nth): step.whom[0] for nth, step in enumerate(steps)}
     many = ManyActs(
-        id=many_id_of(ctx, key),
+        id=derive_bulk_act_id(ctx, key),
         account_id=ctx.actor.account_id,
         act=f"enter_{what}",
         case_ids=tuple(names),
@@ -196,7 +205,7 @@ async def _take_steps(
 @router.get("/{what}/{many_id}")
 def show_list_progress(what: str, many_id: str, ctx: SignedIn) -> Response:
     """Show a background import's progress, reloading until it ends; redirect on success."""
-    _listing(ctx, what)
+    _require_import_kind(ctx, what)
     many = ctx.container.database.personal.find_many_acts(ctx.actor.account_id, many_id)
     if not (many.left or many.refused):
         return ctx.go_on(many.back)
@@ -210,12 +219,12 @@ def show_list_progress(what: str, many_id: str, ctx: SignedIn) -> Response:
     )
 
 
-def _check_cells(filled: FilledList) -> Iterable[CellFault]:
+def _check_cells(filled: FilledList) -> Iterable[CellError]:
     """Yield an error for each cell that is unreadable or fails text validation."""
     for row in filled.rows:
         yield from row.faults
         for column, text in row.values.items():
             try:
                 check_text(column, text)
-            except FormFault as error:
+            except FormError as error:
                 yield row.fault(column, f"fault.{error.code}", **error.facts)

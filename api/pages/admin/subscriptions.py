@@ -7,7 +7,7 @@ from starlette.responses import Response
 
 from api.pages.base.act_forms import build_form, build_forms, do_act, read_act
 from api.pages.base.context import SignedIn
-from api.pages.base.form_handling import answers_form
+from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form
 from api.services.visibility import own_subscription
 from api.web.routing import page_router
@@ -32,7 +32,7 @@ def list_subscriptions(ctx: SignedIn) -> Response:
 
 
 @router.post("/acts/subscribe")
-@answers_form(list_subscriptions)
+@form_route(list_subscriptions)
 async def begin_subscription(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Subscribe another system to events."""
     request = read_act(form, Subscribe, ctx.actor)

@@ -6,18 +6,18 @@ from dataclasses import replace
 from functools import partial
 
 from api.pages.base.context import PageContext
-from api.pages.base.formatting import in_alphabet
+from api.pages.base.formatting import sort_options_by_name
 from api.pages.base.forms import Form
 from api.pages.base.import_steps import (
+    ImportNameMatcher,
     ListOutcome,
     ListStep,
-    Recognition,
     find_capitals,
     find_unprintable,
 )
 from api.pages.rounds.blocs import year_to_plan
 from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
-from suyton.adapters.spreadsheets.sheet_reading import CellFault
+from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.names import KnownNames
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.kinds import guess_kind
@@ -34,7 +34,7 @@ FOUNDED_AT_ONCE = 200
 """The number of units created per transaction, limited because other writers wait for it."""
 
 
-def ask_for_units(ctx: PageContext, *languages: Language) -> list[Column]:
+def list_unit_columns(ctx: PageContext, *languages: Language) -> list[Column]:
     """List the columns of the spreadsheet of units."""
     say = ctx.container.wording.say
     places = {
@@ -56,7 +56,7 @@ def list_known_units(ctx: PageContext) -> Iterator[dict[str, str]]:
     """Yield a template row for each active unit, with its bloc in the year being planned."""
     now = year_to_plan(ctx)
     year = [one for one in ctx.container.database.units.bloc_years() if one.year == now]
-    for unit_id, name in in_alphabet(ctx.names.to_choose(_own_units(ctx))):
+    for unit_id, name in sort_options_by_name(ctx.names.to_choose(_own_units(ctx))):
         unit = ctx.names.histories.of(unit_id)
         row = {"name": name, "short_name": unit.short_name_on(ctx.today)}
         if kind := unit.kind or guess_kind(name):
@@ -73,18 +73,20 @@ def list_known_units(ctx: PageContext) -> Iterator[dict[str, str]]:
 
 def _own_units(ctx: PageContext) -> dict[str, UnitHistory]:
     """Return only this province's units, since another province may use the same names."""
-    kept = ctx.container.records.units_kept(ctx.province_id)
+    kept = ctx.container.records.list_administered_units(ctx.province_id)
     return {one: ctx.names.histories.of(one) for one in kept}
 
 
-def plan_units(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
+def plan_units_import(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
     """Plan the import: new units, then new blocs, then each bloc's members."""
     outcome = ListOutcome()
-    own, bloc_ids = _own_units(ctx), ctx.container.records.blocs_kept(ctx.province_id)
+    own, bloc_ids = _own_units(ctx), ctx.container.records.list_administered_blocs(ctx.province_id)
     named = {one: (*it.every_name, it.short_name_on(ctx.today)) for one, it in own.items()}
-    units = Recognition(named, ctx.names.histories.by_id, ctx.province_id, form, outcome.doubts)
+    units = ImportNameMatcher(
+        named, ctx.names.histories.by_id, ctx.province_id, form, outcome.doubts
+    )
     named = {one: (ctx.names.blocs[one].name,) for one in bloc_ids}
-    blocs = Recognition(named, ctx.names.blocs, ctx.province_id, form, outcome.doubts)
+    blocs = ImportNameMatcher(named, ctx.names.blocs, ctx.province_id, form, outcome.doubts)
 
     listed = [(units.find_code(row.values["name"]), row) for row in rows]
     outcome.faults += _check_units(ctx, listed)
@@ -105,7 +107,7 @@ def plan_units(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -> ListO
             outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
     known = set(map(_sort_members, ctx.container.database.units.bloc_years()))
     years = [_plan_year(ctx, bloc_id, joined, known) for bloc_id, joined in members.items()]
-    outcome.faults += [one for one in years if isinstance(one, CellFault)]
+    outcome.faults += [one for one in years if isinstance(one, CellError)]
     outcome.steps += [one for one in years if isinstance(one, ListStep)]
     return outcome
 
@@ -129,7 +131,7 @@ def _enter_units(ctx: PageContext, listed: Sequence[tuple[str, ListEntry]]) -> I
 
 def _plan_year(
     ctx: PageContext, bloc_id: str, joined: Mapping[str, ListEntry], known: set[BlocYear]
-) -> ListStep | CellFault | None:
+) -> ListStep | CellError | None:
     """Plan a bloc's members and leaders for the year; return None if they are unchanged."""
     row = next(iter(joined.values()))
     leaders, deputies = (
@@ -157,7 +159,7 @@ def _sort_members(year: BlocYear) -> BlocYear:
     return replace(year, member_unit_ids=tuple(sorted(year.member_unit_ids)))
 
 
-def _check_units(ctx: PageContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[CellFault]:
+def _check_units(ctx: PageContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[CellError]:
     """Yield errors for missing or invalid names, duplicate units and taken short names."""
     names = KnownNames(
         {

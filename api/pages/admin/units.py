@@ -8,17 +8,17 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.base.context import AnyDay, PageContext, SignedIn
-from api.pages.base.form_handling import answers_form, store_files
+from api.pages.base.form_handling import form_route, store_files
 from api.pages.base.formatting import Options
 from api.pages.base.forms import AnyReceipt, Form, Review, read_all
 from api.pages.base.reviews import check_reviewed
-from api.schemas.fields import SEARCH_LETTERS
+from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.queries.history_search import says
 from api.services.visibility import may_read
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from suyton.adapters.persistence.nomination_queries import NominationFilter
-from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import PaperAssignment, Role
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.decision.decision import SIGNER_TASKS
@@ -57,7 +57,7 @@ def list_assignments(ctx: SignedIn) -> Response:
         "unit/assignments.html",
         assignments=assignments,
         laid_before={
-            one.signer_id: _laid_before(ctx, one.signer_id)
+            one.signer_id: _list_drafts_awaiting(ctx, one.signer_id)
             for one in assignments
             if one.id in ending and one.is_live(ctx.now)
         },
@@ -73,7 +73,7 @@ def _entering(ctx: PageContext) -> tuple[str, ...]:
     return tuple(one.id for one in ctx.list_provinces_for(*entering))
 
 
-def _laid_before(ctx: PageContext, signer_id: str) -> list[str]:
+def _list_drafts_awaiting(ctx: PageContext, signer_id: str) -> list[str]:
     """List the names of the drafts that await this signer, who needs an assignment for them."""
     signer = ctx.container.database.accounts.actor(signer_id)
     tasks = ctx.container.records.tasks(signer, ctx.now)
@@ -94,7 +94,7 @@ def _vice_chairmen(ctx: PageContext, chairing: tuple[str, ...]) -> Options:
 
 @assignments_router.post("")
 @takes_files
-@answers_form(list_assignments, "/assignments")
+@form_route(list_assignments, "/assignments")
 async def assign_signer(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Assign a vice-chairman to sign for the Chairman, or enter an assignment made on paper."""
     province_id, _, signer_id = form.needed("signer").partition("/")
@@ -119,7 +119,7 @@ async def assign_signer(ctx: SignedIn, form: Form) -> AnyReceipt:
 
 
 @assignments_router.post("/{assignment_id}/revocation")
-@answers_form(list_assignments, "/assignments")
+@form_route(list_assignments, "/assignments")
 def revoke_assignment(assignment_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Revoke an assignment, as the Chairman or as the office that entered it."""
     act = Act(update_id(ctx.actor.account_id, form.key), ctx.actor, ctx.now, form.text("reason"))
@@ -148,7 +148,7 @@ class UnitLine:
 @router.get("")
 def list_units(ctx: AnyDay, q: str = "") -> Response:
     """List the units whose current or former name matches ``q``, optionally as of a past day."""
-    q = q[:SEARCH_LETTERS]
+    q = q[:MAX_SEARCH_LENGTH]
     units, latest = ctx.records.unit_histories().by_id.values(), (ctx.on or date.max).year
     blocs = {
         unit_id: year
@@ -159,7 +159,7 @@ def list_units(ctx: AnyDay, q: str = "") -> Response:
     lines = [_line(ctx, unit, blocs.get(unit.unit_id)) for unit in units]
     matching = sorted(
         (line for line in lines if says(" ".join((line.name, *line.before)), q)),
-        key=lambda line: place_in_alphabet(line.name),
+        key=lambda line: vietnamese_sort_key(line.name),
     )
     where = own_scopes(ctx.acting_person, ctx.now)
     founds = PROCEDURE.open_acts(UnitStage.NEW, ctx.acting_person, where, ctx.now)
@@ -182,7 +182,7 @@ def kinds_to_choose(ctx: PageContext) -> Options:
 
 
 @router.post("")
-@answers_form(list_units)
+@form_route(list_units)
 async def found_new_unit(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Create a unit, as the standing body."""
     return await ctx.container.acts.found_unit(
@@ -196,7 +196,7 @@ async def found_new_unit(ctx: SignedIn, form: Form) -> AnyReceipt:
 
 
 @router.post("/kinds")
-@answers_form(list_units, "/units")
+@form_route(list_units, "/units")
 async def classify_units(ctx: SignedIn, form: Form) -> AnyReceipt | None:
     """Set the kinds of several units, confirming or correcting the guesses."""
     receipt, classify = None, ctx.container.acts.classify_unit
@@ -247,7 +247,7 @@ def show_unit(unit_id: str, ctx: SignedIn) -> Response:
 
 
 @router.post("/{unit_id}/kind")
-@answers_form(show_unit, "/units/{unit_id}")
+@form_route(show_unit, "/units/{unit_id}")
 async def classify_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Set the unit's kind."""
     kind = form.one_of("kind", UnitKind)
@@ -255,7 +255,7 @@ async def classify_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 
 
 @router.post("/{unit_id}/names")
-@answers_form(show_unit, "/units/{unit_id}")
+@form_route(show_unit, "/units/{unit_id}")
 async def rename_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Record a unit's new name, as the standing body."""
     name = UnitName(
@@ -268,7 +268,7 @@ async def rename_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 
 
 @router.post("/{unit_id}/spelling")
-@answers_form(show_unit, "/units/{unit_id}")
+@form_route(show_unit, "/units/{unit_id}")
 async def respell_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Correct a typing error in a unit's name, which needs no decision."""
     name, short_name = form.name("name"), form.text("short_name")
@@ -276,7 +276,7 @@ async def respell_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 
 
 @router.post("/{unit_id}/ending")
-@answers_form(show_unit, "/units/{unit_id}")
+@form_route(show_unit, "/units/{unit_id}")
 async def end_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Record a unit's merger, or its dissolution if the form names no successor."""
     ending = UnitEnding(

@@ -17,17 +17,17 @@ from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.concurrent_changes import skip_clocks
+from api.pages.base.concurrent_changes import skip_timer_entries
 from api.pages.base.context import PageContext
-from api.pages.base.form_handling import ShowPage, answer_form, store_files
+from api.pages.base.form_handling import ShowPage, handle_submitted_form, store_files
 from api.pages.base.formatting import Options
 from api.pages.base.forms import (
     CHOICE_FIELD,
     AnyReceipt,
     Form,
-    FormFault,
+    FormError,
     Review,
-    count_of,
+    parse_count,
     read_all,
 )
 from api.pages.base.reviews import check_reviewed
@@ -40,12 +40,12 @@ from suyton.domain.errors import AlreadyConsulted
 from suyton.domain.exemplar.exemplar import Gain, MethodStep
 from suyton.domain.exemplar.requests import ConfirmUptake
 from suyton.domain.movement.movement import MovementHonour
-from suyton.domain.names import is_seen
+from suyton.domain.names import has_visible_text
 from suyton.domain.nomination.requests import Consult, ReturnForSupplement
 from suyton.domain.openings import Opening
 from suyton.domain.person import AdmitPerson, DismissPerson, RenamePerson, Successor
 from suyton.domain.procedure import TAKING_BACK, UNDOING
-from suyton.domain.request import Figure, Request, asked_of, kinds, name_of
+from suyton.domain.request import Figure, Request, kinds, list_input_fields, name_of
 from suyton.domain.sitting.state import Guest
 from suyton.domain.units.centre import FoundProvince
 from suyton.domain.units.own_papers import OwnBasis
@@ -140,31 +140,31 @@ class Offer:
     takes_more: Collection[str] = ()
 
 
-NOTHING_MORE = Offer()
+EMPTY_OFFER = Offer()
 Offers = dict[type[Request[Any]], Offer]
 """Offers by request class; a missing class gets the plain form."""
 
 
-def in_the_name_of(units: Options, field: str, **options: Options) -> Offer:
+def offer_unit_choice(units: Options, field: str, **options: Options) -> Offer:
     """Offer a choice of units, or preselect and hide the field if there is only one."""
     if len(units) == 1:
         return Offer(options, defaults={field: units[0][0]}, hidden=[field])
     return Offer({**options, field: units})
 
 
-def build_form(ctx: PageContext, kind: type[Request[Any]], offer: Offer = NOTHING_MORE) -> ActForm:
+def build_form(ctx: PageContext, kind: type[Request[Any]], offer: Offer = EMPTY_OFFER) -> ActForm:
     """Build the form of an act in the user's language."""
     optional = {one.name for one in fields(kind) if one.default is not MISSING}
     form_fields = [
-        _field(ctx, name, hint, offer, is_required=name not in optional)
-        for name, hint in asked_of(kind).items()
+        _build_field(ctx, name, hint, offer, is_required=name not in optional)
+        for name, hint in list_input_fields(kind).items()
         if kinds(kind).get(name) not in {"files", "file"}
     ]
     # Free-text fields come last, because they comment on the choices.
-    form_fields.sort(key=lambda one: one.control in _WORDS)
+    form_fields.sort(key=lambda one: one.control in _FREE_TEXT_CONTROLS)
     lead = (*_describe_undo(ctx, kind), *offer.lead)
     extra = offer.papers, lead, offer.is_grave, offer.reveals, offer.outlook
-    return ActForm(name_of(kind), tuple(form_fields), *extra, _onward(ctx, kind))
+    return ActForm(name_of(kind), tuple(form_fields), *extra, _next_case_url(ctx, kind))
 
 
 def _describe_undo(ctx: PageContext, kind: type[Request[Any]]) -> list[str]:
@@ -175,13 +175,13 @@ def _describe_undo(ctx: PageContext, kind: type[Request[Any]]) -> list[str]:
     return [ctx.say("page.undoes", by=one.account_name, **ctx.entry_facts(one)) for one in last]
 
 
-def said_before(ctx: PageContext, kind: type[Request[Any]]) -> tuple[str, ...]:
+def list_recent_reasons(ctx: PageContext, kind: type[Request[Any]]) -> tuple[str, ...]:
     """Return the reasons that the user most recently gave for the same act."""
     tags = {row.tag for row in kind.procedure.transitions if row.act is kind.act}
     return ctx.container.database.personal.reasons_given(ctx.actor.account_id, tags)
 
 
-def _onward(ctx: PageContext, kind: type[Request[Any]]) -> str:
+def _next_case_url(ctx: PageContext, kind: type[Request[Any]]) -> str:
     """Return the URL of the user's next case, if the act is awaited or changes the stage."""
     moves = any(row.to for row in kind.procedure.transitions if row.act is kind.act)
     queue = ctx.queue(ctx.case, "" if moves else kind.act.value)
@@ -192,17 +192,21 @@ def build_forms(
     ctx: PageContext, requests: Iterable[type[Request[Any]]], offers: Offers
 ) -> list[ActForm]:
     """Build the forms of these requests, omitting those with nothing to choose from."""
-    forms = (build_form(ctx, one, offers.get(one, NOTHING_MORE)) for one in requests)
+    forms = (build_form(ctx, one, offers.get(one, EMPTY_OFFER)) for one in requests)
     return [form for form in forms if form.can_be_filled_in]
 
 
-def _field(ctx: PageContext, name: str, hint: Any, offer: Offer, *, is_required: bool) -> Field:
-    control, options, kind = "", offer.options.get(name, ()), _bare(hint)
+def _build_field(
+    ctx: PageContext, name: str, hint: Any, offer: Offer, *, is_required: bool
+) -> Field:
+    control, options, kind = "", offer.options.get(name, ()), _unwrap_hint(hint)
     if name in offer.hidden:
         control = "hidden"
     elif isinstance(kind, type) and issubclass(kind, StrEnum):
         control = "choice"
-        options = options or [(one.value, ctx.term(_vocabulary(kind), one)) for one in kind]
+        options = options or [
+            (one.value, ctx.term(_enum_wording_prefix(kind), one)) for one in kind
+        ]
     elif kind is bool:
         control = "yes_no"
         options = options or [(one, ctx.say(f"page.{one}")) for one in ("yes", "no")]
@@ -220,7 +224,7 @@ def _field(ctx: PageContext, name: str, hint: Any, offer: Offer, *, is_required:
     return Field(name, *shown, takes_more=name in offer.takes_more)
 
 
-_WORDS = frozenset({"area", "reason", "lines"})
+_FREE_TEXT_CONTROLS = frozenset({"area", "reason", "lines"})
 _CONTROLS: dict[Any, str] = {
     str: "text",
     date: "day",
@@ -232,15 +236,15 @@ _CONTROLS: dict[Any, str] = {
 }
 
 
-def _vocabulary(kind: type[StrEnum]) -> str:
+def _enum_wording_prefix(kind: type[StrEnum]) -> str:
     """Return the wording prefix of an enum, such as `hold_cause` for `HoldCause`."""
     return "".join(f"_{char.lower()}" if char.isupper() else char for char in kind.__name__)[1:]
 
 
-def _bare(hint: Any) -> Any:
+def _unwrap_hint(hint: Any) -> Any:
     """Strip `Annotated` and `None` from a type hint."""
     if get_origin(hint) is Annotated:
-        return _bare(get_args(hint)[0])
+        return _unwrap_hint(get_args(hint)[0])
     if get_origin(hint) in {Union, UnionType}:
         return next(one for one in get_args(hint) if one is not type(None))
     return hint
@@ -280,12 +284,14 @@ async def do_act(
         papers = await store_files(ctx, form)
         parsed = read_act(form, kind, ctx.actor, papers).with_content_sum()
         request = await run_in_threadpool(completed, parsed)
-        await check_reviewed(ctx, form, lambda: Review(_outlook(ctx, case, request)))
+        await check_reviewed(ctx, form, lambda: Review(_describe_act_effects(ctx, case, request)))
         is_strict = kind.act in UNDOING or kind in _CONFIRMING_THE_PAGE or form.is_confirmation
-        seen = count_of(form.text("seen")) if is_strict else None
-        return await do_each(ctx, case.partition(":")[2], form.key, spread(form, request), seen)
+        seen = parse_count(form.text("seen")) if is_strict else None
+        return await do_each(
+            ctx, case.partition(":")[2], form.key, split_by_agency(form, request), seen
+        )
 
-    return await answer_form(ctx, submit, then=then or case_address(case), again=again)
+    return await handle_submitted_form(ctx, submit, then=then or case_address(case), again=again)
 
 
 def list_agencies(ctx: PageContext, but: str = "") -> Options:
@@ -295,14 +301,14 @@ def list_agencies(ctx: PageContext, but: str = "") -> Options:
     return [one for one in ctx.names.units.items() if one[0] in served]
 
 
-def spread(form: Form, request: Request[Any]) -> tuple[Request[Any], ...]:
+def split_by_agency(form: Form, request: Request[Any]) -> tuple[Request[Any], ...]:
     """Split a consultation into one request per agency; wrap any other request unchanged."""
     if not isinstance(request, Consult):
         return (request,)
     named = (one.strip() for given in form.many("agency_id") for one in given.split(","))
     agencies = dict.fromkeys(filter(None, named))
     if not agencies:
-        raise FormFault("missing", "agency_id")
+        raise FormError("missing", "agency_id")
     return tuple(replace(request, agency_id=one, asked="") for one in agencies)
 
 
@@ -336,10 +342,10 @@ def find_expected_revision(ctx: PageContext, chain: str, seen: int | None) -> in
     """Return the revision that a case should have if no person changed it since `seen`."""
     if seen is None:
         return None
-    return skip_clocks(seen, ctx.container.database.watching.since(chain, seen))
+    return skip_timer_entries(seen, ctx.container.database.watching.since(chain, seen))
 
 
-def _outlook(ctx: PageContext, case: str, request: Request[Any]) -> Outlook:
+def _describe_act_effects(ctx: PageContext, case: str, request: Request[Any]) -> Outlook:
     """Describe the stage after an act and who is notified; raise `DomainError` if not allowed."""
     noun, _, subject = case.partition(":")
     state = getattr(ctx.container.records, noun)(subject)
@@ -361,7 +367,7 @@ def _outlook(ctx: PageContext, case: str, request: Request[Any]) -> Outlook:
 def read_act(
     form: Form, kind: type[RequestT], actor: Actor, papers: Sequence[DocumentReference] = ()
 ) -> RequestT:
-    """Parse a form into an act's request, or raise `FormFaults`."""
+    """Parse a form into an act's request, or raise `FormErrors`."""
     return kind(actor, **_read_fields(form, kind, papers, {}))
 
 
@@ -378,12 +384,14 @@ def _read_fields(
     handed_in = {"files": lambda: tuple(papers), "file": lambda: next(iter(papers), None)}
     optional = {one.name for one in fields(kind) if one.default is not MISSING}
     optional |= {
-        blank for blank, instead in _SAID_BY.get(kind, {}).items() if any(form.many(instead))
+        blank
+        for blank, instead in _OPTIONAL_IF_FILLED.get(kind, {}).items()
+        if any(form.many(instead))
     }
     readers = {
         name: handed_in.get(kinds(kind).get(name, ""))
         or partial(_read_field, form, name, hint, is_required=name not in optional)
-        for name, hint in asked_of(kind).items()
+        for name, hint in list_input_fields(kind).items()
         if name not in known
     }
     for name, is_person in _NAMES.get(kind, {}).items():
@@ -391,7 +399,7 @@ def _read_fields(
     return {**read_all(readers), **known}
 
 
-_SAID_BY: Mapping[type[Request[Any]], Mapping[str, str]] = {
+_OPTIONAL_IF_FILLED: Mapping[type[Request[Any]], Mapping[str, str]] = {
     ReturnForSupplement: {"reason": "to_bring"}
 }
 """Required fields that may be blank if another field, the value here, is filled in."""
@@ -407,34 +415,34 @@ _NAMES: Mapping[type[Request[Any]], Mapping[str, bool]] = {
 
 
 def _read_field(form: Form, name: str, hint: Any, *, is_required: bool) -> Any:
-    kind = _bare(hint)
-    if not is_seen(form.text(name)) and (chosen := form.text(f"{name}.phrase")):
+    kind = _unwrap_hint(hint)
+    if not has_visible_text(form.text(name)) and (chosen := form.text(f"{name}.phrase")):
         return chosen
-    if kind is str and (ticked := [one for one in form.many(name) if is_seen(one)]):
+    if kind is str and (ticked := [one for one in form.many(name) if has_visible_text(one)]):
         return ticked[0]
-    if not is_seen(form.text(name)):
+    if not has_visible_text(form.text(name)):
         if get_origin(hint) in {Union, UnionType}:
             return None
-        if is_required and kind in _WRITTEN:
-            raise FormFault("missing", name)
+        if is_required and kind in _TYPED_IN:
+            raise FormError("missing", name)
     if isinstance(kind, type) and issubclass(kind, StrEnum):
         return form.one_of(name, kind)
     if get_origin(kind) is Literal:
         return form.one_of(name, get_args(kind))
-    if get_origin(kind) is tuple and _bare(get_args(kind)[0]) is str:
+    if get_origin(kind) is tuple and _unwrap_hint(get_args(kind)[0]) is str:
         return tuple(
             line.strip() for one in form.many(name) for line in one.splitlines() if line.strip()
         )
     return _READERS.get(hint, _READERS[kind])(form, name)
 
 
-def guests_of(form: Form, name: str = "guests") -> tuple[Guest, ...]:
+def parse_guests(form: Form, name: str = "guests") -> tuple[Guest, ...]:
     """Parse guests, one per line, as `name, position`."""
     lines = (line.partition(",") for line in form.text(name).splitlines() if line.strip())
     return tuple(Guest(name.strip(), position.strip()) for name, _, position in lines)
 
 
-def bases_of(form: Form, name: str = "bases") -> tuple[OwnBasis, ...]:
+def parse_own_bases(form: Form, name: str = "bases") -> tuple[OwnBasis, ...]:
     """Parse the rows of a province's own legal bases, skipping rows without text."""
     rows = form.rows(name, "text")
     return tuple(_basis(form, row) for row in rows if form.text(f"{row}.text"))
@@ -442,7 +450,7 @@ def bases_of(form: Form, name: str = "bases") -> tuple[OwnBasis, ...]:
 
 def _basis(form: Form, row: str) -> OwnBasis:
     if not form.text(f"{row}.valid_from"):
-        raise FormFault("basis_undated", f"{row}.valid_from")
+        raise FormError("basis_undated", f"{row}.valid_from")
     return OwnBasis(
         form.text(f"{row}.text"),
         form.day(f"{row}.valid_from"),
@@ -451,7 +459,7 @@ def _basis(form: Form, row: str) -> OwnBasis:
     )
 
 
-def successors_of(form: Form, _: str = "") -> tuple[Successor, ...]:
+def parse_successors(form: Form, _: str = "") -> tuple[Successor, ...]:
     """Parse the successor chosen for each office of a leaver, skipping blank ones."""
     chosen = form.starting("successor:")
     return tuple(
@@ -459,7 +467,7 @@ def successors_of(form: Form, _: str = "") -> tuple[Successor, ...]:
     )
 
 
-def gains_of(form: Form, name: str) -> tuple[Gain, ...]:
+def parse_gains(form: Form, name: str) -> tuple[Gain, ...]:
     """Parse the rows of before-and-after measurements."""
     return tuple(
         Gain(
@@ -472,7 +480,7 @@ def gains_of(form: Form, name: str) -> tuple[Gain, ...]:
     )
 
 
-def steps_of(form: Form, name: str) -> tuple[MethodStep, ...]:
+def parse_method_steps(form: Form, name: str) -> tuple[MethodStep, ...]:
     """Parse the steps of a method; a step without days is open-ended."""
     return tuple(
         MethodStep(
@@ -482,23 +490,23 @@ def steps_of(form: Form, name: str) -> tuple[MethodStep, ...]:
     )
 
 
-def honours_of(form: Form, name: str) -> tuple[MovementHonour, ...]:
+def parse_movement_honours(form: Form, name: str) -> tuple[MovementHonour, ...]:
     """Parse the ticked units and the award chosen for each."""
     return tuple(MovementHonour(unit, form.needed(f"award:{unit}")) for unit in form.many(name))
 
 
-def choices_of(form: Form, _: str = "") -> dict[str, Choice]:
+def parse_vote_choices(form: Form, _: str = "") -> dict[str, Choice]:
     """Parse a ballot paper or written opinion into choices by nomination id.
 
-    Raises `FormFault` for an unknown choice.
+    Raises `FormError` for an unknown choice.
     """
     try:
         return {name: Choice(choice) for name, choice in form.starting(CHOICE_FIELD).items()}
     except ValueError:
-        raise FormFault("choice_unreadable") from None
+        raise FormError("choice_unreadable") from None
 
 
-_WRITTEN = frozenset({str, date, datetime, Decimal, int})
+_TYPED_IN = frozenset({str, date, datetime, Decimal, int})
 """Types whose values are typed in rather than selected."""
 _READERS: dict[Any, Callable[[Form, str], Any]] = {
     str: Form.text,
@@ -508,11 +516,11 @@ _READERS: dict[Any, Callable[[Form, str], Any]] = {
     Decimal: Form.score,
     Figure: Form.figure,
     int: Form.whole,
-    tuple[Gain, ...]: gains_of,
-    tuple[MethodStep, ...]: steps_of,
-    tuple[MovementHonour, ...]: honours_of,
-    tuple[Guest, ...]: guests_of,
-    tuple[OwnBasis, ...]: bases_of,
-    tuple[Successor, ...]: successors_of,
-    Mapping[str, Choice]: choices_of,
+    tuple[Gain, ...]: parse_gains,
+    tuple[MethodStep, ...]: parse_method_steps,
+    tuple[MovementHonour, ...]: parse_movement_honours,
+    tuple[Guest, ...]: parse_guests,
+    tuple[OwnBasis, ...]: parse_own_bases,
+    tuple[Successor, ...]: parse_successors,
+    Mapping[str, Choice]: parse_vote_choices,
 }

@@ -18,15 +18,15 @@ from api.pages.base.act_forms import (
     do_each,
     find_expected_revision,
     list_agencies,
+    list_recent_reasons,
     read_act,
-    said_before,
-    spread,
+    split_by_agency,
 )
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import answers_form, store_files
-from api.pages.base.forms import Form, FormFault, count_of, local_path
+from api.pages.base.form_handling import form_route, store_files
+from api.pages.base.forms import Form, FormError, local_path, parse_count
 from api.pages.base.grouping import group_by
-from api.services.queries.explanations import judged_now
+from api.services.queries.explanations import judge_for_reader
 from api.services.visibility import may_read_nomination
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
@@ -66,13 +66,13 @@ PAGES = {"convene": "/sittings/new", "draft": "/decisions/new"}
 """Acts that put all cases on one agenda or decision, with the URL of their own page."""
 
 
-def many_address(act: str, back: str, ids: Sequence[str], **more: str) -> str:
+def bulk_act_url(act: str, back: str, ids: Sequence[str], **more: str) -> str:
     """Return the URL of the review of a bulk act; `more` prefills its form."""
     params = {"act": act, "back": back, **more, "nomination_id": ids}
     return f"/many?{urlencode(params, doseq=True)}"
 
 
-def many_id_of(ctx: PageContext, key: str) -> str:
+def derive_bulk_act_id(ctx: PageContext, key: str) -> str:
     """Derive a bulk act's id from the form's idempotency key, so that resubmitting is harmless."""
     return uuid5(NAMESPACE_URL, update_id(ctx.actor.account_id, key)).hex
 
@@ -137,7 +137,9 @@ def _review(ctx: PageContext, act: str, ids: list[str], back: str, of: str = "")
     is_undo = act == of_nomination.TakeBack.act
     changed = _find_overtaken(ctx, cases, of) if of and is_undo else _find_changed(ctx, cases)
     chosen = [
-        ChosenCase(one, refusal=changed[one.id]) if one.id in changed else _look_at(ctx, act, one)
+        ChosenCase(one, refusal=changed[one.id])
+        if one.id in changed
+        else _dry_run_act(ctx, act, one)
         for one in cases
     ]
     fit = [one for one in chosen if not one.refusal]
@@ -180,7 +182,7 @@ def _find_changed(ctx: PageContext, cases: Sequence[Nomination]) -> dict[str, st
 
 def _read_seen(form: Form, case_id: str) -> int | None:
     """Read the revision at which the review showed a case."""
-    return count_of(form.text(f"seen:{case_id}"))
+    return parse_count(form.text(f"seen:{case_id}"))
 
 
 def _offer(ctx: PageContext, act: str, agency_id: str, *, is_explained: bool) -> Offer:
@@ -189,7 +191,7 @@ def _offer(ctx: PageContext, act: str, agency_id: str, *, is_explained: bool) ->
     `agency_id` is the agency that answers. `is_explained` makes the remark required: passing
     unclear cases takes one reason for all of them.
     """
-    phrases = {name: said_before(ctx, REQUESTS[act]) for name in _REASONS.get(act, ())}
+    phrases = {name: list_recent_reasons(ctx, REQUESTS[act]) for name in _REASONS.get(act, ())}
     papers = [PAPERS[act]] if act in PAPERS else []
     hidden = {"record_unit_decision": "remark", "answer_consultation": "consultation_id"}
     return Offer(
@@ -220,7 +222,7 @@ _REASONS = {
 """The fields in which the user's recent entries are suggested, by act."""
 
 
-def _look_at(ctx: PageContext, act: str, case: Nomination) -> ChosenCase:
+def _dry_run_act(ctx: PageContext, act: str, case: Nomination) -> ChosenCase:
     """Check whether the act would be accepted on a case, without recording anything."""
     if REQUESTS[act] not in of_nomination.open_requests(case, ctx.actor, ctx.now):
         return ChosenCase(case, refusal=ctx.term("stage.office", case.stage))
@@ -229,7 +231,7 @@ def _look_at(ctx: PageContext, act: str, case: Nomination) -> ChosenCase:
     subject_records = ctx.container.database.subject_records
     try:
         rulebook = ctx.container.rulebooks.of(case)
-        judgement = judged_now(subject_records, case, rulebook, ctx.now, ctx.visibility)
+        judgement = judge_for_reader(subject_records, case, rulebook, ctx.now, ctx.visibility)
         request = of_nomination.PassAppraisal(ctx.actor, remark="–", judgement=judgement)
         request.on(case, request.to_act("", ctx.now), rulebook)
     except DomainError as refusal:
@@ -240,10 +242,10 @@ def _look_at(ctx: PageContext, act: str, case: Nomination) -> ChosenCase:
 
 
 def _check_explained(ctx: PageContext, ids: tuple[str, ...]) -> None:
-    """Raise `FormFault` if any of the cases can pass appraisal only with a remark."""
+    """Raise `FormError` if any of the cases can pass appraisal only with a remark."""
     found = ctx.container.records.nominations_by_id(ids).values()
-    if any(_look_at(ctx, of_nomination.PassAppraisal.act, one).open for one in found):
-        raise FormFault("missing", "remark")
+    if any(_dry_run_act(ctx, of_nomination.PassAppraisal.act, one).open for one in found):
+        raise FormError("missing", "remark")
 
 
 def _name_group(ctx: PageContext, one: ChosenCase) -> str:
@@ -259,20 +261,20 @@ def _review_again(ctx: PageContext) -> Response:
 
 @router.post("")
 @takes_files
-@answers_form(_review_again, lambda many: f"/many/{many.id}")
+@form_route(_review_again, lambda many: f"/many/{many.id}")
 async def begin_many_acts(ctx: SignedIn, form: Form) -> ManyActs:
     """Start the act on each selected case and redirect to the results."""
     if form.act not in REQUESTS:
-        raise FormFault("choice_unknown", given=form.act)
+        raise FormError("choice_unknown", given=form.act)
     ticked = tuple(dict.fromkeys(form.many("nomination_id")))
     if len(ticked) > MOST:
-        raise FormFault("too_many_ticked", most=str(MOST))
+        raise FormError("too_many_ticked", most=str(MOST))
     visible = await run_in_threadpool(ctx.container.records.lines_by_id, ticked, ctx.visibility)
     ids = tuple(one for one in ticked if one in visible)
     if not ids:
-        raise FormFault("no_case_ticked")
+        raise FormError("no_case_ticked")
     many = ManyActs(
-        id=many_id_of(ctx, form.key),
+        id=derive_bulk_act_id(ctx, form.key),
         account_id=ctx.actor.account_id,
         act=form.act,
         case_ids=ids,
@@ -283,7 +285,7 @@ async def begin_many_acts(ctx: SignedIn, form: Form) -> ManyActs:
     request = read_act(form, REQUESTS[form.act], ctx.actor, papers)
     if isinstance(request, of_nomination.PassAppraisal) and not request.remark:
         await run_in_threadpool(_check_explained, ctx, ids)
-    requests = spread(form, request)
+    requests = split_by_agency(form, request)
     seen_at = {one: _read_seen(form, one) for one in ids}
     await ctx.container.many_acts.begin(
         many, lambda case_id, key: do_each(ctx, case_id, key, requests, seen_at[case_id])
@@ -302,13 +304,13 @@ def show_many_acts(many_id: str, ctx: SignedIn) -> Response:
         many=many,
         under_way=under_way,
         cases=ctx.container.records.lines_by_id(many.case_ids, ctx.visibility),
-        again=f"{many.back}&again={many.id}" if many.papers else _with(many.back, again),
-        taking_back=_taking_back(many) if not under_way else "",
+        again=f"{many.back}&again={many.id}" if many.papers else _url_with_ticked(many.back, again),
+        taking_back=_bulk_undo_url(many) if not under_way else "",
         refresh=REFRESH_SECONDS if under_way else 0,
     )
 
 
-def _taking_back(many: ManyActs) -> str:
+def _bulk_undo_url(many: ManyActs) -> str:
     """Return the URL that undoes a bulk act; empty if it cannot be undone."""
     tags = {row.tag for row in PROCEDURE.transitions if row.act == many.act}
     if not many.done or not tags & TO_UNDO.keys():
@@ -316,7 +318,7 @@ def _taking_back(many: ManyActs) -> str:
     return f"/many?{urlencode({'act': of_nomination.TakeBack.act.value, 'of': many.id, 'back': many.back})}"
 
 
-def _with(back: str, ids: tuple[str, ...]) -> str:
+def _url_with_ticked(back: str, ids: tuple[str, ...]) -> str:
     """Return the URL `back` with these nominations ticked."""
     if not ids:
         return back

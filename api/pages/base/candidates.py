@@ -41,10 +41,10 @@ def find_profiles(
     Visibility is not checked: whoever votes on a round may read it.
     """
     cases = records.nominations_by_id(one.nomination_id for one in candidates)
-    return known_of(records, cases.values())
+    return build_candidate_profiles(records, cases.values())
 
 
-def known_of(
+def build_candidate_profiles(
     records: RegisterQueries, cases: Collection[Nomination]
 ) -> dict[str, CandidateProfile]:
     """Build the profiles of nominations that are already loaded, by nomination id."""
@@ -62,7 +62,7 @@ def _make_profile(case: Nomination, round_: BlocRound | None) -> CandidateProfil
     order = case.particulars.state_order
     if round_ is None:
         return CandidateProfile(*_name(case, ""), order)
-    place, score = (0, None) if case.subject_id else _place(round_, case.unit_id)
+    place, score = (0, None) if case.subject_id else _rank_and_score(round_, case.unit_id)
     votes = 0, 0
     if tally := round_.tally:
         mine = (line for line in tally.counted_lines if line.nomination_id == case.id)
@@ -71,7 +71,7 @@ def _make_profile(case: Nomination, round_: BlocRound | None) -> CandidateProfil
     return CandidateProfile(*name, order, round_.bloc_name, score, place, *votes)
 
 
-def _place(round_: BlocRound, unit_id: str) -> tuple[int, Decimal | None]:
+def _rank_and_score(round_: BlocRound, unit_id: str) -> tuple[int, Decimal | None]:
     """Return a unit's rank (ties share one) and final score, or (0, None) before adoption."""
     finals = {one.unit_id: one.final_score for one in round_.scores}
     final = finals.get(unit_id)
@@ -116,7 +116,9 @@ class CandidateResult:
         return self.line.yes - self.in_writing
 
 
-def outcomes(tally: Tally | None, opinions: Sequence[Opinion] = ()) -> dict[str, CandidateResult]:
+def build_candidate_results(
+    tally: Tally | None, opinions: Sequence[Opinion] = ()
+) -> dict[str, CandidateResult]:
     """Return each candidate's result by nomination id; empty before the count.
 
     `opinions` must be those included in this count: a second ballot has its own.

@@ -67,7 +67,7 @@ class Queue:
     after: str
 
 
-def queue_of(tasks: Iterable[Task], subject: str, act: str = "") -> Queue | None:
+def find_queue_position(tasks: Iterable[Task], subject: str, act: str = "") -> Queue | None:
     """Return the position of `subject` among the tasks for the same act; None if it has none.
 
     The queue wraps around, so that a user who skips a task comes back to it.

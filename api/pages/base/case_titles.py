@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from functools import cached_property
 
 from api.pages.base.formatting import Words
-from api.pages.base.forms import year_of
+from api.pages.base.forms import parse_year
 from api.services.visibility import may_read
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.decision.decision import DecisionKind
@@ -20,7 +20,7 @@ _DECISIONS = {
 _CASES = frozenset({"ballot", "decision", "round", "sitting"})
 
 
-def case_in(fact: str, value: str) -> str:
+def find_case_in_fact(fact: str, value: str) -> str:
     """Return the chain of the case that an audit entry's fact refers to, or an empty string."""
     if fact == "source" and ":" in value:
         return value
@@ -34,7 +34,9 @@ class CaseTitles:
         self._words = words
         self._visibility = visibility
         every = set(chains)
-        self._found = words.container.records.called({*every, *map(_owner, every)}, visibility)
+        self._found = words.container.records.called(
+            {*every, *map(_ballot_owner_chain, every)}, visibility
+        )
 
     def name(self, chain: str) -> str:
         """Return the title of a case, or the name of its type if nothing more is known."""
@@ -53,7 +55,7 @@ class CaseTitles:
                 year, _, bloc_id = subject.partition(".")
                 return say("page.history.round", year=year, bloc=names.bloc(bloc_id))
             case "ballot":
-                return say("page.history.ballot", owner=self.name(_owner(chain)))
+                return say("page.history.ballot", owner=self.name(_ballot_owner_chain(chain)))
             case "subject" if subject in names.units:
                 return say("page.history.record", name=names.unit(subject))
             case "unit":
@@ -76,10 +78,10 @@ class CaseTitles:
         }
 
 
-def _owner(chain: str) -> str:
+def _ballot_owner_chain(chain: str) -> str:
     """Return the chain of a ballot's round or sitting; return any other chain unchanged."""
     noun, _, subject = chain.partition(":")
     if noun != "ballot":
         return chain
     owner = subject.rpartition(".")[0]
-    return f"round:{owner}" if year_of(owner.partition(".")[0]) else f"sitting:{owner}"
+    return f"round:{owner}" if parse_year(owner.partition(".")[0]) else f"sitting:{owner}"

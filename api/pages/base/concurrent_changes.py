@@ -21,13 +21,13 @@ _TAGS: Mapping[str, frozenset[tuple[str, str]]] = {
 """The (act, audit tag) pairs of each case type."""
 
 
-def news_of(entries: Iterable[Entry]) -> Entry | None:
+def find_last_stage_change(entries: Iterable[Entry]) -> Entry | None:
     """Return the last entry that changed the case's stage, if any."""
     moving = [entry for entry in entries if entry.stage_from != entry.stage_to]
     return moving[-1] if moving else None
 
 
-def skip_clocks(seen: int, entries: Iterable[Entry]) -> int:
+def skip_timer_entries(seen: int, entries: Iterable[Entry]) -> int:
     """Advance the revision `seen` past the timer and count entries that directly follow it.
 
     These raise a case's revision without changing its stage, and do not affect a user's decision.
@@ -39,7 +39,9 @@ def skip_clocks(seen: int, entries: Iterable[Entry]) -> int:
     return seen
 
 
-def news_before(act: str, entries: Iterable[Entry], actor: Actor, at: datetime) -> Entry | None:
+def find_conflicting_entry(
+    act: str, entries: Iterable[Entry], actor: Actor, at: datetime
+) -> Entry | None:
     """Return the last entry that the user must see before doing `act`, if any.
 
     That is an entry in which a person changed the stage, or did the same act in a role and scope

@@ -20,8 +20,8 @@ from starlette.datastructures import FormData, QueryParams
 from starlette.responses import HTMLResponse, RedirectResponse, Response
 
 from api.errors import RETRY_AFTER_SECONDS
-from api.pages.base.case_page import Queue, queue_of
-from api.pages.base.case_titles import CaseTitles, case_in
+from api.pages.base.case_page import Queue, find_queue_position
+from api.pages.base.case_titles import CaseTitles, find_case_in_fact
 from api.pages.base.formatting import Words
 from api.pages.base.forms import (
     RECEIPT_COOKIE,
@@ -32,8 +32,8 @@ from api.pages.base.forms import (
     receipt_from_cookie,
     receipt_to_cookie,
 )
-from api.pages.base.menu import LOOKING_UP, KeptPage, MenuItem, work_of
-from api.pages.base.nomination_filter import day_over, read_filter
+from api.pages.base.menu import REFERENCE_MENU, CountedBookmark, MenuItem, build_work_menu
+from api.pages.base.nomination_filter import parse_past_day, read_filter
 from api.services.queries.explanations import DeadlineSources
 from api.services.visibility import (
     check_visible,
@@ -46,13 +46,13 @@ from api.services.visibility import (
     visibility_of,
 )
 from api.web.auth.identity import identify_browser, language_of
-from api.web.auth.passkeys import needs_proof
+from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import Container, container_of
 from api.web.exemplars import find_exemplar
 from api.web.templating import Names, case_address, case_at
 from suyton.adapters.persistence.form_drafts import FormDraft
 from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
-from suyton.adapters.persistence.personal import KeptLink, Sidebar
+from suyton.adapters.persistence.personal import Bookmark, Sidebar
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.spreadsheets.workbook import TABLE_ENDINGS
 from suyton.domain.audit import SealedEntry
@@ -73,7 +73,7 @@ from suyton.wording import Language
 
 NOBODY = Actor("", "")
 
-PLACE = ("cursor", "case", "nomination_id")
+POSITION_PARAMS = ("cursor", "case", "nomination_id")
 """Query parameters that hold a position or selection in a list rather than a filter."""
 
 
@@ -167,7 +167,7 @@ class PageContext(Words):
         unchanged = [
             (name, value)
             for name, value in self.asked.multi_items()
-            if value and name not in changes and name not in PLACE
+            if value and name not in changes and name not in POSITION_PARAMS
         ]
         query = urlencode(
             [*unchanged, *((name, value) for name, value in changes.items() if value)]
@@ -246,11 +246,11 @@ class PageContext(Words):
         else:
             found = self.container.records.open_counts(self.actor, self.now)
             waiting = Counter({noun: one.tasks for noun, one in found.items()})
-        return work_of(self.actor, waiting, self.now)
+        return build_work_menu(self.actor, waiting, self.now)
 
     @property
     def looking_up(self) -> tuple[MenuItem, ...]:
-        return LOOKING_UP
+        return REFERENCE_MENU
 
     @cached_property
     def beside(self) -> Sidebar:
@@ -262,18 +262,20 @@ class PageContext(Words):
         return read_filter(given, self.visibility, self.actor, self.now, self.names)
 
     @property
-    def kept(self) -> tuple[KeptPage, ...]:
+    def kept(self) -> tuple[CountedBookmark, ...]:
         """The user's bookmarks with their current counts."""
-        return tuple(map(self._kept, self.beside.links))
+        return tuple(map(self._count_bookmark, self.beside.links))
 
-    def _kept(self, link: KeptLink) -> KeptPage:
+    def _count_bookmark(self, link: Bookmark) -> CountedBookmark:
         """Add a count to a bookmark, but only if it filters for open cases, which are few."""
         path, _, query = link.address.partition("?")
         params = QueryParams(query)
         if path != "/nominations" or not params.get("only"):
-            return KeptPage(link, None, is_late=False)
+            return CountedBookmark(link, None, is_late=False)
         found = self.container.records.stages(self.cases(params), self.now).values()
-        return KeptPage(link, sum(one.cases for one in found), is_late=params["only"] == "late")
+        return CountedBookmark(
+            link, sum(one.cases for one in found), is_late=params["only"] == "late"
+        )
 
     @property
     def appointments(self) -> list[Appointment]:
@@ -298,7 +300,7 @@ class PageContext(Words):
 
     def queue(self, subject: str, act: str = "") -> Queue | None:
         """Return a case's position in the user's task queue; None on a past day."""
-        return None if self.on else queue_of(self.tasks_near(subject), subject, act)
+        return None if self.on else find_queue_position(self.tasks_near(subject), subject, act)
 
     def next_after(self, done: str) -> Task | None:
         """Return the user's next task after an act on `done`, preferring the same case type.
@@ -368,7 +370,7 @@ class PageContext(Words):
     def told_in(self, entries: Iterable[SealedEntry]) -> Mapping[tuple[str, str], str]:
         """Map each fact of these audit entries that refers to a case to that case's title."""
         facts = {fact for one in entries for fact in one.entry.facts.items()}
-        cases = {fact: case for fact in facts if (case := case_in(*fact))}
+        cases = {fact: case for fact in facts if (case := find_case_in_fact(*fact))}
         titles = CaseTitles(self, self.visibility, cases.values())
         return {fact: titles.name(case) for fact, case in cases.items()}
 
@@ -469,7 +471,7 @@ def build_context(request: Request) -> PageContext:
     if found is None or found.session is None:
         return ctx
     ctx.names.provinces = dict(found.provinces)
-    ctx.actor = replace(found.actor, is_unproved=needs_proof(found, ctx.now))
+    ctx.actor = replace(found.actor, is_unproved=needs_passkey_check(found, ctx.now))
     ctx.csrf = found.session.csrf
     request.state.actor = ctx.actor
     return ctx
@@ -496,7 +498,7 @@ class SignInNeeded(Exception):
         return self._then or case_address(self.ctx.case) or "/"
 
 
-class ProofNeeded(SignInNeeded):
+class PasskeyNeeded(SignInNeeded):
     """The user must confirm with their passkey before continuing."""
 
 
@@ -513,23 +515,23 @@ def signed_in(ctx: AnyContext) -> PageContext:
 SignedIn = Annotated[PageContext, Depends(signed_in)]
 
 
-def require_proof(ctx: SignedIn) -> PageContext:
-    """Return the page context, or raise `ProofNeeded` if passkey confirmation is pending."""
+def require_passkey(ctx: SignedIn) -> PageContext:
+    """Return the page context, or raise `PasskeyNeeded` if passkey confirmation is pending."""
     if ctx.actor.is_unproved:
-        raise ProofNeeded(ctx)
+        raise PasskeyNeeded(ctx)
     return ctx
 
 
-Proved = Annotated[PageContext, Depends(require_proof)]
+Proved = Annotated[PageContext, Depends(require_passkey)]
 
 
-def looking_back(ctx: SignedIn, on: str = "") -> PageContext:
+def apply_past_day(ctx: SignedIn, on: str = "") -> PageContext:
     """Return the page context, set to the past day in the query parameter `on`, if any."""
-    ctx.on = day_over(on, ctx.now)
+    ctx.on = parse_past_day(on, ctx.now)
     if ctx.on:
         # Show units under the names that they had on that day.
         ctx.names = Names(ctx.container.records, ctx.container.database.accounts, ctx.on)
     return ctx
 
 
-AnyDay = Annotated[PageContext, Depends(looking_back)]
+AnyDay = Annotated[PageContext, Depends(apply_past_day)]

@@ -8,21 +8,21 @@ from fastapi import Request
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, build_context
-from api.schemas.fields import SEARCH_LETTERS
+from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.web.auth.identity import language_of
 from api.web.container import container_of
 from suyton.adapters.persistence.search import Found
 
-AWAY = 429
+FIRST_UNAVAILABLE_STATUS = 429
 """From this HTTP status on, the service is busy or unavailable: the page makes no queries."""
 
 
-def fault_page(
+def render_error_page(
     request: Request, status: int, title: str, sentence: str, seconds: str = ""
 ) -> Response:
     """Render an error page with the given status, title and message."""
     ctx = PageContext(request, container_of(request), language_of(request), datetime.now(UTC))
-    if status >= AWAY:
+    if status >= FIRST_UNAVAILABLE_STATUS:
         response = ctx.page("error_away.html", title=title, sentence=sentence, seconds=seconds)
     else:
         ctx = build_context(request)
@@ -47,7 +47,7 @@ def suggest_pages(ctx: PageContext, status: int) -> tuple[Found, ...]:
     """Suggest pages after a 404 by searching for the words of the URL."""
     if status != 404 or not ctx.is_signed_in:
         return ()
-    path = unquote(ctx.request.url.path)[:SEARCH_LETTERS]
+    path = unquote(ctx.request.url.path)[:MAX_SEARCH_LENGTH]
     words = re.split(r"[^\w]+", path.strip("/"))[-12:]
     for last in range(len(words), max(0, len(words) - GUESSES), -1):
         found = ctx.container.records.find(" ".join(words[1:last]), ctx.visibility, GUESSES)

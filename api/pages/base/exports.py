@@ -25,11 +25,11 @@ ROWS_OF_A_FILE = 20_000
 
 _WRITERS: Mapping[FileKind, tuple[str, Callable[..., None]]] = {
     "xlsx": (MEDIA_TYPE, list_writing.write_workbook),
-    "csv": ("text/csv; charset=utf-8", list_writing.write_text),
+    "csv": ("text/csv; charset=utf-8", list_writing.write_csv),
 }
 
 
-def cut_short(ctx: PageContext, rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[Value]]:
+def truncate_export(ctx: PageContext, rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[Value]]:
     """Yield up to `ROWS_OF_A_FILE` rows, followed by a notice if the list was truncated."""
     rest = iter(rows)
     yield from islice(rest, ROWS_OF_A_FILE)
@@ -37,7 +37,7 @@ def cut_short(ctx: PageContext, rows: Iterable[Sequence[Value]]) -> Iterator[Seq
         yield ctx.say("page.file_cut_short", count=ROWS_OF_A_FILE), *("" for _ in beyond[1:])
 
 
-def as_file(
+def export_rows(
     ctx: PageContext,
     kind: FileKind,
     title: str,

@@ -1,6 +1,6 @@
 """Handling of submitted forms: perform the act, then redirect or show the errors.
 
-``forms.py`` parses the fields. ``answer_form`` performs the act and redirects with the receipt, or
+``forms.py`` parses the fields. ``handle_submitted_form`` performs the act and redirects with the receipt, or
 renders the form again with the typed values and the error message.
 """
 
@@ -15,22 +15,22 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.errors import status_of
-from api.pages.base.concurrent_changes import news_before
-from api.pages.base.context import PageContext, ProofNeeded
+from api.pages.base.concurrent_changes import find_conflicting_entry
+from api.pages.base.context import PageContext, PasskeyNeeded
 from api.pages.base.forms import (
-    LETTERS_KEPT,
-    LETTERS_OF_A_PLACE,
+    MAX_DRAFT_CHARS,
+    MAX_STORED_URL_CHARS,
     PAPER_FIELD,
     AnyReceipt,
     ConfirmationNeeded,
-    FieldFault,
+    FieldError,
     Form,
-    FormFault,
+    FormError,
     Refusal,
-    case_of,
-    count_of,
     local_path,
-    sent_form,
+    parse_count,
+    read_posted_form,
+    receipt_case_url,
 )
 from api.web.middleware.request_metrics import note_refusal
 from suyton.adapters.persistence.form_drafts import FormDraft
@@ -46,10 +46,10 @@ Done = TypeVar("Done")
 ShowPage = Callable[..., Response]
 
 
-def answers_form(
-    page: ShowPage, then: str | Callable[[Any], str] = case_of
+def form_route(
+    page: ShowPage, then: str | Callable[[Any], str] = receipt_case_url
 ) -> Callable[[Callable[..., Any]], Any]:
-    """Turn a function that handles a ``form`` into a route; see :func:`answer_form`.
+    """Turn a function that handles a ``form`` into a route; see :func:`handle_submitted_form`.
 
     ``page`` is the route that renders the form. It receives those of this route's parameters that
     it declares, and they also fill the braces in ``then``. A function that is not ``async`` runs in
@@ -62,7 +62,7 @@ def answers_form(
 
         async def answer(**given: Any) -> Response:
             quoted = {name: quote(one) for name, one in given.items() if isinstance(one, str)}
-            return await answer_form(
+            return await handle_submitted_form(
                 given["ctx"],
                 lambda form: do(form=form, **given),
                 then=then.format(**quoted) if isinstance(then, str) else then,
@@ -78,7 +78,7 @@ def answers_form(
     return make_route
 
 
-async def answer_form(
+async def handle_submitted_form(
     ctx: PageContext,
     doing: Callable[[Form], Awaitable[Done]],
     *,
@@ -89,7 +89,7 @@ async def answer_form(
 
     If the form is refused or needs confirmation, render it with ``again`` instead.
     """
-    form = await sent_form(ctx.request)
+    form = await read_posted_form(ctx.request)
     try:
         answer = await _answer(ctx, form, doing, then)
         if isinstance(answer, Response):
@@ -110,31 +110,31 @@ async def _answer(
         form.check(ctx.csrf)
         if form.text("review") == "keep":
             await store_files(ctx, form)
-            await run_in_threadpool(keep_draft, ctx, form)
+            await run_in_threadpool(save_form_draft, ctx, form)
             return ctx.go_on(local_path(ctx.asked.get("then", ctx.place)))
-        if news := await run_in_threadpool(_find_news, ctx, form):
+        if news := await run_in_threadpool(_find_concurrent_change, ctx, form):
             await store_files(ctx, form)  # so that the user need not upload them again
-            raise FormFault("case_moved", **ctx.entry_facts(news))
+            raise FormError("case_moved", **ctx.entry_facts(news))
         if form.text("review") == "change":
             form.stored[:] = form.kept
             raise ConfirmationNeeded
         done = await doing(form)
     except ConfirmationNeeded as needed:
         return Refusal("", form, 200, form.text("key"), tuple(form.stored), review=needed.review)
-    except FormFault as exc:
+    except FormError as exc:
         note_refusal(ctx.request, exc.code)
-        faults = tuple(FieldFault(ctx.say_fault(one), one.field) for one in exc.faults)
+        faults = tuple(FieldError(ctx.format_form_error(one), one.field) for one in exc.faults)
         return Refusal(faults[0].sentence, form, 422, papers=tuple(form.stored), faults=faults)
     except KeyNeeded:
-        with suppress(FormFault):  # save a draft, to restore after the passkey prompt
-            await run_in_threadpool(keep_draft, ctx, form)
-        raise ProofNeeded(ctx, then if isinstance(then, str) else "") from None
+        with suppress(FormError):  # save a draft, to restore after the passkey prompt
+            await run_in_threadpool(save_form_draft, ctx, form)
+        raise PasskeyNeeded(ctx, then if isinstance(then, str) else "") from None
     except DomainError as error:
         note_refusal(ctx.request, error.code)
         status = status_of(error)
         # Temporal may have accepted the act despite the timeout, so a retry reuses the key.
         key = form.text("key") if status == 503 else ""
-        sentence, faults = await run_in_threadpool(_say_refusal, ctx, error, form)
+        sentence, faults = await run_in_threadpool(_format_refusal, ctx, error, form)
         return Refusal(sentence, form, status, key, tuple(form.stored), faults)
     forget = ctx.container.database.form_drafts.forget
     await run_in_threadpool(forget, ctx.actor.account_id, ctx.place, form.act)
@@ -162,18 +162,18 @@ async def store_files(ctx: PageContext, form: Form) -> tuple[DocumentReference, 
     return tuple(form.stored)
 
 
-def keep_draft(ctx: PageContext, form: Form) -> None:
+def save_form_draft(ctx: PageContext, form: Form) -> None:
     """Save the form as a draft, unless it contains a secret or a vote.
 
     Raises:
-        FormFault: the draft is too long.
+        FormError: the draft is too long.
     """
     if form.is_secret or not form.act:
         return
     typed = tuple(form.typed)
     length = sum(len(name) + len(value) for name, value in typed)
-    if length > LETTERS_KEPT or len(ctx.place + form.act) > LETTERS_OF_A_PLACE:
-        raise FormFault("draft_too_long")
+    if length > MAX_DRAFT_CHARS or len(ctx.place + form.act) > MAX_STORED_URL_CHARS:
+        raise FormError("draft_too_long")
     draft = FormDraft(
         ctx.actor.account_id,
         ctx.place,
@@ -187,28 +187,28 @@ def keep_draft(ctx: PageContext, form: Form) -> None:
     ctx.saved_at = ctx.now
 
 
-def _find_news(ctx: PageContext, form: Form) -> Entry | None:
+def _find_concurrent_change(ctx: PageContext, form: Form) -> Entry | None:
     """Find an audit entry, newer than the form's page, that might change the user's mind.
 
     Return None if this same form has already been recorded.
     """
-    seen = count_of(form.text("seen"))
+    seen = parse_count(form.text("seen"))
     if not ctx.case or seen is None:
         return None
     entries = ctx.container.database.watching.since(ctx.case, seen)
     if update_id(ctx.actor.account_id, form.text("key")) in {one.key for one in entries}:
         return None
-    return news_before(form.act, entries, ctx.actor, ctx.now)
+    return find_conflicting_entry(form.act, entries, ctx.actor, ctx.now)
 
 
-def _say_refusal(
+def _format_refusal(
     ctx: PageContext, error: DomainError, form: Form
-) -> tuple[str, tuple[FieldFault, ...]]:
+) -> tuple[str, tuple[FieldError, ...]]:
     """Return a refusal's message, and the field errors to show in the form."""
     sentence = ctx.refused(error)
     if isinstance(error, DossierIncomplete):
         missing = (f"{PAPER_FIELD}{kind}" for kind in error.facts["missing"].split(", "))
         lacking = ctx.say("fault.paper_missing")
-        return sentence, tuple(FieldFault(lacking, field) for field in missing)
+        return sentence, tuple(FieldError(lacking, field) for field in missing)
     field = next((one for one in error.concerns if one in form.fields), "")
-    return sentence, (FieldFault(sentence, field),)
+    return sentence, (FieldError(sentence, field),)

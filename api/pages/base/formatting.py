@@ -7,20 +7,31 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from functools import cached_property, partial
 
-from api.pages.base.forms import PAPER_FIELD, FieldFault, FormFault
-from api.services.queries.case_names import name_cases
-from api.services.queries.finding_text import actor_said, change_said, word_facts
+from api.pages.base.forms import PAPER_FIELD, FieldError, FormError
+from api.services.queries.case_names import replace_ids_with_names
+from api.services.queries.finding_text import (
+    format_entry_actor,
+    format_needed_change,
+    format_refusal_facts,
+)
 from api.web.container import Container
 from api.web.templating import Names
 from suyton.adapters.persistence.register_queries import DecisionLine
-from suyton.domain.alphabet import place_in_alphabet
-from suyton.domain.audit import ASKED, IN_PLACE_OF, Cause, Entry, SealedEntry, SignatureStatus
+from suyton.domain.alphabet import vietnamese_sort_key
+from suyton.domain.audit import (
+    IN_PLACE_OF,
+    INPUT_HASH_FACT,
+    Cause,
+    Entry,
+    SealedEntry,
+    SignatureStatus,
+)
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import HANOI, end_of
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.limits import ExplanationLine
-from suyton.domain.person import Office, Person, office_of
+from suyton.domain.person import Office, Person, parse_office
 from suyton.domain.rules.edition import Stated
 from suyton.domain.rules.own import WAGE
 from suyton.domain.rules.rulebook import AwardRule
@@ -35,12 +46,14 @@ Options = Sequence[tuple[str, str]]
 """The options of a select field, as pairs of value and label."""
 
 
-def in_alphabet(named: Iterable[tuple[str, str]], *, are_people: bool = False) -> Options:
+def sort_options_by_name(named: Iterable[tuple[str, str]], *, are_people: bool = False) -> Options:
     """Sort pairs of id and name by name, in Vietnamese alphabetical order."""
-    return sorted(named, key=lambda one: place_in_alphabet(one[1], is_person=are_people))
+    return sorted(named, key=lambda one: vietnamese_sort_key(one[1], is_person=are_people))
 
 
-MOMENTS = frozenset({"closes_at", "meets_at", "until", "scores_due_at", "valid_from", "valid_to"})
+TIMESTAMP_FACTS = frozenset(
+    {"closes_at", "meets_at", "until", "scores_due_at", "valid_from", "valid_to"}
+)
 """The names of facts whose values are ISO timestamps."""
 
 DAYS = frozenset(
@@ -141,7 +154,7 @@ class Words:
         own = f"field_of.{act}.{name}"
         return self.say(own if self.container.wording.has(self.language, own) else f"field.{name}")
 
-    def fault(self, act: str, wrong: FieldFault) -> str:
+    def fault(self, act: str, wrong: FieldError) -> str:
         """Format a field error for the summary above the form: field label, then message."""
         own, every = f"field_of.{act}.{wrong.field}", f"field.{wrong.field}"
         known = next(
@@ -220,7 +233,7 @@ class Words:
     def who(self, sealed: SealedEntry, *besides: str) -> str:
         """Name the actor of an audit entry; for an automatic one, the person who caused it."""
         entry = sealed.entry
-        if name := actor_said(self.container.wording, self.language, sealed, *besides):
+        if name := format_entry_actor(self.container.wording, self.language, sealed, *besides):
             return name
         if entry.role == Role.PROCESS:
             return self.term("role", entry.role)
@@ -275,17 +288,17 @@ class Words:
         """Return the message for a domain error."""
         return self.why_not(error.code, error.facts)
 
-    def say_fault(self, fault: FormFault) -> str:
+    def format_form_error(self, fault: FormError) -> str:
         """Return the message for a form error."""
         return self.say(f"fault.{fault.code}", **fault.facts)
 
     def why_not(self, code: str, facts: Mapping[str, str]) -> str:
         """Return the message for a refusal, given its stored code and facts."""
         container, language = self.container, self.language
-        named = name_cases(
+        named = replace_ids_with_names(
             container.database, container.wording, language, facts, self.actor, self.now
         )
-        return self.say(f"error.{code}", **word_facts(container.wording, language, named))
+        return self.say(f"error.{code}", **format_refusal_facts(container.wording, language, named))
 
     def clause(self, source: str) -> str:
         """Shorten a rule's citation for a case's pages; the rule pages show it in full."""
@@ -334,15 +347,15 @@ class Words:
 
     @property
     def bloc_choices(self) -> Options:
-        return in_alphabet((bloc.id, bloc.name) for bloc in self.names.blocs.values())
+        return sort_options_by_name((bloc.id, bloc.name) for bloc in self.names.blocs.values())
 
     @property
     def unit_choices(self) -> Options:
-        return in_alphabet(self.names.units.items())
+        return sort_options_by_name(self.names.units.items())
 
     @property
     def person_choices(self) -> Options:
-        return in_alphabet(self.names.people.items(), are_people=True)
+        return sort_options_by_name(self.names.people.items(), are_people=True)
 
     def percent(self, line: LineMinutes) -> str:
         """Format a share as a percentage with two decimals, such as 86,67 % in Vietnamese."""
@@ -380,9 +393,11 @@ class Words:
             return lambda value: "; ".join(map(say, value.split(", ")))
 
         return {
-            ASKED: lambda value: value[:12],
+            INPUT_HASH_FACT: lambda value: value[:12],
             **dict.fromkeys(DAYS, lambda value: self.day(date.fromisoformat(value))),
-            **dict.fromkeys(MOMENTS, lambda value: self.time(datetime.fromisoformat(value))),
+            **dict.fromkeys(
+                TIMESTAMP_FACTS, lambda value: self.time(datetime.fromisoformat(value))
+            ),
             "aims": each(partial(self.term, "award_short")),
             "draft": partial(self.term, "draft"),
             "signing_mode": partial(self.term, "signing_mode"),
@@ -390,9 +405,11 @@ class Words:
             "to_bring": each(partial(self.term, "paper")),
             **dict.fromkeys(("member_units", "honours", "exemplary"), each(self.names.unit)),
             "keyed_roles": each(partial(self.term, "role")),
-            "office": lambda value: self.office(office_of(value)),
+            "office": lambda value: self.office(parse_office(value)),
             **dict.fromkeys(("vice_chairs", "committee"), each(self.named)),
-            "open_questions": each(partial(change_said, self.container.wording, self.language)),
+            "open_questions": each(
+                partial(format_needed_change, self.container.wording, self.language)
+            ),
             "published": self._say_published,
             "own_rule": self.rule_name,
             "own_value": each(self._own_value),
@@ -420,7 +437,7 @@ class Words:
         where = self.names.scope(held.role, held.scope_id)
         return f"{self.term('role', held.role)}, {where}"
 
-    def tell_apart(self, person: Person) -> str:
+    def name_with_offices(self, person: Person) -> str:
         """Return a person's name with their offices, to distinguish namesakes."""
         offices = map(self.office, person.held(self.now))
         return ", ".join(dict.fromkeys((person.name, *offices)))

@@ -16,14 +16,14 @@ from starlette.datastructures import FormData, UploadFile
 from starlette.requests import Request
 
 from api.schemas.fields import (
-    LETTERS_OF_A_TEXT,
+    MAX_TEXT_LENGTH,
     UNPRINTABLE,
-    on_record,
-    sound,
-    within_reach,
+    check_date_range,
+    check_document_reference,
+    check_time_range,
 )
 from api.web.auth.identity import language_of
-from api.web.middleware.body_limit import FIELDS_OF_A_STRANGER, MOST_FIELDS, may_carry_files
+from api.web.middleware.body_limit import MAX_ANONYMOUS_FIELDS, MOST_FIELDS, may_carry_files
 from api.web.openapi import KEY_LENGTH
 from api.web.templating import case_address
 from suyton.domain.audit import Receipt, sum_of
@@ -32,7 +32,7 @@ from suyton.domain.ballot.published import CAST_TAG
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentReference
 from suyton.domain.event import TO_UNDO
-from suyton.domain.names import is_seen, tidy, write_small
+from suyton.domain.names import fix_all_caps, has_visible_text, tidy
 from suyton.domain.sitting.state import SittingAct
 from suyton.wording import Language
 
@@ -54,14 +54,14 @@ VOTING = frozenset({"cast", SittingAct.GIVE_OPINION.value, SittingAct.RECORD_OPI
 """Forms that disclose how somebody votes, if only through a remark."""
 
 
-LETTERS_KEPT = 200_000
+MAX_DRAFT_CHARS = 200_000
 """The most characters in a saved form draft; the longest score sheet needs a tenth."""
-LETTERS_OF_A_PLACE = 2000
+MAX_STORED_URL_CHARS = 2000
 """The most characters in a stored URL; one with a hundred ticked cases is too long."""
 DAY_ENDS = time(23, 59)
 
 
-class FormFault(Exception):
+class FormError(Exception):
     """A validation error in a form; `code` names a message under `fault.` in the wording.
 
     `field` names the invalid field, if the error concerns one.
@@ -74,40 +74,40 @@ class FormFault(Exception):
         super().__init__(code)
 
     @property
-    def faults(self) -> "tuple[FormFault, ...]":
+    def faults(self) -> "tuple[FormError, ...]":
         return (self,)
 
 
-class FormFaults(FormFault):
+class FormErrors(FormError):
     """Several validation errors, so that the user can fix all fields at once."""
 
-    def __init__(self, faults: Sequence[FormFault]) -> None:
+    def __init__(self, faults: Sequence[FormError]) -> None:
         self._faults = tuple(faults)
         super().__init__(faults[0].code, faults[0].field, **faults[0].facts)
 
     @property
-    def faults(self) -> tuple[FormFault, ...]:
+    def faults(self) -> tuple[FormError, ...]:
         return self._faults
 
 
 def check_capitals(name: str, field: str = "", *, is_person: bool = False) -> None:
-    """Raise `FormFault`, suggesting the usual spelling, if a name is typed all in capitals."""
-    better = write_small(name, is_person=is_person)
+    """Raise `FormError`, suggesting the usual spelling, if a name is typed all in capitals."""
+    better = fix_all_caps(name, is_person=is_person)
     if better != name:
-        raise FormFault("in_capitals", field, better=better)
+        raise FormError("in_capitals", field, better=better)
 
 
 def read_all(readers: Mapping[str, Callable[[], Any]]) -> dict[str, Any]:
-    """Call each field's reader and return the values, or raise `FormFaults` with all errors."""
+    """Call each field's reader and return the values, or raise `FormErrors` with all errors."""
     read: dict[str, Any] = {}
-    faults: list[FormFault] = []
+    faults: list[FormError] = []
     for name, reader in readers.items():
         try:
             read[name] = reader()
-        except FormFault as error:
+        except FormError as error:
             faults += error.faults
     if faults:
-        raise FormFaults(faults)
+        raise FormErrors(faults)
     return read
 
 
@@ -121,18 +121,18 @@ class Form:
     language: Language = "vi"
 
     def check(self, csrf: str) -> None:
-        """Raise `FormFault` if the CSRF token is wrong or a text is too long or unprintable.
+        """Raise `FormError` if the CSRF token is wrong or a text is too long or unprintable.
 
         The form then shows unprintable characters as “�”.
         """
         if not compare_digest(self.text("csrf").encode(), csrf.encode()):
-            raise FormFault("not_from_here")
+            raise FormError("not_from_here")
         for name, value in self.fields.multi_items():
             text = value if isinstance(value, str) else ""
             if UNPRINTABLE.search(name + text):
-                raise FormFault("text_unprintable")
-            if len(text) > (LETTERS_KEPT if name == PASTED else LETTERS_OF_A_TEXT):
-                raise FormFault("text_too_long", name, most=str(LETTERS_OF_A_TEXT))
+                raise FormError("text_unprintable")
+            if len(text) > (MAX_DRAFT_CHARS if name == PASTED else MAX_TEXT_LENGTH):
+                raise FormError("text_too_long", name, most=str(MAX_TEXT_LENGTH))
 
     @property
     def asks_for_review(self) -> bool:
@@ -160,7 +160,7 @@ class Form:
         """The form's idempotency key, so that submitting it twice does one act."""
         key = self.text("key")
         if not 0 < len(key) <= KEY_LENGTH:
-            raise FormFault("key_missing")
+            raise FormError("key_missing")
         return key
 
     def text(self, name: str) -> str:
@@ -168,13 +168,13 @@ class Form:
         return _mark_unprintable(value).strip() if isinstance(value, str) else ""
 
     def needed(self, name: str) -> str:
-        """Return a required text, or raise `FormFault` if it is blank."""
-        if not is_seen(self.text(name)):
-            raise FormFault("missing", name)
+        """Return a required text, or raise `FormError` if it is blank."""
+        if not has_visible_text(self.text(name)):
+            raise FormError("missing", name)
         return self.text(name)
 
     def name(self, name: str, *, is_person: bool = False) -> str:
-        """Return a required name, or raise `FormFault` if it is blank or all in capitals."""
+        """Return a required name, or raise `FormError` if it is blank or all in capitals."""
         check_capitals(self.needed(name), name, is_person=is_person)
         return self.text(name)
 
@@ -207,49 +207,49 @@ class Form:
         }
 
     def time(self, name: str, alone: time = DAY_ENDS) -> datetime:
-        """Parse a date and time in Vietnam time into UTC, or raise `FormFault`.
+        """Parse a date and time in Vietnam time into UTC, or raise `FormError`.
 
         `alone` is the time for a date without one; the default, the end of the day, suits
         deadlines.
         """
         try:
-            return within_reach(moment_of(self.text(name), alone)).astimezone(UTC)
+            return check_time_range(parse_vietnam_datetime(self.text(name), alone)).astimezone(UTC)
         except ValueError:
-            raise FormFault("time_unreadable", name, given=self.text(name)) from None
+            raise FormError("time_unreadable", name, given=self.text(name)) from None
 
     def one_of(self, name: str, choices: Iterable[EnumT]) -> EnumT:
-        """Return the selected member of `choices`, or raise `FormFault`."""
+        """Return the selected member of `choices`, or raise `FormError`."""
         chosen = find_choice(choices, self.text(name))
         if chosen is None:
-            raise FormFault("choice_unknown", name, given=self.text(name))
+            raise FormError("choice_unknown", name, given=self.text(name))
         return chosen
 
     def day(self, name: str) -> date:
-        """Parse a date, or raise `FormFault`."""
+        """Parse a date, or raise `FormError`."""
         try:
-            return on_record(moment_of(self.text(name)).date())
+            return check_date_range(parse_vietnam_datetime(self.text(name)).date())
         except ValueError:
-            raise FormFault("day_unreadable", name, given=self.text(name)) from None
+            raise FormError("day_unreadable", name, given=self.text(name)) from None
 
     def optional_day(self, name: str) -> date | None:
         return self.day(name) if self.text(name) else None
 
     def is_yes(self, name: str) -> bool:
-        """Parse a yes/no choice, or raise `FormFault` if neither was selected."""
+        """Parse a yes/no choice, or raise `FormError` if neither was selected."""
         given = self.text(name)
         if given not in {"yes", "no"}:
-            raise FormFault("choice_unknown", name, given=given)
+            raise FormError("choice_unknown", name, given=given)
         return given == "yes"
 
     def optional_time(self, name: str) -> datetime | None:
         return self.time(name) if self.text(name) else None
 
     def score(self, name: str) -> Decimal:
-        """Parse a score with a decimal comma or point, or raise `FormFault`."""
-        return score_of(self.text(name), name)
+        """Parse a score with a decimal comma or point, or raise `FormError`."""
+        return parse_score(self.text(name), name)
 
     def figure(self, name: str) -> Decimal:
-        """Parse a measurement such as `12,5` or `1.240`, or raise `FormFault`.
+        """Parse a measurement such as `12,5` or `1.240`, or raise `FormError`.
 
         The thousands separator depends on the form's language.
         """
@@ -258,9 +258,9 @@ class Form:
         if re.fullmatch(rf"-?[1-9]\d{{0,2}}([{apart}]\d{{3}})+([{point}]\d+)?", given):
             given = given.replace(apart, "")
         try:
-            return score_of(given)
-        except FormFault:
-            raise FormFault("figure_unreadable", name, given=self.text(name)) from None
+            return parse_score(given)
+        except FormError:
+            raise FormError("figure_unreadable", name, given=self.text(name)) from None
 
     def rows(self, name: str, first: str) -> Iterator[str]:
         """Yield the prefixes `name.0`, `name.1`, … of non-blank rows; each has a field `first`."""
@@ -270,14 +270,14 @@ class Form:
         return (row for row in present if any(self.starting(f"{row}.").values()))
 
     def whole(self, name: str) -> int:
-        """Parse a whole number, such as a year or an amount, or raise `FormFault`.
+        """Parse a whole number, such as a year or an amount, or raise `FormError`.
 
         A paper's number may be followed by its symbol, as in `3127/QĐ-UBND`.
         """
         given = self.text(name)
         found = re.fullmatch(r"(\d{1,15})(?:/[^\W\d].*)?", given)
         if found is None:
-            raise FormFault("number_unreadable", name, given=given)
+            raise FormError("number_unreadable", name, given=given)
         return int(found[1])
 
     def file(self, name: str) -> UploadFile | None:
@@ -285,11 +285,11 @@ class Form:
         chosen = self.fields.get(name)
         return chosen if isinstance(chosen, UploadFile) and chosen.filename else None
 
-    def needed_file(self, name: str) -> UploadFile:
-        """Return the file uploaded in a field, or raise `FormFault`."""
+    def required_file(self, name: str) -> UploadFile:
+        """Return the file uploaded in a field, or raise `FormError`."""
         chosen = self.file(name)
         if chosen is None:
-            raise FormFault("file_missing", name)
+            raise FormError("file_missing", name)
         return chosen
 
     @property
@@ -307,37 +307,37 @@ class Form:
         try:
             return tuple(_paper(value) for value in self.many("kept"))
         except (ValueError, TypeError, RecursionError):
-            raise FormFault("paper_unreadable") from None
+            raise FormError("paper_unreadable") from None
 
 
-async def sent_form(request: Request) -> Form:
+async def read_posted_form(request: Request) -> Form:
     """Parse the posted form; files are accepted only on routes marked with `takes_files`.
 
     Raises `BodyRefused`, or `HTTPException` 400 if the body cannot be parsed.
     """
     most = MOST_FILES if may_carry_files(request.scope) else 0
-    fields = MOST_FIELDS if hasattr(request.state, "actor") else FIELDS_OF_A_STRANGER
+    fields = MOST_FIELDS if hasattr(request.state, "actor") else MAX_ANONYMOUS_FIELDS
     sent = await request.form(max_files=most, max_fields=fields)
     return Form(sent, language=language_of(request))
 
 
-def secret_of(form: Form, or_file: str = "") -> str:
-    """Read the password or PIN of a key, or raise `FormFault`.
+def read_key_secret(form: Form, or_file: str = "") -> str:
+    """Read the password or PIN of a key, or raise `FormError`.
 
     If the form has no such field and `or_file` is set, the error names that missing file instead.
     """
     if or_file and "secret" not in form.fields:
-        raise FormFault("file_missing", f"{PAPER_FIELD}{or_file}")
+        raise FormError("file_missing", f"{PAPER_FIELD}{or_file}")
     if not form.fields.get("secret"):
-        raise FormFault("secret_missing", "secret")
-    return password_of(form, "secret")
+        raise FormError("secret_missing", "secret")
+    return read_form_password(form, "secret")
 
 
-def password_of(form: Form, name: str) -> str:
-    """Read a password without stripping its spaces, or raise `FormFault` if it is empty."""
+def read_form_password(form: Form, name: str) -> str:
+    """Read a password without stripping its spaces, or raise `FormError` if it is empty."""
     given = form.fields.get(name)
     if not isinstance(given, str) or not given:
-        raise FormFault("missing", name)
+        raise FormError("missing", name)
     return given
 
 
@@ -346,7 +346,7 @@ _DAY = r"(?P<day>\d{1,2})[/.-](?P<month>\d{1,2})[/.-](?P<year>\d{4})"
 _TYPED = [re.compile(form) for form in (rf"{_DAY}(?:,? +{_CLOCK})?", rf"{_CLOCK},? +{_DAY}")]
 
 
-def moment_of(text: str, alone: time = time.min) -> datetime:
+def parse_vietnam_datetime(text: str, alone: time = time.min) -> datetime:
     """Parse `31/12/2026 17:00`, `17:00 31/12/2026`, `31/12/2026` or ISO text as Vietnam time.
 
     `alone` is the time for a date without one.
@@ -363,20 +363,20 @@ def moment_of(text: str, alone: time = time.min) -> datetime:
     return datetime.combine(parsed, parsed.time() if "T" in text else alone, HANOI)
 
 
-def score_of(text: str, field: str = "") -> Decimal:
-    """Parse `96,5` or `96.5` as a decimal, or raise `FormFault`."""
+def parse_score(text: str, field: str = "") -> Decimal:
+    """Parse `96,5` or `96.5` as a decimal, or raise `FormError`."""
     written = text.replace(" ", "").replace(",", ".")
     if not re.fullmatch(r"[+-]?(\d{1,12}(\.\d{0,8})?|\.\d{1,8})", written):
-        raise FormFault("score_unreadable", field, given=text)
+        raise FormError("score_unreadable", field, given=text)
     return Decimal(written)
 
 
-def points_of(text: str, criterion: str, field: str = "") -> Decimal:
-    """Parse a criterion's points, or raise a `FormFault` that names the criterion."""
+def parse_criterion_points(text: str, criterion: str, field: str = "") -> Decimal:
+    """Parse a criterion's points, or raise a `FormError` that names the criterion."""
     try:
-        return score_of(text)
-    except FormFault:
-        raise FormFault("points_unreadable", field, criterion=criterion, given=text) from None
+        return parse_score(text)
+    except FormError:
+        raise FormError("points_unreadable", field, criterion=criterion, given=text) from None
 
 
 def find_choice(choices: Iterable[EnumT], text: str | None) -> EnumT | None:
@@ -384,12 +384,12 @@ def find_choice(choices: Iterable[EnumT], text: str | None) -> EnumT | None:
     return next((one for one in choices if one == text), None)
 
 
-def count_of(text: str) -> int | None:
+def parse_count(text: str) -> int | None:
     """Parse a non-negative integer that the page put into a field or URL; None if invalid."""
     return int(text) if re.fullmatch(r"\d{1,9}", text, re.ASCII) else None
 
 
-def year_of(text: str) -> int:
+def parse_year(text: str) -> int:
     """Parse a year from 1000 to 2999; return 0 if invalid."""
     return int(text) if re.fullmatch(r"[12]\d{3}", text, re.ASCII) else 0
 
@@ -400,7 +400,7 @@ def _mark_unprintable(text: str) -> str:
 
 
 def _paper(value: str) -> DocumentReference:
-    return sound(DocumentReference(**json.loads(value)))
+    return check_document_reference(DocumentReference(**json.loads(value)))
 
 
 RECEIPT_COOKIE = "suyton_receipt"
@@ -409,14 +409,14 @@ RECEIPT_SECONDS = 60
 AnyReceipt = Receipt | BallotReceipt
 
 
-def chain_of(receipt: AnyReceipt) -> str:
+def receipt_chain(receipt: AnyReceipt) -> str:
     """Return the case (`noun:id`) that a receipt is for."""
     return receipt.chain if isinstance(receipt, Receipt) else f"ballot:{receipt.ballot_id}"
 
 
-def case_of(receipt: AnyReceipt) -> str:
+def receipt_case_url(receipt: AnyReceipt) -> str:
     """Return the URL of the case that a receipt is for."""
-    return case_address(chain_of(receipt))
+    return case_address(receipt_chain(receipt))
 
 
 _FORM = re.compile(r"([a-z_:]{1,60})\.(\d{1,9})\.([0-9a-f]{12})\.([a-z]+:[\w.%-]{1,300})", re.ASCII)
@@ -439,7 +439,7 @@ class ShownReceipt:
 
 def receipt_to_cookie(receipt: AnyReceipt) -> str:
     tag = receipt.tag if isinstance(receipt, Receipt) else CAST_TAG
-    noun, _, case = chain_of(receipt).partition(":")
+    noun, _, case = receipt_chain(receipt).partition(":")
     return f"{tag}.{receipt.sequence}.{receipt.hash[:12]}.{noun}:{quote(case, safe='')}"
 
 
@@ -450,7 +450,7 @@ def receipt_from_cookie(said: str) -> ShownReceipt | None:
 
 
 @dataclass(frozen=True)
-class FieldFault:
+class FieldError:
     """An error message, with the name of the form field that it concerns, if any."""
 
     sentence: str
@@ -492,7 +492,7 @@ class Refusal:
     """The idempotency key to reuse if the act may have succeeded; empty to get a new one."""
     papers: tuple[DocumentReference, ...] = ()
     """Files stored before the refusal; a browser cannot refill a file input."""
-    faults: tuple[FieldFault, ...] = ()
+    faults: tuple[FieldError, ...] = ()
     """All errors, where `sentence` does not cover them."""
     review: Review | None = None
     """Set if there is no error and the user only has to confirm."""

@@ -9,11 +9,11 @@ from api.pages.base.context import PageContext
 from api.pages.base.forms import Form
 from api.pages.base.grouping import group_by
 from suyton.adapters.spreadsheets.choice_lists import ListEntry
-from suyton.adapters.spreadsheets.sheet_reading import CellFault
-from suyton.adapters.spreadsheets.table_finding import PassedRow
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.table_finding import SkippedRow
 from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.errors import NameHasLineBreak, SignUnprintable
-from suyton.domain.names import KnownNames, write_small
+from suyton.domain.names import KnownNames, fix_all_caps
 
 
 @dataclass(frozen=True)
@@ -38,7 +38,7 @@ class ListStep:
 
 
 @dataclass(frozen=True)
-class Doubt:
+class AmbiguousName:
     """An imported name that resembles an existing one; the user must say if they are the same."""
 
     name: str
@@ -59,16 +59,16 @@ class ListOutcome:
     steps: list[ListStep] = field(default_factory=list)
     known: int = 0
     """The number of rows that change nothing."""
-    doubts: list[Doubt] = field(default_factory=list)
-    faults: list[CellFault] = field(default_factory=list)
+    doubts: list[AmbiguousName] = field(default_factory=list)
+    faults: list[CellError] = field(default_factory=list)
 
 
 NEW = "new"
 """The answer that means “not the same as the existing name”."""
 
 
-class Recognition:
-    """Matches imported names to codes, and records a `Doubt` for each near match."""
+class ImportNameMatcher:
+    """Matches imported names to codes, and records a `AmbiguousName` for each near match."""
 
     def __init__(
         self,
@@ -76,7 +76,7 @@ class Recognition:
         taken: Container[str],
         province_id: str,
         form: Form,
-        doubts: list[Doubt],
+        doubts: list[AmbiguousName],
     ) -> None:
         self._known = KnownNames(known)
         self._names = {code: next(iter(names)) for code, names in known.items()}
@@ -87,7 +87,7 @@ class Recognition:
         """Return the existing or a new code for a name, and remember it for later rows."""
         alike = "" if self._known.find(name) else self._known.find_alike(name)
         if alike in self._names:  # stored already, not just in an earlier row
-            doubt = Doubt(name, alike, self._names[alike])
+            doubt = AmbiguousName(name, alike, self._names[alike])
             answer = self._form.text(doubt.field)
             if answer == alike:
                 self._known.add(alike, name)
@@ -98,15 +98,15 @@ class Recognition:
         return code
 
 
-def find_capitals(row: ListEntry, column: str, *, is_person: bool = False) -> Iterator[CellFault]:
+def find_capitals(row: ListEntry, column: str, *, is_person: bool = False) -> Iterator[CellError]:
     """Yield an error if the name in a cell is typed all in capitals."""
     name = row.values[column]
-    better = write_small(name, is_person=is_person)
+    better = fix_all_caps(name, is_person=is_person)
     if better != name:
         yield row.fault(column, "fault.in_capitals", better=better)
 
 
-def find_unprintable(ctx: PageContext, row: ListEntry, *columns: str) -> Iterator[CellFault]:
+def find_unprintable(ctx: PageContext, row: ListEntry, *columns: str) -> Iterator[CellError]:
     """Yield an error for each name in a row that cannot be printed on a paper."""
     for column in columns:
         try:
@@ -115,10 +115,10 @@ def find_unprintable(ctx: PageContext, row: ListEntry, *columns: str) -> Iterato
             yield row.fault(column, f"error.{refusal.code}", **refusal.facts)
 
 
-NAMES_TOLD = 12
+MAX_NAMES_SHOWN = 12
 
 
-def tell_steps(ctx: PageContext, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
+def describe_import_steps(ctx: PageContext, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
     """Yield the preview rows: each kind of step with its count and names."""
     by_kind: dict[str, list[str]] = {}
     doubtful = {one.name for one in outcome.doubts}
@@ -126,19 +126,21 @@ def tell_steps(ctx: PageContext, outcome: ListOutcome) -> Iterator[tuple[str, st
         if sure := [name for name in step.whom if name not in doubtful]:
             by_kind.setdefault(step.what, []).extend(sure)
     for what, names in by_kind.items():
-        yield ctx.say(f"list_step.{what}", count=len(names)), _shorten(ctx, names, NAMES_TOLD)
+        yield ctx.say(f"list_step.{what}", count=len(names)), _shorten(ctx, names, MAX_NAMES_SHOWN)
     if outcome.known or not by_kind:
         yield ctx.say("list_step.known"), str(outcome.known)
 
 
-def tell_passed(ctx: PageContext, passed: Sequence[PassedRow]) -> Iterator[tuple[str, str]]:
+def describe_skipped_rows(
+    ctx: PageContext, passed: Sequence[SkippedRow]
+) -> Iterator[tuple[str, str]]:
     """Yield preview rows for the skipped spreadsheet rows, grouped by reason."""
     for why, alike in group_by(passed, lambda one: one.why).items():
-        rows = [f"{one.place} “{one.text[:ROW_TOLD]}”" for one in alike]
-        yield ctx.say(f"passed_as.{why}", count=len(rows)), _shorten(ctx, rows, NAMES_TOLD)
+        rows = [f"{one.place} “{one.text[:MAX_ROW_CHARS_SHOWN]}”" for one in alike]
+        yield ctx.say(f"passed_as.{why}", count=len(rows)), _shorten(ctx, rows, MAX_NAMES_SHOWN)
 
 
-ROW_TOLD = 60
+MAX_ROW_CHARS_SHOWN = 60
 
 
 def _shorten(ctx: PageContext, named: Sequence[str], most: int) -> str:
@@ -147,17 +149,17 @@ def _shorten(ctx: PageContext, named: Sequence[str], most: int) -> str:
     return ctx.say("page.entry_list.more", names=shown, count=more) if more > 0 else shown
 
 
-def group_faults(ctx: PageContext, faults: Iterable[CellFault]) -> list[str]:
+def group_cell_errors(ctx: PageContext, faults: Iterable[CellError]) -> list[str]:
     """Format each distinct error once, with the cells in which it occurs."""
     places: dict[str, list[str]] = {}
     for one in faults:
         places.setdefault(ctx.say(one.sentence, **one.facts), []).append(one.place)
     cells_by_message = {
-        message: _shorten(ctx, cells, CELLS_TOLD) for message, cells in places.items()
+        message: _shorten(ctx, cells, MAX_CELLS_SHOWN) for message, cells in places.items()
     }
     return [
         ": ".join(filter(None, (cells, message))) for message, cells in cells_by_message.items()
     ]
 
 
-CELLS_TOLD = 5
+MAX_CELLS_SHOWN = 5

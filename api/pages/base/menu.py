@@ -4,8 +4,8 @@ from collections import Counter
 from dataclasses import dataclass
 from datetime import datetime
 
-from api.services.visibility import KEEPERS
-from suyton.adapters.persistence.personal import KeptLink
+from api.services.visibility import OPERATOR_ROLES
+from suyton.adapters.persistence.personal import Bookmark
 from suyton.domain.authority import BLOC_ROLES, Actor, Role
 
 
@@ -33,7 +33,7 @@ _WORK: tuple[tuple[str, str, str, frozenset[Role], tuple[str, ...]], ...] = (
     ("/sittings", "page.sittings.title", "meet", CENTRE | COUNCIL, ("sitting",)),
     ("/decisions", "page.decisions.title", "medal", frozenset(Role), ()),
     ("/assignments", "page.assignments.title", "key", ASSIGNING, ()),
-    ("/people", "page.people.title", "bloc", KEEPERS, ()),
+    ("/people", "page.people.title", "bloc", OPERATOR_ROLES, ()),
     ("/certificates", "page.certificates.title", "pen", frozenset({Role.ADMINISTRATOR}), ()),
     (
         "/subscriptions",
@@ -42,11 +42,11 @@ _WORK: tuple[tuple[str, str, str, frozenset[Role], tuple[str, ...]], ...] = (
         frozenset({Role.ADMINISTRATOR}),
         ("subscription",),
     ),
-    ("/condition", "page.condition.title", "gear", KEEPERS, ()),
+    ("/condition", "page.condition.title", "gear", OPERATOR_ROLES, ()),
 )
 """Each entry: URL, label, icon, the roles that see it, and the case types it counts."""
 
-LOOKING_UP = (
+REFERENCE_MENU = (
     MenuItem("/history", "page.history.title", "clock"),
     MenuItem("/statistics", "page.statistics.title", "chart"),
     MenuItem("/rules", "page.rulebook.title", "book"),
@@ -58,7 +58,7 @@ LOOKING_UP = (
 """The reference pages, shown to every role."""
 
 
-def work_of(actor: Actor, waiting: Counter[str], now: datetime) -> tuple[MenuItem, ...]:
+def build_work_menu(actor: Actor, waiting: Counter[str], now: datetime) -> tuple[MenuItem, ...]:
     """Build the menu for the user's roles; `waiting` holds their task counts by case type."""
     held = {one.role for one in actor.appointments if one.is_live(now)}
     return (
@@ -72,9 +72,9 @@ def work_of(actor: Actor, waiting: Counter[str], now: datetime) -> tuple[MenuIte
 
 
 @dataclass(frozen=True)
-class KeptPage:
+class CountedBookmark:
     """A bookmark, with its current number of cases if that is cheap to count."""
 
-    link: KeptLink
+    link: Bookmark
     count: int | None
     is_late: bool

@@ -7,11 +7,11 @@ from typing import TypeVar
 
 from starlette.datastructures import QueryParams
 
-from api.pages.base.forms import find_choice, year_of
-from api.schemas.fields import MOST_NAMES, SEARCH_LETTERS
+from api.pages.base.forms import find_choice, parse_year
+from api.schemas.fields import MAX_SEARCH_LENGTH, MOST_NAMES
 from api.web.templating import Names
 from suyton.adapters.persistence.nomination_queries import (
-    CaseLine,
+    CaseListRow,
     CaseOrder,
     NominationFilter,
     Visibility,
@@ -54,15 +54,15 @@ def read_filter(
 ) -> NominationFilter:
     """Parse query parameters into a nomination filter, ignoring invalid values."""
     stage, only = given.get("stage", ""), given.get("only", "")
-    due_from, due_before = _month(given.get("due", ""))
-    on = day_over(given.get("on", ""), now)
+    due_from, due_before = _parse_due_month(given.get("due", ""))
+    on = parse_past_day(given.get("on", ""), now)
     moment = end_of(on) if on else now
-    counted = cell_of(given.get("counted", ""))
+    counted = parse_table_cell(given.get("counted", ""))
     return NominationFilter(
         bloc_id=given.get("bloc_id", ""),
         unit_id=given.get("unit_id", ""),
         award_id=given.get("award_id", ""),
-        year=year_of(given.get("year", "")),
+        year=parse_year(given.get("year", "")),
         stages=STATIONS.get("honoured" if counted else stage)
         or tuple(one for one in NominationStage if one == stage),
         kind=find_choice(CommendationKind, given.get("kind")),
@@ -70,7 +70,7 @@ def read_filter(
         occupation=find_choice(Occupation, given.get("occupation")),
         counted=(counted.row, counted.column) if counted else (),
         decided=period_of(counted.year) if counted else None,
-        text=given.get("text", "")[:SEARCH_LETTERS],
+        text=given.get("text", "")[:MAX_SEARCH_LENGTH],
         is_open=only in {"open", "late"},
         late=min(moment, due_before or moment) if only == "late" else due_before,
         due_from=due_from,
@@ -82,7 +82,7 @@ def read_filter(
     )
 
 
-def day_over(said: str, now: datetime) -> date | None:
+def parse_past_day(said: str, now: datetime) -> date | None:
     """Parse an ISO date; return None if it is invalid or the day is not over yet."""
     try:
         day = date.fromisoformat(said)
@@ -108,24 +108,24 @@ class TableFigure:
         return self.row.counts(sort) and self.column.counts(sort)
 
 
-def cell_of(code: str, *, of_movements: bool = False) -> TableFigure | None:
+def parse_table_cell(code: str, *, of_movements: bool = False) -> TableFigure | None:
     """Parse a cell code such as `2026.0603.05.1` (year, table, row, column); None if invalid.
 
     `of_movements` selects tables of movements instead of tables of honours.
     """
     year, table, row, column = (*code.split("."), "", "", "", "")[:4]
     found = yearly_tables().get(table)
-    if found is None or found.is_of_movements != of_movements or not year_of(year):
+    if found is None or found.is_of_movements != of_movements or not parse_year(year):
         return None
     at_row = next((one for one in found.rows if row and one.number == row), None)
     at_column = next((one for one in found.columns if one.number == column), None)
-    return TableFigure(year_of(year), found, at_row, at_column) if at_row and at_column else None
+    return TableFigure(parse_year(year), found, at_row, at_column) if at_row and at_column else None
 
 
-def _month(text: str) -> tuple[datetime | None, datetime | None]:
+def _parse_due_month(text: str) -> tuple[datetime | None, datetime | None]:
     """Parse a due month into (start, end): `2026-11` is that month, `-2026-11` has no start."""
     month = text.removeprefix("-")
-    if not year_of(month[:4]):
+    if not parse_year(month[:4]):
         return None, None
     try:
         first = datetime.strptime(month, "%Y-%m").replace(tzinfo=HANOI)
@@ -151,14 +151,14 @@ class SortOrder:
         return f"-{by}" if by == self.by and not self.turned else by
 
 
-def order_of(params: QueryParams, usual: CaseOrder) -> SortOrder:
+def parse_sort_order(params: QueryParams, usual: CaseOrder) -> SortOrder:
     """Parse the query parameter `order`, falling back to `usual`."""
     text = params.get("order", "")
     by = find_choice(CaseOrder, text.removeprefix("-"))
     return SortOrder(by, text.startswith("-")) if by else SortOrder(usual, turned=False)
 
 
-ListedT = TypeVar("ListedT", bound=Nomination | CaseLine)
+ListedT = TypeVar("ListedT", bound=Nomination | CaseListRow)
 
 
 def list_with_chosen(

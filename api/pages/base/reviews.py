@@ -8,7 +8,7 @@ from collections.abc import Callable
 from starlette.concurrency import run_in_threadpool
 
 from api.pages.base.context import PageContext
-from api.pages.base.forms import ConfirmationNeeded, Form, FormFault, Review
+from api.pages.base.forms import ConfirmationNeeded, Form, FormError, Review
 from suyton.domain.errors import DomainError
 from workflows.base.ids import update_id
 
@@ -30,7 +30,7 @@ def _compare(ctx: PageContext, form: Form, describe: Callable[[], Review]) -> No
         review = describe()
         if review.content_hash not in form.many("confirms"):
             raise ConfirmationNeeded(review)
-    except (ConfirmationNeeded, DomainError, FormFault):
+    except (ConfirmationNeeded, DomainError, FormError):
         # A confirmation that is sent twice finds the changes of its own act.
         if not is_repeated(ctx, form):
             raise

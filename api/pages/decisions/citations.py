@@ -7,8 +7,8 @@ from starlette.responses import Response
 
 from api.pages.base.act_forms import do_each
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import answers_form
-from api.pages.base.forms import AnyReceipt, Form, Review, count_of
+from api.pages.base.form_handling import form_route
+from api.pages.base.forms import AnyReceipt, Form, Review, parse_count
 from api.pages.base.reviews import check_reviewed
 from api.pages.decisions.recipient_labels import label_recipients
 from api.services.queries.history_search import says
@@ -40,12 +40,12 @@ def choose_citation(decision_id: str, ctx: SignedIn) -> Response:
 
 
 @router.post("/{decision_id}/citations")
-@answers_form(choose_citation)
+@form_route(choose_citation)
 async def change_citation(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Change the chosen name's citation, or on request that of all names with the same text."""
     request = await run_in_threadpool(_read_request, ctx, form, decision_id)
     await check_reviewed(ctx, form, lambda: Review(_describe_change(ctx, decision_id, request)))
-    seen = count_of(form.text("seen")) if form.is_confirmation else None
+    seen = parse_count(form.text("seen")) if form.is_confirmation else None
     return await do_each(ctx, decision_id, form.key, [request], seen)
 
 

@@ -23,8 +23,8 @@ from api.pages.base.act_forms import (
 )
 from api.pages.base.case_page import ProgressStep, StepStanding, Tab, mark_steps
 from api.pages.base.context import AnyDay, PageContext, SignedIn
-from api.pages.base.exports import FileKind, as_file
-from api.pages.base.form_handling import answers_form, store_files
+from api.pages.base.exports import FileKind, export_rows
+from api.pages.base.form_handling import form_route, store_files
 from api.pages.base.formatting import Options
 from api.pages.base.forms import (
     AnyReceipt,
@@ -33,13 +33,13 @@ from api.pages.base.forms import (
     Review,
     check_capitals,
     find_choice,
-    secret_of,
-    year_of,
+    parse_year,
+    read_key_secret,
 )
 from api.pages.base.grouping import group_by
 from api.pages.base.nomination_filter import list_with_chosen
 from api.pages.base.reviews import check_reviewed
-from api.pages.decisions.higher_decisions import asked_above, way_to_answer
+from api.pages.decisions.higher_decisions import find_forwarded_nominations, higher_answer_url
 from api.pages.decisions.paper_entries import (
     ENTRY_FORMS,
     closed_acts,
@@ -53,22 +53,27 @@ from api.services.files import decision_file
 from api.services.papers.of_decisions import (
     OF_DRAFTS,
     DecisionPaper,
-    as_it_stands,
     decision_drafts,
     decision_paper,
     papers_for,
     with_expected_prizes,
+    with_later_changes,
 )
-from api.services.papers.previews import as_picture, picture_of_page, show_paper, shown_at_once
+from api.services.papers.previews import (
+    as_picture,
+    build_inline_preview,
+    build_paper_preview,
+    picture_of_page,
+)
 from api.services.papers.sources import Reader
 from api.services.queries.history_search import says
 from api.services.queries.retention import find_archived
 from api.services.visibility import may_read
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
-from suyton.adapters.documents.uploads.previews import PICTURED
+from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.adapters.persistence.nomination_queries import (
-    CaseLine,
+    CaseListRow,
     CaseOrder,
     NominationFilter,
     urgent_first,
@@ -115,7 +120,7 @@ def choose_corrected(decision_id: str, ctx: SignedIn) -> Response:
     decision = ctx.find_decision(decision_id)
     may_change = _may_change(ctx, decision)
     given, q = {*ctx.sent.many("picked"), ctx.sent.text(ALSO)}, ctx.sent.text("q")
-    current = as_it_stands(ctx.container.papers, decision) if may_change else decision
+    current = with_later_changes(ctx.container.papers, decision) if may_change else decision
     labels = label_recipients(ctx, decision)
     found = [
         one for one in current.standing if says(f"{labels[one.nomination_id]} {one.unit_name}", q)
@@ -133,7 +138,7 @@ def choose_corrected(decision_id: str, ctx: SignedIn) -> Response:
 
 
 @router.post("/{decision_id}/corrections")
-@answers_form(choose_corrected)
+@form_route(choose_corrected)
 async def draft_correction(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Draft a correction from the fields that were changed."""
     if form.text(ALSO):
@@ -144,7 +149,7 @@ async def draft_correction(decision_id: str, ctx: SignedIn, form: Form) -> AnyRe
     change = read_opening(
         form, Correction, title=title, decision_id=decision_id, names=names, corrections=more
     )
-    return await _change(ctx, form, change)
+    return await _draft_change(ctx, form, change)
 
 
 def _read_corrections(
@@ -154,7 +159,7 @@ def _read_corrections(
     decision = ctx.find_decision(decision_id)
     names: dict[str, str] = {}
     more: dict[str, CorrectedDetails] = {}
-    for one in as_it_stands(ctx.container.papers, decision).standing:
+    for one in with_later_changes(ctx.container.papers, decision).standing:
         nomination_id = one.nomination_id
         name = form.text(f"{NAME_FIELD}{nomination_id}")
         if name and name != one.honoured_name:
@@ -167,14 +172,18 @@ def _read_corrections(
     return names, more
 
 
-async def _change(ctx: PageContext, form: Form, change: Correction | Cancellation) -> AnyReceipt:
+async def _draft_change(
+    ctx: PageContext, form: Form, change: Correction | Cancellation
+) -> AnyReceipt:
     """Draft a correction or cancellation once the user has confirmed its review."""
     if change.nomination_ids:
-        await check_reviewed(ctx, form, lambda: Review(_change_said(ctx, change)))
+        await check_reviewed(ctx, form, lambda: Review(_build_change_review(ctx, change)))
     return await ctx.container.acts.openings.open(ctx.actor, form.key, change)
 
 
-def _change_said(ctx: PageContext, change: Correction | Cancellation) -> list[tuple[str, str]]:
+def _build_change_review(
+    ctx: PageContext, change: Correction | Cancellation
+) -> list[tuple[str, str]]:
     """Build the review rows of a cancellation (recipients, refund) or correction (changes)."""
     decision = ctx.find_decision(change.decision_id)
     concerned = [one for one in decision.standing if one.nomination_id in change.nomination_ids]
@@ -215,10 +224,10 @@ def show_stored_paper(decision_id: str, stage: PaperStage, ctx: AnyDay, page: in
         return RedirectResponse(file, 303)
     if stage is PaperStage.ISSUED and (scan := ctx.find_decision(decision_id).scan):
         return as_picture(ctx.container.previews.picture(scan.sha256, page), page)
-    return picture_of_page(_file(ctx, decision_id, stage), page)
+    return picture_of_page(_read_decision_pdf(ctx, decision_id, stage), page)
 
 
-def _file(ctx: PageContext, decision_id: str, stage: PaperStage) -> bytes:
+def _read_decision_pdf(ctx: PageContext, decision_id: str, stage: PaperStage) -> bytes:
     """Read a PDF of this decision; raises the same errors as `decision_file`."""
     records, store = ctx.records, ctx.container.store
     with decision_file(records, store, ctx.visibility, decision_id, stage) as content:
@@ -231,7 +240,7 @@ _OF_THE_DRAFT = {DecisionAct.STRIKE_RECIPIENT, DecisionAct.SEND_BACK}
 """Acts that the Chairman, as the competent authority, may do on any draft."""
 
 
-def drafting(ctx: PageContext) -> tuple[Province, ...]:
+def list_drafting_provinces(ctx: PageContext) -> tuple[Province, ...]:
     """Return the provinces for which the user may draft decisions."""
     found = ctx.list_provinces_for(PROCEDURE, DecisionAct.DRAFT, DecisionStage.NEW)
     return tuple(one for one in found if not one.merged_into)
@@ -257,7 +266,7 @@ def list_decisions(ctx: AnyDay, cursor: str = "") -> Response:
         years=[str(ctx.register_year - back) for back in range(YEARS_BACK)],
         awards=records.awards_decided(ctx.visibility),
         stages=LISTED if ctx.visibility.is_central else (),
-        may_draft=bool(drafting(ctx)),
+        may_draft=bool(list_drafting_provinces(ctx)),
         untold=records.untold("decision", ctx.visibility) if ctx.visibility.is_central else 0,
     )
 
@@ -265,7 +274,7 @@ def list_decisions(ctx: AnyDay, cursor: str = "") -> Response:
 def _read_filter(ctx: PageContext) -> DecisionFilter:
     """Parse the decision filter from the query parameters."""
     given = ctx.asked
-    stage, year = find_choice(LISTED, given.get("stage")), year_of(given.get("year", ""))
+    stage, year = find_choice(LISTED, given.get("stage")), parse_year(given.get("year", ""))
     return DecisionFilter(given.get("award_id", ""), stage, year, ctx.visibility)
 
 
@@ -284,7 +293,7 @@ def export_decisions(kind: FileKind, ctx: AnyDay) -> Response:
         for one in with_expected_prizes(ctx.container.papers, page, ctx.moment)
     )
     rows = (row for one in every for row in _rows(ctx, one))
-    return as_file(ctx, kind, f"quyet-dinh-{ctx.on or ctx.today:%Y-%m-%d}", columns, rows)
+    return export_rows(ctx, kind, f"quyet-dinh-{ctx.on or ctx.today:%Y-%m-%d}", columns, rows)
 
 
 def _rows(ctx: PageContext, decision: Decision) -> Iterator[tuple[Value, ...]]:
@@ -311,7 +320,7 @@ LISTED = (
 YEARS_BACK = 4
 
 
-def looked_at(ctx: PageContext, decision: Decision) -> dict[str, Any]:
+def build_decision_preview(ctx: PageContext, decision: Decision) -> dict[str, Any]:
     """Return the template variables for the preview of a decision's latest file.
 
     If it cannot be shown, `paper_fault` holds the reason.
@@ -326,7 +335,7 @@ def looked_at(ctx: PageContext, decision: Decision) -> dict[str, Any]:
     }
     try:
         if decision.scan:
-            if decision.scan.media_type not in PICTURED:
+            if decision.scan.media_type not in PREVIEWABLE_MEDIA_TYPES:
                 raise NotAScan(name=decision.scan.name)
             return found | {
                 "paper": show_scan(
@@ -336,17 +345,17 @@ def looked_at(ctx: PageContext, decision: Decision) -> dict[str, Any]:
                 )
             }
         if stages:
-            content = _file(ctx, decision.id, stages[-1])
+            content = _read_decision_pdf(ctx, decision.id, stages[-1])
             if ctx.on:
-                return found | {"paper": shown_at_once(content)}
-            return found | {"paper": show_paper(content, f"{here}/{stages[-1]}")}
+                return found | {"paper": build_inline_preview(content)}
+            return found | {"paper": build_paper_preview(content, f"{here}/{stages[-1]}")}
         if ctx.on:
             return found | {"paper_fault": ctx.say("page.past.no_paper")}
         reader = Reader(ctx.actor, ctx.now, ctx.visibility)
         pdf = decision_paper(ctx.container.papers, decision.id, DecisionPaper.DRAFT, reader)
         office = ctx.container.papers.office_of(decision.province_id)
         return found | {
-            "paper": show_paper(pdf, f"{here}/drawn/draft"),
+            "paper": build_paper_preview(pdf, f"{here}/drawn/draft"),
             "rests_on_unread": not all(one.confirmed for one in office.named_on(ctx.today)),
         }
     except DomainError as error:
@@ -370,7 +379,7 @@ def show_draft_form(
 
     `nomination_id` preselects nominations; `sent_back` prefills from a draft that was sent back.
     """
-    provinces, chosen = drafting(ctx), nomination_id
+    provinces, chosen = list_drafting_provinces(ctx), nomination_id
     before = ctx.find_decision(sent_back) if sent_back else None
     if before:
         award_id, chosen = before.award_id, tuple(one.nomination_id for one in before.standing)
@@ -385,7 +394,9 @@ def show_draft_form(
         sent_back=before,
         subject=before.title
         if before
-        else _subject(ctx, [one.id for one in nominations if one.id in chosen or not chosen]),
+        else _default_subject(
+            ctx, [one.id for one in nominations if one.id in chosen or not chosen]
+        ),
         may_draft=bool(provinces),
         award_id=award_id,
         awards=awards,
@@ -395,7 +406,7 @@ def show_draft_form(
     )
 
 
-def _list_waiting(ctx: PageContext, chosen: tuple[str, ...]) -> tuple[CaseLine, ...]:
+def _list_waiting(ctx: PageContext, chosen: tuple[str, ...]) -> tuple[CaseListRow, ...]:
     """List the nominations awaiting a decision, sorted by name."""
     stages = (NominationStage.AWAITING_DECISION,)
     filters = NominationFilter(stages=stages, is_free=True, visible_to=ctx.visibility)
@@ -407,7 +418,7 @@ def read_subject(form: Form) -> str:
     return " ".join(form.text("title").split())
 
 
-def _subject(ctx: PageContext, ids: Sequence[str]) -> str:
+def _default_subject(ctx: PageContext, ids: Sequence[str]) -> str:
     """Return the default subject of a decision for these nominations; empty if there are none."""
     listed = list(ctx.records.nominations_by_id(ids).values())
     if not listed:
@@ -457,7 +468,7 @@ def _show_draft_again(ctx: PageContext) -> Response:
 
 
 @router.post("/new")
-@answers_form(_show_draft_again)
+@form_route(_show_draft_again)
 async def draft_decision(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Draft a decision and submit it to its signer."""
     title, ticked, before = read_subject(form), form.many("nomination_id"), form.text("sent_back")
@@ -468,22 +479,22 @@ async def draft_decision(ctx: SignedIn, form: Form) -> AnyReceipt:
 @router.get("/{decision_id}")
 def show_decision(decision_id: str, ctx: AnyDay) -> Response:
     """Show a decision's file, its progress and the available acts."""
-    return _decision(ctx, decision_id)
+    return _render_decision_page(ctx, decision_id)
 
 
 @router.get("/{decision_id}/recipients")
 def show_recipients(decision_id: str, ctx: AnyDay) -> Response:
     """Show whom the decision names, and what later decisions changed for them."""
-    return _decision(ctx, decision_id, part="recipients")
+    return _render_decision_page(ctx, decision_id, part="recipients")
 
 
 @router.get("/{decision_id}/history")
 def show_decision_history(decision_id: str, ctx: AnyDay) -> Response:
     """Show the decision's audit log."""
-    return _decision(ctx, decision_id, part="history")
+    return _render_decision_page(ctx, decision_id, part="history")
 
 
-def _decision(ctx: PageContext, decision_id: str, part: str = "text") -> Response:
+def _render_decision_page(ctx: PageContext, decision_id: str, part: str = "text") -> Response:
     records = ctx.records
     decision = ctx.find_decision(decision_id)
     (decision,) = with_expected_prizes(ctx.container.papers, (decision,), ctx.moment)
@@ -496,14 +507,14 @@ def _decision(ctx: PageContext, decision_id: str, part: str = "text") -> Respons
         decision=decision,
         steps=_steps(ctx, decision, entries[0].entry.at),
         tabs=_tabs(ctx, decision, len(entries)),
-        copies=[] if signing.is_overtaken else _list_copies(ctx, decision),
+        copies=[] if signing.is_overtaken else _list_downloads(ctx, decision),
         acts=acts,
         signing=signing,
         forms=_forms(ctx, decision, acts),
         may_change=may_change,
         may_lay_again=decision.stage is DecisionStage.SENT_BACK
         and decision.kind.takes_from_lists
-        and _province(ctx, decision) in drafting(ctx),
+        and _province(ctx, decision) in list_drafting_provinces(ctx),
         standing=[*label_recipients(ctx, decision).items()],
         archived=ctx.visibility.has_all_of(decision.province_id)
         and find_archived(ctx.container.database, ctx.container.rulebooks, decision),
@@ -525,15 +536,15 @@ def _decision(ctx: PageContext, decision_id: str, part: str = "text") -> Respons
         awaited=[
             one for one in records.awaited(decision.chain) if one.act != DecisionAct.ISSUE_ON_PAPER
         ],
-        asked_above=asked_above(ctx, decision),
+        asked_above=find_forwarded_nominations(ctx, decision),
         shows_placing=ctx.visibility.has_all_of(decision.province_id),
-        to_answer=way_to_answer(ctx, decision),
+        to_answer=higher_answer_url(ctx, decision),
         entries=entries,
-        **(looked_at(ctx, decision) if part == "text" else {}),
+        **(build_decision_preview(ctx, decision) if part == "text" else {}),
     )
 
 
-def _list_copies(ctx: PageContext, decision: Decision) -> Options:
+def _list_downloads(ctx: PageContext, decision: Decision) -> Options:
     """List a decision's downloads as (URL, label), the most useful first.
 
     The latest file comes first; next, for a draft, the copy to sign by hand, and later the
@@ -575,7 +586,7 @@ def _tabs(ctx: PageContext, decision: Decision, entries: int) -> tuple[Tab, ...]
 
 
 _ENDED = {DecisionStage.SENT_BACK, DecisionStage.LAPSED}
-_WAY = (
+_PROGRESS_STAGES = (
     DecisionStage.IN_SIGNING,
     DecisionStage.SIGNED,
     DecisionStage.NUMBERED,
@@ -601,7 +612,7 @@ def _steps(ctx: PageContext, decision: Decision, drafted_at: datetime) -> tuple[
         for name, at in reached_at.items()
     )
     is_late = until is not None and until < ctx.moment
-    return drafted, *mark_steps(way, _WAY.index(decision.stage), is_late=is_late)
+    return drafted, *mark_steps(way, _PROGRESS_STAGES.index(decision.stage), is_late=is_late)
 
 
 def _acts(ctx: PageContext, decision: Decision, signing: SigningOptions) -> list[DecisionAct]:
@@ -675,7 +686,7 @@ def _subject_of_cancellation(ctx: PageContext, decision: Decision) -> str:
 def _may_change(ctx: PageContext, decision: Decision) -> bool:
     """Return whether the user may draft a correction or cancellation of the decision."""
     is_grant = decision.kind is DecisionKind.GRANT and decision.stage is DecisionStage.ISSUED
-    return is_grant and _province(ctx, decision) in drafting(ctx)
+    return is_grant and _province(ctx, decision) in list_drafting_provinces(ctx)
 
 
 def _province(ctx: PageContext, decision: Decision) -> Province:
@@ -694,36 +705,36 @@ async def do_decision_act(decision_id: str, name: str, ctx: SignedIn) -> Respons
 
 
 @router.post("/{decision_id}/cancellations")
-@answers_form(show_decision)
+@form_route(show_decision)
 async def draft_cancellation(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Draft a cancellation for the names that were ticked."""
     title, ticked = read_subject(form), form.many("nomination_id")
     change = read_opening(
         form, Cancellation, title=title, decision_id=decision_id, nomination_ids=ticked
     )
-    return await _change(ctx, form, change)
+    return await _draft_change(ctx, form, change)
 
 
 @router.post("/{decision_id}/signature")
 @takes_files
-@answers_form(show_decision, "/decisions/{decision_id}")
+@form_route(show_decision, "/decisions/{decision_id}")
 async def sign_decision(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Sign a decision with a password or PIN, or upload a file that was signed elsewhere."""
     signing = ctx.container.acts.signing
     if files := await store_files(ctx, form):
-        return await signing.signed_outside(ctx.actor, form.key, decision_id, files[0])
-    secret = secret_of(form, or_file="signed_paper")
+        return await signing.submit_signed(ctx.actor, form.key, decision_id, files[0])
+    secret = read_key_secret(form, or_file="signed_paper")
     return await signing.sign(ctx.actor, form.key, decision_id, secret)
 
 
 @router.post("/{decision_id}/issue")
 @takes_files
-@answers_form(show_decision, "/decisions/{decision_id}")
+@form_route(show_decision, "/decisions/{decision_id}")
 async def issue_decision(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Seal and issue a decision with a password or PIN, or upload a file sealed elsewhere."""
     signing = ctx.container.acts.signing
     publish = form.text("publish") == "yes"
     if files := await store_files(ctx, form):
-        return await signing.sealed_outside(ctx.actor, form.key, decision_id, files[0], publish)
-    secret = secret_of(form, or_file="sealed_paper")
+        return await signing.submit_sealed(ctx.actor, form.key, decision_id, files[0], publish)
+    secret = read_key_secret(form, or_file="sealed_paper")
     return await signing.issue(ctx.actor, form.key, decision_id, secret, publish)

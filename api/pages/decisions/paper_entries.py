@@ -9,9 +9,9 @@ from starlette.responses import Response
 
 from api.pages.base.act_forms import FileField, Offer, Offers, read_act
 from api.pages.base.context import PageContext
-from api.pages.base.form_handling import answer_form, store_files
+from api.pages.base.form_handling import handle_submitted_form, store_files
 from api.pages.base.formatting import Options
-from api.pages.base.forms import AnyReceipt, ConfirmationNeeded, Form, FormFault, Review
+from api.pages.base.forms import AnyReceipt, ConfirmationNeeded, Form, FormError, Review
 from api.services.papers.previews import PaperShown
 from api.web.templating import case_address
 from suyton.domain.audit import sum_of
@@ -131,7 +131,9 @@ async def enter_sheet(
             await run_in_threadpool(_review, ctx, form, decision_id, request)
         return await ctx.container.acts.do(decision_id, form.key, request)
 
-    return await answer_form(ctx, enter, then=case_address(f"decision:{decision_id}"), again=again)
+    return await handle_submitted_form(
+        ctx, enter, then=case_address(f"decision:{decision_id}"), again=again
+    )
 
 
 def _review(
@@ -143,7 +145,7 @@ def _review(
         return  # sent twice
     after = ctx.container.acts.preview_entry(before, request)
     if isinstance(request, IssueOnPaper) and after.print_version > 1 and not request.print_version:
-        raise FormFault("missing", "print_version")
+        raise FormError("missing", "print_version")
     content, reviewed = print_content(after), form.text("reviewed")
     if not form.asks_for_review and reviewed == sum_of(content):
         return

@@ -14,7 +14,7 @@ from api.services.papers.of_decisions import DecisionPaper, NoticePaper
 from api.services.papers.of_meetings import RoundPaper, SittingPaper
 from api.services.papers.of_nominations import NominationPaper
 from api.services.papers.sources import Reader
-from api.services.queries.finding_text import word_facts
+from api.services.queries.finding_text import format_refusal_facts
 from api.services.visibility import check_visible
 from api.web.auth.identity import address_of
 from api.web.files import stream_file
@@ -23,11 +23,11 @@ from api.web.routing import page_router
 from suyton.domain.decision.issue import (
     PaperStage,
     PaperStanding,
-    read_code,
-    shown_code,
-    standing_of,
+    build_paper_standing,
+    format_lookup_code,
+    parse_lookup_code,
 )
-from suyton.domain.documents import DraftPaper, name_to_give
+from suyton.domain.documents import DraftPaper, make_download_name
 from suyton.domain.errors import DomainError
 
 handed_in_router = page_router("/papers")
@@ -46,7 +46,7 @@ def download_file(sha256: str, ctx: SignedIn, name: str = "", page: int = 0) -> 
         )
         return previews.as_picture(container.previews.picture(sha256, page), page)
     content = container.file_access.opened(ctx.actor, sha256, ctx.now)
-    return stream_file(content, name_to_give(name or sha256))
+    return stream_file(content, make_download_name(name or sha256))
 
 
 router = page_router()
@@ -56,9 +56,10 @@ router = page_router()
 def list_draft_fields(ctx: SignedIn) -> Response:
     """List the fields of each Word draft with examples, and the legal bases of papers."""
     drafts = {
-        one: samples.fields_shown(ctx.container.papers, one, ctx.language) for one in DraftPaper
+        one: samples.list_draft_fields(ctx.container.papers, one, ctx.language)
+        for one in DraftPaper
     }
-    bases = samples.bases_shown(ctx.container.papers)
+    bases = samples.list_legal_bases(ctx.container.papers)
     return ctx.page("draft_fields.html", drafts=drafts, bases=bases)
 
 
@@ -84,7 +85,7 @@ def download_decision_draft(decision_id: str, ctx: SignedIn) -> Response:
 @router.get("/rounds/{round_id}/papers/{kind}")
 def round_paper(round_id: str, kind: RoundPaper, ctx: SignedIn, page: int = 0) -> Response:
     """Render the minutes or the vote count record of a round."""
-    return _show_page(
+    return _paper_or_page_image(
         of_meetings.round_paper(ctx.container.papers, round_id, kind, ctx.visibility), page
     )
 
@@ -92,7 +93,7 @@ def round_paper(round_id: str, kind: RoundPaper, ctx: SignedIn, page: int = 0) -
 @router.get("/sittings/{sitting_id}/papers/{kind}")
 def sitting_paper(sitting_id: str, kind: SittingPaper, ctx: SignedIn, page: int = 0) -> Response:
     """Render a sitting's minutes, its vote count record or the submission after it."""
-    return _show_page(
+    return _paper_or_page_image(
         of_meetings.sitting_paper(ctx.container.papers, sitting_id, kind, ctx.visibility), page
     )
 
@@ -103,7 +104,7 @@ def nomination_paper(
 ) -> Response:
     """Render the submission letter or the report of a nomination."""
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
-    return _show_page(
+    return _paper_or_page_image(
         of_nominations.nomination_paper(ctx.container.papers, nomination_id, kind, reader), page
     )
 
@@ -114,7 +115,7 @@ def decision_paper(decision_id: str, kind: DecisionPaper, ctx: AnyDay, page: int
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
     sources = replace(ctx.container.papers, records=ctx.records)
     paper = of_decisions.decision_paper(sources, decision_id, kind, reader, is_download=not page)
-    return _show_page(paper, page)
+    return _paper_or_page_image(paper, page)
 
 
 @router.get("/nominations/{nomination_id}/papers/notices/{kind}")
@@ -122,12 +123,12 @@ def show_notice_paper(
     nomination_id: str, kind: NoticePaper, ctx: SignedIn, page: int = 0
 ) -> Response:
     """Render a notice to the nominating unit."""
-    return _show_page(
-        of_decisions.notice_of(ctx.container.papers, nomination_id, kind, ctx.visibility), page
+    return _paper_or_page_image(
+        of_decisions.render_notice(ctx.container.papers, nomination_id, kind, ctx.visibility), page
     )
 
 
-def _show_page(paper: Response, page: int) -> Response:
+def _paper_or_page_image(paper: Response, page: int) -> Response:
     """Return the paper, or an image of one of its pages if ``page`` is given."""
     return previews.picture_of_page(paper, page) if page else paper
 
@@ -135,9 +136,9 @@ def _show_page(paper: Response, page: int) -> Response:
 @router.get("/verify")
 def show_verify_form(ctx: AnyContext, code: str = "") -> Response:
     """Show the verification form, or redirect a typed code to its own URL."""
-    if found := read_code(code):
+    if found := parse_lookup_code(code):
         return RedirectResponse(f"/verify/{found}", 303)
-    return _page(ctx, typed=code)
+    return _render_verification(ctx, typed=code)
 
 
 @router.get("/verify/{code}")
@@ -145,8 +146,10 @@ def verify_by_code(code: str, ctx: AnyContext) -> Response:
     """Show the status of the paper with this verification code."""
     ctx.container.public_limits.questions.take(ctx.actor.account_id or address_of(ctx.request))
     standing = standing_by_code(ctx.container.records, code)
-    read = read_code(code)
-    answer = _page(ctx, standing, typed=shown_code(read) if read else code[:64])
+    read = parse_lookup_code(code)
+    answer = _render_verification(
+        ctx, standing, typed=format_lookup_code(read) if read else code[:64]
+    )
     answer.status_code = 200 if standing else 404
     return answer
 
@@ -156,21 +159,21 @@ def verify_by_code(code: str, ctx: AnyContext) -> Response:
 async def verify_by_file(ctx: AnyContext) -> Response:
     """Verify an uploaded file. Nothing is changed or stored, so no form key is required."""
     ctx.container.public_limits.checks.take(address_of(ctx.request))
-    ctx.container.checks.require_place()
+    ctx.container.checks.require_free_slot()
     async with ctx.request.form() as fields:
         file = Form(fields).file("file")
         if file is None:
             ctx.refusal = Refusal(ctx.say("page.verify.no_file"), Form(fields), 422)
-            return await run_in_threadpool(_page, ctx)
+            return await run_in_threadpool(_render_verification, ctx)
         try:
             checked = await ctx.container.checks.check(file.file)
         except DomainError as error:
-            facts = word_facts(ctx.container.wording, ctx.language, error.facts)
+            facts = format_refusal_facts(ctx.container.wording, ctx.language, error.facts)
             sentence = ctx.say(f"error.{error.code}", **facts)
             ctx.refusal = Refusal(sentence, Form(fields), status_of(error))
-            return await run_in_threadpool(_page, ctx)
+            return await run_in_threadpool(_render_verification, ctx)
         return await run_in_threadpool(
-            _page, ctx, checked.standing, checked=checked, name=file.filename
+            _render_verification, ctx, checked.standing, checked=checked, name=file.filename
         )
 
 
@@ -180,19 +183,19 @@ def list_published(ctx: AnyContext, cursor: str = "") -> Response:
     ctx.container.public_limits.questions.take(ctx.actor.account_id or address_of(ctx.request))
     records = ctx.container.records
     found = records.published(cursor)
-    standings = (standing_of(one, records.changes_of(one.id)) for one in found.items)
+    standings = (build_paper_standing(one, records.changes_of(one.id)) for one in found.items)
     answer = ctx.page(
         "decision/published.html",
         published=[one for one in standings if one],
         proposed=() if cursor else records.open_to_objections(ctx.now),
         next_cursor=found.next_cursor,
-        shown_code=shown_code,
+        shown_code=format_lookup_code,
     )
     answer.headers["X-Robots-Tag"] = "noindex"
     return answer
 
 
-def _page(
+def _render_verification(
     ctx: PageContext,
     standing: PaperStanding | None = None,
     *,
@@ -209,7 +212,7 @@ def _page(
     if checked and checked.stage is not PaperStage.ISSUED:
         verdict = "replaced" if checked.is_replaced else "earlier" if checked.stage else "other"
     if unknown:
-        is_annulled = ctx.container.records.has_annulled_entry(read_code(typed))
+        is_annulled = ctx.container.records.has_annulled_entry(parse_lookup_code(typed))
         verdict = "annulled" if is_annulled else "unknown"
     answer = ctx.page(
         "decision/verify.html",
@@ -218,7 +221,7 @@ def _page(
         in_log=in_log,
         verdict=verdict,
         is_published=standing is not None and _is_published(ctx, standing),
-        shown_code=shown_code,
+        shown_code=format_lookup_code,
         typed=typed,
         unknown=unknown,
         name=name,

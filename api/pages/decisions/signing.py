@@ -17,16 +17,16 @@ from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.act_forms import build_form, read_act
 from api.pages.base.context import PageContext, Proved
-from api.pages.base.form_handling import answers_form
-from api.pages.base.forms import AnyReceipt, Form, FormFault, secret_of
-from api.pages.decisions.decisions import looked_at, shares_register
+from api.pages.base.form_handling import form_route
+from api.pages.base.forms import AnyReceipt, Form, FormError, read_key_secret
+from api.pages.decisions.decisions import build_decision_preview, shares_register
 from api.pages.decisions.signing_options import find_signing_options
 from api.services.papers.of_decisions import with_expected_prizes
 from api.services.visibility import check_visible, may_read_decision, own_batch, own_certificates
 from api.web.routing import page_router
 from suyton.adapters.persistence.todos import Todo
 from suyton.domain.authority import Assignment, Role
-from suyton.domain.decision.certificates import seal_of
+from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.decision.requests import SendBack
 from suyton.domain.decision.signing import (
@@ -34,7 +34,7 @@ from suyton.domain.decision.signing import (
     BatchAct,
     OpenedPaper,
     SigningBatch,
-    sum_of_words,
+    hash_decision_content,
 )
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.task import Task
@@ -58,7 +58,7 @@ class DecisionToSign:
 
     @property
     def is_read(self) -> bool:
-        return self.reading is not None and self.reading.is_of(self.decision)
+        return self.reading is not None and self.reading.matches_content(self.decision)
 
     @property
     def is_left(self) -> bool:
@@ -72,7 +72,7 @@ class DecisionToSign:
     @property
     def words(self) -> str:
         """The hash of the decision's content, which the form sends back to detect changes."""
-        return sum_of_words(self.decision)
+        return hash_decision_content(self.decision)
 
     @property
     def address(self) -> str:
@@ -109,7 +109,7 @@ def show_signing_desk(ctx: Proved, act: str = "", decision_id: str = "") -> Resp
         returning=build_form(ctx, SendBack) if batch_act is BatchAct.SIGN else None,
         honoured=partial(count_honoured, ctx),
         batches=ctx.container.database.signing_batches.latest(ctx.actor.account_id),
-        **(looked_at(ctx, current.decision) if current else {}),
+        **(build_decision_preview(ctx, current.decision) if current else {}),
     )
 
 
@@ -183,15 +183,15 @@ def _show_again(ctx: PageContext) -> Response:
 
 
 @router.post("")
-@answers_form(_show_again, lambda batch: f"/signing/{batch.id}")
+@form_route(_show_again, lambda batch: f"/signing/{batch.id}")
 async def begin_signing(ctx: Proved, form: Form) -> SigningBatch:
     """Start a signing batch and redirect to its progress. A wrong PIN starts nothing."""
     act, here = form.one_of("act", BatchAct), form.text("here")
     read_ids = [here] if form.text("which") == "this" else form.text("decision_id").split()
     decision_ids = [*read_ids, *form.text("unread").split()]
     if not decision_ids:
-        raise FormFault("nothing_ticked")
-    secret = secret_of(form)
+        raise FormError("nothing_ticked")
+    secret = read_key_secret(form)
     if here in read_ids and form.text("words"):
         await run_in_threadpool(_note_read, ctx, form, here)
     holder = await run_in_threadpool(_holder, ctx, act, read_ids)
@@ -210,35 +210,35 @@ async def begin_signing(ctx: Proved, form: Form) -> SigningBatch:
 def _note_read(ctx: PageContext, form: Form, decision_id: str) -> None:
     """Record that the user has read the displayed file, if the decision still awaits them.
 
-    Raises FormFault if the decision has changed since.
+    Raises FormError if the decision has changed since.
     """
     if not _waits(ctx, decision_id):
         return
     found = ctx.find_decision(decision_id)
     (decision,) = with_expected_prizes(ctx.container.papers, [found], ctx.now)
-    if form.needed("words") != sum_of_words(decision):
-        raise FormFault("changed_since_read", names=ctx.decision_name(decision))
+    if form.needed("words") != hash_decision_content(decision):
+        raise FormError("changed_since_read", names=ctx.decision_name(decision))
     ctx.container.database.read_papers.note(ctx.actor.account_id, decision, form.needed("sha256"))
 
 
 def _holder(ctx: PageContext, act: BatchAct, read_ids: list[str]) -> str:
     """Return the holder of the key to sign with: the user, or the province's seal.
 
-    Raises FormFault if a paper has changed since it was read.
+    Raises FormError if a paper has changed since it was read.
     """
     pending = {one.decision.id: one for one in _list_papers(ctx, act)}
     changed = [
         pending[one].decision for one in read_ids if one in pending and not pending[one].is_read
     ]
     if changed:
-        raise FormFault("changed_since_read", names="; ".join(map(ctx.decision_name, changed)))
+        raise FormError("changed_since_read", names="; ".join(map(ctx.decision_name, changed)))
     if act is BatchAct.ISSUE and pending:
-        return seal_of(next(iter(pending.values())).decision.province_id)
+        return seal_holder_id(next(iter(pending.values())).decision.province_id)
     return ctx.actor.account_id
 
 
 @router.post("/papers/{decision_id}/reading")
-@answers_form(show_signing_desk, "/signing?act={act}")
+@form_route(show_signing_desk, "/signing?act={act}")
 def note_paper_read(decision_id: str, ctx: Proved, form: Form, act: str = "") -> None:
     """Mark the paper as read, and go to the next unread one."""
     _note_read(ctx, form, decision_id)
@@ -253,7 +253,7 @@ def _waits(ctx: PageContext, decision_id: str) -> bool:
 
 
 @router.post("/papers/{decision_id}/leaving")
-@answers_form(_show_to_sign, "/signing?decision_id={decision_id}")
+@form_route(_show_to_sign, "/signing?decision_id={decision_id}")
 def leave_for_later(decision_id: str, ctx: Proved, form: Form) -> None:
     """Leave the paper for later, or take it up again."""
     check_visible(_waits(ctx, decision_id), "decision", decision_id)
@@ -262,7 +262,7 @@ def leave_for_later(decision_id: str, ctx: Proved, form: Form) -> None:
 
 
 @router.post("/papers/{decision_id}/acts/send_back")
-@answers_form(_show_to_sign, "/signing")
+@form_route(_show_to_sign, "/signing")
 async def send_paper_back(decision_id: str, ctx: Proved, form: Form) -> AnyReceipt:
     """Return the displayed paper to its drafter, and go to the next one."""
     return await ctx.container.acts.do(decision_id, form.key, read_act(form, SendBack, ctx.actor))
@@ -291,7 +291,7 @@ def _readable(ctx: PageContext, ids: Iterable[str]) -> dict[str, Decision]:
 
 
 @router.post("/{batch_id}/stop")
-@answers_form(show_batch, "/signing/{batch_id}")
+@form_route(show_batch, "/signing/{batch_id}")
 def stop_signing(batch_id: str, ctx: Proved, form: Form) -> None:
     """Stop the batch from starting on any further paper."""
     own_batch(ctx.container.database.signing_batches, ctx.actor, batch_id)

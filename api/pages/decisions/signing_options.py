@@ -4,7 +4,7 @@ from dataclasses import dataclass, replace
 from urllib.parse import quote
 
 from api.pages.base.context import PageContext
-from suyton.domain.decision.certificates import seal_of
+from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.decision import Decision, DecisionAct, DecisionStage
 from suyton.domain.decision.signing_mode import SigningWays
 
@@ -39,7 +39,7 @@ def find_signing_options(ctx: PageContext, decision: Decision) -> SigningOptions
     """Look up the province's signing mode, and the key and certificate needed next."""
     ways = ctx.container.database.laid_drafts.ways_of(decision, ctx.now)
     if decision.stage is not DecisionStage.IN_SIGNING:
-        has_key = ctx.container.has_key(seal_of(decision.province_id))
+        has_key = ctx.container.has_key(seal_holder_id(decision.province_id))
         ways = replace(ways, digital=True, on_paper=False)
         return SigningOptions(ways, has_key, ways.seal_has_certificate, print_url="")
     if (

@@ -4,8 +4,8 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, Proved
-from api.pages.base.form_handling import answers_form
-from api.pages.base.forms import AnyReceipt, Form, secret_of
+from api.pages.base.form_handling import form_route
+from api.pages.base.forms import AnyReceipt, Form, read_key_secret
 from api.services.papers.sources import PDF, as_file
 from api.services.visibility import own_certificate, own_certificates
 from api.web.middleware.body_limit import takes_files
@@ -35,11 +35,11 @@ def _own(ctx: PageContext, fingerprint: str) -> BoundCertificate:
 
 @router.post("/{fingerprint}")
 @takes_files
-@answers_form(show_own_certificates, "/signing/test")
+@form_route(show_own_certificates, "/signing/test")
 async def try_certificate(fingerprint: str, ctx: Proved, form: Form) -> AnyReceipt:
     """Test a certificate: sign the test page with a PIN, or check an uploaded signed copy."""
     acts, own = ctx.container.acts.signing, await run_in_threadpool(_own, ctx, fingerprint)
     if form.file("signed") or "secret" not in form.fields:
-        signed = await form.needed_file("signed").read()
-        return await acts.tried_outside(ctx.actor, form.key, own, signed)
-    return await acts.try_signing(ctx.actor, form.key, own, secret_of(form))
+        signed = await form.required_file("signed").read()
+        return await acts.verify_test_page(ctx.actor, form.key, own, signed)
+    return await acts.try_signing(ctx.actor, form.key, own, read_key_secret(form))

@@ -8,7 +8,13 @@ from markupsafe import Markup, escape
 from starlette.responses import Response
 
 from api.pages.base.context import AnyContext, PageContext
-from api.web.api_reference import GROUPS, DescribedOperation, group_of, operations, place_of
+from api.web.api_reference import (
+    GROUPS,
+    DescribedOperation,
+    group_of,
+    operations,
+    position_in_group,
+)
 from api.web.routing import page_router
 
 router = page_router("/api/v1/docs")
@@ -42,7 +48,7 @@ def of_group(group: str, ctx: AnyContext) -> Response:
         "manual/group.html",
         group=group,
         groups=tuple(GROUPS),
-        operations=sorted(operations(ctx.request.app.openapi(), group), key=place_of),
+        operations=sorted(operations(ctx.request.app.openapi(), group), key=position_in_group),
         titled=lambda one: _title_operation(ctx, one),
         marked=mark_code,
     )

@@ -9,25 +9,25 @@ from functools import partial
 from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
-from api.pages.admin.provinces import beginning, set_up
+from api.pages.admin.provinces import render_province_creation, set_up
 from api.pages.base.act_forms import list_agencies
-from api.pages.base.bulk_acts import many_address
-from api.pages.base.candidates import CandidateProfile, known_of
+from api.pages.base.bulk_acts import bulk_act_url
+from api.pages.base.candidates import CandidateProfile, build_candidate_profiles
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.exports import FileKind, as_file
-from api.pages.base.forms import count_of
+from api.pages.base.exports import FileKind, export_rows
+from api.pages.base.forms import parse_count
 from api.pages.base.grouping import group_by
-from api.pages.base.nomination_filter import STATIONS, STATIONS_HERE, order_of
+from api.pages.base.nomination_filter import STATIONS, STATIONS_HERE, parse_sort_order
 from api.pages.decisions.signing_options import find_signing_options, print_url
-from api.pages.nominations.nomination_list import ROWS, acts_for
+from api.pages.nominations.nomination_list import ROWS, list_bulk_acts
 from api.pages.rounds.rounds import may_propose, own_units, rulebook_of
 from api.pages.sittings import convening
 from api.services.papers.of_decisions import with_expected_prizes
-from api.services.queries.explanations import judged_now
+from api.services.queries.explanations import judge_for_reader
 from api.services.visibility import check_visible, may_read, may_read_nomination
 from api.web.routing import page_router
 from suyton.adapters.persistence.nomination_queries import (
-    CaseLine,
+    CaseListRow,
     CaseOrder,
     NominationFilter,
     StageCount,
@@ -36,7 +36,7 @@ from suyton.adapters.persistence.nomination_queries import (
 from suyton.adapters.persistence.register_queries import DecisionFilter, DecisionLine
 from suyton.adapters.persistence.todos import Todo, TodoSort
 from suyton.adapters.spreadsheets.sheet_writing import Value
-from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import BLOC_ROLES, Role, bloc_of, bloc_year_scope
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import (
@@ -63,8 +63,8 @@ def todos(ctx: PageContext) -> tuple[Todo, ...]:
 def show_home(ctx: SignedIn) -> Response:
     """Show the home page of the user's first role, with the tasks of all their roles."""
     if not ctx.appointments:
-        return _without_office(ctx)
-    return _HOMES.get(ctx.appointments[0].role, _of_unit)(ctx)
+        return _render_home_without_office(ctx)
+    return _HOMES.get(ctx.appointments[0].role, _render_unit_home)(ctx)
 
 
 # --- the standing body: a queue ------------------------------------------------------------------
@@ -78,20 +78,20 @@ class TodoGroup:
     todos: tuple[Todo, ...]
 
 
-def _of_office(ctx: PageContext) -> Response:
+def _render_office_home(ctx: PageContext) -> Response:
     params, records = ctx.asked, ctx.container.records
-    sorts, task_filter = records.todo_sorts(ctx.actor, ctx.now), _sort(params)
-    first = count_of(params.get("from", "")) or 0
+    sorts, task_filter = records.todo_sorts(ctx.actor, ctx.now), _read_queue_filter(params)
+    first = parse_count(params.get("from", "")) or 0
     tasks, urgent = _queue(ctx, first, ROWS), _queue(ctx, 0, 1) if first else ()
     left = sum(n for one, n in sorts.items() if one.has(task_filter)) - first - len(tasks)
-    stages = _stages(ctx)
+    stages = _count_stations(ctx)
     return ctx.page(
         "home/office.html",
         every=sorts.total(),
         late=sum(n for one, n in sorts.items() if one.is_late),
         chips=list(_chips(params, sorts)),
-        awards=_alike(sorts, "award_id"),
-        acts_waiting=_alike(sorts, "act"),
+        awards=_count_tasks_by(sorts, "award_id"),
+        acts_waiting=_count_tasks_by(sorts, "act"),
         groups=list(_group_tasks(ctx, tasks)),
         further=ctx.address_with(**{"from": first + ROWS}) if left > 0 else "",
         left=left,
@@ -99,11 +99,11 @@ def _of_office(ctx: PageContext) -> Response:
         stages=stages,
         may_convene=any(one.name == "to_council" and one.cases for one in stages)
         and bool(convening(ctx)),
-        order=order_of(params, CaseOrder.DUE),
+        order=parse_sort_order(params, CaseOrder.DUE),
         ticked=params.getlist("nomination_id"),
-        acts=acts_for(ctx),
+        acts=list_bulk_acts(ctx),
         letters=_list_letters(ctx, tasks),
-        peek=_peek(ctx, tasks),
+        peek=_build_case_preview(ctx, tasks),
     )
 
 
@@ -114,7 +114,7 @@ def _list_letters(ctx: PageContext, tasks: Sequence[Todo]) -> Mapping[str, tuple
         for agency in one.agencies if one.case else ():
             case_ids.setdefault(agency, []).append(one.task.subject.removeprefix("nomination:"))
     with_accounts = {agency for agency, _ in list_agencies(ctx)} if case_ids else set()
-    answer = partial(many_address, "answer_consultation", ctx.address)
+    answer = partial(bulk_act_url, "answer_consultation", ctx.address)
     return {
         agency: (len(ids), answer(ids, agency_id=agency))
         for agency, ids in case_ids.items()
@@ -130,7 +130,7 @@ _ONLY = {
 """The queue's filters other than award and act."""
 
 
-def _sort(given: QueryParams) -> TodoSort:
+def _read_queue_filter(given: QueryParams) -> TodoSort:
     """Parse the queue's filter from the query parameters."""
     only = _ONLY.get(given.get("only", ""), TodoSort())
     return replace(only, act=given.get("act", ""), award_id=given.get("award_id", ""))
@@ -139,11 +139,11 @@ def _sort(given: QueryParams) -> TodoSort:
 def _queue(ctx: PageContext, first: int = 0, most: int | None = None) -> tuple[Todo, ...]:
     """Return a slice of the task queue, filtered and sorted by the query parameters."""
     given = ctx.asked
-    order = order_of(given, CaseOrder.DUE)
+    order = parse_sort_order(given, CaseOrder.DUE)
     return ctx.container.records.todos(
         ctx.actor,
         ctx.now,
-        _sort(given),
+        _read_queue_filter(given),
         order.by,
         turned=order.turned,
         start=first,
@@ -159,7 +159,7 @@ def _chips(given: QueryParams, sorts: Counter[TodoSort]) -> Iterator[tuple[str, 
             yield name, count
 
 
-def _alike(sorts: Counter[TodoSort], field: str) -> Counter[str]:
+def _count_tasks_by(sorts: Counter[TodoSort], field: str) -> Counter[str]:
     """Count the tasks by `field`, which is `award_id` or `act`."""
     found: Counter[str] = Counter()
     for one, count in sorts.items():
@@ -170,7 +170,7 @@ def _alike(sorts: Counter[TodoSort], field: str) -> Counter[str]:
 
 def _group_tasks(ctx: PageContext, tasks: Sequence[Todo]) -> Iterator[TodoGroup]:
     """Group tasks by urgency, or yield one group if the list is not sorted by due date."""
-    if order_of(ctx.asked, CaseOrder.DUE).code != CaseOrder.DUE:
+    if parse_sort_order(ctx.asked, CaseOrder.DUE).code != CaseOrder.DUE:
         yield TodoGroup("", tuple(tasks))
         return
     week = ctx.now.astimezone(HANOI) + timedelta(days=7 - ctx.today.weekday())
@@ -198,7 +198,7 @@ class StationCount:
     address: str
 
 
-def _stages(ctx: PageContext) -> list[StationCount]:
+def _count_stations(ctx: PageContext) -> list[StationCount]:
     """Count all open cases by station, and one year's forwarded and awarded cases.
 
     That year is the first working year with cases, or else the latest year with any.
@@ -246,7 +246,7 @@ class CasePreview:
     """How many conditions are met, not met and unclear."""
 
 
-def _peek(ctx: PageContext, tasks: Sequence[Todo]) -> CasePreview | None:
+def _build_case_preview(ctx: PageContext, tasks: Sequence[Todo]) -> CasePreview | None:
     """Build the preview of the case in the query parameter `case`, or of the first task."""
     named = ctx.asked.get("case", "")
     found = next((one for one in tasks if one.task.subject == named), None)
@@ -259,18 +259,18 @@ def _peek(ctx: PageContext, tasks: Sequence[Todo]) -> CasePreview | None:
         return CasePreview(todo, because)
     case = ctx.container.records.nomination(todo.case.id)
     check_visible(may_read_nomination(ctx.visibility, case), "nomination", case.id)
-    profile = known_of(ctx.container.records, (case,))[case.id]
-    return CasePreview(todo, because, case, profile, _answers(ctx, case))
+    profile = build_candidate_profiles(ctx.container.records, (case,))[case.id]
+    return CasePreview(todo, because, case, profile, _count_conditions(ctx, case))
 
 
-def _answers(ctx: PageContext, case: Nomination) -> Mapping[Answer, int] | None:
+def _count_conditions(ctx: PageContext, case: Nomination) -> Mapping[Answer, int] | None:
     """Count an open case's conditions by answer; None if the user may not read the record."""
     if case.is_closed or not may_read(ctx.visibility, case.unit_id):
         return None
     rulebook = rulebook_of(ctx, case)
     if rulebook is None:
         return None
-    judged = judged_now(
+    judged = judge_for_reader(
         ctx.container.database.subject_records, case, rulebook, ctx.now, ctx.visibility
     )
     verdict = judged.verdict
@@ -286,7 +286,7 @@ COLUMNS = ("about", "award", "what", "since", "until")
 def export_tasks(kind: FileKind, ctx: SignedIn) -> Response:
     """Export the filtered task queue as a file."""
     rows = (_row(ctx, one) for one in _queue(ctx))
-    return as_file(ctx, kind, f"viec-can-lam-{ctx.today:%Y-%m-%d}", COLUMNS, rows)
+    return export_rows(ctx, kind, f"viec-can-lam-{ctx.today:%Y-%m-%d}", COLUMNS, rows)
 
 
 def _row(ctx: PageContext, one: Todo) -> tuple[Value, ...]:
@@ -307,7 +307,7 @@ ALIKE = 3
 """Up to this many similar cases are listed by name; more are collapsed into one row."""
 
 
-def _of_unit(ctx: PageContext) -> Response:
+def _render_unit_home(ctx: PageContext) -> Response:
     """Render a unit's home: tasks, open cases, rounds open for proposals, and awards won."""
     units = ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)
     records = ctx.container.records
@@ -319,7 +319,7 @@ def _of_unit(ctx: PageContext) -> Response:
     cases = records.lines(under_way, limit=MOST_READ).items if units else ()
     led = [(one, _next_step(ctx, one)) for one in rounds if _leads(ctx, one)]
     waiting = [one for one in todos(ctx) if one.task not in {task for _, task in led}]
-    alike = _alike_cases(cases)
+    alike = _collapse_similar_cases(cases)
     pieces = group_by(waiting, lambda one: one.task.piece)
     return ctx.page(
         "home/unit.html",
@@ -338,7 +338,7 @@ def _of_unit(ctx: PageContext) -> Response:
     )
 
 
-def _alike_cases(cases: Sequence[CaseLine]) -> list[tuple[CaseLine, int]]:
+def _collapse_similar_cases(cases: Sequence[CaseListRow]) -> list[tuple[CaseListRow, int]]:
     """Return (case, count) rows, collapsing many cases of one award and stage into one row."""
     found = group_by(
         urgent_first(cases), lambda one: (one.award_id, one.stage, one.subject_kind, one.is_urgent)
@@ -353,7 +353,7 @@ def _alike_cases(cases: Sequence[CaseLine]) -> list[tuple[CaseLine, int]]:
 def _rounds(ctx: PageContext) -> list[BlocRound]:
     """List the open rounds of the blocs that the user belongs to or leads, latest year first."""
     found = ctx.container.records.rounds_under_way(ctx.visibility.round_ids)
-    return sorted(found, key=lambda one: (-one.year, place_in_alphabet(one.bloc_name)))
+    return sorted(found, key=lambda one: (-one.year, vietnamese_sort_key(one.bloc_name)))
 
 
 def _list_unopened(ctx: PageContext) -> list[tuple[str, int]]:
@@ -387,7 +387,7 @@ def _may_propose(ctx: PageContext, round_: BlocRound) -> bool:
 # --- signers, clerks, council members, auditors and administrators --------------------------------
 
 
-def _of_papers(ctx: PageContext) -> Response:
+def _render_signing_home(ctx: PageContext) -> Response:
     """Render the home of signers and clerks: papers to sign or seal, with their totals."""
     every = todos(ctx)
     ids = [one.task.subject.removeprefix("decision:") for one in every if _is_paper(one)]
@@ -433,7 +433,7 @@ def _list_printable(ctx: PageContext, tasked: Container[str]) -> list[DecisionLi
     ]
 
 
-def _of_council(ctx: PageContext) -> Response:
+def _render_council_home(ctx: PageContext) -> Response:
     """Render a council member's home: open votes and upcoming sittings."""
     sittings = ctx.container.records.sittings_under_way(ctx.visibility)
     return ctx.page(
@@ -446,7 +446,7 @@ def _of_council(ctx: PageContext) -> Response:
     )
 
 
-def _of_auditor(ctx: PageContext) -> Response:
+def _render_auditor_home(ctx: PageContext) -> Response:
     """Render an auditor's home, with links to common audit log searches."""
     links = [(f"/history?act={deed}", icon, ctx.term("question", deed)) for deed, icon in QUESTIONS]
     return ctx.page("home/auditor.html", todos=todos(ctx), questions=links)
@@ -462,19 +462,19 @@ QUESTIONS = (
 """The searches that inspectors use most: a key of `history.DEEDS` and an icon."""
 
 
-def _without_office(ctx: PageContext) -> Response:
+def _render_home_without_office(ctx: PageContext) -> Response:
     """Render the setup page if no province exists yet, or else tell the user whom to ask."""
-    return ctx.page("home/nobody.html") if ctx.names.provinces else beginning(ctx)
+    return ctx.page("home/nobody.html") if ctx.names.provinces else render_province_creation(ctx)
 
 
 _HOMES: Mapping[Role, Callable[[PageContext], Response]] = {
-    Role.STANDING_OFFICER: _of_office,
-    Role.COUNCIL_SECRETARY: _of_office,
-    Role.CHAIRMAN: _of_papers,
-    Role.VICE_CHAIRMAN: _of_papers,
-    Role.RECORDS_CLERK: _of_papers,
-    Role.COUNCIL_MEMBER: _of_council,
-    Role.AUDITOR: _of_auditor,
+    Role.STANDING_OFFICER: _render_office_home,
+    Role.COUNCIL_SECRETARY: _render_office_home,
+    Role.CHAIRMAN: _render_signing_home,
+    Role.VICE_CHAIRMAN: _render_signing_home,
+    Role.RECORDS_CLERK: _render_signing_home,
+    Role.COUNCIL_MEMBER: _render_council_home,
+    Role.AUDITOR: _render_auditor_home,
     Role.ADMINISTRATOR: set_up,
 }
-"""The home page by role; all other roles get `_of_unit`."""
+"""The home page by role; all other roles get `_render_unit_home`."""

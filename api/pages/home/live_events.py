@@ -7,9 +7,9 @@ from fastapi import Depends, Query
 from fastapi.sse import EventSourceResponse, ServerSentEvent
 from starlette.concurrency import run_in_threadpool
 
-from api.pages.base.concurrent_changes import news_of
+from api.pages.base.concurrent_changes import find_last_stage_change
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.forms import count_of
+from api.pages.base.forms import parse_count
 from api.services.visibility import check_visible, may_read_case
 from api.web.routing import page_router
 from suyton.domain.authority import Role
@@ -35,7 +35,7 @@ def follow_cases(
         noun, _, subject = chain.partition(":")
         check_visible(may_read_case(ctx.container.database, ctx.visibility, chain), noun, subject)
     current = ctx.container.database.watching.lengths(requested)
-    given = {chain: count_of(length) for chain, length in requested.items()}
+    given = {chain: parse_count(length) for chain, length in requested.items()}
     return {chain: current.get(chain, 0) if one is None else one for chain, one in given.items()}
 
 
@@ -49,19 +49,19 @@ async def stream_changes(
     """
     async for update in ctx.container.changes.heard(ctx.actor, lengths):
         for chain, (before, length) in update.grown.items():
-            news = await run_in_threadpool(_news, ctx, chain, before)
+            news = await run_in_threadpool(_describe_case_change, ctx, chain, before)
             yield ServerSentEvent(event="case", data={"case": chain, "length": length, **news})
         if update.work:
             yield ServerSentEvent(event="work", data={"count": len(update.work)})
 
 
-def _news(ctx: PageContext, chain: str, length: int) -> Mapping[str, str | bool]:
+def _describe_case_change(ctx: PageContext, chain: str, length: int) -> Mapping[str, str | bool]:
     """Describe a case's last stage change after `length` entries, and whether a person made it.
 
     The message is empty if the stage has not changed.
     """
     entries = ctx.container.database.watching.since(chain, length)
-    entry = news_of(entries)
+    entry = find_last_stage_change(entries)
     if entry is None:
         return {"said": ""}
     message = ctx.say("page.live.changed", **ctx.entry_facts(entry))

@@ -3,14 +3,14 @@
 from starlette.responses import Response
 
 from api.pages.base.context import SignedIn
-from api.pages.base.form_handling import answers_form
-from api.pages.base.forms import LETTERS_OF_A_PLACE, Form, FormFault, local_path
+from api.pages.base.form_handling import form_route
+from api.pages.base.forms import MAX_STORED_URL_CHARS, Form, FormError, local_path
 from api.web.routing import page_router
 from suyton.adapters.persistence.personal import MOST_LINKS
 
 router = page_router()
 
-LETTERS_OF_A_NAME = 80
+MAX_BOOKMARK_NAME_LENGTH = 80
 
 
 @router.get("/links")
@@ -20,22 +20,22 @@ def list_kept_links(ctx: SignedIn) -> Response:
 
 
 @router.post("/links")
-@answers_form(list_kept_links, str)
+@form_route(list_kept_links, str)
 def keep_link(ctx: SignedIn, form: Form) -> str:
     """Bookmark a page of this site under a name, and redirect back to it."""
-    name, address = form.text("name")[:LETTERS_OF_A_NAME], local_path(form.text("address"))
+    name, address = form.text("name")[:MAX_BOOKMARK_NAME_LENGTH], local_path(form.text("address"))
     if not name:
-        raise FormFault("link_unnamed")
-    if len(address) > LETTERS_OF_A_PLACE:
-        raise FormFault("link_too_long")
+        raise FormError("link_unnamed")
+    if len(address) > MAX_STORED_URL_CHARS:
+        raise FormError("link_too_long")
     personal = ctx.container.database.personal
     if not personal.keep(ctx.actor.account_id, name, address):
-        raise FormFault("links_full", most=str(MOST_LINKS))
+        raise FormError("links_full", most=str(MOST_LINKS))
     return address
 
 
 @router.post("/links/{link_id}/drop")
-@answers_form(list_kept_links, "/links")
+@form_route(list_kept_links, "/links")
 def drop_link(link_id: int, ctx: SignedIn, form: Form) -> None:
     """Delete a bookmark."""
     ctx.container.database.personal.drop(ctx.actor.account_id, link_id)

@@ -17,9 +17,9 @@ from api.pages.base.act_forms import (
     takes_papers_of,
 )
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import answers_form
-from api.pages.base.forms import AnyReceipt, Form, year_of
-from api.services.visibility import check_visible, may_read, seen_nomination
+from api.pages.base.form_handling import form_route
+from api.pages.base.forms import AnyReceipt, Form, parse_year
+from api.services.visibility import check_visible, find_visible_nomination, may_read
 from api.web.exemplars import find_exemplar, list_own_exemplars, with_own_uptakes
 from api.web.routing import page_router
 from suyton.adapters.persistence.register_queries import HistoryFilter
@@ -37,8 +37,12 @@ from suyton.domain.exemplar.showing import show_exemplar
 
 router = page_router("/exemplars")
 
-OF_TAKERS = (of_exemplar.ReportUptake, of_exemplar.TakeUpExemplar, of_exemplar.GiveUpExemplar)
-OF_MAKERS = tuple(one for one in of_exemplar.REQUESTS if one not in OF_TAKERS)
+ADOPTER_REQUESTS = (
+    of_exemplar.ReportUptake,
+    of_exemplar.TakeUpExemplar,
+    of_exemplar.GiveUpExemplar,
+)
+AUTHOR_REQUESTS = tuple(one for one in of_exemplar.REQUESTS if one not in ADOPTER_REQUESTS)
 NEW_FILES = 3
 """How many files can be added each time that an exemplar is saved."""
 
@@ -57,9 +61,13 @@ def list_exemplar_work(ctx: SignedIn) -> Response:
     for one in own:
         if one.nomination_id == nomination_id and one.stage is not ExemplarStage.AWARD_LOST:
             return ctx.go_on(f"/exemplars/{one.id}/edit")
-    year = year_of(ctx.asked.get("year", "")) or min(ctx.year, max(years, default=ctx.year))
+    year = parse_year(ctx.asked.get("year", "")) or min(ctx.year, max(years, default=ctx.year))
     may_open = bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now))
-    case = seen_nomination(ctx.records, ctx.visibility, nomination_id) if nomination_id else None
+    case = (
+        find_visible_nomination(ctx.records, ctx.visibility, nomination_id)
+        if nomination_id
+        else None
+    )
     offer = Offer(defaults={"nomination_id": nomination_id}, hidden=["nomination_id"])
     return ctx.page(
         "exemplar/work.html",
@@ -74,7 +82,7 @@ def list_exemplar_work(ctx: SignedIn) -> Response:
 
 
 @router.post("/new/acts/open_exemplar")
-@answers_form(list_exemplar_work)
+@form_route(list_exemplar_work)
 async def open_exemplar(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Create an exemplar from an awarded nomination."""
     request = read_act(form, of_exemplar.OpenExemplar, ctx.actor)
@@ -107,13 +115,13 @@ def edit_exemplar(exemplar_id: str, ctx: SignedIn) -> Response:
         writing=writing,
         papers=papers,
         slots=[*islice((one for one in slots if all(one != it.kind for it in papers)), NEW_FILES)],
-        forms=_offer_to_makers(ctx, model, acts),
+        forms=_build_author_forms(ctx, model, acts),
         awaited={one.act for one in ctx.tasks_near(model.chain) if one.subject == model.chain},
         entries=lines.items[::-1],
     )
 
 
-def _offer_to_makers(
+def _build_author_forms(
     ctx: PageContext, model: Exemplar, acts: tuple[ExemplarAct, ...]
 ) -> list[ActForm]:
     """Build the editor's forms, except the one for the text, which has its own."""
@@ -142,22 +150,24 @@ def _offer_to_makers(
         *([of_exemplar.PublishExemplar] if lacking else []),
     }
     return build_forms(
-        ctx, [one for one in OF_MAKERS if one.act in acts and one not in without], offers
+        ctx, [one for one in AUTHOR_REQUESTS if one.act in acts and one not in without], offers
     )
 
 
 @router.post("/{exemplar_id}/edit/acts/{name}")
-@takes_papers_of(OF_MAKERS)
+@takes_papers_of(AUTHOR_REQUESTS)
 async def do_exemplar_act(exemplar_id: str, name: str, ctx: SignedIn) -> Response:
     """Submit an act from the exemplar's editor."""
     again, ctx.place = partial(edit_exemplar, exemplar_id, ctx), f"/exemplars/{exemplar_id}/edit"
-    return await do_act(ctx, f"exemplar:{exemplar_id}", OF_MAKERS, name, again, then=ctx.place)
+    return await do_act(
+        ctx, f"exemplar:{exemplar_id}", AUTHOR_REQUESTS, name, again, then=ctx.place
+    )
 
 
 # --- adopting -------------------------------------------------------------------------------------
 
 
-def list_takers(ctx: PageContext, model: Exemplar) -> list[str]:
+def list_adopting_units(ctx: PageContext, model: Exemplar) -> list[str]:
     """List the units for which the user may adopt the exemplar."""
     own = dict.fromkeys(ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now))
     return [one for one in own if one != model.unit_id and ctx.names.is_active(one)]
@@ -167,7 +177,7 @@ def list_takers(ctx: PageContext, model: Exemplar) -> list[str]:
 def show_uptake(exemplar_id: str, ctx: SignedIn) -> Response:
     """Show the page on which a unit adopts an exemplar and later reports the result."""
     model = find_exemplar(ctx.container, exemplar_id)
-    takers = list_takers(ctx, model)
+    takers = list_adopting_units(ctx, model)
     if not takers:
         return ctx.go_on(f"/exemplars/{exemplar_id}")
     named = ctx.given("unit_id")
@@ -184,12 +194,12 @@ def show_uptake(exemplar_id: str, ctx: SignedIn) -> Response:
         takers=takers,
         uptake=uptake,
         schedule=schedule,
-        forms=_offer_to_taker(ctx, model, unit_id),
+        forms=_build_adopter_forms(ctx, model, unit_id),
         applied=[one for one in every if unit_id in one.uptakes],
     )
 
 
-def _offer_to_taker(ctx: PageContext, model: Exemplar, unit_id: str) -> list[ActForm]:
+def _build_adopter_forms(ctx: PageContext, model: Exemplar, unit_id: str) -> list[ActForm]:
     """Build the adopting unit's forms, its next step first."""
     offer, uptake = partial(Offer, hidden=["unit_id"]), model.uptakes.get(unit_id)
     if uptake is None:
@@ -200,17 +210,19 @@ def _offer_to_taker(ctx: PageContext, model: Exemplar, unit_id: str) -> list[Act
     figures = {name: ctx.number(getattr(uptake, name)) for name in ("before", "aim", "reached")}
     defaults = {"unit_id": unit_id, "until": uptake.until, **figures}
     proof = FileField("uptake_proof", needed=True, have=uptake.proof.name if uptake.proof else "")
-    offers: Offers = dict.fromkeys(OF_TAKERS, offer(defaults=defaults))
+    offers: Offers = dict.fromkeys(ADOPTER_REQUESTS, offer(defaults=defaults))
     return build_forms(
         ctx,
-        OF_TAKERS,
+        ADOPTER_REQUESTS,
         {**offers, of_exemplar.ReportUptake: offer(defaults=defaults, papers=[proof])},
     )
 
 
 @router.post("/{exemplar_id}/uptake/acts/{name}")
-@takes_papers_of(OF_TAKERS)
+@takes_papers_of(ADOPTER_REQUESTS)
 async def do_uptake_act(exemplar_id: str, name: str, ctx: SignedIn) -> Response:
     """Submit an act of an adopting unit."""
     again, ctx.place = partial(show_uptake, exemplar_id, ctx), f"/exemplars/{exemplar_id}/uptake"
-    return await do_act(ctx, f"exemplar:{exemplar_id}", OF_TAKERS, name, again, then=ctx.place)
+    return await do_act(
+        ctx, f"exemplar:{exemplar_id}", ADOPTER_REQUESTS, name, again, then=ctx.place
+    )

@@ -6,10 +6,10 @@ from dataclasses import replace
 from starlette.responses import Response
 
 from api.pages.base.context import AnyContext, PageContext, SignedIn
-from api.pages.base.exports import FileKind, as_file
-from api.pages.base.formatting import in_alphabet
-from api.pages.base.forms import year_of
-from api.pages.movements.exemplar_work import list_takers
+from api.pages.base.exports import FileKind, export_rows
+from api.pages.base.formatting import sort_options_by_name
+from api.pages.base.forms import parse_year
+from api.pages.movements.exemplar_work import list_adopting_units
 from api.services.visibility import may_read
 from api.web.auth.identity import address_of
 from api.web.exemplars import find_exemplar, list_shown_exemplars, send_method_file
@@ -21,10 +21,10 @@ router = page_router("/exemplars")
 
 def _read_filter(ctx: PageContext) -> ExemplarFilter:
     params = {name: ctx.asked.get(name, "") for name in ("sector", "unit_id", "province_id", "q")}
-    return ExemplarFilter(year=year_of(ctx.asked.get("year", "")), **params)
+    return ExemplarFilter(year=parse_year(ctx.asked.get("year", "")), **params)
 
 
-def _count_visit(ctx: PageContext) -> None:
+def _rate_limit_anonymous(ctx: PageContext) -> None:
     if not ctx.is_signed_in:
         ctx.container.public_limits.questions.take(address_of(ctx.request))
 
@@ -32,7 +32,7 @@ def _count_visit(ctx: PageContext) -> None:
 @router.get("")
 def list_exemplars(ctx: AnyContext) -> Response:
     """List published exemplars, filtered by sector, year, unit and search text."""
-    _count_visit(ctx)
+    _rate_limit_anonymous(ctx)
     every, filters = list_shown_exemplars(ctx.container), _read_filter(ctx)
     return ctx.page(
         "exemplar/list.html",
@@ -40,7 +40,7 @@ def list_exemplars(ctx: AnyContext) -> Response:
         models=filters.choose(every),
         sectors=Counter(one.sector for one in replace(filters, sector="").choose(every)),
         years=sorted({one.award.year for one in every}, reverse=True),
-        units=in_alphabet({(one.unit_id, one.unit_name) for one in every}),
+        units=sort_options_by_name({(one.unit_id, one.unit_name) for one in every}),
     )
 
 
@@ -58,13 +58,13 @@ def export_exemplars(kind: FileKind, ctx: SignedIn) -> Response:
         )
         for one in _read_filter(ctx).choose(list_shown_exemplars(ctx.container))
     )
-    return as_file(ctx, kind, "dien-hinh", COLUMNS, rows)
+    return export_rows(ctx, kind, "dien-hinh", COLUMNS, rows)
 
 
 @router.get("/{exemplar_id}")
 def show_exemplar_page(exemplar_id: str, ctx: AnyContext) -> Response:
     """Show an exemplar; its unit and the central offices can preview it before publication."""
-    _count_visit(ctx)
+    _rate_limit_anonymous(ctx)
     model = find_exemplar(ctx.container, exemplar_id, ctx.visibility)
     ctx.seen = 0  # public readers do not follow changes to the exemplar
     return ctx.page(
@@ -72,7 +72,7 @@ def show_exemplar_page(exemplar_id: str, ctx: AnyContext) -> Response:
         model=show_exemplar(model, ctx.names.unit),
         stage=model.stage,
         is_own=may_read(ctx.visibility, model.unit_id),
-        may_take_up=model.is_public and (not ctx.is_signed_in or list_takers(ctx, model)),
+        may_take_up=model.is_public and (not ctx.is_signed_in or list_adopting_units(ctx, model)),
     )
 
 

@@ -14,17 +14,17 @@ from api.pages.base.act_forms import (
     build_form,
     build_forms,
     do_act,
-    in_the_name_of,
+    offer_unit_choice,
     read_act,
     takes_papers_of,
 )
 from api.pages.base.context import AnyDay, PageContext, SignedIn
-from api.pages.base.form_handling import answers_form, store_files
+from api.pages.base.form_handling import form_route, store_files
 from api.pages.base.forms import AnyReceipt, Form
-from api.pages.base.nomination_filter import cell_of
-from api.pages.nominations.nomination_list import figure_of
+from api.pages.base.nomination_filter import parse_table_cell
+from api.pages.nominations.nomination_list import label_table_cell
 from api.pages.reports.yearly_tables import launched_in
-from api.pages.rounds.aims import aims_of, registering
+from api.pages.rounds.aims import list_unit_aims, registering
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from suyton.adapters.persistence.nomination_queries import NominationFilter
@@ -37,7 +37,7 @@ from suyton.domain.movement.movement import (
     LaunchMovement,
     Movement,
     ReportMovement,
-    given_in,
+    list_movement_awards,
 )
 from suyton.domain.rules.terms import CommendationKind
 from suyton.domain.yearly_table import sort_of
@@ -50,10 +50,10 @@ def list_movements(ctx: AnyDay) -> Response:
     """List movements, latest end first, or only those counted in a cell of a yearly table."""
     launches = ctx.acting_person.scopes(Role.STANDING_OFFICER, ctx.now)
     plan = Offer(papers=[FileField("year_plan")])
-    cell = cell_of(ctx.asked.get("counted", ""), of_movements=True)
+    cell = parse_table_cell(ctx.asked.get("counted", ""), of_movements=True)
     return ctx.page(
         "movement/list.html",
-        figure=figure_of(ctx, cell),
+        figure=label_table_cell(ctx, cell),
         movements=[one for one in launched_in(ctx, cell.year) if cell.counts(sort_of(one))]
         if cell
         else ctx.container.database.movements.every(ctx.on),
@@ -63,7 +63,7 @@ def list_movements(ctx: AnyDay) -> Response:
 
 @router.post("/acts/launch_movement")
 @takes_files
-@answers_form(list_movements)
+@form_route(list_movements)
 async def launch_movement(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Record a movement that the Chairman launches."""
     request = read_act(form, LaunchMovement, ctx.actor, await store_files(ctx, form))
@@ -81,11 +81,13 @@ def show_movement(movement_id: str, ctx: AnyDay) -> Response:
         on=ctx.on,
     )
     cases = read_all(partial(ctx.container.records.lines, filters))
-    awards = given_in(ctx.rules.for_case(CommendationKind.MOVEMENT, ctx.year, ctx.today))
+    awards = list_movement_awards(
+        ctx.rules.for_case(CommendationKind.MOVEMENT, ctx.year, ctx.today)
+    )
     return ctx.page(
         "movement/page.html",
         movement=movement,
-        aims=aims_of(movement.registrations, cases),
+        aims=list_unit_aims(movement.registrations, cases),
         forms=_forms(ctx, movement, awards),
         awards=awards,
         may_review=ctx.acting_person.holds(
@@ -102,7 +104,7 @@ def _forms(ctx: PageContext, movement: Movement, awards: Iterable[str]) -> list[
     joined = ctx.names.to_choose(one for one in units if one in movement.registrations)
     offers: Offers = {
         JoinMovement: registering(ctx, units, awards, movement.registrations),
-        ReportMovement: in_the_name_of(joined, "unit_id"),
+        ReportMovement: offer_unit_choice(joined, "unit_id"),
     }
     return build_forms(ctx, [one for one in REQUESTS if one.act in acts], offers)
 

@@ -7,11 +7,17 @@ from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.exports import FileKind, as_file, cut_short
-from api.pages.base.nomination_filter import STATIONS, SortOrder, TableFigure, cell_of, order_of
+from api.pages.base.exports import FileKind, export_rows, truncate_export
+from api.pages.base.nomination_filter import (
+    STATIONS,
+    SortOrder,
+    TableFigure,
+    parse_sort_order,
+    parse_table_cell,
+)
 from api.web.routing import page_router
 from suyton.adapters.persistence.nomination_queries import (
-    CaseLine,
+    CaseListRow,
     CaseOrder,
     Facet,
     NominationFilter,
@@ -33,7 +39,7 @@ router = page_router()
 def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
     """List the nominations that the user may read, filtered by the query parameters."""
     params, records = ctx.asked, ctx.container.records
-    filters, order = ctx.cases(params), order_of(params, CaseOrder.NEWEST)
+    filters, order = ctx.cases(params), parse_sort_order(params, CaseOrder.NEWEST)
     ctx.on = filters.on
     awards = records.facets(filters, Facet.AWARD)
     return ctx.page(
@@ -47,7 +53,7 @@ def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
         stages=[one for one in NominationStage if one is not NominationStage.NEW],
         order=order,
         ticked=params.getlist("nomination_id"),
-        acts=() if ctx.on else acts_for(ctx),
+        acts=() if ctx.on else list_bulk_acts(ctx),
     )
 
 
@@ -56,7 +62,7 @@ AWARDS_SHOWN = 5
 
 def _read_page(
     ctx: PageContext, asked: NominationFilter, order: SortOrder, cursor: str, rows: int
-) -> Page[CaseLine]:
+) -> Page[CaseListRow]:
     """Read one page; unless an order or kind is requested, open sudden cases come first."""
     page = ctx.container.records.lines(asked, order.by, cursor, rows, turned=order.turned)
     if ctx.asked.get("order") or asked.kind:
@@ -80,7 +86,7 @@ def _list_filters(ctx: PageContext, params: QueryParams) -> Iterator[tuple[str, 
         "kind": lambda code: ctx.term("kind", code),
         "subject_kind": lambda code: ctx.term("subject_kind", code),
         "occupation": lambda code: ctx.term("occupation", code),
-        "counted": lambda code: figure_of(ctx, cell_of(code)),
+        "counted": lambda code: label_table_cell(ctx, parse_table_cell(code)),
         "due": lambda month: ctx.say("page.list.due", month=month.removeprefix("-")),
     }
     yield from (
@@ -90,7 +96,7 @@ def _list_filters(ctx: PageContext, params: QueryParams) -> Iterator[tuple[str, 
     )
 
 
-def figure_of(ctx: PageContext, cell: TableFigure | None) -> str:
+def label_table_cell(ctx: PageContext, cell: TableFigure | None) -> str:
     """Return the label of the table cell whose cases are listed; empty for None."""
     if cell is None:
         return ""
@@ -98,7 +104,7 @@ def figure_of(ctx: PageContext, cell: TableFigure | None) -> str:
     return f"{cell.table.code}, {cell.year}: {row}, {column}"
 
 
-def acts_for(ctx: PageContext) -> tuple[str, ...]:
+def list_bulk_acts(ctx: PageContext) -> tuple[str, ...]:
     """Return the bulk acts that the user may do."""
     return MANY if ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now) else ()
 
@@ -113,16 +119,16 @@ MANY = ("pass_appraisal", "return_for_supplement", "consult", "convene", "draft"
 def export_nominations(kind: FileKind, ctx: SignedIn) -> Response:
     """Export the filtered nominations as a file."""
     filters = ctx.cases(ctx.asked)
-    order = order_of(ctx.asked, CaseOrder.NEWEST)
+    order = parse_sort_order(ctx.asked, CaseOrder.NEWEST)
     pages = read_pages(lambda cursor: _read_page(ctx, filters, order, cursor, 1000))
-    rows = cut_short(ctx, (_row(ctx, one) for page in pages for one in page))
-    return as_file(ctx, kind, f"de-nghi-{filters.on or ctx.today:%Y-%m-%d}", COLUMNS, rows)
+    rows = truncate_export(ctx, (_row(ctx, one) for page in pages for one in page))
+    return export_rows(ctx, kind, f"de-nghi-{filters.on or ctx.today:%Y-%m-%d}", COLUMNS, rows)
 
 
 COLUMNS = ("honoured", "unit", "award", "year", "stage", "since", "until", "number")
 
 
-def _row(ctx: PageContext, one: CaseLine) -> tuple[Value, ...]:
+def _row(ctx: PageContext, one: CaseListRow) -> tuple[Value, ...]:
     return (
         one.honoured_name,
         one.unit_name,

@@ -18,27 +18,27 @@ from api.pages.base.act_forms import (
     build_forms,
     do_act,
     list_agencies,
-    said_before,
+    list_recent_reasons,
     takes_papers_of,
 )
 from api.pages.base.case_page import ProgressStep, StepStanding, Tab
 from api.pages.base.context import AnyDay, PageContext, SignedIn
-from api.pages.rounds.scores import grid_of
+from api.pages.rounds.scores import build_score_grid
 from api.services.papers import of_decisions, of_nominations, previews, sources
 from api.services.queries.explanations import (
     EligibilityShown,
     FindingShown,
-    eligibility_shown,
+    build_eligibility_response,
     find_rulebook,
-    judged_now,
+    judge_for_reader,
     tasks_of,
 )
-from api.services.queries.finding_text import used_said
-from api.services.queries.retention import Archived, find_archived, lacks
-from api.services.visibility import check_visible, may_read, may_read_round, seen_nomination
+from api.services.queries.finding_text import format_used_fact
+from api.services.queries.retention import Archived, find_archived, list_missing_papers
+from api.services.visibility import check_visible, find_visible_nomination, may_read, may_read_round
 from api.web.routing import page_router
 from api.web.templating import Awaited, case_address, gather_tasks, paper_address
-from suyton.adapters.documents.uploads.previews import PICTURED
+from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.adapters.rules.retention import retention
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role
@@ -46,7 +46,7 @@ from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference
 from suyton.domain.errors import DomainError, Unknown
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.explanation import (
-    THROUGH,
+    ROUTE_COMPLETED_STAGES,
     Explanation,
     Stop,
     explain,
@@ -78,7 +78,7 @@ from suyton.domain.task import Task
 router = page_router("/nominations/{nomination_id}")
 
 
-TOLD_BESIDE = frozenset(
+OUTCOMES_SHOWN_ELSEWHERE = frozenset(
     {
         *(Outcome.HELD, Outcome.HOLD_CONFIRMED, Outcome.LATE, Outcome.LATENESS_WAIVED),
         *(Outcome.AGENCY_AGREED, Outcome.AGENCY_OBJECTED, Outcome.AGENCY_SILENT),
@@ -95,7 +95,9 @@ class NominationView:
         """Load the nomination, or raise `Unknown` if the user may not read it."""
         self._ctx = ctx
         self._records = ctx.container.records
-        self.nomination = seen_nomination(self._records, ctx.visibility, nomination_id, ctx.on)
+        self.nomination = find_visible_nomination(
+            self._records, ctx.visibility, nomination_id, ctx.on
+        )
         self.address = case_address(self.nomination.chain)
         self.is_own = ctx.actor.holds(Role.UNIT_OFFICER, self.nomination.unit_id, ctx.now)
         # A record may hold a disciplinary measure, so the unit and central offices read it, not the
@@ -168,10 +170,12 @@ class NominationView:
             return None
         ctx = self._ctx
         subject_records = ctx.container.database.subject_records
-        judgement = judged_now(
+        judgement = judge_for_reader(
             subject_records, self.nomination, self.rulebook, ctx.now, ctx.visibility
         )
-        return eligibility_shown(self.nomination, judgement, ctx.container.wording, ctx.language)
+        return build_eligibility_response(
+            self.nomination, judgement, ctx.container.wording, ctx.language
+        )
 
     @cached_property
     def conditions(self) -> Mapping[Answer, list[FindingShown]]:
@@ -182,7 +186,7 @@ class NominationView:
         return {answer: [one for one in near if one.answer is answer] for answer in Answer}
 
     @property
-    def is_past_keeping(self) -> bool:
+    def is_past_retention(self) -> bool:
         """Whether the dossier's retention period has ended."""
         until = retention().keep_until(self.nomination, self.rule.decided_by)
         return until is not None and until < self._ctx.today
@@ -199,17 +203,19 @@ class NominationView:
     @property
     def missing(self) -> list[str]:
         """The kinds of paper requested from the unit, or required by the rules and missing."""
-        lacking = lacks(self.nomination, self._ctx.container.rulebooks)
+        lacking = list_missing_papers(self.nomination, self._ctx.container.rulebooks)
         return list(dict.fromkeys((*self.nomination.to_bring, *lacking)))
 
     @property
     def latest(self) -> str:
         """The code of an open case's latest outcome, unless the page shows it elsewhere."""
-        is_shown_elsewhere = self.nomination.is_closed or self.nomination.outcome in TOLD_BESIDE
+        is_shown_elsewhere = (
+            self.nomination.is_closed or self.nomination.outcome in OUTCOMES_SHOWN_ELSEWHERE
+        )
         return "" if is_shown_elsewhere else self.nomination.outcome
 
     @cached_property
-    def is_to_mend(self) -> bool:
+    def may_resubmit(self) -> bool:
         """Whether the user may resubmit the dossier."""
         return of_nomination.Resubmit in of_nomination.open_requests(
             self.nomination, self._ctx.actor, self._ctx.now
@@ -339,7 +345,7 @@ def steps(case: NominationView, ctx: PageContext) -> Iterator[ProgressStep]:
         if stop.standing is Stand.DONE:
             yield _make_done_step(ctx, stop.station, left.get(stop.station))
         elif stop.standing is Stand.HERE:
-            yield _here(case, ctx, stop.station)
+            yield _make_current_step(case, ctx, stop.station)
         elif stop.standing is Stand.ENDED_HERE:
             ended = ctx.due(nomination.stage_since).day
             yield ProgressStep(ctx.term("step", stop.station), StepStanding.ENDED, ended)
@@ -349,7 +355,7 @@ def steps(case: NominationView, ctx: PageContext) -> Iterator[ProgressStep]:
     if nomination.stage is NominationStage.FORWARDED:
         awaited = ctx.say("page.nomination.decided_above")
         yield ProgressStep(ctx.term("step", "awarded"), StepStanding.NOW, awaited)
-    elif nomination.stage in THROUGH:
+    elif nomination.stage in ROUTE_COMPLETED_STAGES:
         is_above = nomination.is_decided_above
         at = nomination.decided_at if is_above else left.get(nomination.route[-1])
         yield _make_done_step(ctx, "awarded", at)
@@ -361,7 +367,7 @@ def _make_done_step(ctx: PageContext, name: str, at: datetime | None) -> Progres
     return ProgressStep(ctx.term("step", name), StepStanding.DONE, ctx.due(at).day if at else "")
 
 
-def _here(case: NominationView, ctx: PageContext, station: Station) -> ProgressStep:
+def _make_current_step(case: NominationView, ctx: PageContext, station: Station) -> ProgressStep:
     name, agency_role = ctx.term("step", station), Role.AGENCY_OFFICER
     limits = [one.until for one in case.tasks if one.until and one.role != agency_role]
     if case.nomination.is_held:
@@ -382,7 +388,7 @@ def _time_given(ctx: PageContext, stop: Stop) -> str:
     return ctx.say("page.nomination.within", days=days) if days else ""
 
 
-def holder(case: NominationView, ctx: PageContext, awaited: list[Awaited]) -> str:
+def describe_case_holder(case: NominationView, ctx: PageContext, awaited: list[Awaited]) -> str:
     """Describe who has the case and since when; empty once it is closed."""
     people = [who for one in awaited for who in one.people]
     if case.nomination.is_closed or not people:
@@ -425,7 +431,10 @@ def papers_of(case: NominationView, ctx: PageContext) -> Iterator[CasePaper]:
     nomination, folder = case.nomination, f"{case.address}/papers"
     report = DocumentKind.ACHIEVEMENT_REPORT
     for paper in sorted(nomination.dossier, key=lambda one: one.kind != report):
-        name, look = _handed_in_by(case, ctx, paper), partial(_handed_in, ctx, paper)
+        name, look = (
+            _label_uploaded_paper(case, ctx, paper),
+            partial(_preview_uploaded_paper, ctx, paper),
+        )
         key, file = paper.sha256[:12], paper_address(paper)
         yield CasePaper(key, name, file, look, size=paper.size)
     kinds = {paper.kind for paper in nomination.dossier}
@@ -437,14 +446,16 @@ def papers_of(case: NominationView, ctx: PageContext) -> Iterator[CasePaper]:
             name = ctx.say("page.nomination.by_template", name=name)
         word = f"{folder}/drafts/{kind}"
         render = partial(of_nominations.nomination_paper, *of_case, kind, reader)
-        yield CasePaper(kind, name, file, partial(_draw_preview, ctx, render, file), word=word)
+        yield CasePaper(
+            kind, name, file, partial(_preview_rendered_paper, ctx, render, file), word=word
+        )
     for notice in of_decisions.notices(ctx.visibility, nomination):
         name, file = ctx.term("drawn", notice), f"{folder}/notices/{notice}"
-        render = partial(of_decisions.notice_of, *of_case, notice, ctx.visibility)
-        yield CasePaper(notice, name, file, partial(_draw_preview, ctx, render, file))
+        render = partial(of_decisions.render_notice, *of_case, notice, ctx.visibility)
+        yield CasePaper(notice, name, file, partial(_preview_rendered_paper, ctx, render, file))
 
 
-def _handed_in_by(case: NominationView, ctx: PageContext, paper: DocumentReference) -> str:
+def _label_uploaded_paper(case: NominationView, ctx: PageContext, paper: DocumentReference) -> str:
     """Return a paper's label, adding sender and date if the dossier has several of its kind."""
     name = ctx.term("paper", paper.kind)
     if sum(one.kind == paper.kind for one in case.nomination.dossier) == 1:
@@ -455,9 +466,11 @@ def _handed_in_by(case: NominationView, ctx: PageContext, paper: DocumentReferen
     return ctx.say(key, name=name, day=ctx.due(sent.at).day)
 
 
-def _draw_preview(ctx: PageContext, render: Callable[[], Response], file: str) -> PaperPreview:
+def _preview_rendered_paper(
+    ctx: PageContext, render: Callable[[], Response], file: str
+) -> PaperPreview:
     try:
-        return PaperPreview(previews.show_paper(render(), file))
+        return PaperPreview(previews.build_paper_preview(render(), file))
     except DomainError as refusal:  # such as a character in no font; still show the case
         return PaperPreview(fault=ctx.refused(refusal))
 
@@ -466,9 +479,9 @@ TEXT_AT_MOST = 100_000
 """How many bytes of a text file are previewed."""
 
 
-def _handed_in(ctx: PageContext, paper: DocumentReference) -> PaperPreview:
+def _preview_uploaded_paper(ctx: PageContext, paper: DocumentReference) -> PaperPreview:
     try:
-        if paper.media_type in PICTURED:
+        if paper.media_type in PREVIEWABLE_MEDIA_TYPES:
             address, words = f"/papers/{paper.sha256}", ctx.container.previews.words(paper.sha256)
             return PaperPreview(previews.PaperShown(address, words, paper.sha256))
         if paper.media_type == MEDIA_TYPES["txt"]:
@@ -484,7 +497,7 @@ def tabs(case: NominationView, ctx: PageContext) -> Iterator[Tab]:
     say, here = ctx.say, case.address
     papers = list(papers_of(case, ctx))
     address = here
-    if case.is_to_mend:
+    if case.may_resubmit:
         count = len(case.nomination.to_bring)
         yield Tab(here, say("page.to_bring.title"), str(count) if count else "")
         address = f"{here}?paper={papers[0].key}"
@@ -512,16 +525,18 @@ def show_papers(nomination_id: str, ctx: AnyDay, paper: str = "") -> Response:
     as it was at the end of that day.
     """
     if ctx.on:
-        return as_it_stood(ctx, nomination_id)
+        return render_past_nomination(ctx, nomination_id)
     case = NominationView(ctx, nomination_id)
-    if case.is_to_mend and not paper:
-        return _part(ctx, case, "to_bring", done_here="resubmit")
+    if case.may_resubmit and not paper:
+        return _render_nomination_tab(ctx, case, "to_bring", done_here="resubmit")
     papers = list(papers_of(case, ctx))
     chosen = next((one for one in papers if one.key == paper), papers[0])
-    return _part(ctx, case, "papers", papers=papers, chosen=chosen, look=chosen.look())
+    return _render_nomination_tab(
+        ctx, case, "papers", papers=papers, chosen=chosen, look=chosen.look()
+    )
 
 
-def as_it_stood(ctx: PageContext, nomination_id: str) -> Response:
+def render_past_nomination(ctx: PageContext, nomination_id: str) -> Response:
     """Render a nomination's progress, papers and history as of a past day, without acts."""
     case = PastCase(ctx, nomination_id)
     awaited = gather_tasks(case.tasks, ctx.names, ctx.dues)
@@ -531,7 +546,7 @@ def as_it_stood(ctx: PageContext, nomination_id: str) -> Response:
         nomination=case.nomination,
         steps=list(steps(case, ctx)),
         awaited=awaited,
-        holder=holder(case, ctx, awaited),
+        holder=describe_case_holder(case, ctx, awaited),
     )
 
 
@@ -541,8 +556,8 @@ def show_eligibility(nomination_id: str, ctx: SignedIn) -> Response:
     case = NominationView(ctx, nomination_id)
     check_visible(case.reads_record, "nomination", nomination_id)
     grounds = {ground.id: ctx.name_of(ground) for ground in case.rule.grounds}
-    said = partial(used_said, ctx.container.wording, ctx.language)
-    return _part(ctx, case, "eligibility", grounds=grounds, used_said=said)
+    said = partial(format_used_fact, ctx.container.wording, ctx.language)
+    return _render_nomination_tab(ctx, case, "eligibility", grounds=grounds, used_said=said)
 
 
 @router.get("/scores")
@@ -552,8 +567,8 @@ def show_scores(nomination_id: str, ctx: SignedIn) -> Response:
     round_, line = case.round, case.score
     if round_ is None or line is None:
         raise Unknown(noun="nomination", id=nomination_id)
-    cells = grid_of(ctx, round_).of_unit(line) if round_.table else ()
-    return _part(ctx, case, "scores", criteria=cells)
+    cells = build_score_grid(ctx, round_).of_unit(line) if round_.table else ()
+    return _render_nomination_tab(ctx, case, "scores", criteria=cells)
 
 
 @router.get("/votes")
@@ -561,13 +576,13 @@ def show_votes(nomination_id: str, ctx: SignedIn) -> Response:
     """Show the bloc's and the council's votes on the nomination."""
     case = NominationView(ctx, nomination_id)
     check_visible(bool(case.votes), "nomination", nomination_id)
-    return _part(ctx, case, "votes")
+    return _render_nomination_tab(ctx, case, "votes")
 
 
 @router.get("/history")
 def show_nomination_history(nomination_id: str, ctx: SignedIn) -> Response:
     """Show the nomination's audit log and the rules that determine its route."""
-    return _part(ctx, NominationView(ctx, nomination_id), "history")
+    return _render_nomination_tab(ctx, NominationView(ctx, nomination_id), "history")
 
 
 @router.get("/explain")
@@ -584,7 +599,7 @@ def _find_namesakes(ctx: PageContext, case: Nomination) -> tuple[Nomination, ...
     return ctx.container.records.namesakes_of(case) if is_appraiser else ()
 
 
-def _part(
+def _render_nomination_tab(
     ctx: PageContext, case: NominationView, part: str, *, done_here: str = "", **facts: Any
 ) -> Response:
     """Render one tab with the case's header and acts.
@@ -593,7 +608,7 @@ def _part(
     """
     nomination = case.nomination
     offered = of_nomination.open_requests(nomination, ctx.actor, ctx.now)
-    if of_nomination.DestroyDossier in offered and not case.is_past_keeping:
+    if of_nomination.DestroyDossier in offered and not case.is_past_retention:
         offered = tuple(one for one in offered if one is not of_nomination.DestroyDossier)
     here = [one for one in offered if one is not of_nomination.Propose]
     forms = build_forms(ctx, here, _offers(ctx, case, here))
@@ -611,12 +626,12 @@ def _part(
         done_here=done_here,
         namesakes=_find_namesakes(ctx, nomination),
         awaited=awaited,
-        holder=holder(case, ctx, awaited),
+        holder=describe_case_holder(case, ctx, awaited),
         **facts,
     )
 
 
-def _appraising(ctx: PageContext, case: NominationView, phrases: tuple[str, ...]) -> Offer:
+def _offer_appraisal(ctx: PageContext, case: NominationView, phrases: tuple[str, ...]) -> Offer:
     """Build the offer for passing appraisal, which needs a remark if conditions are unclear."""
     papers = [FileField("appraisal")]
     if case.eligibility is None or case.eligibility.answer is not Answer.CANNOT_TELL:
@@ -661,10 +676,10 @@ def _offers(
     objections = [(one.id, one.text) for one in publication.open_objections] if publication else []
 
     def recent_reasons(kind: type[Request[Nomination]]) -> tuple[str, ...]:
-        return said_before(ctx, kind) if kind in offered else ()
+        return list_recent_reasons(ctx, kind) if kind in offered else ()
 
     return {
-        of_nomination.PassAppraisal: _appraising(
+        of_nomination.PassAppraisal: _offer_appraisal(
             ctx, case, recent_reasons(of_nomination.PassAppraisal)
         ),
         of_nomination.Resubmit: Offer(

@@ -15,30 +15,30 @@ from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
 
-from api.pages.base.bulk_acts import many_id_of
+from api.pages.base.bulk_acts import derive_bulk_act_id
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import answer_form, store_files
-from api.pages.base.forms import ConfirmationNeeded, Form, FormFault, Refusal, sent_form
+from api.pages.base.form_handling import handle_submitted_form, store_files
+from api.pages.base.forms import ConfirmationNeeded, Form, FormError, Refusal, read_posted_form
 from api.pages.base.grouping import group_by
-from api.pages.base.import_steps import group_faults, tell_passed
+from api.pages.base.import_steps import describe_skipped_rows, group_cell_errors
 from api.pages.nominations import proposals
-from api.schemas.fields import LETTERS_OF_A_LINE, LETTERS_OF_A_TEXT, UNPRINTABLE
+from api.schemas.fields import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
 from api.services.papers.sources import as_file
-from api.services.queries.explanations import judged_now
-from api.services.queries.finding_text import finding_said, word_facts
+from api.services.queries.explanations import judge_for_reader
+from api.services.queries.finding_text import format_finding, format_refusal_facts
 from api.web.files import MEDIA_TYPE
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from suyton.adapters.spreadsheets import choice_lists
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
-from suyton.adapters.spreadsheets.sheet_reading import CellFault
-from suyton.adapters.spreadsheets.table_finding import PassedRow
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.spreadsheets.table_finding import SkippedRow
 from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import AlreadyProposed, DomainError, Unknown
 from suyton.domain.many import ManyActs
-from suyton.domain.names import spell_alike
+from suyton.domain.names import canonicalize_name
 from suyton.domain.nomination.appraisal import decisive_findings
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.particulars import (
@@ -65,7 +65,7 @@ MOST = 500
 
 
 @dataclass(frozen=True)
-class Offered:
+class BulkProposalOffer:
     """The awards that a unit may propose in one list, for one year and kind of commendation."""
 
     unit_id: str
@@ -91,13 +91,15 @@ class Offered:
         return next(one for one in self.openings if award_id in {rule.id for rule in one.awards})
 
 
-def list_offers(ctx: PageContext) -> tuple[Offered, ...]:
+def list_offers(ctx: PageContext) -> tuple[BulkProposalOffer, ...]:
     """List the bulk proposals that the user may submit today."""
     found = group_by(proposals.openings(ctx), lambda one: (one.unit_id, one.year, one.kind))
-    return tuple(Offered(*key, every) for key, every in found.items())
+    return tuple(BulkProposalOffer(*key, every) for key, every in found.items())
 
 
-def _offer(ctx: PageContext, unit_id: str, year: str, kind: str) -> Offered | None:
+def _find_bulk_offer(
+    ctx: PageContext, unit_id: str, year: str, kind: str
+) -> BulkProposalOffer | None:
     """Return the first offer that matches the arguments; an empty one matches any."""
     fit = (
         one
@@ -137,7 +139,7 @@ POSTS = (
 """Alternative column headings that offices use in their own lists."""
 
 
-def _columns(ctx: PageContext, offer: Offered, *languages: Language) -> list[Column]:
+def _columns(ctx: PageContext, offer: BulkProposalOffer, *languages: Language) -> list[Column]:
     """List the columns, named like the form's fields, with choices in these languages."""
     rules = offer.awards.values()
 
@@ -229,7 +231,7 @@ def download_proposal_template(
     ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = ""
 ) -> Response:
     """Download the spreadsheet, prefilled with the unit's subjects that have a record."""
-    offer = _offer(ctx, unit_id, year, kind)
+    offer = _find_bulk_offer(ctx, unit_id, year, kind)
     if offer is None:
         return RedirectResponse("/proposals", 303)
     columns = _columns(ctx, offer, ctx.language)
@@ -282,18 +284,18 @@ class ListedProposal:
 
 
 @dataclass(frozen=True)
-class ReadList:
+class ParsedProposalList:
     """The result of parsing and validating a spreadsheet of proposals."""
 
     papers: tuple[str, ...]
     """The kinds of paper that the proposals require."""
     rows: tuple[ListedProposal, ...] = ()
-    faults: tuple[CellFault, ...] = ()
+    faults: tuple[CellError, ...] = ()
     lacking: tuple[str, ...] = ()
     """The required kinds of paper that have not been uploaded."""
     blank: int = 0
     """The number of rows that propose nothing, such as unused prefilled names."""
-    passed: tuple[PassedRow, ...] = ()
+    passed: tuple[SkippedRow, ...] = ()
     """Rows that were skipped as not being part of the list."""
 
     @property
@@ -303,22 +305,22 @@ class ReadList:
 
 
 def read_list(
-    ctx: PageContext, offer: Offered, form: Form, papers: tuple[DocumentReference, ...]
-) -> ReadList:
+    ctx: PageContext, offer: BulkProposalOffer, form: Form, papers: tuple[DocumentReference, ...]
+) -> ParsedProposalList:
     """Parse and validate the spreadsheet among ``papers``, without submitting anything."""
     needed = [rule.papers(offer.kind) for rule in offer.awards.values()]
     of_all = tuple(kind for kind in needed[0] if all(kind in every for every in needed))
     sheet = next((one for one in papers if one.kind == LIST), None)
     if sheet is None:
-        return ReadList(of_all)
+        return ParsedProposalList(of_all)
 
     try:
-        rows, blank, passed = _asking(ctx, offer, form, sheet)
+        rows, blank, passed = _read_proposing_rows(ctx, offer, form, sheet)
     except FileUnusable as error:
-        file_error = CellFault("", f"cell_fault.{error.code}", error.facts)
-        return ReadList(of_all, faults=(file_error,))
+        file_error = CellError("", f"cell_fault.{error.code}", error.facts)
+        return ParsedProposalList(of_all, faults=(file_error,))
     listed: dict[str, ListedProposal] = {}
-    faults: list[CellFault] = []
+    faults: list[CellError] = []
     for row in rows:
         if row.faults:
             faults += row.faults
@@ -326,10 +328,10 @@ def read_list(
         try:
             one = _read_row(ctx, offer, form, row)
             if one.wanted.nomination_id in listed:
-                raise FormFault("listed_twice", "subject_name")
+                raise FormError("listed_twice", "subject_name")
             listed[one.wanted.nomination_id] = one
-        except (FormFault, DomainError) as error:
-            faults += _faults(ctx, row, error)
+        except (FormError, DomainError) as error:
+            faults += _to_cell_errors(ctx, row, error)
     required = (
         offer.awards[one.wanted.award_id].papers(offer.kind, one.wanted.ground_id)
         for one in listed.values()
@@ -337,12 +339,12 @@ def read_list(
     kinds = tuple(dict.fromkeys(chain.from_iterable(required))) or of_all
     uploaded = {one.kind for one in papers}
     lacking = tuple(kind for kind in kinds if kind not in uploaded)
-    return ReadList(kinds, tuple(listed.values()), tuple(faults), lacking, blank, passed)
+    return ParsedProposalList(kinds, tuple(listed.values()), tuple(faults), lacking, blank, passed)
 
 
-def _asking(
-    ctx: PageContext, offer: Offered, form: Form, sheet: DocumentReference
-) -> tuple[list[ListEntry], int, tuple[PassedRow, ...]]:
+def _read_proposing_rows(
+    ctx: PageContext, offer: BulkProposalOffer, form: Form, sheet: DocumentReference
+) -> tuple[list[ListEntry], int, tuple[SkippedRow, ...]]:
     """Return the rows that propose someone, the number that do not, and the skipped rows.
 
     Raises FileUnusable.
@@ -361,30 +363,32 @@ def _asking(
     return proposing, len(filled.rows) - len(proposing), filled.passed
 
 
-def _read_row(ctx: PageContext, offer: Offered, form: Form, row: ListEntry) -> ListedProposal:
-    """Parse a row as the form of one proposal. Raises FormFault or DomainError."""
+def _read_row(
+    ctx: PageContext, offer: BulkProposalOffer, form: Form, row: ListEntry
+) -> ListedProposal:
+    """Parse a row as the form of one proposal. Raises FormError or DomainError."""
     values = dict(row.values)
     for column, text in values.items():
         check_text(column, text)
     rule = offer.awards.get(values["award_id"])
     if rule is None:
-        raise FormFault("missing", "award_id")
-    values["subject_kind"] = values["subject_kind"] or _usual(rule)
-    values["ground_id"] = _ground(rule, values["subject_kind"], values.get("ground_id", ""))
+        raise FormError("missing", "award_id")
+    values["subject_kind"] = values["subject_kind"] or _default_subject_kind(rule)
+    values["ground_id"] = _find_ground_id(rule, values["subject_kind"], values.get("ground_id", ""))
     initiatives = values.pop("initiatives", "")
     opening = offer.opening(rule.id)
     values["year"] = str(opening.year)
     filled = Form(FormData([*(one for one in form.typed if one[0] not in values), *values.items()]))
     summary = filled.needed("subject_name") and filled.needed("summary")
-    candidature = proposals.wanted_of(ctx, filled, opening.round, offer.unit_id, rule.id)
-    proposals.check_kept_name(candidature, filled)
+    candidature = proposals.read_candidature(ctx, filled, opening.round, offer.unit_id, rule.id)
+    proposals.check_subject_capitals(candidature, filled)
     proposals.check_occupation(candidature)
     proposals.check_order(candidature, rule)
     candidature = replace(
         candidature,
         achieved_from=filled.optional_day("achieved_from"),
         achieved_to=filled.optional_day("achieved_to"),
-        initiatives=_initiatives(ctx, candidature, initiatives),
+        initiatives=_resolve_initiatives(ctx, candidature, initiatives),
     )
     return _judge_row(ctx, candidature, summary)
 
@@ -392,35 +396,40 @@ def _read_row(ctx: PageContext, offer: Offered, form: Form, row: ListEntry) -> L
 def _judge_row(ctx: PageContext, candidature: Candidature, summary: str) -> ListedProposal:
     """Evaluate a row's eligibility. Raises the DomainError that proposing it would."""
     try:
-        case = ctx.container.acts.openings.drawn_up(Propose(ctx.actor, summary), candidature)
+        case = ctx.container.acts.openings.build_nomination_case(
+            Propose(ctx.actor, summary), candidature
+        )
     except AlreadyProposed:
         return ListedProposal(candidature, summary)
     records = ctx.container.database.subject_records
-    verdict = judged_now(records, case.nomination, case.rulebook, ctx.now, ctx.visibility).verdict
+    verdict = judge_for_reader(
+        records, case.nomination, case.rulebook, ctx.now, ctx.visibility
+    ).verdict
     why = () if verdict.answer is Answer.ELIGIBLE else decisive_findings(verdict, verdict.answer)
     findings = (
-        finding_said(ctx.container.wording, ctx.language, one.code, dict(one.facts)) for one in why
+        format_finding(ctx.container.wording, ctx.language, one.code, dict(one.facts))
+        for one in why
     )
     return ListedProposal(candidature, summary, verdict.answer, tuple(findings))
 
 
 def check_text(column: str, text: str) -> None:
-    """Raise FormFault if the text is too long or has unprintable characters."""
-    most = LETTERS_OF_A_TEXT if column == "summary" else LETTERS_OF_A_LINE
+    """Raise FormError if the text is too long or has unprintable characters."""
+    most = MAX_TEXT_LENGTH if column == "summary" else MAX_LINE_LENGTH
     if len(text) > most:
-        raise FormFault("text_too_long", column, most=str(most))
+        raise FormError("text_too_long", column, most=str(most))
     if UNPRINTABLE.search(text):
-        raise FormFault("text_unprintable", column)
+        raise FormError("text_unprintable", column)
 
 
-def _usual(rule: AwardRule) -> str:
+def _default_subject_kind(rule: AwardRule) -> str:
     """Return the default kind of subject: an individual, if the award allows it."""
     person = SubjectKind.INDIVIDUAL
     return (person if person in rule.subjects else rule.subjects[0]).value
 
 
-def _ground(rule: AwardRule, subject: str, name: str) -> str:
-    """Return the id of the award's ground with this name, or raise FormFault.
+def _find_ground_id(rule: AwardRule, subject: str, name: str) -> str:
+    """Return the id of the award's ground with this name, or raise FormError.
 
     Without a name the id is empty, and the rules pick the closest ground.
     """
@@ -429,10 +438,10 @@ def _ground(rule: AwardRule, subject: str, name: str) -> str:
     fit = (one.id for one in rule.grounds if one.name_vi == name and subject in one.subjects)
     if found := next(fit, ""):
         return found
-    raise FormFault("ground_of_another", "ground_id", given=name)
+    raise FormError("ground_of_another", "ground_id", given=name)
 
 
-def _initiatives(ctx: PageContext, candidature: Candidature, text: str) -> tuple[str, ...]:
+def _resolve_initiatives(ctx: PageContext, candidature: Candidature, text: str) -> tuple[str, ...]:
     """Resolve initiative names, one per line, to the ids in the subject's record."""
     if not text:
         return ()
@@ -440,24 +449,24 @@ def _initiatives(ctx: PageContext, candidature: Candidature, text: str) -> tuple
     honoured = candidature.subject_id or candidature.unit_id
     known = honoured in {one.id for one in records.subjects_of(candidature.unit_id)}
     on_record = records.record(honoured).initiatives if known else ()
-    by_name = {spell_alike(one.name): one.id for one in on_record}
-    names = [one for one in text.splitlines() if spell_alike(one) not in by_name]
+    by_name = {canonicalize_name(one.name): one.id for one in on_record}
+    names = [one for one in text.splitlines() if canonicalize_name(one) not in by_name]
     if names:
-        raise FormFault("initiative_unknown", "initiatives", given=names[0])
-    return tuple(by_name[spell_alike(one)] for one in text.splitlines())
+        raise FormError("initiative_unknown", "initiatives", given=names[0])
+    return tuple(by_name[canonicalize_name(one)] for one in text.splitlines())
 
 
-def _faults(
-    ctx: PageContext, row: ListEntry, error: FormFault | DomainError
-) -> Iterator[CellFault]:
+def _to_cell_errors(
+    ctx: PageContext, row: ListEntry, error: FormError | DomainError
+) -> Iterator[CellError]:
     """Convert an error into cell errors, placed at the name if it concerns no single cell."""
-    if isinstance(error, FormFault):
+    if isinstance(error, FormError):
         for one in error.faults:
             at = one.field if one.field in row.places else "subject_name"
             yield row.fault(at, f"fault.{one.code}", **one.facts)
         return
     at = next((one for one in error.concerns if one in row.places), "subject_name")
-    facts = word_facts(ctx.container.wording, ctx.language, error.facts)
+    facts = format_refusal_facts(ctx.container.wording, ctx.language, error.facts)
     yield row.fault(at, f"error.{error.code}", **facts)
 
 
@@ -469,7 +478,7 @@ def show_proposal_upload(
     ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = "", again: str = ""
 ) -> Response:
     """Show the upload page; ``again`` reuses the files of an earlier bulk proposal."""
-    offer = _offer(ctx, unit_id, year, kind)
+    offer = _find_bulk_offer(ctx, unit_id, year, kind)
     if offer is None:
         return RedirectResponse("/proposals", 303)
     ctx.place = offer.address
@@ -477,10 +486,12 @@ def show_proposal_upload(
     if again:
         papers = ctx.container.database.personal.find_many_acts(ctx.actor.account_id, again).papers
         ctx.refusal = Refusal("", Form(FormData({"act": ACT})), 200, papers=papers)
-    return _page(ctx, offer)
+    return _render_upload_page(ctx, offer)
 
 
-def _page(ctx: PageContext, offer: Offered, read: ReadList | None = None) -> Response:
+def _render_upload_page(
+    ctx: PageContext, offer: BulkProposalOffer, read: ParsedProposalList | None = None
+) -> Response:
     if read is None:
         read = read_list(ctx, offer, ctx.sent, ctx.refusal.papers if ctx.refusal else ())
     return ctx.page(
@@ -488,8 +499,8 @@ def _page(ctx: PageContext, offer: Offered, read: ReadList | None = None) -> Res
         offer=offer,
         others=[one for one in list_offers(ctx) if one.unit_id == offer.unit_id],
         read=read,
-        faults=group_faults(ctx, read.faults),
-        passed=[*tell_passed(ctx, read.passed)],
+        faults=group_cell_errors(ctx, read.faults),
+        passed=[*describe_skipped_rows(ctx, read.passed)],
     )
 
 
@@ -497,20 +508,20 @@ def _page(ctx: PageContext, offer: Offered, read: ReadList | None = None) -> Res
 @takes_files
 async def send_proposal_list(ctx: SignedIn) -> Response:
     """Preview the uploaded list, and on confirmation submit all its proposals."""
-    typed = await sent_form(ctx.request)
+    typed = await read_posted_form(ctx.request)
     params = (typed.text(one) for one in ("unit_id", "year", "kind"))
-    offer = await run_in_threadpool(_offer, ctx, *params)
+    offer = await run_in_threadpool(_find_bulk_offer, ctx, *params)
     if offer is None:
         return RedirectResponse("/proposals", 303)
     ctx.place = offer.address
     ctx.about = ctx.say("page.proposal_list.title")
     personal = ctx.container.database.personal
-    read: ReadList | None = None
+    read: ParsedProposalList | None = None
 
     async def doing(form: Form) -> ManyActs:
         nonlocal read
         papers = await store_files(ctx, form)
-        many_id = many_id_of(ctx, form.key)
+        many_id = derive_bulk_act_id(ctx, form.key)
         with suppress(Unknown):  # on a resubmission the proposals already exist
             many = await run_in_threadpool(personal.find_many_acts, ctx.actor.account_id, many_id)
             if many.papers == papers:
@@ -519,19 +530,22 @@ async def send_proposal_list(ctx: SignedIn) -> Response:
         if form.asks_for_review or read.faults or read.lacking or not read.new:
             raise ConfirmationNeeded
         if not form.confirms(one.content_hash for one in read.new):
-            raise FormFault("plan_changed")
+            raise FormError("plan_changed")
         return await _begin_many(ctx, offer, many_id, read, papers)
 
-    return await answer_form(
-        ctx, doing, then=lambda many: f"/many/{many.id}", again=lambda: _page(ctx, offer, read)
+    return await handle_submitted_form(
+        ctx,
+        doing,
+        then=lambda many: f"/many/{many.id}",
+        again=lambda: _render_upload_page(ctx, offer, read),
     )
 
 
 async def _begin_many(
     ctx: PageContext,
-    offer: Offered,
+    offer: BulkProposalOffer,
     many_id: str,
-    read: ReadList,
+    read: ParsedProposalList,
     papers: tuple[DocumentReference, ...],
 ) -> ManyActs:
     """Start the bulk act that submits each new proposal with the shared papers."""

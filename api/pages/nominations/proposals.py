@@ -12,44 +12,48 @@ from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import answer_form, keep_draft, store_files
+from api.pages.base.form_handling import handle_submitted_form, save_form_draft, store_files
 from api.pages.base.forms import (
     PAPER_FIELD,
     AnyReceipt,
     ConfirmationNeeded,
     Form,
-    FormFault,
-    FormFaults,
+    FormError,
+    FormErrors,
     Refusal,
     Review,
     check_capitals,
     find_choice,
+    parse_year,
     read_all,
-    sent_form,
-    year_of,
+    read_posted_form,
 )
 from api.pages.base.reviews import check_reviewed
 from api.pages.rounds.rounds import may_propose
-from api.services.acts.openings import draft_nomination, judging
+from api.services.acts.openings import choose_nomination_rulebook, draft_nomination
 from api.services.acts.printable_text import check_printable
 from api.services.acts.proposal_defaults import whom
-from api.services.papers.of_nominations import NominationPaper, paper_before_sending
+from api.services.papers.of_nominations import NominationPaper, render_unsent_paper
 from api.services.papers.sources import Ending, Reader
-from api.services.queries.explanations import EligibilityShown, eligibility_shown, judged_now
+from api.services.queries.explanations import (
+    EligibilityShown,
+    build_eligibility_response,
+    judge_for_reader,
+)
 from api.services.visibility import check_visible, may_read
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from api.web.templating import case_address
 from suyton.domain.authority import Role
-from suyton.domain.decision.issue import prize_of
+from suyton.domain.decision.issue import calculate_prize
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, DossierIncomplete, PrizeUncertain
-from suyton.domain.names import is_same, without_mark
+from suyton.domain.names import is_same_name, strip_namesake_suffix
 from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
     check_dated,
-    route_of,
+    resolve_candidature_route,
     with_achievement,
 )
 from suyton.domain.nomination.nomination import check_dossier, nomination_id
@@ -95,12 +99,12 @@ class OpenAwards:
 
     def address(self, award_id: str) -> str:
         """Return the URL of the proposal form for one of the awards."""
-        return form_address(
+        return proposal_form_url(
             self.round, Candidature(self.unit_id, award_id, self.year, kind=self.kind)
         )
 
 
-def form_address(round_: BlocRound | None, wanted: Candidature) -> str:
+def proposal_form_url(round_: BlocRound | None, wanted: Candidature) -> str:
     """Return the URL of the proposal form for a unit, award and kind of commendation."""
     params = {"unit_id": wanted.unit_id, "award_id": wanted.award_id}
     if round_ is not None:
@@ -177,7 +181,7 @@ def _gather_requirements(
     ctx: PageContext, round_: BlocRound | None, wanted: Candidature
 ) -> AwardRequirements:
     """Collect the data for the proposal form. Raises AwardUnknown or RouteUnknown."""
-    where, rulebook = _judged_by(ctx, round_, wanted)
+    where, rulebook = _find_venue_and_rulebook(ctx, round_, wanted)
     rule = rulebook.award(wanted.award_id)
     subjects = rule.subjects_for(wanted.kind)
     if round_ is not None:  # a bloc ranks its units, and nobody within them
@@ -195,7 +199,7 @@ def _gather_requirements(
     people = records.subjects_of(wanted.unit_id)
     known = next((one for one in people if one.id == (wanted.subject_id or wanted.unit_id)), None)
     case = draft_nomination(wanted, where, rulebook, ctx.now)
-    judgement = judged_now(records, case, rulebook, ctx.now, ctx.visibility)
+    judgement = judge_for_reader(records, case, rulebook, ctx.now, ctx.visibility)
     return AwardRequirements(
         wanted,
         rule,
@@ -210,21 +214,21 @@ def _gather_requirements(
         ()
         if wanted.kind is CommendationKind.MERIT
         else ctx.container.records.achievements_of(wanted.unit_id),
-        eligibility_shown(case, judgement, ctx.container.wording, ctx.language),
+        build_eligibility_response(case, judgement, ctx.container.wording, ctx.language),
         _prize(ctx, rule, rulebook, wanted),
     )
 
 
 def _are_namesakes(one: str, other: str) -> bool:
-    return is_same(without_mark(one), without_mark(other))
+    return is_same_name(strip_namesake_suffix(one), strip_namesake_suffix(other))
 
 
-def _judged_by(
+def _find_venue_and_rulebook(
     ctx: PageContext, round_: BlocRound | None, wanted: Candidature
 ) -> tuple[BlocRound | Province, Rulebook]:
     """Return the round or province in which the case would open, and its rulebook."""
     where = round_ or ctx.container.records.province_of(wanted.unit_id)
-    return where, judging(ctx.container.rulebooks, wanted, where, ctx.today)
+    return where, choose_nomination_rulebook(ctx.container.rulebooks, wanted, where, ctx.today)
 
 
 def _is_named(rule: AwardRule, wanted: Candidature) -> bool:
@@ -240,7 +244,7 @@ def _prize(ctx: PageContext, rule: AwardRule, rulebook: Rulebook, wanted: Candid
     """Return the prize in whole VND at today's base wage, or 0 if it is uncertain."""
     try:
         order = wanted.particulars.state_order
-        return prize_of(rule, wanted.subject_kind, rulebook, ctx.today, order)
+        return calculate_prize(rule, wanted.subject_kind, rulebook, ctx.today, order)
     except PrizeUncertain:
         return 0
 
@@ -253,7 +257,7 @@ def list_open_awards(
 
     Query parameters prefill the form.
     """
-    if not award_id or not _speaks_for(ctx, unit_id):
+    if not award_id or not _is_unit_officer(ctx, unit_id):
         return ctx.page("nomination/openings.html", openings=openings(ctx))
     typed = FormData({**ctx.asked, "year": str(year or ctx.year), "kind": kind})
     return _open_form(ctx, None, Form(typed), unit_id, award_id)
@@ -265,15 +269,15 @@ def show_bloc_proposal(
 ) -> Response:
     """List the awards open in a round, or with unit and award show the proposal form."""
     round_ = ctx.find_round(round_id)
-    if not award_id or not _speaks_for(ctx, unit_id) or not may_propose(round_, unit_id):
+    if not award_id or not _is_unit_officer(ctx, unit_id) or not may_propose(round_, unit_id):
         here = [one for one in openings(ctx) if one.round and one.round.id == round_id]
         if len(here) == 1 and not award_id:
-            return RedirectResponse(here[0].address(_first_left(ctx, here[0])), 303)
+            return RedirectResponse(here[0].address(_first_unproposed_award(ctx, here[0])), 303)
         return ctx.page("nomination/openings.html", openings=here)
     return _open_form(ctx, round_, Form(FormData()), unit_id, award_id)
 
 
-def _first_left(ctx: PageContext, opening: OpenAwards) -> str:
+def _first_unproposed_award(ctx: PageContext, opening: OpenAwards) -> str:
     """Return the first award for which the unit itself is not yet proposed, else the first."""
     unit, round_id = opening.unit_id, opening.round.id if opening.round else ""
     ids = {nomination_id(round_id, unit, rule.id): rule.id for rule in opening.awards}
@@ -286,19 +290,21 @@ def _open_form(
     ctx: PageContext, round_: BlocRound | None, typed: Form, unit_id: str, award_id: str
 ) -> Response:
     """Render the proposal form, restoring a saved draft if there is one."""
-    wanted = wanted_of(ctx, typed, round_, unit_id, award_id)
-    _place_form(ctx, round_, wanted)
+    wanted = read_candidature(ctx, typed, round_, unit_id, award_id)
+    _set_draft_location(ctx, round_, wanted)
     ctx.refusal = ctx.begun()
     if ctx.refusal:
-        wanted = wanted_of(ctx, ctx.sent, round_, unit_id, award_id)
-    return _form(ctx, round_, wanted)
+        wanted = read_candidature(ctx, ctx.sent, round_, unit_id, award_id)
+    return _render_proposal_form(ctx, round_, wanted)
 
 
-def _speaks_for(ctx: PageContext, unit_id: str) -> bool:
+def _is_unit_officer(ctx: PageContext, unit_id: str) -> bool:
     return ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now) and ctx.names.is_active(unit_id)
 
 
-def _form(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> Response:
+def _render_proposal_form(
+    ctx: PageContext, round_: BlocRound | None, wanted: Candidature
+) -> Response:
     requirements = _gather_requirements(ctx, round_, wanted)
     cut_off = requirements.rule.cut_off_for(wanted.kind)
     return ctx.page(
@@ -308,7 +314,7 @@ def _form(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> Re
         drafts=papers_to_sign(round_, requirements.wanted),
         wanted=requirements.wanted,
         goes_to=goes_to(ctx, round_, requirements),
-        here=form_address(round_, wanted).partition("?")[0],
+        here=proposal_form_url(round_, wanted).partition("?")[0],
         occupations=tuple(Occupation),
         honorifics=tuple(Honorific),
         asks_for_order=asks_for_order(requirements.rule),
@@ -330,7 +336,9 @@ def _within(rule: AwardRule, wanted: Candidature) -> str:
     """Return the form's URL for a subject within the unit, whom the bloc does not rank."""
     if True not in rule.ways(wanted.kind):
         return ""
-    return form_address(None, Candidature(wanted.unit_id, rule.id, wanted.year, kind=wanted.kind))
+    return proposal_form_url(
+        None, Candidature(wanted.unit_id, rule.id, wanted.year, kind=wanted.kind)
+    )
 
 
 # --- papers generated before submission ---
@@ -348,29 +356,29 @@ def download_paper_to_sign(
     round_id: str = "",
 ) -> Response:
     """Generate the submission letter or report from the form's draft, to sign and upload."""
-    check_visible(_speaks_for(ctx, unit_id), "unit", unit_id)
+    check_visible(_is_unit_officer(ctx, unit_id), "unit", unit_id)
     round_ = ctx.find_round(round_id) if round_id else None
     typed = Form(FormData({"year": str(year or ctx.year), "kind": kind}))
-    _place_form(ctx, round_, wanted_of(ctx, typed, round_, unit_id, award_id))
+    _set_draft_location(ctx, round_, read_candidature(ctx, typed, round_, unit_id, award_id))
     if begun := ctx.begun():
         typed = begun.form
-    wanted = wanted_of(ctx, typed, round_, unit_id, award_id)
+    wanted = read_candidature(ctx, typed, round_, unit_id, award_id)
     before_sending = ctx.container.acts.openings.before_sending
     try:
         case = before_sending(ctx.actor, wanted, typed.text("summary"))
     except DomainError as lacking:
         papers = begun.papers if begun else ()
         ctx.refusal = Refusal(ctx.refused(lacking), typed, 422, papers=papers)
-        return _form(ctx, round_, wanted)
+        return _render_proposal_form(ctx, round_, wanted)
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
-    return paper_before_sending(ctx.container.papers, case, paper, ending, reader)
+    return render_unsent_paper(ctx.container.papers, case, paper, ending, reader)
 
 
 def papers_to_sign(round_: BlocRound | None, wanted: Candidature) -> Mapping[str, Drafts]:
     """Return download links by kind of paper. Each link first saves the form as a draft."""
     params = {"unit_id": wanted.unit_id, "award_id": wanted.award_id, "year": wanted.year}
     place = {"round_id": round_.id} if round_ else {"kind": wanted.kind.value}
-    here = form_address(round_, wanted).partition("?")[0]
+    here = proposal_form_url(round_, wanted).partition("?")[0]
 
     def way(paper: str, ending: str) -> str:
         address = f"/proposals/papers/{paper}.{ending}?{urlencode({**params, **place})}"
@@ -400,17 +408,17 @@ async def propose_in_bloc(round_id: str, ctx: SignedIn) -> Response:
 
 
 async def _send_proposal(ctx: PageContext, round_: BlocRound | None) -> Response:
-    typed = await sent_form(ctx.request)
+    typed = await read_posted_form(ctx.request)
     candidature = await run_in_threadpool(
-        wanted_of, ctx, typed, round_, typed.text("unit_id"), typed.text("award_id")
+        read_candidature, ctx, typed, round_, typed.text("unit_id"), typed.text("award_id")
     )
 
-    _place_form(ctx, round_, candidature)
+    _set_draft_location(ctx, round_, candidature)
 
     async def doing(form: Form) -> AnyReceipt:
         papers = await store_files(ctx, form)
         if form.text("review") == "look":
-            await run_in_threadpool(keep_draft, ctx, form)
+            await run_in_threadpool(save_form_draft, ctx, form)
             raise ConfirmationNeeded
         is_sudden = candidature.kind is CommendationKind.SUDDEN
         readers: dict[str, Callable[[], Any]] = {
@@ -433,11 +441,11 @@ async def _send_proposal(ctx: PageContext, round_: BlocRound | None) -> Response
             ctx.actor, form.key, dated, read["summary"], papers
         )
 
-    return await answer_form(
+    return await handle_submitted_form(
         ctx,
         doing,
         then=case_address(f"nomination:{candidature.nomination_id}"),
-        again=partial(_form, ctx, round_, candidature),
+        again=partial(_render_proposal_form, ctx, round_, candidature),
     )
 
 
@@ -450,8 +458,8 @@ def _review(
     )
     requirements = _gather_requirements(ctx, round_, wanted)
     check_dated(wanted, ctx.today)
-    route_of(wanted, requirements.rule)
-    return Review(tuple(_sum_up(ctx, round_, wanted, requirements, summary)))
+    resolve_candidature_route(wanted, requirements.rule)
+    return Review(tuple(_list_review_rows(ctx, round_, wanted, requirements, summary)))
 
 
 def _check_papers(
@@ -460,29 +468,29 @@ def _check_papers(
     papers: tuple[DocumentReference, ...],
     wanted: Candidature,
 ) -> None:
-    """Raise FormFaults with one error for each missing paper."""
+    """Raise FormErrors with one error for each missing paper."""
     rule = _rule(ctx, round_, wanted)
     try:
         check_dossier(rule, papers, wanted.kind, wanted.ground_id)
     except DossierIncomplete as lacking:
         kinds = lacking.facts["missing"].split(", ")
-        raise FormFaults([FormFault("paper_missing", PAPER_FIELD + one) for one in kinds]) from None
+        raise FormErrors([FormError("paper_missing", PAPER_FIELD + one) for one in kinds]) from None
 
 
 def check_order(wanted: Candidature, rule: AwardRule) -> None:
-    """Raise FormFault if the award needs the name of a state order and none is given."""
+    """Raise FormError if the award needs the name of a state order and none is given."""
     if asks_for_order(rule) and not wanted.particulars.state_order:
-        raise FormFault("missing", "state_order")
+        raise FormError("missing", "state_order")
 
 
-def _place_form(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> None:
+def _set_draft_location(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> None:
     """Set the URL and the title under which the form's draft is saved."""
     whom = wanted.subject_name or ctx.names.unit(wanted.unit_id)
-    ctx.place = form_address(round_, wanted)
+    ctx.place = proposal_form_url(round_, wanted)
     ctx.about = f"{ctx.term('award_short', wanted.award_id)}, {whom}"
 
 
-def _sum_up(
+def _list_review_rows(
     ctx: PageContext,
     round_: BlocRound | None,
     wanted: Candidature,
@@ -537,32 +545,32 @@ def goes_to(ctx: PageContext, round_: BlocRound | None, asked: AwardRequirements
 
 
 def _rule(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> AwardRule:
-    return _judged_by(ctx, round_, wanted)[1].award(wanted.award_id)
+    return _find_venue_and_rulebook(ctx, round_, wanted)[1].award(wanted.award_id)
 
 
 def _check_named(
     ctx: PageContext, round_: BlocRound | None, wanted: Candidature, form: Form
 ) -> None:
-    check_kept_name(wanted, form)
+    check_subject_capitals(wanted, form)
     if not wanted.subject_name and _is_named(_rule(ctx, round_, wanted), wanted):
-        raise FormFault("missing", "subject_name")
+        raise FormError("missing", "subject_name")
 
 
-def check_kept_name(wanted: Candidature, form: Form) -> None:
-    """Raise FormFault for a name in capitals, unless a record supplies its spelling."""
+def check_subject_capitals(wanted: Candidature, form: Form) -> None:
+    """Raise FormError for a name in capitals, unless a record supplies its spelling."""
     typed = " ".join(form.text("subject_name").split())
-    if typed and without_mark(wanted.subject_name) == without_mark(typed):
+    if typed and strip_namesake_suffix(wanted.subject_name) == strip_namesake_suffix(typed):
         is_person = wanted.subject_kind in NEVER_THE_UNIT
         check_capitals(typed, "subject_name", is_person=is_person)
 
 
 def check_occupation(wanted: Candidature) -> None:
-    """Raise FormFault if an individual has no occupation: the yearly statistics need it."""
+    """Raise FormError if an individual has no occupation: the yearly statistics need it."""
     if wanted.subject_kind is SubjectKind.INDIVIDUAL and wanted.occupation is None:
-        raise FormFault("missing", "occupation")
+        raise FormError("missing", "occupation")
 
 
-def wanted_of(
+def read_candidature(
     ctx: PageContext, typed: Form, round_: BlocRound | None, unit_id: str, award_id: str
 ) -> Candidature:
     """Build a candidature from a form that may be incomplete.
@@ -582,7 +590,7 @@ def wanted_of(
     candidature = Candidature(
         unit_id=unit_id,
         award_id=award_id,
-        year=round_.year if round_ else year_of(typed.text("year")),
+        year=round_.year if round_ else parse_year(typed.text("year")),
         round_id=round_.id if round_ else "",
         kind=kind,
         subject_kind=subject_kind,

@@ -7,11 +7,11 @@ from urllib.parse import urlencode
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.formatting import in_alphabet
+from api.pages.base.formatting import sort_options_by_name
 from api.pages.nominations.proposals import OpenAwards, openings
-from api.services.queries.finding_text import change_said, used_said
+from api.services.queries.finding_text import format_needed_change, format_used_fact
 from api.services.queries.honours import find_prospect_records
-from api.services.visibility import looked_through
+from api.services.visibility import select_units_to_search
 from api.web.routing import page_router
 from suyton.domain.record.prospects import Prospect, prospects
 from suyton.domain.record.record import SubjectRecord
@@ -42,13 +42,13 @@ def list_prospects(ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: st
     Otherwise list those of every unit that the user may read.
     """
     year = year or ctx.year
-    units, with_people = looked_through(
+    units, with_people = select_units_to_search(
         ctx.visibility, ctx.actor, ctx.names.histories, unit_id, ctx.now
     )
     records = find_prospect_records(
         ctx.container.database, ctx.names.histories, units, ctx.today, with_people=with_people
     )
-    found = [*_due(ctx, year, records)]
+    found = [*_list_due_awards(ctx, year, records)]
     return ctx.page(
         "record/prospects.html",
         due=[one for one in found if award_id in {"", one.award_id}],
@@ -58,11 +58,13 @@ def list_prospects(ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: st
         unit_id=unit_id,
         units=()
         if with_people
-        else in_alphabet(ctx.names.to_choose(filter(ctx.names.is_active, units))),
+        else sort_options_by_name(ctx.names.to_choose(filter(ctx.names.is_active, units))),
     )
 
 
-def _due(ctx: PageContext, year: int, records: tuple[SubjectRecord, ...]) -> Iterator[DueAward]:
+def _list_due_awards(
+    ctx: PageContext, year: int, records: tuple[SubjectRecord, ...]
+) -> Iterator[DueAward]:
     rulebook, open_now = ctx.rules.for_year(year), openings(ctx)
     wording, language = ctx.container.wording, ctx.language
     for record in records:
@@ -70,14 +72,16 @@ def _due(ctx: PageContext, year: int, records: tuple[SubjectRecord, ...]) -> Ite
             yield DueAward(
                 record,
                 one.award_id,
-                tuple(used_said(wording, language, fact.partition(" ")[2]) for fact in one.used),
-                tuple(change_said(wording, language, name) for name in one.lacking),
-                _judged_at(year, record, one),
-                _proposed_at(open_now, year, record, rulebook.award(one.award_id)),
+                tuple(
+                    format_used_fact(wording, language, fact.partition(" ")[2]) for fact in one.used
+                ),
+                tuple(format_needed_change(wording, language, name) for name in one.lacking),
+                _what_if_url(year, record, one),
+                _proposal_url(open_now, year, record, rulebook.award(one.award_id)),
             )
 
 
-def _judged_at(year: int, record: SubjectRecord, one: Prospect) -> str:
+def _what_if_url(year: int, record: SubjectRecord, one: Prospect) -> str:
     params = {
         "award_id": one.award_id,
         "ground_id": one.ground_id,
@@ -88,7 +92,7 @@ def _judged_at(year: int, record: SubjectRecord, one: Prospect) -> str:
     return f"/what-if?{urlencode(params)}"
 
 
-def _proposed_at(
+def _proposal_url(
     open_now: list[OpenAwards], year: int, record: SubjectRecord, rule: AwardRule
 ) -> str:
     ways = rule.ways(CommendationKind.MERIT)

@@ -12,22 +12,27 @@ from starlette.responses import Response
 
 from api.errors import status_of
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import answers_form, store_files
-from api.pages.base.forms import AnyReceipt, Form, FormFault, Refusal, find_choice, year_of
+from api.pages.base.form_handling import form_route, store_files
+from api.pages.base.forms import AnyReceipt, Form, FormError, Refusal, find_choice, parse_year
 from api.schemas.subject_records import fact_of
-from api.services.acts.openings import named_by
-from api.services.queries.finding_text import used_said
+from api.services.acts.openings import derive_id_from_key
+from api.services.queries.finding_text import format_used_fact
 from api.services.visibility import note_reader, read_record_to_judge, stored_file, stored_record
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from suyton.domain.authority import Actor, Role
 from suyton.domain.errors import DomainError
-from suyton.domain.names import code_of
-from suyton.domain.nomination.explanation import Foresight, facts_asked, foresee, supposed_on
+from suyton.domain.names import slugify_name
+from suyton.domain.nomination.explanation import (
+    Foresight,
+    list_relevant_facts,
+    preview_claim,
+    with_hypothetical_facts,
+)
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.record import carrying
 from suyton.domain.record.carrying import RecordAct, RecordStanding
-from suyton.domain.record.eligibility import change_named
+from suyton.domain.record.eligibility import parse_would_change
 from suyton.domain.record.keeping import (
     PROCEDURE,
     YEARS,
@@ -131,7 +136,7 @@ def content_typed(kind: FactKind, typed: Mapping[str, str], unit_id: str) -> dic
         field.name: typed[field.name] for field in FIELDS[kind] if typed.get(field.name)
     }
     if kind is FactKind.INITIATIVE:
-        content["id"] = code_of(f"{typed.get('name', '')} {unit_id}")
+        content["id"] = slugify_name(f"{typed.get('name', '')} {unit_id}")
     if kind is FactKind.SHARE and "value" in content:
         above, _, below = content["value"].partition("/")
         content["value"] = {"numerator": above.strip(), "denominator": below.strip()}
@@ -179,7 +184,7 @@ def read_facts(
 ) -> tuple[SubjectRecord, Claim]:
     """Build a hypothetical record and complete the claim from the what-if form.
 
-    Raises FormFault, naming the invalid field.
+    Raises FormError, naming the invalid field.
     """
     record = SubjectRecord("", subject, "", "")
     for name, value in given.items():
@@ -188,16 +193,16 @@ def read_facts(
                 record = _suppose_fact(record, claim.year, name, value)
                 claim = _complete_claim(claim, name, value)
         except (ValueError, KeyError, ZeroDivisionError):
-            raise FormFault("fact_unreadable", name=name, given=value) from None
+            raise FormError("fact_unreadable", name=name, given=value) from None
     if given.get("complete") == YES:
-        years = {year for name in given for part in name.split(":") if (year := year_of(part))}
+        years = {year for name in given for part in name.split(":") if (year := parse_year(part))}
         record = replace(record, known_years=frozenset({claim.year, *years}))
     return record, claim
 
 
 def _suppose_fact(record: SubjectRecord, claimed: int, name: str, value: str) -> SubjectRecord:
     """Return the record with one field's fact added; ``claimed`` is the year of the claim."""
-    head, parts = change_named(name)
+    head, parts = parse_would_change(name)
     first, last = date(claimed, 1, 1), date(claimed, 12, 31)
     match head:
         case "rating":
@@ -233,7 +238,7 @@ def _suppose_fact(record: SubjectRecord, claimed: int, name: str, value: str) ->
 
 def _complete_claim(claim: Claim, name: str, value: str) -> Claim:
     """Return the claim with one field's value applied."""
-    match change_named(name)[0]:
+    match parse_would_change(name)[0]:
         case "scores":
             return replace(claim, leads_bloc=_yes(value))
         case "movement_years":
@@ -275,7 +280,7 @@ def show_what_if(ctx: SignedIn) -> Response:
     tried = WhatIfTrial()
     try:
         tried = _try_claim(ctx, given)
-    except FormFault as exc:
+    except FormError as exc:
         sentence = ctx.say(f"fault.{exc.code}", **_name_field(ctx, exc))
         ctx.refusal = _refuse_trial(ctx, sentence, 422)
         tried = _try_claim(ctx, given, without_facts=True)
@@ -289,8 +294,8 @@ def show_what_if(ctx: SignedIn) -> Response:
         subjects=list(SubjectKind),
         levels=list(RatingLevel),
         records=_subjects(ctx, given.get("subject_id", "")),
-        change=change_named,
-        used_said=partial(used_said, ctx.container.wording, ctx.language),
+        change=parse_would_change,
+        used_said=partial(format_used_fact, ctx.container.wording, ctx.language),
         year=given.get("year") or str(ctx.year),
     )
 
@@ -315,7 +320,7 @@ def _try_claim(
         ground_id=given.get("ground_id", ""),
         achievement_id=given.get("achievement_id", ""),
     )
-    asked = facts_asked(claim, subject, rulebook)
+    asked = list_relevant_facts(claim, subject, rulebook)
     if without_facts or "judge" not in given:
         return WhatIfTrial(rule, claim, asked)
     facts = {name: given.get(name, "") for name in (*asked, "hold", "discipline", "complete")}
@@ -324,8 +329,8 @@ def _try_claim(
         read = read_record_to_judge(
             ctx.container.database, subject_id, ctx.visibility, ctx.actor, ctx.now
         )
-        record = supposed_on(read, record)
-    return WhatIfTrial(rule, claim, asked, foresee(record, whole, rulebook, ctx.now))
+        record = with_hypothetical_facts(read, record)
+    return WhatIfTrial(rule, claim, asked, preview_claim(record, whole, rulebook, ctx.now))
 
 
 def _subjects(ctx: PageContext, chosen: str) -> list[tuple[str, str]]:
@@ -339,20 +344,20 @@ def _subjects(ctx: PageContext, chosen: str) -> list[tuple[str, str]]:
 
 
 def _year(ctx: PageContext, given: dict[str, str], without_facts: bool) -> int:
-    """Parse the year. If it is invalid raise FormFault, or with ``without_facts`` use the default."""
+    """Parse the year. If it is invalid raise FormError, or with ``without_facts`` use the default."""
     text = given.get("year", "")
-    if year_of(text) in CALENDAR_YEARS:
-        return year_of(text)
+    if parse_year(text) in CALENDAR_YEARS:
+        return parse_year(text)
     if without_facts:
         return ctx.year
-    raise FormFault("year_unreadable", given=text)
+    raise FormError("year_unreadable", given=text)
 
 
-def _name_field(ctx: PageContext, fault: FormFault) -> dict[str, str]:
+def _name_field(ctx: PageContext, fault: FormError) -> dict[str, str]:
     """Return the error's facts, with the field's name replaced by its label."""
     if "name" not in fault.facts:
         return fault.facts
-    head, parts = change_named(fault.facts["name"])
+    head, parts = parse_would_change(fault.facts["name"])
     named = ctx.say("page.what_if.hold") if head == "hold" else ctx.say(f"change.{head}", **parts)
     return {**fault.facts, "name": named}
 
@@ -416,7 +421,7 @@ def _may_carry(ctx: PageContext, subject: Subject) -> bool:
 
 @router.post("/{subject_id}/facts")
 @takes_files
-@answers_form(show_subject, "/subjects/{subject_id}")
+@form_route(show_subject, "/subjects/{subject_id}")
 async def declare_fact(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Declare a fact with its evidence, as the unit or the standing body."""
     kind = form.one_of("fact_kind", FactKind)
@@ -426,20 +431,20 @@ async def declare_fact(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt
     papers = await store_files(ctx, form)
     await run_in_threadpool(ctx.container.file_access.check_named, ctx.actor, papers)
     actor, done_as, at = _done_by(ctx, form)
-    fact = named_by(done_as, "f"), content, next(iter(papers), None)
+    fact = derive_id_from_key(done_as, "f"), content, next(iter(papers), None)
     declare = ctx.container.database.subject_records.declare
     return await run_in_threadpool(declare, subject_id, *fact, actor, done_as, at)
 
 
 @router.post("/{subject_id}/facts/{fact_id}/confirm")
-@answers_form(show_subject, "/subjects/{subject_id}")
+@form_route(show_subject, "/subjects/{subject_id}")
 def confirm_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Confirm a fact, as the standing body."""
     return ctx.container.database.subject_records.confirm(subject_id, fact_id, *_done_by(ctx, form))
 
 
 @router.post("/{subject_id}/facts/{fact_id}/strike")
-@answers_form(show_subject, "/subjects/{subject_id}")
+@form_route(show_subject, "/subjects/{subject_id}")
 def strike_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Strike a fact, as the standing body."""
     return ctx.container.database.subject_records.strike(
@@ -448,7 +453,7 @@ def strike_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> Any
 
 
 @router.post("/{subject_id}/closed-years")
-@answers_form(show_subject, "/subjects/{subject_id}")
+@form_route(show_subject, "/subjects/{subject_id}")
 def close_year(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Close a year of the record, as the standing body."""
     return ctx.container.database.subject_records.close_year(
@@ -457,7 +462,7 @@ def close_year(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 
 
 @router.post("/{subject_id}/unit")
-@answers_form(show_subject)
+@form_route(show_subject)
 def carry_record(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Carry the record over to the person's new unit, as the standing body."""
     return ctx.container.database.subject_records.carry(
@@ -466,7 +471,7 @@ def carry_record(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 
 
 @router.post("/{subject_id}/parting")
-@answers_form(show_subject, "/subjects/{subject_id}")
+@form_route(show_subject, "/subjects/{subject_id}")
 def part_records(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Separate the records of two different people, as the standing body."""
     return ctx.container.database.subject_records.part(

@@ -15,15 +15,15 @@ from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.exports import FileKind, as_file, cut_short
-from api.pages.base.forms import year_of
-from api.schemas.fields import SEARCH_LETTERS
-from api.services.queries.history_search import Names, ParsedQuestion, understood
+from api.pages.base.exports import FileKind, export_rows, truncate_export
+from api.pages.base.forms import parse_year
+from api.schemas.fields import MAX_SEARCH_LENGTH
+from api.services.queries.history_search import Names, ParsedQuestion, parse_question
 from api.web.routing import page_router
 from suyton.adapters.persistence.register_queries import HistoryFilter
 from suyton.adapters.persistence.transactions import read_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
-from suyton.domain.audit import SealedEntry, SignatureStatus, says_what_was_sealed, seal
+from suyton.domain.audit import SealedEntry, SignatureStatus, personal_data_matches_hash, seal
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.decision.signatures import SIGNATURE_TAGS
@@ -33,7 +33,7 @@ router = page_router()
 
 SIGNING = ("signed", "signed_for")
 """Actions that are attributed to the signer, whoever made the audit entry."""
-DEEDS: Mapping[str, tuple[str, ...]] = {
+TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
     **dict.fromkeys(SIGNING, SIGNATURE_TAGS),
     "returned": (
         "bloc:nomination:returned",
@@ -100,10 +100,12 @@ NOUNS = (
 @router.get("/history")
 def show_history(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     """Show the filtered audit log, newest first; a question `q` redirects to its filters."""
-    if question := " ".join(q.split())[:SEARCH_LETTERS]:
-        return RedirectResponse(answered_at(question, asked_by(ctx, question)), 303)
+    if question := " ".join(q.split())[:MAX_SEARCH_LENGTH]:
+        return RedirectResponse(
+            history_question_url(question, question_to_params(ctx, question)), 303
+        )
     params = ctx.asked
-    question = params.get("question", "")[:SEARCH_LETTERS]
+    question = params.get("question", "")[:MAX_SEARCH_LENGTH]
     filters = _read_filter(ctx)
     oldest_first = params.get("order") == "oldest"
     found = ctx.container.records.history(filters, cursor, oldest_first=oldest_first)
@@ -120,9 +122,9 @@ def show_history(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
         turned=ctx.address_with(order="" if oldest_first else "oldest"),
         further=ctx.address_with(cursor=found.next_cursor) if found.next_cursor else "",
         called=CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in entries}),
-        broken={one.hash for one in found.items if not fits_its_seal(one)},
+        broken={one.hash for one in found.items if not matches_entry_hash(one)},
         nouns=NOUNS,
-        deeds=tuple(DEEDS),
+        deeds=tuple(TAGS_BY_ACTION),
         tags=ctx.vocabulary("tag"),
         stages=ctx.vocabulary("stage.office"),
     )
@@ -135,7 +137,9 @@ COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book")
 def export_history(kind: FileKind, ctx: SignedIn) -> Response:
     """Export the filtered audit log as a file."""
     title = f"lich-su-{ctx.today:%Y-%m-%d}"
-    return as_file(ctx, kind, title, COLUMNS, cut_short(ctx, _rows(ctx, kind)), "history_column")
+    return export_rows(
+        ctx, kind, title, COLUMNS, truncate_export(ctx, _rows(ctx, kind)), "history_column"
+    )
 
 
 def _rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple[Value, ...]]:
@@ -167,7 +171,7 @@ ROWS_AT_ONCE = 1000
 # --- from words to filters -----------------------------------------------------------------------
 
 
-def asked_by(ctx: PageContext, question: str) -> dict[str, str]:
+def question_to_params(ctx: PageContext, question: str) -> dict[str, str]:
     """Translate a question in plain language into query parameters."""
     return {name: value for name, value in _fields(_parse_question(ctx, question)) if value}
 
@@ -176,7 +180,7 @@ def _parse_question(ctx: PageContext, question: str) -> ParsedQuestion:
     """Parse a question; a number that matches no single decision counts as an unknown word."""
     stop_words = ctx.say("page.history.passed_over").split(", ")
     read = partial(
-        understood, question, shortened=("unit_id",), passed_over=stop_words, today=ctx.today
+        parse_question, question, shortened=("unit_id",), passed_over=stop_words, today=ctx.today
     )
     known = dict(_list_names(ctx))
     found = read(known)
@@ -221,7 +225,7 @@ def _list_honoured(ctx: PageContext, found: ParsedQuestion) -> list[tuple[str, s
     ]
 
 
-def answered_at(question: str, asked: Mapping[str, str]) -> str:
+def history_question_url(question: str, asked: Mapping[str, str]) -> str:
     """Return the URL of the audit log page for a question and its filters."""
     return f"/history?{urlencode({**asked, 'question': question})}"
 
@@ -263,7 +267,9 @@ def _list_names(ctx: PageContext) -> Mapping[str, Names]:
             for name in (full, ctx.term("award_short", award_id), *ALSO_CALLED.get(award_id, ()))
         ],
         "act": [
-            (deed, word) for deed in DEEDS for word in ctx.term("deed_asked", deed).split(", ")
+            (deed, word)
+            for deed in TAGS_BY_ACTION
+            for word in ctx.term("deed_asked", deed).split(", ")
         ],
     }
 
@@ -274,9 +280,12 @@ def _read_filter(ctx: PageContext, deed: str = "") -> HistoryFilter:
     deed, unit_id = deed or params.get("act", ""), params.get("unit_id", "")
     by_unit = params.get("act") in BY_UNITS
     person, honoured = params.get("account_id", ""), params.get("honoured", "")
-    year = year_of(params.get("year", ""))
-    since, before = _moment(params.get("since", "")), _moment(params.get("before", ""))
-    if until := _moment(params.get("until", "")):
+    year = parse_year(params.get("year", ""))
+    since, before = (
+        _parse_filter_time(params.get("since", "")),
+        _parse_filter_time(params.get("before", "")),
+    )
+    if until := _parse_filter_time(params.get("until", "")):
         before = until + timedelta(days=1)
     if year and not (unit_id or honoured):
         # Without a unit or person, the year is that of the entry rather than of the case.
@@ -295,7 +304,7 @@ def _read_filter(ctx: PageContext, deed: str = "") -> HistoryFilter:
         signer_id=person if deed in SIGNING else "",
         signatures=deed in SIGNING,
         tag=params.get("tag", ""),
-        tags=DEEDS.get(deed, ()),
+        tags=TAGS_BY_ACTION.get(deed, ()),
         for_another=deed == "signed_for",
         to_bring=params.get("to_bring", ""),
         since=since,
@@ -304,7 +313,7 @@ def _read_filter(ctx: PageContext, deed: str = "") -> HistoryFilter:
     )
 
 
-def _moment(text: str) -> datetime | None:
+def _parse_filter_time(text: str) -> datetime | None:
     """Parse a `date` or `datetime-local` value as Vietnam time; return None if invalid."""
     try:
         moment = datetime.fromisoformat(text).replace(tzinfo=HANOI)
@@ -341,7 +350,7 @@ def _chips(ctx: PageContext, params: QueryParams) -> Iterator[Chip]:
         "act": lambda deed: ctx.term("deed", deed),
         "to_bring": lambda paper: ctx.term("paper", paper),
         "year": str,
-        **{name: lambda text: _said_moment(ctx, text) for name in DAYS},
+        **{name: lambda text: _format_filter_time(ctx, text) for name in DAYS},
     }
     for name, say in formatters.items():
         if value := params.get(name):
@@ -350,8 +359,8 @@ def _chips(ctx: PageContext, params: QueryParams) -> Iterator[Chip]:
             yield Chip(words, ctx.address_with(**{name: "", "question": ""}))
 
 
-def _said_moment(ctx: PageContext, text: str) -> str:
-    moment = _moment(text)
+def _format_filter_time(ctx: PageContext, text: str) -> str:
+    moment = _parse_filter_time(text)
     if moment is None:
         return text
     return ctx.time(moment) if "T" in text else ctx.day(moment.date())
@@ -375,7 +384,7 @@ def _offer_filters(ctx: PageContext, given: QueryParams) -> tuple[Chip, ...]:
         Chip(
             ctx.term("deed", deed),
             ctx.address_with(act=deed, about=""),
-            _times(deed, signed if deed in SIGNING else tags),
+            _count_action(deed, signed if deed in SIGNING else tags),
         )
         for deed in OFFERED
     )
@@ -385,14 +394,14 @@ NARROW = ("unit_id", "honoured", "chain", "account_id")
 """Filters that leave few enough entries to count them."""
 
 
-def _times(deed: str, tags: Mapping[tuple[str, bool], int] | None) -> int | None:
+def _count_action(deed: str, tags: Mapping[tuple[str, bool], int] | None) -> int | None:
     """Count an action's entries from counts keyed by (tag, done on another's behalf)."""
     if tags is None:
         return None
     return sum(
         count
         for (tag, for_another), count in tags.items()
-        if tag in DEEDS[deed] and (for_another or deed != "signed_for")
+        if tag in TAGS_BY_ACTION[deed] and (for_another or deed != "signed_for")
     )
 
 
@@ -426,7 +435,7 @@ class HistorySummary:
 def _answer(ctx: PageContext, given: QueryParams) -> HistorySummary | None:
     """Summarise who did the requested action; None without another filter or with many entries."""
     deed = given.get("about") or given.get("act", "")
-    if deed not in DEEDS or not any(given.get(name) for name in (*FIELDS, *DAYS)):
+    if deed not in TAGS_BY_ACTION or not any(given.get(name) for name in (*FIELDS, *DAYS)):
         return None
     found = ctx.container.records.history(_read_filter(ctx, deed), limit=MOST_ANSWERS)
     if found.next_cursor:
@@ -452,9 +461,9 @@ def _doer(ctx: PageContext, deed: str, one: SealedEntry) -> Doer:
     return Doer((cause or entry).account_id, name, ctx.behalf(one))
 
 
-def fits_its_seal(one: SealedEntry) -> bool:
+def matches_entry_hash(one: SealedEntry) -> bool:
     """Return whether an audit entry matches its hash, as far as its visible part allows."""
     if one.is_outline and not one.entry.told_sum:
         return True  # hashed as a whole, and this user sees only a part
     is_sealed = seal(one.previous_hash, one.sequence, one.entry) == one.hash
-    return is_sealed and (one.is_outline or says_what_was_sealed(one.entry))
+    return is_sealed and (one.is_outline or personal_data_matches_hash(one.entry))

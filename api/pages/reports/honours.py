@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.exports import FileKind, as_file
+from api.pages.base.exports import FileKind, export_rows
 from api.services.queries.honours import find_honoured
 from api.web.routing import page_router
 from suyton.adapters.spreadsheets.sheet_writing import Value
@@ -43,7 +43,9 @@ def export_honours(
     found = _find(ctx, award_id, unit_id)
     years = sorted({year for one in found for year in one.awards})
     rows = (_row(ctx, one, years) for one in found)
-    return as_file(ctx, kind, "khen-thuong-theo-nam", ("honoured", "unit", *map(str, years)), rows)
+    return export_rows(
+        ctx, kind, "khen-thuong-theo-nam", ("honoured", "unit", *map(str, years)), rows
+    )
 
 
 def _row(ctx: PageContext, one: YearsHonoured, years: Iterable[int]) -> tuple[Value, ...]:

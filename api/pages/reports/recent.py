@@ -16,7 +16,7 @@ router = page_router()
 
 
 @dataclass(frozen=True)
-class Deed:
+class RecentActRow:
     """One row of the page: a single act, or a bulk act on many cases."""
 
     acts: tuple[RecentAct, ...]
@@ -36,7 +36,8 @@ def show_recent(ctx: SignedIn) -> Response:
     """List the user's recent acts by day."""
     found = tuple(find_recent_acts(ctx.container.database, ctx.actor.account_id, ctx.now))
     deeds = [
-        Deed(tuple(same)) for _, same in groupby(found, lambda one: one.done_with or one.line.hash)
+        RecentActRow(tuple(same))
+        for _, same in groupby(found, lambda one: one.done_with or one.line.hash)
     ]
     chains = {one.line.entry.chain for one in found}
     return ctx.page(

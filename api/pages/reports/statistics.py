@@ -13,8 +13,8 @@ from functools import partial
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.exports import FileKind, as_file
-from api.pages.base.forms import year_of
+from api.pages.base.exports import FileKind, export_rows
+from api.pages.base.forms import parse_year
 from api.pages.base.nomination_filter import STATIONS_HERE
 from api.pages.reports.yearly_tables import province_of
 from api.web.exemplars import count_exemplars
@@ -62,12 +62,15 @@ def show_statistics(ctx: SignedIn) -> Response:
         total=sum(one.cases for one in figures.honoured),
         shades=shades,
         by="unit" if filters.bloc_id or filters.unit_id else "bloc",
-        honoured=_draw_honoured(ctx, filters, figures.honoured, shades),
+        honoured=_build_honour_bars(ctx, filters, figures.honoured, shades),
         waiting=_waiting(ctx, figures.open),
         pace=_pace(ctx, figures.pace),
-        sorts=_sorts(figures.honoured),
+        sorts=_count_honours_by_kind(figures.honoured),
         models=count_exemplars(
-            ctx.container, ctx.province_id, year_of(ctx.asked.get("year", "")) or ctx.year, ctx.on
+            ctx.container,
+            ctx.province_id,
+            parse_year(ctx.asked.get("year", "")) or ctx.year,
+            ctx.on,
         ),
         reports=province_of(ctx) is not None,
         behind=partial(_list, ctx, stage="honoured", year=filters.year),
@@ -78,7 +81,7 @@ def show_statistics(ctx: SignedIn) -> Response:
 def show_timeliness(ctx: SignedIn, year: str = "") -> Response:
     """Show the time from achievement to award against the limits, and the longest waits."""
     timed = ctx.records.timeliness(
-        year_of(year) or ctx.year, ctx.visibility, ctx.container.rulebooks.of
+        parse_year(year) or ctx.year, ctx.visibility, ctx.container.rulebooks.of
     )
     return ctx.page("timeliness.html", timed=timed, years=ctx.records.years(ctx.visibility))
 
@@ -103,7 +106,7 @@ def _shades(honoured: Iterable[Honoured]) -> Mapping[str, tuple[str, int]]:
     return found | ({"": (SHADES[-1], left)} if left else {})
 
 
-def _draw_honoured(
+def _build_honour_bars(
     ctx: PageContext,
     filters: NominationFilter,
     honoured: Iterable[Honoured],
@@ -127,7 +130,7 @@ def _draw_honoured(
             name(key) if key else ctx.say("page.statistics.outside"),
             _list(ctx, stage="honoured", year=filters.year, **{field: key}) if key else "",
             row.total(),
-            tuple(_parts(pieces(row), longest)),
+            tuple(_lay_out_segments(pieces(row), longest)),
         )
         for key, row in sorted(rows.items(), key=lambda pair: -pair[1].total())
     ]
@@ -140,7 +143,7 @@ def _say_count(ctx: PageContext, award_id: str, count: int) -> str:
     return ctx.say("page.award_count", count=number, award=award_id)
 
 
-def _parts(
+def _lay_out_segments(
     pieces: Iterable[tuple[str, float, str]], longest: float, start: float = 0
 ) -> Iterator[BarSegment]:
     """Lay out segments one after another, skipping empty ones."""
@@ -175,7 +178,7 @@ def _waiting(ctx: PageContext, found: Iterable[OpenCases]) -> list[Bar]:
         )
         pieces = [(shade, n, ctx.say(f"waited.{age}", count=n)) for age, shade, n in ages]
         address = _list(ctx, stage=name, only="open", order="waiting", year="")
-        total, parts = sum(n for _, _, n in ages), tuple(_parts(pieces, longest))
+        total, parts = sum(n for _, _, n in ages), tuple(_lay_out_segments(pieces, longest))
         bars.append(Bar(ctx.term("stations", name), address, total, parts))
     return bars
 
@@ -206,7 +209,7 @@ def _pace(ctx: PageContext, pace: Pace) -> PaceChart | None:
         return None
     bars, start = [], 0.0
     for name, took in days.items():
-        part = _parts([("", took, "")], whole, start)
+        part = _lay_out_segments([("", took, "")], whole, start)
         bars.append(Bar(ctx.term("stations", name), "", _days(took), tuple(part)))
         start += took
     longest = max(days, key=lambda name: days[name])
@@ -216,7 +219,7 @@ def _pace(ctx: PageContext, pace: Pace) -> PaceChart | None:
 Sorts = Mapping[tuple[str, str], Counter[str]]
 
 
-def _sorts(honoured: Iterable[Honoured]) -> Sorts:
+def _count_honours_by_kind(honoured: Iterable[Honoured]) -> Sorts:
     """Count honours by award, for each kind of subject and of commendation that has any."""
     kinds = [("subject_kind", one.value) for one in SubjectKind]
     kinds += [("kind", one.value) for one in CommendationKind]
@@ -235,7 +238,7 @@ def export_statistics(kind: FileKind, ctx: SignedIn) -> Response:
     """Export the counts of honours behind the charts."""
     filters, figures = _figures(ctx)
     rows = (_row(ctx, filters.year, one) for one in figures.honoured)
-    return as_file(
+    return export_rows(
         ctx, kind, f"thong-ke-{filters.year}{(ctx.on and f'-{ctx.on}') or ''}", COLUMNS, rows
     )
 

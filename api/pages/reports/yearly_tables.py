@@ -7,7 +7,7 @@ from datetime import datetime, time
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.forms import year_of
+from api.pages.base.forms import parse_year
 from api.pages.base.nomination_filter import TableFigure
 from api.services.papers.sources import as_file
 from api.web.files import MEDIA_TYPE
@@ -82,7 +82,7 @@ def _fill_table(ctx: PageContext, code: str) -> FilledTable:
     table, province = yearly_tables().get(code), province_of(ctx)
     if table is None or province is None:
         raise Unknown(noun="yearly_table", id=code)
-    year = year_of(ctx.asked.get("year", "")) or ctx.year
+    year = parse_year(ctx.asked.get("year", "")) or ctx.year
     if table.is_of_movements:
         return FilledTable(province, table, year, Counter(map(sort_of, launched_in(ctx, year))))
     counted = NominationFilter(stages=HONOURED, decided=period_of(year), visible_to=ctx.visibility)

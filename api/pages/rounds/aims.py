@@ -3,9 +3,9 @@
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from api.pages.base.act_forms import Offer, in_the_name_of
+from api.pages.base.act_forms import Offer, offer_unit_choice
 from api.pages.base.context import PageContext
-from suyton.adapters.persistence.nomination_queries import CaseLine
+from suyton.adapters.persistence.nomination_queries import CaseListRow
 from suyton.domain.round.plan import Registration
 
 
@@ -15,7 +15,7 @@ class Aim:
 
     award_id: str
     is_registered: bool
-    case: CaseLine | None = None
+    case: CaseListRow | None = None
     """The nomination for this award, or None if there is none yet."""
 
 
@@ -28,17 +28,17 @@ class Aims:
     every: tuple[Aim, ...]
 
 
-def aims_of(
-    registrations: Mapping[str, Registration | None], cases: Iterable[CaseLine]
+def list_unit_aims(
+    registrations: Mapping[str, Registration | None], cases: Iterable[CaseListRow]
 ) -> list[Aims]:
     """List aims by unit: the units in `registrations` first, then other nominated units."""
-    reached: dict[str, list[CaseLine]] = {unit: [] for unit in registrations}
+    reached: dict[str, list[CaseListRow]] = {unit: [] for unit in registrations}
     for case in cases:
         reached.setdefault(case.unit_id, []).append(case)
     return [_aims(unit, registrations.get(unit), own) for unit, own in reached.items()]
 
 
-def _aims(unit: str, registration: Registration | None, cases: Sequence[CaseLine]) -> Aims:
+def _aims(unit: str, registration: Registration | None, cases: Sequence[CaseListRow]) -> Aims:
     aimed_at = registration.award_ids if registration else ()
     begun = {case.award_id for case in cases}
     reached = (Aim(case.award_id, case.award_id in aimed_at, case) for case in cases)
@@ -54,7 +54,7 @@ def registering(
 ) -> Offer:
     """Build the registration offer; for a single unit, prefill its earlier registration."""
     options = ctx.worded("award_short", awards)
-    offer = in_the_name_of(ctx.names.to_choose(units), "unit_id", award_ids=options)
+    offer = offer_unit_choice(ctx.names.to_choose(units), "unit_id", award_ids=options)
     previous = made.get(units[0]) if len(units) == 1 else None
     so_far = {"award_ids": previous.award_ids, "targets": previous.targets} if previous else {}
     return replace(offer, defaults={**offer.defaults, **so_far})

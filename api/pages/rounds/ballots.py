@@ -8,12 +8,12 @@ from typing import Any
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.act_forms import Offer, choices_of
-from api.pages.base.candidates import find_profiles, outcomes
+from api.pages.base.act_forms import Offer, parse_vote_choices
+from api.pages.base.candidates import build_candidate_results, find_profiles
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import answers_form
+from api.pages.base.form_handling import form_route
 from api.pages.base.formatting import Options
-from api.pages.base.forms import CHOICE_FIELD, AnyReceipt, Form, FormFault, FormFaults
+from api.pages.base.forms import CHOICE_FIELD, AnyReceipt, Form, FormError, FormErrors
 from api.services.visibility import find_visible_ballot, receipts_for
 from api.web.routing import page_router
 from suyton.adapters.ballot_encryption import count_file
@@ -46,10 +46,10 @@ from suyton.domain.errors import NotOnRoll, PaperIncomplete, Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
 from suyton.domain.sitting.state import Aside
-from suyton.wording.counts import arithmetic_said, finding_said
+from suyton.wording.counts import format_count_finding, format_vote_arithmetic
 
 
-def before_the_vote(
+def assess_vote_secrecy(
     ctx: PageContext,
     nominations: Iterable[Nomination],
     papers: int,
@@ -65,7 +65,7 @@ def before_the_vote(
     return revealing(papers, rules)
 
 
-def may_choose(tally: Tally | None, records: RegisterQueries) -> bool:
+def may_break_tie(tally: Tally | None, records: RegisterQueries) -> bool:
     """Return whether the chair may be offered the form that breaks a tie.
 
     Not while a second ballot is due, unless a tied candidate has withdrawn since: all the others
@@ -76,7 +76,7 @@ def may_choose(tally: Tally | None, records: RegisterQueries) -> bool:
     return any(records.nomination(line.nomination_id).is_closed for line in ties.open_ties(tally))
 
 
-def to_choose(ctx: PageContext, items: Iterable[Candidate | TallyLine]) -> Options:
+def list_candidate_options(ctx: PageContext, items: Iterable[Candidate | TallyLine]) -> Options:
     """List candidates as form options, labelled by unit and award."""
     return [
         (one.nomination_id, f"{one.unit_name} – {ctx.term('award', one.award_id)}") for one in items
@@ -85,13 +85,15 @@ def to_choose(ctx: PageContext, items: Iterable[Candidate | TallyLine]) -> Optio
 
 def tie_offer(ctx: PageContext, tied: Iterable[TallyLine]) -> Offer:
     """Offer the tied candidates, so that the chair can tick who is selected."""
-    options = to_choose(ctx, tied)
+    options = list_candidate_options(ctx, tied)
     return Offer({"nomination_ids": options}, lead=[ctx.say("page.ballot.tie_lead")])
 
 
-def again_offer(ctx: PageContext, tied: Iterable[TallyLine], second: SecondBallot | None) -> Offer:
+def offer_second_ballot(
+    ctx: PageContext, tied: Iterable[TallyLine], second: SecondBallot | None
+) -> Offer:
     """Build the offer for a second ballot: its candidates, and why the last one was void."""
-    again = to_choose(ctx, (one for one in tied if one.result is LineResult.TIE_AGAIN))
+    again = list_candidate_options(ctx, (one for one in tied if one.result is LineResult.TIE_AGAIN))
     names = "; ".join(name for _, name in again)
     why = [ctx.retold(second.void)] if second and second.void else []
     return Offer(lead=[*why, ctx.say("page.ballot.again_lead"), names], reveals=True)
@@ -104,7 +106,7 @@ router = page_router("/ballots")
 def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
     """Show the voting paper if the user has yet to vote, otherwise the turnout or the count."""
     view = _view(ctx, ballot_id)
-    ballot, voter = view.ballot, _find_own_name(ctx, view)
+    ballot, voter = view.ballot, _find_pending_voter(ctx, view)
     facts: dict[str, Any] = {
         "view": view,
         "ballot": ballot,
@@ -120,13 +122,13 @@ def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
             voter=voter,
             own=own_lines(ballot.slate, ballot.rules, voter),
             choices=list(Choice),
-            numbers=_number(ctx.container.records, ballot),
+            numbers=_number_candidates(ctx.container.records, ballot),
         )
     entries = ctx.container.records.chain(f"ballot:{ballot_id}")
     return ctx.page(
         "ballot/page.html",
         **facts,
-        came=outcomes(view.tally),
+        came=build_candidate_results(view.tally),
         arithmetic=arithmetic(ballot, view.tally) if view.tally else None,
         entries=entries,
         receipts=own_receipts(entries, ctx.actor, ctx.now),
@@ -137,7 +139,7 @@ def _view(ctx: PageContext, ballot_id: str) -> BallotView:
     return find_visible_ballot(ctx.container.records, ctx.visibility, ballot_id)
 
 
-def _number(records: RegisterQueries, ballot: Ballot) -> Mapping[str, int]:
+def _number_candidates(records: RegisterQueries, ballot: Ballot) -> Mapping[str, int]:
     """Return the candidates' numbers: those of the sitting's agenda, or from 1 in a round."""
     noun, _, owner_id = ballot.owner.partition(":")
     if noun == "sitting":
@@ -146,24 +148,26 @@ def _number(records: RegisterQueries, ballot: Ballot) -> Mapping[str, int]:
 
 
 @dataclass(frozen=True)
-class Left:
+class CandidateExit:
     """How and when a candidate left the ballot while it was open."""
 
     way: Aside
     at: datetime
 
 
-def _find_gone(records: RegisterQueries, owner: str) -> dict[str, Left]:
+def _find_gone(records: RegisterQueries, owner: str) -> dict[str, CandidateExit]:
     """Find the candidates who were withdrawn or set aside, by nomination id."""
     noun, _, owner_id = owner.partition(":")
     if noun == "round":
         withdrawn = records.round(owner_id).withdrawn
-        return {one.candidate.nomination_id: Left(Aside.WITHDRAWN, one.at) for one in withdrawn}
+        return {
+            one.candidate.nomination_id: CandidateExit(Aside.WITHDRAWN, one.at) for one in withdrawn
+        }
     set_aside = records.sitting(owner_id).set_aside
-    return {one.item.nomination_id: Left(one.way, one.at) for one in set_aside}
+    return {one.item.nomination_id: CandidateExit(one.way, one.at) for one in set_aside}
 
 
-def _find_own_name(ctx: PageContext, view: BallotView) -> Voter | None:
+def _find_pending_voter(ctx: PageContext, view: BallotView) -> Voter | None:
     """Return the roll entry for which the user has yet to vote, if any."""
     if view.stage is not BallotStage.OPEN:
         return None
@@ -174,39 +178,39 @@ def _find_own_name(ctx: PageContext, view: BallotView) -> Voter | None:
         return None
 
 
-def rest_of(form: Form) -> Choice | None:
+def parse_default_choice(form: Form) -> Choice | None:
     """Return the choice that the voter applies to all blank lines, if any."""
     return form.one_of("rest", Choice) if form.text("rest") else None
 
 
-def name_blanks(form: Form, asked: Iterable[PaperPart]) -> FormFaults:
+def list_unanswered_errors(form: Form, asked: Iterable[PaperPart]) -> FormErrors:
     """Return an error for each unanswered candidate, so that the page can link to it."""
-    choices = choices_of(form)
+    choices = parse_vote_choices(form)
     blank = [one for part in asked for one in part.candidates if part.is_blank(one, choices)]
-    return FormFaults(
+    return FormErrors(
         [
-            FormFault("unanswered", f"{CHOICE_FIELD}{one.nomination_id}", name=one.unit_name)
+            FormError("unanswered", f"{CHOICE_FIELD}{one.nomination_id}", name=one.unit_name)
             for one in blank
         ]
     )
 
 
 @router.post("/{ballot_id}/papers")
-@answers_form(show_ballot, "/ballots/{ballot_id}")
+@form_route(show_ballot, "/ballots/{ballot_id}")
 async def cast_paper(ballot_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Cast a vote; the choices are stored only in the ballot box.
 
     The confirmation step runs in the browser, so the choices are sent only once.
     """
     if form.text("unread"):
-        raise FormFault("paper_unread")
+        raise FormError("paper_unread")
     try:
         return await ctx.container.acts.cast(
-            ctx.actor, form.key, ballot_id, choices_of(form), rest_of(form)
+            ctx.actor, form.key, ballot_id, parse_vote_choices(form), parse_default_choice(form)
         )
     except PaperIncomplete:
         ballot = (await run_in_threadpool(_view, ctx, ballot_id)).ballot
-        raise name_blanks(form, parts(ballot.slate, ballot.rules)) from None
+        raise list_unanswered_errors(form, parts(ballot.slate, ballot.rules)) from None
 
 
 # --- the turnout ---------------------------------------------------------------------------------
@@ -248,12 +252,14 @@ def show_count(ballot_id: str, ctx: SignedIn, paper: str = "") -> Response:
         ballot=ballot,
         published=published,
         parts=parts(ballot.slate, ballot.rules),
-        came=outcomes(published.tally),
+        came=build_candidate_results(published.tally),
         sum=count_file.sum_of(count_file.to_text(published)),
-        findings=[(one.holds, finding_said(wording, ctx.language, one)) for one in found.findings],
+        findings=[
+            (one.holds, format_count_finding(wording, ctx.language, one)) for one in found.findings
+        ],
         wrong=found.wrong,
         arithmetic={
-            line.nomination_id: arithmetic_said(wording, ctx.language, ballot, line)
+            line.nomination_id: format_vote_arithmetic(wording, ctx.language, ballot, line)
             for line in published.tally.lines
         },
         quotas=[line for line in ballot.rules if line.rule.quota is not None],

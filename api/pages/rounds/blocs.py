@@ -6,8 +6,8 @@ from starlette.responses import Response
 
 from api.pages.base.act_forms import read_opening
 from api.pages.base.context import AnyDay, PageContext, SignedIn
-from api.pages.base.form_handling import answers_form, store_files
-from api.pages.base.forms import AnyReceipt, Form, year_of
+from api.pages.base.form_handling import form_route, store_files
+from api.pages.base.forms import AnyReceipt, Form, parse_year
 from api.services.visibility import may_read, may_read_round
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
@@ -41,7 +41,7 @@ def list_blocs(ctx: AnyDay) -> Response:
 
 
 @router.post("")
-@answers_form(list_blocs)
+@form_route(list_blocs)
 async def found_new_bloc(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Create a bloc."""
     return await ctx.container.acts.found_bloc(ctx.actor, form.key, form.name("name"))
@@ -54,12 +54,12 @@ def show_bloc(bloc_id: str, ctx: SignedIn) -> Response:
     bloc = records.bloc(bloc_id)
     rounds = {one.year: one for one in records.rounds(bloc_id=bloc_id).items}
     years = records.bloc_years(bloc_id)
-    to_name = _years_to_name(ctx, bloc, years, set(rounds))
-    requested_year = year_of(ctx.given("year"))
+    to_name = _list_years_to_appoint(ctx, bloc, years, set(rounds))
+    requested_year = parse_year(ctx.given("year"))
     year = requested_year if requested_year in to_name else next(iter(to_name), 0)
     plan = plan_bloc_year(bloc.id, year, years, ctx.names.histories, ctx.today) if year else None
     members = rotation_order(plan) if plan else ()
-    free = _free(ctx, plan) if plan else ()
+    free = _list_units_without_bloc(ctx, plan) if plan else ()
     return ctx.page(
         "bloc/page.html",
         bloc=bloc,
@@ -88,7 +88,7 @@ def year_to_plan(ctx: PageContext) -> int:
     return next((one for one in ctx.years if one not in begun), ctx.years[-1])
 
 
-def _years_to_name(
+def _list_years_to_appoint(
     ctx: PageContext, bloc: Bloc, years: tuple[BlocYear, ...], begun: set[int]
 ) -> list[int]:
     """List the years for which the user may appoint the bloc's leaders.
@@ -103,7 +103,7 @@ def _years_to_name(
     return list(dict.fromkeys(one for one in (first, *ctx.years) if one not in begun))
 
 
-def _free(ctx: PageContext, plan: BlocYear) -> tuple[str, ...]:
+def _list_units_without_bloc(ctx: PageContext, plan: BlocYear) -> tuple[str, ...]:
     """List the active units that belong to no bloc in that bloc's latest year."""
     latest = {
         one.bloc_id: one.member_unit_ids
@@ -131,7 +131,7 @@ def _may_open(ctx: PageContext, bloc_id: str, year: int) -> bool:
 
 
 @router.post("/{bloc_id}/rounds")
-@answers_form(show_bloc)
+@form_route(show_bloc)
 async def open_round(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Open a bloc's round with a deadline for scores."""
     opening = read_opening(form, YearWithScores, bloc_id=bloc_id)
@@ -140,7 +140,7 @@ async def open_round(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 
 @router.post("/{bloc_id}/launches")
 @takes_files
-@answers_form(show_bloc)
+@form_route(show_bloc)
 async def launch_year(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Open a bloc's round with a plan under which its units register."""
     opening = read_opening(form, YearWithPlan, await store_files(ctx, form), bloc_id=bloc_id)
@@ -148,7 +148,7 @@ async def launch_year(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 
 
 @router.post("/{bloc_id}/leaders")
-@answers_form(show_bloc)
+@form_route(show_bloc)
 async def rotate_bloc_leaders(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Appoint a bloc's leader and deputy, and set its members, for a year."""
     return await ctx.container.acts.rotate_bloc(

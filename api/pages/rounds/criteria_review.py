@@ -6,7 +6,7 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.forms import Form, sent_form
+from api.pages.base.forms import Form, read_posted_form
 from api.pages.rounds import rounds, score_tables
 from api.web.routing import page_router
 from suyton.adapters.spreadsheets.criteria_lists import TypedCriterion
@@ -39,7 +39,9 @@ def _find_following(ctx: PageContext, round_: BlocRound) -> BlocRound | None:
 @router.post("")
 async def begin_next_table(round_id: str, ctx: SignedIn) -> Response:
     """Open next year's score table in the editor with the review applied; nothing is saved."""
-    return await run_in_threadpool(_begin_next_table, ctx, round_id, await sent_form(ctx.request))
+    return await run_in_threadpool(
+        _begin_next_table, ctx, round_id, await read_posted_form(ctx.request)
+    )
 
 
 def _begin_next_table(ctx: PageContext, round_id: str, form: Form) -> Response:

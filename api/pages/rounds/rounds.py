@@ -17,15 +17,20 @@ from api.pages.base.act_forms import (
     Offers,
     build_forms,
     do_act,
-    in_the_name_of,
+    offer_unit_choice,
     takes_papers_of,
 )
 from api.pages.base.case_page import ProgressStep, Tab, mark_steps
 from api.pages.base.context import AnyDay, PageContext, SignedIn
 from api.pages.base.formatting import Options
 from api.pages.base.grouping import group_by
-from api.pages.rounds.aims import aims_of, registering
-from api.pages.rounds.ballots import again_offer, before_the_vote, may_choose, tie_offer
+from api.pages.rounds.aims import list_unit_aims, registering
+from api.pages.rounds.ballots import (
+    assess_vote_secrecy,
+    may_break_tie,
+    offer_second_ballot,
+    tie_offer,
+)
 from api.services.papers.of_meetings import RoundPaper, round_papers
 from api.services.queries.explanations import find_rulebook
 from api.web.routing import page_router
@@ -47,7 +52,7 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import may_take_back
 from suyton.domain.round import requests as of_round
 from suyton.domain.round import score_table
-from suyton.domain.round.ballot import Hindrance, foreseen, hindrance
+from suyton.domain.round.ballot import Hindrance, hindrance, preview_bloc_ballot
 from suyton.domain.round.bloc_round import (
     PROCEDURE,
     BlocRound,
@@ -56,7 +61,7 @@ from suyton.domain.round.bloc_round import (
     check_may_propose,
     scopes,
 )
-from suyton.domain.round.plan import to_aim_at
+from suyton.domain.round.plan import list_target_awards
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import may_check
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -108,7 +113,7 @@ def show_round(round_id: str, ctx: AnyDay) -> Response:
     round_ = ctx.find_round(round_id)
     if round_.stage is RoundStage.LAUNCHED:
         return _plan(ctx, round_)
-    return render_part(ctx, round_, "round/slate.html")
+    return render_round_tab(ctx, round_, "round/slate.html")
 
 
 @router.get("/{round_id}/plan")
@@ -128,7 +133,7 @@ def _plan(ctx: PageContext, round_: BlocRound) -> Response:
     cases = read_all(partial(ctx.records.lines, filters))
     own = (one for one in cases if one.honoured_name == one.unit_name)
     made = {line.unit_id: line.registration for line in round_.scores}
-    return render_part(ctx, round_, "round/plan.html", aims=aims_of(made, own))
+    return render_round_tab(ctx, round_, "round/plan.html", aims=list_unit_aims(made, own))
 
 
 @router.get("/{round_id}/ballots")
@@ -136,7 +141,7 @@ def list_round_ballots(round_id: str, ctx: AnyDay) -> Response:
     """List the round's ballots, with the result of the latest."""
     round_ = ctx.find_round(round_id)
     minutes = minutes_of_round(round_, rulebook_of(ctx, round_))
-    return render_part(ctx, round_, "round/ballots.html", minutes=minutes)
+    return render_round_tab(ctx, round_, "round/ballots.html", minutes=minutes)
 
 
 @router.get("/{round_id}/papers")
@@ -145,16 +150,16 @@ def list_round_papers(round_id: str, ctx: AnyDay) -> Response:
     round_ = ctx.find_round(round_id)
     # Papers are rendered from the current state, so none is offered for a past day.
     kinds = () if ctx.on else round_papers(round_)
-    return render_part(ctx, round_, "round/papers.html", drawn_kinds=kinds)
+    return render_round_tab(ctx, round_, "round/papers.html", drawn_kinds=kinds)
 
 
 @router.get("/{round_id}/history")
 def show_round_history(round_id: str, ctx: AnyDay) -> Response:
     """Show the round's audit log."""
-    return render_part(ctx, ctx.find_round(round_id), "round/history.html")
+    return render_round_tab(ctx, ctx.find_round(round_id), "round/history.html")
 
 
-def head_of(ctx: PageContext, round_: BlocRound) -> dict[str, Any]:
+def build_round_header(ctx: PageContext, round_: BlocRound) -> dict[str, Any]:
     """Return the template variables that all pages of the round share."""
     records = ctx.records
     entries, held = records.chain(round_.chain), records.ballots(round_.chain)
@@ -168,13 +173,13 @@ def head_of(ctx: PageContext, round_: BlocRound) -> dict[str, Any]:
     }
 
 
-def render_part(ctx: PageContext, round_: BlocRound, template: str, **facts: Any) -> Response:
+def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts: Any) -> Response:
     """Render one tab of the round's page, with the forms of its open acts."""
-    records, head, units = ctx.records, head_of(ctx, round_), own_units(ctx, round_)
+    records, head, units = ctx.records, build_round_header(ctx, round_), own_units(ctx, round_)
     filters = NominationFilter(round_id=round_.id, on=ctx.on)
     nominations = tuple(read_all(partial(records.nominations, filters)))
     afresh = [one for one in nominations if one.stage is NominationStage.AWAITING_FRESH_BALLOT]
-    acts = tuple(one for one in head["acts"] if _makes_sense(one, round_, afresh))
+    acts = tuple(one for one in head["acts"] if _is_act_applicable(one, round_, afresh))
     forms = _forms(ctx, round_, acts, units, afresh)
     cases = [round_.chain, *([f"ballot:{round_.ballot_id}"] if round_.ballot_id else [])]
     cases += [one.chain for one in afresh]
@@ -190,8 +195,8 @@ def render_part(ctx: PageContext, round_: BlocRound, template: str, **facts: Any
         slate=slate_parts(ctx, round_, nominations),
         first=first,
         forms=[one for one in forms if one is not first],
-        ways_on=list(_ways_on(ctx, round_, acts, units)),
-        review=_review(ctx, round_, acts, nominations),
+        ways_on=list(_list_round_links(ctx, round_, acts, units)),
+        review=_preview_ballot(ctx, round_, acts, nominations),
         secrecy=_secrecy(ctx, round_, acts, nominations),
         awaited=[one for case in cases for one in records.awaited(case) if one not in near],
     )
@@ -200,7 +205,7 @@ def render_part(ctx: PageContext, round_: BlocRound, template: str, **facts: Any
 FRESH = NominationAct.PLACE_ON_FRESH_BALLOT
 
 
-def _makes_sense(act: RoundAct, round_: BlocRound, afresh: Collection[Nomination]) -> bool:
+def _is_act_applicable(act: RoundAct, round_: BlocRound, afresh: Collection[Nomination]) -> bool:
     """Return whether an act that the stage allows has anything to apply to."""
     if act is RoundAct.OPEN_BALLOT:
         return round_.stage is RoundStage.ADOPTED or bool(afresh)
@@ -372,7 +377,7 @@ class BallotPreview:
         return paper_parts(self.ballot.slate, self.ballot.rules)
 
 
-def _review(
+def _preview_ballot(
     ctx: PageContext,
     round_: BlocRound,
     acts: tuple[RoundAct, ...],
@@ -382,15 +387,15 @@ def _review(
     rulebook = rulebook_of(ctx, round_)
     if RoundAct.OPEN_BALLOT not in acts or rulebook is None:
         return None
-    ballot, needed = foreseen(round_, nominations, rulebook, ctx.now)
+    ballot, needed = preview_bloc_ballot(round_, nominations, rulebook, ctx.now)
     served = ctx.container.database.accounts.staffed_scopes(
         Role.UNIT_OFFICER, [one.id for one in ballot.roll], ctx.now
     )
     silent = tuple(one.name for one in ballot.roll if one.id not in served)
-    return BallotPreview(ballot, needed, silent, tuple(_on_ties(ballot, rulebook)))
+    return BallotPreview(ballot, needed, silent, tuple(_list_tie_rules(ballot, rulebook)))
 
 
-def _on_ties(ballot: Ballot, rulebook: Rulebook) -> Iterator[ExplanationLine]:
+def _list_tie_rules(ballot: Ballot, rulebook: Rulebook) -> Iterator[ExplanationLine]:
     """Yield the tie rule of each award that has more candidates than its quota."""
     for part in paper_parts(ballot.slate, ballot.rules):
         if part.rule.quota is not None and part.rule.quota < len(part.candidates):
@@ -406,7 +411,7 @@ class RoundLink:
     is_awaited: bool = False
 
 
-def _ways_on(
+def _list_round_links(
     ctx: PageContext, round_: BlocRound, acts: tuple[RoundAct, ...], units: tuple[str, ...]
 ) -> Iterator[RoundLink]:
     """Yield links to the pages where the user can act next, in the order of the year."""
@@ -443,7 +448,7 @@ def _secrecy(
     if not {RoundAct.OPEN_BALLOT, RoundAct.HOLD_SECOND_BALLOT} & {*acts}:
         return None
     open_cases = [one for one in nominations if not one.is_closed]
-    return before_the_vote(ctx, open_cases, len(round_.scores), lambda award: award.bloc_ballot)
+    return assess_vote_secrecy(ctx, open_cases, len(round_.scores), lambda award: award.bloc_ballot)
 
 
 def checkers(ctx: PageContext, round_: BlocRound, units: tuple[str, ...]) -> list[str]:
@@ -458,7 +463,9 @@ def checkers(ctx: PageContext, round_: BlocRound, units: tuple[str, ...]) -> lis
     return [u for u in speaking if RoundAct.CROSS_CHECK_SCORE in open_acts(ctx, round_, u)]
 
 
-def _why_again(ctx: PageContext, round_: BlocRound, afresh: Iterable[Nomination]) -> Iterator[str]:
+def _explain_repeat_ballot(
+    ctx: PageContext, round_: BlocRound, afresh: Iterable[Nomination]
+) -> Iterator[str]:
     """Yield the reasons why the bloc has to hold another ballot."""
     if round_.second is not None and round_.second.void:
         yield ctx.retold(round_.second.void)
@@ -491,13 +498,13 @@ def _forms(
     offers: Offers = {
         of_round.Register: _to_register(ctx, round_, registering),
         of_round.ReviewYear: Offer(papers=[FileField("minutes")]),
-        of_round.SubmitSelfScore: in_the_name_of(ctx.names.to_choose(scoring), "unit_id"),
+        of_round.SubmitSelfScore: offer_unit_choice(ctx.names.to_choose(scoring), "unit_id"),
         of_round.CrossCheckScore: _checks(ctx, round_, checking),
         of_round.DisputeCheck: _to_dispute(ctx, round_, scoring),
         of_round.ExtendScoring: Offer(defaults={"until": round_.scores_due_at}),
         of_round.OpenBallot: Offer(
             defaults={"place": met.place, "tellers": "\n".join(met.tellers)},
-            lead=[*_why_again(ctx, round_, afresh)],
+            lead=[*_explain_repeat_ballot(ctx, round_, afresh)],
             reveals=True,
         ),
         of_round.ExtendBallot: Offer(defaults={"until": round_.ballot_closes_at}),
@@ -514,14 +521,14 @@ def _forms(
             lead=[say(unsettled)] if unsettled else [],
         ),
         of_round.BreakTie: tie_offer(ctx, tied),
-        of_round.HoldSecondBallot: again_offer(ctx, tied, round_.second),
+        of_round.HoldSecondBallot: offer_second_ballot(ctx, tied, round_.second),
     }
     without: set[type[of_round.OnRound]] = set()
     if not may_take_back(round_, ctx.acting_person, ctx.now):
         without.add(of_round.TakeBackRoundAct)
     if round_.table is not None:
         without |= {of_round.SubmitSelfScore, of_round.CrossCheckScore}
-    if not may_choose(round_.tally, ctx.records):
+    if not may_break_tie(round_.tally, ctx.records):
         without.add(of_round.BreakTie)
     if not is_due(round_.tally):
         without.add(of_round.HoldSecondBallot)
@@ -534,7 +541,7 @@ def _forms(
 def _checks(ctx: PageContext, round_: BlocRound, checking: Sequence[str]) -> Offer:
     """Describe the cross-check form, preselecting the unit if there is only one."""
     units = _to_check(ctx, round_, checking)
-    offer = in_the_name_of(ctx.names.to_choose(checking), "by_unit_id", unit_id=units)
+    offer = offer_unit_choice(ctx.names.to_choose(checking), "by_unit_id", unit_id=units)
     settled = {"unit_id": units[0][0]} if len(units) == 1 else {}
     return replace(offer, defaults={**offer.defaults, **settled})
 
@@ -545,7 +552,7 @@ def _to_dispute(ctx: PageContext, round_: BlocRound, units: Sequence[str]) -> Of
     changed = (one for line in lines for one in score_table.changed_criteria(round_.table, line))
     criteria = [(one.code, f"{one.code}. {one.name}") for one in dict.fromkeys(changed)]
     whose = ctx.names.to_choose([line.unit_id for line in lines])
-    offer = in_the_name_of(whose, "unit_id", criterion=criteria)
+    offer = offer_unit_choice(whose, "unit_id", criterion=criteria)
     return offer if criteria else replace(offer, hidden=[*offer.hidden, "criterion"])
 
 
@@ -554,7 +561,7 @@ def _to_register(ctx: PageContext, round_: BlocRound, units: Sequence[str]) -> O
     rulebook = rulebook_of(ctx, round_)
     made = {line.unit_id: line.registration for line in round_.scores}
     kinds = [ctx.names.histories.of(unit_id).kind for unit_id in units]
-    awards = map(rulebook.award, to_aim_at(rulebook)) if rulebook else ()
+    awards = map(rulebook.award, list_target_awards(rulebook)) if rulebook else ()
     fitting = (one.id for one in awards if any(is_for(one, kind) for kind in kinds))
     offer = registering(ctx, units, fitting, made)
     until = round_.registrations_due_at

@@ -11,18 +11,18 @@ from starlette.datastructures import FormData
 from starlette.responses import JSONResponse, Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import answers_form
+from api.pages.base.form_handling import form_route
 from api.pages.base.forms import (
     PASTED,
     AnyReceipt,
     Form,
-    FormFault,
+    FormError,
     Refusal,
-    count_of,
-    points_of,
-    score_of,
+    parse_count,
+    parse_criterion_points,
+    parse_score,
 )
-from api.pages.base.import_steps import tell_passed
+from api.pages.base.import_steps import describe_skipped_rows
 from api.pages.rounds import rounds
 from api.services.visibility import may_read_round
 from api.web.middleware.body_limit import MOST_FIELDS, takes_files
@@ -34,7 +34,7 @@ from suyton.adapters.spreadsheets.criteria_lists import (
     read_criteria,
     read_pasted,
 )
-from suyton.adapters.spreadsheets.table_finding import PassedRow
+from suyton.adapters.spreadsheets.table_finding import SkippedRow
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable
@@ -47,21 +47,21 @@ Kinds = dict[str, CriterionKind]
 
 
 def read_criterion(row: TypedCriterion, kinds: Kinds) -> Criterion:
-    """Parse a typed criterion. Raises FormFault if it is invalid."""
+    """Parse a typed criterion. Raises FormError if it is invalid."""
     if not row.name or row.kind.lower() not in kinds:
         given = " | ".join(cell for cell in astuple(row) if cell)
-        raise FormFault("criterion_unreadable", given=given)
-    maximum = points_of(row.maximum, row.code or row.name)
+        raise FormError("criterion_unreadable", given=given)
+    maximum = parse_criterion_points(row.maximum, row.code or row.name)
     kind, needs_proof = kinds[row.kind.lower()], row.evidence.lower() in _MARKED
     return Criterion(row.code, row.name, row.group, maximum, kind, needs_proof)
 
 
 def check_codes(criteria: Sequence[Criterion]) -> None:
-    """Raise FormFault, naming the rows, if criteria share a code."""
+    """Raise FormError, naming the rows, if criteria share a code."""
     for code, times in Counter(one.code for one in criteria).items():
         if code and times > 1:
             rows = (str(nth) for nth, one in enumerate(criteria, start=1) if one.code == code)
-            raise FormFault("code_twice", code=code, rows=", ".join(rows))
+            raise FormError("code_twice", code=code, rows=", ".join(rows))
 
 
 def kinds_by_name(labels: Iterable[tuple[str, str]]) -> Kinds:
@@ -72,7 +72,7 @@ def kinds_by_name(labels: Iterable[tuple[str, str]]) -> Kinds:
 
 def typed_rows(form: Form) -> list[TypedCriterion]:
     """Read the editor's rows, skipping blank ones."""
-    numbers = sorted(one for one in map(count_of, form.starting("name:")) if one is not None)
+    numbers = sorted(one for one in map(parse_count, form.starting("name:")) if one is not None)
     names = TypedCriterion.__dataclass_fields__
     rows = [
         TypedCriterion(*(form.text(f"{name}:{number}") for name in names)) for number in numbers
@@ -83,7 +83,7 @@ def typed_rows(form: Form) -> list[TypedCriterion]:
 def read_rows(ctx: PageContext, form: Form) -> CriteriaList:
     """Read the uploaded file if there is one, else the editor's rows and then pasted rows.
 
-    Raises FormFault.
+    Raises FormError.
     """
     try:
         for _, upload in form.uploads:
@@ -91,7 +91,7 @@ def read_rows(ctx: PageContext, form: Form) -> CriteriaList:
         pasted = read_pasted("".join(form.many(PASTED)))
     except FileUnusable as error:
         cause = ctx.say(f"cell_fault.{error.code}", **error.facts)
-        raise FormFault("table_unreadable", cause=cause) from None
+        raise FormError("table_unreadable", cause=cause) from None
     return replace(pasted, rows=(*typed_rows(form), *pasted.rows))
 
 
@@ -137,11 +137,11 @@ def render_table(
     ctx: PageContext,
     round_id: str,
     rows: Sequence[TypedCriterion] = (),
-    passed: Sequence[PassedRow] = (),
+    passed: Sequence[SkippedRow] = (),
 ) -> Response:
     """Render the editor with ``rows``, else with this year's table or an earlier one."""
     round_ = ctx.find_round(round_id)
-    head = rounds.head_of(ctx, round_)
+    head = rounds.build_round_header(ctx, round_)
     earlier = _of_an_earlier_year(ctx, round_)
     begun = rows_of(round_.table or (earlier.table if earlier else None))
     if ctx.refusal and not rows:
@@ -155,7 +155,7 @@ def render_table(
         most=rulebook.score_maximum.value if (rulebook := rounds.rulebook_of(ctx, round_)) else "",
         earlier=earlier,
         may_review=earlier and may_read_round(ctx.visibility, earlier),
-        passed=[*tell_passed(ctx, passed)],
+        passed=[*describe_skipped_rows(ctx, passed)],
         kinds=ctx.worded("criterion_kind", CriterionKind),
         adopting=RoundAct.ADOPT_SCORE_TABLE in head["acts"],
         voided=any(line.self_score is not None for line in round_.scores),
@@ -166,7 +166,7 @@ def _total(ctx: PageContext, rows: Iterable[TypedCriterion]) -> Decimal:
     """Add up the maxima of the valid rows, excluding bonuses."""
     criteria, kinds = [], _kinds(ctx)
     for row in rows:
-        with suppress(FormFault):
+        with suppress(FormError):
             criteria.append(read_criterion(row, kinds))
     return ScoreTable(tuple(criteria)).total_maximum
 
@@ -202,11 +202,11 @@ async def change_rows(round_id: str, ctx: SignedIn) -> Response:
 
 def _change_rows(ctx: PageContext, round_id: str, form: Form) -> Response:
     how, _, index = form.text("row").partition(":")
-    place = count_of(index)
+    place = parse_count(index)
     try:
         read = read_rows(ctx, form)
-    except FormFault as error:
-        ctx.refusal = Refusal(ctx.say_fault(error), form, 422)
+    except FormError as error:
+        ctx.refusal = Refusal(ctx.format_form_error(error), form, 422)
         return render_table(ctx, round_id)
     rows = move_row(read.rows, how, -1 if place is None else place)
     # The pasted text has become rows, and must not be added again.
@@ -216,15 +216,15 @@ def _change_rows(ctx: PageContext, round_id: str, form: Form) -> Response:
 
 
 @router.post("")
-@answers_form(render_table, "/rounds/{round_id}/score-table")
+@form_route(render_table, "/rounds/{round_id}/score-table")
 async def adopt_typed_table(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Adopt the typed score table, or a new version of it."""
     if form.text("paper:criteria_list"):  # this button submits only the file's name
-        raise FormFault("table_unread")
+        raise FormError("table_unread")
     kinds = _kinds(ctx)
     criteria = tuple(read_criterion(row, kinds) for row in read_rows(ctx, form).rows)
     check_codes(criteria)
-    bonus = score_of(form.text("bonus_maximum") or "0")
+    bonus = parse_score(form.text("bonus_maximum") or "0")
     request = AdoptScoreTable(
         ctx.actor, criteria, form.whole("decimals"), bonus, form.text("reason")
     )

@@ -13,8 +13,8 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
 from api.pages.base.context import AnyDay, PageContext, SignedIn
-from api.pages.base.form_handling import answers_form
-from api.pages.base.forms import AnyReceipt, Form, Refusal, points_of
+from api.pages.base.form_handling import form_route
+from api.pages.base.forms import AnyReceipt, Form, Refusal, parse_criterion_points
 from api.pages.rounds import rounds
 from api.web.middleware.body_limit import MOST_FIELDS
 from api.web.routing import page_router
@@ -110,7 +110,7 @@ Sheets = Mapping[tuple[str, SheetKind], Mapping[str, SheetLine]]
 """The lines of a round's score sheets, by unit and sheet kind, then by criterion."""
 
 
-def grid_of(ctx: PageContext, round_: BlocRound) -> Grid:
+def build_score_grid(ctx: PageContext, round_: BlocRound) -> Grid:
     """Build a round's grid, whether it scores by a table or by one total."""
     criteria = round_.table.criteria if round_.table else (_total(ctx, round_),)
     sheets, places = _sheets(ctx, round_), ranks(round_.scores)
@@ -150,19 +150,19 @@ def _sheets(ctx: PageContext, round_: BlocRound) -> Sheets:
 def show_score_grid(round_id: str, ctx: AnyDay, wall: str = "") -> Response:
     """Show the score grid; ``wall`` selects the auto-refreshing projector view."""
     if not wall:
-        return _scores(ctx, round_id)
+        return _render_score_grid(ctx, round_id)
     round_ = ctx.find_round(round_id)
     return ctx.page(
-        "round/wall.html", round=round_, grid=grid_of(ctx, round_), refresh=WALL_SECONDS
+        "round/wall.html", round=round_, grid=build_score_grid(ctx, round_), refresh=WALL_SECONDS
     )
 
 
 WALL_SECONDS = 15
 
 
-def _scores(ctx: PageContext, round_id: str) -> Response:
+def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
     round_ = ctx.find_round(round_id)
-    grid, head = grid_of(ctx, round_), rounds.head_of(ctx, round_)
+    grid, head = build_score_grid(ctx, round_), rounds.build_round_header(ctx, round_)
     may_adopt = RoundAct.ADOPT_SCORES in head["acts"]
     return ctx.page(
         "round/scores.html",
@@ -170,11 +170,11 @@ def _scores(ctx: PageContext, round_id: str) -> Response:
         grid=grid,
         rulebook=rounds.rulebook_of(ctx, round_),
         may_adopt=may_adopt,
-        places=_places(grid, ctx.sent) if may_adopt else grid.changed,
+        places=_list_cells_to_decide(grid, ctx.sent) if may_adopt else grid.changed,
     )
 
 
-def _places(grid: Grid, form: Form) -> list[ScoreCell]:
+def _list_cells_to_decide(grid: Grid, form: Form) -> list[ScoreCell]:
     """List the cells to decide: those whose scores differ, and those added in the form."""
     keys = (*form.starting(PICK), form.text("more"))
     cells, listed = grid.cells, grid.changed
@@ -197,15 +197,15 @@ async def settle_another_place(round_id: str, ctx: SignedIn) -> Response:
     """Add a cell to the adoption form, keeping what was typed."""
     async with ctx.request.form(max_fields=MOST_FIELDS) as fields:
         ctx.refusal = Refusal("", Form(fields), 200)
-        return await run_in_threadpool(_scores, ctx, round_id)
+        return await run_in_threadpool(_render_score_grid, ctx, round_id)
 
 
 @router.post("/adoption")
-@answers_form(_scores, "/rounds/{round_id}")
+@form_route(_render_score_grid, "/rounds/{round_id}")
 async def adopt_scores(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Adopt the scores, with the conference's changes."""
     round_ = await run_in_threadpool(ctx.find_round, round_id)
-    grid = await run_in_threadpool(grid_of, ctx, round_)
+    grid = await run_in_threadpool(build_score_grid, ctx, round_)
     changes, remark = list(_changes(form, grid)), form.text("remark")
     request = (
         AdoptSheets(
@@ -218,7 +218,7 @@ async def adopt_scores(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 
 
 def _changes(form: Form, grid: Grid) -> Iterator[tuple[str, SheetLine]]:
-    """Yield unit id and sheet line for each cell that the form changes. Raises FormFault."""
+    """Yield unit id and sheet line for each cell that the form changes. Raises FormError."""
     cells, reasons = grid.cells, form.starting(REASON)
     for key, pick in form.starting(PICK).items():
         cell = cells.get(key)
@@ -226,7 +226,9 @@ def _changes(form: Form, grid: Grid) -> Iterator[tuple[str, SheetLine]]:
             continue
         standing = {"own": cell.own, "cross": cell.cross}.get(pick)
         place = cell.criterion.code or cell.unit.unit_name
-        points = standing.points if standing else points_of(form.text(POINTS + key), place)
+        points = (
+            standing.points if standing else parse_criterion_points(form.text(POINTS + key), place)
+        )
         if cell.latest is None or points != cell.latest.points:
             line = SheetLine(cell.criterion.code, points, reasons.get(key, ""))
             yield cell.unit.unit_id, line
@@ -261,7 +263,7 @@ def _totals_adopted(round_: BlocRound, changes: Changes) -> tuple[FinalScore, ..
 def show_checks(round_id: str, ctx: SignedIn) -> Response:
     """Show which unit cross-checks which, with a suggested assignment for the leader."""
     round_ = ctx.find_round(round_id)
-    head = rounds.head_of(ctx, round_)
+    head = rounds.build_round_header(ctx, round_)
     return ctx.page(
         "round/checks.html",
         **head,
@@ -271,7 +273,7 @@ def show_checks(round_id: str, ctx: SignedIn) -> Response:
 
 
 @router.post("/checks")
-@answers_form(show_checks, "/rounds/{round_id}/checks")
+@form_route(show_checks, "/rounds/{round_id}/checks")
 async def assign_checks(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Assign the cross-checks. A unit with no checker chosen may be checked by any other."""
     chosen = form.starting("checker:")

@@ -8,12 +8,19 @@ from starlette.concurrency import run_in_threadpool
 from starlette.responses import JSONResponse, Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import answers_form, store_files
-from api.pages.base.forms import AnyReceipt, Form, FormFault, FormFaults, Refusal, points_of
+from api.pages.base.form_handling import form_route, store_files
+from api.pages.base.forms import (
+    AnyReceipt,
+    Form,
+    FormError,
+    FormErrors,
+    Refusal,
+    parse_criterion_points,
+)
 from api.pages.base.grouping import group_by
 from api.pages.rounds import rounds
-from api.pages.rounds.scores import POINTS, REASON, ScoreCell, grid_of
-from api.services.queries.finding_text import cells_said
+from api.pages.rounds.scores import POINTS, REASON, ScoreCell, build_score_grid
+from api.services.queries.finding_text import format_cell_errors
 from api.web import files as web_files
 from api.web.exemplars import list_earned_proofs
 from api.web.middleware.body_limit import MOST_FIELDS, takes_files
@@ -50,13 +57,13 @@ def _show_file(ctx: PageContext, round_id: str, unit_id: str, form: Form) -> Res
     found = NOTHING_READ
     try:
         form.check(ctx.csrf)
-        upload = form.needed_file("file")
+        upload = form.required_file("file")
         sheet = web_files.sheet_to_fill(ctx.container.records, ctx.find_round(round_id), unit_id)
         found = ReadFile(sheet_reading.read_sheet(upload.file, sheet))
-    except FormFault as error:
-        ctx.refusal = Refusal(ctx.say_fault(error), form, 422)
+    except FormError as error:
+        ctx.refusal = Refusal(ctx.format_form_error(error), form, 422)
     except errors.SheetFileFaulty as faulty:
-        messages = cells_said(ctx.container.wording, ctx.language, faulty.facts["cells"])
+        messages = format_cell_errors(ctx.container.wording, ctx.language, faulty.facts["cells"])
         found = ReadFile(faults=tuple(messages))
         sentence = ctx.say("page.sheet.file_refused", count=faulty.facts["count"])
         ctx.refusal = Refusal(sentence, form, 422)
@@ -92,8 +99,8 @@ def sheet_page(
     round_, refusal = ctx.find_round(round_id), ctx.refusal
     line, table = round_.line(unit_id), table_of(round_)
     own = rounds.own_units(ctx, round_)
-    cells = grid_of(ctx, round_).of_unit(line)
-    unsent = typed_sheet(ctx, refusal.form, round_, unit_id).lines if refusal else read.lines
+    cells = build_score_grid(ctx, round_).of_unit(line)
+    unsent = parse_sheet_form(ctx, refusal.form, round_, unit_id).lines if refusal else read.lines
     following = next((one for one in _list_to_check(round_, own) if one != unit_id), "")
     return ctx.page(
         "round/sheet.html",
@@ -101,7 +108,7 @@ def sheet_page(
         table=table,
         line=line,
         cells=cells,
-        start=_start(cells, read.lines),
+        start=_initial_sheet_lines(cells, read.lines),
         kept=_list_kept_evidence(cells, read.lines, refusal),
         read=read,
         earned=_offer_earned(ctx, round_, unit_id) if unit_id in own else (),
@@ -134,7 +141,9 @@ def _list_to_check(round_: BlocRound, own: Collection[str]) -> list[str]:
     return [line.unit_id for line in round_.scores if line.checker in own and line.is_to_check]
 
 
-def _start(cells: Iterable[ScoreCell], read: Iterable[SheetLine]) -> dict[str, SheetLine]:
+def _initial_sheet_lines(
+    cells: Iterable[ScoreCell], read: Iterable[SheetLine]
+) -> dict[str, SheetLine]:
     """Return the form's initial lines: the submitted self-score, overridden by a file's lines."""
     own = {cell.criterion.code: cell.own for cell in cells if cell.own}
     return own | {line.code: line for line in read}
@@ -148,7 +157,7 @@ def _list_kept_evidence(
         return refusal.papers
     return tuple(
         replace(paper, kind=EVIDENCE + code)
-        for code, line in _start(cells, read).items()
+        for code, line in _initial_sheet_lines(cells, read).items()
         for paper in line.evidence
     )
 
@@ -158,16 +167,16 @@ class TypedSheet:
     """A parsed sheet form: its readable lines and all its errors."""
 
     lines: tuple[SheetLine, ...]
-    faults: tuple[FormFault, ...]
+    faults: tuple[FormError, ...]
 
     def whole(self) -> tuple[SheetLine, ...]:
-        """Return the lines, or raise FormFaults if there are errors."""
+        """Return the lines, or raise FormErrors if there are errors."""
         if self.faults:
-            raise FormFaults(self.faults)
+            raise FormErrors(self.faults)
         return self.lines
 
 
-def typed_sheet(
+def parse_sheet_form(
     ctx: PageContext,
     form: Form,
     round_: BlocRound,
@@ -182,19 +191,22 @@ def typed_sheet(
         if not typed:
             continue
         try:
-            points = points_of(typed, code, POINTS + code)
+            points = parse_criterion_points(typed, code, POINTS + code)
             lines.append(SheetLine(code, points, reasons.get(code, ""), evidence.get(code, ())))
-        except FormFault as exc:
+        except FormError as exc:
             faults.append(exc)
     unread = {one.field for one in faults}
-    found = (_beside(ctx, error) for error in _against(table, lines, form, round_.line(unit_id)))
+    found = (
+        _to_criterion_error(ctx, error)
+        for error in _validate_sheet_lines(table, lines, form, round_.line(unit_id))
+    )
     faults += [one for one in found if one.field not in unread]
     places = {one.code: place for place, one in enumerate(table.criteria)}
     faults.sort(key=lambda one: places.get(one.facts["criterion"], -1))
     return TypedSheet(tuple(lines), tuple(faults))
 
 
-def _against(
+def _validate_sheet_lines(
     table: ScoreTable, lines: Sequence[SheetLine], form: Form, unit: ScoreLine
 ) -> Iterator[errors.DomainError]:
     """Validate the lines against the table, unless the form is for another version of it."""
@@ -203,7 +215,7 @@ def _against(
     wrong = list(score_table.faults(table, lines))
     yield from wrong
     if form.act == "submit_self_sheet":
-        yield from score_table.evidence_faults(table, lines)
+        yield from score_table.find_missing_evidence(table, lines)
     elif not wrong and unit.self_sheet is not None:
         settled = score_table.complete_sheet(table, lines)
         yield from score_table.find_unexplained(
@@ -211,7 +223,7 @@ def _against(
         )
 
 
-def _beside(ctx: PageContext, error: errors.DomainError) -> FormFault:
+def _to_criterion_error(ctx: PageContext, error: errors.DomainError) -> FormError:
     """Convert a refusal into a field error at its criterion."""
     where: dict[type[errors.DomainError], str] = {
         errors.EvidenceMissing: f"paper:{EVIDENCE}",
@@ -219,7 +231,7 @@ def _beside(ctx: PageContext, error: errors.DomainError) -> FormFault:
     }
     criterion = error.facts["criterion"]
     field = where.get(type(error), POINTS) + criterion
-    return FormFault("of_criterion", field, criterion=criterion, said=ctx.refused(error))
+    return FormError("of_criterion", field, criterion=criterion, said=ctx.refused(error))
 
 
 @router.post("/sheets/{unit_id}/sum")
@@ -236,9 +248,9 @@ def _add_up(table: ScoreTable, lines: Iterable[SheetLine]) -> Decimal:
 
 def _reckon_total(ctx: PageContext, round_id: str, unit_id: str, form: Form) -> Response:
     round_ = ctx.find_round(round_id)
-    table, typed = table_of(round_), typed_sheet(ctx, form, round_, unit_id)
+    table, typed = table_of(round_), parse_sheet_form(ctx, form, round_, unit_id)
     faults = {
-        one.field: ctx.say_fault(one)
+        one.field: ctx.format_form_error(one)
         for one in typed.faults
         if form.text(
             one.field.replace(REASON, POINTS, 1)
@@ -249,23 +261,23 @@ def _reckon_total(ctx: PageContext, round_id: str, unit_id: str, form: Form) -> 
 
 @router.post("/sheets/{unit_id}/self")
 @takes_files
-@answers_form(sheet_page, "/rounds/{round_id}/sheets/{unit_id}")
+@form_route(sheet_page, "/rounds/{round_id}/sheets/{unit_id}")
 async def submit_self_sheet(round_id: str, unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Submit a unit's self-score sheet."""
     papers = await store_files(ctx, form)
     round_ = await run_in_threadpool(ctx.find_round, round_id)
-    typed = await run_in_threadpool(typed_sheet, ctx, form, round_, unit_id, papers)
+    typed = await run_in_threadpool(parse_sheet_form, ctx, form, round_, unit_id, papers)
     version, lines = form.whole("table_version"), typed.whole()
     request = SubmitSelfSheet(ctx.actor, unit_id, version, lines, form.text("remark"))
     return await ctx.container.acts.do(round_id, form.key, request)
 
 
 @router.post("/sheets/{unit_id}/check")
-@answers_form(sheet_page, "/rounds/{round_id}/sheets/{unit_id}")
+@form_route(sheet_page, "/rounds/{round_id}/sheets/{unit_id}")
 async def cross_check_sheet(round_id: str, unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Submit the cross-check of another unit's sheet."""
     round_ = await run_in_threadpool(ctx.find_round, round_id)
-    typed = await run_in_threadpool(typed_sheet, ctx, form, round_, unit_id)
+    typed = await run_in_threadpool(parse_sheet_form, ctx, form, round_, unit_id)
     version, lines = form.whole("table_version"), typed.whole()
     by_unit_id, remark = form.text("by_unit_id"), form.text("remark")
     request = CrossCheckSheet(ctx.actor, unit_id, by_unit_id, version, lines, remark)

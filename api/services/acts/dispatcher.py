@@ -13,29 +13,29 @@ from typing import Any
 from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client
 
-from api.services.acts.openings import CaseOpener, named_by
+from api.services.acts.openings import CaseOpener, derive_id_from_key
 from api.services.acts.paper_entries import attach_scan, try_entry
 from api.services.acts.printable_text import check_names, check_printable
 from api.services.acts.signing import SigningActs
 from api.services.files import FileAccess
 from api.services.papers.samples import samples, try_template
 from api.services.papers.sources import PaperSources
-from api.services.queries.retention import awaiting, keep_until
+from api.services.queries.retention import keep_until, list_awaiting_handover
 from api.services.temporal.repairs import Repairs
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import start_from
 from api.services.visibility import (
-    check_keeps,
+    check_administers,
     check_visible,
     colleague,
+    find_visible_nomination,
     may_read,
     own_subscription,
-    seen_nomination,
     visibility_of,
 )
 from suyton.adapters.documents.signing.appearance import Appearances
 from suyton.adapters.documents.signing.binding import CertificateBinder
-from suyton.adapters.documents.signing.certificates import certificate_in
+from suyton.adapters.documents.signing.certificates import parse_first_certificate
 from suyton.adapters.documents.signing.trust import describe_authority
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.database import Database
@@ -45,7 +45,7 @@ from suyton.domain.authority import PROCESS, Actor, Assignment, PaperAssignment,
 from suyton.domain.ballot.ballot import BallotReceipt, Choice, Choices
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import decision as drafting
-from suyton.domain.decision.certificates import BoundCertificate, seal_of
+from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.requests import (
     ON_ISSUED,
@@ -69,7 +69,7 @@ from suyton.domain.event import check_types
 from suyton.domain.exemplar.exemplar import exemplar_id
 from suyton.domain.exemplar.requests import OnExemplar, OpenExemplar, TakeUpExemplar
 from suyton.domain.movement.movement import LaunchMovement, Movement, OnMovement
-from suyton.domain.names import KnownNames, is_same
+from suyton.domain.names import KnownNames, is_same_name
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.requests import (
     Consult,
@@ -81,7 +81,7 @@ from suyton.domain.person import AdmitPerson, OnPerson, Person, RenamePerson, mi
 from suyton.domain.request import Request
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.requests import Register
-from suyton.domain.rules.edition import Edition, held_on
+from suyton.domain.rules.edition import Edition, find_edition_in_force
 from suyton.domain.rules.terms import BaseWage, CommendationKind, UnitKind
 from suyton.domain.sitting import people as sitting_people
 from suyton.domain.sitting.requests import AddItems, RecordStandIn
@@ -144,15 +144,15 @@ class Acts:
         self._units = database.units
         self._rulebooks = rulebooks
         self._file_access = file_access
-        self._closing = closing
+        self._secrets = closing
         self._binder = binder
         self._nudge_revocations = nudge_revocations
         self._nudge = nudge
         self._nudge_subscribed = nudge_subscribed
         self._papers = papers
-        self._engine = ActSender(client, database.records, repairs)
+        self._sender = ActSender(client, database.records, repairs)
         self.openings = CaseOpener(
-            self._engine,
+            self._sender,
             database,
             rulebooks,
             file_access,
@@ -160,7 +160,7 @@ class Acts:
             papers.renderer.check_printable,
         )
         self.signing = SigningActs(
-            self._engine,
+            self._sender,
             paperwork,
             database.certificates,
             database.read_papers,
@@ -172,50 +172,52 @@ class Acts:
         """Perform an act on an existing case, restarting its workflow if the case is closed."""
         request.procedure.check_proved(request.actor)
         sending = SentAct(case_id, request.with_content_sum(), key)
-        request = await self._completed(sending)
+        request = await self._complete_request(sending)
         if request.procedure.noun in WORKFLOW_NOUNS:
             return await self._send_to_workflow(replace(sending, request=request))
         await run_in_threadpool(self._file_access.check_named, request.actor, request.attached)
         if isinstance(request, OnMovement):
             case = await run_in_threadpool(self._database.movements.movement, case_id)
-            return await self._moved(case, key, request)
+            return await self._update_movement(case, key, request)
         if isinstance(request, OnExemplar):
             return await run_in_threadpool(self._do_on_exemplar, case_id, key, request)
         if isinstance(request, OnPerson):
             person = await run_in_threadpool(self._database.people.person, case_id)
             if request.actor.account_id not in {person.id, PROCESS.account_id}:
-                check_keeps(request.actor, person, datetime.now(UTC))
-            return await self._entered(person, key, request)
+                check_administers(request.actor, person, datetime.now(UTC))
+            return await self._update_person(person, key, request)
         if isinstance(request, OnCentre):
             return await self._do_on_province(sending, request)
         if isinstance(request, OnSubscription):
             own = partial(own_subscription, self._database, request.actor)
             subscription = await run_in_threadpool(own, case_id, datetime.now(UTC))
-            return await self._subscribed(subscription, key, request)
+            return await self._update_subscription(subscription, key, request)
         raise TypeError(type(request).__name__)
 
     async def _do_on_province(self, sending: SentAct, request: OnCentre) -> Receipt:
         if isinstance(request, DemandKeys) and request.keyed_roles:
             await run_in_threadpool(self._check_has_key, request.actor)
         centre = await run_in_threadpool(self._centre, sending.case_id)
-        await run_in_threadpool(self._try, centre, request)
+        await run_in_threadpool(self._validate_province_setting, centre, request)
         if isinstance(request, OnOwnRules):
-            return await self._ruled(sending, centre, request)
-        receipt = await self._kept(centre, sending.key, request)
+            return await self._update_own_rules(sending, centre, request)
+        receipt = await self._update_province(centre, sending.key, request)
         if isinstance(request, EnterAuthority | FetchRevocations):
             self._nudge_revocations()
         if isinstance(request, ChooseSigningMode):
-            await run_in_threadpool(self._database.laid_drafts.hand_back, datetime.now(UTC))
+            await run_in_threadpool(
+                self._database.laid_drafts.refresh_draft_tasks, datetime.now(UTC)
+            )
         return receipt
 
     async def _send_to_workflow(self, sending: SentAct) -> Receipt:
         stored, is_new = await run_in_threadpool(self._check_before_sending, sending)
         if stored and stored.is_closed:  # a long list may be about to reopen it
-            await self._engine.wait_for_placing(sending)
-            stored = await run_in_threadpool(self._engine.case, sending)
+            await self._sender.wait_for_placing(sending)
+            stored = await run_in_threadpool(self._sender.case, sending)
         if stored and stored.is_closed:
-            return await self._woken(sending, stored)
-        return await self._engine.act(sending, is_new=is_new)
+            return await self._restart_and_send(sending, stored)
+        return await self._sender.act(sending, is_new=is_new)
 
     def _check_before_sending(
         self, sending: SentAct
@@ -230,18 +232,20 @@ class Acts:
         if is_new:
             check_printable(self._papers.renderer.check_printable, request)
         wakes = request.procedure.noun in {"nomination", "round"} or isinstance(request, ON_ISSUED)
-        return (self._engine.case(sending) if wakes else None), is_new
+        return (self._sender.case(sending) if wakes else None), is_new
 
-    async def _woken(self, sending: SentAct, stored: Nomination | BlocRound | Decision) -> Receipt:
-        if done := await self._engine.receipt(sending):
+    async def _restart_and_send(
+        self, sending: SentAct, stored: Nomination | BlocRound | Decision
+    ) -> Receipt:
+        if done := await self._sender.receipt(sending):
             return done
         sending.request.permit(stored, datetime.now(UTC))
         start = await run_in_threadpool(
             start_from, stored, self._records, self._rulebooks, woken=True
         )
-        return await self._engine.start(sending, start)
+        return await self._sender.start(sending, start)
 
-    async def _completed(self, sending: SentAct) -> Request[Any]:
+    async def _complete_request(self, sending: SentAct) -> Request[Any]:
         """Validate the request against the database and add the data that its workflow needs."""
         match sending.request:
             case DestroyDossier() | RecordHigherDecision() as request:
@@ -250,20 +254,20 @@ class Acts:
                 named = self._papers.wording.say("vi", "to_bring.reason", papers=", ".join(papers))
                 return replace(request, reason=named)
             case Consult() as request:
-                done = await self._engine.receipt(sending)
+                done = await self._sender.receipt(sending)
                 return await run_in_threadpool(self._with_agency, sending, request, done)
             case Register() as request:
-                if await self._engine.receipt(sending) is None:
+                if await self._sender.receipt(sending) is None:
                     await run_in_threadpool(self._check_aims, sending, request)
             case RecordStandIn() as request:
                 return await run_in_threadpool(self._with_stand_in, sending, request)
             case AddItems() as request:
                 await run_in_threadpool(self._check_listable, sending, request)
-                await self._engine.wait_for_placing(sending, request.nomination_ids)
+                await self._sender.wait_for_placing(sending, request.nomination_ids)
             case HandOver() as request:
                 return await run_in_threadpool(self._with_dossiers, sending.case_id, request)
             case OnDecision() as request:
-                done = await self._engine.receipt(sending)
+                done = await self._sender.receipt(sending)
                 return await run_in_threadpool(self._on_decision, sending, request, done)
         return sending.request
 
@@ -276,11 +280,11 @@ class Acts:
             case Reassign():
                 return self._with_signer(sending, request, done)
             case IssueOnPaper() | CorrectEntry() if done is None:
-                return self._complete_entry(self._engine.case(sending), request)
+                return self._complete_entry(self._sender.case(sending), request)
             case Prepare() | HandInSigned():
-                return replace(request, base_wages=self._wages_of(self._engine.case(sending)))
+                return replace(request, base_wages=self._wages_of(self._sender.case(sending)))
             case Number():
-                self.signing.check_before_numbering(request.actor, self._engine.case(sending))
+                self.signing.check_before_numbering(request.actor, self._sender.case(sending))
         return request
 
     def _wages_of(self, decision: Decision) -> tuple[BaseWage, ...]:
@@ -290,13 +294,15 @@ class Acts:
         request.permit(self._centre(province_id), datetime.now(UTC))  # before revealing anything
         args = self._database, self._rulebooks, province_id, request.year
         today = datetime.now(HANOI).date()
-        return replace(request, awaiting=tuple(one.chain for one in awaiting(*args, today)))
+        return replace(
+            request, awaiting=tuple(one.chain for one in list_awaiting_handover(*args, today))
+        )
 
     def _with_earliest_day(
         self, sending: SentAct, request: DestroyDossier | RecordHigherDecision
     ) -> DestroyDossier | RecordHigherDecision:
         """Add the day that bounds the act: the end of retention, or the date of the submission."""
-        case: Nomination = self._engine.case(sending)
+        case: Nomination = self._sender.case(sending)
         if isinstance(request, DestroyDossier):
             return replace(request, keep_until=keep_until(case, self._rulebooks))
         # Read from the letter, since the first answer overwrites the nomination's own date.
@@ -307,18 +313,20 @@ class Acts:
         """Resolve the agency by id or name; an unknown agency keeps the given name."""
         now, units = datetime.now(UTC), self._records.units()
         called = request.agency_id
-        found = next((one for one in units if one.id == called or is_same(one.name, called)), None)
+        found = next(
+            (one for one in units if one.id == called or is_same_name(one.name, called)), None
+        )
         agency = found.id if found else called
         name = self._records.unit(agency).name if found else called
         answers = self._database.accounts.staffed_scopes(Role.AGENCY_OFFICER, [agency], now)
         if done is None and not (answers or request.letter):
-            request.permit(self._engine.case(sending), now)  # before revealing anything
+            request.permit(self._sender.case(sending), now)  # before revealing anything
             raise NobodyAnswers(agency=name)
         return replace(request, agency_id=agency, agency_name=name)
 
     def _check_aims(self, sending: SentAct, request: Register) -> None:
         """Raise AwardForOthers if the unit registers for an award not open to its kind."""
-        round_, now = self._engine.case(sending), datetime.now(UTC)
+        round_, now = self._sender.case(sending), datetime.now(UTC)
         request.permit(round_, now)  # before revealing anything
         unit = self._records.unit_histories().of(request.unit_id)
         name, rulebook = unit.name_on(now.astimezone(HANOI).date()), self._rulebooks.of(round_)
@@ -326,7 +334,7 @@ class Acts:
             check_is_for(rulebook.award(award_id), unit, name)
 
     def _with_stand_in(self, sending: SentAct, request: RecordStandIn) -> RecordStandIn:
-        sitting, now = self._engine.case(sending), datetime.now(UTC)
+        sitting, now = self._sender.case(sending), datetime.now(UTC)
         # Check permission first, so that an unauthorised user learns nothing about accounts.
         request.permit(sitting, now)
         who = colleague(self._database, request.actor, request.account_id, now)
@@ -335,12 +343,12 @@ class Acts:
 
     def _check_listable(self, sending: SentAct, request: AddItems) -> None:
         """Raise Unknown unless all nominations belong to the sitting's province."""
-        sitting = self._engine.case(sending)
+        sitting = self._sender.case(sending)
         request.permit(sitting, datetime.now(UTC))  # before revealing anything
         self.openings.listed(request.nomination_ids, sitting.province_id)
 
     def _with_signer(self, sending: SentAct, request: Reassign, done: Receipt | None) -> Reassign:
-        decision, now = self._engine.case(sending), datetime.now(UTC)
+        decision, now = self._sender.case(sending), datetime.now(UTC)
         if done is not None:
             # Already in the audit log, but the workflow may not know: send it again.
             return replace(
@@ -399,10 +407,10 @@ class Acts:
         """Launch a movement in the actor's province."""
         now = datetime.now(UTC)
         await run_in_threadpool(self._file_access.check_named, actor, wanted.attached)
-        where = self._served(actor, now)
-        return await self._moved(wanted.movement(*where, now), key, wanted)
+        where = self._find_managed_province(actor, now)
+        return await self._update_movement(wanted.movement(*where, now), key, wanted)
 
-    def _served(self, actor: Actor, at: datetime) -> tuple[str, str]:
+    def _find_managed_province(self, actor: Actor, at: datetime) -> tuple[str, str]:
         """Return the ids of the province that the actor manages and of its standing body.
 
         Both are empty if there is none, which the domain then refuses.
@@ -419,7 +427,7 @@ class Acts:
         )
         return next(served, ("", ""))
 
-    async def _moved(self, case: Movement, key: str, request: OnMovement) -> Receipt:
+    async def _update_movement(self, case: Movement, key: str, request: OnMovement) -> Receipt:
         done_as, now = update_id(request.actor.account_id, key), datetime.now(UTC)
         rules = await run_in_threadpool(self._rulebooks.in_force, case.province_id)
         today = now.astimezone(HANOI).date()
@@ -435,7 +443,7 @@ class Acts:
         done_as, now = update_id(request.actor.account_id, key), datetime.now(UTC)
         visibility = visibility_of(self._records, request.actor, now)
         if isinstance(request, OpenExemplar):
-            province_id = seen_nomination(
+            province_id = find_visible_nomination(
                 self._records, visibility, request.nomination_id
             ).province_id
         else:
@@ -472,7 +480,7 @@ class Acts:
             colleague(self._database, actor, signer_id, now)
             if paper and (pages := [one for one in (paper.scan, *photos) if one]):
                 paper = replace(paper, scan=self._file_access.read_scan(actor, pages).document)
-        id_ = named_by(done_as, "a")
+        id_ = derive_id_from_key(done_as, "a")
         start = period[0] or (midnight(paper.decided_on) if paper else None)
         if start is None:
             # A repeated request keeps the start that it was given at first.
@@ -488,9 +496,11 @@ class Acts:
     async def admit_person(self, actor: Actor, key: str, wanted: AdmitPerson) -> Receipt:
         """Create an account in the administrator's province."""
         now = datetime.now(UTC)
-        return await self._entered(wanted.person(_province_kept(actor, now), now), key, wanted)
+        return await self._update_person(
+            wanted.person(_administered_province(actor, now), now), key, wanted
+        )
 
-    async def _entered(self, case: Person, key: str, request: OnPerson) -> Receipt:
+    async def _update_person(self, case: Person, key: str, request: OnPerson) -> Receipt:
         if isinstance(request, AdmitPerson | RenamePerson):
             await self._check_names(name=request.name)
         done_as, now = update_id(request.actor.account_id, key), datetime.now(UTC)
@@ -526,7 +536,7 @@ class Acts:
         rules = self._database.rulebooks.own(province_id)
         return Centre(province, council, CentreStage.STANDING, now, rules=rules)
 
-    def _try(self, case: Centre, request: OnCentre) -> None:
+    def _validate_province_setting(self, case: Centre, request: OnCentre) -> None:
         """Validate a province's setting before storing it, rendering samples if it affects papers."""
         province_id, now = case.province.id, datetime.now(UTC)
         request.permit(case, now)  # render nothing for an unauthorised user
@@ -536,8 +546,8 @@ class Acts:
             case UseTemplate(draft=draft, template=DocumentReference() as template):
                 try_template(self._papers, province_id, draft, template)
             case UsePicture(holder=holder):
-                if holder != seal_of(province_id):
-                    check_keeps(request.actor, self._database.people.person(holder), now)
+                if holder != seal_holder_id(province_id):
+                    check_administers(request.actor, self._database.people.person(holder), now)
                 self._check_picture(request.picture)
             case ContinueNumbers():
                 if request.symbol not in self._papers.office_of(province_id).symbols:
@@ -546,16 +556,18 @@ class Acts:
     async def found_province(self, actor: Actor, key: str, wanted: FoundProvince) -> Receipt:
         """Create a province in a new database, for the holder of the first invitation link."""
         await run_in_threadpool(check_printable, self._papers.renderer.check_name, wanted)
-        return await self._kept(wanted.centre(datetime.now(UTC)), key, wanted)
+        return await self._update_province(wanted.centre(datetime.now(UTC)), key, wanted)
 
-    async def _ruled(self, sending: SentAct, case: Centre, request: OnOwnRules) -> Receipt:
+    async def _update_own_rules(
+        self, sending: SentAct, case: Centre, request: OnOwnRules
+    ) -> Receipt:
         """Change one of the province's own rules, if national law allows it."""
-        if done := await self._engine.receipt(sending):
+        if done := await self._sender.receipt(sending):
             return done
         before, after = await run_in_threadpool(self.outlook, case.province.id, request)
         named = replace(request, editions=(before.id, after.id))
         try:
-            return await self._kept(case, sending.key, named)
+            return await self._update_province(case, sending.key, named)
         except StaleRevision:
             # Another rule was set concurrently; retry, as the two may be compatible.
             return await self.do(sending.case_id, sending.key, request)
@@ -571,9 +583,11 @@ class Acts:
         own = request.change(case.rules).state
         before = self._rulebooks.in_force(province_id)
         after = self._rulebooks.proposed(province_id, own, today)
-        return held_on(before.editions(), today), held_on(after.editions(), today)
+        return find_edition_in_force(before.editions(), today), find_edition_in_force(
+            after.editions(), today
+        )
 
-    async def _kept(self, case: Centre, key: str, request: OnCentre) -> Receipt:
+    async def _update_province(self, case: Centre, key: str, request: OnCentre) -> Receipt:
         done_as, now = update_id(request.actor.account_id, key), datetime.now(UTC)
         rulebook, do = self._rulebooks.packs()[-1], self._database.centres.do
         return await run_in_threadpool(do, case, request, done_as, now, rulebook)
@@ -582,13 +596,17 @@ class Acts:
         """Create a webhook subscription to the events of the administrator's province."""
         check_types(wanted.types)
         done_as, now = update_id(actor.account_id, key), datetime.now(UTC)
-        case = wanted.subscription(named_by(done_as, "s"), _province_kept(actor, now), now)
-        return await self._subscribed(case, key, wanted)
+        case = wanted.subscription(
+            derive_id_from_key(done_as, "s"), _administered_province(actor, now), now
+        )
+        return await self._update_subscription(case, key, wanted)
 
-    async def _subscribed(self, case: Subscription, key: str, request: OnSubscription) -> Receipt:
+    async def _update_subscription(
+        self, case: Subscription, key: str, request: OnSubscription
+    ) -> Receipt:
         done_as, now = update_id(request.actor.account_id, key), datetime.now(UTC)
         if isinstance(request, Subscribe | ChangeKey):
-            request = with_fresh_key(request, self._closing)
+            request = with_fresh_key(request, self._secrets)
         rulebook, do = self._rulebooks.packs()[-1], self._database.subscriptions.do
         receipt = await run_in_threadpool(do, case, request, done_as, now, rulebook)
         self._nudge_subscribed()
@@ -599,11 +617,13 @@ class Acts:
     ) -> Receipt:
         """Bind a signing certificate to a person or to the office's seal."""
         done_as, now = update_id(actor.account_id, key), datetime.now(UTC)
-        province_id = _province_kept(actor, now)
-        if province_id and holder != seal_of(province_id):  # reveal accounts to administrators only
+        province_id = _administered_province(actor, now)
+        if province_id and holder != seal_holder_id(
+            province_id
+        ):  # reveal accounts to administrators only
             person = await run_in_threadpool(self._database.people.person, holder)
-            check_keeps(actor, person, now)
-        bound = BoundCertificate(holder, province_id, certificate_in(content, file), now)
+            check_administers(actor, person, now)
+        bound = BoundCertificate(holder, province_id, parse_first_certificate(content, file), now)
         return await self._binder.bind(bound, content, actor, done_as)
 
     async def enter_authority(self, actor: Actor, key: str, content: bytes, name: str) -> Receipt:
@@ -619,7 +639,7 @@ class Acts:
         await run_in_threadpool(self._database.handed_in.note, stored, actor.account_id, name, now)
         until = known.valid_to.isoformat() if known.valid_to else ""
         entered = EnterAuthority(actor, stored, known.place, known.issuer, until)
-        return await self.do(_province_kept(actor, now), key, entered)
+        return await self.do(_administered_province(actor, now), key, entered)
 
     def end_certificate(self, actor: Actor, key: str, fingerprint: str, reason: str) -> Receipt:
         """Unbind a certificate, so that it can no longer sign."""
@@ -635,9 +655,11 @@ class Acts:
         kind: UnitKind | None = None,
     ) -> Receipt:
         """Create a unit, deriving its id from its name."""
-        province_id, _ = await run_in_threadpool(self._served, actor, datetime.now(UTC))
+        province_id, _ = await run_in_threadpool(
+            self._find_managed_province, actor, datetime.now(UTC)
+        )
         units = await run_in_threadpool(self._records.unit_histories)
-        unit_ids = await run_in_threadpool(self._records.units_kept, province_id)
+        unit_ids = await run_in_threadpool(self._records.list_administered_units, province_id)
         own = {one: units.of(one).every_name for one in unit_ids}
         unit_id = KnownNames(own).find_code(name, units.by_id, province_id)
         unit = Unit(unit_id, name, short_name, province_id, kind)
@@ -660,9 +682,9 @@ class Acts:
         """Create a bloc, deriving its id from its name."""
         await self._check_names(name=name)
         done_as, now = update_id(actor.account_id, key), datetime.now(UTC)
-        province_id, _ = await run_in_threadpool(self._served, actor, now)
+        province_id, _ = await run_in_threadpool(self._find_managed_province, actor, now)
         blocs = {one.id: (one.name,) for one in await run_in_threadpool(self._records.blocs)}
-        bloc_ids = await run_in_threadpool(self._records.blocs_kept, province_id)
+        bloc_ids = await run_in_threadpool(self._records.list_administered_blocs, province_id)
         own = {one: blocs[one] for one in bloc_ids}
         bloc = Bloc(KnownNames(own).find_code(name, blocs, province_id), name, province_id)
         return await run_in_threadpool(self._units.found_bloc, bloc, actor, done_as, now)
@@ -716,6 +738,6 @@ def _done_by(actor: Actor, key: str) -> tuple[Actor, str, datetime]:
     return actor, update_id(actor.account_id, key), datetime.now(UTC)
 
 
-def _province_kept(actor: Actor, at: datetime) -> str:
+def _administered_province(actor: Actor, at: datetime) -> str:
     """Return the province that the actor administers, or "", which the domain refuses."""
     return next(iter(actor.scopes(Role.ADMINISTRATOR, at)), "")

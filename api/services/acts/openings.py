@@ -14,7 +14,7 @@ from uuid import NAMESPACE_URL, uuid5
 from starlette.concurrency import run_in_threadpool
 
 from api.services.acts.printable_text import check_printable
-from api.services.acts.proposal_defaults import as_meant
+from api.services.acts.proposal_defaults import fill_proposal_defaults
 from api.services.files import FileAccess
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
@@ -42,12 +42,12 @@ from suyton.domain.errors import (
 from suyton.domain.nomination.candidature import (
     Candidature,
     check_dated,
-    route_of,
+    resolve_candidature_route,
     with_achievement,
 )
 from suyton.domain.nomination.nomination import Nomination, check_dossier
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.requests import Propose, proposed_before
+from suyton.domain.nomination.requests import Propose, already_proposed_error
 from suyton.domain.openings import (
     Cancellation,
     Convening,
@@ -75,7 +75,7 @@ from workflows.base.ids import update_id
 from workflows.messages import AnyCase, DecisionCase, NominationCase, RoundCase, SittingCase
 
 
-def judging(
+def choose_nomination_rulebook(
     rulebooks: Rulebooks, wanted: Candidature, where: BlocRound | Province, received_on: date
 ) -> Rulebook:
     """Choose a nomination's rulebook: its round's if it has one, else by its own dates."""
@@ -138,7 +138,7 @@ class CaseOpener:
         check_sign: Callable[[str], None],
     ) -> None:
         """Wire up the services. ``check_sign`` raises SignUnprintable for unprintable text."""
-        self._engine = engine
+        self._sender = engine
         self._database = database
         self._records = database.records
         self._rulebooks = rulebooks
@@ -160,11 +160,11 @@ class CaseOpener:
     ) -> Receipt:
         """Propose a nomination, or propose it again after a withdrawal.
 
-        ``unsaid`` names omitted fields, which :func:`api.services.acts.proposal_defaults.as_meant` fills in.
+        ``unsaid`` names omitted fields, which :func:`api.services.acts.proposal_defaults.fill_proposal_defaults` fills in.
 
         Raises:
             AlreadyProposed, DossierIncomplete, DocumentMissing, NotAMember, and the errors of
-                :func:`suyton.domain.nomination.nomination.route_of`.
+                :func:`suyton.domain.nomination.nomination.resolve_candidature_route`.
             UnitNeeded, BlocTakesNone: an omitted field cannot be inferred.
         """
         request = Propose(actor, summary, tuple(dossier)).with_content_sum(candidature)
@@ -184,17 +184,19 @@ class CaseOpener:
     ) -> Candidature:
         """Fill in omitted fields and the recorded achievement.
 
-        Raises AchievementUnknown, NoAchievementYet, and as :func:`as_meant` does.
+        Raises AchievementUnknown, NoAchievementYet, and as :func:`fill_proposal_defaults` does.
         """
         if unsaid:
             with self._database.read_snapshot():
-                candidature = as_meant(self._database, self._rulebooks, actor, candidature, unsaid)
+                candidature = fill_proposal_defaults(
+                    self._database, self._rulebooks, actor, candidature, unsaid
+                )
         if not candidature.achievement_id and not candidature.achievement_name:
             return candidature
         return with_achievement(candidature, self._records.achievements_of(candidature.unit_id))
 
     def _nomination(self, request: Propose, candidature: Candidature) -> NominationCase:
-        case = self.drawn_up(request, candidature)
+        case = self.build_nomination_case(request, candidature)
         rule = case.rulebook.award(candidature.award_id)
         check_dossier(rule, request.dossier, candidature.kind, candidature.ground_id)
         self._file_access.check_named(request.actor, request.dossier)
@@ -205,10 +207,12 @@ class CaseOpener:
     ) -> Nomination:
         """Build an unsent nomination for rendering its papers; raise as :meth:`propose` does."""
         request = Propose(actor, summary)
-        draft = self.drawn_up(request, self._complete(actor, wanted, unsaid)).nomination
+        draft = self.build_nomination_case(
+            request, self._complete(actor, wanted, unsaid)
+        ).nomination
         return replace(draft, summary=summary)
 
-    def drawn_up(self, request: Propose, wanted: Candidature) -> NominationCase:
+    def build_nomination_case(self, request: Propose, wanted: Candidature) -> NominationCase:
         """Build and validate a new case, except for its dossier; raise as :meth:`propose` does."""
         self._check_printable(request, wanted)
         now = datetime.now(UTC)
@@ -218,10 +222,10 @@ class CaseOpener:
         received_on = now.astimezone(HANOI).date()
         check_dated(wanted, received_on)
         where = round_ or self._records.province_of(wanted.unit_id)
-        rulebook = judging(self._rulebooks, wanted, where, received_on)
+        rulebook = choose_nomination_rulebook(self._rulebooks, wanted, where, received_on)
         draft = draft_nomination(wanted, where, rulebook, now)
         request.permit(draft, now)
-        route = route_of(wanted, rulebook.award(wanted.award_id))
+        route = resolve_candidature_route(wanted, rulebook.award(wanted.award_id))
         self._check_not_proposed(draft.id, request, now)
         units = self._records.unit_histories()
         units.check_active(wanted.unit_id, received_on)
@@ -242,7 +246,7 @@ class CaseOpener:
         try:
             request.permit(stored, now)
         except WrongStage as refusal:
-            raise proposed_before(stored) from refusal
+            raise already_proposed_error(stored) from refusal
 
     # --- a round, a sitting, a decision ---
 
@@ -252,15 +256,15 @@ class CaseOpener:
         if isinstance(wanted, YearWithScores | YearWithPlan):
             id_, workflow = bloc_round.round_id(wanted.bloc_id, wanted.year), "BlocRoundWorkflow"
         elif isinstance(wanted, Convening):
-            id_, workflow = named_by(done_as, "s"), "CouncilSessionWorkflow"
+            id_, workflow = derive_id_from_key(done_as, "s"), "CouncilSessionWorkflow"
         else:
-            id_, workflow = named_by(done_as, "d"), "DecisionWorkflow"
+            id_, workflow = derive_id_from_key(done_as, "d"), "DecisionWorkflow"
         sending = SentAct(id_, wanted.to_request(actor), key)
         if isinstance(wanted, Convening | Granting | Correction | Cancellation):
-            await self._engine.wait_for_placing(sending, wanted.nomination_ids)
-        return await self._start(sending, workflow, partial(self._draw_up, sending, wanted))
+            await self._sender.wait_for_placing(sending, wanted.nomination_ids)
+        return await self._start(sending, workflow, partial(self._build_case, sending, wanted))
 
-    def _draw_up(self, sending: SentAct, opening: Opening) -> AnyCase:
+    def _build_case(self, sending: SentAct, opening: Opening) -> AnyCase:
         self._check_printable(opening)
         match opening:
             case YearWithScores() | YearWithPlan():
@@ -321,7 +325,7 @@ class CaseOpener:
         rulebook = self._rulebooks.of(listed[0]).to_vote_on()
         state = replace(
             state,
-            agenda=tuple(map(decision.candidate, listed)),
+            agenda=tuple(map(decision.build_candidate, listed)),
             pack_id=rulebook.pack_id,
             vote_by=sitting_items.voting_form(rulebook, opening.vote_by),
         )
@@ -344,7 +348,7 @@ class CaseOpener:
         )
         state = self._draft(sending, opening, opening.award_id, listed[0].province_id)
         state = replace(
-            state, recipients=recipients, kind=decision.destination(listed), **opening.terms
+            state, recipients=recipients, kind=decision.decision_kind_for(listed), **opening.terms
         )
         self.listed(opening.nomination_ids, state.province_id)
         return self._before_signer(sending, state, NamedCases(tuple(listed)))
@@ -399,26 +403,26 @@ class CaseOpener:
         self, sending: SentAct, workflow: str, draw_up: Callable[[], AnyCase]
     ) -> Receipt:
         """Start the workflow of the case that ``draw_up`` builds, or raise its refusal."""
-        found = await run_in_threadpool(self._try_drawing_up, sending, draw_up)
+        found = await run_in_threadpool(self._try_building_case, sending, draw_up)
         if isinstance(found, Receipt):
             return found
-        async with self._engine.settled(sending):
+        async with self._sender.settled(sending):
             if isinstance(found, DomainError):
                 raise found
-            return await self._engine.start(sending, WorkflowStart(workflow, found))
+            return await self._sender.start(sending, WorkflowStart(workflow, found))
 
-    def _try_drawing_up(
+    def _try_building_case(
         self, sending: SentAct, draw_up: Callable[[], AnyCase]
     ) -> Receipt | AnyCase | DomainError:
         """Return the receipt if the act is done already, else the new case or the refusal."""
-        if done := self._engine.find_receipt(sending):
+        if done := self._sender.find_receipt(sending):
             return done
         try:
             with self._database.read_snapshot():
                 return draw_up()
         except DomainError as refusal:
             # A concurrent retry of this act may have caused the refusal.
-            return self._engine.find_receipt(sending) or refusal
+            return self._sender.find_receipt(sending) or refusal
 
     def listed(
         self, nomination_ids: Sequence[str], province_id: str = ""
@@ -447,7 +451,7 @@ def paper_code() -> str:
     return "".join(secrets.choice(ALPHABET) for _ in range(LENGTH))
 
 
-def named_by(done_as: str, prefix: str) -> str:
+def derive_id_from_key(done_as: str, prefix: str) -> str:
     """Derive a new object's id from the act's key, so that a retry gets the same id."""
     return f"{prefix}-{uuid5(NAMESPACE_URL, done_as).hex[:10]}"
 

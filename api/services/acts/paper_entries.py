@@ -5,7 +5,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from api.services.files import FileAccess
-from api.services.papers.of_decisions import as_laid, rules_of
+from api.services.papers.of_decisions import as_prepared_for_signing, rules_of
 from api.services.papers.sources import PaperSources
 from suyton.domain.calendar import end_of
 from suyton.domain.decision.decision import Decision
@@ -45,5 +45,7 @@ def try_entry(
     rulebook = replace(rules_of(sources, decision), base_wages=request.base_wages)
     request.check_new(decision, at)
     if isinstance(request, IssueOnPaper):
-        decision = as_laid(sources, decision, rulebook, min(at, end_of(request.signed_on)))
+        decision = as_prepared_for_signing(
+            sources, decision, rulebook, min(at, end_of(request.signed_on))
+        )
     return request.step(decision, request.to_act("preview", at), rulebook)

@@ -17,7 +17,7 @@ FORM_FIELD = {"achievement_name": "achievement"}
 def check_printable(check: Callable[[str], None], *given: object) -> None:
     """Check every string in the given objects; raise SignUnprintable naming the field."""
     for one in given:
-        for name, text in _typed_in(one):
+        for name, text in _walk_strings(one):
             _check_field(check, name, text)
 
 
@@ -35,16 +35,16 @@ def _check_field(check: Callable[[str], None], field: str, text: str) -> None:
         raise
 
 
-def _typed_in(given: object, name: str = "") -> Iterator[tuple[str, str]]:
+def _walk_strings(given: object, name: str = "") -> Iterator[tuple[str, str]]:
     """Yield every nested string with its field name."""
     if isinstance(given, str):
         yield name, given
     elif isinstance(given, Mapping):
         for value in given.values():
-            yield from _typed_in(value, name)
+            yield from _walk_strings(value, name)
     elif isinstance(given, list | tuple):
         for value in given:
-            yield from _typed_in(value, name)
+            yield from _walk_strings(value, name)
     elif is_dataclass(given) and not isinstance(given, Actor | DocumentReference | type):
         for field in fields(given):
-            yield from _typed_in(getattr(given, field.name), field.name)
+            yield from _walk_strings(getattr(given, field.name), field.name)

@@ -8,14 +8,14 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import BlocTakesNone, UnitNeeded
-from suyton.domain.names import is_same
-from suyton.domain.nomination.candidature import Candidature, as_usual, begins_in_bloc
+from suyton.domain.names import is_same_name
+from suyton.domain.nomination.candidature import Candidature, begins_in_bloc, with_default_kinds
 from suyton.domain.record.carrying import new_subject_id
 from suyton.domain.round.bloc_round import TAKES_NOMINATIONS
 from suyton.ports import Rulebooks
 
 
-def as_meant(
+def fill_proposal_defaults(
     database: Database,
     rulebooks: Rulebooks,
     actor: Actor,
@@ -43,7 +43,7 @@ def as_meant(
     rules = rulebooks.in_force(records.province_of(wanted.unit_id).id)
     rule = rules.for_case(wanted.kind, year, today).award(wanted.award_id)
     unit_name = records.unit_histories().of(wanted.unit_id).name_on(today)
-    wanted = _name_subject(database, as_usual(wanted, rule, unsaid), unit_name)
+    wanted = _name_subject(database, with_default_kinds(wanted, rule, unsaid), unit_name)
     if not begins_in_bloc(wanted, rule):
         return replace(wanted, year=year)
     for one in records.rounds_under_way(records.rounds_of([wanted.unit_id])):
@@ -73,10 +73,10 @@ def whom(database: Database, unit_id: str, unit_name: str, typed: str) -> tuple[
     Within a unit a name identifies one record. An unknown name gets a new id.
     """
     name = " ".join(typed.split())
-    if not name or is_same(name, unit_name):
+    if not name or is_same_name(name, unit_name):
         return "", ""
     of_unit = database.subject_records.subjects_of(unit_id)
-    known = next((one for one in of_unit if is_same(name, one.name)), None)
+    known = next((one for one in of_unit if is_same_name(name, one.name)), None)
     if known is not None:
         return ("", "") if known.id == unit_id else (known.id, known.name)
     return new_subject_id(unit_id, name), name

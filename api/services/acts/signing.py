@@ -17,7 +17,7 @@ from api.services.temporal.sender import ActSender, SentAct
 from suyton.adapters.persistence.signing import ReadPapers
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
-from suyton.domain.decision.certificates import BoundCertificate, seal_of
+from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.decision.decision import Decision, DecisionStage, check_signer
 from suyton.domain.decision.requests import Issue, IssueOnPaper, Number, Prepare, Sign
 from suyton.domain.decision.signing_mode import SigningWays
@@ -66,7 +66,7 @@ class SigningActs:
         ``wages_of`` returns the base wages of a decision's province, and ``ways_of`` how that
         province lets a draft be signed.
         """
-        self._engine = engine
+        self._sender = engine
         self._paperwork = paperwork
         self._certificates = certificates
         self._read_papers = read_papers
@@ -86,7 +86,7 @@ class SigningActs:
         request = sending.request
         if not isinstance(request, Prepare | Sign | IssueOnPaper):
             return
-        draft, now = self._engine.case(sending), datetime.now(UTC)
+        draft, now = self._sender.case(sending), datetime.now(UTC)
         if draft.stage is not DecisionStage.IN_SIGNING:
             return  # the workflow refuses it for its stage
         ways = self._ways_of(draft, now)
@@ -125,12 +125,12 @@ class SigningActs:
         """
         sending = SentAct(decision_id, Sign(actor), key)
         # Load the case before the receipt, or a concurrent retry could cause a false refusal.
-        state: Decision = await run_in_threadpool(self._engine.case, sending)
-        if await self._engine.receipt(sending):
+        state: Decision = await run_in_threadpool(self._sender.case, sending)
+        if await self._sender.receipt(sending):
             # Already in the audit log, but the workflow may not know: resend the same file.
-            state = await run_in_threadpool(self._engine.case, sending)
+            state = await run_in_threadpool(self._sender.case, sending)
             again = Sign(actor, state.signed_paper)
-            return await self._engine.act(replace(sending, request=again))
+            return await self._sender.act(replace(sending, request=again))
         now = datetime.now(UTC)
         sending.request.permit(state, now)
         check_signer(state, actor)
@@ -138,28 +138,30 @@ class SigningActs:
         await self.check_ready(actor.account_id, actor.account_id, secret, now)
         wages = await run_in_threadpool(self._wages_of, state)
         preparing = Prepare(actor, base_wages=wages)
-        await self._engine.act(SentAct(decision_id, preparing, f"{key}:prepare"))
-        prepared: Decision = await run_in_threadpool(self._engine.case, sending)
+        await self._sender.act(SentAct(decision_id, preparing, f"{key}:prepare"))
+        prepared: Decision = await run_in_threadpool(self._sender.case, sending)
         await run_in_threadpool(self._check_read, actor, prepared)
         wish = SigningWish(actor.account_id, SIGNATURE, datetime.now(UTC))
-        signed = await run_in_threadpool(self._signed, prepared.paper, prepared, wish, secret)
-        return await self.signed_outside(actor, key, decision_id, signed)
+        signed = await run_in_threadpool(
+            self._sign_and_store, prepared.paper, prepared, wish, secret
+        )
+        return await self.submit_signed(actor, key, decision_id, signed)
 
     def _check_read(self, actor: Actor, prepared: Decision) -> None:
         for reading in self._read_papers.of(actor.account_id, [prepared.id]).values():
             reading.check_signs(prepared)
 
-    async def signed_outside(
+    async def submit_signed(
         self, actor: Actor, key: str, decision_id: str, document: DocumentReference
     ) -> Receipt:
         """Submit a signed PDF to the workflow, which verifies it wherever it was signed."""
-        await run_in_threadpool(self._check_there, document)
+        await run_in_threadpool(self._check_stored, document)
         sending = SentAct(decision_id, Sign(actor, document), key)
         await run_in_threadpool(self.check_mode, sending)
-        state: Decision = await run_in_threadpool(self._engine.case, sending)
+        state: Decision = await run_in_threadpool(self._sender.case, sending)
         wages = await run_in_threadpool(self._wages_of, state)
         signing = Sign(actor, document, base_wages=wages)
-        return await self._engine.act(replace(sending, request=signing))
+        return await self._sender.act(replace(sending, request=signing))
 
     async def issue(
         self, actor: Actor, key: str, decision_id: str, secret: str, publish: bool
@@ -169,22 +171,24 @@ class SigningActs:
         The key is checked first, so a wrong password or expired certificate wastes no number.
         """
         sending = SentAct(decision_id, Issue(actor, None, publish), key)
-        state: Decision = await run_in_threadpool(self._engine.case, sending)
-        if await self._engine.receipt(sending):
-            state = await run_in_threadpool(self._engine.case, sending)
+        state: Decision = await run_in_threadpool(self._sender.case, sending)
+        if await self._sender.receipt(sending):
+            state = await run_in_threadpool(self._sender.case, sending)
             again = Issue(actor, state.issued_paper, publish)
-            return await self._engine.act(replace(sending, request=again))
+            return await self._sender.act(replace(sending, request=again))
         now = datetime.now(UTC)
         first = Number(actor) if state.stage is DecisionStage.SIGNED else sending.request
         first.permit(state, now)
-        holder = seal_of(state.province_id)
+        holder = seal_holder_id(state.province_id)
         await self.check_ready(actor.account_id, holder, secret, now)
         if state.numbered_paper is None:
             await run_in_threadpool(self.check_before_numbering, actor, state)
             state = await self._with_number(actor, key, state)
         wish = SigningWish(holder, SEAL, datetime.now(UTC))
-        sealed = await run_in_threadpool(self._signed, state.numbered_paper, state, wish, secret)
-        return await self.sealed_outside(actor, key, decision_id, sealed, publish)
+        sealed = await run_in_threadpool(
+            self._sign_and_store, state.numbered_paper, state, wish, secret
+        )
+        return await self.submit_sealed(actor, key, decision_id, sealed, publish)
 
     def check_before_numbering(self, actor: Actor, state: Decision) -> None:
         """Raise EarlierSignatureInvalid if the signature is no longer valid. The seal would then be
@@ -202,21 +206,21 @@ class SigningActs:
         """
         sending = SentAct(state.id, Number(actor), f"{key}:number")
         try:
-            await self._engine.act(sending)
+            await self._sender.act(sending)
         except WrongStage:
             # Numbered under another key; this request has made the workflow finish the PDF.
             if state.stage is DecisionStage.SIGNED:
                 raise
-        numbered: Decision = await run_in_threadpool(self._engine.case, sending)
+        numbered: Decision = await run_in_threadpool(self._sender.case, sending)
         if numbered.numbered_paper is None:
             # Temporal repeats its result for the same update id, so retry under a new one.
-            await self._engine.act(sending.anew())
-            numbered = await run_in_threadpool(self._engine.case, sending)
+            await self._sender.act(sending.anew())
+            numbered = await run_in_threadpool(self._sender.case, sending)
         if numbered.numbered_paper is None:
             raise Unsettled()
         return numbered
 
-    async def sealed_outside(
+    async def submit_sealed(
         self,
         actor: Actor,
         key: str,
@@ -225,8 +229,8 @@ class SigningActs:
         publish: bool,
     ) -> Receipt:
         """Submit a sealed PDF to the workflow, which verifies and issues it."""
-        await run_in_threadpool(self._check_there, document)
-        return await self._engine.act(SentAct(decision_id, Issue(actor, document, publish), key))
+        await run_in_threadpool(self._check_stored, document)
+        return await self._sender.act(SentAct(decision_id, Issue(actor, document, publish), key))
 
     # --- a test page ---------------------------------------------------------------------------
 
@@ -238,9 +242,9 @@ class SigningActs:
         wish = SigningWish(bound.holder, _field_of(bound), datetime.now(UTC))
         page = await run_in_threadpool(self._paperwork.papers.lay_test, bound)
         signed = await run_in_threadpool(self._paperwork.signer.sign, page, wish, secret)
-        return await self.tried_outside(actor, key, bound, signed)
+        return await self.verify_test_page(actor, key, bound, signed)
 
-    async def tried_outside(
+    async def verify_test_page(
         self, actor: Actor, key: str, bound: BoundCertificate, signed: bytes
     ) -> Receipt:
         """Verify a signed test page like a decision, and record the test but not the page."""
@@ -251,7 +255,7 @@ class SigningActs:
         note, done_as = self._certificates.note_tried, update_id(actor.account_id, key)
         return await run_in_threadpool(note, own, actor, done_as, datetime.now(UTC))
 
-    def _signed(
+    def _sign_and_store(
         self, paper: DocumentReference | None, state: Decision, wish: SigningWish, secret: str
     ) -> DocumentReference:
         if paper is None:
@@ -262,6 +266,6 @@ class SigningActs:
         name = f"{state.id}-{wish.field_name.lower()}.pdf"
         return self._paperwork.store.put(io.BytesIO(after), PDF, name, wish.field_name.lower())
 
-    def _check_there(self, document: DocumentReference) -> None:
+    def _check_stored(self, document: DocumentReference) -> None:
         if not self._paperwork.store.has(document.sha256):
             raise DocumentMissing(sha256=document.sha256)

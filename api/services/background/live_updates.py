@@ -14,7 +14,7 @@ from datetime import UTC, datetime
 from starlette.concurrency import run_in_threadpool
 
 from api.errors import ApiFault
-from suyton.adapters.persistence.audit_order import BookOrder
+from suyton.adapters.persistence.audit_order import AuditLogOrder
 from suyton.adapters.persistence.change_queries import ChangeQueries
 from suyton.domain.authority import Actor
 from suyton.domain.task import Task
@@ -54,11 +54,11 @@ class Listener:
             if lengths.get(chain, 0) > length
         }
         self.lengths |= {chain: length for chain, (_, length) in grown.items()}
-        work = tuple(task for task in tasks if is_for(self.actor, task, now))
+        work = tuple(task for task in tasks if is_task_for(self.actor, task, now))
         if grown or work:
             self.words.put_nowait(LiveUpdate(grown, work))
 
-    async def next_word(self, until: float) -> LiveUpdate | None:
+    async def next_update(self, until: float) -> LiveUpdate | None:
         """Wait for the next update until loop time `until`; None on timeout or close."""
         try:
             async with asyncio.timeout_at(until):
@@ -67,7 +67,7 @@ class Listener:
             return None
 
 
-def is_for(actor: Actor, task: Task, at: datetime) -> bool:
+def is_task_for(actor: Actor, task: Task, at: datetime) -> bool:
     """Return whether the task is assigned to the user, personally or by role."""
     if task.account_id:
         return task.account_id == actor.account_id
@@ -89,7 +89,7 @@ class ChangeWatcher:
         while True:
             await self._wanted.wait()
             try:
-                await self._look()
+                await self._poll()
             except Exception as error:
                 log.warning("live.waiting %s", type(error).__name__)
             await asyncio.sleep(PAUSE_SECONDS)
@@ -106,7 +106,7 @@ class ChangeWatcher:
         self._wanted.set()
         until = asyncio.get_running_loop().time() + PATIENCE_SECONDS
         try:
-            while (update := await listener.next_word(until)) is not None:
+            while (update := await listener.next_update(until)) is not None:
                 yield update
         finally:
             self._listeners.remove(listener)
@@ -118,7 +118,7 @@ class ChangeWatcher:
         for listener in self._listeners:
             listener.words.put_nowait(None)
 
-    async def _look(self) -> None:
+    async def _poll(self) -> None:
         chains = {chain for one in self._listeners for chain in one.lengths}
         lengths = await run_in_threadpool(self._watching.lengths, chains) if chains else {}
         tasks = await run_in_threadpool(self._watching.tasks_after, self._told_until)
@@ -133,7 +133,7 @@ class ChangeWatcher:
 class AuditLogWatcher:
     """Background task that polls the audit log's last position and wakes long polls."""
 
-    def __init__(self, order: BookOrder) -> None:
+    def __init__(self, order: AuditLogOrder) -> None:
         self._order = order
         self._last = 0
         self._followers: Counter[str] = Counter()
@@ -146,7 +146,7 @@ class AuditLogWatcher:
         while True:
             await self._wanted.wait()
             try:
-                self._tell(await run_in_threadpool(self._order.last_told))
+                self._tell(await run_in_threadpool(self._order.last_public_position))
             except Exception as error:
                 log.warning("live.waiting %s", type(error).__name__)
             await asyncio.sleep(PAUSE_SECONDS)

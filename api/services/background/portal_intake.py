@@ -17,12 +17,18 @@ from starlette.datastructures import UploadFile
 from api.services.acts.dispatcher import Acts
 from api.services.files import take_in
 from api.services.periodic_task import PeriodicTask
-from api.services.queries.case_names import name_cases
-from api.services.queries.finding_text import word_facts
+from api.services.queries.case_names import replace_ids_with_names
+from api.services.queries.finding_text import format_refusal_facts
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.register_queries import HistoryFilter
-from suyton.adapters.portal.interface import SOURCE, Access, Filed, PortalLine, number_in
+from suyton.adapters.portal.interface import (
+    SOURCE,
+    Access,
+    Filed,
+    PortalSession,
+    find_portal_number,
+)
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, NotFound, NothingChanged, Unavailable, Unknown
@@ -67,7 +73,7 @@ class PortalIntake(PeriodicTask):
         self.waiting: Mapping[str, str] = {}
         """Why each pending dossier could not be imported, by dossier number."""
 
-    async def take_turn(self) -> None:
+    async def run_once(self) -> None:
         if not (self._access and self._access.units):
             return
         waiting: dict[str, str] = {}
@@ -75,7 +81,7 @@ class PortalIntake(PeriodicTask):
         awards = {code: award for award, code in reversed([*self._access.procedures.items()])}
         for procedure, award_id in awards.items():
             try:
-                with closing(await run_in_threadpool(PortalLine, self._access)) as portal:
+                with closing(await run_in_threadpool(PortalSession, self._access)) as portal:
                     listed = await run_in_threadpool(portal.list_filed, procedure)
                     for number, given in listed.items():
                         try:
@@ -87,7 +93,7 @@ class PortalIntake(PeriodicTask):
                 waiting[procedure] = str(error)
         self.waiting = waiting
 
-    async def _receive(self, portal: PortalLine, filed: Filed, award_id: str) -> None:
+    async def _receive(self, portal: PortalSession, filed: Filed, award_id: str) -> None:
         """Propose or resubmit one dossier, or report its refusal to the portal.
 
         Raises errors that the filer cannot fix, such as Unknown for an unmapped filer.
@@ -97,7 +103,7 @@ class PortalIntake(PeriodicTask):
         unit = await run_in_threadpool(self._records.unit, portal.access.units[filed.filer])
         office = Appointment(Role.UNIT_OFFICER, unit.id, portal.access.since)
         filer, key = Actor(f"{SOURCE}/{unit.id}", NAME, (office,)), f"{SOURCE} {filed.number}"
-        known = await run_in_threadpool(self._known, unit, filed)
+        known = await run_in_threadpool(self._find_imported, unit, filed)
         if known and known.stage is not NominationStage.RETURNED:
             return  # the regular status updates will inform the portal
         candidature = Candidature(unit.id, award_id, THIS_YEAR)
@@ -119,25 +125,27 @@ class PortalIntake(PeriodicTask):
         except (Unavailable, NotFound):
             raise
         except DomainError as refusal:
-            reason = await run_in_threadpool(self._say, refusal, filer)
+            reason = await run_in_threadpool(self._format_refusal, refusal, filer)
             await run_in_threadpool(portal.refuse, filed, reason)
 
-    def _say(self, refusal: DomainError, filer: Actor) -> str:
+    def _format_refusal(self, refusal: DomainError, filer: Actor) -> str:
         """Format a refusal in Vietnamese for the portal."""
         wording, now = self._wording, datetime.now(UTC)
-        named = name_cases(self._database, wording, "vi", refusal.facts, filer, now)
-        return wording.say("vi", f"error.{refusal.code}", **word_facts(wording, "vi", named))
+        named = replace_ids_with_names(self._database, wording, "vi", refusal.facts, filer, now)
+        return wording.say(
+            "vi", f"error.{refusal.code}", **format_refusal_facts(wording, "vi", named)
+        )
 
-    def _known(self, unit: Unit, filed: Filed) -> Nomination | None:
+    def _find_imported(self, unit: Unit, filed: Filed) -> Nomination | None:
         """Find the nomination already proposed under this dossier number, by any route."""
         query = HistoryFilter(unit_id=unit.id, tags=tuple(PROPOSED))
         for one in self._records.history(query, limit=MOST_PROPOSALS).items:
-            if number_in(one.entry) == filed.number:
+            if find_portal_number(one.entry) == filed.number:
                 return self._records.nomination(one.entry.chain.partition(":")[2])
         return None
 
     def _take_papers(
-        self, portal: PortalLine, filed: Filed, filer: Actor
+        self, portal: PortalSession, filed: Filed, filer: Actor
     ) -> tuple[DocumentReference, ...]:
         """Download the dossier's papers, and check and store them like any upload."""
         papers, upload_log, now = [], self._database.handed_in, datetime.now(UTC)

@@ -26,7 +26,7 @@ class RevocationRefresher(PeriodicTask):
         self._is_everything_due = True
         super().nudge()
 
-    async def take_turn(self) -> None:
+    async def run_once(self) -> None:
         everything, self._is_everything_due = self._is_everything_due, False
         if provinces := await run_in_threadpool(self._database.revocations.fetching_provinces):
             files = await run_in_threadpool(self._read_files, provinces)

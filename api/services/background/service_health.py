@@ -18,7 +18,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client
 
-from suyton.adapters.documents.laid_files import nothing_laid
+from suyton.adapters.documents.laid_files import no_mirrored_folder
 from suyton.adapters.documents.signing.binding import find_problem
 from suyton.adapters.documents.signing.certificates import is_by_known_authority
 from suyton.adapters.documents.signing.trust import Authority, TrustFolder
@@ -27,11 +27,11 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import CertificateExpired, CertificateUntrusted, DomainError
 from suyton.settings import Settings
-from workflows.connection import AWAY, workers
+from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS, list_temporal_workers
 
 KEPT_SECONDS = 5
 COUNTED_SECONDS = 30
-LOOK_FOR = timedelta(seconds=2)
+TEMPORAL_CHECK_TIMEOUT = timedelta(seconds=2)
 """Timeout for Temporal's response."""
 
 ROOM_MB = 1024
@@ -65,7 +65,7 @@ class ServiceHealth:
         database: Database,
         client: Client,
         unreceived: Callable[[], Mapping[str, str]] = dict,
-        laid: Callable[[], Path | None] = nothing_laid,
+        laid: Callable[[], Path | None] = no_mirrored_folder,
     ) -> None:
         """Set up the checks.
 
@@ -88,7 +88,9 @@ class ServiceHealth:
         async with self._one_at_a_time:
             if time.monotonic() - self._looked_at >= KEPT_SECONDS:
                 database, temporal, disk = await asyncio.gather(
-                    run_in_threadpool(self._register), self._engine(), run_in_threadpool(self._disk)
+                    run_in_threadpool(self._check_database),
+                    self._check_temporal(),
+                    run_in_threadpool(self._disk),
                 )
                 self._found = (*database, *temporal, *disk)
                 self._looked_at = time.monotonic()
@@ -108,24 +110,24 @@ class ServiceHealth:
         for kind in self._counted:
             TROUBLE.labels(kind).set(kind in found)
 
-    async def _engine(self) -> tuple[Trouble, ...]:
+    async def _check_temporal(self) -> tuple[Trouble, ...]:
         try:
-            at_work = await workers(self._client, within=LOOK_FOR)
-        except AWAY:
+            at_work = await list_temporal_workers(self._client, within=TEMPORAL_CHECK_TIMEOUT)
+        except TEMPORAL_UNAVAILABLE_ERRORS:
             return (Trouble("engine_away"),)
         if any(at_work.values()):
             return ()
         return (Trouble("version_not_current" if at_work else "worker_away", named=tuple(at_work)),)
 
-    def _register(self) -> tuple[Trouble, ...]:
+    def _check_database(self) -> tuple[Trouble, ...]:
         try:
             if self._database.records.is_ready():
-                return (*self._book(), *self._certificates(), *self._portal())
+                return (*self._check_audit_log(), *self._certificates(), *self._portal())
         except SQLAlchemyError:
             pass  # the database went down between two queries
         return (Trouble(REGISTER_AWAY),)
 
-    def _book(self) -> Iterator[Trouble]:
+    def _check_audit_log(self) -> Iterator[Trouble]:
         since = self._began_at
         for last in self._database.verifications.latest():
             since = last.began_at
@@ -210,7 +212,7 @@ class ServiceHealth:
             yield Trouble("portal_waits", {"count": len(waiting)}, named)
 
     def _disk(self) -> tuple[Trouble, ...]:
-        return tuple(trouble for folder in self._folders for trouble in _room_in(folder))
+        return tuple(trouble for folder in self._folders for trouble in _check_free_space(folder))
 
 
 def _folders(settings: Settings) -> Iterator[Path]:
@@ -222,7 +224,7 @@ def _folders(settings: Settings) -> Iterator[Path]:
         yield Path(url.database).parent
 
 
-def _room_in(folder: Path) -> Iterator[Trouble]:
+def _check_free_space(folder: Path) -> Iterator[Trouble]:
     # The folder is created with its first file, so it may not exist yet.
     existing = next(one for one in (folder, *folder.absolute().parents) if one.exists())
     free_mb = shutil.disk_usage(existing).free // 2**20

@@ -20,15 +20,15 @@ from temporalio.client import (
 from temporalio.common import WorkflowIDConflictPolicy
 
 from api.services.acts.signing import SigningActs
-from api.services.periodic_task import PeriodicTask, WorkInHand
+from api.services.periodic_task import PeriodicTask, RunningTasks
 from api.services.temporal.errors import send_signal
-from api.services.temporal.repairs import BringBack
+from api.services.temporal.repairs import RestartWorkflow
 from api.services.visibility import refusal_as_told
-from suyton.adapters.persistence.ballot_box import TurnoutOutbox, TurnoutWord
+from suyton.adapters.persistence.ballot_box import TurnoutOutbox, TurnoutUpdate
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.personal import Personal
 from suyton.adapters.persistence.register_queries import RegisterQueries
-from suyton.adapters.persistence.stalled_drafts import LaidDrafts
+from suyton.adapters.persistence.stalled_drafts import UnsignedDrafts
 from suyton.adapters.persistence.subscriptions import Subscriptions
 from suyton.domain.authority import Actor
 from suyton.domain.decision import signing as signing_batch
@@ -49,26 +49,26 @@ class TurnoutRelay(PeriodicTask):
     name = "turnout"
     pause_seconds = 1.0
 
-    def __init__(self, outbox: TurnoutOutbox, client: Client, bring_back: BringBack) -> None:
+    def __init__(self, outbox: TurnoutOutbox, client: Client, bring_back: RestartWorkflow) -> None:
         super().__init__()
         self._outbox = outbox
         self._client = client
         self._bring_back = bring_back
 
-    async def take_turn(self) -> None:
+    async def run_once(self) -> None:
         while await self.tell() == BATCH:
             pass
 
     async def tell(self) -> int:
         """Send one batch from the outbox, and return how many updates it held."""
         updates = await run_in_threadpool(self._outbox.pending, BATCH)
-        for update in latest(updates):
+        for update in latest_per_ballot(updates):
             await self._signal(update)
         if updates:
             await run_in_threadpool(self._outbox.sent, [update.id for update in updates])
         return len(updates)
 
-    async def _signal(self, update: TurnoutWord) -> None:
+    async def _signal(self, update: TurnoutUpdate) -> None:
         turnout = update.turnout
         cast = VotesCast(turnout.ballot_id, turnout.cast, turnout.roll)
         if not await send_signal(self._client, update.workflow_id, "votes_cast", cast):
@@ -77,7 +77,7 @@ class TurnoutRelay(PeriodicTask):
             await self._bring_back(update.workflow_id)
 
 
-def latest(words: Iterable[TurnoutWord]) -> tuple[TurnoutWord, ...]:
+def latest_per_ballot(words: Iterable[TurnoutUpdate]) -> tuple[TurnoutUpdate, ...]:
     """Return the last update of each ballot, which supersedes the earlier ones."""
     return tuple({update.turnout.ballot_id: update for update in words}.values())
 
@@ -92,19 +92,19 @@ class DepartureWatch(PeriodicTask):
         super().__init__()
         self._records = records
         self._client = client
-        self._told: dict[str, tuple[str, ...]] = {}
+        self._signalled: dict[str, tuple[str, ...]] = {}
 
-    async def take_turn(self) -> None:
+    async def run_once(self) -> None:
         await self.look(datetime.now(UTC))
 
     async def look(self, now: datetime) -> None:
         """Signal each sitting whose departed voters have changed since the last check."""
-        found = await run_in_threadpool(self._records.awaited_in_vain, now)
-        for sitting in {*found, *self._told}:
+        found = await run_in_threadpool(self._records.list_awaited_former_members, now)
+        for sitting in {*found, *self._signalled}:
             left = found.get(sitting, ())
-            if left != self._told.get(sitting, ()):
+            if left != self._signalled.get(sitting, ()):
                 await send_signal(self._client, sitting, "voters_left", VotersLeft(left))
-                self._told[sitting] = left
+                self._signalled[sitting] = left
 
 
 class SubscriptionStarter(PeriodicTask):
@@ -119,8 +119,8 @@ class SubscriptionStarter(PeriodicTask):
         self._subscriptions = subscriptions
         self._client = client
 
-    async def take_turn(self) -> None:
-        for chain in await run_in_threadpool(self._subscriptions.going_on):
+    async def run_once(self) -> None:
+        for chain in await run_in_threadpool(self._subscriptions.list_active_chains):
             await self._client.start_workflow(
                 "SubscriptionWorkflow",
                 chain.partition(":")[2],
@@ -139,7 +139,7 @@ PAUSES = (1.0, 2.0, 4.0, 8.0)
 batches_log = logging.getLogger("suyton.batches")
 
 
-async def patiently(act: Callable[[], Awaitable[object]]) -> None:
+async def retry_act(act: Callable[[], Awaitable[object]]) -> None:
     """Run an act, retrying while Temporal is unavailable or the case is unsettled."""
     for pause in PAUSES:
         try:
@@ -158,7 +158,7 @@ class BatchSigner:
         self._database = database
         self._batches = database.signing_batches
         self._signing = signing
-        self._in_hand = WorkInHand()
+        self._running_tasks = RunningTasks()
         self._closing = False
 
     async def begin(
@@ -187,24 +187,26 @@ class BatchSigner:
             batch_id, account_id, act, decision_ids, now, publish=publish
         )
         if await run_in_threadpool(self._batches.begin, batch):
-            self._in_hand.begin(self._run(batch, secret))
+            self._running_tasks.begin(self._run(batch, secret))
         return await run_in_threadpool(self._batches.batch, batch.id)
 
     async def close(self) -> None:
         """Start no more decisions, and give those in progress time to finish."""
         self._closing = True
-        await self._in_hand.close()
+        await self._running_tasks.close()
 
     async def _run(self, batch: SigningBatch, secret: SecretStr) -> None:
-        beating = asyncio.create_task(self._beat(batch.id))
+        beating = asyncio.create_task(self._send_heartbeats(batch.id))
         try:
             while not self._closing:
-                if await run_in_threadpool(self._batches.beat, batch.id, datetime.now(UTC)):
-                    batch = signing_batch.stop_wanted(batch)
+                if await run_in_threadpool(
+                    self._batches.record_heartbeat, batch.id, datetime.now(UTC)
+                ):
+                    batch = signing_batch.request_batch_stop(batch)
                 decision_id = signing_batch.next_item(batch)
                 if decision_id is None:
                     break
-                batch = await self._one(batch, decision_id, secret)
+                batch = await self._process_decision(batch, decision_id, secret)
         except Exception as error:
             # Log only the type: the message could contain a secret passed to a library.
             batches_log.error("batch.ended %s %s", batch.id, type(error).__name__)
@@ -212,10 +214,12 @@ class BatchSigner:
             beating.cancel()
             await run_in_threadpool(self._batches.end, batch.id, datetime.now(UTC))
 
-    async def _one(self, batch: SigningBatch, decision_id: str, secret: SecretStr) -> SigningBatch:
+    async def _process_decision(
+        self, batch: SigningBatch, decision_id: str, secret: SecretStr
+    ) -> SigningBatch:
         """Sign or issue one decision, and record the result in the batch."""
-        if error := await refusal_of(partial(self._act, batch, decision_id, secret)):
-            refusal = await run_in_threadpool(self._as_told, batch, decision_id, error)
+        if error := await try_act(partial(self._act, batch, decision_id, secret)):
+            refusal = await run_in_threadpool(self._redact_refusal, batch, decision_id, error)
             batch = signing_batch.mark_failed(batch, decision_id, refusal, datetime.now(UTC))
         else:
             batch = signing_batch.mark_done(batch, decision_id, datetime.now(UTC))
@@ -223,7 +227,9 @@ class BatchSigner:
         await run_in_threadpool(self._batches.mark, batch.id, item, batch.beat_at)
         return batch
 
-    def _as_told(self, batch: SigningBatch, decision_id: str, error: DomainError) -> DomainError:
+    def _redact_refusal(
+        self, batch: SigningBatch, decision_id: str, error: DomainError
+    ) -> DomainError:
         actor = self._database.accounts.actor(batch.account_id)
         return refusal_as_told(self._database, actor, [("decision_id", decision_id)], error)
 
@@ -236,12 +242,12 @@ class BatchSigner:
         else:
             await self._signing.issue(actor, key, decision_id, opened, batch.publish)
 
-    async def _beat(self, batch_id: str) -> None:
+    async def _send_heartbeats(self, batch_id: str) -> None:
         """Record a heartbeat regularly, even while one decision takes long."""
         while True:
             await asyncio.sleep(BEAT_SECONDS)
             with suppress(Exception):
-                await run_in_threadpool(self._batches.beat, batch_id, datetime.now(UTC))
+                await run_in_threadpool(self._batches.record_heartbeat, batch_id, datetime.now(UTC))
 
 
 class DraftReturner(PeriodicTask):
@@ -250,12 +256,12 @@ class DraftReturner(PeriodicTask):
     name = "laid_drafts"
     pause_seconds = 30.0
 
-    def __init__(self, drafts: LaidDrafts) -> None:
+    def __init__(self, drafts: UnsignedDrafts) -> None:
         super().__init__()
         self._drafts = drafts
 
-    async def take_turn(self) -> None:
-        await run_in_threadpool(self._drafts.hand_back, datetime.now(UTC))
+    async def run_once(self) -> None:
+        await run_in_threadpool(self._drafts.refresh_draft_tasks, datetime.now(UTC))
 
 
 AT_ONCE = 8
@@ -264,7 +270,7 @@ SHORT_SECONDS = 2.0
 """A bulk act that finishes within this time needs no progress page."""
 
 
-Doing = Callable[[str, str], Awaitable[object]]
+CaseAction = Callable[[str, str], Awaitable[object]]
 """Performs an act, given a case id and an idempotency key."""
 
 
@@ -272,44 +278,44 @@ class ManyActsRunner:
     """Performs one act on many cases. Each succeeds or fails independently."""
 
     def __init__(self, kept: Personal) -> None:
-        self._kept = kept
-        self._in_hand = WorkInHand()
+        self._store = kept
+        self._running_tasks = RunningTasks()
 
-    async def begin(self, many: ManyActs, doing: Doing, at_once: int = AT_ONCE) -> None:
+    async def begin(self, many: ManyActs, doing: CaseAction, at_once: int = AT_ONCE) -> None:
         """Start a bulk act unless already started, and wait up to `SHORT_SECONDS` for it.
 
         With `at_once=1` the cases are processed in order.
         """
-        if await run_in_threadpool(self._kept.begin, many):
-            task = self._in_hand.begin(self._run(many, doing, at_once))
+        if await run_in_threadpool(self._store.begin, many):
+            task = self._running_tasks.begin(self._run(many, doing, at_once))
             await asyncio.wait({task}, timeout=SHORT_SECONDS)
 
     async def close(self) -> None:
         """Give running bulk acts time to finish."""
-        await self._in_hand.close()
+        await self._running_tasks.close()
 
-    async def _run(self, many: ManyActs, doing: Doing, at_once: int) -> None:
+    async def _run(self, many: ManyActs, doing: CaseAction, at_once: int) -> None:
         slots, writing = asyncio.Semaphore(at_once), asyncio.Lock()
 
         async def one(case_id: str) -> None:
             nonlocal many
             async with slots:
-                refusal = await refusal_of(partial(doing, case_id, f"{many.id}:{case_id}"))
+                refusal = await try_act(partial(doing, case_id, f"{many.id}:{case_id}"))
             async with writing:
                 many = many.tried(case_id, refusal, datetime.now(UTC))
-                await run_in_threadpool(self._kept.note, many)
+                await run_in_threadpool(self._store.note, many)
 
         tried = await asyncio.gather(*map(one, many.case_ids), return_exceptions=True)
         for fault in (one for one in tried if one is not None):
             # The page lists this case as untried, so that the user can select it again.
             batches_log.error("many.fault %s %s", many.id, type(fault).__name__)
-        await run_in_threadpool(self._kept.note, many.ended(datetime.now(UTC)))
+        await run_in_threadpool(self._store.note, many.ended(datetime.now(UTC)))
 
 
-async def refusal_of(act: Callable[[], Awaitable[object]]) -> DomainError | None:
+async def try_act(act: Callable[[], Awaitable[object]]) -> DomainError | None:
     """Run an act with retries, and return its refusal, or None on success."""
     try:
-        await patiently(act)
+        await retry_act(act)
     except DomainError as refusal:
         return refusal
     return None

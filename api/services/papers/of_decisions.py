@@ -17,7 +17,7 @@ from api.services.papers.sources import (
     check_paper_exists,
 )
 from api.services.queries.explanations import find_rulebook
-from api.services.visibility import find_decision, may_read, seen_nomination
+from api.services.visibility import find_decision, find_visible_nomination, may_read
 from suyton.adapters.documents.rendering import Content
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
@@ -28,12 +28,12 @@ from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStag
 from suyton.domain.decision.issue import (
     add_prizes,
     check_may_print,
-    day_of,
+    decision_date,
     deduct_other_titles,
-    is_paid_alike,
+    has_same_prizes,
     may_print,
-    name_recipients,
     signed_on,
+    with_recipients,
 )
 from suyton.domain.decision.signing_mode import SigningWays
 from suyton.domain.documents import DocumentKind, DraftPaper
@@ -43,7 +43,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.minutes import LineMinutes, minutes_of, minutes_of_round
 from suyton.papers.certificate import certificates_of
-from suyton.papers.decision import KINDS, content_of
+from suyton.papers.decision import KINDS, build_decision_content
 from suyton.papers.flag_order import flag_order_of
 from suyton.papers.money_table import money_table_of
 from suyton.papers.notices import notice_of_award, notice_of_non_award
@@ -66,11 +66,11 @@ def _decision_of(sources: PaperSources, decision: Decision) -> Content:
     """Build the decision's content, dated by its last stage change."""
     rulebook = rules_of(sources, decision)
     if decision.stage is DecisionStage.IN_SIGNING:
-        decision = as_laid(sources, decision, rulebook, datetime.now(UTC))
+        decision = as_prepared_for_signing(sources, decision, rulebook, datetime.now(UTC))
         sources.record_print(decision)
     office = sources.office_of(decision.province_id)
     day = decision.stage_since.astimezone(HANOI).date()
-    return content_of(decision, office, rulebook, day)[1]
+    return build_decision_content(decision, office, rulebook, day)[1]
 
 
 class DecisionPaper(StrEnum):
@@ -119,7 +119,7 @@ def decision_papers(sources: PaperSources, decision: Decision) -> tuple[Decision
         return OF_DRAFTS
     if decision.stage is not DecisionStage.ISSUED or decision.kind not in _WITH_CERTIFICATES:
         return ()
-    if not as_it_stands(sources, decision).standing:
+    if not with_later_changes(sources, decision).standing:
         return ()
     flag = decision.award_id in sources.office_of(decision.province_id).flags
     left_out = {*OF_DRAFTS}
@@ -129,7 +129,7 @@ def decision_papers(sources: PaperSources, decision: Decision) -> tuple[Decision
     return tuple(one for one in DecisionPaper if one not in left_out)
 
 
-def as_it_stands(sources: PaperSources, decision: Decision) -> Decision:
+def with_later_changes(sources: PaperSources, decision: Decision) -> Decision:
     """Return an issued decision with later corrections and cancellations applied.
 
     For a correction, return the corrected decision with only the corrected recipients.
@@ -192,8 +192,8 @@ def decision_paper(
         is_printed = paper is DecisionPaper.PRINTED_DRAFT
         return _draft(sources, decision, is_printed=is_printed, is_download=is_download)
     office, rulebook = sources.office_of(decision.province_id), rules_of(sources, decision)
-    granted = as_it_stands(sources, decision)
-    on = day_of(granted)
+    granted = with_later_changes(sources, decision)
+    on = decision_date(granted)
     if paper is DecisionPaper.FLAG_ORDER_SHEET:
         content = flag_order_of(granted, office, rulebook, on)
     elif paper is DecisionPaper.MONEY_TABLE:
@@ -216,24 +216,24 @@ def _draft(
     referred = sources.records.decision(decision.refers_to) if decision.refers_to else None
     was_sent_back = decision.stage is DecisionStage.SENT_BACK
     at = decision.stage_since if was_sent_back else datetime.now(UTC)
-    draft = as_laid(sources, decision, rulebook, at)
+    draft = as_prepared_for_signing(sources, decision, rulebook, at)
     if is_printed:
         draft = replace(draft, print_version=sources.record_print(draft, shows_version=True))
     elif is_download and not was_sent_back:
         sources.record_print(draft)
-    refers_on = day_of(referred) if referred else None
+    refers_on = decision_date(referred) if referred else None
     pdf = sources.papers.prepare(draft, rulebook, refers_on, decision.stage_since)
     if is_printed:
         pdf = sources.papers.fill(draft, pdf)
     return as_file(pdf, PDF, f"{FILE_NAMES[KINDS[decision.kind]]}-{decision.id}.pdf")
 
 
-def as_laid(
+def as_prepared_for_signing(
     sources: PaperSources, decision: Decision, rulebook: Rulebook, at: datetime
 ) -> Decision:
     """Return the draft with the recipients' names and prize money valid at `at`."""
     priced = add_prizes(with_current_grant(sources.records, decision), rulebook, at)
-    return name_recipients(priced, sources.names_on(priced, at))
+    return with_recipients(priced, sources.names_on(priced, at))
 
 
 def with_current_grant(records: RegisterQueries, decision: Decision) -> Decision:
@@ -246,21 +246,21 @@ def with_current_grant(records: RegisterQueries, decision: Decision) -> Decision
     return decision if current == decision else replace(current, paper=None)
 
 
-def notice_of(
+def render_notice(
     sources: PaperSources, nomination_id: str, paper: NoticePaper, visibility: Visibility
 ) -> Response:
     """Render the notice that informs a unit of its nomination's result."""
-    nomination = seen_nomination(sources.records, visibility, nomination_id)
+    nomination = find_visible_nomination(sources.records, visibility, nomination_id)
     check_paper_exists(paper, notices(visibility, nomination))
     if paper is NoticePaper.NOTICE_OF_AWARD:
-        content = _award_told(sources, nomination)
+        content = _build_award_notice(sources, nomination)
     else:
-        content = _non_award_told(sources, nomination)
+        content = _build_non_award_notice(sources, nomination)
     return sources.drawn(DocumentKind(paper.value), content, nomination.stage_since, nomination_id)
 
 
-def _award_told(sources: PaperSources, nomination: Nomination) -> Content:
-    decision = as_it_stands(sources, sources.records.decision(nomination.decision_id))
+def _build_award_notice(sources: PaperSources, nomination: Nomination) -> Content:
+    decision = with_later_changes(sources, sources.records.decision(nomination.decision_id))
     found = [one for one in decision.standing if one.nomination_id == nomination.id]
     if not found:
         raise NotDrawn(paper=NoticePaper.NOTICE_OF_AWARD.value)
@@ -272,10 +272,12 @@ def _award_told(sources: PaperSources, nomination: Nomination) -> Content:
         day = nomination.decided_at.astimezone(HANOI).date()
         return notice_of_award(granting, found[0], office, award, day)
     address = sources.address_of(decision)
-    return notice_of_award(decision, found[0], office, award, day_of(decision), address=address)
+    return notice_of_award(
+        decision, found[0], office, award, decision_date(decision), address=address
+    )
 
 
-def _non_award_told(sources: PaperSources, nomination: Nomination) -> Content:
+def _build_non_award_notice(sources: PaperSources, nomination: Nomination) -> Content:
     reason = sources.wording.retold("vi", nomination.reason)
     return notice_of_non_award(
         replace(nomination, reason=reason),
@@ -315,7 +317,7 @@ def with_expected_prizes(
         if first is not None and one.stage is DecisionStage.IN_SIGNING:
             with suppress(PrizeUncertain):  # the signer gets this error when preparing it
                 priced = add_prizes(one, sources.rulebooks.of(first), at)
-                return priced if is_paid_alike(one, priced) else replace(priced, paper=None)
+                return priced if has_same_prizes(one, priced) else replace(priced, paper=None)
         return one
 
     priced = tuple(map(with_money, every))

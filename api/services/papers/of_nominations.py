@@ -6,10 +6,10 @@ from starlette.responses import Response
 
 from api.services.papers.sources import Ending, PaperSources, Reader, check_paper_exists
 from api.services.visibility import (
+    find_visible_nomination,
     may_read,
     note_discipline_read,
     read_nominee_record,
-    seen_nomination,
 )
 from suyton.adapters.documents.rendering import Content
 from suyton.adapters.persistence.nomination_queries import Visibility
@@ -44,13 +44,16 @@ def nomination_paper(
     sources: PaperSources, nomination_id: str, paper: NominationPaper, reader: Reader
 ) -> Response:
     """Render a nomination's paper as a PDF, dated when it was proposed."""
-    nomination = seen_nomination(sources.records, reader.visibility, nomination_id)
+    nomination = find_visible_nomination(sources.records, reader.visibility, nomination_id)
     check_paper_exists(paper, nomination_papers(reader.visibility, nomination))
-    content, at = _say_for_unit(sources, nomination, paper, reader), proposed_at(nomination)
+    content, at = (
+        _build_nomination_content(sources, nomination, paper, reader),
+        proposed_at(nomination),
+    )
     return sources.drawn(DocumentKind(paper.value), content, at, nomination_id)
 
 
-def paper_before_sending(
+def render_unsent_paper(
     sources: PaperSources,
     nomination: Nomination,
     wanted: NominationPaper,
@@ -58,7 +61,10 @@ def paper_before_sending(
     reader: Reader,
 ) -> Response:
     """Render a paper of an unsent nomination, to be signed and submitted with it."""
-    kind, content = DocumentKind(wanted.value), _say_for_unit(sources, nomination, wanted, reader)
+    kind, content = (
+        DocumentKind(wanted.value),
+        _build_nomination_content(sources, nomination, wanted, reader),
+    )
     if ending is Ending.DOCX:
         return sources.drafted(kind, content, nomination.province_id, nomination.id)
     response = sources.drawn(kind, content, nomination.stage_since, nomination.id)
@@ -67,7 +73,7 @@ def paper_before_sending(
     return response
 
 
-def _say_for_unit(
+def _build_nomination_content(
     sources: PaperSources, nomination: Nomination, paper: NominationPaper, reader: Reader
 ) -> Content:
     if paper is NominationPaper.ACHIEVEMENT_REPORT:
@@ -124,8 +130,8 @@ def nomination_draft(
     paper: NominationPaper = NominationPaper.SUBMISSION_LETTER,
 ) -> Response:
     """Render a nomination's submission letter or achievement report as a Word draft."""
-    nomination = seen_nomination(sources.records, reader.visibility, nomination_id)
+    nomination = find_visible_nomination(sources.records, reader.visibility, nomination_id)
     check_paper_exists(paper, nomination_papers(reader.visibility, nomination))
-    content = _say_for_unit(sources, nomination, paper, reader)
+    content = _build_nomination_content(sources, nomination, paper, reader)
     province_id = sources.office(nomination, proposed_at(nomination)).province_id
     return sources.drafted(DocumentKind(paper.value), content, province_id, nomination_id)

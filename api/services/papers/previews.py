@@ -6,7 +6,7 @@ from hashlib import sha256
 
 from starlette.responses import Response
 
-from suyton.adapters.documents.page_pictures import PageWords, picture, words
+from suyton.adapters.documents.page_pictures import PageText, extract_page_texts, render_page_png
 from suyton.domain.errors import Unknown
 
 
@@ -18,22 +18,22 @@ class PaperShown:
     """
 
     address: str
-    pages: tuple[PageWords, ...]
+    pages: tuple[PageText, ...]
     sha256: str
     pictures: tuple[str, ...] = ()
     """Page images as data URLs, for a paper that is not stored and so has no URL."""
 
 
-def show_paper(paper: Response | bytes, address: str) -> PaperShown:
+def build_paper_preview(paper: Response | bytes, address: str) -> PaperShown:
     """Build the preview of a rendered or stored PDF."""
     pdf = _pdf_of(paper)
-    return PaperShown(address, words(pdf), sha256(pdf).hexdigest())
+    return PaperShown(address, extract_page_texts(pdf), sha256(pdf).hexdigest())
 
 
-def shown_at_once(pdf: bytes) -> PaperShown:
+def build_inline_preview(pdf: bytes) -> PaperShown:
     """Build a preview with inline page images, for a PDF that has no URL."""
-    preview = show_paper(pdf, "")
-    pages = (picture(pdf, page) or b"" for page in range(1, len(preview.pages) + 1))
+    preview = build_paper_preview(pdf, "")
+    pages = (render_page_png(pdf, page) or b"" for page in range(1, len(preview.pages) + 1))
     return replace(
         preview, pictures=tuple(f"data:image/png;base64,{b64encode(one).decode()}" for one in pages)
     )
@@ -41,7 +41,7 @@ def shown_at_once(pdf: bytes) -> PaperShown:
 
 def picture_of_page(paper: Response | bytes, page: int) -> Response:
     """Render one page as a PNG response; raise Unknown if there is no such page."""
-    return as_picture(picture(_pdf_of(paper), page), page)
+    return as_picture(render_page_png(_pdf_of(paper), page), page)
 
 
 def as_picture(png: bytes | None, page: int) -> Response:

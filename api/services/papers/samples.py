@@ -6,13 +6,13 @@ from datetime import date, datetime
 from starlette.responses import Response
 
 from api.services.papers.sources import DOCX, FILE_NAMES, PaperSources, as_file, check_paper_exists
-from suyton.adapters.documents.offices import drawn_samples
+from suyton.adapters.documents.offices import render_sample_papers
 from suyton.adapters.documents.rendering import Content
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind, DocumentReference, DraftPaper
 from suyton.domain.units.own_papers import OwnOffice
 from suyton.papers.draft_fields import fields_of
-from suyton.papers.draft_samples import AT, SAMPLED, ruled_certificate, sample_said
+from suyton.papers.draft_samples import AT, SAMPLED, build_sample_content, ruled_certificate
 from suyton.papers.office import IssuingOffice
 from suyton.wording import Language
 
@@ -46,7 +46,7 @@ def template_of(sources: PaperSources, draft: DraftPaper, province_id: str = "")
     return as_file(own or sources.drafts.template(kind), DOCX, f"mau-{FILE_NAMES[kind]}.docx")
 
 
-def fields_shown(
+def list_draft_fields(
     sources: PaperSources, draft: DraftPaper, language: Language
 ) -> tuple[FieldShown, ...]:
     """List a draft's fields with sample values, described in the reader's language."""
@@ -64,7 +64,7 @@ def fields_shown(
     )
 
 
-def bases_shown(sources: PaperSources) -> tuple[BasisShown, ...]:
+def list_legal_bases(sources: PaperSources) -> tuple[BasisShown, ...]:
     """List the legal bases of each province's papers, with their sources."""
     offices = [sources.office_of(province.id) for province in sources.records.provinces()]
     return tuple(
@@ -104,10 +104,10 @@ def sample_draft(
 def samples(
     sources: PaperSources, province_id: str, own: OwnOffice, at: datetime
 ) -> dict[DocumentKind, bytes]:
-    """Render sample papers with proposed office details; raise as `drawn_samples` does."""
-    office = sources.office_of.along(province_id).saying(own)
+    """Render sample papers with proposed office details; raise as `render_sample_papers` does."""
+    office = sources.office_of.along(province_id).with_overrides(own)
     rulebook = sources.rulebooks.packs()[-1]
-    return drawn_samples(office, sources.renderer, rulebook, at, sources.term)
+    return render_sample_papers(office, sources.renderer, rulebook, at, sources.term)
 
 
 def try_template(
@@ -123,4 +123,4 @@ def _fill_sample(
     sources: PaperSources, kind: DocumentKind, office: IssuingOffice, at: datetime
 ) -> Content:
     day = at.astimezone(HANOI).date()
-    return sample_said(kind, office, sources.rulebooks.packs()[-1], day, sources.term)
+    return build_sample_content(kind, office, sources.rulebooks.packs()[-1], day, sources.term)

@@ -20,7 +20,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.decision.issue import (
-    verify_address,
+    build_verification_url,
 )
 from suyton.domain.documents import DocumentKind, DocumentReference
 from suyton.domain.errors import NotDrawn
@@ -106,7 +106,7 @@ class PaperSources:
 
     def address_of(self, decision: Decision) -> str:
         """Return a decision's verification URL, or "" for an old one without a code."""
-        return verify_address(self.public_url, decision.code)
+        return build_verification_url(self.public_url, decision.code)
 
     def office(self, case: Nomination | BlocRound, at: datetime | None = None) -> IssuingOffice:
         """Return the issuing office of the case's province at `at`, or at its last stage change."""

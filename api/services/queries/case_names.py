@@ -17,7 +17,7 @@ USED = frozenset({"achievement", "initiative"})
 """With these keys the nomination may be another unit's, which must not be named."""
 
 
-def name_cases(
+def replace_ids_with_names(
     database: Database,
     wording: Wording,
     language: Language,

@@ -49,7 +49,7 @@ _YEAR = r"(?: (?:(?:nam|of|in) )?(?:19|20)\d\d)?"
 _MONTHS = "january february march april may june july august september october november december"
 _ROMAN = {"i": 1, "ii": 2, "iii": 3, "iv": 4}
 
-_SAID = {
+_PERIOD_PATTERNS = {
     "marked": r"d\d{8}d\d{8}",
     "day": r"hom nay|hom qua|hom kia|today|yesterday",
     "week": r"tuan (?:nay|truoc|qua)|(?:this|last) week",
@@ -61,7 +61,9 @@ _SAID = {
     "month": rf"thang (?:1[0-2]|0?[1-9])\b{_YEAR}|(?:in|since|until) (?:{_MONTHS.replace(' ', '|')}){_YEAR}",
     "quarter": rf"(?:quy|quarter) (?:[1-4]|iv|i{{1,3}})\b{_YEAR}|q[1-4]{_YEAR}",
 }
-_ANY = re.compile("|".join(rf"(?P<{kind}>\b(?:{said})\b)" for kind, said in _SAID.items()))
+_ANY = re.compile(
+    "|".join(rf"(?P<{kind}>\b(?:{said})\b)" for kind, said in _PERIOD_PATTERNS.items())
+)
 _OF_A_YEAR = {"half", "month", "quarter"}
 
 

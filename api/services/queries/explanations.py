@@ -4,12 +4,12 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from api.services.queries.finding_text import change_said, finding_said
-from api.services.visibility import record_as_told
+from api.services.queries.finding_text import format_finding, format_needed_change
+from api.services.visibility import redact_record
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.errors import RulesMissing
-from suyton.domain.nomination.appraisal import Judgement, judge_nomination, question_of
+from suyton.domain.nomination.appraisal import Judgement, build_evidence_query, judge_nomination
 from suyton.domain.nomination.explanation import Explanation, explain, last_at_station
 from suyton.domain.nomination.limits import ExplanationLine, clocks, task_source
 from suyton.domain.nomination.nomination import Nomination
@@ -149,7 +149,7 @@ class EligibilityShown:
     findings: tuple[FindingShown, ...]
 
 
-def judged_now(
+def judge_for_reader(
     records: SubjectRecords,
     nomination: Nomination,
     rulebook: Rulebook,
@@ -157,12 +157,12 @@ def judged_now(
     visibility: Visibility,
 ) -> Judgement:
     """Judge a nomination by its own rulebook at `at`, on the record as the reader sees it."""
-    evidence = records.evidence(question_of(nomination))
-    visible = replace(evidence, record=record_as_told(evidence.record, visibility))
+    evidence = records.evidence(build_evidence_query(nomination))
+    visible = replace(evidence, record=redact_record(evidence.record, visibility))
     return judge_nomination(nomination, visible, rulebook, at)
 
 
-def eligibility_shown(
+def build_eligibility_response(
     nomination: Nomination, judgement: Judgement, wording: Wording, language: Language
 ) -> EligibilityShown:
     """Build the eligibility response, with each finding in the reader's language."""
@@ -180,12 +180,12 @@ def _show_findings(
     findings: tuple[Finding, ...], wording: Wording, language: Language
 ) -> Iterator[FindingShown]:
     for one in findings:
-        changes = (change_said(wording, language, change) for change in one.would_change)
+        changes = (format_needed_change(wording, language, change) for change in one.would_change)
         yield FindingShown(
             one.rule_id,
             one.ground_id,
             one.answer,
-            finding_said(wording, language, one.code, dict(one.facts)),
+            format_finding(wording, language, one.code, dict(one.facts)),
             one.source,
             one.confirmed,
             one.used,

@@ -5,14 +5,16 @@ import re
 from collections.abc import Mapping
 
 from suyton.domain.audit import Cause, RecordedSignature, SealedEntry, SignatureStatus
-from suyton.domain.record.eligibility import change_named
+from suyton.domain.record.eligibility import parse_would_change
 from suyton.wording import Language, Wording
 
 _LISTED = {"scope": "initiative_scope", "level": "discipline_level", "cause": "hold_cause"}
 """The translation vocabulary of each fact field that takes a code."""
 
 
-def word_facts(wording: Wording, language: Language, facts: Mapping[str, str]) -> dict[str, str]:
+def format_refusal_facts(
+    wording: Wording, language: Language, facts: Mapping[str, str]
+) -> dict[str, str]:
     """Translate a refusal's structured facts for its message; of findings, only the first."""
     formatted = dict(facts)
     if vocabulary := _LISTED.get(facts.get("field", "")):
@@ -23,10 +25,10 @@ def word_facts(wording: Wording, language: Language, facts: Mapping[str, str]) -
         formatted |= {"cause": "unspecified", "authority": facts["issuer"]}
     if "findings" in facts:
         found = json.loads(facts["findings"])
-        first = (finding_said(wording, language, one["code"], one["facts"]) for one in found[:1])
+        first = (format_finding(wording, language, one["code"], one["facts"]) for one in found[:1])
         formatted["findings"] = "".join(first)
     if "cells" in facts:
-        formatted["cells"] = "; ".join(cells_said(wording, language, facts["cells"]))
+        formatted["cells"] = "; ".join(format_cell_errors(wording, language, facts["cells"]))
     if "changes" in facts:
         formatted["changes"] = _format_changes(
             wording, language, facts["changes"], int(facts["count"])
@@ -48,7 +50,7 @@ def _format_changes(wording: Wording, language: Language, listed: str, count: in
     return "; ".join(changes)
 
 
-def cells_said(wording: Wording, language: Language, written: str) -> list[str]:
+def format_cell_errors(wording: Wording, language: Language, written: str) -> list[str]:
     """Format each spreadsheet error with its cell."""
     return [
         ": ".join(
@@ -60,27 +62,33 @@ def cells_said(wording: Wording, language: Language, written: str) -> list[str]:
     ]
 
 
-def finding_said(wording: Wording, language: Language, code: str, facts: Mapping[str, str]) -> str:
+def format_finding(
+    wording: Wording, language: Language, code: str, facts: Mapping[str, str]
+) -> str:
     """Format a finding."""
     return wording.say(language, f"finding.{code}", **facts)
 
 
-def change_said(wording: Wording, language: Language, change: str) -> str:
+def format_needed_change(wording: Wording, language: Language, change: str) -> str:
     """Format the paper or fact that would change a finding."""
-    head, facts = change_named(change)
+    head, facts = parse_would_change(change)
     key = f"change.{head}"
     return wording.say(language, key, **facts) if wording.has(language, key) else change
 
 
-def actor_said(wording: Wording, language: Language, sealed: SealedEntry, *besides: str) -> str:
+def format_entry_actor(
+    wording: Wording, language: Language, sealed: SealedEntry, *besides: str
+) -> str:
     """Format who is responsible for an audit entry, or "" if that is simply its actor."""
     signature, cause = sealed.signature, sealed.caused_by
     if signature and signature.entered_by:
-        return signature_said(wording, language, signature, cause.number if cause else "", *besides)
-    return cause_said(wording, language, cause, *besides) if cause else ""
+        return format_signature(
+            wording, language, signature, cause.number if cause else "", *besides
+        )
+    return format_cause(wording, language, cause, *besides) if cause else ""
 
 
-def signature_said(
+def format_signature(
     wording: Wording, language: Language, signature: RecordedSignature, number: str, *besides: str
 ) -> str:
     """Format the signer and who entered the signature. ``besides`` describes the latter."""
@@ -93,7 +101,7 @@ def signature_said(
     return wording.say(language, "signature.current", signed=signed, entered_by=entered_by)
 
 
-def cause_said(wording: Wording, language: Language, cause: Cause, *besides: str) -> str:
+def format_cause(wording: Wording, language: Language, cause: Cause, *besides: str) -> str:
     """Format who caused a system-made audit entry, with the votes and decision number.
 
     ``besides`` adds details, such as on whose behalf, if the act has no message of its own.
@@ -137,7 +145,7 @@ _WORD = re.compile(
 )
 
 
-def used_said(wording: Wording, language: Language, used: str) -> str:
+def format_used_fact(wording: Wording, language: Language, used: str) -> str:
     """Translate a fact that a rule used, such as ``rating 2023: excellent``."""
 
     def worded(found: re.Match[str]) -> str:

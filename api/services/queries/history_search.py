@@ -54,7 +54,7 @@ class NameMatch(NamedTuple):
     value: str
 
 
-def understood(
+def parse_question(
     question: str,
     known: Mapping[str, Names],
     shortened: Iterable[str] = (),

@@ -3,10 +3,10 @@
 from collections.abc import Collection
 from datetime import date, datetime
 
-from api.services.visibility import looked_through
+from api.services.visibility import select_units_to_search
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import Visibility
-from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.record.honoured import YearsHonoured, follow_mergers, list_honoured
@@ -29,7 +29,7 @@ def find_honoured(
     even one without a record.
     """
     units, today = database.records.unit_histories(), at.astimezone(HANOI).date()
-    unit_ids, with_people = looked_through(visibility, actor, units, unit_id, at)
+    unit_ids, with_people = select_units_to_search(visibility, actor, units, unit_id, at)
     names = {one: units.of(one).name_on(today) for one in unit_ids}
     records = _read_records(database, unit_ids, with_people=with_people)
     known = {one.subject_id for one in records}
@@ -40,7 +40,7 @@ def find_honoured(
     )
     every = sorted(
         follow_mergers((*records, *unrecorded), units, today),
-        key=lambda one: place_in_alphabet(names.get(one.subject_id, one.name)),
+        key=lambda one: vietnamese_sort_key(names.get(one.subject_id, one.name)),
     )
     return list_honoured(every, award_id)
 

@@ -12,7 +12,7 @@ from suyton.adapters.persistence.transactions import read_all
 from suyton.adapters.rules.retention import GRANTED, retention
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, DecisionStage
-from suyton.domain.decision.issue import day_of
+from suyton.domain.decision.issue import decision_date
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.units.centre import Handover
 from suyton.ports import Rulebooks
@@ -33,8 +33,8 @@ def list_ended(
     decisions = read_all(partial(records.decisions, wanted=issued))
     nominations = read_all(partial(records.nominations, granted))
     return [
-        *sorted((one for one in decisions if one.province_id == province_id), key=day_of),
-        *(one for one in nominations if _is_for_good(one, rulebooks)),
+        *sorted((one for one in decisions if one.province_id == province_id), key=decision_date),
+        *(one for one in nominations if _is_retained_permanently(one, rulebooks)),
     ]
 
 
@@ -43,11 +43,11 @@ def keep_until(case: Nomination, rulebooks: Rulebooks) -> date | None:
     return retention().keep_until(case, rulebooks.of(case).award(case.award_id).decided_by)
 
 
-def _is_for_good(case: Nomination, rulebooks: Rulebooks) -> bool:
+def _is_retained_permanently(case: Nomination, rulebooks: Rulebooks) -> bool:
     return case.is_closed and keep_until(case, rulebooks) is None and case.destroyed_at is None
 
 
-def awaiting(
+def list_awaiting_handover(
     database: Database, rulebooks: Rulebooks, province_id: str, year: int, today: date
 ) -> list[Dossier]:
     """List a year's dossiers not yet handed over; none until the year has ended."""
@@ -72,14 +72,14 @@ def find_archived(database: Database, rulebooks: Rulebooks, case: Dossier) -> Ar
     if isinstance(case, Decision):
         is_for_good = case.stage is DecisionStage.ISSUED
     else:
-        is_for_good = _is_for_good(case, rulebooks)
+        is_for_good = _is_retained_permanently(case, rulebooks)
     if not is_for_good:
         return None
     due = retention().archived_until(until(case).year)
     return Archived(due, database.centres.handover_of(case.chain))
 
 
-def lacks(case: Dossier, rulebooks: Rulebooks) -> list[str]:
+def list_missing_papers(case: Dossier, rulebooks: Rulebooks) -> list[str]:
     """List the required kinds of paper that the dossier lacks."""
     if isinstance(case, Decision):
         return []
@@ -97,7 +97,7 @@ def since(case: Dossier) -> date:
 def until(case: Dossier) -> date:
     """Return the date on which the case was decided."""
     if isinstance(case, Decision):
-        return day_of(case)
+        return decision_date(case)
     return (case.decided_at or case.stage_since).astimezone(HANOI).date()
 
 

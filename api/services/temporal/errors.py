@@ -10,7 +10,7 @@ from temporalio.service import RPCStatusCode
 from suyton.domain.errors import EngineAway
 from workflows.connection import RPC_LIMIT
 
-ASKED_WRONGLY = frozenset(
+NON_RETRYABLE_STATUSES = frozenset(
     {
         RPCStatusCode.INVALID_ARGUMENT,
         RPCStatusCode.ALREADY_EXISTS,
@@ -32,7 +32,7 @@ class NotRunning(Exception):
 
 
 @contextmanager
-def absences() -> Iterator[None]:
+def translate_temporal_errors() -> Iterator[None]:
     """Translate Temporal outages into EngineAway, and a missing workflow into NotRunning."""
     try:
         with missing_workflow(), cancellable():
@@ -40,7 +40,7 @@ def absences() -> Iterator[None]:
     except WorkflowUpdateRPCTimeoutOrCancelledError as error:
         raise EngineAway() from error
     except RPCError as error:
-        if error.status in ASKED_WRONGLY:
+        if error.status in NON_RETRYABLE_STATUSES:
             raise
         raise EngineAway() from error
     except RuntimeError as error:

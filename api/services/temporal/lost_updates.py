@@ -14,7 +14,7 @@ from temporalio.client import (
 
 from api.services.periodic_task import PeriodicTask
 from api.services.temporal.errors import NotRunning, cancellable, missing_workflow, send_signal
-from api.services.temporal.repairs import BringBack
+from api.services.temporal.repairs import RestartWorkflow
 from suyton.adapters.persistence.register_queries import HistoryFilter, RegisterQueries
 from suyton.adapters.persistence.transactions import read_all
 from suyton.domain.audit import SealedEntry
@@ -37,14 +37,16 @@ class ForgottenActs(PeriodicTask):
     name = "forgotten"
     pause_seconds = 60.0
 
-    def __init__(self, records: RegisterQueries, client: Client, bring_back: BringBack) -> None:
+    def __init__(
+        self, records: RegisterQueries, client: Client, bring_back: RestartWorkflow
+    ) -> None:
         super().__init__()
         self._records = records
         self._client = client
         self._bring_back = bring_back
         self._seen_until: datetime | None = None
 
-    async def take_turn(self) -> None:
+    async def run_once(self) -> None:
         await self.look(datetime.now(UTC))
 
     async def look(self, now: datetime) -> int:
@@ -52,7 +54,9 @@ class ForgottenActs(PeriodicTask):
         until = now - SETTLED_AFTER
         since = self._seen_until or until - LOOKS_BACK
         latest = await run_in_threadpool(lambda: list(self._latest(since, until)))
-        notified = [await self._tell(one) for one in latest if not await self._is_known(one)]
+        notified = [
+            await self._notify_workflow(one) for one in latest if not await self._is_known(one)
+        ]
         self._seen_until = until
         return sum(notified)
 
@@ -78,7 +82,7 @@ class ForgottenActs(PeriodicTask):
             return False
         return True
 
-    async def _tell(self, sealed: SealedEntry) -> bool:
+    async def _notify_workflow(self, sealed: SealedEntry) -> bool:
         chain, unknown = sealed.entry.chain, UnknownAct(sealed.entry.key)
         if not await send_signal(self._client, chain, "look_up", unknown):
             # Restart a lost workflow. A closed case finished its follow-up work before it ended.

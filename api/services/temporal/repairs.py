@@ -23,7 +23,7 @@ from temporalio.client import (
 )
 from temporalio.service import RPCStatusCode
 
-from api.services.temporal.errors import NotRunning, absences, missing_workflow
+from api.services.temporal.errors import NotRunning, missing_workflow, translate_temporal_errors
 from api.services.temporal.starts import Starts, WorkflowStart, start_from
 from suyton.adapters.persistence.audit_log import receipt_of
 from suyton.adapters.persistence.database import Database
@@ -69,7 +69,7 @@ class Gap(StrEnum):
     """A closed round, sitting or decision has not delivered its result to a nomination."""
 
 
-TO_MEND = frozenset({Gap.GONE, Gap.BEHIND, Gap.REMEMBERED, Gap.UNHEARD})
+REPAIRABLE_GAPS = frozenset({Gap.GONE, Gap.BEHIND, Gap.REMEMBERED, Gap.UNHEARD})
 """The gaps where the database is complete, so that a restart loses nothing."""
 
 
@@ -97,7 +97,7 @@ class Obstacle(Enum):
     LASTING = auto()
 
 
-BringBack = Callable[[str], Awaitable[bool]]
+RestartWorkflow = Callable[[str], Awaitable[bool]]
 """Restarts an open case's missing workflow; returns whether the case should now be running."""
 
 
@@ -129,7 +129,7 @@ class Repairs:
 
         looked = await asyncio.gather(*map(looked_at, chains))
         found = {one.chain: one for one in looked if one is not None}
-        for chain in await run_in_threadpool(self._registered.unheard_lists):
+        for chain in await run_in_threadpool(self._registered.find_lists_with_pending_signals):
             # A closed list keeps running until it has signalled all its nominations.
             if chain not in found and not await self._is_running(chain):
                 standing = await run_in_threadpool(self._registered.standing, chain)
@@ -182,21 +182,21 @@ class Repairs:
 
     # --- why an act failed ---
 
-    async def look_into(self, chain: str, fault: NotRunning | DomainError) -> Obstacle:
+    async def diagnose_failure(self, chain: str, fault: NotRunning | DomainError) -> Obstacle:
         """Diagnose why an act failed, and restart the case's workflow if it is lost or stale.
 
         Raises EngineAway if Temporal is unavailable.
         """
-        with suppress(NotRunning), absences():
+        with suppress(NotRunning), translate_temporal_errors():
             if isinstance(fault, NotRunning):
-                return Obstacle.GONE if await self.bring_back(chain) else Obstacle.LASTING
+                return Obstacle.GONE if await self.restart_if_lost(chain) else Obstacle.LASTING
             if not isinstance(fault, EngineAway):
-                return await self._look_into_refusal(chain, fault)
+                return await self._diagnose_refusal(chain, fault)
             if isinstance(fault.__cause__, WorkflowUpdateRPCTimeoutOrCancelledError):
-                await self.bring_back_lists(chain)
+                await self.restart_lost_lists(chain)
         return Obstacle.LASTING
 
-    async def _look_into_refusal(self, chain: str, refusal: DomainError) -> Obstacle:
+    async def _diagnose_refusal(self, chain: str, refusal: DomainError) -> Obstacle:
         """Diagnose any kind of refusal: after a restore, a workflow may refuse on stale state."""
         if isinstance(refusal, Unavailable):
             # Temporal may have repeated an old result, so a retry may succeed.
@@ -225,32 +225,32 @@ class Repairs:
         """
         if await self._is_over(chain):
             return False
-        found = await self._look_and_mend(chain)
+        found = await self._find_and_repair(chain)
         if found is not None:
-            return found.gap in TO_MEND
+            return found.gap in REPAIRABLE_GAPS
         return await run_in_threadpool(self._registered.is_moving, chain)
 
     # --- repairs ---
 
-    async def bring_back(self, chain: str) -> bool:
+    async def restart_if_lost(self, chain: str) -> bool:
         """Restart a case's missing workflow; return False if it is closed or not repairable."""
         if await self._is_over(chain):
             return False
-        found = await self._look_and_mend(chain)
-        return found is None or found.gap in TO_MEND
+        found = await self._find_and_repair(chain)
+        return found is None or found.gap in REPAIRABLE_GAPS
 
-    async def bring_back_lists(self, chain: str) -> None:
+    async def restart_lost_lists(self, chain: str) -> None:
         """Restart the lost lists that an unresponsive nomination may be waiting for."""
         for one in await run_in_threadpool(self._registered.lists_of, chain):
-            await self.bring_back(one)
+            await self.restart_if_lost(one)
 
     async def _is_over(self, chain: str) -> bool:
         standing = await run_in_threadpool(self._registered.standing, chain)
         return standing.is_closed
 
-    async def _look_and_mend(self, chain: str) -> CaseGap | None:
+    async def _find_and_repair(self, chain: str) -> CaseGap | None:
         found = await self.look(chain)
-        if found is not None and found.gap in TO_MEND:
+        if found is not None and found.gap in REPAIRABLE_GAPS:
             await self.mend([found])
         return found
 
@@ -280,7 +280,7 @@ class Repairs:
 
     async def _begin(self, chain: str, by: str) -> None:
         """Start the workflow from the database unless it runs, and make it resend its signals."""
-        start = await run_in_threadpool(self._carried, chain)
+        start = await run_in_threadpool(self._rebuild_input, chain)
         await self._client.start_workflow(
             start.workflow,
             start.case,
@@ -290,7 +290,7 @@ class Repairs:
             rpc_timeout=RPC_LIMIT,
         )
 
-    def _carried(self, chain: str) -> WorkflowStart:
+    def _rebuild_input(self, chain: str) -> WorkflowStart:
         """Rebuild the input that the workflow would have passed to continue-as-new."""
         start = start_from(self._records.case(chain), self._records, self._rulebooks)
         latest = self._records.chain(chain)[-RECEIPTS_KEPT:]

@@ -12,7 +12,7 @@ from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client, WithStartWorkflowOperation, WorkflowUpdateFailedError
 
 from activities.failures import refusal_in
-from api.services.temporal.errors import NotRunning, absences
+from api.services.temporal.errors import NotRunning, translate_temporal_errors
 from api.services.temporal.placing import wait_until_placed
 from api.services.temporal.repairs import Obstacle, Repairs
 from api.services.temporal.starts import Starts, WorkflowStart
@@ -29,10 +29,10 @@ from suyton.domain.errors import (
 )
 from suyton.domain.placing import may_follow_placing
 from suyton.domain.request import Request, name_of
-from workflows.base.ids import asked_again, update_id
+from workflows.base.ids import retry_update_id, update_id
 from workflows.connection import RPC_LIMIT
 
-UNHEARD = frozenset({"AcceptedUpdateCompletedWorkflow", "UnprocessedUpdate"})
+UNHANDLED_UPDATE_FAILURES = frozenset({"AcceptedUpdateCompletedWorkflow", "UnprocessedUpdate"})
 """Failure types of an update that was never handled.
 
 Either the workflow ended after accepting it, or its worker's cache is ahead of a restored Temporal.
@@ -65,7 +65,7 @@ class SentAct:
 
     @property
     def update_id(self) -> str:
-        return asked_again(self.id, self.attempt) if self.attempt else self.id
+        return retry_update_id(self.id, self.attempt) if self.attempt else self.id
 
     def anew(self) -> "SentAct":
         """Return the same act with a fresh update id."""
@@ -116,10 +116,10 @@ class ActSender:
         if may_follow_placing(sending.request):
             await self.wait_for_placing(sending)
         try:
-            followed = None if is_new else await self._followed(sending)
+            followed = None if is_new else await self._find_followed_receipt(sending)
             return followed or await self._update(sending, may_repeat=True)
         except EngineAway as unavailable:
-            if done := await self._followed(sending):
+            if done := await self._find_followed_receipt(sending):
                 return done
             if await self.receipt(sending):
                 raise EnteredUntold() from unavailable
@@ -130,13 +130,13 @@ class ActSender:
         handle = self._client.get_workflow_handle(sending.chain)
         try:
             answer = handle.execute_update(sending.update, sending.request, **_options(sending))
-            return await self._answered(sending, answer)
+            return await self._await_receipt(sending, answer)
         except (NotRunning, DomainError) as error:
             # Acts on nominations are many, so only a refused one looks for a list to wait for.
             may_wait = may_repeat and sending.request.procedure.noun == "nomination"
             if may_wait and await self.wait_for_placing(sending):
                 return await self._update(sending.anew(), may_repeat=False)
-            obstacle = await self._repairs.look_into(sending.chain, error)
+            obstacle = await self._repairs.diagnose_failure(sending.chain, error)
             if obstacle is Obstacle.GONE and may_repeat:
                 return await self._update(sending.anew(), may_repeat=False)
             if isinstance(error, DomainError):
@@ -147,7 +147,7 @@ class ActSender:
         sending.request.permit(await run_in_threadpool(self.case, sending), datetime.now(UTC))
         raise EngineAway()
 
-    async def _followed(self, sending: SentAct) -> Receipt | None:
+    async def _find_followed_receipt(self, sending: SentAct) -> Receipt | None:
         """Return the act's receipt if later entries exist, which proves its workflow knows it."""
         done = await self.receipt(sending)
         if done is None:
@@ -168,7 +168,7 @@ class ActSender:
             )
 
         try:
-            return await self._answered(sending, send())
+            return await self._await_receipt(sending, send())
         except (NotRunning, EngineAway) as error:
             # A workflow that has just started checks the database before it gives up.
             if done := await self.receipt(sending):
@@ -183,15 +183,15 @@ class ActSender:
         except Unavailable:
             raise
         except DomainError as refusal:
-            _refuse(refusal, await self._repairs.look_into(sending.chain, refusal))
+            _refuse(refusal, await self._repairs.diagnose_failure(sending.chain, refusal))
 
-    async def _answered(self, sending: SentAct, answer: Awaitable[Any]) -> Receipt:
+    async def _await_receipt(self, sending: SentAct, answer: Awaitable[Any]) -> Receipt:
         """Await the update's receipt; raise its refusal, NotRunning or EngineAway."""
         try:
-            with absences(), ACTS_WAITING.track_inprogress():
+            with translate_temporal_errors(), ACTS_WAITING.track_inprogress():
                 return _check_receipt(await answer, sending)
         except WorkflowUpdateFailedError as failure:
-            if getattr(failure.cause, "type", None) in UNHEARD:
+            if getattr(failure.cause, "type", None) in UNHANDLED_UPDATE_FAILURES:
                 raise NotRunning from failure
             if (refusal := refusal_in(failure)) is None:
                 raise

@@ -14,7 +14,7 @@ from starlette.concurrency import run_in_threadpool
 
 from api.errors import ApiFault, SignInRefused
 from api.services.visibility import visibility_of
-from api.web.auth.passkeys import needs_proof
+from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import READING, Container, container_of
 from api.web.openapi import KEY, KEY_LENGTH
 from suyton.adapters.persistence.accounts import NOTED_EVERY, Account, SignInSession
@@ -36,14 +36,14 @@ _bearer = HTTPBearer(auto_error=False, description="A token from POST /api/v1/to
 log = logging.getLogger("suyton.sign_in")
 
 
-def _kept_by(request: Request, cookie: str) -> str:
+def _read_cookie(request: Request, cookie: str) -> str:
     """Return the value of one of our cookies, or ""."""
     return request.cookies.get(cookie_name(cookie, container_of(request).settings), "")
 
 
-def own_secret(request: Request) -> str:
+def read_session_secret(request: Request) -> str:
     """Return the secret from the session cookie, or ""."""
-    return _kept_by(request, SESSION_COOKIE)
+    return _read_cookie(request, SESSION_COOKIE)
 
 
 def cookie_name(cookie: str, settings: Settings) -> str:
@@ -91,10 +91,14 @@ def signed_in(
     """
     container, now = container_of(request), datetime.now(UTC)
     with container.database.outside_moment():
-        found = _of_token(request, bearer.credentials, now) if bearer else _of_browser(request, now)
+        found = (
+            _identify_by_token(request, bearer.credentials, now)
+            if bearer
+            else _identify_with_csrf_check(request, now)
+        )
         if found is None:
             raise ApiFault("not_signed_in")
-        actor = replace(found.actor, is_unproved=needs_proof(found, now))
+        actor = replace(found.actor, is_unproved=needs_passkey_check(found, now))
         # Nearly every read needs it, and here it costs no second trip to the thread pool.
         is_read = request.method in READING
         visibility = (
@@ -108,7 +112,7 @@ def signed_in(
     return caller
 
 
-def asking(
+def authenticate_read_only_post(
     request: Request,
     bearer: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)],
     _: Annotated[str | None, Depends(_cookie)],
@@ -119,7 +123,7 @@ def asking(
     """
     now = datetime.now(UTC)
     if bearer is not None:
-        found = _of_token(request, bearer.credentials, now, asks=True)
+        found = _identify_by_token(request, bearer.credentials, now, asks=True)
     else:
         found = identify_browser(request, now)
     if found is None:
@@ -129,18 +133,18 @@ def asking(
 
 def identify_browser(request: Request, now: datetime) -> Identity | None:
     """Return the identity of the browser's session, unless it still awaits a passkey."""
-    found = _of_cookie(request, now)
+    found = _identify_by_cookie(request, now)
     return found if found and found.session and not found.session.awaits_key else None
 
 
 def begun_session(request: Request, now: datetime) -> SignInSession | None:
     """Return the caller's session, even if it still awaits a passkey."""
-    found = _of_cookie(request, now)
+    found = _identify_by_cookie(request, now)
     return found.session if found else None
 
 
-def _of_cookie(request: Request, now: datetime) -> Identity | None:
-    secret, container = own_secret(request), container_of(request)
+def _identify_by_cookie(request: Request, now: datetime) -> Identity | None:
+    secret, container = read_session_secret(request), container_of(request)
     if not secret:
         return None
     idle = timedelta(minutes=container.settings.session_idle_minutes)
@@ -149,7 +153,7 @@ def _of_cookie(request: Request, now: datetime) -> Identity | None:
     by_hand = request.headers.get("sec-fetch-dest", "document") == "document"
     is_use = by_hand or request.method not in READING
     if found and found.session and is_use and _is_stale(found.session.used_at, now):
-        container.database.accounts.note_use(secret, now)
+        container.database.accounts.record_last_use(secret, now)
     return found
 
 
@@ -157,7 +161,7 @@ def _is_stale(used_at: datetime | None, now: datetime) -> bool:
     return used_at is None or used_at < now - NOTED_EVERY
 
 
-def _of_token(
+def _identify_by_token(
     request: Request, secret: str, now: datetime, *, asks: bool = False
 ) -> Identity | None:
     """Look up a token and check its restrictions. ``asks`` marks a POST that only reads."""
@@ -166,7 +170,7 @@ def _of_token(
     if found is None or (token := found.token) is None:
         return None
     if _is_stale(token.used_at, now):
-        database.accounts.note_use(secret, now, is_token=True)
+        database.accounts.record_last_use(secret, now, is_token=True)
     if token.reads_only and not asks and request.method not in READING:
         raise ApiFault("token_reads_only")
     if token.only and f"{request.url.path}/".split("/")[3] != token.only:
@@ -174,7 +178,7 @@ def _of_token(
     return found
 
 
-def _of_browser(request: Request, now: datetime) -> Identity | None:
+def _identify_with_csrf_check(request: Request, now: datetime) -> Identity | None:
     found = identify_browser(request, now)
     if found and found.session and request.method not in READING:
         # The browser also sends the cookie with cross-site requests.
@@ -193,8 +197,8 @@ async def admit_person(request: Request, login: str, password: str, at: datetime
     """
     container, address = container_of(request), address_of(request)
     accounts, limits = container.database.accounts, container.sign_in_limits
-    device_cookie = _kept_by(request, DEVICE_COOKIE)
-    device = await run_in_threadpool(accounts.device_known, login, device_cookie)
+    device_cookie = _read_cookie(request, DEVICE_COOKIE)
+    device = await run_in_threadpool(accounts.recognise_device, login, device_cookie)
     async with limits.guess(login.strip().lower(), address, device):
         check = partial(accounts.check_password, login, password, at)
         account = await to_thread.run_sync(check, limiter=limits.places)
@@ -217,9 +221,9 @@ async def change_password(
         PasswordShort, PasswordKnown: the new password is too weak.
     """
     await admit_person(request, account.login, present, at)
-    current_secret = request.headers.get("authorization", "").partition(" ")[2] or own_secret(
-        request
-    )
+    current_secret = request.headers.get("authorization", "").partition(" ")[
+        2
+    ] or read_session_secret(request)
     change = container_of(request).database.accounts.change_password
     await run_in_threadpool(change, account, new_password, current_secret)
 
@@ -251,7 +255,7 @@ def start_session(
 def finish_session(request: Request, response: Response) -> None:
     """End the session in the database and delete its cookie."""
     container = container_of(request)
-    container.database.accounts.end_session(own_secret(request))
+    container.database.accounts.end_session(read_session_secret(request))
     response.delete_cookie(
         cookie_name(SESSION_COOKIE, container.settings), secure=container.settings.cookie_secure
     )
@@ -277,17 +281,17 @@ async def idempotency_key(
 
 
 SignedIn = Annotated[Caller, Depends(signed_in)]
-Asking = Annotated[Caller, Depends(asking)]
+Asking = Annotated[Caller, Depends(authenticate_read_only_post)]
 Key = Annotated[str, Depends(idempotency_key)]
 
 
 def language_of(request: Request) -> Language:
     """Return the language from the cookie, else from Accept-Language, else Vietnamese."""
     chosen = request.cookies.get(LANGUAGE_COOKIE)
-    return next((one for one in LANGUAGES if one == chosen), _language_asked(request))
+    return next((one for one in LANGUAGES if one == chosen), _parse_accept_language(request))
 
 
-def _language_asked(request: Request) -> Language:
+def _parse_accept_language(request: Request) -> Language:
     """Return the supported language with the highest weight; the first wins a tie."""
     best: Language = LANGUAGES[0]
     weight = 0.0

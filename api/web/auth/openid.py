@@ -75,14 +75,16 @@ def claims_of(
             code_verifier=attempt.verifier,
             timeout=PATIENCE_SECONDS,
         )
-        keys = [one for one in _ask_address(endpoints["jwks_uri"])["keys"] if _is_ours(one)]
+        keys = [
+            one for one in _ask_address(endpoints["jwks_uri"])["keys"] if _is_supported_key(one)
+        ]
         claims = jwt.decode(
             token["id_token"], KeySet.import_key_set({"keys": keys}), algorithms=SIGNED_BY
         ).claims
         rules.validate(claims)
         more: Mapping[str, Any] | None = {}
         if provider.lacking(claims) and "userinfo_endpoint" in endpoints:
-            more = _of_person(provider, endpoints["userinfo_endpoint"], token, claims)
+            more = _fetch_userinfo(provider, endpoints["userinfo_endpoint"], token, claims)
     except (requests.RequestException, AuthlibBaseError, JoseError, KeyError, ValueError) as error:
         raise ProviderRefused(provider.id, error) from error
     claims = {**(more or {}), **claims}
@@ -93,12 +95,12 @@ def claims_of(
     return claims if more is None else provider.fill_empty(claims)
 
 
-def _is_ours(key: Mapping[str, Any]) -> bool:
+def _is_supported_key(key: Mapping[str, Any]) -> bool:
     """Return whether ``SIGNED_BY`` can use this key; others may be ignored (RFC 7517, 5)."""
     return key.get("kty") == "RSA" or key.get("crv") == "P-256"
 
 
-def _of_person(
+def _fetch_userinfo(
     provider: Provider, url: str, token: Mapping[str, Any], claims: Mapping[str, Any]
 ) -> Mapping[str, Any] | None:
     """Fetch the UserInfo claims (OpenID Connect Core, 5.4); None if the request fails.

@@ -14,32 +14,32 @@ from suyton.adapters.persistence.accounts import Account, sha256
 from suyton.adapters.persistence.callers import Identity
 from suyton.adapters.persistence.passkeys import Passkey
 from suyton.domain.authority import Actor
-from suyton.domain.units.centre import is_keyed
+from suyton.domain.units.centre import role_requires_passkey
 
-PROOF_LASTS = timedelta(minutes=30)
+PASSKEY_CHECK_LIFETIME = timedelta(minutes=30)
 LOOPBACK = frozenset({"127.0.0.1", "::1"})
 
 log = logging.getLogger("suyton.sign_in")
 
 
-def needs_proof(caller: Identity, now: datetime) -> bool:
+def needs_passkey_check(caller: Identity, now: datetime) -> bool:
     """Return whether the user must use, or first register, a passkey before a binding act.
 
     An API token has no session, so it never counts as confirmed.
     """
     if not caller.has_key:
-        return is_keyed(caller.actor, caller.provinces.values(), now)
+        return role_requires_passkey(caller.actor, caller.provinces.values(), now)
     proved_at = caller.session.proved_at if caller.session else None
-    return proved_at is None or now >= proved_at + PROOF_LASTS
+    return proved_at is None or now >= proved_at + PASSKEY_CHECK_LIFETIME
 
 
-def lacks_key(container: Container, actor: Actor, now: datetime) -> bool:
+def lacks_required_passkey(container: Container, actor: Actor, now: datetime) -> bool:
     """Return whether one of the user's roles requires a passkey and they have none."""
-    asks = is_keyed(actor, container.records.provinces(), now)
+    asks = role_requires_passkey(actor, container.records.provinces(), now)
     return asks and not container.database.passkeys.has(actor.account_id)
 
 
-def _ours(container: Container) -> tuple[str, str]:
+def _relying_party(container: Container) -> tuple[str, str]:
     """Return the WebAuthn relying party id and origin.
 
     Browsers reject IP addresses, so a loopback address becomes ``localhost``.
@@ -51,7 +51,7 @@ def _ours(container: Container) -> tuple[str, str]:
 
 def address(container: Container) -> str:
     """Return the origin at which passkeys work, or "" if the host is an IP address."""
-    host, origin = _ours(container)
+    host, origin = _relying_party(container)
     return "" if host.replace(".", "").isdigit() or ":" in host else origin
 
 
@@ -64,7 +64,7 @@ def registration_options(container: Container, secret: str, account: Account) ->
         structs.PublicKeyCredentialDescriptor(id=_id(one)) for one in _keys(container, account)
     ]
     options = webauthn.generate_registration_options(
-        rp_id=_ours(container)[0],
+        rp_id=_relying_party(container)[0],
         rp_name="Suy Tôn",
         user_name=account.login,
         user_display_name=account.name,
@@ -82,7 +82,7 @@ def authentication_options(container: Container, secret: str, account: Account) 
         structs.PublicKeyCredentialDescriptor(id=_id(one)) for one in _keys(container, account)
     ]
     options = webauthn.generate_authentication_options(
-        rp_id=_ours(container)[0], allow_credentials=known
+        rp_id=_relying_party(container)[0], allow_credentials=known
     )
     return _write_options(container, secret, options)
 
@@ -95,7 +95,7 @@ def add(
     from webauthn.helpers import bytes_to_base64url
     from webauthn.helpers.exceptions import WebAuthnException
 
-    host, origin = _ours(container)
+    host, origin = _relying_party(container)
     try:
         made = webauthn.verify_registration_response(
             credential=credential,
@@ -122,7 +122,7 @@ def prove(
     import webauthn
     from webauthn.helpers.exceptions import WebAuthnException
 
-    host, origin = _ours(container)
+    host, origin = _relying_party(container)
     try:
         credential_id = json.loads(credential)["id"]
         key = next(one for one in _keys(container, account) if one.id == credential_id)

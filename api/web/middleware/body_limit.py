@@ -29,7 +29,7 @@ WITHOUT_FILES_MB = 1
 Temporal rejects messages of 2 MB, and parsing a form blocks the event loop.
 """
 
-MOST_FIELDS, FIELDS_OF_A_STRANGER = 10_000, 1_000
+MOST_FIELDS, MAX_ANONYMOUS_FIELDS = 10_000, 1_000
 """Maximum fields in a page form, for signed-in and for anonymous users.
 
 A list has one per name, and a bloc's adoption three per disputed score.

@@ -11,7 +11,7 @@ class BallotKeysFault(SettingsFault):
     """A worker cannot store ballot keys. The message says how to fix that."""
 
 
-def ballot_keys_of(settings: Settings) -> FolderKeys:
+def build_ballot_keys(settings: Settings) -> FolderKeys:
     """Return a worker's ballot key store, after testing its folder.
 
     Raises:

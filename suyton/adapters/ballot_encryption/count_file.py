@@ -59,12 +59,12 @@ def from_text(text: str) -> PublishedCount:
         published = _COUNT.validate_python(document)
     except ValidationError as error:
         first = error.errors()[0]
-        raise CountFileFault(_place(first["loc"]), str(first["msg"])) from None
+        raise CountFileFault(_format_path(first["loc"]), str(first["msg"])) from None
     except RecursionError:
         raise CountFileFault("(file)", "is nested too deep") from None
     # Pydantic accepts numbers written as strings and unknown keys; reject them here.
-    for path in _unlike(document, _COUNT.dump_python(published, mode="json"), ()):
-        raise CountFileFault(_place(path), "is not known here, or not written as it must be")
+    for path in _find_differences(document, _COUNT.dump_python(published, mode="json"), ()):
+        raise CountFileFault(_format_path(path), "is not known here, or not written as it must be")
     return published
 
 
@@ -99,7 +99,7 @@ def _no_number(constant: str) -> NoReturn:
     raise CountFileFault(constant, "is not a number of JSON")
 
 
-def _unlike(
+def _find_differences(
     given: Any, parsed: Any, path: tuple[str | int, ...]
 ) -> Iterator[tuple[str | int, ...]]:
     """Yield the paths at which the input differs from the parsed and re-serialized count."""
@@ -108,15 +108,15 @@ def _unlike(
             if name not in parsed:
                 yield (*path, name)
             else:
-                yield from _unlike(value, parsed[name], (*path, name))
+                yield from _find_differences(value, parsed[name], (*path, name))
     elif isinstance(given, list) and isinstance(parsed, list) and len(given) == len(parsed):
         for index, (one, other) in enumerate(zip(given, parsed, strict=True)):
-            yield from _unlike(one, other, (*path, index))
+            yield from _find_differences(one, other, (*path, index))
     elif type(given) is not type(parsed) or given != parsed:
         yield path
 
 
-def _place(parts: tuple[str | int, ...]) -> str:
+def _format_path(parts: tuple[str | int, ...]) -> str:
     """Format a JSON path, such as ``papers[3].choices``."""
     path = "".join(f"[{part}]" if isinstance(part, int) else f".{part}" for part in parts)
     return path.removeprefix(".") or "(file)"

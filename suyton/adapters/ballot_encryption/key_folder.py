@@ -69,7 +69,7 @@ class FolderKeys:
         """
         draft = file.with_name(f".{secrets.token_hex(8)}.new")
         try:
-            secret_file.begin(draft, key.secret.hex())
+            secret_file.create_private_file(draft, key.secret.hex())
             with suppress(FileExistsError):
                 os.link(draft, file)
         finally:

@@ -31,7 +31,7 @@ def key_of(secret: bytes) -> KeyPair:
         raise ValueError(str(error)) from error
 
 
-def seal(public_key: bytes, content: bytes) -> bytes:
+def encrypt_paper(public_key: bytes, content: bytes) -> bytes:
     """Encrypt the content. The ciphertext is 48 bytes longer and differs on each call."""
     return SealedBox(PublicKey(public_key)).encrypt(content)
 

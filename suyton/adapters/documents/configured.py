@@ -8,7 +8,7 @@ from suyton.ports import DocumentStore
 from suyton.settings import Settings, SettingsFault, StoreSettings
 
 
-def store_of(settings: StoreSettings) -> DocumentStore:
+def build_document_store(settings: StoreSettings) -> DocumentStore:
     """Build the store for the bucket SUYTON_STORE_URL, else the folder SUYTON_STORE_DIR.
 
     Raises SettingsFault if neither is set.
@@ -27,7 +27,7 @@ def store_of(settings: StoreSettings) -> DocumentStore:
     return FolderStore(settings.store_dir, settings.upload_limit_mb)
 
 
-def uploads_of(settings: Settings, store: DocumentStore) -> Uploads:
+def build_uploads(settings: Settings, store: DocumentStore) -> Uploads:
     """Build the upload service, with a virus scanner if one is configured."""
     rule = UploadRule(
         settings.upload_kinds, settings.upload_name_letters, settings.upload_unused_mb

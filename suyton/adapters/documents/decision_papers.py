@@ -5,20 +5,20 @@ from datetime import date, datetime
 
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.documents.signing.number_fields import NumberFields
-from suyton.domain.calendar import HANOI, day_in_words
+from suyton.domain.calendar import HANOI, format_official_date
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.issue import verify_address
+from suyton.domain.decision.issue import build_verification_url
 from suyton.domain.documents import DocumentKind
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.papers.decision import content_of
+from suyton.papers.decision import build_decision_content
 from suyton.papers.office import IssuingOffice
 
 BY_HAND = "\u00a0" * 7
 """Blank space for a few handwritten digits."""
 
 
-class DrawnDecisions:
+class DecisionRenderer:
     """Implements the DecisionPapers port with Typst and PDF form fields."""
 
     def __init__(
@@ -37,12 +37,12 @@ class DrawnDecisions:
     def prepare(
         self, decision: Decision, rulebook: Rulebook, refers_on: date | None, at: datetime
     ) -> bytes:
-        kind, content = content_of(
+        kind, content = build_decision_content(
             decision,
             self._offices(decision.province_id),
             rulebook,
             at.astimezone(HANOI).date(),
-            address=verify_address(self._public_url, decision.code),
+            address=build_verification_url(self._public_url, decision.code),
             refers_on=refers_on,
         )
         return self._fields.lay(self._renderer.render(kind, content, at))
@@ -55,7 +55,7 @@ class DrawnDecisions:
     def fill(self, decision: Decision, signed: bytes, proof: str = "") -> bytes:
         place = self._offices(decision.province_id).place
         on = decision.dated_on
-        dated = f"{place}, {day_in_words(on) if on else BY_HAND.join(('ngày', 'tháng', 'năm', ''))}"
+        dated = f"{place}, {format_official_date(on) if on else BY_HAND.join(('ngày', 'tháng', 'năm', ''))}"
         return self._fields.fill(
             signed, decision.number or f"{BY_HAND}/{decision.symbol}", dated, proof
         )

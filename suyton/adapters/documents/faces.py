@@ -12,12 +12,12 @@ from pathlib import Path
 import typst
 
 TIMES = "Times New Roman"
-COMES_ALONG = Path(__file__).with_name("fonts")
+BUNDLED_FONTS_DIR = Path(__file__).with_name("fonts")
 
 
 def faces(more_dirs: Sequence[Path] = (), *, system_fonts: bool = True) -> typst.Fonts:
     """Load the bundled fonts, those in ``more_dirs``, and Times New Roman if installed."""
-    dirs = [COMES_ALONG, *more_dirs]
+    dirs = [BUNDLED_FONTS_DIR, *more_dirs]
     if system_fonts:
         installed = typst.Fonts(include_embedded_fonts=False).fonts()
         times = (Path(one.path) for one in installed if one.family == TIMES and one.path)

@@ -14,21 +14,21 @@ from weakref import finalize
 from suyton.domain.documents import DocumentReference
 from suyton.ports import DocumentStore
 
-Named = Callable[[], Mapping[str, DocumentReference]]
+ListServiceFiles = Callable[[], Mapping[str, DocumentReference]]
 """Queries the database for the current files, by relative path such as ``crls/3f2a.crl``."""
 
 
-class LaidFiles:
+class MirroredFiles:
     """A temporary folder of this process that mirrors the files listed in the database.
 
     The database is queried on every use, so a new file takes effect in all processes at once.
     """
 
-    def __init__(self, store: DocumentStore, named: Named) -> None:
+    def __init__(self, store: DocumentStore, named: ListServiceFiles) -> None:
         self._store = store
         self._named = named
-        self._laid: dict[str, DocumentReference] = {}
-        self._one_at_a_time = threading.Lock()
+        self._copied: dict[str, DocumentReference] = {}
+        self._lock = threading.Lock()
         self._home: Path | None = None
 
     def folder(self) -> Path | None:
@@ -39,21 +39,21 @@ class LaidFiles:
         named = self._named()
         if not named and self._home is None:
             return None
-        with self._one_at_a_time:
+        with self._lock:
             if self._home is None:
                 self._home = Path(mkdtemp(prefix="suyton-files-"))
                 finalize(self, shutil.rmtree, self._home, ignore_errors=True)
             home = self._home
-            for path in self._laid.keys() - named.keys():
+            for path in self._copied.keys() - named.keys():
                 (home / path).unlink(missing_ok=True)
-                del self._laid[path]
+                del self._copied[path]
             for path, file in named.items():
-                if self._laid.get(path) != file:
-                    self._lay(file, home / path)
-                    self._laid[path] = file
+                if self._copied.get(path) != file:
+                    self._copy_file(file, home / path)
+                    self._copied[path] = file
         return home
 
-    def _lay(self, file: DocumentReference, path: Path) -> None:
+    def _copy_file(self, file: DocumentReference, path: Path) -> None:
         path.parent.mkdir(exist_ok=True)
         # Replace atomically, so that a concurrent reader never sees a partial file.
         temporary = path.with_name(f".{path.name}")
@@ -62,5 +62,5 @@ class LaidFiles:
         temporary.replace(path)
 
 
-def nothing_laid() -> None:
+def no_mirrored_folder() -> None:
     """Return no folder of uploaded files. The default when there is no database."""

@@ -19,8 +19,8 @@ from suyton.domain.errors import TemplateFailed
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.organisation import Province
 from suyton.domain.units.own_papers import OwnPapers
-from suyton.papers.draft_samples import SAMPLED, sample_said
-from suyton.papers.office import Basis, Body, IssuingOffice, Spot, Stock, named_after
+from suyton.papers.draft_samples import SAMPLED, build_sample_content
+from suyton.papers.office import Basis, Body, IssuingOffice, Spot, Stock, derive_office
 from suyton.papers.phrases import TermLookup
 
 OFFICES = Path(__file__).parents[2] / "papers" / "offices"
@@ -32,7 +32,7 @@ Heading = Callable[[str], tuple[Province | None, OwnPapers | None]]
 """Queries the database for a province and its own settings for papers, by province id."""
 
 
-def unheard(_province_id: str) -> tuple[None, None]:
+def no_province_settings(_province_id: str) -> tuple[None, None]:
     """Find no province and no settings. The default when there is no database."""
     return None, None
 
@@ -46,7 +46,7 @@ class IssuingOffices:
     fixed.
     """
 
-    def __init__(self, templates_dir: Path | None, heading: Heading = unheard) -> None:
+    def __init__(self, templates_dir: Path | None, heading: Heading = no_province_settings) -> None:
         self._templates_dir = templates_dir
         self._heading = heading
         self._read = cache(read_office)
@@ -54,18 +54,18 @@ class IssuingOffices:
     def __call__(self, province_id: str) -> IssuingOffice:
         """Return the province's office with the province's own settings applied."""
         province, own = self._heading(province_id)
-        office = self._along(province_id, province)
-        return replace(office.saying(own.office), shifts=own.shifts) if own else office
+        office = self._load_default(province_id, province)
+        return replace(office.with_overrides(own.office), shifts=own.shifts) if own else office
 
     def along(self, province_id: str) -> IssuingOffice:
         """Return the province's default office, ignoring the province's own settings."""
-        return self._along(province_id, self._heading(province_id)[0])
+        return self._load_default(province_id, self._heading(province_id)[0])
 
-    def _along(self, province_id: str, province: Province | None) -> IssuingOffice:
+    def _load_default(self, province_id: str, province: Province | None) -> IssuingOffice:
         try:
             if province is None or self.has_file(province_id):
                 return self._read(province_id, self._templates_dir)
-            return named_after(province, self._read(MODEL, self._templates_dir))
+            return derive_office(province, self._read(MODEL, self._templates_dir))
         except DataFileFault as error:
             problem = f"{error.key}: {error.problem}"
             raise TemplateFailed(template=error.file, line=0, problem=problem) from error
@@ -78,7 +78,7 @@ class IssuingOffices:
         return _file_of(province_id, self._templates_dir).exists()
 
 
-def drawn_samples(
+def render_sample_papers(
     office: IssuingOffice,
     renderer: TypstRenderer,
     rulebook: Rulebook,
@@ -92,7 +92,7 @@ def drawn_samples(
     on = at.astimezone(HANOI).date()
     office.check(on)
     return {
-        kind: renderer.render(kind, sample_said(kind, office, rulebook, on, terms), at).pdf
+        kind: renderer.render(kind, build_sample_content(kind, office, rulebook, on, terms), at).pdf
         for kind in SAMPLED[:3]
     }
 

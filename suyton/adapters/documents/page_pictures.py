@@ -25,16 +25,16 @@ COLOURS = 32
 """Enough for text, a seal and a signature, at a third of the file size."""
 EDGE = 28
 """The margin left around the content, in points (one centimetre)."""
-PAPERS_KEPT = 64
+PREVIEW_CACHE_SIZE = 64
 NEARLY_WHITE = 250
 """Grey levels above this (of 255) are invisible on paper."""
 
-_ONE_AT_A_TIME = threading.Lock()
+_PDFIUM_LOCK = threading.Lock()
 """PDFium is not thread-safe."""
 
 
 @dataclass(frozen=True)
-class PageWords:
+class PageText:
     """The text of one page, with one line per paragraph, and the page's size in points."""
 
     text: str
@@ -42,20 +42,24 @@ class PageWords:
     height: int
 
 
-@lru_cache(PAPERS_KEPT)
-def words(pdf: bytes, most: int | None = None) -> tuple[PageWords, ...]:
+@lru_cache(PREVIEW_CACHE_SIZE)
+def extract_page_texts(pdf: bytes, most: int | None = None) -> tuple[PageText, ...]:
     """Extract the text of all pages, or of the first ``most``, for screen readers."""
     with _open_pdf(pdf) as document:
-        return tuple(_words(_flat(document, number)) for number in range(len(document))[:most])
+        return tuple(
+            _words(_flatten_and_crop(document, number)) for number in range(len(document))[:most]
+        )
 
 
-@lru_cache(PAPERS_KEPT)
-def picture(pdf: bytes, page: int) -> bytes | None:
+@lru_cache(PREVIEW_CACHE_SIZE)
+def render_page_png(pdf: bytes, page: int) -> bytes | None:
     """Render a page (counted from 1) as PNG, or return None if there is no such page."""
     with _open_pdf(pdf) as document:
         if not 1 <= page <= len(document):
             return None
-        image: Image.Image = _flat(document, page - 1).render(scale=DOTS_PER_POINT).to_pil()
+        image: Image.Image = (
+            _flatten_and_crop(document, page - 1).render(scale=DOTS_PER_POINT).to_pil()
+        )
     png = BytesIO()
     quantized = image.convert("RGB").quantize(COLOURS, method=Image.Quantize.FASTOCTREE)
     quantized.save(png, "PNG")
@@ -90,7 +94,7 @@ def can_open(pdf: bytes) -> bool:
 @contextmanager
 def _open_pdf(pdf: bytes) -> Iterator[Any]:
     """Open a PDF under the PDFium lock. Raises DocumentDamaged if it is not a PDF."""
-    with _ONE_AT_A_TIME:
+    with _PDFIUM_LOCK:
         try:
             document = pypdfium2.PdfDocument(pdf)
         except pypdfium2.PdfiumError as error:
@@ -102,7 +106,7 @@ def _open_pdf(pdf: bytes) -> Iterator[Any]:
             document.close()
 
 
-def _flat(document: Any, number: int) -> Any:
+def _flatten_and_crop(document: Any, number: int) -> Any:
     """Return the page with its form fields flattened and its margins cropped.
 
     Flattening shows the number, date and signatures; cropping makes the text as large as possible.
@@ -124,7 +128,7 @@ def _flat(document: Any, number: int) -> Any:
     return document[number]
 
 
-def _words(page: Any) -> PageWords:
+def _words(page: Any) -> PageText:
     # A wrapped line ends with a space, so join it to the next.
     lines = page.get_textpage().get_text_range().replace("\r\n", "\n").replace(" \n", " ")
-    return PageWords(lines.strip(), round(page.get_width()), round(page.get_height()))
+    return PageText(lines.strip(), round(page.get_width()), round(page.get_height()))

@@ -1,20 +1,20 @@
 """Builds the adapters that render, sign and store papers."""
 
-from suyton.adapters.documents.decision_papers import DrawnDecisions
-from suyton.adapters.documents.laid_files import LaidFiles, Named
-from suyton.adapters.documents.offices import Heading, IssuingOffices, unheard
+from suyton.adapters.documents.decision_papers import DecisionRenderer
+from suyton.adapters.documents.laid_files import ListServiceFiles, MirroredFiles
+from suyton.adapters.documents.offices import Heading, IssuingOffices, no_province_settings
 from suyton.adapters.documents.rendering import TypstRenderer
-from suyton.adapters.documents.signing.configured import signing_of
+from suyton.adapters.documents.signing.configured import build_signing_adapters
 from suyton.ports import DocumentStore, Paperwork
 from suyton.ports.documents import RevocationStore
 from suyton.settings import Settings
 
 
-def paperwork_of(
+def build_paperwork(
     settings: Settings,
     store: DocumentStore,
-    heading: Heading = unheard,
-    named: Named = dict,
+    heading: Heading = no_province_settings,
+    named: ListServiceFiles = dict,
     fetched: RevocationStore | None = None,
 ) -> Paperwork:
     """Build the rendering and signing adapters from the settings.
@@ -27,8 +27,8 @@ def paperwork_of(
             unreadable.
         TemplateFailed: the province's templates folder cannot be used.
     """
-    signing = signing_of(settings, LaidFiles(store, named).folder, fetched)
-    papers = DrawnDecisions(
+    signing = build_signing_adapters(settings, MirroredFiles(store, named).folder, fetched)
+    papers = DecisionRenderer(
         TypstRenderer(settings.templates_dir),
         signing.number_fields,
         IssuingOffices(settings.templates_dir, heading),

@@ -52,20 +52,22 @@ counts as one and takes 0.1 ms. Four of them halve the memory and do not slow th
 (measured with ``python -m bench papers``).
 """
 
-DRAWN_KEPT = 32
+RENDER_CACHE_SIZE = 32
 """Size of the cache of rendered papers. A preview requests the paper once per page."""
 
 STANDARDS: list[Any] = ["a-2a", "ua-1"]
 """PDF/A for archiving (ISO 19005-2, level A) and PDF/UA for screen readers (ISO 14289-1)."""
 
-_EVERY_FACE_HAS = re.compile(
+_COVERED_BY_ALL_FONTS = re.compile(
     r"[ \t\r\n!-~\u00a0-\u017f\u01a0\u01a1\u01af\u01b0\u1ea0-\u1ef9–—‘’“”…•]*"
 )
 """Ordinary Vietnamese text, which every font covers. Only other text needs a trial render."""
 
-_FAULT = re.compile(r"^error: (?P<problem>.+?)\n\s*┌─ (?P<file>.+?):(?P<line>\d+):\d+", re.M | re.S)
+_TYPST_ERROR = re.compile(
+    r"^error: (?P<problem>.+?)\n\s*┌─ (?P<file>.+?):(?P<line>\d+):\d+", re.M | re.S
+)
 
-_WITHOUT_SHAPE = re.compile(r'the text `"(?P<sign>.+)"` could not be displayed')
+_MISSING_GLYPH = re.compile(r'the text `"(?P<sign>.+)"` could not be displayed')
 
 
 class TypstRenderer:
@@ -78,17 +80,17 @@ class TypstRenderer:
     def __init__(self, province_dir: Path | None = None, *, system_fonts: bool = True) -> None:
         """Load templates and fonts. Raises TemplateFailed if ``province_dir`` is unusable."""
         self._folder = TemplatesFolder(province_dir)
-        self._faces = faces(self._folder.font_dirs, system_fonts=system_fonts)
+        self._fonts = faces(self._folder.font_dirs, system_fonts=system_fonts)
         no_faces = typst.Fonts(include_system_fonts=False, include_embedded_fonts=False)
         self._blank = typst.Compiler(
             self._folder.root / BLANK, root=self._folder.root, font_paths=no_faces
         )
-        self._signs = typst.Compiler(
-            self._folder.root / SIGNS, root=self._folder.root, font_paths=self._faces
+        self._glyph_checker = typst.Compiler(
+            self._folder.root / SIGNS, root=self._folder.root, font_paths=self._fonts
         )
         self._compilers: dict[DocumentKind, typst.Compiler] = {}
-        self._one_at_a_time = threading.Lock()
-        self._drawn = lru_cache(DRAWN_KEPT)(self._draw)
+        self._lock = threading.Lock()
+        self._render_cached = lru_cache(RENDER_CACHE_SIZE)(self._render_uncached)
 
     def is_own(self, kind: DocumentKind) -> bool:
         """Return whether the operator's folder overrides the template of this kind."""
@@ -101,20 +103,20 @@ class TypstRenderer:
             TemplateFailed: the template has an error; names the template, line and field.
             SignUnprintable: no available font has one of the text's characters.
         """
-        return self._drawn(kind, _json_of(content), at)
+        return self._render_cached(kind, _json_of(content), at)
 
     def check_printable(self, text: str) -> None:
         """Raise SignUnprintable if no available font has one of the text's characters."""
-        if _EVERY_FACE_HAS.fullmatch(text):
+        if _COVERED_BY_ALL_FONTS.fullmatch(text):
             return
         content_json = _json_of({"title": SIGNS, "text": text})
-        with self._one_at_a_time:
+        with self._lock:
             try:
-                self._signs.compile(
+                self._glyph_checker.compile(
                     format="pdf", sys_inputs={"content": content_json}, pdf_standards=STANDARDS
                 )
             except typst.TypstError as error:
-                raise _failure(SIGNS, error) from error
+                raise _convert_typst_error(SIGNS, error) from error
 
     def check_name(self, name: str) -> None:
         """Check that a name prints on one line. Raises NameHasLineBreak, SignUnprintable."""
@@ -122,8 +124,8 @@ class TypstRenderer:
             raise NameHasLineBreak()
         self.check_printable(name)
 
-    def _draw(self, kind: DocumentKind, content_json: str, at: datetime) -> Rendered:
-        with self._one_at_a_time:
+    def _render_uncached(self, kind: DocumentKind, content_json: str, at: datetime) -> Rendered:
+        with self._lock:
             compiler = self._compiler(kind)
             try:
                 pdf = compiler.compile(
@@ -134,21 +136,21 @@ class TypstRenderer:
                 )
                 places = json.loads(compiler.query("<place>", field="value"))
             except typst.TypstError as error:
-                raise _failure(f"{kind.value}.typ", error) from error
+                raise _convert_typst_error(f"{kind.value}.typ", error) from error
             finally:
-                self._forget()
+                self._evict_typst_cache()
         assert isinstance(pdf, bytes)  # noqa: S101 (no output was named, and a PDF is one file)
         # Later revisions must start after a newline (ISO 19005-2, 6.1.9).
         return Rendered(pdf + b"\n", {place.pop("name"): Place(**place) for place in places})
 
-    def _forget(self) -> None:
+    def _evict_typst_cache(self) -> None:
         for _ in range(BLANKS_AFTER_EACH):
             self._blank.compile(format="svg")
 
     def _compiler(self, kind: DocumentKind) -> typst.Compiler:
         if kind not in self._compilers:
             self._compilers[kind] = typst.Compiler(
-                self._folder.template(kind), root=self._folder.root, font_paths=self._faces
+                self._folder.template(kind), root=self._folder.root, font_paths=self._fonts
             )
         return self._compilers[kind]
 
@@ -163,11 +165,11 @@ def _json_of(content: Content) -> str:
     return json.dumps(printable(content), ensure_ascii=False)
 
 
-def _failure(template: str, error: typst.TypstError) -> DomainError:
+def _convert_typst_error(template: str, error: typst.TypstError) -> DomainError:
     """Convert a Typst error to TemplateFailed, or to SignUnprintable for a missing glyph."""
-    if unprintable := _WITHOUT_SHAPE.search(error.message):
+    if unprintable := _MISSING_GLYPH.search(error.message):
         return SignUnprintable(sign=unprintable["sign"])
-    found = _FAULT.search(error.diagnostic)
+    found = _TYPST_ERROR.search(error.diagnostic)
     if found is None:
         return TemplateFailed(template=template, line=0, problem=error.message)
     return TemplateFailed(

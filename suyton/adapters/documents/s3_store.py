@@ -12,7 +12,7 @@ from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 from s3transfer.exceptions import RetriesExceededError
 
-from suyton.adapters.documents.store import copy_and_sum, is_sha256, sum_of
+from suyton.adapters.documents.store import copy_and_hash, is_sha256, sum_of
 from suyton.domain.documents import DocumentReference, clean_name
 from suyton.domain.errors import DocumentDamaged, DocumentMissing, StoreAway
 
@@ -20,7 +20,7 @@ IN_MEMORY_BYTES = 1024 * 1024
 """Larger files are spooled to disk while they are hashed."""
 
 MISSING = frozenset({"404", "NoSuchKey", "NotFound"})
-AWAY = (BotoCoreError, Boto3Error, RetriesExceededError)
+UNAVAILABLE_ERRORS = (BotoCoreError, Boto3Error, RetriesExceededError)
 """Errors that mean the bucket is unreachable or the transfer was interrupted."""
 
 CLIENT = Config(
@@ -59,7 +59,7 @@ class S3Store:
             StoreAway: the bucket is unavailable; retrying is safe.
         """
         with tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES) as spooled:
-            sha256, size = copy_and_sum(content, spooled, self._limit_mb)
+            sha256, size = copy_and_hash(content, spooled, self._limit_mb)
             spooled.seek(0)
             try:
                 self._client.upload_fileobj(
@@ -68,7 +68,7 @@ class S3Store:
                     self._key(sha256),
                     ExtraArgs={"ContentType": media_type},
                 )
-            except (*AWAY, ClientError) as error:
+            except (*UNAVAILABLE_ERRORS, ClientError) as error:
                 raise StoreAway() from error
         return DocumentReference(sha256, size, media_type, clean_name(name), kind)
 
@@ -79,7 +79,7 @@ class S3Store:
         """
         spooled: IO[bytes] = tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES)  # noqa: SIM115 (it is given on)
         try:
-            with _asking_for(sha256):
+            with _convert_s3_errors(sha256):
                 self._client.download_fileobj(self._bucket, self._key(sha256), spooled)
             if sum_of(spooled) != sha256:
                 raise DocumentDamaged(sha256=sha256)
@@ -92,7 +92,7 @@ class S3Store:
     def has(self, sha256: str) -> bool:
         """Return whether a document is stored. Raises StoreAway."""
         try:
-            with _asking_for(sha256):
+            with _convert_s3_errors(sha256):
                 self._client.head_object(Bucket=self._bucket, Key=self._key(sha256))
         except DocumentMissing:
             return False
@@ -102,7 +102,7 @@ class S3Store:
         """Delete a document if it exists. Raises StoreAway."""
         try:
             self._client.delete_object(Bucket=self._bucket, Key=self._key(sha256))
-        except (ClientError, *AWAY) as error:
+        except (ClientError, *UNAVAILABLE_ERRORS) as error:
             raise StoreAway() from error
 
     def _key(self, sha256: str) -> str:
@@ -111,7 +111,7 @@ class S3Store:
 
 
 @contextmanager
-def _asking_for(sha256: str) -> Iterator[None]:
+def _convert_s3_errors(sha256: str) -> Iterator[None]:
     """Convert an invalid hash or a boto3 error to DocumentMissing or StoreAway."""
     if not is_sha256(sha256):
         raise DocumentMissing(sha256=sha256)
@@ -121,5 +121,5 @@ def _asking_for(sha256: str) -> Iterator[None]:
         if error.response.get("Error", {}).get("Code") in MISSING:
             raise DocumentMissing(sha256=sha256) from None
         raise StoreAway() from error
-    except AWAY as error:
+    except UNAVAILABLE_ERRORS as error:
         raise StoreAway() from error

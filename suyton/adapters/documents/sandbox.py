@@ -20,32 +20,32 @@ MOST_WAITING = 10
 """Maximum queue length. Each waiting caller blocks one of the service's forty threads."""
 
 
-class ConfinedProcess:
+class SandboxedProcess:
     """Runs a module of this package on an untrusted file, in a sandboxed subprocess."""
 
     def __init__(self, *, seconds: int = SECONDS) -> None:
         self._seconds = seconds
-        self._places = threading.BoundedSemaphore(AT_ONCE)
-        self._inside = threading.BoundedSemaphore(AT_ONCE + MOST_WAITING)
+        self._slots = threading.BoundedSemaphore(AT_ONCE)
+        self._queue_slots = threading.BoundedSemaphore(AT_ONCE + MOST_WAITING)
 
     def run(self, module: str, *arguments: str, given: bytes = b"") -> bytes:
         """Run ``module`` with ``given`` as its stdin, and return its stdout.
 
-        The module must call :func:`confine` first.
+        The module must call :func:`apply_resource_limits` first.
 
         Raises:
             FileTooHard: the subprocess failed, or exceeded its time or memory limit.
             CheckerBusy: the queue is full, or no slot became free in time.
         """
-        if not self._inside.acquire(blocking=False):
+        if not self._queue_slots.acquire(blocking=False):
             raise CheckerBusy()
         try:
             return self._run(module, *arguments, given=given)
         finally:
-            self._inside.release()
+            self._queue_slots.release()
 
     def _run(self, module: str, *arguments: str, given: bytes) -> bytes:
-        if not self._places.acquire(timeout=self._seconds):
+        if not self._slots.acquire(timeout=self._seconds):
             raise CheckerBusy()
         limits = str(self._seconds), str(MEMORY_MB)
         try:
@@ -61,10 +61,10 @@ class ConfinedProcess:
         except subprocess.SubprocessError as error:
             raise FileTooHard() from error
         finally:
-            self._places.release()
+            self._slots.release()
 
 
-def confine() -> list[str]:
+def apply_resource_limits() -> list[str]:
     """Apply the resource limits from the command line, and return the other arguments."""
     seconds, memory_mb, *arguments = sys.argv[1:]
     memory = int(memory_mb) * 1024 * 1024

@@ -40,10 +40,10 @@ class FolderStore:
         descriptor, temporary = tempfile.mkstemp(prefix="incoming-", dir=self._directory)
         try:
             with os.fdopen(descriptor, "wb") as file:
-                sha256, size = copy_and_sum(content, file, self._limit_mb)
+                sha256, size = copy_and_hash(content, file, self._limit_mb)
                 file.flush()
                 os.fsync(file.fileno())
-            self._settle(Path(temporary), sha256)
+            self._move_into_place(Path(temporary), sha256)
         except BaseException as error:
             Path(temporary).unlink(missing_ok=True)
             if isinstance(error, OSError) and error.errno in NO_ROOM:
@@ -59,7 +59,7 @@ class FolderStore:
             DocumentDamaged: the file is unreadable or does not match its hash.
         """
         try:
-            file = self._place(sha256).open("rb")
+            file = self._path_of(sha256).open("rb")
         except FileNotFoundError:
             raise DocumentMissing(sha256=sha256) from None
         try:
@@ -78,17 +78,17 @@ class FolderStore:
     def has(self, sha256: str) -> bool:
         """Return whether a document is stored; False for an invalid hash."""
         try:
-            return self._place(sha256).exists()
+            return self._path_of(sha256).exists()
         except DocumentMissing:
             return False
 
     def remove(self, sha256: str) -> None:
         """Delete a document if it exists."""
-        self._place(sha256).unlink(missing_ok=True)
+        self._path_of(sha256).unlink(missing_ok=True)
 
     def touch(self, sha256: str) -> None:
         """Update the file's modification time, which records when it was last needed."""
-        os.utime(self._place(sha256))
+        os.utime(self._path_of(sha256))
 
     def copy_to(self, other: "FolderStore", *, anew: bool = False) -> tuple[str, ...]:
         """Copy the documents that ``other`` lacks, or all of them if ``anew``.
@@ -107,8 +107,8 @@ class FolderStore:
                 damaged.append(path.name)
         return tuple(damaged)
 
-    def _settle(self, temporary: Path, sha256: str) -> None:
-        path = self._place(sha256)
+    def _move_into_place(self, temporary: Path, sha256: str) -> None:
+        path = self._path_of(sha256)
         path.parent.mkdir(exist_ok=True)
         temporary.replace(path)
         # Fsync the folders too, or a power cut could still lose the directory entry.
@@ -119,7 +119,7 @@ class FolderStore:
             finally:
                 os.close(descriptor)
 
-    def _place(self, sha256: str) -> Path:
+    def _path_of(self, sha256: str) -> Path:
         if not is_sha256(sha256):
             raise DocumentMissing(sha256=sha256)
         return self._directory / sha256[:2] / sha256
@@ -130,7 +130,7 @@ def is_sha256(given: str) -> bool:
     return _SHA256.fullmatch(given) is not None
 
 
-def copy_and_sum(content: BinaryIO, to: IO[bytes], limit_mb: float) -> tuple[str, int]:
+def copy_and_hash(content: BinaryIO, to: IO[bytes], limit_mb: float) -> tuple[str, int]:
     """Copy a stream and return its SHA-256 and size. Raises FileTooLarge."""
     digest, size = hashlib.sha256(), 0
     while chunk := content.read(CHUNK_BYTES):

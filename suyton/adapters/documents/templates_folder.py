@@ -33,7 +33,7 @@ class TemplatesFolder:
         self.root = BUILT_IN
         self.font_dirs: tuple[Path, ...] = ()
         if province_dir is not None:
-            self.root = _laid_over(province_dir)
+            self.root = _merge_template_folders(province_dir)
             weakref.finalize(self, shutil.rmtree, self.root, ignore_errors=True)
             if (self.root / "fonts").is_dir():
                 self.font_dirs = (self.root / "fonts",)
@@ -51,13 +51,13 @@ class TemplatesFolder:
         return found
 
 
-def _laid_over(province_dir: Path) -> Path:
+def _merge_template_folders(province_dir: Path) -> Path:
     if not province_dir.is_dir():
         raise TemplateFailed(
             template=str(province_dir), line=0, problem="SUYTON_TEMPLATES_DIR names no folder"
         )
     for template in sorted(province_dir.rglob("*.typ")):
-        _check_stands_alone(template, str(template.relative_to(province_dir)))
+        _check_no_package_imports(template, str(template.relative_to(province_dir)))
     root = Path(tempfile.mkdtemp(prefix="suyton-templates-"))
     shutil.copytree(BUILT_IN, root, dirs_exist_ok=True)
     shutil.copytree(BUILT_IN, root / ORIGINALS)
@@ -65,7 +65,7 @@ def _laid_over(province_dir: Path) -> Path:
     return root
 
 
-def _check_stands_alone(template: Path, name: str) -> None:
+def _check_no_package_imports(template: Path, name: str) -> None:
     """Reject package imports: rendering in thirty years must not need a third-party server."""
     for number, line in enumerate(template.read_text("utf-8").splitlines(), start=1):
         if _PACKAGE.search(line.split("//")[0]):

@@ -15,7 +15,7 @@ PIECE = 1_000_000
 _DECLARED = "BagIt-Version: 1.0\nTag-File-Character-Encoding: UTF-8\n"
 
 
-class _Sent:
+class _OutputBuffer:
     """Buffers the ZIP's output until it is sent."""
 
     def __init__(self) -> None:
@@ -33,14 +33,14 @@ class _Sent:
         return data
 
 
-def bag(
+def stream_bagit_zip(
     name: str, info: Mapping[str, str], payload: Iterable[tuple[str, BinaryIO]], at: datetime
 ) -> Iterator[bytes]:
     """Yield the ZIP in chunks: a folder ``name`` with the payload files under ``data/``.
 
     ``payload`` is consumed lazily, and each file is closed once it is written.
     """
-    out, hashes, octets = _Sent(), dict[str, str](), 0
+    out, hashes, octets = _OutputBuffer(), dict[str, str](), 0
     with ZipFile(out, "w") as archive:  # type: ignore[call-overload] # it writes, and asks no more
         for path, content in payload:
             digest = sha256()

@@ -19,7 +19,7 @@ from suyton.transparency.tree import ProofFault
 
 LINES, FILES, KEY, HISTORY = "lines/", "files/", "log.txt", "history.pdf"
 IN_MEMORY, PIECE = 10_000_000, 1_000_000
-LONGEST_LINE = 2_000_000
+MAX_PROOF_BYTES = 2_000_000
 """The bytes read of one proof: more than any act needs, and a guard against ZIP bombs."""
 
 
@@ -52,7 +52,7 @@ def pack(
 
 
 @dataclass(frozen=True)
-class Fault:
+class CaseFileProblem:
     """A verification failure: a message code and its parameters."""
 
     code: str
@@ -60,17 +60,17 @@ class Fault:
 
 
 @dataclass(frozen=True)
-class Examined:
+class CaseFileReport:
     """A case file's audit entries, in log order, and its verification failures."""
 
     key: str
     """The log's public key as included in the file."""
     lines: tuple[tuple[int, ProvedEntry], ...]
     files: int
-    faults: tuple[Fault, ...] = field(default=())
+    faults: tuple[CaseFileProblem, ...] = field(default=())
 
 
-def examine(file: IO[bytes], keys: Collection[Verifier] = ()) -> Examined:
+def examine(file: IO[bytes], keys: Collection[Verifier] = ()) -> CaseFileReport:
     """Verify a case file against ``keys``, or else against the key included in the file.
 
     Raises:
@@ -81,14 +81,14 @@ def examine(file: IO[bytes], keys: Collection[Verifier] = ()) -> Examined:
             top = _find_top(archive)
             key = _text(archive, top + KEY).strip()
             trusted = tuple(keys) or (Verifier.read(key),)
-            faults: list[Fault] = []
+            faults: list[CaseFileProblem] = []
             proofs = dict(_find_proved(archive, top, trusted, faults))
-            hashes = {name: _sum(archive, name) for name in _below(archive, top + FILES)}
+            hashes = {name: _hash_member(archive, name) for name in _below(archive, top + FILES)}
     except (BadZipFile, KeyError, OSError, ValueError, RuntimeError, ProofFault) as error:
         raise NoCaseFile(str(error)) from error
     entries = {position: proof.entry for position, proof in sorted(proofs.items())}
-    faults += [*_gaps(proofs), *_strangers(entries.values(), hashes)]
-    return Examined(key, tuple(entries.items()), len(hashes), tuple(faults))
+    faults += [*_find_gaps(proofs), *_check_files(entries.values(), hashes)]
+    return CaseFileReport(key, tuple(entries.items()), len(hashes), tuple(faults))
 
 
 def _find_top(archive: ZipFile) -> str:
@@ -104,10 +104,10 @@ def _below(archive: ZipFile, folder: str) -> list[str]:
 
 def _text(archive: ZipFile, name: str) -> str:
     with archive.open(name) as content:
-        return content.read(LONGEST_LINE).decode(errors="replace")
+        return content.read(MAX_PROOF_BYTES).decode(errors="replace")
 
 
-def _sum(archive: ZipFile, name: str) -> str:
+def _hash_member(archive: ZipFile, name: str) -> str:
     digest = sha256()
     with archive.open(name) as content:
         while chunk := content.read(PIECE):
@@ -116,7 +116,7 @@ def _sum(archive: ZipFile, name: str) -> str:
 
 
 def _find_proved(
-    archive: ZipFile, top: str, keys: Collection[Verifier], faults: list[Fault]
+    archive: ZipFile, top: str, keys: Collection[Verifier], faults: list[CaseFileProblem]
 ) -> Iterator[tuple[int, Proof]]:
     """Yield each valid proof with its log position, and add invalid ones to ``faults``."""
     for name in _below(archive, top + LINES):
@@ -124,32 +124,34 @@ def _find_proved(
             proof = Proof.read(_text(archive, name))
             yield proof.check(keys).place, proof
         except ProofFault as error:
-            faults.append(Fault("unproved", {"line": name, "why": error}))
+            faults.append(CaseFileProblem("unproved", {"line": name, "why": error}))
 
 
-def _gaps(proofs: Mapping[int, Proof]) -> Iterator[Fault]:
+def _find_gaps(proofs: Mapping[int, Proof]) -> Iterator[CaseFileProblem]:
     """Yield a failure for each gap in a hash chain, or if there are no entries."""
     if not proofs:
-        yield Fault("empty", {})
+        yield CaseFileProblem("empty", {})
     ends: dict[str, tuple[int, str]] = {}
     for _, proof in sorted(proofs.items()):
         entry = proof.entry
         chain = str(entry.said["chain"])
         length, end = ends.get(chain, (0, GENESIS))
         if (entry.sequence, entry.previous_hash) != (length + 1, end):
-            yield Fault("gap", {"case": chain, "line": length + 1})
+            yield CaseFileProblem("gap", {"case": chain, "line": length + 1})
         ends[chain] = entry.sequence, sha256(proof.words.encode()).hexdigest()
 
 
-def _strangers(entries: Iterable[ProvedEntry], hashes: Mapping[str, str]) -> Iterator[Fault]:
+def _check_files(
+    entries: Iterable[ProvedEntry], hashes: Mapping[str, str]
+) -> Iterator[CaseFileProblem]:
     """Yield a failure for each attachment missing or altered, and each unreferenced file."""
     present, referenced = set(hashes.values()), set()
     for entry in entries:
         for paper in entry.said.get("attachments", ()):
             referenced.add(paper["sha256"])
             if paper["sha256"] not in present:
-                yield Fault("missing", {"file": paper["name"] or paper["sha256"]})
+                yield CaseFileProblem("missing", {"file": paper["name"] or paper["sha256"]})
         referenced |= set(entry.facts.values())
     for name, digest in hashes.items():
         if digest not in referenced:
-            yield Fault("stranger", {"file": name})
+            yield CaseFileProblem("stranger", {"file": name})

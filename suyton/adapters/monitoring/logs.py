@@ -24,9 +24,9 @@ _OWN = frozenset(logging.makeLogRecord({}).__dict__) | {
     "color_message",  # uvicorn's copy of the message
 }
 
-SAID_AGAIN_AFTER_SECONDS = 60
-REMEMBERED = 1_000
-"""How many distinct warnings `SaidOnce` tracks before it forgets them all."""
+REPEAT_WARNING_AFTER_SECONDS = 60
+MAX_TRACKED_WARNINGS = 1_000
+"""How many distinct warnings `RepeatedWarningFilter` tracks before it forgets them all."""
 
 
 class PlainFormatter(logging.Formatter):
@@ -34,9 +34,12 @@ class PlainFormatter(logging.Formatter):
 
     def format(self, record: logging.LogRecord) -> str:
         """Format the record as one line that ends with its `key=value` data."""
-        data = (f"{name}={_one_word(str(value))}" for name, value in data_of(record).items())
+        data = (
+            f"{name}={_quote_if_needed(str(value))}"
+            for name, value in extract_log_data(record).items()
+        )
         return " ".join(
-            (_moment(record), record.levelname, record.name, _write_message(record), *data)
+            (_format_log_time(record), record.levelname, record.name, _write_message(record), *data)
         )
 
 
@@ -46,12 +49,12 @@ class JsonFormatter(logging.Formatter):
     def format(self, record: logging.LogRecord) -> str:
         """Format the record as JSON, with the message under `event` next to its data."""
         line = {
-            "time": _moment(record),
+            "time": _format_log_time(record),
             "level": record.levelname,
             "logger": record.name,
             "event": _write_message(record),
         }
-        return json.dumps(line | data_of(record), ensure_ascii=False, default=str)
+        return json.dumps(line | extract_log_data(record), ensure_ascii=False, default=str)
 
 
 FORMATS = {"text": PlainFormatter, "json": JsonFormatter}
@@ -63,7 +66,7 @@ def start_logging(
     """Configure logging to standard error, or to `file` if given."""
     handler = logging.StreamHandler() if file is None else logging.FileHandler(file, "a", "utf-8")
     handler.setFormatter(FORMATS[form]())
-    handler.addFilter(SaidOnce())
+    handler.addFilter(RepeatedWarningFilter())
     logging.basicConfig(level=level, handlers=[handler], force=True)
     logging.captureWarnings(True)
     # Alembic would otherwise log on every schema check, including each health check.
@@ -72,11 +75,11 @@ def start_logging(
     )
 
 
-def data_of(record: logging.LogRecord) -> dict[str, object]:
+def extract_log_data(record: logging.LogRecord) -> dict[str, object]:
     """Return a record's structured data: request, case, `extra` fields and exception."""
     # The Temporal SDK attaches the full workflow or activity info; a few fields are enough.
     run = {**getattr(record, "temporal_workflow", {}), **getattr(record, "temporal_activity", {})}
-    data = {called: run[name] for name, called in _OF_A_RUN.items() if name in run}
+    data = {called: run[name] for name, called in _TEMPORAL_LOG_FIELDS.items() if name in run}
     data |= {
         name: value
         for name, value in record.__dict__.items()
@@ -85,14 +88,14 @@ def data_of(record: logging.LogRecord) -> dict[str, object]:
     if request := request_id.get():
         data["request"] = request
     if record.exc_info and record.exc_info[1]:
-        data.update(_fault(record.exc_info[1], whole=record.levelno >= logging.ERROR))
+        data.update(_describe_exception(record.exc_info[1], whole=record.levelno >= logging.ERROR))
     return data
 
 
-_OF_A_RUN = {"workflow_id": "case", "activity_type": "activity", "attempt": "attempt"}
+_TEMPORAL_LOG_FIELDS = {"workflow_id": "case", "activity_type": "activity", "attempt": "attempt"}
 
 
-def _fault(error: BaseException, *, whole: bool) -> dict[str, str]:
+def _describe_exception(error: BaseException, *, whole: bool) -> dict[str, str]:
     """Return an exception's type and its location in our code; with `whole`, the call path."""
     frames = [
         f"{frame.f_code.co_filename.removeprefix(f'{HOME}/')}:{line}"
@@ -116,16 +119,16 @@ def _write_message(record: logging.LogRecord) -> str:
     )
 
 
-def _one_word(value: str) -> str:
+def _quote_if_needed(value: str) -> str:
     return value if value.isprintable() and " " not in value else json.dumps(value)
 
 
-def _moment(record: logging.LogRecord) -> str:
+def _format_log_time(record: logging.LogRecord) -> str:
     moment = datetime.fromtimestamp(record.created, UTC)
     return f"{moment:%Y-%m-%dT%H:%M:%S}.{moment.microsecond // 1000:03}Z"
 
 
-class SaidOnce(logging.Filter):
+class RepeatedWarningFilter(logging.Filter):
     """Rate-limits repeated warnings, which an outage causes many times a second.
 
     The same warning or error is logged once a minute, with the number suppressed as `also`. At
@@ -134,7 +137,7 @@ class SaidOnce(logging.Filter):
 
     def __init__(self) -> None:
         super().__init__()
-        self._said: dict[tuple[str, ...], tuple[float, int]] = {}
+        self._last_logged: dict[tuple[str, ...], tuple[float, int]] = {}
 
     def filter(self, record: logging.LogRecord) -> bool:
         """Return whether to log this record."""
@@ -142,16 +145,16 @@ class SaidOnce(logging.Filter):
             return True
         now = time.monotonic()
         fault = record.exc_info and record.exc_info[1]
-        where = _fault(fault, whole=False).values() if fault else ()
+        where = _describe_exception(fault, whole=False).values() if fault else ()
         # Ignore digits: “retried 7 times” repeats “retried 6 times”.
         line = (record.name, re.sub(r"\d+", "", record.getMessage()), *where)
-        logged_at, suppressed = self._said.get(line, (float("-inf"), 0))
-        if now - logged_at < SAID_AGAIN_AFTER_SECONDS:
-            self._said[line] = logged_at, suppressed + 1
+        logged_at, suppressed = self._last_logged.get(line, (float("-inf"), 0))
+        if now - logged_at < REPEAT_WARNING_AFTER_SECONDS:
+            self._last_logged[line] = logged_at, suppressed + 1
             return False
-        if len(self._said) >= REMEMBERED:
-            self._said.clear()
-        self._said[line] = now, 0
+        if len(self._last_logged) >= MAX_TRACKED_WARNINGS:
+            self._last_logged.clear()
+        self._last_logged[line] = now, 0
         if suppressed:
             record.also = suppressed
         return True

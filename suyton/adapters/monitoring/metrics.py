@@ -33,7 +33,7 @@ ACTS_WAITING = Gauge(
     "suyton_acts_waiting_for_engine", "Acts that this process has sent to the engine, unanswered."
 )
 
-COUNTED_AGAIN_AFTER_SECONDS = 10
+METRICS_CACHE_SECONDS = 10
 """How long the database metrics are cached, however often they are scraped."""
 
 
@@ -53,7 +53,7 @@ def serve_metrics(address: str, database: Database) -> Iterator[PrometheusConfig
     check_port(host, int(port))
     of_sdk = f"127.0.0.1:{free_port()}"
     everything = CollectorRegistry()
-    for one in (REGISTRY, RegisterMetrics(database), TemporalMetrics(of_sdk)):
+    for one in (REGISTRY, DatabaseMetrics(database), TemporalMetrics(of_sdk)):
         everything.register(one)
     server, thread = serve(int(port), host, everything)
     try:
@@ -67,7 +67,7 @@ def serve_metrics(address: str, database: Database) -> Iterator[PrometheusConfig
         thread.join()
 
 
-class RegisterMetrics:
+class DatabaseMetrics:
     """Collects metrics from the database: connections, open cases, tasks and backlogs."""
 
     def __init__(self, database: Database) -> None:
@@ -76,8 +76,8 @@ class RegisterMetrics:
         self._counted_at = float("-inf")
 
     def collect(self) -> Iterable[Metric]:
-        """Return the metrics, cached for `COUNTED_AGAIN_AFTER_SECONDS`."""
-        if time.monotonic() - self._counted_at > COUNTED_AGAIN_AFTER_SECONDS:
+        """Return the metrics, cached for `METRICS_CACHE_SECONDS`."""
+        if time.monotonic() - self._counted_at > METRICS_CACHE_SECONDS:
             self._counted = [*self._connections(), *self._cases()]
             self._counted_at = time.monotonic()
         return self._counted
@@ -92,7 +92,7 @@ class RegisterMetrics:
     def _cases(self) -> Iterator[Metric]:
         answers = "Whether the register answers this process."
         try:
-            found = self._database.records.on_hand(datetime.now(UTC))
+            found = self._database.records.collect_metrics(datetime.now(UTC))
         except SQLAlchemyError:
             yield _gauge("register_up", answers, {(): 0})
             return

@@ -41,11 +41,11 @@ class Monitor:
     def follow(self, app: "FastAPI") -> None:
         """Trace the requests of an application."""
         if self.traces is not None:
-            self.traces.follow_requests(app)
+            self.traces.trace_requests(app)
 
 
 @contextmanager
-def watch_process(
+def monitor_process(
     database: Database, metrics_address: str = "", traces_url: str = ""
 ) -> Iterator[Monitor]:
     """Start metrics and tracing, each only if its address is given, and stop them on exit.
@@ -61,7 +61,7 @@ def watch_process(
 
             traces = Traces.to(traces_url)
             stack.callback(traces.close)
-            traces.follow_statements(database.engine)
+            traces.trace_statements(database.engine)
         yield Monitor(Runtime(telemetry=TelemetryConfig(_logging(), prometheus)), traces)
 
 

@@ -29,7 +29,7 @@ from temporalio.worker import (
     WorkflowInterceptorClassInput,
 )
 
-TOLD = frozenset(
+EXPORTED_SPAN_ATTRIBUTES = frozenset(
     {
         *("http.method", "http.route", "http.status_code"),
         *("db.system", "db.statement"),
@@ -63,14 +63,14 @@ class Traces:
         """Create traces that are exported to the collector at this URL (OTLP over HTTP)."""
         return cls(OTLPSpanExporter(f"{address.rstrip('/')}/v1/traces"))
 
-    def follow_statements(self, engine: Engine) -> None:
+    def trace_statements(self, engine: Engine) -> None:
         """Record a span for each SQL statement on this SQLAlchemy engine."""
         # The instrumentor declares SQLAlchemy < 2.1, but works with 2.1 too.
         SQLAlchemyInstrumentor().instrument(
             engine=engine, tracer_provider=self._provider, skip_dep_check=True
         )
 
-    def follow_requests(self, app: FastAPI) -> None:
+    def trace_requests(self, app: FastAPI) -> None:
         """Record a span for each HTTP request, named by its route."""
         FastAPIInstrumentor.instrument_app(
             app, tracer_provider=self._provider, exclude_spans=["receive", "send"]
@@ -96,10 +96,10 @@ class RequestTracing(ClientInterceptor, Interceptor):
         self, _: WorkflowInterceptorClassInput
     ) -> type[WorkflowInboundInterceptor]:
         """Return the interceptor, which must run after the SDK's own."""
-        return _OfItsRequest
+        return _UpdateTraceInterceptor
 
 
-class _OfItsRequest(WorkflowInboundInterceptor):
+class _UpdateTraceInterceptor(WorkflowInboundInterceptor):
     async def handle_update_handler(self, input: HandleUpdateInput) -> Any:  # noqa: A002
         if header := input.headers.get("_tracer-data"):
             (carrier,) = PayloadConverter.default.from_payloads([header])
@@ -109,7 +109,7 @@ class _OfItsRequest(WorkflowInboundInterceptor):
 
 
 class RedactingExporter(SpanExporter):
-    """Strips the attributes that are not in `TOLD` before exporting spans.
+    """Strips the attributes that are not in `EXPORTED_SPAN_ATTRIBUTES` before exporting spans.
 
     Drops SQL spans without a parent: they come from background polling, several a second.
     """
@@ -119,7 +119,7 @@ class RedactingExporter(SpanExporter):
 
     def export(self, spans: Sequence[ReadableSpan]) -> SpanExportResult:
         redacted = [
-            _discreet(span)
+            _redact_span(span)
             for span in spans
             if span.parent or not {"db.system", "db.system.name"} & set(span.attributes or {})
         ]
@@ -129,14 +129,14 @@ class RedactingExporter(SpanExporter):
         self._following.shutdown()
 
 
-def _discreet(span: ReadableSpan) -> ReadableSpan:
+def _redact_span(span: ReadableSpan) -> ReadableSpan:
     given = span.attributes or {}
     return ReadableSpan(
         span.name,
         span.context,
         span.parent,
         span.resource,
-        {name: value for name, value in given.items() if name in TOLD},
+        {name: value for name, value in given.items() if name in EXPORTED_SPAN_ATTRIBUTES},
         links=span.links,
         kind=span.kind,
         status=Status(span.status.status_code),

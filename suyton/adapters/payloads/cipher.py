@@ -36,14 +36,14 @@ class Cipher:
         cipher = self._ciphers.get(key_id)
         if cipher is None:
             raise PayloadUnreadable(
-                f"Something was closed with the key {key_id}, which is not in the key file; put it "
+                f"Data was encrypted with the key {key_id}, which is not in the key file; put it "
                 "back (see docs/operations.md)."
             )
         nonce, ciphertext = closed[:NONCE_BYTES], closed[NONCE_BYTES:]
         try:
             return cipher.decrypt(nonce, ciphertext, key_id.encode())
         except InvalidTag as error:
-            raise PayloadUnreadable("Something was changed after it was closed.") from error
+            raise PayloadUnreadable("Data was changed after it was encrypted.") from error
 
 
 class Secrets:

@@ -34,25 +34,25 @@ class AesGcmCodec(PayloadCodec):
 
     async def encode(self, payloads: Sequence[Payload]) -> list[Payload]:
         """Encrypt each payload, including its metadata."""
-        return [self._close(payload) for payload in payloads]
+        return [self._encrypt_payload(payload) for payload in payloads]
 
     async def decode(self, payloads: Sequence[Payload]) -> list[Payload]:
         """Decrypt each payload; raises PayloadUnreadable."""
-        return [self._open(payload) for payload in payloads]
+        return [self._decrypt_payload(payload) for payload in payloads]
 
-    def _close(self, payload: Payload) -> Payload:
+    def _encrypt_payload(self, payload: Payload) -> Payload:
         name = self._cipher.current.encode("ascii")
         encrypted = self._cipher.encrypt(payload.SerializeToString())
         return Payload(metadata={"encoding": ENCODING, KEY_ID: name}, data=encrypted)
 
-    def _open(self, payload: Payload) -> Payload:
+    def _decrypt_payload(self, payload: Payload) -> Payload:
         if payload.metadata.get("encoding") != ENCODING:
             return payload
         name = payload.metadata[KEY_ID].decode("ascii", "replace")
         return Payload.FromString(self._cipher.decrypt(name, payload.data))
 
 
-def encrypting(converter: DataConverter, keys: PayloadKeys) -> DataConverter:
+def with_payload_encryption(converter: DataConverter, keys: PayloadKeys) -> DataConverter:
     """Return the converter with encryption added, also of failure messages."""
     return replace(
         converter,

@@ -17,7 +17,7 @@ from temporalio.converter import (
     JSONPlainPayloadConverter,
 )
 
-from suyton.adapters.payloads.rules_by_hash import RULES_SUM
+from suyton.adapters.payloads.rules_by_hash import RULES_HASH_KEY
 from suyton.domain.rules.rulebook import Rulebook
 
 
@@ -30,9 +30,9 @@ class SharedRules(PydanticJSONPlainPayloadConverter):
 
     def from_payload(self, payload: Payload, type_hint: type | None = None) -> Any:
         message = super().from_payload(payload, type_hint)
-        if RULES_SUM not in payload.metadata or isinstance(message, dict):
+        if RULES_HASH_KEY not in payload.metadata or isinstance(message, dict):
             return message
-        shared = self._held.setdefault(payload.metadata[RULES_SUM], message.rulebook)
+        shared = self._held.setdefault(payload.metadata[RULES_HASH_KEY], message.rulebook)
         return replace(message, rulebook=shared)
 
 

@@ -63,13 +63,13 @@ class PayloadKeys:
         return cls(keys)
 
 
-def keys_of(settings: Settings) -> PayloadKeys | None:
+def read_payload_keys(settings: Settings) -> PayloadKeys | None:
     """Read the configured key file, or return None if there is none; raises KeysFault."""
     file = settings.payload_keys_file
     return PayloadKeys.read(file) if file else None
 
 
-def new_file(file: Path) -> str:
+def create_key_file(file: Path) -> str:
     """Create a key file with one key, readable only by its owner, and return the key's id.
 
     Raises:
@@ -77,7 +77,7 @@ def new_file(file: Path) -> str:
     """
     key_id, line = _new_key()
     try:
-        secret_file.begin(file, REMARK + line)
+        secret_file.create_private_file(file, REMARK + line)
     except FileExistsError as error:
         raise KeysFault(f"{file} is there already; nothing was changed.") from error
     except OSError as error:

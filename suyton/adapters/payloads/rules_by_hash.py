@@ -19,16 +19,16 @@ from suyton.ports import RulebookArchive
 
 FIELD = "rulebook"
 """The field in which a message carries its rules."""
-RULES_SUM = "rules-sha256"
+RULES_HASH_KEY = "rules-sha256"
 """The metadata key of a payload whose rules were replaced by their hash."""
-MOST_HELD = 128
+RULES_CACHE_SIZE = 128
 """How many sets of rules are cached in memory, each of 30 to 120 kB."""
 
 RunQuery = Callable[[Callable[[], Payload]], Awaitable[Payload]]
 """Runs a conversion that needs the database, outside the event loop."""
 
 
-class RulesBySum(PayloadCodec):
+class RulesByHashCodec(PayloadCodec):
     """Replaces rules by their hash before `next_codec` encodes, and restores them after decoding."""
 
     def __init__(
@@ -40,7 +40,7 @@ class RulesBySum(PayloadCodec):
         self._run = run_query
         self._archive = archive
         self._next = next_codec
-        self._rules_named = lru_cache(MOST_HELD)(self._read_rules)
+        self._rules_named = lru_cache(RULES_CACHE_SIZE)(self._read_rules)
 
     async def encode(self, payloads: Sequence[Payload]) -> list[Payload]:
         """Store the rules in the database and replace them by their hash, then run the next codec."""
@@ -55,7 +55,7 @@ class RulesBySum(PayloadCodec):
         named = await self._next.decode(payloads) if self._next else payloads
         return [
             await self._run(partial(self._put_rules_back, one))
-            if RULES_SUM in one.metadata
+            if RULES_HASH_KEY in one.metadata
             else one
             for one in named
         ]
@@ -68,11 +68,11 @@ class RulesBySum(PayloadCodec):
         sha256 = hashlib.sha256(rules).hexdigest()
         # Not cached: a restored database may have lost the rules that this process stored.
         self._archive.keep_carried(sha256, rules.decode())
-        metadata = {**payload.metadata, RULES_SUM: sha256.encode()}
+        metadata = {**payload.metadata, RULES_HASH_KEY: sha256.encode()}
         return Payload(metadata=metadata, data=to_json(message | {FIELD: sha256}))
 
     def _put_rules_back(self, payload: Payload) -> Payload:
-        rules = self._rules_named(payload.metadata[RULES_SUM].decode("ascii", "replace"))
+        rules = self._rules_named(payload.metadata[RULES_HASH_KEY].decode("ascii", "replace"))
         whole = from_json(payload.data) | {FIELD: from_json(rules)}
         return Payload(metadata=payload.metadata, data=to_json(whole))
 
@@ -91,8 +91,10 @@ def _may_hold_rules(payload: Payload) -> bool:
     return is_json and f'"{FIELD}":{{'.encode() in payload.data
 
 
-def naming_rules(
+def with_rules_by_hash(
     converter: DataConverter, archive: RulebookArchive, run_query: RunQuery = asyncio.to_thread
 ) -> DataConverter:
     """Return the converter with rules replaced by their hash before its own codec runs."""
-    return replace(converter, payload_codec=RulesBySum(archive, converter.payload_codec, run_query))
+    return replace(
+        converter, payload_codec=RulesByHashCodec(archive, converter.payload_codec, run_query)
+    )

@@ -24,17 +24,17 @@ from suyton.adapters.persistence.audit_log import (
     NOBODY,
     append_entry,
     find_receipt_by_key,
+    insert_if_absent,
     insert_notice,
-    insert_unless_there,
     lock_chain,
 )
 from suyton.adapters.persistence.mapping import columns_of, from_row, to_columns, to_row
 from suyton.adapters.persistence.passwords import (
-    FOR_PROGRAM,
     NOT_CHOSEN,
+    SERVICE_ACCOUNT_PREFIX,
     Passwords,
     check_new,
-    no_password,
+    make_password_placeholder,
 )
 from suyton.adapters.persistence.register_queries import province_of, read_provinces, require_found
 from suyton.adapters.persistence.tables.bodies import (
@@ -43,22 +43,22 @@ from suyton.adapters.persistence.tables.bodies import (
     AssignmentRow,
     BlocYearRow,
     CouncilRow,
+    LinkedIdentityRow,
     PasskeyRow,
     SessionRow,
-    TieRow,
     TokenRow,
     UnitRow,
 )
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.adapters.persistence.unit_histories import endings_by_unit
-from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.authority import PROCESS, Actor, Appointment, Assignment, Role
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.errors import IdempotencyKeyReused, LinkUsed, Unknown
-from suyton.domain.names import spell_alike
+from suyton.domain.names import canonicalize_name
 from suyton.domain.procedure import Act, Step
-from suyton.domain.units.centre import made_up_of
+from suyton.domain.units.centre import with_current_members
 from suyton.domain.units.organisation import (
     OF_UNITS,
     BlocYear,
@@ -67,9 +67,9 @@ from suyton.domain.units.organisation import (
     UnitEnding,
     UnitHistories,
     UnitHistory,
-    at_merged_centres,
-    following,
-    leading,
+    derive_bloc_roles,
+    derive_merged_province_roles,
+    derive_merged_unit_roles,
 )
 
 
@@ -138,7 +138,7 @@ IDLE = timedelta(hours=1)
 NOTED_EVERY = timedelta(minutes=1)
 """The precision with which the last use of a session or token is recorded."""
 
-LINK_LASTS = timedelta(days=3)
+PASSWORD_LINK_LIFETIME = timedelta(days=3)
 
 
 @dataclass(frozen=True)
@@ -168,7 +168,7 @@ def _find_alike(names: Mapping[str, str]) -> list[list[str]]:
     """Group the ids whose names read the same."""
     groups: dict[str, list[str]] = {}
     for id_, name in names.items():
-        groups.setdefault(spell_alike(name), []).append(id_)
+        groups.setdefault(canonicalize_name(name), []).append(id_)
     return [ids for ids in groups.values() if len(ids) > 1]
 
 
@@ -204,7 +204,9 @@ class Accounts(Queries):
             held = session.scalars(_APPOINTMENTS, {"account": account.id})
             appointed = tuple(Appointment(*one) for one in held)
             every = partial(read_provinces, session)
-            return Actor(account.id, account.name, with_what_follows(session, appointed, every))
+            return Actor(
+                account.id, account.name, add_derived_appointments(session, appointed, every)
+            )
 
     def holders(
         self, roles: Collection[Role], scope_id: str, at: datetime
@@ -221,7 +223,7 @@ class Accounts(Queries):
         held = [(from_row(row, Account), role) for row, role in found]
 
         def place(one: tuple[Account, Role]) -> tuple[str, str]:
-            return one[1], place_in_alphabet(one[0].name, is_person=True)
+            return one[1], vietnamese_sort_key(one[0].name, is_person=True)
 
         return tuple(sorted(held, key=place))
 
@@ -236,9 +238,11 @@ class Accounts(Queries):
         with self._transactions.read() as session:
             row = require_found(session.get(CouncilRow, council_id), "council", council_id)
             stored = from_row(row, Council)
-        return made_up_of(stored, self._tell_apart([account for account, _ in holders], at))
+        return with_current_members(
+            stored, self._disambiguate_names([account for account, _ in holders], at)
+        )
 
-    def _tell_apart(self, accounts: Sequence[Account], at: datetime) -> dict[str, str]:
+    def _disambiguate_names(self, accounts: Sequence[Account], at: datetime) -> dict[str, str]:
         """Return a display name for each account, by id.
 
         Namesakes get their unit in brackets, or their username if the unit is unknown or the same.
@@ -283,7 +287,9 @@ class Accounts(Queries):
         with self._transactions.write() as session:
             stored = session.get(AccountRow, account.id)
             old_hash = (
-                stored.password_hash if stored is not None else no_password(datetime.now(UTC))
+                stored.password_hash
+                if stored is not None
+                else make_password_placeholder(datetime.now(UTC))
             )
             password_hash = old_hash if hashed is None else hashed.text
             session.merge(to_row(account, AccountRow, password_hash=password_hash))
@@ -305,7 +311,7 @@ class Accounts(Queries):
                 signed on paper, a member of his office.
             IdempotencyKeyReused: an assignment with this id exists under another key.
         """
-        chain = assigning.chain_of(assignment.id)
+        chain = assigning.assignment_chain_id(assignment.id)
         paper = assignment.paper
         scans = (paper.scan,) if paper and paper.scan else ()
         act = Act(key, actor, at, attachments=scans, asked=sum_of(assignment))
@@ -351,7 +357,7 @@ class Accounts(Queries):
             # Lock the rows first, as signing does, so that the second writer sees the first.
             rows = lock_signers_assignments(session, assignment_id)
             row = require_found(rows.get(assignment_id), "assignment", assignment_id)
-            chain = assigning.chain_of(assignment_id)
+            chain = assigning.assignment_chain_id(assignment_id)
             head = lock_chain(session, chain)
             assignment = from_row(row, Assignment)
             by_office = assigning.is_ended_by_office(assignment, act)
@@ -377,12 +383,12 @@ class Accounts(Queries):
         with self._transactions.write() as session:
             if read_provinces(session):
                 return None
-            new = to_columns(FIRST, AccountRow) | {"password_hash": no_password(at)}
-            insert_unless_there(session, AccountRow, **new)
+            new = to_columns(FIRST, AccountRow) | {"password_hash": make_password_placeholder(at)}
+            insert_if_absent(session, AccountRow, **new)
             row = session.get_one(AccountRow, FIRST.id, with_for_update=True)
             link = _link_to(row)
             if link and link.works_until <= at:
-                row.password_hash = no_password(at)
+                row.password_hash = make_password_placeholder(at)
             return _link_to(row)
 
     # --- passwords --------------------------------------------------------------------------------
@@ -405,16 +411,18 @@ class Accounts(Queries):
 
     def choose_password(self, code: str, password: str, at: datetime) -> Account:
         """Redeem a link by setting a password. Raises LinkUsed, and what ``check_new`` raises."""
-        return self._taken(code, at, self._chosen(self.account_of_link(code, at), password))
+        return self._redeem_link(
+            code, at, self._check_and_hash_password(self.account_of_link(code, at), password)
+        )
 
-    def give_to_program(self, code: str, at: datetime) -> Account:
+    def make_service_account(self, code: str, at: datetime) -> Account:
         """Redeem a link for a service account, which uses API tokens and cannot sign in.
 
         Raises LinkUsed.
         """
-        return self._taken(code, at, f"{FOR_PROGRAM} {new_secret()}")
+        return self._redeem_link(code, at, f"{SERVICE_ACCOUNT_PREFIX} {new_secret()}")
 
-    def _taken(self, code: str, at: datetime, password_hash: str) -> Account:
+    def _redeem_link(self, code: str, at: datetime, password_hash: str) -> Account:
         with self._transactions.write() as session:
             link = _find_link(session, code, at)
             # Of two concurrent requests, the second finds that the link is used.
@@ -429,12 +437,12 @@ class Accounts(Queries):
 
         Raises what :func:`check_new` raises.
         """
-        hashed = self._chosen(account, password)
+        hashed = self._check_and_hash_password(account, password)
         with self._transactions.write() as session:
             require_account(session, account.id).password_hash = hashed
             end_access(session, account.id, sha256(current_secret))
 
-    def _chosen(self, account: Account, password: str) -> str:
+    def _check_and_hash_password(self, account: Account, password: str) -> str:
         check_new(password, (account.login, *account.name.split()))
         return self._passwords.hash(password)
 
@@ -462,7 +470,7 @@ class Accounts(Queries):
     def tied(self, provider: str, subject: str) -> Account | None:
         """Return the open account that is linked to this identity of a sign-in provider."""
         with self._transactions.read() as session:
-            tie = session.get(TieRow, (provider, subject))
+            tie = session.get(LinkedIdentityRow, (provider, subject))
             row = session.get(AccountRow, tie.account_id) if tie else None
             return from_row(row, Account) if row and row.is_open(datetime.now(UTC)) else None
 
@@ -473,8 +481,10 @@ class Accounts(Queries):
         """
         with self._transactions.write() as session:
             row = session.get(AccountRow, account_id, with_for_update=True)
-            of_account = select(TieRow).where(TieRow.account_id == account_id)
-            existing = session.scalars(of_account.where(TieRow.provider == provider)).one_or_none()
+            of_account = select(LinkedIdentityRow).where(LinkedIdentityRow.account_id == account_id)
+            existing = session.scalars(
+                of_account.where(LinkedIdentityRow.provider == provider)
+            ).one_or_none()
             if (
                 row is None
                 or not row.is_open(datetime.now(UTC))
@@ -482,8 +492,8 @@ class Accounts(Queries):
             ):
                 return None
             identity = {"provider": provider, "subject": subject}
-            insert_unless_there(session, TieRow, **identity, account_id=account_id)
-            stored = session.get_one(TieRow, (provider, subject))
+            insert_if_absent(session, LinkedIdentityRow, **identity, account_id=account_id)
+            stored = session.get_one(LinkedIdentityRow, (provider, subject))
             return from_row(row, Account) if stored.account_id == account_id else None
 
     # --- signing in -------------------------------------------------------------------------------
@@ -495,10 +505,14 @@ class Accounts(Queries):
         """
         row = self._find(_select_by_login(login, AccountRow))
         stored = "" if row is None else row.password_hash
-        if not self._passwords.fits(password, stored) or row is None or not row.is_open(at):
+        if (
+            not self._passwords.verify_password(password, stored)
+            or row is None
+            or not row.is_open(at)
+        ):
             return None
         if self._passwords.is_outdated(stored):
-            self._renew(row.id, password)
+            self._rehash_password(row.id, password)
         return from_row(row, Account)
 
     def id_of(self, login: str) -> str:
@@ -513,9 +527,9 @@ class Accounts(Queries):
         device = secrets.token_hex(16)
         with self._transactions.read() as session:
             stored = require_account(session, account_id).password_hash
-        return f"{device}.{_vouch_device(f'{account_id}/{device}', stored)}"
+        return f"{device}.{_sign_with_password_hash(f'{account_id}/{device}', stored)}"
 
-    def device_known(self, login: str, cookie: str) -> str:
+    def recognise_device(self, login: str, cookie: str) -> str:
         """Return the device id in a cookie if it is valid for this login, else an empty string."""
         device, _, signature = cookie.partition(".")
         with self._transactions.read() as session:
@@ -524,11 +538,11 @@ class Accounts(Queries):
             )
             account_id, stored = found.one_or_none() or ("", "")
         # The account id is signed too, since demo accounts share one password hash.
-        expected = _vouch_device(f"{account_id}/{device}", stored)
+        expected = _sign_with_password_hash(f"{account_id}/{device}", stored)
         is_valid = hmac.compare_digest(expected.encode(), signature.encode())
         return device if is_valid and stored else ""
 
-    def _renew(self, account_id: str, password: str) -> None:
+    def _rehash_password(self, account_id: str, password: str) -> None:
         renewed = self._passwords.hash(password)
         with self._transactions.write() as session:
             session.get_one(AccountRow, account_id).password_hash = renewed
@@ -561,7 +575,7 @@ class Accounts(Queries):
             )
             return secret, SignInSession(account, csrf, expires_at, at, None, awaits_key)
 
-    def note_use(self, secret: str, at: datetime, *, is_token: bool = False) -> None:
+    def record_last_use(self, secret: str, at: datetime, *, is_token: bool = False) -> None:
         """Record the last use of the session or token with this secret.
 
         A failed write is ignored, so that reads keep working when the disk is full.
@@ -632,7 +646,7 @@ def is_live_session(at: object, used_since: object) -> tuple[ColumnElement[bool]
     return SessionRow.expires_at > at, SessionRow.used_at > used_since
 
 
-def _vouch_device(device: str, password_hash: str) -> str:
+def _sign_with_password_hash(device: str, password_hash: str) -> str:
     """Sign a text with an HMAC whose key is the stored password hash.
 
     Only someone who can read the database can compute it.
@@ -644,8 +658,8 @@ def _link_to(row: AccountRow) -> Link | None:
     if not row.password_hash.startswith(NOT_CHOSEN) or not row.is_open(datetime.now(UTC)):
         return None
     made_at = datetime.fromisoformat(row.password_hash.split(NOT_CHOSEN)[1])
-    code = f"{row.id}.{_vouch_device('link', row.password_hash)}"
-    return Link(from_row(row, Account), code, made_at + LINK_LASTS)
+    code = f"{row.id}.{_sign_with_password_hash('link', row.password_hash)}"
+    return Link(from_row(row, Account), code, made_at + PASSWORD_LINK_LIFETIME)
 
 
 def _find_link(session: Session, code: str, at: datetime) -> Link:
@@ -688,7 +702,7 @@ _YEARS_LED = (
 )
 
 
-def with_what_follows(
+def add_derived_appointments(
     session: Session,
     appointed: tuple[Appointment, ...],
     every: Callable[[], Mapping[str, Province]],
@@ -710,15 +724,15 @@ def derive_appointments(
 ) -> tuple[Appointment, ...]:
     """Add the derived appointments, calling each data source only if it is needed."""
     if any(one.role not in OF_UNITS for one in appointed):
-        appointed = (*appointed, *at_merged_centres(appointed, every()))
+        appointed = (*appointed, *derive_merged_province_roles(appointed, every()))
     if not any(one.role in OF_UNITS for one in appointed):
         return appointed
     ended = {
         unit_id: UnitHistory(unit_id, "", ending=ending) for unit_id, ending in endings().items()
     }
-    officer = (*appointed, *following(appointed, UnitHistories(ended)))
+    officer = (*appointed, *derive_merged_unit_roles(appointed, UnitHistories(ended)))
     at_units = {one.scope_id for one in officer if one.role in OF_UNITS}
-    return (*officer, *leading(officer, years_led(at_units)))
+    return (*officer, *derive_bloc_roles(officer, years_led(at_units)))
 
 
 def _find_signer(session: Session, account_id: str) -> Actor:
@@ -727,7 +741,7 @@ def _find_signer(session: Session, account_id: str) -> Actor:
     held = tuple(
         Appointment(*one) for one in session.scalars(_APPOINTMENTS, {"account": account_id})
     )
-    appointments = with_what_follows(session, held, partial(read_provinces, session))
+    appointments = add_derived_appointments(session, held, partial(read_provinces, session))
     return Actor(account_id, row.name if row else account_id, appointments)
 
 

@@ -33,21 +33,21 @@ from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.cases import (
     CaseRow,
+    CaseSnapshotRow,
     DecisionRow,
+    NominationHistoryRow,
     NominationRow,
     RoundRow,
     SittingRow,
-    StoodRow,
-    StoodWholeRow,
 )
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.audit import Entry
 from suyton.domain.calendar import HANOI, end_of
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.past import PROPOSED, without_what_came_since
+from suyton.domain.nomination.past import PROPOSED, rewind_nomination
 from suyton.domain.nomination.procedure import CLOSED
 
-_STOOD = cast(Table, StoodRow.__table__)
+_STOOD = cast(Table, NominationHistoryRow.__table__)
 
 
 class spans(FunctionElement[bool]):  # noqa: N801 (it is written like a function)
@@ -84,7 +84,7 @@ def nomination_rows_on(day: date | None, *, under_way: bool = False) -> type[Nom
     if day is None:
         return NominationRow
     that_day = literal(day, Date())
-    is_meant = [StoodRow.since <= that_day, StoodRow.until > that_day]
+    is_meant = [NominationHistoryRow.since <= that_day, NominationHistoryRow.until > that_day]
     # Free text has no history outside the audit log, so that it can be erased.
     then: dict[str, ColumnElement[Any]] = {
         **_STOOD.columns,
@@ -92,19 +92,28 @@ def nomination_rows_on(day: date | None, *, under_way: bool = False) -> type[Nom
         "reason": literal(""),
     }
     if under_way:
-        is_meant = [~StoodRow.is_closed, spans(StoodRow.since, StoodRow.until, that_day)]
+        is_meant = [
+            ~NominationHistoryRow.is_closed,
+            spans(NominationHistoryRow.since, NominationHistoryRow.until, that_day),
+        ]
         # An expression that no index covers. Otherwise PostgreSQL scans all nominations, newest
         # first, expecting to fill the page soon, and on a quiet day it never does.
-        then["proposed_at"] = func.coalesce(StoodRow.proposed_at, StoodRow.stage_since)
+        then["proposed_at"] = func.coalesce(
+            NominationHistoryRow.proposed_at, NominationHistoryRow.stage_since
+        )
     columns = (
         then.get(column.key, column).label(column.key) for column in NominationRow.__table__.columns
     )
     # An outer join, so that a query that only counts can skip the nominations table.
     stood = (
         select(*columns)
-        .outerjoin_from(StoodRow, NominationRow, NominationRow.id == StoodRow.nomination_id)
+        .outerjoin_from(
+            NominationHistoryRow,
+            NominationRow,
+            NominationRow.id == NominationHistoryRow.nomination_id,
+        )
         # Redundant, but lets the indexes that begin with this column be used.
-        .where(*is_meant, StoodRow.proposed_at <= end_of(day))
+        .where(*is_meant, NominationHistoryRow.proposed_at <= end_of(day))
     )
     return aliased(NominationRow, stood.subquery("stood"), adapt_on_names=True)
 
@@ -115,7 +124,7 @@ _STANDING = tuple(one.key for one in _STOOD.columns if one.key in NominationRow.
 _OF_THEN = tuple(one.name for one in fields(Nomination) if one.name in _STANDING)
 
 
-def with_its_standing(row: type[NominationRow]) -> Bundle[Any]:
+def select_past_columns(row: type[NominationRow]) -> Bundle[Any]:
     """Select what :func:`read_past_states` needs, from what :func:`nomination_rows_on` returns."""
     return Bundle("then", row.state, *(getattr(row, name) for name in _OF_THEN))
 
@@ -125,11 +134,13 @@ def read_past_states(
 ) -> tuple[Nomination, ...]:
     """Reconstruct the states of these nominations as of the end of a day."""
     cases = [replace(state, **dict(zip(_OF_THEN, then, strict=True))) for state, *then in found]
-    logs = _books(session, [one.chain for one in cases])
-    return tuple(without_what_came_since(one, logs[one.chain], end_of(day)) for one in cases)
+    logs = _read_entries_by_chain(session, [one.chain for one in cases])
+    return tuple(rewind_nomination(one, logs[one.chain], end_of(day)) for one in cases)
 
 
-def _books(session: Session, chains: Sequence[str]) -> defaultdict[str, list[Entry]]:
+def _read_entries_by_chain(
+    session: Session, chains: Sequence[str]
+) -> defaultdict[str, list[Entry]]:
     logs: defaultdict[str, list[Entry]] = defaultdict(list)
     for sealed in read_chain(session, *chains):
         logs[sealed.entry.chain].append(sealed.entry)
@@ -143,8 +154,8 @@ CASES: dict[str, type[CaseRow]] = {
     "sitting": SittingRow,
     "decision": DecisionRow,
 }
-KEPT_WHOLE: dict[str, type[CaseRow | MovementRow]] = {**CASES, "movement": MovementRow}
-_NOUNS = {row: noun for noun, row in KEPT_WHOLE.items()}
+SNAPSHOT_ROWS: dict[str, type[CaseRow | MovementRow]] = {**CASES, "movement": MovementRow}
+_NOUNS = {row: noun for noun, row in SNAPSHOT_ROWS.items()}
 
 
 def chain_of(row: type[CaseRow | MovementRow]) -> ColumnElement[str]:
@@ -156,10 +167,10 @@ def state_on(row: type[CaseRow | MovementRow], day: date | None) -> ColumnElemen
     """Build the expression for each row's state, now or at the end of a day; NULL if unknown."""
     if day is None:
         return row.state.expression
-    evenings = select(type_coerce(StoodWholeRow.state, row.state.type)).where(
-        StoodWholeRow.chain == chain_of(row), StoodWholeRow.since <= day
+    evenings = select(type_coerce(CaseSnapshotRow.state, row.state.type)).where(
+        CaseSnapshotRow.chain == chain_of(row), CaseSnapshotRow.since <= day
     )
-    last = evenings.order_by(StoodWholeRow.since.desc()).limit(1)
+    last = evenings.order_by(CaseSnapshotRow.since.desc()).limit(1)
     return last.correlate(row).scalar_subquery()
 
 
@@ -204,20 +215,24 @@ def evenings(entries: Sequence[Entry]) -> Iterator[PastState]:
             yield PastState(since, until, entry, stage_since, proposed_at)
 
 
-def read_what_lacks(transactions: Transactions) -> None:
+def backfill_missing_history(transactions: Transactions) -> None:
     """Backfill from the audit log the history of each nomination that has none.
 
     It works in small transactions, so that users are not blocked. The audit log has no deadlines,
     sittings or numbers, so only the last period gets these, from the current row.
     """
     last = ""
-    while last := _read_some(transactions, last):
+    while last := _backfill_history_batch(transactions, last):
         pass
 
 
-def _read_some(transactions: Transactions, after: str) -> str:
+def _backfill_history_batch(transactions: Transactions, after: str) -> str:
     """Backfill one batch, and return its last id; empty when there are no more."""
-    is_there = select(StoodRow).where(StoodRow.nomination_id == NominationRow.id).exists()
+    is_there = (
+        select(NominationHistoryRow)
+        .where(NominationHistoryRow.nomination_id == NominationRow.id)
+        .exists()
+    )
     lacking = select(NominationRow.id).where(NominationRow.id > after, ~is_there)
     with transactions.write() as session:
         ids = session.scalars(lacking.order_by(NominationRow.id).limit(AT_ONCE)).all()
@@ -225,15 +240,17 @@ def _read_some(transactions: Transactions, after: str) -> str:
         chains = [f"nomination:{one}" for one in ids]
         heads = select(ChainRow.chain).where(ChainRow.chain.in_(chains)).order_by(ChainRow.chain)
         session.execute(heads.with_for_update())
-        logs = _books(session, chains)
+        logs = _read_entries_by_chain(session, chains)
         rows = session.scalars(select(NominationRow).where(NominationRow.id.in_(ids)))
-        past = [one for row in rows for one in _past(row, logs[f"nomination:{row.id}"])]
+        past = [
+            one for row in rows for one in _build_history_rows(row, logs[f"nomination:{row.id}"])
+        ]
         if past:
             session.connection().execute(insert(_STOOD), past)
         return ids[-1] if ids else ""
 
 
-def _past(row: NominationRow, entries: Sequence[Entry]) -> Iterator[dict[str, Any]]:
+def _build_history_rows(row: NominationRow, entries: Sequence[Entry]) -> Iterator[dict[str, Any]]:
     """Yield the history rows of one nomination."""
     now = {name: getattr(row, name) for name in _STANDING}
     for one in evenings(entries):

@@ -12,19 +12,19 @@ from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.mapping import from_row, to_columns
-from suyton.adapters.persistence.state_hashes import state_sums
+from suyton.adapters.persistence.state_hashes import compute_state_hashes
 from suyton.adapters.persistence.substitute_notices import make_acted_for_notice
 from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow, NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.base import Base
 from suyton.adapters.persistence.tables.documents import DocumentUseRow
 from suyton.domain.audit import (
-    ASKED,
     GENESIS,
+    INPUT_HASH_FACT,
     Entry,
     Receipt,
     SealedEntry,
     seal,
-    told_apart,
+    with_personal_data_hash,
 )
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused
@@ -73,12 +73,12 @@ _INSERT_ENTRY = insert(cast(Table, EntryRow.__table__))
 _MOVE_HEAD = update(_CHAINS).where(_CHAINS.c.chain == bindparam("of_chain"))
 
 
-def insert_unless_there(session: Session, row_kind: type[Base], **values: object) -> bool:
+def insert_if_absent(session: Session, row_kind: type[Base], **values: object) -> bool:
     """Insert a row unless its key is taken; True if it was inserted.
 
     On PostgreSQL this waits for whoever is inserting the same key, so it is also a lock.
     """
-    statement = _insert_unless_there(session.get_bind().dialect.name, row_kind)
+    statement = _build_insert_if_absent(session.get_bind().dialect.name, row_kind)
     return session.connection().execute(statement, values).first() is not None
 
 
@@ -88,12 +88,12 @@ def insert_missing(
     """Insert, in one statement, the rows whose keys are free, and return their number."""
     if not rows:
         return 0
-    statement = _insert_unless_there(session.get_bind().dialect.name, row_kind)
+    statement = _build_insert_if_absent(session.get_bind().dialect.name, row_kind)
     return len(session.connection().execute(statement, rows).all())
 
 
 @lru_cache
-def _insert_unless_there(dialect: str, row_kind: Hashable) -> Executable:
+def _build_insert_if_absent(dialect: str, row_kind: Hashable) -> Executable:
     build = sqlite.insert if dialect == "sqlite" else postgresql.insert
     table = cast(type[Base], row_kind).__table__
     # RETURNING shows whether a row was inserted; no row count is available for inserts.
@@ -105,14 +105,14 @@ def lock_chain(session: Session, chain: str) -> ChainRow:
     head = session.scalars(_FIND_HEAD, {"chain": chain}).one_or_none()
     if head is not None:
         return head
-    insert_unless_there(session, ChainRow, chain=chain, length=0, hash=GENESIS)
+    insert_if_absent(session, ChainRow, chain=chain, length=0, hash=GENESIS)
     return session.scalars(_FIND_HEAD, {"chain": chain}).one()
 
 
 def lock_head(session: Session, chain: str) -> ChainHead:
     """Lock a chain as ``lock_chain`` does, and return plain values for appending one entry."""
     while (head := session.connection().execute(_LOCK_HEAD, {"chain": chain}).first()) is None:
-        if insert_unless_there(session, ChainRow, chain=chain, length=0, hash=GENESIS):
+        if insert_if_absent(session, ChainRow, chain=chain, length=0, hash=GENESIS):
             return ChainHead(chain, 0, GENESIS)
     return ChainHead(head.chain, head.length, head.hash)
 
@@ -124,9 +124,9 @@ def lock_chains(session: Session, chains: Sequence[str]) -> None:
 
 def append_entry(session: Session, head: ChainRow, entry: Entry, concern: Concern) -> Receipt:
     """Append an audit entry to a locked chain, with the hash of its subject's stored state."""
-    hashes = state_sums(session, [entry.chain])
+    hashes = compute_state_hashes(session, [entry.chain])
     entry = replace(entry, state_sum=hashes.get(entry.chain, ""))
-    chained = _sealed_onto(ChainHead(head.chain, head.length, head.hash), entry)
+    chained = _chain_entry(ChainHead(head.chain, head.length, head.hash), entry)
     session.connection().execute(_INSERT_ENTRY, _columns(chained, concern))
     _follow_entry(session, entry)
     head.length, head.hash = chained.sequence, chained.hash
@@ -137,7 +137,7 @@ def append_entry_at(
     session: Session, head: ChainHead, entry: Entry, concern: Concern
 ) -> SealedEntry:
     """Append an audit entry after ``head``, using the ``state_sum`` that it already has."""
-    chained = _sealed_onto(head, entry)
+    chained = _chain_entry(head, entry)
     connection = session.connection()
     connection.execute(_INSERT_ENTRY, _columns(chained, concern))
     _follow_entry(session, entry)
@@ -148,20 +148,22 @@ def append_entry_at(
 
 def _follow_entry(session: Session, entry: Entry) -> None:
     """Record the entry's files, and notify the person in whose place it was made."""
-    note_uses(session, entry.chain, entry.attachments)
+    record_document_uses(session, entry.chain, entry.attachments)
     if notice := make_acted_for_notice(entry):
         insert_notice(session, notice)
 
 
-def note_uses(session: Session, chain: str, documents: Iterable[DocumentReference]) -> None:
+def record_document_uses(
+    session: Session, chain: str, documents: Iterable[DocumentReference]
+) -> None:
     """Record that ``chain`` refers to these files, so that its readers may download them."""
     rows = [{"sha256": document.sha256, "chain": chain} for document in documents]
     insert_missing(session, DocumentUseRow, rows)
 
 
-def _sealed_onto(head: ChainHead, entry: Entry) -> SealedEntry:
+def _chain_entry(head: ChainHead, entry: Entry) -> SealedEntry:
     sequence = head.length + 1
-    entry = told_apart(entry, secrets.token_hex(SALT_BYTES))
+    entry = with_personal_data_hash(entry, secrets.token_hex(SALT_BYTES))
     return SealedEntry(sequence, head.hash, seal(head.hash, sequence, entry), entry)
 
 
@@ -196,7 +198,7 @@ def find_receipt(session: Session, entry: Entry) -> Receipt | None:
     Raises:
         IdempotencyKeyReused: the chain has this key for another act, or for other content.
     """
-    content_hash = entry.facts.get(ASKED, "")
+    content_hash = entry.facts.get(INPUT_HASH_FACT, "")
     return _find_done(session, entry.chain, entry.key, (entry.tag, entry.account_id), content_hash)
 
 
@@ -223,7 +225,7 @@ def _find_done(
 def find_entry(session: Session, chain: str, key: str) -> SealedEntry | None:
     """Find the audit entry with this idempotency key in a chain."""
     row = session.scalars(_FIND_ENTRY, {"chain": chain, "key": key}).one_or_none()
-    return None if row is None else sealed_from(row)
+    return None if row is None else chained_entry_from_row(row)
 
 
 def read_chain(session: Session, *chains: str) -> Iterable[SealedEntry]:
@@ -233,10 +235,10 @@ def read_chain(session: Session, *chains: str) -> Iterable[SealedEntry]:
         .where(EntryRow.chain.in_(chains))
         .order_by(EntryRow.chain, EntryRow.sequence)
     )
-    return (sealed_from(row) for row in rows)
+    return (chained_entry_from_row(row) for row in rows)
 
 
-def sealed_from(row: EntryRow) -> SealedEntry:
+def chained_entry_from_row(row: EntryRow) -> SealedEntry:
     """Convert a row to an audit entry with its sequence number and hashes."""
     entry = from_row(row, Entry)
     return SealedEntry(row.sequence, row.previous_hash, row.hash, entry)
@@ -253,7 +255,7 @@ def receipt_of(sealed: SealedEntry) -> Receipt:
         at=entry.at,
         stage=entry.stage_to,
         hash=sealed.hash,
-        asked=entry.facts.get(ASKED, ""),
+        asked=entry.facts.get(INPUT_HASH_FACT, ""),
     )
 
 
@@ -298,7 +300,7 @@ def insert_tasks(session: Session, tasks: Iterable[Task]) -> None:
         session.connection().execute(_INSERT_TASK, rows)
 
 
-def move_tasks(session: Session, subject: str, until: datetime) -> None:
+def set_task_deadlines(session: Session, subject: str, until: datetime) -> None:
     """Set the deadline of all tasks of ``subject``."""
     for row in session.scalars(select(TaskRow).where(TaskRow.subject == subject)):
         row.until = until

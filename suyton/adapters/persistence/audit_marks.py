@@ -11,7 +11,7 @@ from collections.abc import Container
 from sqlalchemy import func, insert, select
 
 from suyton.adapters.persistence.tables.audit_log import ChainRow, MarkRow
-from suyton.adapters.persistence.transactions import Queries, take_turns
+from suyton.adapters.persistence.transactions import Queries, take_advisory_lock
 
 _LOCK = 0x5375594D61726B
 """The advisory lock that serialises marking; any fixed number will do."""
@@ -32,7 +32,7 @@ class Marks(Queries):
             ChainRow.length > func.coalesce(marked.scalar_subquery(), 0)
         )
         with self._transactions.write() as session:
-            take_turns(session.connection(), _LOCK)
+            take_advisory_lock(session.connection(), _LOCK)
             heads = session.execute(grown, execution_options={"yield_per": AT_ONCE})
             for some in heads.mappings().partitions():
                 marks = [dict(head) for head in some if head["chain"] not in without]
@@ -61,6 +61,6 @@ class Marks(Queries):
         last = book_sum.partition(":")[0]
         return last.isdecimal() and self.sum(int(last)) == book_sum
 
-    def to_keep(self, before: str) -> str:
+    def choose_hash_to_store(self, before: str) -> str:
         """Return the hash to store for the next check: ``before`` while it no longer matches."""
         return self.sum() if not before or self.has(before) else before

@@ -5,7 +5,7 @@ An entry gets its position after its act has committed, so that acts do not wait
 so none is missed.
 
 External systems see the same positions until the database is restored from a backup. Later entries
-are then published above every position published before: see :class:`ToldPlaces`.
+are then published above every position published before: see :class:`PublicPositions`.
 """
 
 from collections.abc import Iterable
@@ -16,16 +16,16 @@ from typing import Self, cast
 from sqlalchemy import bindparam, func, select, update
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from suyton.adapters.persistence.audit_log import sealed_from
+from suyton.adapters.persistence.audit_log import chained_entry_from_row
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import (
     HistoryFilter,
-    entries_wanted,
-    lines_for,
+    audit_filter_conditions,
+    entries_for_reader,
     require_found,
 )
-from suyton.adapters.persistence.tables.audit_log import EntryRow, PlaceRow, RestoreRow
-from suyton.adapters.persistence.transactions import Queries, take_turns
+from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, EntryRow, RestoreRow
+from suyton.adapters.persistence.transactions import Queries, take_advisory_lock
 from suyton.domain.audit import PlacedEntry, SealedEntry
 from suyton.domain.errors import Unknown
 from suyton.domain.event import Event
@@ -35,19 +35,19 @@ _LOCK = 0x5375594F72646572
 
 AT_ONCE = 5_000
 
-_PLACE = cast("InstrumentedAttribute[int]", PlaceRow.place)
+_PLACE = cast("InstrumentedAttribute[int]", AuditPositionRow.place)
 """The position column typed as non-null, for queries on entries that have one."""
 
-LAST_PLACE = select(func.max(PlaceRow.place))
+LAST_POSITION = select(func.max(AuditPositionRow.place))
 _GIVE = (
-    update(PlaceRow)
-    .where(PlaceRow.entry_id == bindparam("of_entry"))
+    update(AuditPositionRow)
+    .where(AuditPositionRow.entry_id == bindparam("of_entry"))
     .values(place=bindparam("given"))
 )
 _AWAITED = (
-    select(PlaceRow.entry_id)
-    .where(PlaceRow.place.is_(None))
-    .order_by(PlaceRow.entry_id)
+    select(AuditPositionRow.entry_id)
+    .where(AuditPositionRow.place.is_(None))
+    .order_by(AuditPositionRow.entry_id)
     .limit(AT_ONCE)
 )
 
@@ -57,7 +57,7 @@ PER_SECOND = 100
 
 
 @dataclass(frozen=True)
-class ToldPlaces:
+class PublicPositions:
     """Maps internal positions to public ones, which skip ahead after each restore."""
 
     restores: tuple[tuple[int, int], ...]
@@ -87,7 +87,7 @@ class ToldPlaces:
 
 
 @dataclass(frozen=True)
-class OrderedLine:
+class OrderedEntry:
     """The summary of an audit entry that event consumers receive."""
 
     place: int
@@ -103,14 +103,14 @@ class OrderedLine:
 
 
 @dataclass(frozen=True)
-class OrderedLines:
+class OrderedEntries:
     """The entries that a reader may see in a range, and the position at which it ends."""
 
-    lines: tuple[OrderedLine, ...]
+    lines: tuple[OrderedEntry, ...]
     reached: int
 
 
-class BookOrder(Queries):
+class AuditLogOrder(Queries):
     """Reads audit entries in their global order.
 
     Readers assign the missing positions first, so no background task is needed.
@@ -121,25 +121,25 @@ class BookOrder(Queries):
 
         Entries of one case keep their order, since each is written after the previous one commits.
         """
-        while self._is_awaited():
-            self._give_places()
-        return self._find(LAST_PLACE) or 0
+        while self._has_unassigned_positions():
+            self._assign_positions()
+        return self._find(LAST_POSITION) or 0
 
-    def last_told(self) -> int:
+    def last_public_position(self) -> int:
         """Return the last position as a public one."""
         last = self.last()
         with self._transactions.read() as session:
-            return ToldPlaces.read(session).told(last)
+            return PublicPositions.read(session).told(last)
 
-    def go_on_after_restore(self, told: int | None = None) -> None:
+    def skip_positions_after_restore(self, told: int | None = None) -> None:
         """Skip the public positions that were used before the database was restored.
 
         ``told`` is the last of them. If it is unknown, skip as many as can have been used since the
         last entry.
         """
         with self._transactions.write() as session:
-            last = session.scalar(LAST_PLACE) or 0
-            here = ToldPlaces.read(session).told(last + 1)
+            last = session.scalar(LAST_POSITION) or 0
+            here = PublicPositions.read(session).told(last + 1)
             if told is None:
                 latest = session.scalar(select(func.max(EntryRow.at))) or datetime.now(UTC)
                 since = datetime.now(UTC) - latest
@@ -147,13 +147,13 @@ class BookOrder(Queries):
             if told >= here:
                 session.merge(RestoreRow(place=last, skipped=told - last))
 
-    def _is_awaited(self) -> bool:
+    def _has_unassigned_positions(self) -> bool:
         return self._find(_AWAITED.limit(1)) is not None
 
-    def _give_places(self) -> None:
+    def _assign_positions(self) -> None:
         with self._transactions.write() as session:
-            take_turns(session.connection(), _LOCK)
-            last = session.scalar(LAST_PLACE) or 0
+            take_advisory_lock(session.connection(), _LOCK)
+            last = session.scalar(LAST_POSITION) or 0
             awaited: Iterable[int] = session.scalars(_AWAITED)
             given = [
                 {"of_entry": entry, "given": place}
@@ -169,16 +169,17 @@ class BookOrder(Queries):
         """
         query = (
             select(_PLACE, EntryRow)
-            .join(EntryRow, EntryRow.id == PlaceRow.entry_id)
-            .where(PlaceRow.place > place, *([EntryRow.chain == chain] if chain else ()))
-            .order_by(PlaceRow.place)
+            .join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
+            .where(AuditPositionRow.place > place, *([EntryRow.chain == chain] if chain else ()))
+            .order_by(AuditPositionRow.place)
             .limit(limit)
         )
         return tuple(
-            PlacedEntry(number, sealed_from(row)) for number, row in self._list_rows(query)
+            PlacedEntry(number, chained_entry_from_row(row))
+            for number, row in self._list_rows(query)
         )
 
-    def seen(self, place: int, wanted: HistoryFilter, limit: int) -> OrderedLines:
+    def seen(self, place: int, wanted: HistoryFilter, limit: int) -> OrderedEntries:
         """List the next visible, matching entries after a public position.
 
         At most :data:`AT_ONCE` positions are scanned, however few match. Raises Unknown for a
@@ -186,34 +187,37 @@ class BookOrder(Queries):
         """
         last = self.last()
         with self._transactions.read() as session:
-            places = ToldPlaces.read(session)
+            places = PublicPositions.read(session)
         public_place, place = place, places.own(place)
         if place > last:
             raise Unknown(noun="event", id=str(public_place))
         line = select(_PLACE, EntryRow.tag, EntryRow.at, EntryRow.chain)
         query = (
-            line.join(EntryRow, EntryRow.id == PlaceRow.entry_id)
-            .where(PlaceRow.place > place, PlaceRow.place <= place + AT_ONCE)
-            .where(*entries_wanted(wanted))
-            .order_by(PlaceRow.place)
+            line.join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
+            .where(AuditPositionRow.place > place, AuditPositionRow.place <= place + AT_ONCE)
+            .where(*audit_filter_conditions(wanted))
+            .order_by(AuditPositionRow.place)
             .limit(limit)
         )
         lines = tuple(
-            OrderedLine(places.told(own), tag, at, chain)
+            OrderedEntry(places.told(own), tag, at, chain)
             for own, tag, at, chain in self._list_rows(query)
         )
         if len(lines) == limit:
-            return OrderedLines(lines, lines[-1].place)
-        return OrderedLines(lines, places.told(min(place + AT_ONCE, last)))
+            return OrderedEntries(lines, lines[-1].place)
+        return OrderedEntries(lines, places.told(min(place + AT_ONCE, last)))
 
     def entry(self, place: int, visibility: Visibility) -> SealedEntry:
         """Return the entry at a public position, redacted for this reader. Raises Unknown."""
         with self._transactions.read() as session:
-            own = ToldPlaces.read(session).own(place)
+            own = PublicPositions.read(session).own(place)
             query = (
                 select(EntryRow)
-                .join(PlaceRow, EntryRow.id == PlaceRow.entry_id)
-                .where(PlaceRow.place == own, *entries_wanted(HistoryFilter(visible_to=visibility)))
+                .join(AuditPositionRow, EntryRow.id == AuditPositionRow.entry_id)
+                .where(
+                    AuditPositionRow.place == own,
+                    *audit_filter_conditions(HistoryFilter(visible_to=visibility)),
+                )
             )
             row = require_found(session.scalar(query), "event", str(place))
-            return lines_for(session, visibility, [row])[0]
+            return entries_for_reader(session, visibility, [row])[0]

@@ -19,26 +19,31 @@ from sqlalchemy.orm import Session
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.ballot_encryption.count_file import CountFileFault
 from suyton.adapters.ballot_encryption.sealed_box import sum_of
-from suyton.adapters.persistence.as_of import KEPT_WHOLE, evenings
+from suyton.adapters.persistence.as_of import SNAPSHOT_ROWS, evenings
 from suyton.adapters.persistence.audit_log import read_chain
 from suyton.adapters.persistence.ballot_box import papers_in
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.score_keeping import broken_sheet
-from suyton.adapters.persistence.state_hashes import SUBJECTS, state_sums, subjects_of, sum_over
+from suyton.adapters.persistence.state_hashes import (
+    SUBJECTS,
+    compute_state_hashes,
+    hash_subject_rows,
+    subjects_of,
+)
 from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow, MarkRow
 from suyton.adapters.persistence.tables.ballots import BallotRow, CountRow
 from suyton.adapters.persistence.tables.base import type_adapter_for
 from suyton.adapters.persistence.tables.bodies import AppointmentRow, BlocYearRow
 from suyton.adapters.persistence.tables.cases import (
     CaseRow,
+    CaseSnapshotRow,
     DecisionRow,
+    NominationHistoryRow,
     NominationRow,
     RoundRow,
     ScoreSheetRow,
     SittingRow,
     StateBeforeRow,
-    StoodRow,
-    StoodWholeRow,
 )
 from suyton.domain.audit import GENESIS, BrokenLink, SealedEntry, first_broken_link
 from suyton.domain.authority import Appointment
@@ -70,7 +75,7 @@ _CASES: dict[str, tuple[type[CaseRow], type]] = {
 AT_ONCE = 200
 """How many chains are read together. Asking for each by itself takes three times as long."""
 
-REMEMBERED = 100_000
+DOCUMENT_CACHE_SIZE = 100_000
 """How many documents' results are cached, for when another chain refers to them too."""
 
 
@@ -84,7 +89,7 @@ class Chain:
     unlike: int | None
     """The sequence number of the first entry that differs from its mark."""
     state_sum: str
-    stood: tuple[StoodRow, ...]
+    stood: tuple[NominationHistoryRow, ...]
     """A nomination's daily history rows."""
     stood_whole: Mapping[date, str]
     """The hash of each daily snapshot, for cases that have snapshots."""
@@ -140,7 +145,7 @@ def _read_chains(session: Session, names: Sequence[str]) -> Iterator[Chain]:
         .group_by(MarkRow.chain)
     )
     unlike = dict(session.execute(differing).all())
-    hashes, subjects = state_sums(session, names), subjects_of(names)
+    hashes, subjects = compute_state_hashes(session, names), subjects_of(names)
     people = subjects.get("account", ())
     ours = AppointmentRow.account_id.in_(people), AppointmentRow.in_place_of.in_(people)
     held = session.scalars(select(AppointmentRow).where(or_(*ours))).all() if people else ()
@@ -150,21 +155,21 @@ def _read_chains(session: Session, names: Sequence[str]) -> Iterator[Chain]:
             kind, _ = _CASES[noun]
             rows = select(kind, type_coerce(kind.state, JSON)).where(kind.id.in_(ids))
             cases |= {f"{noun}:{row.id}": (row, state) for row, state in session.execute(rows)}
-    stood: defaultdict[str, list[StoodRow]] = defaultdict(list)
-    past = select(StoodRow).order_by(StoodRow.since)
+    stood: defaultdict[str, list[NominationHistoryRow]] = defaultdict(list)
+    past = select(NominationHistoryRow).order_by(NominationHistoryRow.since)
     nominations = subjects.get("nomination", [])
-    for row in session.scalars(past.where(StoodRow.nomination_id.in_(nominations))):
+    for row in session.scalars(past.where(NominationHistoryRow.nomination_id.in_(nominations))):
         stood[f"nomination:{row.nomination_id}"].append(row)
     whole: defaultdict[str, dict[date, str]] = defaultdict(dict)
     snapshots = select(
-        StoodWholeRow.chain, StoodWholeRow.since, type_coerce(StoodWholeRow.state, JSON)
+        CaseSnapshotRow.chain, CaseSnapshotRow.since, type_coerce(CaseSnapshotRow.state, JSON)
     )
-    for name, since, state in session.execute(snapshots.where(StoodWholeRow.chain.in_(names))):
-        whole[name][since] = sum_over([{"state": state}])
+    for name, since, state in session.execute(snapshots.where(CaseSnapshotRow.chain.in_(names))):
+        whole[name][since] = hash_subject_rows([{"state": state}])
     state = type_coerce(StateBeforeRow.state, JSON)
     ago = select(StateBeforeRow.chain, StateBeforeRow.revision, state)
     before = {
-        name: (revision, sum_over([{"state": state}]))
+        name: (revision, hash_subject_rows([{"state": state}]))
         for name, revision, state in session.execute(ago.where(StateBeforeRow.chain.in_(names)))
     }
     for name in names:
@@ -264,7 +269,7 @@ def _broken_past(chain: Chain) -> BrokenLink | None:
 
 def _broken_whole(chain: Chain) -> BrokenLink | None:
     """Check that each daily snapshot has the state hash of that day's last entry."""
-    if chain.name.partition(":")[0] not in KEPT_WHOLE:
+    if chain.name.partition(":")[0] not in SNAPSHOT_ROWS:
         return None
     days = max(1, len(chain.stood_whole))
     for one in [*evenings([sealed.entry for sealed in chain.entries])][-days:]:
@@ -312,7 +317,7 @@ def _examining(documents: DocumentStore) -> Callable[[str], str]:
     The store verifies each document's hash when it is opened.
     """
 
-    @lru_cache(REMEMBERED)
+    @lru_cache(DOCUMENT_CACHE_SIZE)
     def fault_of(sha256: str) -> str:
         try:
             documents.open(sha256).close()
@@ -391,7 +396,7 @@ def _against_box(
     for paper_id, sealed in papers.items():
         if sum_of(sealed) != paper_id:
             return _report_end(entries, f"the sealed paper {paper_id} was changed in the box")
-    return _against_sums(entries, list(papers), "in the box")
+    return _against_paper_hashes(entries, list(papers), "in the box")
 
 
 def _against_published(
@@ -409,9 +414,9 @@ def _against_published(
         published = count_file.from_text(count_row.published)
     except CountFileFault as error:
         return _at(counted, str(error))
-    return _against_sums(entries, published.sealed, "in the published list") or _against_recount(
-        row, published, counted
-    )
+    return _against_paper_hashes(
+        entries, published.sealed, "in the published list"
+    ) or _against_recount(row, published, counted)
 
 
 def _against_recount(
@@ -424,7 +429,7 @@ def _against_recount(
     return None
 
 
-def _against_sums(
+def _against_paper_hashes(
     entries: Sequence[SealedEntry], hashes: Sequence[str], where: str
 ) -> BrokenLink | None:
     """Check that each cast names one encrypted paper, and that each such paper was cast."""

@@ -6,7 +6,7 @@ from itertools import islice
 
 from sqlalchemy import select
 
-from suyton.adapters.persistence.audit_log import insert_unless_there
+from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.audit_marks import Marks
 from suyton.adapters.persistence.consistency import ConsistencyChecks
 from suyton.adapters.persistence.erasure import FILES_TO_DESTROY
@@ -20,7 +20,7 @@ from suyton.domain.errors import StoreAway
 from suyton.ports import DocumentStore
 from suyton.transparency.notes import Checkpoint
 
-LINKS_KEPT = 100
+MAX_STORED_FINDINGS = 100
 """How many findings of each kind are stored; ``suyton verify`` prints them all."""
 
 
@@ -42,7 +42,7 @@ class SqlVerifications(Queries):
     def verify(
         self, key: str, documents: DocumentStore | None = None, before: str = ""
     ) -> Verification:
-        return self._kept(key) or self._walked(key, documents, before)
+        return self._find_stored_result(key) or self._verify_and_store(key, documents, before)
 
     def walk(
         self,
@@ -71,12 +71,14 @@ class SqlVerifications(Queries):
         query = select(VerificationRow).order_by(VerificationRow.ended_at.desc()).limit(limit)
         return self._list_as(Verification, query)
 
-    def _kept(self, key: str) -> Verification | None:
+    def _find_stored_result(self, key: str) -> Verification | None:
         with self._transactions.read() as session:
             row = session.get(VerificationRow, key)
             return None if row is None else from_row(row, Verification)
 
-    def _walked(self, key: str, documents: DocumentStore | None, before: str) -> Verification:
+    def _verify_and_store(
+        self, key: str, documents: DocumentStore | None, before: str
+    ) -> Verification:
         began_at = datetime.now(UTC)
         broken = tuple(self.walk(documents, before))
         violations = tuple(ConsistencyChecks(self._transactions).find_violations())
@@ -86,14 +88,14 @@ class SqlVerifications(Queries):
             ended_at=datetime.now(UTC),
             chains=self._records.chains(),
             broken=len(broken),
-            links=broken[:LINKS_KEPT],
-            book_sum=self._marks.to_keep(before),
-            undestroyed=tuple(islice(self._destroy_what_is_left(documents), LINKS_KEPT)),
+            links=broken[:MAX_STORED_FINDINGS],
+            book_sum=self._marks.choose_hash_to_store(before),
+            undestroyed=tuple(islice(self._destroy_what_is_left(documents), MAX_STORED_FINDINGS)),
             violated=len(violations),
-            violations=violations[:LINKS_KEPT],
+            violations=violations[:MAX_STORED_FINDINGS],
         )
         with self._transactions.write() as session:
-            insert_unless_there(session, VerificationRow, **to_columns(found, VerificationRow))
+            insert_if_absent(session, VerificationRow, **to_columns(found, VerificationRow))
         return found
 
     def _destroy_what_is_left(self, documents: DocumentStore | None) -> Iterator[str]:

@@ -17,11 +17,11 @@ from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.transactions import make_engine
 from suyton.process import CannotStart
 
-AS_WHOEVER_RESTORES = ("--no-owner", "--no-privileges")
+RESTORE_WITHOUT_ROLES = ("--no-owner", "--no-privileges")
 """Owners and privileges are not restored, since another server may have other roles."""
 
 
-def is_there(address: str) -> bool:
+def database_exists(address: str) -> bool:
     """Return whether the database exists. One on a PostgreSQL server is assumed to."""
     url = make_url(address)
     return url.get_backend_name() != "sqlite" or Path(url.database or "").exists()
@@ -50,10 +50,10 @@ def check(file: Path, address: str) -> None:
     _run(url, "psql", "--no-psqlrc", "--command=SELECT 1")
     # Read the whole dump: its table of contents is intact even if the file is truncated.
     _run(None, "pg_restore", f"--file={os.devnull}", str(file))
-    _check_nobody_works(address)
+    _check_no_connections(address)
 
 
-def put_back(file: Path, address: str) -> None:
+def restore_database(file: Path, address: str) -> None:
     """Restore the database at this URL from a backup file, all or nothing.
 
     Raises:
@@ -63,7 +63,7 @@ def put_back(file: Path, address: str) -> None:
     if url.get_backend_name() == "sqlite":
         _copy_sqlite(file, Path(url.database or ""))
         return
-    _check_nobody_works(address)
+    _check_no_connections(address)
     with TemporaryFile() as stderr:
         psql = subprocess.Popen(  # noqa: S603 (our own words; the address is the operator's)
             [
@@ -79,10 +79,10 @@ def put_back(file: Path, address: str) -> None:
             stderr=stderr,
         )
         with cast(BinaryIO, psql.stdin) as script:
-            script.write(EMPTIED)
+            script.write(DROP_SCHEMA_SCRIPT)
             script.flush()
             read = subprocess.run(  # noqa: S603
-                [_find_program("pg_restore"), *AS_WHOEVER_RESTORES, "--file=-", str(file)],
+                [_find_program("pg_restore"), *RESTORE_WITHOUT_ROLES, "--file=-", str(file)],
                 stdout=script,
                 stderr=stderr,
                 check=False,
@@ -95,7 +95,7 @@ def put_back(file: Path, address: str) -> None:
             raise CannotStart(f"The database {url.database} stays as it was: {why}")
 
 
-EMPTIED = b"""\
+DROP_SCHEMA_SCRIPT = b"""\
 SET client_min_messages = warning;
 BEGIN;
 DROP SCHEMA public CASCADE;
@@ -120,7 +120,7 @@ def open_copy(file: Path, beside: str) -> Iterator[str]:
     _run(url, "psql", "--no-psqlrc", f'--command=CREATE DATABASE "{temporary.database}"')
     try:
         address = temporary.render_as_string(hide_password=False)
-        put_back(file, address)
+        restore_database(file, address)
         yield address
     finally:
         _run(url, "psql", "--no-psqlrc", f'--command=DROP DATABASE "{temporary.database}"')
@@ -165,7 +165,7 @@ OTHERS = text(
 )
 
 
-def _check_nobody_works(address: str) -> None:
+def _check_no_connections(address: str) -> None:
     engine = make_engine(address)
     try:
         with engine.connect() as connection:

@@ -12,7 +12,7 @@ from sqlalchemy import Text, bindparam, delete, func, insert, select, update
 from sqlalchemy.orm import Session
 
 from suyton.adapters.ballot_encryption import count_file, paper
-from suyton.adapters.ballot_encryption.sealed_box import seal, sum_of
+from suyton.adapters.ballot_encryption.sealed_box import encrypt_paper, sum_of
 from suyton.adapters.persistence.audit_log import (
     ChainHead,
     Concern,
@@ -21,8 +21,8 @@ from suyton.adapters.persistence.audit_log import (
     drop_task,
     find_entry,
     lock_chain,
-    move_tasks,
     replace_tasks,
+    set_task_deadlines,
 )
 from suyton.adapters.persistence.mapping import turnout_from
 from suyton.adapters.persistence.tables.audit_log import ChainRow
@@ -73,7 +73,7 @@ from suyton.ports import BallotKeys, OpenedBox
 
 
 @dataclass(frozen=True)
-class TurnoutWord:
+class TurnoutUpdate:
     """One outbox row: the turnout that is to be signalled to a workflow."""
 
     id: int
@@ -128,7 +128,7 @@ class SqlBallotBox:
             if row.stage is not BallotStage.OPEN:
                 raise BallotClosed(ballot=ballot_id)
             row.state = replace(row.state, closes_at=closes_at)
-            move_tasks(session, entry.chain, closes_at)
+            set_task_deadlines(session, entry.chain, closes_at)
             _append(session, row, entry)
 
     def change_roll(self, ballot: Ballot, act_key: str, at: datetime) -> None:
@@ -187,15 +187,15 @@ class SqlBallotBox:
             box = self._boxes.locked(session, ballot_id)
             ballot = box.ballot
             if (before := find_entry(session, box.head.chain, key)) is not None:
-                return receipt_again(before, actor)
+                return receipt_of_repeated_cast(before, actor)
             voter = voter_for(session, ballot, actor, at)
             check_open(box, at)
             mark_voter(session, ballot_id, voter)
             own = own_lines(ballot.slate, ballot.rules, voter)
             completed = complete_paper(ballot.slate, ballot.rules, choices, own, rest)
-            paper_hash = put_paper_in(session, box, voter, completed)
+            paper_hash = store_encrypted_paper(session, box, voter, completed)
             drop_voter_task(session, ballot, voter)
-            tell_turnout(session, ballot)
+            queue_turnout_update(session, ballot)
             entry = cast_entry(box, voter, actor, key, at, paper=paper_hash)
             cast = append_entry_at(session, box.head, entry, voters_concern(box, voter))
             return receipt_of(cast)
@@ -207,7 +207,7 @@ class SqlBallotBox:
             if row.stage is not BallotStage.OPEN:
                 return turnout
             row.stage = BallotStage.CLOSED
-            lay_papers_anew(session, ballot_id)
+            reorder_papers_by_hash(session, ballot_id)
             replace_tasks(session, ballot_chain(ballot_id), ())
             facts = {"cast": str(turnout.cast), "roll": str(turnout.roll)}
             entry = _entry(ballot_id, "closed", act_key, at, (_OPEN, _CLOSED), facts)
@@ -236,7 +236,7 @@ class SqlBallotBox:
             text = count_file.to_text(published)
             row.stage, row.tally = BallotStage.COUNTED, tally
             session.add(CountRow(ballot_id=row.id, published=text))
-            take_papers_out(session, row.id)
+            delete_ballot_papers(session, row.id)
             facts = {"cast": str(tally.cast), "quorum": str(tally.quorum_needed)} | tally.facts()
             facts |= {PUBLISHED_FACT: count_file.sum_of(text)}
             entry = _entry(row.id, "counted", act_key, at, (_CLOSED, _COUNTED), facts)
@@ -249,7 +249,7 @@ class SqlBallotBox:
                 return
             _check_closed(row)
             row.stage, row.tally = BallotStage.VOID, tally
-            take_papers_out(session, row.id)
+            delete_ballot_papers(session, row.id)
             facts = {"cast": str(tally.cast), "quorum": str(tally.quorum_needed)}
             _append(session, row, _entry(row.id, "unopened", act_key, at, (_CLOSED, _VOID), facts))
 
@@ -274,7 +274,7 @@ class SqlBallotBox:
             if tally is None and row.stage is not BallotStage.VOID:
                 _check_closed(row)
                 row.stage = BallotStage.VOID
-                take_papers_out(session, ballot_id)
+                delete_ballot_papers(session, ballot_id)
                 entry = _entry(ballot_id, "voided", act_key, at, (_CLOSED, _VOID), {})
                 _append(session, row, entry)
         self._keys.destroy(ballot_id)
@@ -348,7 +348,7 @@ def _entry(
     )
 
 
-MOST_KEPT = 256
+MAX_CACHED_BALLOTS = 256
 """How many ballots one process caches; more are hardly ever open at a time."""
 
 _LOCK = (
@@ -391,9 +391,9 @@ class OpenBoxes:
         if found is None:
             raise Unknown(noun="ballot", id=ballot_id)
         if ballot_id not in self._kept:
-            if len(self._kept) >= MOST_KEPT:
+            if len(self._kept) >= MAX_CACHED_BALLOTS:
                 self._kept.clear()
-            self._kept[ballot_id] = _opened_with(session, ballot_id)
+            self._kept[ballot_id] = _read_ballot_and_bloc(session, ballot_id)
         ballot, bloc_id = self._kept[ballot_id]
         return OpenBox(
             replace(ballot, closes_at=found.closes_at),
@@ -413,7 +413,7 @@ def bloc_of(session: Session, owner: str) -> str | None:
     return session.scalar(select(RoundRow.bloc_id).where(RoundRow.id == owner_id))
 
 
-def _opened_with(session: Session, ballot_id: str) -> tuple[Ballot, str | None]:
+def _read_ballot_and_bloc(session: Session, ballot_id: str) -> tuple[Ballot, str | None]:
     ballot = session.scalars(select(BallotRow.state).where(BallotRow.id == ballot_id)).one()
     return ballot, bloc_of(session, ballot.owner)
 
@@ -440,7 +440,7 @@ _LINES = (
     )
     .order_by(RollRow.has_voted, RollRow.position)
 )
-_TELL_TURNOUT = insert(TurnoutRow).from_select(
+_QUEUE_TURNOUT = insert(TurnoutRow).from_select(
     ["workflow_id", "ballot_id", "cast", "roll"],
     select(
         bindparam("workflow", type_=Text()),
@@ -521,10 +521,10 @@ def drop_voter_task(session: Session, ballot: Ballot, voter: Voter) -> None:
     drop_task(session, ballot_chain(ballot.id), scope_id, _account(ballot.voter_role, voter.id))
 
 
-def tell_turnout(session: Session, ballot: Ballot) -> None:
+def queue_turnout_update(session: Session, ballot: Ballot) -> None:
     """Queue the current turnout in the outbox for the ballot's workflow."""
     params = {"ballot": ballot.id, "workflow": ballot.workflow_id}
-    session.connection().execute(_TELL_TURNOUT, params)
+    session.connection().execute(_QUEUE_TURNOUT, params)
 
 
 def cast_entry(
@@ -549,7 +549,7 @@ def cast_entry(
     )
 
 
-def receipt_again(before: SealedEntry, actor: Actor) -> BallotReceipt:
+def receipt_of_repeated_cast(before: SealedEntry, actor: Actor) -> BallotReceipt:
     """Return the receipt of an earlier cast.
 
     Raises IdempotencyKeyReused if the key belongs to another actor or act.
@@ -576,10 +576,10 @@ _PENDING = select(TurnoutRow.__table__).order_by(TurnoutRow.id).limit(bindparam(
 class TurnoutOutbox(Queries):
     """Turnout counts, without names, that the relay has yet to signal to workflows."""
 
-    def pending(self, limit: int) -> tuple[TurnoutWord, ...]:
+    def pending(self, limit: int) -> tuple[TurnoutUpdate, ...]:
         rows = self._fetch(_PENDING, limit=limit)
         return tuple(
-            TurnoutWord(row.id, row.workflow_id, Turnout(row.ballot_id, row.cast, row.roll))
+            TurnoutUpdate(row.id, row.workflow_id, Turnout(row.ballot_id, row.cast, row.roll))
             for row in rows
         )
 
@@ -589,10 +589,10 @@ class TurnoutOutbox(Queries):
 
 
 # Built once: building a statement costs more than running it.
-_PUT_IN = insert(PaperRow)
+_INSERT_PAPER = insert(PaperRow)
 
 
-def put_paper_in(session: Session, box: OpenBox, voter: Voter, choices: Choices) -> str:
+def store_encrypted_paper(session: Session, box: OpenBox, voter: Voter, choices: Choices) -> str:
     """Encrypt and store a ballot paper, and return its hash, which is its id.
 
     In a non-secret ballot the paper holds its voter's name. It too is decrypted only at the count,
@@ -600,21 +600,21 @@ def put_paper_in(session: Session, box: OpenBox, voter: Voter, choices: Choices)
     """
     secret = box.ballot.secret
     named = PublishedPaper(choices) if secret else PublishedPaper(choices, voter.id, voter.name)
-    encrypted = seal(box.public_key, paper.write_paper(named, box.paper_bytes))
+    encrypted = encrypt_paper(box.public_key, paper.write_paper(named, box.paper_bytes))
     key = sum_of(encrypted)
     values = {"id": key, "ballot_id": box.ballot.id, "sealed": encrypted}
-    session.connection().execute(_PUT_IN, values)
+    session.connection().execute(_INSERT_PAPER, values)
     return key
 
 
-def lay_papers_anew(session: Session, ballot_id: str) -> None:
+def reorder_papers_by_hash(session: Session, ballot_id: str) -> None:
     """Reinsert the papers in the order of their hashes, which nobody can choose.
 
     A database stores rows in insertion order, which would match the audit entries that name the
     voters.
     """
     papers = list(papers_in(session, ballot_id).items())
-    take_papers_out(session, ballot_id)
+    delete_ballot_papers(session, ballot_id)
     if papers:
         session.execute(
             insert(PaperRow),
@@ -628,6 +628,6 @@ def papers_in(session: Session, ballot_id: str) -> dict[str, bytes]:
     return {row.id: row.sealed for row in session.scalars(query)}
 
 
-def take_papers_out(session: Session, ballot_id: str) -> None:
+def delete_ballot_papers(session: Session, ballot_id: str) -> None:
     """Delete all papers of a ballot."""
     session.execute(delete(PaperRow).where(PaperRow.ballot_id == ballot_id))

@@ -17,10 +17,10 @@ from suyton.adapters.persistence.accounts import (
     Account,
     SignInSession,
     TokenInfo,
+    add_derived_appointments,
     derive_appointments,
     is_live_session,
     sha256,
-    with_what_follows,
 )
 from suyton.adapters.persistence.mapping import list_columns
 from suyton.adapters.persistence.tables.bodies import (
@@ -139,7 +139,7 @@ class Callers(Queries):
         if any(row.is_successor for row in rows):
             # Other units were merged into theirs, perhaps indirectly, which takes more queries.
             with self._transactions.read() as session:
-                held = with_what_follows(session, appointed, lambda: provinces)
+                held = add_derived_appointments(session, appointed, lambda: provinces)
         else:
             years = sorted(_collect(rows, BlocYear), key=lambda one: (one.bloc_id, one.year))
             held = derive_appointments(appointed, lambda: provinces, dict, lambda _: years)

@@ -34,20 +34,20 @@ _LISTS = ("sitting", "decision")
 
 
 @dataclass(frozen=True)
-class RegisterProgress:
+class StoredProgress:
     """How far a case has come according to the database."""
 
     revision: int
     is_closed: bool
 
 
-UNREGISTERED = RegisterProgress(0, is_closed=True)
+UNREGISTERED = StoredProgress(0, is_closed=True)
 
 
 class ProgressQueries(Queries):
     """Looks up cases by chain name, which is also the workflow id."""
 
-    def standing(self, chain: str) -> RegisterProgress:
+    def standing(self, chain: str) -> StoredProgress:
         """Return the progress of a case, or UNREGISTERED if the chain names no stored case."""
         noun, _, case_id = chain.partition(":")
         row = _ROWS.get(noun)
@@ -57,7 +57,7 @@ class ProgressQueries(Queries):
             found = session.execute(
                 select(row.revision, row.is_closed).where(row.id == case_id)
             ).one_or_none()
-        return UNREGISTERED if found is None else RegisterProgress(*found)
+        return UNREGISTERED if found is None else StoredProgress(*found)
 
     def open_cases(self) -> tuple[str, ...]:
         """List the chains of all open cases: nominations first, then the lists they may be on."""
@@ -91,14 +91,16 @@ class ProgressQueries(Queries):
         noun, _, case_id = chain.partition(":")
         match noun:
             case "nomination":
-                return self._is_called(case_id) or bool(self.unheard_lists(case_id))
+                return self._awaits_list_signal(case_id) or bool(
+                    self.find_lists_with_pending_signals(case_id)
+                )
             case "round":
                 return self._is_counting(select(RoundRow.state).where(RoundRow.id == case_id))
             case "sitting":
                 return self._is_counting(select(SittingRow.state).where(SittingRow.id == case_id))
         return False
 
-    def _is_called(self, nomination_id: str) -> bool:
+    def _awaits_list_signal(self, nomination_id: str) -> bool:
         """Return whether a list has reserved a nomination that has not yet received its signal."""
         taken = (
             select(ReservationRow.noun, NominationRow.stage)
@@ -122,7 +124,7 @@ class ProgressQueries(Queries):
             # A council waits for written opinions too, and then closes the box.
             return isinstance(case, BlocRound) and not session.scalar(select(awaited))
 
-    def unheard_lists(self, nomination_id: str = "") -> tuple[str, ...]:
+    def find_lists_with_pending_signals(self, nomination_id: str = "") -> tuple[str, ...]:
         """Find closed lists whose signal a nomination, or the given one, is still waiting for."""
         rounds = (
             select(RoundRow.id)

@@ -60,7 +60,7 @@ class Centres(Queries):
             found = session.execute(query.where(ProvinceRow.id == province_id)).one_or_none()
             return (from_row(found[0], Province), found[1]) if found else (None, None)
 
-    def laid_files(self) -> Mapping[str, DocumentReference]:
+    def list_uploaded_files(self) -> Mapping[str, DocumentReference]:
         """Return the files that provinces uploaded and that every host needs, by their slot."""
         every = self._list(select(OwnPapersRow.said).order_by(OwnPapersRow.province_id))
         return {place: file for settings in every for place, file in settings.files.items()}
@@ -129,11 +129,11 @@ class Centres(Queries):
             if taken := step.state.handover:
                 session.add(to_row(taken, HandoverRow, province_id=case.province.id, key=key))
             if step.state.rules != case.rules:
-                _keep_rules(session, case.province.id, case.rules, step.state.rules)
+                _store_own_rules(session, case.province.id, case.rules, step.state.rules)
             return append_entry(session, head, step.entry, NOBODY)
 
 
-def _keep_rules(session: Session, province_id: str, before: OwnRules, after: OwnRules) -> None:
+def _store_own_rules(session: Session, province_id: str, before: OwnRules, after: OwnRules) -> None:
     """Store a province's own rules as the next edition.
 
     Raises StaleRevision if somebody else has changed them meanwhile.

@@ -15,7 +15,7 @@ from pydantic import ValidationError
 from sqlalchemy import JSON, ColumnElement, Select, and_, or_, select, type_coerce
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.accounts import with_what_follows
+from suyton.adapters.persistence.accounts import add_derived_appointments
 from suyton.adapters.persistence.decision_changes import is_overtaken
 from suyton.adapters.persistence.mapping import columns_of, fact_from, from_row
 from suyton.adapters.persistence.register_queries import read_provinces
@@ -41,7 +41,7 @@ from suyton.domain.consistency.decisions import GivenNumbers, LoggedAct
 from suyton.domain.consistency.nominations import SentNotice
 from suyton.domain.decision import assignment
 from suyton.domain.decision.decision import SIGNED, Decision, DecisionKind, DecisionStage
-from suyton.domain.decision.issue import day_of
+from suyton.domain.decision.issue import decision_date
 from suyton.domain.invariants import VIOLATION_ACCEPTED, Invariant, Violation
 from suyton.domain.nomination.appraisal import honour_id
 from suyton.domain.nomination.nomination import Nomination
@@ -163,7 +163,9 @@ def _check_staffing(session: Session, now: datetime) -> Iterator[Violation]:
     """Find roles that have tasks and that nobody holds."""
     held = session.scalars(select(columns_of(Appointment, AppointmentRow)))
     live = tuple(one for one in (Appointment(*row) for row in held) if one.is_live(now))
-    everybody = Actor("", "", with_what_follows(session, live, partial(read_provinces, session)))
+    everybody = Actor(
+        "", "", add_derived_appointments(session, live, partial(read_provinces, session))
+    )
     awaited = select(TaskRow.role, TaskRow.scope_id).filter_by(account_id="").distinct()
     for role, scope_id in sorted(session.execute(awaited)):
         if not everybody.holds(role, scope_id, now):
@@ -282,11 +284,11 @@ def _check_deductions(
     if not deducting:
         return
     row = DecisionRow
-    days = {day_of(one) for one in deducting}
+    days = {decision_date(one) for one in deducting}
     around = or_(row.dated_on.in_(days), row.dated_on.is_(None))
     is_title = row.state["is_title"].as_boolean()
     signed = row.kind == DecisionKind.GRANT, row.stage.in_(SIGNED), around, is_title
-    titles = [one for one in _read_states(session, Decision, *signed) if day_of(one) in days]
+    titles = [one for one in _read_states(session, Decision, *signed) if decision_date(one) in days]
     units = {name.unit_id for one in deducting for name in one.standing if name.paid_before_vnd}
     named = {name.nomination_id for one in titles for name in one.standing if name.unit_id in units}
     everyone = {**cases, **read_cases(session, Nomination, named - cases.keys())}

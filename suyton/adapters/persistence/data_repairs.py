@@ -15,8 +15,8 @@ from suyton.adapters.persistence.audit_log import (
     NOBODY,
     Concern,
     append_entry,
+    insert_if_absent,
     insert_notice,
-    insert_unless_there,
     lock_chain,
     read_chain,
     replace_tasks,
@@ -31,7 +31,7 @@ from suyton.adapters.persistence.mapping import content_to_json, fact_row, to_co
 from suyton.adapters.persistence.member_notices import list_member_notices
 from suyton.adapters.persistence.signing import paid_by_other_titles
 from suyton.adapters.persistence.stalled_drafts import update_tasks
-from suyton.adapters.persistence.state_hashes import state_sums
+from suyton.adapters.persistence.state_hashes import compute_state_hashes
 from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow
 from suyton.adapters.persistence.tables.bodies import AssignmentRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import (
@@ -49,7 +49,7 @@ from suyton.domain.calendar import end_of
 from suyton.domain.consistency import records
 from suyton.domain.consistency.decisions import list_number_notes
 from suyton.domain.decision import decision as drafting
-from suyton.domain.decision.issue import add_prizes, day_of, deduct_other_titles
+from suyton.domain.decision.issue import add_prizes, decision_date, deduct_other_titles
 from suyton.domain.errors import RulesMissing, Unknown
 from suyton.domain.invariants import (
     DECISION_REPAIRED,
@@ -143,7 +143,7 @@ def _lock_intact(session: Session, chain: str) -> ChainRow:
     head = lock_chain(session, chain)
     last = select(EntryRow.state_sum).filter_by(chain=chain, sequence=head.length)
     logged_hash = session.scalar(last)
-    if logged_hash and logged_hash != state_sums(session, [chain]).get(chain):
+    if logged_hash and logged_hash != compute_state_hashes(session, [chain]).get(chain):
         raise BrokenChain(chain)
     return head
 
@@ -167,7 +167,7 @@ def _rewrite_honour(session: Session, case: Nomination, at: datetime) -> None:
     if row := session.get(FactRow, right.id):
         row.standing, row.content = right.standing, content_to_json(right.content, right.kind)
     else:
-        insert_unless_there(session, SubjectRow, **to_columns(subject, SubjectRow))
+        insert_if_absent(session, SubjectRow, **to_columns(subject, SubjectRow))
         session.add(fact_row(right, at))
     facts = {"fact": right.id, "fact_kind": right.kind.value, "year": str(right.year)}
     entry = _make_entry(head, RECORD_REPAIRED, at, facts)
@@ -194,9 +194,11 @@ def _recalculate_prizes(session: Session, head: ChainRow, row: DecisionRow, at: 
     case = session.get_one(NominationRow, before.standing[0].nomination_id).state
     rules = _read_rulebook(session, case)
     rules = replace(rules, base_wages=table.wages, prize_rounding=table.rounding)
-    after = add_prizes(before, rules, end_of(day_of(before)))
+    after = add_prizes(before, rules, end_of(decision_date(before)))
     if after.is_title:
-        after = deduct_other_titles(after, paid_by_other_titles(session, [after], day_of(after)))
+        after = deduct_other_titles(
+            after, paid_by_other_titles(session, [after], decision_date(after))
+        )
     if after != before:
         row.state = replace(after, revision=before.revision + 1)
         facts = {"total_vnd": str(after.total_vnd), "total_vnd_before": str(before.total_vnd)}

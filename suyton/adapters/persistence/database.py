@@ -9,9 +9,9 @@ from sqlalchemy import Engine, QueuePool
 
 from suyton.adapters.ballot_encryption.no_keys import NoKeys
 from suyton.adapters.persistence.accounts import Accounts
-from suyton.adapters.persistence.as_of import read_what_lacks
+from suyton.adapters.persistence.as_of import backfill_missing_history
 from suyton.adapters.persistence.audit_marks import Marks
-from suyton.adapters.persistence.audit_order import BookOrder
+from suyton.adapters.persistence.audit_order import AuditLogOrder
 from suyton.adapters.persistence.audit_verification_runs import SqlVerifications
 from suyton.adapters.persistence.ballot_box import SqlBallotBox, TurnoutOutbox
 from suyton.adapters.persistence.callers import Callers
@@ -20,10 +20,10 @@ from suyton.adapters.persistence.centres import Centres
 from suyton.adapters.persistence.change_queries import ChangeQueries
 from suyton.adapters.persistence.consistency import ConsistencyChecks
 from suyton.adapters.persistence.data_repairs import DataRepairs
-from suyton.adapters.persistence.documents import HandedIn
+from suyton.adapters.persistence.documents import UploadRecords
 from suyton.adapters.persistence.exemplars import Exemplars
 from suyton.adapters.persistence.form_drafts import FormDrafts
-from suyton.adapters.persistence.letters import Letters
+from suyton.adapters.persistence.letters import EmailStore
 from suyton.adapters.persistence.movements import Movements
 from suyton.adapters.persistence.paper_entries import PaperEntries
 from suyton.adapters.persistence.passkeys import Passkeys
@@ -35,7 +35,7 @@ from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.revocations import SqlRevocationStore
 from suyton.adapters.persistence.rulebooks import SqlRulebookArchive
 from suyton.adapters.persistence.signing import ReadPapers, SigningBatches, SqlCertificates
-from suyton.adapters.persistence.stalled_drafts import LaidDrafts
+from suyton.adapters.persistence.stalled_drafts import UnsignedDrafts
 from suyton.adapters.persistence.subject_records import SqlSubjectRecords
 from suyton.adapters.persistence.subscriptions import Subscriptions
 from suyton.adapters.persistence.tables.audit_log import BackupRow
@@ -81,7 +81,7 @@ class Database:
         self.outbox: TurnoutOutbox = TurnoutOutbox(transactions)
         self.records: RegisterQueries = RegisterQueries(transactions)
         self.marks: Marks = Marks(transactions)
-        self.order: BookOrder = BookOrder(transactions)
+        self.order: AuditLogOrder = AuditLogOrder(transactions)
         self.log: TransparencyLog = TransparencyLog(transactions, self.order, log_keys)
         self.verifications: SqlVerifications = SqlVerifications(
             transactions, self.records, self.marks, self.log
@@ -102,11 +102,11 @@ class Database:
         self.signing_batches: SigningBatches = SigningBatches(transactions)
         self.read_papers: ReadPapers = ReadPapers(transactions)
         self.paper_entries: PaperEntries = PaperEntries(transactions)
-        self.laid_drafts: LaidDrafts = LaidDrafts(transactions)
-        self.handed_in: HandedIn = HandedIn(transactions)
+        self.laid_drafts: UnsignedDrafts = UnsignedDrafts(transactions)
+        self.handed_in: UploadRecords = UploadRecords(transactions)
         self.form_drafts: FormDrafts = FormDrafts(transactions)
         self.units: Units = Units(transactions)
-        self.letters: Letters = Letters(transactions)
+        self.letters: EmailStore = EmailStore(transactions)
         self.movements: Movements = Movements(transactions)
         self.exemplars: Exemplars = Exemplars(transactions)
         self.subscriptions: Subscriptions = Subscriptions(transactions)
@@ -139,11 +139,11 @@ class Database:
     def migrate(self) -> None:
         """Migrate the schema and backfill derived data. Idempotent."""
         # Imported late: Alembic is large, and no worker needs it.
-        from suyton.adapters.persistence.migrating import draw_what_lags, migrate
+        from suyton.adapters.persistence.migrating import backfill_stale_columns, migrate
 
         migrate(self.engine)
-        draw_what_lags(self._transactions)
-        read_what_lacks(self._transactions)
+        backfill_stale_columns(self._transactions)
+        backfill_missing_history(self._transactions)
 
     def note_backup(self, at: datetime) -> None:
         """Record that a full backup was taken."""

@@ -5,30 +5,30 @@ from datetime import datetime
 
 from sqlalchemy import bindparam, exists, func, select
 
-from suyton.adapters.persistence.audit_log import insert_unless_there
-from suyton.adapters.persistence.tables.documents import DocumentUseRow, HandedInRow
+from suyton.adapters.persistence.audit_log import insert_if_absent
+from suyton.adapters.persistence.tables.documents import DocumentUseRow, UploadRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.documents import DocumentReference
 
-_UNUSED = select(func.sum(HandedInRow.size)).where(
-    HandedInRow.account_id == bindparam("account"),
-    HandedInRow.at >= bindparam("since"),
-    ~exists().where(DocumentUseRow.sha256 == HandedInRow.sha256),
+_UNUSED = select(func.sum(UploadRow.size)).where(
+    UploadRow.account_id == bindparam("account"),
+    UploadRow.at >= bindparam("since"),
+    ~exists().where(DocumentUseRow.sha256 == UploadRow.sha256),
 )
-_OWN = select(HandedInRow.sha256).where(
-    HandedInRow.sha256.in_(bindparam("hashes", expanding=True)),
-    HandedInRow.account_id == bindparam("account"),
+_OWN = select(UploadRow.sha256).where(
+    UploadRow.sha256.in_(bindparam("hashes", expanding=True)),
+    UploadRow.account_id == bindparam("account"),
 )
 
 
-class HandedIn(Queries):
+class UploadRecords(Queries):
     """Records uploads and finds a file's uses, which together decide who may download it."""
 
     def note(self, file: DocumentReference, account_id: str, name: str, at: datetime) -> None:
         """Record that an account uploaded a file under ``name``. A repeat keeps the first record."""
         noted = {"account_id": account_id, "name": name, "at": at, "size": file.size}
         with self._transactions.write() as session:
-            insert_unless_there(session, HandedInRow, sha256=file.sha256, **noted)
+            insert_if_absent(session, UploadRow, sha256=file.sha256, **noted)
 
     def unused(self, account_id: str, since: datetime) -> int:
         """Return how many bytes the account has uploaded since then that no case refers to."""
@@ -45,13 +45,13 @@ class HandedIn(Queries):
     def names_of(self, sha256: str) -> tuple[str, ...]:
         """List the names under which a file was uploaded, earliest first."""
         names = (
-            select(HandedInRow.name)
-            .where(HandedInRow.sha256 == sha256)
-            .order_by(HandedInRow.at, HandedInRow.account_id)
+            select(UploadRow.name)
+            .where(UploadRow.sha256 == sha256)
+            .order_by(UploadRow.at, UploadRow.account_id)
         )
         return tuple(dict.fromkeys(self._list(names)))
 
-    def chains_naming(self, sha256: str) -> tuple[str, ...]:
+    def list_referring_chains(self, sha256: str) -> tuple[str, ...]:
         """List the chains that refer to a file, such as ``nomination:2023.vhxh.ban-dan-toc``."""
         chains = (
             select(DocumentUseRow.chain)

@@ -12,14 +12,14 @@ from sqlalchemy.orm import Session, aliased
 from suyton.adapters.persistence.audit_log import (
     Concern,
     append_entry,
-    insert_unless_there,
+    insert_if_absent,
     lock_chain,
     replace_tasks,
 )
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow
 from suyton.adapters.persistence.tables.bodies import ExemplarRow
 from suyton.adapters.persistence.tables.cases import NominationRow, StateBeforeRow
-from suyton.adapters.persistence.tables.documents import DocumentUseRow, HandedInRow
+from suyton.adapters.persistence.tables.documents import DocumentUseRow, UploadRow
 from suyton.adapters.persistence.tables.personal import RecordReaderRow
 from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow
 from suyton.domain.exemplar.exemplar import ExemplarStage
@@ -42,14 +42,14 @@ def forget(session: Session, step: Step[Nomination]) -> None:
     """
     case = step.state
     if case.subject_id and not _is_needed(session, case):
-        _forget_record(session, step)
-    forget_chain(session, case.chain)
+        _delete_subject_record(session, step)
+    erase_chain_data(session, case.chain)
 
 
-def forget_chain(session: Session, chain: str) -> None:
+def erase_chain_data(session: Session, chain: str) -> None:
     """Redact a chain's audit entries, and delete the upload records of files that only it used."""
-    _empty(session, chain)
-    session.execute(delete(HandedInRow).where(HandedInRow.sha256.in_(own_files(chain))))
+    _redact_chain(session, chain)
+    session.execute(delete(UploadRow).where(UploadRow.sha256.in_(own_files(chain))))
 
 
 def own_files(chain: str) -> Select[str]:
@@ -72,12 +72,12 @@ _IS_ELSEWHERE = exists().where(
 FILES_TO_DESTROY = select(DocumentUseRow.chain, DocumentUseRow.sha256).where(
     DocumentUseRow.chain.in_(_DESTROYED),
     ~_IS_ELSEWHERE,
-    ~exists().where(HandedInRow.sha256 == DocumentUseRow.sha256),
+    ~exists().where(UploadRow.sha256 == DocumentUseRow.sha256),
 )
 """Selects the files that only destroyed dossiers refer to and that nobody has uploaded since."""
 
 
-def _empty(session: Session, chain: str) -> None:
+def _redact_chain(session: Session, chain: str) -> None:
     """Redact a chain's audit entries, and delete its notices and its undo state.
 
     Entries from before version 1.1 were hashed as a whole, and stay as they are.
@@ -104,7 +104,7 @@ def _is_needed(session: Session, case: Nomination) -> bool:
     return any(session.scalar(one.limit(1)) is not None for one in (dossier, fact, carried))
 
 
-def _forget_record(session: Session, step: Step[Nomination]) -> None:
+def _delete_subject_record(session: Session, step: Step[Nomination]) -> None:
     """Delete the record of a dossier's subject. Its files are destroyed with the dossier's."""
     id_, chain = step.state.subject_id, f"subject:{step.state.subject_id}"
     for row in (FactRow, ClosedYearRow, RecordReaderRow):
@@ -112,9 +112,9 @@ def _forget_record(session: Session, step: Step[Nomination]) -> None:
     session.execute(delete(SubjectRow).where(SubjectRow.id == id_))
     uses = DocumentUseRow.chain == chain
     for sha256 in session.scalars(select(DocumentUseRow.sha256).where(uses)).all():
-        insert_unless_there(session, DocumentUseRow, sha256=sha256, chain=step.state.chain)
+        insert_if_absent(session, DocumentUseRow, sha256=sha256, chain=step.state.chain)
     session.execute(delete(DocumentUseRow).where(uses))
     replace_tasks(session, chain, ())
-    _empty(session, chain)
+    _redact_chain(session, chain)
     entry = replace(step.entry, chain=chain, stage_from="", stage_to="")
     append_entry(session, lock_chain(session, chain), entry, Concern(step.state.unit_id))

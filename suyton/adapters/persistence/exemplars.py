@@ -18,7 +18,7 @@ from suyton.adapters.persistence.audit_log import (
     read_chain,
     replace_tasks,
 )
-from suyton.adapters.persistence.erasure import forget_chain
+from suyton.adapters.persistence.erasure import erase_chain_data
 from suyton.adapters.persistence.movements import find_movement
 from suyton.adapters.persistence.nomination_queries import Visibility, visible_rows
 from suyton.adapters.persistence.tables.audit_log import EntryRow
@@ -201,7 +201,7 @@ def _record(session: Session, step: Step[Exemplar], unit_id: str) -> Receipt:
     for notice in list_notices(step):
         insert_notice(session, notice)
     if model.stage is ExemplarStage.FORGOTTEN:
-        forget_chain(session, model.chain)
+        erase_chain_data(session, model.chain)
         session.execute(delete(FormDraftRow).where(FormDraftRow.place.contains(model.id)))
     return append_entry(session, head, step.entry, Concern(unit_id=unit_id))
 

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 
 from sqlalchemy import delete, select, update
 
-from suyton.adapters.persistence.audit_log import insert_unless_there
+from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.mapping import to_columns
 from suyton.adapters.persistence.tables.documents import FormDraftRow, Typed
 from suyton.adapters.persistence.transactions import Queries
@@ -41,7 +41,7 @@ class FormDrafts(Queries):
                 delete(FormDraftRow).where(FormDraftRow.saved_at < draft.saved_at - KEPT)
             )
             values = to_columns(draft, FormDraftRow)
-            if not insert_unless_there(session, FormDraftRow, **values):
+            if not insert_if_absent(session, FormDraftRow, **values):
                 of_form = {name: values.pop(name) for name in ("account_id", "place", "act")}
                 session.execute(update(FormDraftRow).filter_by(**of_form).values(**values))
             own = FormDraftRow.account_id == draft.account_id

@@ -8,7 +8,7 @@ from itertools import count, islice
 from sqlalchemy import delete, insert, or_, select, update
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import insert_unless_there
+from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.signing import Series, last_number
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, DecisionRow, NumberGivenRow
 from suyton.domain.decision.decision import (
@@ -18,7 +18,7 @@ from suyton.domain.decision.decision import (
     DecisionStage,
     format_number,
 )
-from suyton.domain.decision.issue import day_of
+from suyton.domain.decision.issue import decision_date
 from suyton.domain.errors import DomainError, NumberTaken
 from suyton.domain.procedure import Step
 
@@ -73,7 +73,7 @@ def _series_of(decision: Decision | None) -> Series | None:
     """Return the series in which a decision holds numbers, or None if it holds none."""
     if decision is None or decision.kind is not DecisionKind.GRANT or not decision.stage.has_number:
         return None
-    return Series(decision.province_id, day_of(decision).year, GOLDEN_BOOK)
+    return Series(decision.province_id, decision_date(decision).year, GOLDEN_BOOK)
 
 
 def _holder(decision: Decision, nomination_id: str) -> str:
@@ -115,7 +115,7 @@ def _find_taken(session: Session, series: Series, first: int) -> set[int]:
 
 def _lock(session: Session, series: Series) -> int:
     """Lock the series until the transaction ends, and return its last number."""
-    insert_unless_there(session, DecisionNumberRow, **asdict(series), last=0)
+    insert_if_absent(session, DecisionNumberRow, **asdict(series), last=0)
     locking = update(DecisionNumberRow).filter_by(**asdict(series))
     locking = locking.values(last=DecisionNumberRow.last)
     last = session.execute(locking.returning(DecisionNumberRow.last)).scalar_one()

@@ -7,7 +7,7 @@ from sqlalchemy import delete, or_, select
 
 from suyton.adapters.persistence.mapping import from_row, to_row
 from suyton.adapters.persistence.tables.bodies import AccountRow
-from suyton.adapters.persistence.tables.personal import LetterRow, MailWishRow
+from suyton.adapters.persistence.tables.personal import EmailPreferenceRow, SentEmailRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.letters import LetterTopic, MailWish, Rhythm
 
@@ -36,49 +36,49 @@ class Letter:
         return self.refusal.startswith("4")
 
 
-class Letters(Queries):
+class EmailStore(Queries):
     """Stores each user's e-mail preferences and sent e-mails, which only that user can read."""
 
     def wish(self, account_id: str) -> MailWish | None:
         """Return the user's e-mail preferences, or None if they want no e-mail."""
         with self._transactions.read() as session:
-            row = session.get(MailWishRow, account_id)
+            row = session.get(EmailPreferenceRow, account_id)
             return from_row(row, MailWish) if row else None
 
     def choose(self, wish: MailWish) -> None:
         """Save a user's e-mail preferences, or delete them if the address is empty."""
         with self._transactions.write() as session:
             if wish.address:
-                session.merge(to_row(wish, MailWishRow))
+                session.merge(to_row(wish, EmailPreferenceRow))
             else:
-                of_theirs = MailWishRow.account_id == wish.account_id
-                session.execute(delete(MailWishRow).where(of_theirs))
+                of_theirs = EmailPreferenceRow.account_id == wish.account_id
+                session.execute(delete(EmailPreferenceRow).where(of_theirs))
 
     def wanted(self, rhythm: Rhythm) -> tuple[MailWish, ...]:
         """List the preferences of all open accounts that want some topic at this frequency."""
-        columns = (getattr(MailWishRow, one.value) for one in LetterTopic)
+        columns = (getattr(EmailPreferenceRow, one.value) for one in LetterTopic)
         found = (
-            select(MailWishRow)
-            .join(AccountRow, AccountRow.id == MailWishRow.account_id)
+            select(EmailPreferenceRow)
+            .join(AccountRow, AccountRow.id == EmailPreferenceRow.account_id)
             .where(AccountRow.open_at(datetime.now(UTC)), or_(*(one == rhythm for one in columns)))
-            .order_by(MailWishRow.account_id)
+            .order_by(EmailPreferenceRow.account_id)
         )
         return self._list_as(MailWish, found)
 
     def written(self, account_id: str) -> tuple[Letter, ...]:
         """List the stored e-mails to this user, latest first."""
-        theirs = select(LetterRow).where(LetterRow.account_id == account_id)
-        return self._list_as(Letter, theirs.order_by(LetterRow.sent_at.desc()))
+        theirs = select(SentEmailRow).where(SentEmailRow.account_id == account_id)
+        return self._list_as(Letter, theirs.order_by(SentEmailRow.sent_at.desc()))
 
     def put_off(self, day: date) -> tuple[tuple[Letter, MailWish], ...]:
         """List the day's e-mails that are to be retried, each with the user's current preferences."""
         found = (
-            select(LetterRow, MailWishRow)
-            .join(MailWishRow, MailWishRow.account_id == LetterRow.account_id)
-            .join(AccountRow, AccountRow.id == LetterRow.account_id)
+            select(SentEmailRow, EmailPreferenceRow)
+            .join(EmailPreferenceRow, EmailPreferenceRow.account_id == SentEmailRow.account_id)
+            .join(AccountRow, AccountRow.id == SentEmailRow.account_id)
             .where(AccountRow.open_at(datetime.now(UTC)))
-            .where(LetterRow.day == day, LetterRow.refusal.startswith("4"))
-            .order_by(LetterRow.sent_at)
+            .where(SentEmailRow.day == day, SentEmailRow.refusal.startswith("4"))
+            .order_by(SentEmailRow.sent_at)
         )
         return tuple(
             (from_row(one, Letter), from_row(wish, MailWish))
@@ -87,7 +87,7 @@ class Letters(Queries):
 
     def note(self, letter: Letter) -> None:
         """Record a sent e-mail, and delete that user's e-mails older than a month."""
-        old = (LetterRow.account_id == letter.account_id, LetterRow.day < letter.day - KEPT)
+        old = (SentEmailRow.account_id == letter.account_id, SentEmailRow.day < letter.day - KEPT)
         with self._transactions.write() as session:
-            session.merge(to_row(letter, LetterRow))
-            session.execute(delete(LetterRow).where(*old))
+            session.merge(to_row(letter, SentEmailRow))
+            session.execute(delete(SentEmailRow).where(*old))

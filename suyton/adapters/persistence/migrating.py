@@ -25,7 +25,7 @@ from suyton.adapters.persistence.tables.cases import (
     RoundRow,
     SittingRow,
 )
-from suyton.adapters.persistence.transactions import Transactions, take_turns
+from suyton.adapters.persistence.transactions import Transactions, take_advisory_lock
 from suyton.process import CannotStart
 
 MIGRATIONS = Path(__file__).parent / "migrations"
@@ -34,7 +34,7 @@ _LOCK = 0x5375596F746F6E
 """The advisory lock that keeps two services from migrating at once; any fixed number will do."""
 
 
-OF_BEFORE = "council_seats"
+PRE_1_0_TABLE = "council_seats"
 """A table that only versions before 1.0 had. Their revision numbers collide with ours."""
 
 AT_ONCE = 500
@@ -48,8 +48,8 @@ def migrate(engine: Engine, revision: str = "head") -> None:
         CannotStart: the database has an unknown revision, or is from before version 1.0.
     """
     with engine.begin() as connection:
-        take_turns(connection, _LOCK)
-        if inspect(connection).has_table(OF_BEFORE):
+        take_advisory_lock(connection, _LOCK)
+        if inspect(connection).has_table(PRE_1_0_TABLE):
             raise CannotStart(
                 "The database is from before version 1.0, and stays as it is: this version cannot "
                 "open it. Begin with an empty database or another folder (--var)."
@@ -77,7 +77,7 @@ REVOKE INSERT, UPDATE, DELETE ON alembic_version FROM {role};
 """
 
 
-def let_serve(engine: Engine, address: str) -> None:
+def grant_service_role(engine: Engine, address: str) -> None:
     """Grant the PostgreSQL role in this URL the service's privileges, creating it if needed.
 
     It owns no table, so it can neither disable nor drop the triggers that guard the audit log.
@@ -85,7 +85,7 @@ def let_serve(engine: Engine, address: str) -> None:
     url = make_url(address)
     name, password = url.username or "", str(url.password or "")
     with engine.begin() as connection:
-        take_turns(connection, _LOCK)
+        take_advisory_lock(connection, _LOCK)
         driver = connection.connection.driver_connection
         assert isinstance(driver, psycopg.Connection)  # noqa: S101 (only PostgreSQL has roles)
         if not driver.execute("SELECT FROM pg_roles WHERE rolname = %s", [name]).fetchall():
@@ -98,17 +98,17 @@ def let_serve(engine: Engine, address: str) -> None:
         driver.execute(sql.SQL(_GRANTS).format(role=sql.Identifier(name)))
 
 
-def draw_what_lags(transactions: Transactions) -> None:
+def backfill_stale_columns(transactions: Transactions) -> None:
     """Recompute the derived columns of cases that an older version wrote.
 
     It works in small transactions, so that users are not blocked.
     """
     for kind in (NominationRow, RoundRow, SittingRow, DecisionRow):
-        while _drew_some(transactions, kind):
+        while _backfill_column_batch(transactions, kind):
             pass
 
 
-def _drew_some(transactions: Transactions, kind: type[CaseRow]) -> bool:
+def _backfill_column_batch(transactions: Transactions, kind: type[CaseRow]) -> bool:
     lagging = (
         select(kind)
         .where(kind.drawn_revision != kind.revision)

@@ -17,7 +17,7 @@ from sqlalchemy.orm import InstrumentedAttribute
 from suyton.adapters.persistence.as_of import (
     nomination_rows_on,
     read_past_states,
-    with_its_standing,
+    select_past_columns,
 )
 from suyton.adapters.persistence.mapping import columns_of
 from suyton.adapters.persistence.tables.audit_log import TaskRow
@@ -126,7 +126,7 @@ class NominationFilter:
 
 
 @dataclass(frozen=True)
-class CaseLine:
+class CaseListRow:
     """A nomination as one row of a list."""
 
     id: str
@@ -168,12 +168,12 @@ class CaseLine:
         return self.kind is CommendationKind.SUDDEN and not self.is_closed
 
 
-def urgent_first(lines: Iterable[CaseLine]) -> list[CaseLine]:
+def urgent_first(lines: Iterable[CaseListRow]) -> list[CaseListRow]:
     """Move open cases for sudden deeds to the front, otherwise keeping the order."""
     return sorted(lines, key=lambda one: not one.is_urgent)
 
 
-LINE = columns_of(CaseLine, NominationRow)
+LINE = columns_of(CaseListRow, NominationRow)
 
 
 class CaseOrder(StrEnum):
@@ -239,15 +239,15 @@ class CaseLists(Queries):
         limit: int = 50,
         *,
         turned: bool = False,
-    ) -> Page[CaseLine]:
+    ) -> Page[CaseListRow]:
         """Return a page of list rows. ``turned`` reverses the order."""
         row = nomination_rows(wanted)
         by = _list_sort_columns(row, order, turned=turned)
-        statement = select(columns_of(CaseLine, row)).where(*nomination_conditions(wanted, row))
+        statement = select(columns_of(CaseListRow, row)).where(*nomination_conditions(wanted, row))
         with self._transactions.read() as session:
             return fetch_page(session, statement, by, cursor, limit).of(line_of)
 
-    def lines_by_id(self, ids: Iterable[str], visibility: Visibility) -> dict[str, CaseLine]:
+    def lines_by_id(self, ids: Iterable[str], visibility: Visibility) -> dict[str, CaseListRow]:
         """Find these nominations by id. Unknown and invisible ones are left out."""
         statement = select(LINE).where(NominationRow.id.in_(tuple(ids)), *visible_rows(visibility))
         return {row.id: line_of(row) for row in self._list(statement)}
@@ -258,7 +258,7 @@ class CaseLists(Queries):
         """Return a page of full states, latest year first, then by id."""
         row = nomination_rows(wanted)
         by = SortColumn(row.year, int, falls=True), SortColumn(row.id, str)
-        selected = row.state if wanted.on is None else with_its_standing(row)
+        selected = row.state if wanted.on is None else select_past_columns(row)
         statement = select(selected).where(*nomination_conditions(wanted, row))
         with self._transactions.read() as session:
             found = fetch_page(session, statement, by, cursor, limit)
@@ -269,7 +269,7 @@ class CaseLists(Queries):
     def nomination_on(self, nomination_id: str, day: date) -> Nomination:
         """Return a nomination as of the end of a day. Raises Unknown if it was not proposed yet."""
         row = nomination_rows_on(day)
-        statement = select(with_its_standing(row)).where(row.id == nomination_id)
+        statement = select(select_past_columns(row)).where(row.id == nomination_id)
         with self._transactions.read() as session:
             found = read_past_states(session, session.scalars(statement), day)
         if not found:
@@ -326,14 +326,14 @@ class CaseLists(Queries):
 _UNFILTERED = NominationFilter()
 
 
-def line_of(columns: Iterable[Any]) -> CaseLine:
+def line_of(columns: Iterable[Any]) -> CaseListRow:
     """Build a list row from the columns of ``LINE``."""
-    return CaseLine(*columns)
+    return CaseListRow(*columns)
 
 
 def _count_by_facet(filters: NominationFilter, facet: Facet) -> Select[Any]:
     """Build the query that counts cases by one column."""
-    row, cases, wheres = counting(filters)
+    row, cases, wheres = choose_count_source(filters)
     column = getattr(row, _COLUMNS.get(facet, facet.value))
     return (
         select(column, cases)
@@ -344,7 +344,7 @@ def _count_by_facet(filters: NominationFilter, facet: Facet) -> Select[Any]:
     )
 
 
-def counting(
+def choose_count_source(
     filters: NominationFilter,
 ) -> tuple[
     type[NominationRow] | type[NominationCountRow], ColumnElement[int], list[ColumnElement[bool]]
@@ -353,9 +353,9 @@ def counting(
 
     The precomputed counts are used where they can be: for today, and for filters on their columns.
     """
-    if filters.on is None and not _of_each(filters, NominationRow):
+    if filters.on is None and not _per_case_conditions(filters, NominationRow):
         counts = NominationCountRow
-        return counts, func.sum(counts.cases), sort_conditions(filters, counts)
+        return counts, func.sum(counts.cases), category_conditions(filters, counts)
     row = nomination_rows(filters)
     return row, func.count(), nomination_conditions(filters, row)
 
@@ -376,10 +376,10 @@ def nomination_conditions(
     filters: NominationFilter, row: type[NominationRow] = NominationRow
 ) -> list[ColumnElement[bool]]:
     """Build all conditions of a filter. ``row`` is what :func:`nomination_rows` gives."""
-    return [*sort_conditions(filters, row), *_of_each(filters, row)]
+    return [*category_conditions(filters, row), *_per_case_conditions(filters, row)]
 
 
-def sort_conditions(
+def category_conditions(
     filters: NominationFilter, row: type[NominationRow] | type[NominationCountRow]
 ) -> list[ColumnElement[bool]]:
     """Build the conditions on the columns that the precomputed counts have too."""
@@ -450,7 +450,9 @@ def accounts_of(visibility: Visibility) -> Select[str]:
     return select(AppointmentRow.account_id).where(AppointmentRow.scope_id.in_(scopes)).distinct()
 
 
-def _of_each(filters: NominationFilter, row: type[NominationRow]) -> list[ColumnElement[bool]]:
+def _per_case_conditions(
+    filters: NominationFilter, row: type[NominationRow]
+) -> list[ColumnElement[bool]]:
     """Build the conditions that the precomputed counts cannot answer."""
     wheres = nomination_contains_words(filters.text, filters.units, row)
     if filters.ids:

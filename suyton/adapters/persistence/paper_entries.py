@@ -33,7 +33,7 @@ from suyton.domain.decision.decision import (
     ISSUED_ON_PAPER,
     Decision,
 )
-from suyton.domain.decision.issue import PaperStage, day_of, deduct_other_titles, papers_of
+from suyton.domain.decision.issue import PaperStage, decision_date, deduct_other_titles, papers_of
 from suyton.domain.decision.prints import Print
 from suyton.domain.errors import DrafterCannotIssue, ScanIsDraft, ScanTaken
 from suyton.domain.nomination.nomination import Nomination
@@ -88,7 +88,9 @@ def check_paper_step(session: Session, step: Step[Decision], stored: DecisionRow
     if tag == ISSUED_ON_PAPER:
         _check_not_drafter(session, step)
     if after.dated_on != before.dated_on:
-        prints.check_signing_day(day_of(after), stored.drafted_at, list_changes(session, after.id))
+        prints.check_signing_day(
+            decision_date(after), stored.drafted_at, list_changes(session, after.id)
+        )
         if tag == ENTRY_CORRECTED:
             prints.check_before_answers(after, list_nominations(session, after))
     if after.issued_paper and after.issued_paper != before.issued_paper:
@@ -143,7 +145,9 @@ def _follow_corrected_day(
     """Deduct what other titles paid on the corrected day, and log a total that has changed."""
     after = step.state
     if after.is_title and after.dated_on != before.dated_on:
-        after = deduct_other_titles(after, paid_by_other_titles(session, [after], day_of(after)))
+        after = deduct_other_titles(
+            after, paid_by_other_titles(session, [after], decision_date(after))
+        )
     if after.total_vnd == before.total_vnd:
         return Step(after, step.entry)
     totals = {"total_vnd": str(after.total_vnd), "total_vnd_before": str(before.total_vnd)}

@@ -9,21 +9,21 @@ from argon2.exceptions import InvalidHashError, VerificationError
 
 from suyton.domain.errors import PasswordKnown, PasswordShort
 
-LETTERS_AT_LEAST = 15
+MIN_PASSWORD_LENGTH = 15
 """The minimum length where a password is the only factor (NIST SP 800-63B-4, 3.1.1.2)."""
-HARD_TO_GUESS = 3
+MIN_PASSWORD_SCORE = 3
 """The minimum zxcvbn score, of 0 to 4: more than 100 million guesses."""
-LETTERS_GRADED = 72
+MAX_SCORED_LENGTH = 72
 """Only this many characters are scored: more cannot weaken a password, and are slow to score."""
 
 NOT_CHOSEN = "!"
 """The prefix of the placeholder that is stored until the user chooses a password."""
 
-FOR_PROGRAM = "program"
+SERVICE_ACCOUNT_PREFIX = "program"
 """The prefix of the placeholder for a service account, which never gets a password."""
 
 
-def no_password(at: datetime) -> str:
+def make_password_placeholder(at: datetime) -> str:
     """Create the placeholder that matches no password, and from which a link is derived."""
     return f"{NOT_CHOSEN}{at.isoformat()}!{secrets.token_urlsafe(32)}"
 
@@ -37,10 +37,10 @@ def check_new(password: str, about: Iterable[str]) -> None:
     """
     from zxcvbn import zxcvbn  # its word lists take 13 MB, and no worker needs them
 
-    if len(password) < LETTERS_AT_LEAST:
-        raise PasswordShort(least=LETTERS_AT_LEAST)
-    graded = zxcvbn(password[:LETTERS_GRADED], user_inputs=["suyton", *about])
-    if graded["score"] < HARD_TO_GUESS:
+    if len(password) < MIN_PASSWORD_LENGTH:
+        raise PasswordShort(least=MIN_PASSWORD_LENGTH)
+    graded = zxcvbn(password[:MAX_SCORED_LENGTH], user_inputs=["suyton", *about])
+    if graded["score"] < MIN_PASSWORD_SCORE:
         raise PasswordKnown()
 
 
@@ -55,9 +55,9 @@ class Passwords:
         """Return an argon2id hash string with its own salt and parameters."""
         return self._hasher.hash(password)
 
-    def fits(self, password: str, stored: str) -> bool:
+    def verify_password(self, password: str, stored: str) -> bool:
         """Verify a password against its hash. A placeholder matches none, in equal time."""
-        chosen = "" if stored.startswith((NOT_CHOSEN, FOR_PROGRAM)) else stored
+        chosen = "" if stored.startswith((NOT_CHOSEN, SERVICE_ACCOUNT_PREFIX)) else stored
         try:
             return self._hasher.verify(chosen or self._nobodys, password) and bool(chosen)
         except (VerificationError, InvalidHashError):

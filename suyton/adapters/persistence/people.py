@@ -11,15 +11,15 @@ from suyton.adapters.persistence.audit_log import (
     NOBODY,
     append_entry,
     find_receipt_by_key,
+    insert_if_absent,
     insert_notice,
-    insert_unless_there,
     lock_chain,
     read_chain,
 )
 from suyton.adapters.persistence.mapping import from_row, to_columns, to_row
-from suyton.adapters.persistence.passwords import NOT_CHOSEN, no_password
+from suyton.adapters.persistence.passwords import NOT_CHOSEN, make_password_placeholder
 from suyton.adapters.persistence.register_queries import (
-    carried_by,
+    current_province_id,
     read_provinces,
     require_found,
     units_under,
@@ -36,7 +36,7 @@ from suyton.adapters.persistence.tables.bodies import (
     UnitRow,
 )
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Appointment, bloc_of
 from suyton.domain.errors import LoginTaken, OfficeUnknown, SubstituteAway, SubstituteUnfit, Unknown
@@ -44,7 +44,7 @@ from suyton.domain.leaving import PlannedLeaving
 from suyton.domain.person import (
     APPOINTED,
     DISMISSED,
-    SOLE,
+    SINGLE_HOLDER_ROLES,
     AdmitPerson,
     Appoint,
     DismissPerson,
@@ -71,7 +71,7 @@ class People(Queries):
         with self._transactions.read() as session:
             people = _people(session, session.scalars(select(AccountRow).order_by(AccountRow.id)))
         ours = (one for one in people if one.province_id == province_id)
-        return tuple(sorted(ours, key=lambda one: place_in_alphabet(one.name, is_person=True)))
+        return tuple(sorted(ours, key=lambda one: vietnamese_sort_key(one.name, is_person=True)))
 
     def person(self, account_id: str) -> Person:
         with self._transactions.read() as session:
@@ -146,7 +146,7 @@ def _find_leaving(
         office = Office(row.role, row.scope_id)
         if row.valid_from == closes_at and (chain_of(row.account_id), str(office)) in named:
             successors.append(Successor(str(office), row.account_id))
-        elif row.role in SOLE:
+        elif row.role in SINGLE_HOLDER_ROLES:
             filled.add(office)
     return PlannedLeaving(closes_at, entries, tuple(successors), frozenset(filled))
 
@@ -180,19 +180,21 @@ def _do_one(
         substitute = _require_substitute(session, case, request, at)
         for notice in list_absence_notices(step.entry, case, substitute):
             insert_notice(session, notice)
-    _keep(session, step.state, ends_access=request.ends_access(case, step.state), at=at)
+    _store_person(session, step.state, ends_access=request.ends_access(case, step.state), at=at)
     return append_entry(session, head, step.entry, NOBODY)
 
 
-def _keep(session: Session, after: Person, *, ends_access: bool, at: datetime) -> None:
+def _store_person(session: Session, after: Person, *, ends_access: bool, at: datetime) -> None:
     row = session.get(AccountRow, after.id)
     if row is None:
-        row = AccountRow(id=after.id, login=after.login, password_hash=no_password(at))
+        row = AccountRow(
+            id=after.id, login=after.login, password_hash=make_password_placeholder(at)
+        )
         session.add(row)
     row.name, row.closes_at = after.name, after.closes_at
     row.active = after.stage is PersonStage.AT_WORK or after.closes_at is not None
     if ends_access:
-        row.password_hash = no_password(at)
+        row.password_hash = make_password_placeholder(at)
         for opened in (SessionRow, TokenRow, PasskeyRow):
             session.execute(delete(opened).where(opened.account_id == after.id))
     session.flush()
@@ -202,7 +204,7 @@ def _keep(session: Session, after: Person, *, ends_access: bool, at: datetime) -
     for one in after.stand_ins:
         held = {"account_id": one.account_id, **to_columns(one.held, AppointmentRow)}
         # If they hold the office themselves from the same time, their own row stays.
-        insert_unless_there(session, AppointmentRow, **held)
+        insert_if_absent(session, AppointmentRow, **held)
 
 
 def _check_office(session: Session, province_id: str, office: str) -> None:
@@ -282,5 +284,5 @@ def _home(
     every: Mapping[str, Province], homes: Mapping[str, str], held: Iterable[Appointment]
 ) -> str:
     """Find the province that administers an account. Empty unless there is exactly one."""
-    found = {carried_by(every, homes.get(bloc_of(one.scope_id), "")) for one in held}
+    found = {current_province_id(every, homes.get(bloc_of(one.scope_id), "")) for one in held}
     return found.pop() if len(found) == 1 else ""

@@ -6,12 +6,12 @@ from datetime import date, datetime, timedelta
 
 from sqlalchemy import delete, func, or_, select, update
 
-from suyton.adapters.persistence.audit_log import insert_unless_there
+from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.register_queries import require_found
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow
 from suyton.adapters.persistence.tables.personal import (
-    KeptLinkRow,
+    BookmarkRow,
     ManyActsRow,
     NoticesSeenRow,
     RecordReaderRow,
@@ -32,7 +32,7 @@ KEPT = timedelta(days=60)
 
 
 @dataclass(frozen=True)
-class KeptLink:
+class Bookmark:
     """A bookmark of a page of this site, with the name that the user gave it."""
 
     id: int
@@ -44,7 +44,7 @@ class KeptLink:
 class Sidebar:
     """The per-user data in the sidebar of every page."""
 
-    links: tuple[KeptLink, ...]
+    links: tuple[Bookmark, ...]
     """In the order in which they were saved."""
     unseen: int
     """How many notices came since the person last looked at them."""
@@ -55,7 +55,7 @@ class Personal(Queries):
 
     def beside(self, actor: Actor, at: datetime) -> Sidebar:
         """Read the user's bookmarks and count of unseen notices, in one transaction."""
-        query = select(KeptLinkRow).where(KeptLinkRow.account_id == actor.account_id)
+        query = select(BookmarkRow).where(BookmarkRow.account_id == actor.account_id)
         seen_at = (
             select(NoticesSeenRow.at)
             .where(NoticesSeenRow.account_id == actor.account_id)
@@ -65,8 +65,8 @@ class Personal(Queries):
             addressed_to(actor, at, NoticeRow), or_(seen_at.is_(None), NoticeRow.at > seen_at)
         )
         with self._transactions.read() as session:
-            rows = session.scalars(query.order_by(KeptLinkRow.id).limit(MOST_LINKS))
-            links = tuple(from_row(row, KeptLink) for row in rows)
+            rows = session.scalars(query.order_by(BookmarkRow.id).limit(MOST_LINKS))
+            links = tuple(from_row(row, Bookmark) for row in rows)
             return Sidebar(links, session.scalar(unseen) or 0)
 
     def reasons_given(self, account_id: str, tags: Collection[str]) -> tuple[str, ...]:
@@ -89,21 +89,21 @@ class Personal(Queries):
     def keep(self, account_id: str, name: str, address: str) -> bool:
         """Bookmark a page, or rename its bookmark. Return False if the limit is reached."""
         link = {"account_id": account_id, "address": address}
-        renamed = update(KeptLinkRow).filter_by(**link).values(name=name)
-        others = select(func.count()).where(KeptLinkRow.account_id == account_id)
+        renamed = update(BookmarkRow).filter_by(**link).values(name=name)
+        others = select(func.count()).where(BookmarkRow.account_id == account_id)
         with self._transactions.write() as session:
-            if session.execute(renamed.returning(KeptLinkRow.id)).first():
+            if session.execute(renamed.returning(BookmarkRow.id)).first():
                 return True
             if (session.scalar(others) or 0) >= MOST_LINKS:
                 return False
-            insert_unless_there(session, KeptLinkRow, **link, name=name)
+            insert_if_absent(session, BookmarkRow, **link, name=name)
             return True
 
     def drop(self, account_id: str, link_id: int) -> None:
         """Delete a bookmark. Idempotent."""
-        conditions = (KeptLinkRow.account_id == account_id, KeptLinkRow.id == link_id)
+        conditions = (BookmarkRow.account_id == account_id, BookmarkRow.id == link_id)
         with self._transactions.write() as session:
-            session.execute(delete(KeptLinkRow).where(*conditions))
+            session.execute(delete(BookmarkRow).where(*conditions))
 
     # --- who read a disciplinary record -----------------------------------------------------------
 
@@ -114,7 +114,7 @@ class Personal(Queries):
             if session.get(RecordReaderRow, read):
                 return
         with self._transactions.write() as session:
-            insert_unless_there(session, RecordReaderRow, **read)
+            insert_if_absent(session, RecordReaderRow, **read)
 
     def list_record_readers(self, subject_id: str) -> tuple[tuple[date, str], ...]:
         """List who read this subject's disciplinary measures, by day, latest first."""
@@ -148,10 +148,10 @@ class Personal(Queries):
             old = beat_at < (many.beat_at - KEPT).isoformat()
             session.execute(delete(ManyActsRow).where(old, ManyActsRow.id != many.id))
             columns = {"id": many.id, "account_id": many.account_id, "state": many}
-            if insert_unless_there(session, ManyActsRow, **columns):
+            if insert_if_absent(session, ManyActsRow, **columns):
                 return True
             stored = session.scalars(select(ManyActsRow.state).where(ManyActsRow.id == many.id))
-            if not stored.one().asks_the_same_as(many):
+            if not stored.one().is_same_request_as(many):
                 raise IdempotencyKeyReused(key=many.id)
             return False
 

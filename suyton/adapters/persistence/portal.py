@@ -6,7 +6,7 @@ from datetime import datetime
 
 from sqlalchemy import delete, select
 
-from suyton.adapters.persistence.tables.subscriptions import UntoldRow
+from suyton.adapters.persistence.tables.subscriptions import PortalBacklogRow
 from suyton.adapters.persistence.transactions import Queries
 
 
@@ -25,14 +25,16 @@ class PortalBacklogItem:
 class PortalBacklog(Queries):
     def all(self) -> Mapping[str, PortalBacklogItem]:
         """Return the whole backlog, which is small, by chain."""
-        waiting = self._list_as(PortalBacklogItem, select(UntoldRow).order_by(UntoldRow.place))
+        waiting = self._list_as(
+            PortalBacklogItem, select(PortalBacklogRow).order_by(PortalBacklogRow.place)
+        )
         return {one.chain: one for one in waiting}
 
     def keep(self, one: PortalBacklogItem) -> None:
         with self._transactions.write() as session:
-            session.merge(UntoldRow(**vars(one)))
+            session.merge(PortalBacklogRow(**vars(one)))
 
     def told(self, chain: str) -> None:
         """Remove a dossier from the backlog, once the portal has accepted all its updates."""
         with self._transactions.write() as session:
-            session.execute(delete(UntoldRow).where(UntoldRow.chain == chain))
+            session.execute(delete(PortalBacklogRow).where(PortalBacklogRow.chain == chain))

@@ -12,8 +12,8 @@ from suyton.adapters.persistence.audit_log import (
     Concern,
     append_entry,
     find_receipt,
+    insert_if_absent,
     insert_notices,
-    insert_unless_there,
     lock_chain,
     lock_chains,
 )
@@ -33,8 +33,8 @@ from suyton.adapters.persistence.mapping import (
 from suyton.adapters.persistence.member_notices import list_member_notices
 from suyton.adapters.persistence.movements import note_nominated
 from suyton.adapters.persistence.paper_entries import check_paper_step, list_nominations
-from suyton.adapters.persistence.register_queries import keep_files
-from suyton.adapters.persistence.score_keeping import keep_sheets, keep_table
+from suyton.adapters.persistence.register_queries import record_decision_files
+from suyton.adapters.persistence.score_keeping import store_score_sheets, store_score_table
 from suyton.adapters.persistence.signer_notices import list_signer_notices
 from suyton.adapters.persistence.stalled_drafts import update_tasks, update_tasks_of_changes
 from suyton.adapters.persistence.tables.bodies import UnitRow
@@ -134,8 +134,8 @@ class SqlRegister(Queries):
                 case.keep_state_before()
             case.write_state()
             notify_of_undo(session, step, f"{after.bloc_name} {after.year}")
-            keep_table(session, after)
-            keep_sheets(session, after.id, sheets)
+            store_score_table(session, after)
+            store_score_sheets(session, after.id, sheets)
             case.replace_tasks(bloc_round.awaited_tasks(after))
             insert_notices(session, notices)
             concern = Concern(unit_id=step.entry.facts.get("unit"), bloc_id=after.bloc_id)
@@ -195,7 +195,7 @@ class SqlRegister(Queries):
             row.state = after
             session.add(row)
             notify_of_undo(session, step, after.title)
-            keep_files(session, after)
+            record_decision_files(session, after)
             if before is after.stage and earlier.is_public != after.is_public:
                 follow_publication(session, list_nominations(session, after), step)
             update_tasks(session, after, step.entry.at)
@@ -324,7 +324,7 @@ def _undo_numbering(session: Session, numbered: Decision) -> None:
     session.execute(delete(ReservationRow).filter_by(holder=numbered.chain))
     for case in list_nominations(session, numbered):
         if numbered.kind.takes_from_lists:
-            insert_unless_there(
+            insert_if_absent(
                 session,
                 ReservationRow,
                 nomination_id=case.id,
@@ -333,7 +333,7 @@ def _undo_numbering(session: Session, numbered: Decision) -> None:
             )
         elif numbered.kind is DecisionKind.CANCEL:
             for use in appraisal.uses_of(case):
-                _take(session, use, case.id)
+                _claim_use(session, use, case.id)
 
 
 def release_by_list(session: Session, noun: str, holder: str) -> None:
@@ -391,15 +391,15 @@ def update_subject_record(
     after, before = step.state, stored.stage if stored else None
     if before is None and after.subject_id:
         # From here on the person or household has a record of their own.
-        _enter_own(session, appraisal.subject_of(after))
+        _insert_own_subject(session, appraisal.subject_of(after))
     if stored and after.subject_id and after.subject_name != stored.subject_name:
         _rename(session, stored, step)
     if appraisal.starts_using(before, after.stage):
         # Lock the subject, so that two of its cases cannot check for each other concurrently.
         session.execute(select(SubjectRow.id).filter_by(id=after.honoured_id).with_for_update())
         for use in appraisal.uses_of(after):
-            _take(session, use, after.id)
-    if after.stage in appraisal.LETTING_GO:
+            _claim_use(session, use, after.id)
+    if after.stage in appraisal.RELEASING_STAGES:
         session.execute(delete(UseRow).where(UseRow.nomination_id == after.id))
     if after.stage is NominationStage.AWARDED and before is not NominationStage.AWARDED:
         _grant(session, step)
@@ -407,8 +407,8 @@ def update_subject_record(
         _update_honour(session, step)
 
 
-def _enter(session: Session, subject: Subject) -> None:
-    insert_unless_there(session, SubjectRow, **to_columns(subject, SubjectRow))
+def _insert_subject(session: Session, subject: Subject) -> None:
+    insert_if_absent(session, SubjectRow, **to_columns(subject, SubjectRow))
 
 
 def _rename(session: Session, before: Nomination, step: Step[Nomination]) -> None:
@@ -417,19 +417,19 @@ def _rename(session: Session, before: Nomination, step: Step[Nomination]) -> Non
         row.name = appraisal.name_on_record(row.name, before, step)
 
 
-def _enter_own(session: Session, subject: Subject) -> None:
+def _insert_own_subject(session: Session, subject: Subject) -> None:
     """Create the subject's record, or raise SubjectElsewhere if it belongs to another unit.
 
     Nominating another unit's subject would give access to their record.
     """
-    _enter(session, subject)
+    _insert_subject(session, subject)
     row = session.get(SubjectRow, subject.id)
     is_other_unit = subject.id != subject.unit_id and session.get(UnitRow, subject.id) is not None
     if is_other_unit or (row is not None and row.unit_id != subject.unit_id):
         raise SubjectElsewhere(subject=subject.id)
 
 
-def _take(session: Session, use: Use, nomination_id: str) -> None:
+def _claim_use(session: Session, use: Use, nomination_id: str) -> None:
     """Claim an achievement, year or initiative for the case.
 
     Raises InitiativeUsed or AchievementRewarded if another case has it and they may not share it.
@@ -445,15 +445,15 @@ def _take(session: Session, use: Use, nomination_id: str) -> None:
             raise appraisal.already_used_error(use, other.id, _decision_of(session, other.id))
     if use.beside:
         own = {"what": shared, "key": nomination_id, "nomination_id": nomination_id}
-        insert_unless_there(session, UseRow, **own)
+        insert_if_absent(session, UseRow, **own)
     else:
-        _take_alone(session, use, nomination_id)
+        _claim_use_exclusively(session, use, nomination_id)
 
 
-def _take_alone(session: Session, use: Use, nomination_id: str) -> None:
+def _claim_use_exclusively(session: Session, use: Use, nomination_id: str) -> None:
     """Claim a use exclusively, by primary key. On PostgreSQL a second claimant waits here."""
     values = {"what": use.what, "key": use.key, "nomination_id": nomination_id}
-    while not insert_unless_there(session, UseRow, **values):
+    while not insert_if_absent(session, UseRow, **values):
         holder = session.scalar(
             select(UseRow.nomination_id).where(UseRow.what == use.what, UseRow.key == use.key)
         )
@@ -496,7 +496,7 @@ def _update_honour(session: Session, step: Step[Nomination]) -> None:
         return  # awarded before records were kept
     subject = _subject(session, step.state)
     head = lock_chain(session, subject.chain)
-    updated = appraisal.follow_case(subject, fact_from(row), step, _act(step))
+    updated = appraisal.update_honour_from_case(subject, fact_from(row), step, _act(step))
     row.standing = updated.state.standing
     row.content = content_to_json(updated.state.content, updated.state.kind)
     append_entry(session, head, updated.entry, _concern(step.state))
@@ -504,7 +504,7 @@ def _update_honour(session: Session, step: Step[Nomination]) -> None:
 
 def _subject(session: Session, nomination: Nomination) -> Subject:
     """Return the subject's record, creating it if needed."""
-    _enter(session, appraisal.subject_of(nomination))
+    _insert_subject(session, appraisal.subject_of(nomination))
     row = session.get(SubjectRow, nomination.honoured_id)
     return from_row(row, Subject) if row else appraisal.subject_of(nomination)
 

@@ -31,7 +31,11 @@ from sqlalchemy.orm import Session, aliased
 
 from suyton.adapters.persistence import audit_verification
 from suyton.adapters.persistence.as_of import CASES, chain_of, past_state_query, state_on
-from suyton.adapters.persistence.audit_log import insert_unless_there, receipt_of, sealed_from
+from suyton.adapters.persistence.audit_log import (
+    chained_entry_from_row,
+    insert_if_absent,
+    receipt_of,
+)
 from suyton.adapters.persistence.mapping import (
     ballot_from,
     fact_from,
@@ -69,12 +73,12 @@ from suyton.adapters.persistence.tables.bodies import (
 )
 from suyton.adapters.persistence.tables.cases import (
     CaseRow,
+    CaseSnapshotRow,
     DecisionFileRow,
     DecisionRow,
     NominationRow,
     RoundRow,
     SittingRow,
-    StoodWholeRow,
 )
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
@@ -83,7 +87,7 @@ from suyton.adapters.persistence.tasks import Tasks
 from suyton.adapters.persistence.todos import Todos
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page
 from suyton.adapters.persistence.unit_histories import histories
-from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import BrokenLink, Entry, Receipt, SealedEntry
 from suyton.domain.ballot.ballot import Ballot, BallotStage, Tally, Turnout
 from suyton.domain.ballot.published import CAST_TAG
@@ -91,17 +95,23 @@ from suyton.domain.calendar import HANOI, end_of
 from suyton.domain.decision import decision
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, format_number
 from suyton.domain.decision.issue import PaperStage, papers_of
-from suyton.domain.decision.outline import outline_decision, outline_decision_entry
+from suyton.domain.decision.outline import redact_decision, redact_decision_entry
 from suyton.domain.decision.signatures import SIGNATURE_TAGS, read_signature
 from suyton.domain.errors import Unknown
 from suyton.domain.exemplar.exemplar import Exemplar
-from suyton.domain.names import is_same
+from suyton.domain.names import is_same_name
 from suyton.domain.nomination import tasks as nomination_tasks
-from suyton.domain.nomination.appraisal import LETTING_GO
+from suyton.domain.nomination.appraisal import RELEASING_STAGES
 from suyton.domain.nomination.candidature import Achievement
-from suyton.domain.nomination.causes import COUNTED, READ, body_of, cause_of, signature_behind
+from suyton.domain.nomination.causes import (
+    BODY_TAGS_TO_LOAD,
+    COUNTED,
+    find_body_chain,
+    find_causing_signature,
+    find_entry_cause,
+)
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.outline import line_as_told, outline_of_line
+from suyton.domain.nomination.outline import redact_entry_for_unit, redact_nomination_entry
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.placing import PlacingProgress
 from suyton.domain.record.record import Honour
@@ -205,12 +215,12 @@ class BallotView:
     tally: Tally | None
 
 
-def keep_files(session: Session, decision: Decision) -> None:
+def record_decision_files(session: Session, decision: Decision) -> None:
     """Record the hashes of a decision's files. Those of earlier renderings stay recorded."""
     session.flush()
     for stage, file in papers_of(decision).items():
         if file is not None:
-            insert_unless_there(
+            insert_if_absent(
                 session, DecisionFileRow, sha256=file.sha256, decision_id=decision.id, stage=stage
             )
 
@@ -267,7 +277,7 @@ def province_of(session: Session, province_id: str, day: date = date.max) -> Pro
     return carrying(every, known_as, day) if every else None
 
 
-def carried_by(every: Mapping[str, Province], province_id: str) -> str:
+def current_province_id(every: Mapping[str, Province], province_id: str) -> str:
     """Return the id of a province or its successor. An unknown id means the first province."""
     return carrying(every, province_id if province_id in every else min(every)).id
 
@@ -280,7 +290,7 @@ def units_under(
 ) -> list[str]:
     """List the ids of a current province's units, or blocs, ended ones included."""
     units = session.execute(select(row.id, row.province_id).order_by(row.id))
-    return [unit_id for unit_id, home in units if carried_by(every, home) == province_id]
+    return [unit_id for unit_id, home in units if current_province_id(every, home) == province_id]
 
 
 _ROUNDS = (SortColumn(RoundRow.year, int, falls=True), SortColumn(RoundRow.id, str))
@@ -294,7 +304,7 @@ _DECISIONS = (
 )
 
 
-def _view_then(row: BallotRow, entries: Sequence[Entry]) -> BallotView:
+def _past_ballot_view(row: BallotRow, entries: Sequence[Entry]) -> BallotView:
     """Build the view of a ballot on a past day from its audit entries up to then."""
     ballot, stage = ballot_from(row), BallotStage(entries[-1].stage_to)
     limits = (one.facts.get("until") or one.facts.get("closes_at") for one in entries)
@@ -313,10 +323,10 @@ COUNTED_AT_MOST = 2000
 
 
 def _show_decision(visibility: Visibility, decision: Decision) -> Decision:
-    return decision if visibility.has_all_of(decision.province_id) else outline_decision(decision)
+    return decision if visibility.has_all_of(decision.province_id) else redact_decision(decision)
 
 
-def _decisions_wanted(wanted: DecisionFilter, day: date | None) -> list[ColumnElement[bool]]:
+def _decision_conditions(wanted: DecisionFilter, day: date | None) -> list[ColumnElement[bool]]:
     wheres: list[ColumnElement[bool]] = []
     stage: ColumnElement[Any] = DecisionRow.stage.expression
     if day is not None:
@@ -383,7 +393,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
 
     def first_known_day(self, chain: str) -> date | None:
         """Return the first day for which this round, sitting or decision has a snapshot."""
-        first = select(func.min(StoodWholeRow.since)).where(StoodWholeRow.chain == chain)
+        first = select(func.min(CaseSnapshotRow.since)).where(CaseSnapshotRow.chain == chain)
         return self._find(first)
 
     def awaited(self, subject: str) -> tuple[Task, ...]:
@@ -468,12 +478,12 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         units = select(UnitRow.id).where(UnitRow.province_id.in_(province_ids))
         return set(self._list(units))
 
-    def units_kept(self, province_id: str) -> list[str]:
+    def list_administered_units(self, province_id: str) -> list[str]:
         """List the unit ids of a current province and those merged into it, ended units included."""
         with self._transactions.read() as session:
             return units_under(session, read_provinces(session), province_id)
 
-    def blocs_kept(self, province_id: str) -> list[str]:
+    def list_administered_blocs(self, province_id: str) -> list[str]:
         """List the bloc ids of a current province and those merged into it."""
         with self._transactions.read() as session:
             return units_under(session, read_provinces(session), province_id, BlocRow)
@@ -556,8 +566,8 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         if is_person:
             wheres = [row.unit_id != case.unit_id]
         else:
-            wheres = [row.year == case.year, row.stage.not_in(LETTING_GO)]
-        called = place_in_alphabet(case.honoured_name, is_person=is_person)
+            wheres = [row.year == case.year, row.stage.not_in(RELEASING_STAGES)]
+        called = vietnamese_sort_key(case.honoured_name, is_person=is_person)
         alike = select(row.state).where(row.sort_name == called, *wheres)
         own, record = case.honoured_id, SubjectRow
         joined = or_(record.id == own, record.earlier_id == own)
@@ -569,7 +579,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
                 for one in session.scalars(alike.order_by(row.proposed_at))
                 if one.honoured_id not in known
                 and one.subject_kind is case.subject_kind
-                and is_same(one.honoured_name, case.honoured_name)
+                and is_same_name(one.honoured_name, case.honoured_name)
             }
         return tuple(found.values())
 
@@ -674,7 +684,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
                 tally = row.tally if row.stage is BallotStage.COUNTED else None
                 yield BallotView(ballot_from(row), row.stage, turnout_from(row), tally)
             elif entries := [one.entry for one in self.chain(f"ballot:{row.id}")]:
-                yield _view_then(row, entries)
+                yield _past_ballot_view(row, entries)
 
     def sitting(self, sitting_id: str) -> Sitting:
         found: Sitting | None = self._find_state(SittingRow, sitting_id, self.day)
@@ -697,7 +707,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
     def decision(self, decision_id: str, visible_to: Visibility = EVERYTHING) -> Decision:
         """Return a decision, redacted for this reader. Raises Unknown."""
         found: Decision | None
-        if readable := _decisions_wanted(DecisionFilter(visible_to=visible_to), self.day):
+        if readable := _decision_conditions(DecisionFilter(visible_to=visible_to), self.day):
             query = past_state_query(DecisionRow, self.day).where(DecisionRow.id == decision_id)
             found = self._find(query.where(*readable))
         else:
@@ -726,7 +736,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         changes = (
             past_state_query(DecisionRow, self.day)
             .where(DecisionRow.refers_to == decision_id)
-            .where(*_decisions_wanted(DecisionFilter(visible_to=visible_to), self.day))
+            .where(*_decision_conditions(DecisionFilter(visible_to=visible_to), self.day))
             .order_by(DecisionRow.drafted_at, DecisionRow.id)
         )
         return tuple(_show_decision(visible_to, one) for one in self._list(changes))
@@ -735,7 +745,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         self, cursor: str = "", limit: int = 50, wanted: DecisionFilter | None = None
     ) -> Page[Decision]:
         """Return a page of decisions, most recently drafted first."""
-        wheres = _decisions_wanted(wanted or DecisionFilter(), self.day)
+        wheres = _decision_conditions(wanted or DecisionFilter(), self.day)
         listed = past_state_query(DecisionRow, self.day).where(*wheres)
         with self._transactions.read() as session:
             page: Page[Decision] = fetch_page(session, listed, _DECISIONS, cursor, limit)
@@ -755,7 +765,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
             names = [one.name for one in fields(DecisionLine)]
             then = self.decisions(cursor, wanted=wanted)
             return then.of(lambda one: DecisionLine(*(getattr(one, name) for name in names)))
-        listed = select(DecisionRow).where(*_decisions_wanted(wanted, None))
+        listed = select(DecisionRow).where(*_decision_conditions(wanted, None))
         with self._transactions.read() as session:
             page = fetch_page(session, listed, _DECISIONS, cursor, 50)
             return page.of(lambda row: from_row(row, DecisionLine))
@@ -763,7 +773,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
     def awards_decided(self, visibility: Visibility) -> tuple[str, ...]:
         """List the ids of the awards that have a visible decision or draft."""
         awards = select(DecisionRow.award_id).where(
-            *_decisions_wanted(DecisionFilter(visible_to=visibility), self.day)
+            *_decision_conditions(DecisionFilter(visible_to=visibility), self.day)
         )
         return self._list(awards.distinct().order_by(DecisionRow.award_id))
 
@@ -814,14 +824,14 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         oldest_first: bool = False,
     ) -> Page[SealedEntry]:
         """Return a page of audit entries, newest first by default; a single chain is in sequence."""
-        statement = select(EntryRow).where(*entries_wanted(wanted))
+        statement = select(EntryRow).where(*audit_filter_conditions(wanted))
         order = _OLDEST_FIRST if oldest_first else _NEWEST_FIRST
         with self._transactions.read() as session:
             page = fetch_page(
                 session, statement, _IN_ORDER if wanted.chain else order, cursor, limit
             )
             visibility = wanted.visible_to or EVERYTHING
-            return Page(lines_for(session, visibility, page.items), page.next_cursor)
+            return Page(entries_for_reader(session, visibility, page.items), page.next_cursor)
 
     def tags(self, wanted: HistoryFilter) -> Mapping[tuple[str, bool], int] | None:
         """Count the matching audit entries by tag and by whether they were on another's behalf.
@@ -830,7 +840,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         """
         found = (
             select(EntryRow.tag, literal_column(FOR_ANOTHER).label("for_another"))
-            .where(*entries_wanted(wanted))
+            .where(*audit_filter_conditions(wanted))
             .limit(COUNTED_AT_MOST + 1)
             .subquery()
         )
@@ -840,8 +850,10 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
 
     def papers_to_bring(self, wanted: HistoryFilter) -> Counter[str]:
         """Count, for each paper, the readable entries that returned a dossier for lacking it."""
-        own = _told_whole(wanted.visible_to or EVERYTHING)
-        query = select(_TO_BRING).where(*entries_wanted(wanted), own, _TO_BRING.is_not(None))
+        own = _is_fully_visible(wanted.visible_to or EVERYTHING)
+        query = select(_TO_BRING).where(
+            *audit_filter_conditions(wanted), own, _TO_BRING.is_not(None)
+        )
         return Counter(paper for one in self._list(query) for paper in one.split(", "))
 
     def chain(self, chain: str, visible_to: Visibility = EVERYTHING) -> tuple[SealedEntry, ...]:
@@ -849,7 +861,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
         if self.day is not None:
             lines = lines.where(EntryRow.at <= end_of(self.day))
         with self._transactions.read() as session:
-            return lines_for(session, visible_to, session.scalars(lines))
+            return entries_for_reader(session, visible_to, session.scalars(lines))
 
     def grounds_passed(self, chains: Collection[str]) -> dict[str, str]:
         """Return the last ground on which each of these nominations passed appraisal, if recorded."""
@@ -868,7 +880,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
     def receipt_anywhere(self, account_id: str, key: str, asked: str) -> Receipt | None:
         """Find the receipt of a user's act on any case, by key and by the request's hash."""
         theirs = select(EntryRow).where(EntryRow.account_id == account_id, EntryRow.key == key)
-        found = [receipt_of(sealed_from(row)) for row in self._list(theirs)]
+        found = [receipt_of(chained_entry_from_row(row)) for row in self._list(theirs)]
         return next((one for one in found if one.asked == asked), None)
 
     def has_act(self, account_id: str, key: str) -> bool:
@@ -904,7 +916,7 @@ class RegisterQueries(CaseLists, Tasks, Todos, Search, Statistics):
             return False
 
 
-def lines_for(
+def entries_for_reader(
     session: Session, visibility: Visibility, rows: Iterable[EntryRow]
 ) -> tuple[SealedEntry, ...]:
     """Convert rows to audit entries, redacted for this reader, with causes and signers.
@@ -913,7 +925,7 @@ def lines_for(
     That takes one more query, however many entries there are.
     """
     entries = _show_entries(session, visibility, tuple(rows))
-    bodies = {body for one in entries if (body := body_of(one.entry))}
+    bodies = {body for one in entries if (body := find_body_chain(one.entry))}
     bodies |= {one.entry.chain for one in entries if one.entry.tag in SIGNATURE_TAGS}
     if not bodies:
         return entries
@@ -921,7 +933,7 @@ def lines_for(
     query = (
         select(EntryRow, SittingRow.state, SIGNER_ID)
         .outerjoin(SittingRow, and_(EntryRow.tag.in_(COUNTED), of_sitting))
-        .where(EntryRow.chain.in_(bodies), EntryRow.tag.in_(READ))
+        .where(EntryRow.chain.in_(bodies), EntryRow.tag.in_(BODY_TAGS_TO_LOAD))
         .where(*([] if visibility.everything else [_within(visibility, issued=True)]))
         .order_by(EntryRow.chain, EntryRow.sequence)
     )
@@ -930,12 +942,12 @@ def lines_for(
     signers: defaultdict[str, str] = defaultdict(str)
     for row, held, signer_id in session.execute(query):
         signers[row.chain] = signer_id or signers[row.chain]
-        logs[row.chain].append(sealed_from(row).entry)
+        logs[row.chain].append(chained_entry_from_row(row).entry)
         if held is not None:
             chairing[row.chain] = held.chairing
 
     def with_cause(one: SealedEntry) -> SealedEntry:
-        entry, body = one.entry, body_of(one.entry)
+        entry, body = one.entry, find_body_chain(one.entry)
         if entry.tag in SIGNATURE_TAGS:
             signature = read_signature(entry, logs[entry.chain], signers[entry.chain])
             return replace(one, signature=signature)
@@ -943,8 +955,8 @@ def lines_for(
             return one
         return replace(
             one,
-            caused_by=cause_of(entry, logs[body], chairing.get(body, ()), signers[body]),
-            signature=signature_behind(entry, logs[body], signers[body]),
+            caused_by=find_entry_cause(entry, logs[body], chairing.get(body, ()), signers[body]),
+            signature=find_causing_signature(entry, logs[body], signers[body]),
         )
 
     return tuple(map(with_cause, entries))
@@ -957,14 +969,14 @@ def _show_entries(
     foreign = _find_foreign_decisions(session, visibility, rows)
 
     def show(row: EntryRow) -> SealedEntry:
-        sealed = sealed_from(row)
+        sealed = chained_entry_from_row(row)
         if row.chain in foreign:
-            return outline_decision_entry(sealed)
+            return redact_decision_entry(sealed)
         if row.noun != "nomination" or visibility.everything:
             return sealed
         if row.unit_id not in visibility.unit_ids:
-            return outline_of_line(sealed)
-        return sealed if visibility.is_central else line_as_told(sealed)
+            return redact_nomination_entry(sealed)
+        return sealed if visibility.is_central else redact_entry_for_unit(sealed)
 
     return tuple(map(show, rows))
 
@@ -986,7 +998,7 @@ def _find_foreign_decisions(
 _TO_BRING = type_coerce(EntryRow.facts, JSON)["to_bring"].as_string()
 
 
-def entries_wanted(wanted: HistoryFilter) -> list[ColumnElement[bool]]:
+def audit_filter_conditions(wanted: HistoryFilter) -> list[ColumnElement[bool]]:
     """Build the conditions of an audit log filter, including the reader's visibility."""
     equal = {
         EntryRow.chain: wanted.chain,
@@ -1007,14 +1019,14 @@ def entries_wanted(wanted: HistoryFilter) -> list[ColumnElement[bool]]:
     if wanted.to_bring:
         listed = literal(", ") + _TO_BRING + literal(", ")
         wheres.append(listed.contains(f", {wanted.to_bring}, ", autoescape=True))
-        wheres.append(_told_whole(wanted.visible_to or EVERYTHING))
+        wheres.append(_is_fully_visible(wanted.visible_to or EVERYTHING))
     if wanted.for_another:
         wheres.append(literal_column(FOR_ANOTHER))
     is_about_cases = bool(wanted.cases_of or wanted.honoured)
     if is_about_cases:
         wheres.extend(_on_cases(wanted))
     if wanted.signatures or wanted.signer_id:
-        wheres.extend(_signatures_wanted(wanted))
+        wheres.extend(_signature_conditions(wanted))
     else:
         wheres.extend([EntryRow.at >= wanted.since] if wanted.since else [])
         wheres.extend([EntryRow.at < wanted.before] if wanted.before else [])
@@ -1024,7 +1036,7 @@ def entries_wanted(wanted: HistoryFilter) -> list[ColumnElement[bool]]:
     return wheres
 
 
-def _signatures_wanted(wanted: HistoryFilter) -> list[ColumnElement[bool]]:
+def _signature_conditions(wanted: HistoryFilter) -> list[ColumnElement[bool]]:
     wheres = [is_current_signature(), *signed_between(wanted.since, wanted.before)]
     if wanted.signer_id:
         people = (SIGNER_ID, EntryRow.on_behalf_of) if wanted.for_another else (SIGNER_ID,)
@@ -1032,7 +1044,7 @@ def _signatures_wanted(wanted: HistoryFilter) -> list[ColumnElement[bool]]:
     return wheres
 
 
-def _told_whole(visibility: Visibility) -> ColumnElement[bool]:
+def _is_fully_visible(visibility: Visibility) -> ColumnElement[bool]:
     """Build the condition for entries of which the reader sees more than the outline."""
     return true() if visibility.everything else EntryRow.unit_id.in_(visibility.unit_ids)
 

@@ -2,7 +2,7 @@
 
 from sqlalchemy import or_, select, update
 
-from suyton.adapters.persistence.audit_log import insert_unless_there
+from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.mapping import to_columns
 from suyton.adapters.persistence.tables.bodies import OwnPapersRow
 from suyton.adapters.persistence.tables.signing import RevocationSourceRow as Row
@@ -29,7 +29,7 @@ class SqlRevocationStore(Queries):
         # Another process may have stored a newer answer meanwhile.
         is_not_newer = or_(Row.issued_at.is_(None), Row.issued_at <= source.issued_at)
         with self._transactions.write() as session:
-            if not insert_unless_there(session, Row, **columns):
+            if not insert_if_absent(session, Row, **columns):
                 session.execute(
                     update(Row).where(Row.id == source.id, is_not_newer).values(columns)
                 )
@@ -37,7 +37,7 @@ class SqlRevocationStore(Queries):
     def save_failure(self, source: RevocationSource) -> None:
         failed = update(Row).where(Row.id == source.id)
         with self._transactions.write() as session:
-            if not insert_unless_there(session, Row, **to_columns(source, Row)):
+            if not insert_if_absent(session, Row, **to_columns(source, Row)):
                 session.execute(
                     failed.values(
                         tried_at=source.tried_at,

@@ -6,7 +6,7 @@ from datetime import datetime
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import insert_unless_there
+from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
 from suyton.adapters.persistence.tables.rules import (
     CarriedRulesRow,
@@ -46,10 +46,10 @@ class SqlRulebookArchive(Queries):
         with self._transactions.write() as session:
             for rulebook in rulebooks:
                 key = {"edition": rulebook.pack_id, "sha256": rulebook.pack_sha256}
-                insert_unless_there(session, RulebookRow, **key, content=rulebook, kept_at=at)
+                insert_if_absent(session, RulebookRow, **key, content=rulebook, kept_at=at)
             for one in editions:
                 key = {"id": one.id, "sha256": one.sha256}
-                insert_unless_there(session, RuleEditionRow, **key, content=one, kept_at=at)
+                insert_if_absent(session, RuleEditionRow, **key, content=one, kept_at=at)
 
     def kept(self, edition: str, sha256: str) -> Rulebook | None:
         with self._transactions.read() as session:
@@ -59,7 +59,7 @@ class SqlRulebookArchive(Queries):
     def keep_carried(self, sha256: str, content: str) -> None:
         if not self._fetch(_IS_CARRIED, sha256=sha256):
             with self._transactions.write() as session:
-                insert_unless_there(session, CarriedRulesRow, sha256=sha256, content=content)
+                insert_if_absent(session, CarriedRulesRow, sha256=sha256, content=content)
 
     def carried(self, sha256: str) -> str | None:
         return self._find(select(CarriedRulesRow.content).filter_by(sha256=sha256))

@@ -5,7 +5,7 @@ from collections.abc import Mapping, Sequence
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import insert_unless_there, note_uses
+from suyton.adapters.persistence.audit_log import insert_if_absent, record_document_uses
 from suyton.adapters.persistence.mapping import from_row, to_columns, to_row
 from suyton.adapters.persistence.tables.cases import ScoreSheetRow, ScoreTableRow
 from suyton.domain.audit import BrokenLink, Entry, SealedEntry
@@ -13,7 +13,7 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreSheet
 
 
-def keep_table(session: Session, round_: BlocRound) -> None:
+def store_score_table(session: Session, round_: BlocRound) -> None:
     """Store the round's score table, if it has one, keeping the earlier versions."""
     table = round_.table
     if table and not session.get(ScoreTableRow, (round_.id, table.version)):
@@ -21,13 +21,13 @@ def keep_table(session: Session, round_: BlocRound) -> None:
         session.add(row)
 
 
-def keep_sheets(session: Session, round_id: str, sheets: Sequence[ScoreSheet]) -> None:
+def store_score_sheets(session: Session, round_id: str, sheets: Sequence[ScoreSheet]) -> None:
     """Store score sheets under their SHA-256 hash, skipping those that exist."""
     for sheet in sheets:
         values = to_columns(sheet, ScoreSheetRow) | {"sha256": sheet.sha256}
-        insert_unless_there(session, ScoreSheetRow, round_id=round_id, **values)
+        insert_if_absent(session, ScoreSheetRow, round_id=round_id, **values)
         for line in sheet.lines:
-            note_uses(session, f"round:{round_id}", line.evidence)
+            record_document_uses(session, f"round:{round_id}", line.evidence)
 
 
 def sheets_of(session: Session, round_: BlocRound) -> Mapping[str, ScoreSheet]:

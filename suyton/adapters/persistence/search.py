@@ -114,7 +114,7 @@ class Search(Queries):
         ids = subjects_of(subjects)
         found: list[Found] = []
         with self._transactions.read() as session:
-            for noun, (row, to_result) in _SHOWN.items():
+            for noun, (row, to_result) in _RESULT_BUILDERS.items():
                 if noun in ids:
                     named = select(row).where(row.id.in_(ids[noun]), *visible_rows(visibility, row))
                     found += map(to_result, session.scalars(named))
@@ -240,7 +240,7 @@ def _nomination(row: NominationRow) -> Found:
     return Found("nomination", row.id, row.title, facts)
 
 
-_SHOWN: Mapping[str, tuple[type[CaseRow], Callable[[Any], Found]]] = {
+_RESULT_BUILDERS: Mapping[str, tuple[type[CaseRow], Callable[[Any], Found]]] = {
     "nomination": (NominationRow, _nomination),
     "sitting": (SittingRow, _sitting),
     "decision": (DecisionRow, _decision),

@@ -13,7 +13,7 @@ from suyton.adapters.persistence.audit_log import (
     NOBODY,
     append_entry,
     find_receipt_by_key,
-    insert_unless_there,
+    insert_if_absent,
     lock_chain,
     read_chain,
     receipt_of,
@@ -54,8 +54,13 @@ from suyton.domain.decision.decision import (
     Recipient,
     format_number,
 )
-from suyton.domain.decision.issue import day_of, is_assigned_on, pay_highest
-from suyton.domain.decision.signing import BatchItem, OpenedPaper, SigningBatch, sum_of_words
+from suyton.domain.decision.issue import decision_date, is_assigned_on, pay_highest
+from suyton.domain.decision.signing import (
+    BatchItem,
+    OpenedPaper,
+    SigningBatch,
+    hash_decision_content,
+)
 from suyton.domain.errors import (
     CertificateTaken,
     DocumentNotPrepared,
@@ -83,7 +88,7 @@ def complete_step(
     if step.entry.tag in {RENUMBERED, ENTRY_CORRECTED}:
         if decision.is_on_paper:
             _check_assigned_on(session, decision)
-        return _put_number_right(session, step)
+        return _correct_number(session, step)
     if decision.stage is before or step.entry.tag == NUMBER_RELEASED:
         return step
     if decision.is_on_paper and decision.dated_on is not None:
@@ -132,7 +137,7 @@ def paid_by_other_titles(
         DecisionRow.stage_since >= since,
         DecisionRow.id.not_in([one.id for one in decisions]),
     )
-    others = [one for one in session.scalars(signed) if one.is_title and day_of(one) == day]
+    others = [one for one in session.scalars(signed) if one.is_title and decision_date(one) == day]
     changes = list_changes(session, *(one.id for one in others)) if others else ()
     in_force = (
         apply_changes(other, (one for one in changes if one.refers_to == other.id))
@@ -162,9 +167,9 @@ def _check_assigned_on(session: Session, decision: Decision) -> None:
     """Raise NoLiveAssignment unless the assignment was valid on the date of a hand signature."""
     row = session.get(AssignmentRow, decision.assignment_id, with_for_update=True)
     if decision.assignment_id and not (
-        row and is_assigned_on(from_row(row, Assignment), decision, day_of(decision))
+        row and is_assigned_on(from_row(row, Assignment), decision, decision_date(decision))
     ):
-        day = day_of(decision).isoformat()
+        day = decision_date(decision).isoformat()
         raise NoLiveAssignment(signer=decision.signer_name, variant="on_day", day=day)
 
 
@@ -188,7 +193,7 @@ def _give_numbers(session: Session, step: Step[Decision], year: int) -> Step[Dec
         raise NumberMissing()
     number = give_number(session, series, decision.id, requested)
     if decision.is_on_paper:
-        _go_on_from_highest(session, series, before)
+        _continue_from_highest(session, series, before)
     facts["number"] = format_number(number, series.symbol)
     if requested > before + 1:
         facts["passed_over"] = f"{before + 1} - {number - 1}"
@@ -196,7 +201,7 @@ def _give_numbers(session: Session, step: Step[Decision], year: int) -> Step[Dec
     return Step(after, replace(step.entry, facts=facts))
 
 
-def _put_number_right(session: Session, step: Step[Decision]) -> Step[Decision]:
+def _correct_number(session: Session, step: Step[Decision]) -> Step[Decision]:
     """Free the number that the decision had, and enter the one that it has now."""
     decision = step.state
     if decision.dated_on is None:
@@ -205,7 +210,7 @@ def _put_number_right(session: Session, step: Step[Decision]) -> Step[Decision]:
     session.execute(delete(NumberGivenRow).filter_by(decision_id=decision.id))
     give_number(session, series, decision.id, int(decision.number.partition("/")[0]))
     if decision.is_on_paper:
-        _go_on_from_highest(session, series)
+        _continue_from_highest(session, series)
     return Step(
         decision, replace(step.entry, facts={**step.entry.facts, "number": decision.number})
     )
@@ -235,14 +240,14 @@ def next_number(session: Session, series: Series) -> int:
 def continue_from(session: Session, series: Series, number: int) -> None:
     """Continue the series from ``number``. Raises NumberTaken if that was already given."""
     key = asdict(series)
-    insert_unless_there(session, DecisionNumberRow, **key, last=0)
+    insert_if_absent(session, DecisionNumberRow, **key, last=0)
     session.execute(update(DecisionNumberRow).filter_by(**key).values(last=number - 1))
     # Checked after the update, whose row lock keeps others from giving a number meanwhile.
     if session.get(NumberGivenRow, (*key.values(), number)):
         raise NumberTaken(number=format_number(number, series.symbol))
 
 
-def _go_on_from_highest(session: Session, series: Series, least: int = 0) -> None:
+def _continue_from_highest(session: Session, series: Series, least: int = 0) -> None:
     """Continue the series from its highest number, since papers are often entered out of order."""
     highest = select(func.max(NumberGivenRow.number)).filter_by(**asdict(series))
     last = max(least, session.scalar(highest) or 0)
@@ -262,15 +267,13 @@ def give_number(session: Session, series: Series, holder: str, wanted: int = 0) 
     returns it, so a failure leaves no gap. Raises NumberTaken.
     """
     key = asdict(series)
-    insert_unless_there(session, DecisionNumberRow, **key, last=0)
+    insert_if_absent(session, DecisionNumberRow, **key, last=0)
     last = update(DecisionNumberRow).filter_by(**key)
     # Write before reading, so that concurrent callers wait at the row lock.
     counted = last.values(last=DecisionNumberRow.last + 1).returning(DecisionNumberRow.last)
     following = session.execute(counted).scalar_one()
     number = wanted or following
-    while not insert_unless_there(
-        session, NumberGivenRow, **key, number=number, decision_id=holder
-    ):
+    while not insert_if_absent(session, NumberGivenRow, **key, number=number, decision_id=holder):
         has = select(NumberGivenRow.number).filter_by(decision_id=holder)
         if (own := session.scalar(has)) is not None:
             number = own
@@ -318,14 +321,14 @@ class SqlCertificates(Queries):
         self, bound: BoundCertificate, actor: Actor, key: str, at: datetime, file: bytes = b""
     ) -> Receipt:
         fingerprint = bound.certificate.fingerprint
-        chain = certificates.chain_of(fingerprint)
+        chain = certificates.certificate_chain_id(fingerprint)
         act = Act(key, actor, at, asked=sum_of(bound.holder))
         with self._transactions.write() as session:
             head = lock_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, certificates.BOUND, act):
                 return receipt
-            step = certificates.bound_now(bound, act)
-            is_new_file = bool(file) and insert_unless_there(
+            step = certificates.bind_to_holder(bound, act)
+            is_new_file = bool(file) and insert_if_absent(
                 session, CertificateFileRow, fingerprint=fingerprint, content=file
             )
             if (stored := session.get(CertificateRow, fingerprint)) is not None:
@@ -338,7 +341,7 @@ class SqlCertificates(Queries):
     def unbind(
         self, fingerprint: str, actor: Actor, key: str, at: datetime, reason: str
     ) -> Receipt:
-        chain = certificates.chain_of(fingerprint)
+        chain = certificates.certificate_chain_id(fingerprint)
         act = Act(key, actor, at, reason, asked=sum_of(reason))
         with self._transactions.write() as session:
             # Locking creates a chain, which an unknown certificate must not get.
@@ -353,7 +356,7 @@ class SqlCertificates(Queries):
             return append_entry(session, head, step.entry, NOBODY)
 
     def note_tried(self, fingerprint: str, actor: Actor, key: str, at: datetime) -> Receipt:
-        chain, act = certificates.chain_of(fingerprint), Act(key, actor, at)
+        chain, act = certificates.certificate_chain_id(fingerprint), Act(key, actor, at)
         with self._transactions.write() as session:
             if session.get(CertificateRow, fingerprint) is None:
                 raise Unknown(noun="certificate", id=fingerprint)
@@ -361,7 +364,7 @@ class SqlCertificates(Queries):
             if receipt := find_receipt_by_key(session, chain, certificates.TRIED, act):
                 return receipt
             row = session.get_one(CertificateRow, fingerprint, populate_existing=True)
-            step = certificates.note_tried(_bound_from(row), act)
+            step = certificates.record_test_signature(_bound_from(row), act)
             row.tried_at = step.state.tried_at
             return append_entry(session, head, step.entry, NOBODY)
 
@@ -438,10 +441,8 @@ class SigningBatches(Queries):
             IdempotencyKeyReused: another confirmation has the same id.
         """
         with self._transactions.write() as session:
-            if not insert_unless_there(
-                session, SigningBatchRow, **to_columns(batch, SigningBatchRow)
-            ):
-                if not _find_batch(session, batch.id).asks_the_same_as(batch):
+            if not insert_if_absent(session, SigningBatchRow, **to_columns(batch, SigningBatchRow)):
+                if not _find_batch(session, batch.id).is_same_request_as(batch):
                     raise IdempotencyKeyReused(key=batch.id)
                 return False
             session.add_all(
@@ -479,7 +480,7 @@ class SigningBatches(Queries):
             session.execute(marked)
             session.execute(_of(batch_id).values(beat_at=at))
 
-    def beat(self, batch_id: str, at: datetime) -> bool:
+    def record_heartbeat(self, batch_id: str, at: datetime) -> bool:
         """Record a heartbeat of the batch's process, and return whether a stop was requested."""
         with self._transactions.write() as session:
             beaten = _of(batch_id).values(beat_at=at).returning(SigningBatchRow.stop_asked)
@@ -503,7 +504,7 @@ class ReadPapers(Queries):
 
     def note(self, account_id: str, decision: Decision, sha256: str) -> None:
         """Record that a user has read this file, with the decision's current wording."""
-        self._keep(account_id, decision.id, words=sum_of_words(decision), sha256=sha256)
+        self._keep(account_id, decision.id, words=hash_decision_content(decision), sha256=sha256)
 
     def note_fetched(self, account_id: str, decision_id: str, sha256: str) -> None:
         """Record that an API client downloaded this file for a user, who may sign only that file.
@@ -532,7 +533,7 @@ class ReadPapers(Queries):
         key = {"account_id": account_id, "decision_id": decision_id}
         first = {"words": "", "sha256": "", "is_left": False} | changed
         with self._transactions.write() as session:
-            if not insert_unless_there(session, ReadPaperRow, **key, **first):
+            if not insert_if_absent(session, ReadPaperRow, **key, **first):
                 session.execute(update(ReadPaperRow).filter_by(**key).values(**changed))
 
 

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import OwnPapersRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
-from suyton.domain.decision.certificates import seal_of
+from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.signing_mode import SigningMode, SigningPolicy, SigningWays
 from suyton.domain.units.centre import SIGNING_MODE_CHOSEN
@@ -29,7 +29,7 @@ class SigningSetup:
         return replace(
             self.policy.ways_for(drafted_at),
             signer_has_certificate=signer_id in self.holders,
-            seal_has_certificate=seal_of(self.province_id) in self.holders,
+            seal_has_certificate=seal_holder_id(self.province_id) in self.holders,
         )
 
 

@@ -34,7 +34,7 @@ from suyton.ports import Notice
 _ACTS = (*SIGNER_TASKS, DecisionAct.ISSUE_ON_PAPER.value, DecisionAct.REASSIGN.value)
 
 
-class LaidDrafts(Queries):
+class UnsignedDrafts(Queries):
     """Keeps the tasks of unsigned drafts in step with who can sign, and how."""
 
     def ways_of(self, draft: Decision, at: datetime) -> SigningWays:
@@ -47,7 +47,7 @@ class LaidDrafts(Queries):
         with self._transactions.read() as session:
             return is_overtaken(session, change)
 
-    def hand_back(self, at: datetime) -> None:
+    def refresh_draft_tasks(self, at: datetime) -> None:
         """Update the tasks of unsigned drafts after a change in who can sign, or how.
 
         Offices, assignments, certificates and the province's signing mode all count. The standing

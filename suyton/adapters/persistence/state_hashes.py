@@ -42,11 +42,11 @@ from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow
 from suyton.adapters.persistence.tables.rules import OwnRulesRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
 from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow
-from suyton.domain.audit import canonical_sum
+from suyton.domain.audit import hash_canonical_json
 
 Column = InstrumentedAttribute[Any]
 
-_KEPT: dict[str, dict[Column, tuple[Column, ...]]] = {
+_HASHED_COLUMNS: dict[str, dict[Column, tuple[Column, ...]]] = {
     "nomination": {NominationRow.id: (NominationRow.state,)},
     "round": {RoundRow.id: (RoundRow.state,)},
     "sitting": {SittingRow.id: (SittingRow.state,)},
@@ -85,11 +85,11 @@ def _rows(noun: str, key: Column, hashed: tuple[Column, ...]) -> Select[Any]:
     columns = [column.expression for column in hashed] or key.class_.__table__.columns
     chain = literal(f"{noun}:").concat(key).label("of_chain")
     subjects: BindParameter[str] = bindparam("subjects", expanding=True)
-    rows = select(chain, *map(_as_kept, columns)).where(key.in_(subjects))
+    rows = select(chain, *map(_as_stored, columns)).where(key.in_(subjects))
     return rows.where(AppointmentRow.in_place_of == "") if key.class_ is AppointmentRow else rows
 
 
-def _as_kept(column: ColumnElement[Any]) -> ColumnElement[Any]:
+def _as_stored(column: ColumnElement[Any]) -> ColumnElement[Any]:
     """Select a structured column as its raw JSON, and any other column as it is."""
     is_value = isinstance(column.type, Structured)
     return type_coerce(column, JSON).label(column.key) if is_value else column
@@ -97,13 +97,14 @@ def _as_kept(column: ColumnElement[Any]) -> ColumnElement[Any]:
 
 # Built once: building a statement costs more than running it.
 _ROWS = {
-    noun: tuple(_rows(noun, *kept) for kept in tables.items()) for noun, tables in _KEPT.items()
+    noun: tuple(_rows(noun, *kept) for kept in tables.items())
+    for noun, tables in _HASHED_COLUMNS.items()
 }
 
 SUBJECTS = (
     *(
         select(literal(f"{noun}:").concat(key).label("chain"))
-        for noun, tables in _KEPT.items()
+        for noun, tables in _HASHED_COLUMNS.items()
         for key in tables
         if noun != "account"  # a seeded account has no chain before its first act
     ),
@@ -114,7 +115,7 @@ SUBJECTS = (
 """Queries for the chains that must exist because their subjects do."""
 
 
-def state_sums(session: Session, chains: Iterable[str]) -> dict[str, str]:
+def compute_state_hashes(session: Session, chains: Iterable[str]) -> dict[str, str]:
     """Hash the current rows of each chain's subject. Chains without rows are left out."""
     found: dict[str, list[Mapping[str, Any]]] = {}
     for noun, subjects in subjects_of(chains).items():
@@ -123,17 +124,17 @@ def state_sums(session: Session, chains: Iterable[str]) -> dict[str, str]:
                 # Empty values are left out, so that adding a column does not change the hash.
                 values = {name: value for name, value in row.items() if value}
                 found.setdefault(values.pop("of_chain"), []).append(values)
-    return {chain: sum_over(rows) for chain, rows in found.items()}
+    return {chain: hash_subject_rows(rows) for chain, rows in found.items()}
 
 
 def sum_of_state(state_json: object) -> str:
-    """Return the hash that :func:`state_sums` computes for a case stored as this JSON."""
-    return sum_over([{"state": state_json}])
+    """Return the hash that :func:`compute_state_hashes` computes for a case stored as this JSON."""
+    return hash_subject_rows([{"state": state_json}])
 
 
-def sum_over(rows: Iterable[Mapping[str, Any]]) -> str:
+def hash_subject_rows(rows: Iterable[Mapping[str, Any]]) -> str:
     """Hash the rows of one subject, regardless of their order."""
-    return canonical_sum(sorted(map(canonical_sum, rows)))
+    return hash_canonical_json(sorted(map(hash_canonical_json, rows)))
 
 
 def subjects_of(chains: Iterable[str]) -> dict[str, list[str]]:

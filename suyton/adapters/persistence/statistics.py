@@ -13,11 +13,11 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 from suyton.adapters.persistence.nomination_queries import (
     NominationFilter,
     Visibility,
-    counting,
+    category_conditions,
+    choose_count_source,
     credited_unit,
     nomination_conditions,
     nomination_rows,
-    sort_conditions,
 )
 from suyton.adapters.persistence.tables.audit_log import BackupRow, EntryRow, TaskRow
 from suyton.adapters.persistence.tables.ballots import TurnoutRow
@@ -28,8 +28,8 @@ from suyton.adapters.persistence.tables.cases import (
     RoundRow,
     SittingRow,
 )
-from suyton.adapters.persistence.tables.personal import LetterRow
-from suyton.adapters.persistence.tables.subscriptions import UnsentRow, UntoldRow
+from suyton.adapters.persistence.tables.personal import SentEmailRow
+from suyton.adapters.persistence.tables.subscriptions import PortalBacklogRow, UnsentRow
 from suyton.adapters.persistence.tasks import noun_of
 from suyton.adapters.persistence.transactions import Queries
 from suyton.adapters.persistence.unit_histories import histories
@@ -37,7 +37,7 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, end_of
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.timeliness import Arrivals, KindTime, time_awards
+from suyton.domain.nomination.timeliness import Arrivals, KindTime, measure_award_times
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.yearly_table import Sort
@@ -191,26 +191,28 @@ class Statistics(Queries):
         with self._transactions.read() as session:
             given = {one.kind for one in _count_honoured(session, honoured)}
             ways = {
-                one: _read_ways(session, replace(honoured, kind=one))
+                one: _read_stage_arrivals(session, replace(honoured, kind=one))
                 for one in CommendationKind
                 if one in given
             }
             lying = tuple(LyingCase(*one) for one in session.execute(longest))
-        kinds = (time_awards(kind, cases, rules_of) for kind, cases in ways.items() if cases)
+        kinds = (
+            measure_award_times(kind, cases, rules_of) for kind, cases in ways.items() if cases
+        )
         sudden_first = sorted(kinds, key=lambda one: one.kind is not CommendationKind.SUDDEN)
         return Timeliness(year, tuple(sudden_first), lying)
 
-    def on_hand(self, now: datetime) -> OnHand:
+    def collect_metrics(self, now: datetime) -> OnHand:
         """Collect the counts for metrics.
 
         This runs every few seconds, so it reads precomputed counts and tables of open work.
         """
         late = select(TaskRow.subject).where(TaskRow.until < now).distinct().subquery()
-        refused = LetterRow.refusal != "", LetterRow.sent_at > now - timedelta(days=1)
+        refused = SentEmailRow.refusal != "", SentEmailRow.sent_at > now - timedelta(days=1)
         waiting = {
             "receiver": select(func.count()).select_from(UnsentRow),
-            "portal": select(func.count()).select_from(UntoldRow),
-            "mailbox": select(func.count()).select_from(LetterRow).where(*refused),
+            "portal": select(func.count()).select_from(PortalBacklogRow),
+            "mailbox": select(func.count()).select_from(SentEmailRow).where(*refused),
         }
         with self._transactions.read() as session:
             return OnHand(
@@ -271,7 +273,7 @@ def _stages_of(row: type[RoundRow] | type[SittingRow]) -> Select[str, int]:
 
 _OPEN: Mapping[str, Select[Any, int]] = {
     "nomination": select(NominationCountRow.stage, func.sum(NominationCountRow.cases))
-    .where(*sort_conditions(NominationFilter(is_open=True), NominationCountRow))
+    .where(*category_conditions(NominationFilter(is_open=True), NominationCountRow))
     .group_by(NominationCountRow.stage),
     "round": _stages_of(RoundRow),
     "sitting": _stages_of(SittingRow),
@@ -282,7 +284,7 @@ _OPEN: Mapping[str, Select[Any, int]] = {
 
 
 def _count_honoured(session: Session, filters: NominationFilter) -> list[Honoured]:
-    row, cases, wheres = counting(filters)
+    row, cases, wheres = choose_count_source(filters)
     unit: Any = row.unit_id
     if filters.follows_mergers:  # the precomputed counts lack the date of the decision
         row = nomination_rows(filters)
@@ -294,7 +296,7 @@ def _count_honoured(session: Session, filters: NominationFilter) -> list[Honoure
 
 
 def _years(session: Session, filters: NominationFilter) -> dict[int, int]:
-    row, cases, wheres = counting(filters)
+    row, cases, wheres = choose_count_source(filters)
     counted = select(row.year, cases).where(*wheres).group_by(row.year)
     found = session.execute(counted.having(cases > 0).order_by(row.year.desc()))
     return dict(found.all())
@@ -377,7 +379,9 @@ def _pace(session: Session, filters: NominationFilter) -> Pace:
     return Pace(len(chains), days)
 
 
-def _read_ways(session: Session, filters: NominationFilter) -> list[tuple[Nomination, Arrivals]]:
+def _read_stage_arrivals(
+    session: Session, filters: NominationFilter
+) -> list[tuple[Nomination, Arrivals]]:
     latest = (
         select(NominationRow.state)
         .where(*nomination_conditions(filters))

@@ -24,12 +24,12 @@ from suyton.adapters.persistence.tables.bodies import UnitRow
 from suyton.adapters.persistence.tables.cases import RoundRow
 from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow, SubjectRow, UseRow
 from suyton.adapters.persistence.transactions import Queries
-from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused, Unknown
-from suyton.domain.names import is_same
+from suyton.domain.names import is_same_name
 from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion, achievement_key
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Step
@@ -127,7 +127,7 @@ class SqlSubjectRecords(Queries):
             # A unit gets its row with its first fact; a person gets theirs from a nomination.
             session.merge(to_row(subject, SubjectRow))
             session.add(fact_row(step.state, at))
-            _await(session, subject)
+            _update_subject_task(session, subject)
             return append_entry(session, head, step.entry, Concern(unit_id=subject.unit_id))
 
     def confirm(
@@ -197,7 +197,7 @@ class SqlSubjectRecords(Queries):
                 raise Unknown(noun="fact", id=fact_id)
             step = take(subject, fact_from(row), act)
             row.standing, row.confirmed_by = step.state.standing, step.state.confirmed_by
-            _await(session, subject)
+            _update_subject_task(session, subject)
             return append_entry(session, head, step.entry, Concern(unit_id=subject.unit_id))
 
 
@@ -210,13 +210,13 @@ def _at_unit(session: Session, unit_id: str, person: Subject) -> Subject:
     """Find the unit's record of a person who transfers to it, or build a new one."""
     itself, *people = subjects_of(session, unit_id)
     for one in people:
-        if one.kind is person.kind and is_same(one.name, person.name):
+        if one.kind is person.kind and is_same_name(one.name, person.name):
             return one
     id_ = carrying.new_subject_id(unit_id, person.name)
     return Subject(id_, person.kind, person.name, unit_id, itself.standing_body_id)
 
 
-def _await(session: Session, subject: Subject) -> None:
+def _update_subject_task(session: Session, subject: Subject) -> None:
     """Update the subject's task to match its facts that await confirmation."""
     session.flush()
     since = session.scalar(
@@ -248,7 +248,7 @@ def subjects_of(session: Session, unit_id: str) -> tuple[Subject, ...]:
 
 def _by_name(rows: Iterable[SubjectRow]) -> list[Subject]:
     def place(one: Subject) -> tuple[str, str]:
-        return place_in_alphabet(one.name, is_person=one.kind is SubjectKind.INDIVIDUAL), one.id
+        return vietnamese_sort_key(one.name, is_person=one.kind is SubjectKind.INDIVIDUAL), one.id
 
     return sorted((from_row(row, Subject) for row in rows), key=place)
 

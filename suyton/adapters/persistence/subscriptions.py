@@ -15,7 +15,7 @@ from suyton.adapters.persistence.audit_log import (
     lock_chain,
     replace_tasks,
 )
-from suyton.adapters.persistence.audit_order import LAST_PLACE, OrderedLine, ToldPlaces
+from suyton.adapters.persistence.audit_order import LAST_POSITION, OrderedEntry, PublicPositions
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.register_queries import require_found
 from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow, UnsentRow
@@ -24,7 +24,7 @@ from suyton.domain.audit import Receipt
 from suyton.domain.authority import PROCESS
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.subscription import (
-    LONGEST_REST,
+    MAX_RETRY_AFTER,
     PROCEDURE,
     RETRIES,
     ChangeKey,
@@ -42,15 +42,15 @@ MOST_UNSENT = 1_000
 """
 
 
-AWAY = ("unreachable", "502", "503", "504")
+UNAVAILABLE_RESULTS = ("unreachable", "502", "503", "504")
 """Results that mean that the receiver is unavailable, not that it rejects the event."""
 
-_CHANCE = SystemRandom()
+_JITTER = SystemRandom()
 """Adds jitter to retry delays, so that events that failed together are not retried together."""
 
 
 @dataclass(frozen=True)
-class Unsent(OrderedLine):
+class Unsent(OrderedEntry):
     """An undelivered event: it failed, or is queued behind another of the same case."""
 
     tries: int = 0
@@ -85,7 +85,7 @@ class Subscriptions(Queries):
         found = select(SubscriptionRow.state).where(SubscriptionRow.id == subscription_id)
         return require_found(self._find(found), "subscription", subscription_id)
 
-    def going_on(self) -> tuple[str, ...]:
+    def list_active_chains(self) -> tuple[str, ...]:
         """List the chains of the subscriptions that have not ended."""
         row = SubscriptionRow
         found = self._list(select(row.state).where(~row.is_closed))
@@ -114,8 +114,8 @@ class Subscriptions(Queries):
             request.check_revision(head.length)
             if row is None:
                 # The receiver gets only future events. Earlier ones are in the feed.
-                last = session.scalar(LAST_PLACE) or 0
-                reached = ToldPlaces.read(session).told(last)
+                last = session.scalar(LAST_POSITION) or 0
+                reached = PublicPositions.read(session).told(last)
                 row = SubscriptionRow(state=step.state, reached=reached, signing_keys={})
                 challenge = Unsent(0, tag, at, case.chain, due_at=at)
                 session.add_all((row, UnsentRow(subscription_id=case.id, **vars(challenge))))
@@ -144,10 +144,10 @@ class Subscriptions(Queries):
                 return  # it was ended meanwhile, or this was entered before
             step = enter_answer(row.state, act, at)
             row.state = step.state
-            session.execute(_one(subscription_id, 0))
+            session.execute(_delete_unsent(subscription_id, 0))
             append_entry(session, head, step.entry, NOBODY)
 
-    def keep_closed(self, subscription_id: str, reencrypted: Mapping[str, str]) -> None:
+    def store_reencrypted_keys(self, subscription_id: str, reencrypted: Mapping[str, str]) -> None:
         """Store re-encrypted signing keys. A key that was created meanwhile stays as it is."""
         with self._transactions.write() as session:
             row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
@@ -174,7 +174,7 @@ class Subscriptions(Queries):
         )
         return self._list_as(Unsent, found)
 
-    def held_up(self, subscription_id: str) -> Mapping[str, int]:
+    def count_undelivered(self, subscription_id: str) -> Mapping[str, int]:
         """Count the undelivered events of each case."""
         theirs = select(UnsentRow.chain, func.count()).where(
             UnsentRow.subscription_id == subscription_id
@@ -194,23 +194,23 @@ class Subscriptions(Queries):
             page = fetch_page(session, found, (SortColumn(UnsentRow.place, int),), cursor, limit)
             return page.of(lambda row: from_row(row, Unsent))
 
-    def arrived(self, subscription_id: str, place: int, at: datetime) -> None:
+    def record_delivery(self, subscription_id: str, place: int, at: datetime) -> None:
         """Record that the event at this position was delivered.
 
         The receiver is available again, so events that failed because it was not become due at
         once.
         """
-        unavailable = UnsentRow.answer.in_(AWAY), UnsentRow.due_at > at
+        unavailable = UnsentRow.answer.in_(UNAVAILABLE_RESULTS), UnsentRow.due_at > at
         theirs = update(UnsentRow).where(UnsentRow.subscription_id == subscription_id, *unavailable)
         with self._transactions.write() as session:
-            session.execute(_one(subscription_id, place))
+            session.execute(_delete_unsent(subscription_id, place))
             session.execute(theirs.values(due_at=at))
-            _pass(session, subscription_id, place)
+            _advance_position(session, subscription_id, place)
 
-    def not_arrived(
+    def record_failed_delivery(
         self,
         subscription_id: str,
-        line: OrderedLine,
+        line: OrderedEntry,
         answer: str,
         at: datetime,
         rest: timedelta = timedelta(),
@@ -220,9 +220,9 @@ class Subscriptions(Queries):
         Nothing is sent during the ``rest`` that the receiver asks for. After the last attempt, the
         administrators get a task.
         """
-        rest = min(rest, LONGEST_REST)
+        rest = min(rest, MAX_RETRY_AFTER)
         with self._transactions.write() as session:
-            row = _keep_unsent(session, subscription_id, line, at)
+            row = _get_or_add_unsent(session, subscription_id, line, at)
             row.tries, row.answer = row.tries + 1, answer
             if rest:
                 session.get_one(SubscriptionRow, subscription_id).rests_until = at + rest
@@ -231,23 +231,23 @@ class Subscriptions(Queries):
                 subscription = session.get_one(SubscriptionRow, subscription_id).state
                 replace_tasks(session, subscription.chain, awaited_tasks(subscription, at))
             else:
-                row.due_at = at + max(RETRIES[row.tries - 1] * _CHANCE.uniform(1, 1.1), rest)
-            _pass(session, subscription_id, line.place)
+                row.due_at = at + max(RETRIES[row.tries - 1] * _JITTER.uniform(1, 1.1), rest)
+            _advance_position(session, subscription_id, line.place)
 
-    def keep_back(self, subscription_id: str, line: OrderedLine, at: datetime) -> None:
+    def queue_behind_earlier(self, subscription_id: str, line: OrderedEntry, at: datetime) -> None:
         """Queue an event behind an undelivered one of the same case."""
         with self._transactions.write() as session:
-            _keep_unsent(session, subscription_id, line, at)
-            _pass(session, subscription_id, line.place)
+            _get_or_add_unsent(session, subscription_id, line, at)
+            _advance_position(session, subscription_id, line.place)
 
     def passed(self, subscription_id: str, place: int) -> None:
         """Advance the subscription to ``place``, up to which there is nothing more to send."""
         with self._transactions.write() as session:
-            _pass(session, subscription_id, place)
+            _advance_position(session, subscription_id, place)
 
 
-def _keep_unsent(
-    session: Session, subscription_id: str, line: OrderedLine, at: datetime
+def _get_or_add_unsent(
+    session: Session, subscription_id: str, line: OrderedEntry, at: datetime
 ) -> UnsentRow:
     row = session.get(UnsentRow, (subscription_id, line.place))
     if row is None:
@@ -257,12 +257,12 @@ def _keep_unsent(
     return row
 
 
-def _one(subscription_id: str, place: int) -> Delete:
+def _delete_unsent(subscription_id: str, place: int) -> Delete:
     row = UnsentRow
     return delete(row).where(row.subscription_id == subscription_id, row.place == place)
 
 
-def _pass(session: Session, subscription_id: str, place: int) -> None:
+def _advance_position(session: Session, subscription_id: str, place: int) -> None:
     row = SubscriptionRow
     moved = update(row).where(row.id == subscription_id, row.reached < place)
     session.execute(moved.values(reached=place))

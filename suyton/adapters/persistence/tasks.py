@@ -55,7 +55,7 @@ class Tasks(Queries):
         """List the tasks on one subject (``noun:id``)."""
         return self._tasks(TaskRow.subject == subject)
 
-    def awaited_in_vain(self, at: datetime) -> Mapping[str, tuple[str, ...]]:
+    def list_awaited_former_members(self, at: datetime) -> Mapping[str, tuple[str, ...]]:
         """List, by sitting (``sitting:id``), the former members who still have a task to vote."""
         live = or_(AppointmentRow.valid_to.is_(None), AppointmentRow.valid_to > at)
         serves = exists().where(

@@ -9,7 +9,7 @@ from typing import Any
 from sqlalchemy import ColumnElement, Select, and_, case, func, select, text
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.nomination_queries import LINE, CaseLine, CaseOrder, line_of
+from suyton.adapters.persistence.nomination_queries import LINE, CaseListRow, CaseOrder, line_of
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tasks import TASK, addressed_to, task_of
@@ -25,7 +25,7 @@ class Todo:
     """One row of the task queue."""
 
     task: Task
-    case: CaseLine | None
+    case: CaseListRow | None
     """The nomination it is about, if it is about one."""
     agencies: tuple[str, ...] = ()
     """Units whose opinion is awaited first."""

@@ -124,7 +124,7 @@ def _begin(connection: Connection) -> None:
 
 
 @contextmanager
-def _refusing_the_unrecordable() -> Iterator[None]:
+def _raise_unrecordable() -> Iterator[None]:
     """Raise Unrecordable for values that the database can never store, such as a NUL in a text.
 
     A lost connection, a lock or a serialization failure passes unchanged, so that it is retried.
@@ -132,12 +132,12 @@ def _refusing_the_unrecordable() -> Iterator[None]:
     try:
         yield
     except (StatementError, OverflowError, UnicodeError) as error:
-        if isinstance(error, StatementError) and not _is_for_good(error):
+        if isinstance(error, StatementError) and not _is_permanent_error(error):
             raise
         raise Unrecordable() from error
 
 
-def _is_for_good(fault: StatementError) -> bool:
+def _is_permanent_error(fault: StatementError) -> bool:
     if isinstance(fault, DBAPIError):
         # PostgreSQL's error class 54: a value exceeds a limit of an index or a statement.
         state = getattr(fault.orig, "sqlstate", None) or ""
@@ -146,7 +146,7 @@ def _is_for_good(fault: StatementError) -> bool:
     return isinstance(fault.orig, ValueError | OverflowError)
 
 
-def take_turns(connection: Connection, lock: int) -> None:
+def take_advisory_lock(connection: Connection, lock: int) -> None:
     """Take a PostgreSQL advisory lock until the transaction ends.
 
     On SQLite this does nothing, since it has only one writer at a time.
@@ -179,8 +179,8 @@ class Transactions:
     @contextmanager
     def read(self) -> Iterator[Session]:
         """Open a session that reads one snapshot of the database, or join the shared one."""
-        snapshot = self._current_moment()
-        with _refusing_the_unrecordable():
+        snapshot = self._current_snapshot()
+        with _raise_unrecordable():
             if snapshot is None:
                 with self._reading() as session:
                     yield session
@@ -195,11 +195,11 @@ class Transactions:
     @contextmanager
     def read_once(self) -> Iterator[Session]:
         """Open a session for a single statement, which needs no transaction of its own."""
-        if self._current_moment():
+        if self._current_snapshot():
             with self.read() as session:
                 yield session
         else:
-            with _refusing_the_unrecordable(), Session(self._autocommit) as session:
+            with _raise_unrecordable(), Session(self._autocommit) as session:
                 yield session
 
     def fetch(
@@ -209,13 +209,13 @@ class Transactions:
 
         With a statement that is built once, this costs a tenth of the same through :meth:`read`.
         """
-        if self._current_moment():
+        if self._current_snapshot():
             with self.read() as session:
                 return session.connection().execute(statement, values).all()
-        with _refusing_the_unrecordable(), self._autocommit.connect() as connection:
+        with _raise_unrecordable(), self._autocommit.connect() as connection:
             return connection.execute(statement, values).all()
 
-    def _current_moment(self) -> "_ReadSnapshot | None":
+    def _current_snapshot(self) -> "_ReadSnapshot | None":
         moment = self._moment.get()
         return None if moment is None or moment.is_over else moment
 
@@ -232,7 +232,7 @@ class Transactions:
         Yields a function that ends the snapshot early; nothing else here may block on the database.
         A nested block joins the outer snapshot, and needs no second connection.
         """
-        if self._current_moment():
+        if self._current_snapshot():
             yield lambda: None
             return
         snapshot = _ReadSnapshot(self._reading())
@@ -246,7 +246,7 @@ class Transactions:
     @contextmanager
     def outside_moment(self) -> Iterator[None]:
         """Query without starting the shared snapshot, so that no connection is held afterwards."""
-        snapshot = self._current_moment()
+        snapshot = self._current_snapshot()
         before = self._moment.set(
             snapshot if snapshot and snapshot.session.in_transaction() else None
         )
@@ -262,7 +262,7 @@ class Transactions:
             # End the snapshot: it would miss this write, and nobody may hold two connections.
             snapshot.session.rollback()
         with (
-            _refusing_the_unrecordable(),
+            _raise_unrecordable(),
             self._turn,
             Session(self._writer, expire_on_commit=False) as session,
             session.begin(),
@@ -349,9 +349,9 @@ def fetch_page(
     if cursor:
         statement = statement.where(_after(order, _read_cursor(cursor, order)))
     ordered = statement.order_by(*(by.order() for by in order)).limit(limit + 1)
-    rows = session.execute(ordered.add_columns(*(_place(by) for by in order))).all()
+    rows = session.execute(ordered.add_columns(*(_cursor_column(by) for by in order))).all()
     page_rows = rows[:limit]
-    following = _write(page_rows[-1][1:]) if len(rows) > limit else ""
+    following = _encode_cursor(page_rows[-1][1:]) if len(rows) > limit else ""
     return Page(tuple(row[0] for row in page_rows), following)
 
 
@@ -369,7 +369,7 @@ def read_all(ask: Callable[..., Page[ItemT]]) -> Iterator[ItemT]:
     return chain.from_iterable(read_pages(lambda cursor: ask(cursor=cursor, limit=500)))
 
 
-def _place(by: SortColumn) -> ColumnElement[Any]:
+def _cursor_column(by: SortColumn) -> ColumnElement[Any]:
     """Select a sort column's stored value for the cursor, so that "no deadline" has one too."""
     stored_type = UtcDateTime() if by.kind is datetime else by.column.type
     return type_coerce(by.column, stored_type).label(f"place_by_{by.column.key}")
@@ -395,7 +395,7 @@ def _after(order: Sequence[SortColumn], values: Sequence[Value]) -> ColumnElemen
     return and_(first, or_(*choices))
 
 
-def _write(values: Iterable[Value]) -> str:
+def _encode_cursor(values: Iterable[Value]) -> str:
     key = [value.isoformat() if isinstance(value, datetime) else value for value in values]
     return base64.urlsafe_b64encode(json.dumps(key).encode()).decode()
 

@@ -16,12 +16,17 @@ from typing import Any
 from sqlalchemy import Select, bindparam, exists, func, insert, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import insert_unless_there
-from suyton.adapters.persistence.audit_order import BookOrder
+from suyton.adapters.persistence.audit_log import insert_if_absent
+from suyton.adapters.persistence.audit_order import AuditLogOrder
 from suyton.adapters.persistence.nomination_queries import EVERYTHING
-from suyton.adapters.persistence.register_queries import lines_for
-from suyton.adapters.persistence.tables.audit_log import CheckpointRow, EntryRow, PlaceRow, TileRow
-from suyton.adapters.persistence.transactions import Queries, Transactions, take_turns
+from suyton.adapters.persistence.register_queries import entries_for_reader
+from suyton.adapters.persistence.tables.audit_log import (
+    AuditPositionRow,
+    CheckpointRow,
+    EntryRow,
+    TileRow,
+)
+from suyton.adapters.persistence.transactions import Queries, Transactions, take_advisory_lock
 from suyton.domain.audit import BrokenLink, PlacedEntry
 from suyton.transparency.notes import Checkpoint, Verifier
 from suyton.transparency.proofs import LoggedEntry, Proof
@@ -33,7 +38,7 @@ from suyton.transparency.tree import (
     StreamedTree,
     Tree,
     fold_hashes,
-    of_leaf,
+    hash_leaf,
 )
 from suyton.transparency.witnesses import LogKeys, ask_witnesses
 
@@ -43,7 +48,7 @@ _LOCK = 0x5375594C6F67
 AT_ONCE = 100
 """How many tiles are computed in one transaction."""
 
-LASTS = timedelta(minutes=1)
+CHECKPOINT_MAX_AGE = timedelta(minutes=1)
 """How long a checkpoint is reused for anonymous callers, so that they cannot force signing."""
 
 log = logging.getLogger("suyton.log")
@@ -55,7 +60,9 @@ class TransparencyLog(Queries):
     Without keys there are no checkpoints and no proofs.
     """
 
-    def __init__(self, transactions: Transactions, order: BookOrder, keys: LogKeys | None) -> None:
+    def __init__(
+        self, transactions: Transactions, order: AuditLogOrder, keys: LogKeys | None
+    ) -> None:
         super().__init__(transactions)
         self._order = order
         self._keys = keys
@@ -76,23 +83,23 @@ class TransparencyLog(Queries):
         with self._transactions.read() as session:
             return _hashes(session, level, index * TILE, width)
 
-    def seals(self, index: int, width: int) -> Hashes:
+    def read_entry_hashes(self, index: int, width: int) -> Hashes:
         """Return the entry hashes from which a tile's leaves are computed."""
         with self._transactions.read() as session:
-            return _seals(session, index * TILE, width)
+            return _read_entry_hashes(session, index * TILE, width)
 
-    def _keep_tiles(self, size: int) -> None:
+    def _store_tiles(self, size: int) -> None:
         """Store the hash of each full tile, lowest level first."""
         level = 0
         while full := size >> TILE_LEVELS * (level + 1):
-            while self._kept_some(level, full):
+            while self._store_tile_batch(level, full):
                 pass
             level += 1
 
-    def _kept_some(self, level: int, full: int) -> bool:
+    def _store_tile_batch(self, level: int, full: int) -> bool:
         next_number = select(func.max(TileRow.number) + 1).where(TileRow.level == level)
         with self._transactions.write() as session:
-            take_turns(session.connection(), _LOCK)
+            take_advisory_lock(session.connection(), _LOCK)
             first = session.scalar(next_number) or 0
             count = min(AT_ONCE, full - first)
             if count <= 0:
@@ -120,7 +127,9 @@ class TransparencyLog(Queries):
     def newest(self) -> Checkpoint | None:
         """Return a checkpoint for anonymous callers: the last one if recent, or else a new one."""
         at = self._find(select(func.max(CheckpointRow.at)))
-        return self.last() if at and datetime.now(UTC) - at < LASTS else self.checkpoint()
+        return (
+            self.last() if at and datetime.now(UTC) - at < CHECKPOINT_MAX_AGE else self.checkpoint()
+        )
 
     def checkpoint(self) -> Checkpoint | None:
         """Return a checkpoint over all entries, signing a new one if needed.
@@ -135,7 +144,7 @@ class TransparencyLog(Queries):
             return last
         now, tree, own = datetime.now(UTC), self.tree(size), self._keys.own
         try:
-            self._keep_tiles(size)
+            self._store_tiles(size)
             if last is not None and (last.size > size or self.tree(last.size).root() != last.root):
                 raise ProofFault(f"it is no more what it was at {last.size} entries")
             made = Checkpoint.signed(own, tree, now)
@@ -145,7 +154,7 @@ class TransparencyLog(Queries):
         made = ask_witnesses(made, tree, self._keys.witnesses, last)
         signed = {"origin": own.name, "size": size, "at": now, "key": str(own.verifier)}
         with self._transactions.write() as session:
-            insert_unless_there(session, CheckpointRow, **signed, note=str(made))
+            insert_if_absent(session, CheckpointRow, **signed, note=str(made))
         return self.last()
 
     def _signed(self, query: Select[str]) -> Checkpoint | None:
@@ -186,14 +195,14 @@ class TransparencyLog(Queries):
     def placed(self, chains: Collection[str], until: int = sys.maxsize) -> list[PlacedEntry]:
         """List the entries of these chains with their positions, in the global order."""
         entries = (
-            select(PlaceRow.place, EntryRow)
-            .join(EntryRow, EntryRow.id == PlaceRow.entry_id)
-            .where(EntryRow.chain.in_(chains), PlaceRow.place <= until)
-            .order_by(PlaceRow.place)
+            select(AuditPositionRow.place, EntryRow)
+            .join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
+            .where(EntryRow.chain.in_(chains), AuditPositionRow.place <= until)
+            .order_by(AuditPositionRow.place)
         )
         with self._transactions.read() as session:
             found = [(place, row) for place, row in session.execute(entries) if place]
-            lines = lines_for(session, EVERYTHING, [row for _, row in found])
+            lines = entries_for_reader(session, EVERYTHING, [row for _, row in found])
             return [PlacedEntry(place, one) for (place, _), one in zip(found, lines, strict=True)]
 
     def standing(self, proof: Proof) -> LoggedEntry:
@@ -222,11 +231,11 @@ class TransparencyLog(Queries):
             if session.scalar(select(exists(_UNKNOWN))):
                 yield BrokenLink("log", size, "some entries have no place in the order")
             with closing(
-                session.scalars(_SEALS, {"after": 0, "until": size}, **_PIECEWISE)
+                session.scalars(_ENTRY_HASHES, {"after": 0, "until": size}, **_PIECEWISE)
             ) as entry_hashes:
                 for one in signed:
                     for entry_hash in islice(entry_hashes, one.size - growing.size):
-                        growing.add(of_leaf(_record(entry_hash)))
+                        growing.add(hash_leaf(_record(entry_hash)))
                     if (growing.size, growing.root()) != (one.size, one.root):
                         at = f"at {one.size} entries; at {holds} it is"
                         yield BrokenLink("log", one.size, f"the book is no more what it was {at}")
@@ -235,13 +244,15 @@ class TransparencyLog(Queries):
 
 
 _SIGNED = select(CheckpointRow.note).where(CheckpointRow.origin == bindparam("origin"))
-_SEALS = (
+_ENTRY_HASHES = (
     select(EntryRow.hash)
-    .join(PlaceRow, PlaceRow.entry_id == EntryRow.id)
-    .where(PlaceRow.place > bindparam("after"), PlaceRow.place <= bindparam("until"))
-    .order_by(PlaceRow.place)
+    .join(AuditPositionRow, AuditPositionRow.entry_id == EntryRow.id)
+    .where(
+        AuditPositionRow.place > bindparam("after"), AuditPositionRow.place <= bindparam("until")
+    )
+    .order_by(AuditPositionRow.place)
 )
-_UNKNOWN = select(EntryRow.id).where(~exists().where(PlaceRow.entry_id == EntryRow.id))
+_UNKNOWN = select(EntryRow.id).where(~exists().where(AuditPositionRow.entry_id == EntryRow.id))
 """Selects entries without a position row. A new entry has one, with a NULL position."""
 _PIECEWISE: dict[str, Any] = {"execution_options": {"yield_per": AT_ONCE * TILE}}
 
@@ -249,14 +260,14 @@ _PIECEWISE: dict[str, Any] = {"execution_options": {"yield_per": AT_ONCE * TILE}
 def _hashes(session: Session, level: int, first: int, count: int) -> Hashes:
     """Return ``count`` hashes of one level from ``first`` on: of leaves, or of full tiles."""
     if level == 0:
-        return [of_leaf(entry_hash) for entry_hash in _seals(session, first, count)]
+        return [hash_leaf(entry_hash) for entry_hash in _read_entry_hashes(session, first, count)]
     below = TileRow.number.between(first, first + count - 1)
     query = select(TileRow.hash).where(TileRow.level == level - 1, below)
     return session.scalars(query.order_by(TileRow.number)).all()
 
 
-def _seals(session: Session, first: int, count: int) -> Hashes:
-    found = session.scalars(_SEALS, {"after": first, "until": first + count})
+def _read_entry_hashes(session: Session, first: int, count: int) -> Hashes:
+    found = session.scalars(_ENTRY_HASHES, {"after": first, "until": first + count})
     return [_record(entry_hash) for entry_hash in found]
 
 

@@ -236,7 +236,7 @@ class Units(Queries):
             where = scopes(province.standing_body_id, province.id)
             step = _rotate_bloc(session, bloc_id, year, leaders, members, where, act)
             head = lock_chain(session, chain)
-            _keep_year(session, step.state)
+            _store_bloc_year(session, step.state)
             return append_entry(session, head, step.entry, Concern(bloc_id=bloc_id))
 
 
@@ -270,7 +270,7 @@ def _rotate_bloc(
     return blocs.rotate_leaders(requested, units, stage, where, act, elsewhere)
 
 
-def _keep_year(session: Session, year: BlocYear) -> None:
+def _store_bloc_year(session: Session, year: BlocYear) -> None:
     """Store a bloc's year, and the member rows by which it is looked up by unit."""
     session.merge(to_row(year, BlocYearRow))
     member, of_year = BlocMemberRow, {"bloc_id": year.bloc_id, "year": year.year}
@@ -304,7 +304,7 @@ class Organisation(Queries):
 
     def save_bloc_year(self, year: BlocYear) -> None:
         with self._transactions.write() as session:
-            _keep_year(session, year)
+            _store_bloc_year(session, year)
 
     def save_council(self, council: Council) -> None:
         self._save(to_row(council, CouncilRow))

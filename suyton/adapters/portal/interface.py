@@ -149,7 +149,7 @@ class Filed(BaseModel):
         return self.owner if self.owner_kind == PERSON else None
 
 
-class PortalLine:
+class PortalSession:
     """One signed-in HTTP session with the portal.
 
     Signing in and every call raise PortalAway if the portal is unavailable or returns an error.
@@ -180,16 +180,16 @@ class PortalLine:
         """
         day = proposed.entry.at.astimezone(HANOI)
         ours = f"{self.access.unit}-{day:%y%m%d}-{int(proposed.hash[:8], 16):010}"  # a guessed form
-        number = number_in(proposed.entry) or ours
+        number = find_portal_number(proposed.entry) or ours
         is_person = case.subject_kind in {SubjectKind.INDIVIDUAL, SubjectKind.HOUSEHOLD}
         dossier = {
             "MaHoSo": number,
             "MaTTHC": self.access.procedures[case.award_id],
             "ChuHoSo": case.subject_name or case.unit_name,
             "LoaiDoiTuong": PERSON if is_person else ORGANISATION,
-            "NgayTiepNhan": _write_moment(case.received_at or case.proposed_at),
-            "NgayHenTra": _write_moment(case.due_at),
-            "NgayTra": _write_moment(case.decided_at),
+            "NgayTiepNhan": _format_portal_time(case.received_at or case.proposed_at),
+            "NgayHenTra": _format_portal_time(case.due_at),
+            "NgayTra": _format_portal_time(case.decided_at),
             "TrangThaiHoSo": STATUSES.get(case.stage, UNDER_WAY),
             "HinhThuc": "0",
             "DonViXuLy": _term("role", Role.STANDING_OFFICER),
@@ -204,18 +204,22 @@ class PortalLine:
                 for paper in case.dossier
             ],
         }
-        is_there = bool(self._ask("TraCuuHoSo", MaHoSo=number).get("result"))
+        is_there = bool(self._call_service("TraCuuHoSo", MaHoSo=number).get("result"))
         status = STATUSES.get(NominationStage(move.stage_to), UNDER_WAY)
-        self._tell(dossier, is_there, move.role, move.at, _term("tag", move.tag), status)
+        self._send_progress(dossier, is_there, move.role, move.at, _term("tag", move.tag), status)
 
     def refuse(self, filed: Filed, reason: str) -> None:
         """Report to the portal why a filed dossier was not received."""
         dossier = filed.model_dump(by_alias=True) | {"TrangThaiHoSo": NOT_RECEIVED}
-        self._tell(dossier, True, Role.STANDING_OFFICER, datetime.now(UTC), reason, NOT_RECEIVED)
+        self._send_progress(
+            dossier, True, Role.STANDING_OFFICER, datetime.now(UTC), reason, NOT_RECEIVED
+        )
 
     def list_filed(self, procedure: str) -> Mapping[str, Json]:
         """Return one procedure's dossiers that wait to be received, by number; see `Filed`."""
-        found = self._ask(LIST_FILED, MaTTHC=procedure, TrangThaiHoSo=NEW).get("result") or []
+        found = (
+            self._call_service(LIST_FILED, MaTTHC=procedure, TrangThaiHoSo=NEW).get("result") or []
+        )
         if not isinstance(found, list) or not all(isinstance(one, dict) for one in found):
             raise PortalAway(f"{LIST_FILED}: no list")
         return {str(one.get("MaHoSo")): one for one in found}
@@ -224,27 +228,27 @@ class PortalLine:
         """Download each file of a dossier, and yield its name, our kind of paper and its content."""
         for one in (one for one in filed.papers if one.is_deleted != "True"):
             try:
-                given = self._ask(FETCH_PAPER, DuongDan=one.path)["result"]
+                given = self._call_service(FETCH_PAPER, DuongDan=one.path)["result"]
                 content = b64decode(given, validate=True)
             except (KeyError, TypeError, ValueError) as error:
                 raise PortalAway(f"{FETCH_PAPER}: {one.name}: {type(error).__name__}") from error
             yield one.name, self.access.papers.get(one.part, one.part or "other"), content
 
-    def _tell(
+    def _send_progress(
         self, dossier: Json, is_there: bool, role: str, at: datetime, what: str, status: str
     ) -> None:
         """Send the dossier, then its progress: the portal needs to know the dossier first."""
         progress = {
             "MaHoSo": dossier["MaHoSo"],
             "NguoiXuLy": _term("role", role),
-            "ThoiDiemXuLy": _write_moment(at),
+            "ThoiDiemXuLy": _format_portal_time(at),
             "NoiDungXuLy": what,
             "TrangThai": status,
         }
-        self._ask("DongBoHoSoMC", isUpdating=str(is_there), data=[dossier])
-        self._ask("CapNhatTienDoHoSoMC", data=[progress])
+        self._call_service("DongBoHoSoMC", isUpdating=str(is_there), data=[dossier])
+        self._call_service("CapNhatTienDoHoSoMC", data=[progress])
 
-    def _ask(self, service: str, /, **params: Any) -> Json:
+    def _call_service(self, service: str, /, **params: Any) -> Json:
         envelope = {"session": self._session, "madonvi": self.access.unit, "service": service}
         return self._post(self.access.report, envelope | params)
 
@@ -262,13 +266,13 @@ class PortalLine:
         return answer
 
 
-def number_in(proposed: Entry) -> str:
+def find_portal_number(proposed: Entry) -> str:
     """Return the portal's number of a dossier that was filed there, else an empty string."""
     source, _, given = proposed.key.partition(":")[2].partition(" ")
     return given if source == SOURCE else ""
 
 
-def _write_moment(moment: datetime | None) -> str:
+def _format_portal_time(moment: datetime | None) -> str:
     return f"{moment.astimezone(HANOI):%Y%m%d%H%M%S}" if moment else ""
 
 

@@ -9,7 +9,7 @@ from typing import Self
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.portal import PortalBacklogItem
-from suyton.adapters.portal.interface import Access, PortalLine
+from suyton.adapters.portal.interface import Access, PortalSession
 from suyton.domain.audit import PlacedEntry, SealedEntry
 from suyton.domain.nomination.past import PROPOSED
 from suyton.ports import PortalAway
@@ -44,31 +44,33 @@ class PublicServicePortal:
         self._order.last()
         entered, backlog = self._order.after(place, AT_ONCE), self._untold.all()
         due = [one for one in backlog.values() if one.due_at <= datetime.now(UTC)]
-        if not due and not any(map(_moves, entered)):
+        if not due and not any(map(_changes_nomination_stage, entered)):
             return entered[-1].place if entered else place
         waiting = {*backlog}
-        with closing(PortalLine(self._access)) as line:
+        with closing(PortalSession(self._access)) as line:
             for placed in entered:
                 chain = placed.sealed.entry.chain
-                if chain not in waiting and not self._took(line, place, [placed]):
+                if chain not in waiting and not self._try_report(line, place, [placed]):
                     waiting.add(chain)
                 place = placed.place
                 if time.monotonic() > until:
                     return place
             for one in due:
                 since = self._order.after(one.place, MOST_OF_ONE, one.chain)
-                if self._took(line, one.place, [it for it in since if it.place <= place]):
+                if self._try_report(line, one.place, [it for it in since if it.place <= place]):
                     self._untold.told(one.chain)
                 if time.monotonic() > until:
                     break
         return place
 
-    def _took(self, line: PortalLine, position: int, entered: Iterable[PlacedEntry]) -> bool:
+    def _try_report(
+        self, line: PortalSession, position: int, entered: Iterable[PlacedEntry]
+    ) -> bool:
         """Report one dossier's stage changes; return whether the portal accepted them all.
 
         On an error the dossier goes to the backlog, and its later entries wait behind it.
         """
-        for placed in filter(_moves, entered):
+        for placed in filter(_changes_nomination_stage, entered):
             try:
                 self._report(line, placed.sealed)
             except PortalAway as error:
@@ -79,7 +81,7 @@ class PublicServicePortal:
             position = placed.place
         return True
 
-    def _report(self, line: PortalLine, move: SealedEntry) -> None:
+    def _report(self, line: PortalSession, move: SealedEntry) -> None:
         first, *later = self._records.chain(move.entry.chain)
         # A withdrawn dossier may have been filed again, under another number.
         anew = (one for one in later if one.entry.tag in PROPOSED)
@@ -89,7 +91,7 @@ class PublicServicePortal:
             line.report(case, proposed, move.entry)
 
 
-def _moves(placed: PlacedEntry) -> bool:
+def _changes_nomination_stage(placed: PlacedEntry) -> bool:
     """Return whether an audit entry changes a nomination's stage; only those are reported."""
     entry = placed.sealed.entry
     return entry.chain.startswith("nomination:") and entry.stage_from != entry.stage_to

@@ -17,13 +17,13 @@ from suyton.domain.rules.terms import (
     Ratio,
     Recusal,
     Route,
-    route_fault,
+    find_route_error,
 )
 
 BALLOT_NEEDS = ("threshold", "quorum", "secret", "quota")
 
 
-def check_apart(packs: tuple[Pack, ...]) -> None:
+def check_distinct_start_dates(packs: tuple[Pack, ...]) -> None:
     """Raise DataFileFault, naming both packs, if two packs begin on the same day."""
     order = sorted(packs, key=lambda pack: pack.valid_from)
     for earlier, later in pairwise(order):
@@ -60,11 +60,11 @@ Papers = tuple[str, ...]
 def check_not_below(pack: Pack, overlay: Overlay) -> None:
     """Raise AsksLess if the overlay relaxes a binding rule. It may only be stricter."""
     for path, ours in overlay.provisions.items():
-        if law := more_by_law(pack, path, ours.value):
+        if law := find_stricter_law(pack, path, ours.value):
             raise AsksLess(overlay.file, path, law, pack)
 
 
-def more_by_law(pack: Pack, path: str, ours: object) -> Provision | None:
+def find_stricter_law(pack: Pack, path: str, ours: object) -> Provision | None:
     """Return the State's binding provision at this path if it is stricter than ``ours``."""
     _, award_id, key = path.split(".", 2) if path.startswith("award.") else ("", "", path)
     law = provision_of(pack, award_id, key) if award_id else pack.provisions.get(path)
@@ -97,7 +97,7 @@ _MANY = 10**6
 """An electorate large enough that any two realistic shares need different vote counts."""
 
 
-def check_whole(pack: Pack) -> None:
+def check_pack_complete(pack: Pack) -> None:
     """Check that the pack is complete and consistent enough to build a rulebook.
 
     Raises:
@@ -118,7 +118,7 @@ def check_whole(pack: Pack) -> None:
             _check_second_ballots(pack, award.id, body)
             _check_secrecy(pack, award.id, body)
     _check_equal_scores(pack)
-    _check_rooted(pack)
+    _check_no_orphans(pack)
 
 
 def _check_routes(pack: Pack, award_id: str) -> None:
@@ -134,7 +134,9 @@ def _check_routes(pack: Pack, award_id: str) -> None:
     for path, found in routes.items():
         assert isinstance(found.value, Route)  # noqa: S101 (the reader made it so)
         kinds.add(found.value.kind)
-        if fault := route_fault(found.value.stations, str(decided_by.value if decided_by else "")):
+        if fault := find_route_error(
+            found.value.stations, str(decided_by.value if decided_by else "")
+        ):
             allowed = "bloc, appraisal, standing_committee or council, then the end; or its own end"
             raise DataFileFault(found.file, f"{path}.stations", fault, allowed)
     for path, found in pack.provisions.items():
@@ -204,7 +206,7 @@ def _check_equal_scores(pack: Pack) -> None:
         raise DataFileFault(rule.file, "policy.equal_scores_group", "is missing", allowed)
 
 
-def _check_rooted(pack: Pack) -> None:
+def _check_no_orphans(pack: Pack) -> None:
     """Check that each provision's award is named, and each condition's ground exists."""
     named = {award.id for award in pack.awards}
     for path, found in pack.provisions.items():

@@ -10,7 +10,7 @@ from suyton.adapters.rules.tables import LAST_YEAR_UNTIL
 from suyton.domain.rules.edition import Origin
 from suyton.domain.rules.terms import BaseWage
 
-FROM_THE_BEGINNING = {
+ALWAYS_HASHED_FIELDS = {
     "AwardName": {"id", "name_vi", "name_en", "citation", "phrase", "category"},
     "Condition": {
         *("id", "measure", "citation", "any_of", "years", "count", "at_least", "evidence"),
@@ -29,13 +29,13 @@ hash of every pack.
 """
 
 
-OF_THE_OFFICE = {LAST_YEAR_UNTIL, "limit.issue_limit_working_days"}
+UNHASHED_PATHS = {LAST_YEAR_UNTIL, "limit.issue_limit_working_days"}
 """Paths that only organize an office's work and do not affect how a case is judged."""
 
 
 def fingerprint(pack: Pack) -> str:
-    """Return the hex SHA-256 of :func:`text_of`."""
-    return sum_of(text_of(pack))
+    """Return the hex SHA-256 of :func:`serialize_pack`."""
+    return sum_of(serialize_pack(pack))
 
 
 def sum_of(text: str) -> str:
@@ -43,7 +43,7 @@ def sum_of(text: str) -> str:
     return sha256(text.encode()).hexdigest()
 
 
-def text_of(pack: Pack) -> str:
+def serialize_pack(pack: Pack) -> str:
     """Serialize the rules that judge a case as canonical JSON, without notes or file names.
 
     The calendar is left out: new public holidays are announced every year, and a case carries the
@@ -55,25 +55,25 @@ def text_of(pack: Pack) -> str:
         "provisions": {
             path: (found.value, found.citation, found.phrase)
             for path, found in pack.provisions.items()
-            if judges(path, found)
+            if affects_cases(path, found)
         },
     }
     return json.dumps(rules, sort_keys=True, ensure_ascii=False, default=_plain)
 
 
-def judges(path: str, found: Provision) -> bool:
+def affects_cases(path: str, found: Provision) -> bool:
     """Return whether a provision affects how cases are judged, and so is hashed.
 
     A base wage entered by a province does not: it applies by date, whatever the case's edition.
     """
     is_entered = isinstance(found.value, BaseWage) and found.origin is Origin.PAGE
-    return path not in OF_THE_OFFICE and not is_entered
+    return path not in UNHASHED_PATHS and not is_entered
 
 
 def _plain(value: object) -> object:
     if not is_dataclass(value):
         return str(value)
-    always = FROM_THE_BEGINNING.get(type(value).__name__, set())
+    always = ALWAYS_HASHED_FIELDS.get(type(value).__name__, set())
     return {
         one.name: getattr(value, one.name)
         for one in fields(value)

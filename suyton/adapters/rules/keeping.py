@@ -18,11 +18,11 @@ from suyton.process import CannotStart
 
 SECONDS = 5
 """How stale the cache of a province's rules may be when reading, not opening, a case."""
-MOST_PACKS, MOST_BOOKS = 8, 64
+PACK_CACHE_SIZE, RULEBOOK_CACHE_SIZE = 8, 64
 """The sizes of the in-memory LRU caches."""
 
 
-def keep_rulebooks(loaded: RulePacks, archive: RulebookArchive) -> "KeptRulebooks":
+def archive_rulebooks(loaded: RulePacks, archive: RulebookArchive) -> "KeptRulebooks":
     """Archive the loaded packs and return the rulebooks backed by that archive.
 
     Raises:
@@ -58,14 +58,14 @@ class KeptRulebooks:
     def __init__(self, loaded: RulePacks, archive: RulebookArchive) -> None:
         self._loaded = loaded
         self._archive = archive
-        self._laid_over = lru_cache(MOST_PACKS)(self._lay_over)
-        self._kept = lru_cache(MOST_BOOKS)(self._read_kept)
-        self._lately: dict[str, tuple[float, RulePacks]] = {}
+        self._apply_own_rules_cached = lru_cache(PACK_CACHE_SIZE)(self._apply_own_rules)
+        self._archived = lru_cache(RULEBOOK_CACHE_SIZE)(self._read_archived)
+        self._recent_packs: dict[str, tuple[float, RulePacks]] = {}
 
     def in_force(self, province_id: str) -> RulePacks:
         own = self._archive.own(province_id)
-        packs = self._laid_over(own) if own.edition else self._loaded
-        self._lately[province_id] = monotonic(), packs
+        packs = self._apply_own_rules_cached(own) if own.edition else self._loaded
+        self._recent_packs[province_id] = monotonic(), packs
         return packs
 
     def proposed(self, province_id: str, own: OwnRules, on: date) -> RulePacks:
@@ -77,13 +77,13 @@ class KeptRulebooks:
         Working days, base wages and prize rounding depend on the date, not on the case. They come
         from the newest pack, so that a decision after a wage rise grants the new amount.
         """
-        cached_at, packs = self._lately.get(nomination.province_id, (-SECONDS, self._loaded))
+        cached_at, packs = self._recent_packs.get(nomination.province_id, (-SECONDS, self._loaded))
         if monotonic() - cached_at > SECONDS:
             packs = self.in_force(nomination.province_id)
         newest = packs.packs()[-1]
         judging = (nomination.pack_id, nomination.pack_sha256)
         loaded = {(one.pack_id, one.pack_sha256): one for one in (*self.packs(), *packs.packs())}
-        rulebook = loaded.get(judging) or self._kept(*judging)
+        rulebook = loaded.get(judging) or self._archived(*judging)
         return replace(
             rulebook,
             chosen_because=nomination.pack_reason,
@@ -106,13 +106,13 @@ class KeptRulebooks:
     def packs(self) -> tuple[Rulebook, ...]:
         return self._loaded.packs()
 
-    def _lay_over(self, own: OwnRules) -> RulePacks:
+    def _apply_own_rules(self, own: OwnRules) -> RulePacks:
         """Apply the province's rules, and archive the result before a case can use it."""
         packs = self._loaded.with_own(own)
         self._archive.keep(packs.packs(), datetime.now(UTC), packs.editions())
         return packs
 
-    def _read_kept(self, edition: str, sha256: str) -> Rulebook:
+    def _read_archived(self, edition: str, sha256: str) -> Rulebook:
         if found := self._archive.kept(edition, sha256):
             return found
         raise RulesMissing(date=edition)

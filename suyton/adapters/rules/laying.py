@@ -27,7 +27,7 @@ def complete_packs(packs: Iterable[Pack]) -> tuple[Pack, ...]:
     return tuple(merged.values())
 
 
-def laid_over(packs: tuple[Pack, ...], overlay: Overlay) -> tuple[Pack, ...]:
+def apply_overlay(packs: tuple[Pack, ...], overlay: Overlay) -> tuple[Pack, ...]:
     """Apply a province's overlay to each pack, skipping awards that the pack lacks.
 
     Raises:

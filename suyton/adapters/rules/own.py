@@ -19,15 +19,15 @@ from suyton.adapters.rules.checks import (
     AsksLess,
     Unfounded,
     check_not_below,
-    check_whole,
-    more_by_law,
+    check_pack_complete,
+    find_stricter_law,
 )
-from suyton.adapters.rules.fingerprint import judges
+from suyton.adapters.rules.fingerprint import affects_cases
 from suyton.adapters.rules.pack import Overlay, Pack, contents
 from suyton.adapters.rules.provision import Provision
 from suyton.adapters.rules.showing import CLASSES, state_provision
 from suyton.adapters.toml_reader import DataFileFault, Section
-from suyton.domain.audit import canonical_sum
+from suyton.domain.audit import hash_canonical_json
 from suyton.domain.authority import Role
 from suyton.domain.errors import (
     AwardUnknown,
@@ -54,7 +54,7 @@ from suyton.domain.rules.terms import (
     Station,
     SubjectKind,
     TieRule,
-    route_fault,
+    find_route_error,
 )
 
 
@@ -175,7 +175,7 @@ def settable(rule: str) -> Settable:
     return known
 
 
-def ways(rule: str, decided_by: str) -> tuple[tuple[str, ...], ...]:
+def list_valid_routes(rule: str, decided_by: str) -> tuple[tuple[str, ...], ...]:
     """List the valid routes to an award's decider. Only yearly merit may pass a bloc."""
     if END_OF[decided_by] is Station.UNIT_DECISION:
         return ((Station.UNIT_DECISION,),)
@@ -186,7 +186,7 @@ def ways(rule: str, decided_by: str) -> tuple[tuple[str, ...], ...]:
         for begin in begins
         for advice in advised
     )
-    return tuple(row for row in rows if not route_fault(row, decided_by))
+    return tuple(row for row in rows if not find_route_error(row, decided_by))
 
 
 def papers(provisions: Iterable[Stated]) -> tuple[str, ...]:
@@ -268,9 +268,9 @@ def _table(shape: Shape, value: tuple[str, ...]) -> dict[str, Any]:
         raise ValueError("more than one value")
     match shape:
         case Shape.COUNT:
-            return {"value": _whole(value[0])}
+            return {"value": _parse_int(value[0])}
         case Shape.QUOTA:
-            return {"value": _whole(value[0]) if value else values.UNLIMITED}
+            return {"value": _parse_int(value[0]) if value else values.UNLIMITED}
         case Shape.YES_NO:
             return {"value": ("no", "yes").index(value[0]) == 1}
         case Shape.MANY:
@@ -278,13 +278,16 @@ def _table(shape: Shape, value: tuple[str, ...]) -> dict[str, Any]:
         case Shape.WAY:
             return {"stations": list(value)}
         case Shape.MULTIPLE:
-            every = [_sound(one.strip(), _DECIMAL).replace(",", ".") for one in value[0].split(";")]
+            every = [
+                _require_match(one.strip(), _DECIMAL).replace(",", ".")
+                for one in value[0].split(";")
+            ]
             return {"multiple": every[-1]} | ({"by_class": every} if every[1:] else {})
         case Shape.WAGE:
-            vnd = _sound(re.sub(r"[ .,]", "", value[0]), r"\d{6,9}")
+            vnd = _require_match(re.sub(r"[ .,]", "", value[0]), r"\d{6,9}")
             return {"vnd": int(vnd), "valid_from": date.fromisoformat(value[1])}
         case Shape.DAY:
-            day, month = map(_whole, value[0].split("/"))
+            day, month = map(_parse_int, value[0].split("/"))
             later = ("0", "1", "2").index(value[1]) if value[1:] else 0
             return {"day": day, "month": month} | ({"years_later": later} if later else {})
     return {"value": value[0]}
@@ -293,15 +296,15 @@ def _table(shape: Shape, value: tuple[str, ...]) -> dict[str, Any]:
 _DECIMAL = r"\d{1,3}([.,]\d{1,3})?"
 
 
-def _whole(text: str) -> int:
+def _parse_int(text: str) -> int:
     """Parse an integer of at most four digits.
 
     No limit or quota needs more, and deadlines are computed day by day.
     """
-    return int(_sound(text, r"\d{1,4}"))
+    return int(_require_match(text, r"\d{1,4}"))
 
 
-def _sound(text: str, pattern: str) -> str:
+def _require_match(text: str, pattern: str) -> str:
     if re.fullmatch(pattern, text, re.ASCII):
         return text
     raise ValueError(text)
@@ -331,7 +334,7 @@ def write_as_typed(known: Settable, one: Stated) -> tuple[str, ...]:
 # --- applying to a pack ---
 
 
-def lay_over(pack: Pack, rules: Iterable[OwnRule], state: Pack) -> Pack:
+def apply_own_rules(pack: Pack, rules: Iterable[OwnRule], state: Pack) -> Pack:
     """Return the pack with the province's rules applied.
 
     ``state`` is the same pack without any provincial provisions.
@@ -349,22 +352,24 @@ def lay_over(pack: Pack, rules: Iterable[OwnRule], state: Pack) -> Pack:
     if merged == pack.provisions:
         return pack
     after = replace(pack, provisions=merged)
-    check_whole(after)
-    judging = {path: one for path, one in ours.items() if one is None or judges(path, one)}
-    return replace(after, overlay=f"{pack.overlay}+{_name(judging)}") if judging else after
+    check_pack_complete(after)
+    judging = {path: one for path, one in ours.items() if one is None or affects_cases(path, one)}
+    return (
+        replace(after, overlay=f"{pack.overlay}+{_hash_provisions(judging)}") if judging else after
+    )
 
 
-def _name(ours: Mapping[str, Provision | None]) -> str:
+def _hash_provisions(ours: Mapping[str, Provision | None]) -> str:
     """Return a short hash of the provisions' values, ignoring their citations.
 
     Cases under the same rules then have the same edition and may share a list.
     """
     stated = {path: found and state_provision(path, found) for path, found in ours.items()}
     rules = {path: one and [one.code, one.facts, one.papers] for path, one in stated.items()}
-    return canonical_sum(rules)[:8]
+    return hash_canonical_json(rules)[:8]
 
 
-def as_far_as_they_hold(
+def apply_allowed_rules(
     pack: Pack, rules: tuple[OwnRule, ...], state: Pack
 ) -> tuple[Pack, Mapping[OwnRule, DomainError]]:
     """Apply the rules that the pack allows, and return it with the errors of the others.
@@ -372,18 +377,18 @@ def as_far_as_they_hold(
     A later law can be stricter than a rule that used to be valid.
     """
     with suppress(DataFileFault, DomainError):
-        return lay_over(pack, rules, state), {}
+        return apply_own_rules(pack, rules, state), {}
     accepted: list[OwnRule] = []
     rejected: dict[OwnRule, DomainError] = {}
     for one in rules:
         try:
-            lay_over(pack, [*accepted, one], state)
+            apply_own_rules(pack, [*accepted, one], state)
             accepted.append(one)
         except DataFileFault as error:
             rejected[one] = _refusal_of(error)
         except DomainError as refusal:
             rejected[one] = refusal
-    return lay_over(pack, accepted, state), rejected
+    return apply_own_rules(pack, accepted, state), rejected
 
 
 def _provisions(one: OwnRule, pack: Pack, state: Pack) -> dict[str, Provision | None]:
@@ -391,7 +396,7 @@ def _provisions(one: OwnRule, pack: Pack, state: Pack) -> dict[str, Provision | 
     known, found = settable(one.rule), read_own(one)
     paths = tuple(_paths(one, found, pack, state))
     if isinstance(found.value, Route):
-        return {path: _along(found, found.value, pack, path) for path in paths}
+        return {path: _fit_route(found, found.value, pack, path) for path in paths}
     if isinstance(found.value, Prize):
         order = {path: cast(Prize, pack.provisions[path].value).order for path in paths}
         return {
@@ -414,12 +419,12 @@ def _provisions(one: OwnRule, pack: Pack, state: Pack) -> dict[str, Provision | 
     return both
 
 
-def _along(found: Provision, route: Route, pack: Pack, path: str) -> Provision:
+def _fit_route(found: Provision, route: Route, pack: Pack, path: str) -> Provision:
     """Validate a route for this pack, and keep the dossier of the route it replaces."""
     decided_by = provision_of(pack, award_of(path), "decided_by")
     before = pack.provisions[path].value
     rule = path.split(".", 2)[2]
-    if route.stations not in ways(rule, str(decided_by.value if decided_by else "")):
+    if route.stations not in list_valid_routes(rule, str(decided_by.value if decided_by else "")):
         raise RuleValueWrong(rule="route", shape=Shape.WAY)
     dossier = before.dossier if isinstance(before, Route) else ()
     return replace(found, value=replace(route, dossier=dossier))
@@ -440,7 +445,7 @@ def _paths(one: OwnRule, found: Provision, pack: Pack, state: Pack) -> Iterator[
         return
     for award in pack.awards:
         path = f"award.{award.id}.{one.rule}"
-        if path in pack.provisions and not more_by_law(state, path, found.value):
+        if path in pack.provisions and not find_stricter_law(state, path, found.value):
             yield path
 
 

@@ -7,9 +7,13 @@ from functools import cache
 from pathlib import Path
 
 from suyton.adapters.rules.assembling import rulebook_of
-from suyton.adapters.rules.checks import check_apart, check_not_below, check_whole
-from suyton.adapters.rules.laying import complete_packs, laid_over
-from suyton.adapters.rules.own import as_far_as_they_hold
+from suyton.adapters.rules.checks import (
+    check_distinct_start_dates,
+    check_not_below,
+    check_pack_complete,
+)
+from suyton.adapters.rules.laying import apply_overlay, complete_packs
+from suyton.adapters.rules.own import apply_allowed_rules
 from suyton.adapters.rules.pack import HEAD, Pack, read_overlay, read_pack
 from suyton.adapters.rules.showing import edition
 from suyton.adapters.rules.tables import LAST_YEAR_UNTIL
@@ -44,13 +48,13 @@ class RulePacks:
         """
         self._packs = packs
         self._state = state
-        self._against = against
+        self._rejected = against
         self.calendar = calendar
         ends = (*(pack.valid_from for pack in packs[1:]), None)
         self._editions = tuple(
             replace(edition(pack), valid_to=end) for pack, end in zip(packs, ends, strict=True)
         )
-        self._books = {
+        self._rulebooks = {
             pack.id: rulebook_of(pack, calendar, pack_edition.sha256)
             for pack, pack_edition in zip(packs, self._editions, strict=True)
         }
@@ -63,12 +67,12 @@ class RulePacks:
             DataFileFault: the first error, with its file, key and allowed values.
         """
         is_ours = directory is None and Path(overlay).suffix != ".toml"
-        return _load_ours(overlay) if is_ours else cls._read(directory, overlay)
+        return _load_built_in(overlay) if is_ours else cls._read(directory, overlay)
 
     @classmethod
     def _read(cls, directory: Path | None, overlay: str) -> "RulePacks":
         home = directory or HOME
-        state = packs = _read_packs(home) if directory else _that_come_along()
+        state = packs = _read_packs(home) if directory else _load_built_in_packs()
         days = home / "calendar"
         days_of_its_own: Path | None = None
         if overlay:
@@ -78,9 +82,9 @@ class RulePacks:
             province = read_overlay(own)
             for pack in packs:
                 check_not_below(pack, province)
-            packs = laid_over(packs, province)
+            packs = apply_overlay(packs, province)
             for pack in packs:
-                check_whole(pack)
+                check_pack_complete(pack)
             beside = own.parent if own == Path(overlay) else days
             days_of_its_own = beside / f"{province.calendar}.toml" if province.calendar else None
         return cls(packs, read_calendar(days / "vn.toml", days_of_its_own), state)
@@ -91,7 +95,7 @@ class RulePacks:
         Rules that a pack does not allow are skipped; see :meth:`left_out`.
         """
         found = (
-            as_far_as_they_hold(pack, own.rules, state)
+            apply_allowed_rules(pack, own.rules, state)
             for pack, state in zip(self._packs, self._state, strict=True)
         )
         packs, against = zip(*found, strict=True)
@@ -101,7 +105,7 @@ class RulePacks:
         """Return the province's rules that a pack in force on or after that day rejects."""
         over = (one.valid_to is not None and one.valid_to <= on for one in self._editions)
         found: dict[OwnRule, DomainError] = {}
-        for is_over, against in zip(over, self._against, strict=False):
+        for is_over, against in zip(over, self._rejected, strict=False):
             found |= {} if is_over else against
         return found
 
@@ -165,7 +169,7 @@ class RulePacks:
 
     def packs(self) -> tuple[Rulebook, ...]:
         """Return every pack as a rulebook with the pack's own reason, oldest first."""
-        return tuple(self._books.values())
+        return tuple(self._rulebooks.values())
 
     def sources(self) -> tuple[Pack, ...]:
         """Return the packs with all their provisions and citations, oldest first."""
@@ -197,7 +201,7 @@ class RulePacks:
 
     def _chosen(self, why: str, pack: Pack, day: date, year: int) -> Rulebook:
         reason = why.format(pack=pack.edition, day=day, year=year, because=pack.because)
-        return replace(self._books[pack.id], chosen_because=reason)
+        return replace(self._rulebooks[pack.id], chosen_because=reason)
 
 
 def _read_packs(home: Path) -> tuple[Pack, ...]:
@@ -206,21 +210,21 @@ def _read_packs(home: Path) -> tuple[Pack, ...]:
     if not files:
         raise DataFileFault(str(home.name), "packs", "holds no pack", f"packs/<id>/{HEAD}")
     packs = tuple(read_pack(file) for file in files)
-    check_apart(packs)
+    check_distinct_start_dates(packs)
     packs = complete_packs(packs)
     for pack in packs:
-        check_whole(pack)
+        check_pack_complete(pack)
     return packs
 
 
 @cache
-def _that_come_along() -> tuple[Pack, ...]:
+def _load_built_in_packs() -> tuple[Pack, ...]:
     """Load the built-in packs, once per process."""
     return _read_packs(HOME)
 
 
 @cache
-def _load_ours(overlay: str) -> RulePacks:
+def _load_built_in(overlay: str) -> RulePacks:
     """Load the built-in packs with an overlay. Cached, as they never change at run time."""
     return RulePacks._read(None, overlay)
 

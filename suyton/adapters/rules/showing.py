@@ -3,7 +3,7 @@
 Pages, the JSON API and ``suyton rules`` all display provisions through this module.
 """
 
-from suyton.adapters.rules.fingerprint import sum_of, text_of
+from suyton.adapters.rules.fingerprint import serialize_pack, sum_of
 from suyton.adapters.rules.pack import Pack
 from suyton.adapters.rules.provision import Provision
 from suyton.adapters.rules.tables import CALENDAR_LIMITS
@@ -27,7 +27,7 @@ CLASSES = ("first", "second", "third")
 
 def edition(pack: Pack) -> Edition:
     """Describe a pack and all its provisions for display."""
-    its_own, text = own(pack), text_of(pack)
+    its_own, text = own(pack), serialize_pack(pack)
     return Edition(
         id=pack.edition,
         title=pack.title,
@@ -47,7 +47,7 @@ def edition(pack: Pack) -> Edition:
 def state_provision(path: str, provision: Provision, *, its_own: bool = True) -> Stated:
     """Describe one provision as a wording code with its parameters."""
     value = provision.value
-    code, facts = _say_value(path, value)
+    code, facts = _describe_value(path, value)
     return Stated(
         path=path,
         code=code,
@@ -83,7 +83,7 @@ def routes(pack: Pack, award_id: str) -> tuple[tuple[str, tuple[str, ...]], ...]
     )
 
 
-def _say_value(path: str, value: object) -> tuple[str, Facts]:
+def _describe_value(path: str, value: object) -> tuple[str, Facts]:
     match value:
         case Route():
             return "route", {"stations": ", ".join(value.stations)}

@@ -16,12 +16,12 @@ from openpyxl.utils import get_column_letter
 from openpyxl.worksheet.datavalidation import DataValidation
 from openpyxl.worksheet.worksheet import Worksheet
 
-from suyton.adapters.spreadsheets.sheet_reading import CellFault
+from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.sheet_writing import fill
-from suyton.adapters.spreadsheets.table_finding import Heading, PassedRow, TableRow, find_table
-from suyton.adapters.spreadsheets.workbook import pages_of
+from suyton.adapters.spreadsheets.table_finding import Heading, SkippedRow, TableRow, find_table
+from suyton.adapters.spreadsheets.workbook import read_worksheets
 from suyton.domain.names import tidy
-from suyton.domain.short_forms import spell_choices, spell_out
+from suyton.domain.short_forms import canonicalize_award_name, index_name_variants
 
 NAMES, HEAD, FIRST = 2, 3, 4
 """Row numbers: the hidden column ids, the headings, and the first data row."""
@@ -61,15 +61,15 @@ class ListEntry:
     values: Mapping[str, str]
     places: Mapping[str, str]
     """The cell reference of each column, including empty cells."""
-    faults: list[CellFault] = field(default_factory=list)
+    faults: list[CellError] = field(default_factory=list)
     lacking: Mapping[str, str] = field(default_factory=dict)
     """The headings of the columns that its list does not have."""
 
-    def fault(self, column: str, sentence: str, **facts: str) -> CellFault:
+    def fault(self, column: str, sentence: str, **facts: str) -> CellError:
         """Build an error for this row's cell in ``column``."""
         if sentence == "fault.missing" and column in self.lacking:
             sentence, facts = "cell_fault.column_missing", {"column": self.lacking[column]}
-        return CellFault(self.places[column], sentence, facts)
+        return CellError(self.places[column], sentence, facts)
 
 
 @dataclass(frozen=True)
@@ -77,7 +77,7 @@ class FilledList:
     """The parsed rows of an import list."""
 
     rows: tuple[ListEntry, ...]
-    passed: tuple[PassedRow, ...]
+    passed: tuple[SkippedRow, ...]
     """The skipped rows: totals, notes and signatures."""
 
 
@@ -136,7 +136,7 @@ def read_list(content: BinaryIO, columns: Sequence[Column]) -> FilledList:
         FileUnusable: the file is not a spreadsheet, or has no table with these columns.
     """
     headings = [Heading(one.id, (one.heading, *one.also_headed), one.is_needed) for one in columns]
-    found = find_table(pages_of(content), headings)
+    found = find_table(read_worksheets(content), headings)
     known = {one.id: _known_words(one.choices) for one in columns if one.choices}
     return FilledList(tuple(_read_entry(row, columns, known) for row in found.rows), found.passed)
 
@@ -153,13 +153,17 @@ def _read_entry(
         cell = row.cells.get(column.id)
         if column.id not in row.places and column.as_in in row.cells:
             also = row.cells[column.as_in]
-            cell = None if spell_out(plain(also.text)) in known[column.as_in] else also
+            cell = (
+                None if canonicalize_award_name(plain(also.text)) in known[column.as_in] else also
+            )
         text = plain(cell.text) if cell else ""
         if cell and cell.fault:
             entry.faults.append(entry.fault(column.id, f"cell_fault.{cell.fault}", given=text))
         elif column.id in known:
             guessed = column.guess(text)
-            code = known[column.id].get(spell_out(text), "" if guessed == text else guessed)
+            code = known[column.id].get(
+                canonicalize_award_name(text), "" if guessed == text else guessed
+            )
             if text and not code:
                 entry.faults.append(entry.fault(column.id, "cell_fault.no_choice", given=text))
             text = code
@@ -181,7 +185,7 @@ def _known_words(choices: Mapping[str, str]) -> dict[str, str]:
         for words, code in choices.items()
         if words.startswith(now)
     }
-    return spell_choices(earlier | dict(choices))
+    return index_name_variants(earlier | dict(choices))
 
 
 def plain(text: str) -> str:

@@ -15,8 +15,8 @@ from typing import BinaryIO
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import plain
-from suyton.adapters.spreadsheets.table_finding import Heading, PassedRow, TableRow, find_table
-from suyton.adapters.spreadsheets.workbook import pages_of
+from suyton.adapters.spreadsheets.table_finding import Heading, SkippedRow, TableRow, find_table
+from suyton.adapters.spreadsheets.workbook import read_worksheets
 from suyton.domain.names import fold_for_search
 from suyton.domain.round.score_table import CriterionKind
 
@@ -42,7 +42,7 @@ class CriteriaList:
     """The criteria of a table, and the skipped rows."""
 
     rows: tuple[TypedCriterion, ...] = ()
-    passed: tuple[PassedRow, ...] = ()
+    passed: tuple[SkippedRow, ...] = ()
 
 
 _NAMES = ("Nội dung", "Tiêu chí", "Tên tiêu chí", "Nội dung thi đua", "Nội dung tiêu chí",
@@ -60,13 +60,13 @@ HEADINGS = (
 
 def read_criteria(content: BinaryIO) -> CriteriaList:
     """Parse the criteria in a spreadsheet file. Raises FileUnusable."""
-    table = find_table(pages_of(content), HEADINGS, with_parts=True)
+    table = find_table(read_worksheets(content), HEADINGS, with_parts=True)
     if any("group" in row.places for row in table.rows):
         return CriteriaList(tuple(map(_read_row, table.rows)), table.passed)
     found = list(_unfold(table.rows, TypedCriterion()))
     return CriteriaList(
         tuple(one for one in found if isinstance(one, TypedCriterion)),
-        (*(one for one in found if isinstance(one, PassedRow)), *table.passed),
+        (*(one for one in found if isinstance(one, SkippedRow)), *table.passed),
     )
 
 
@@ -129,7 +129,7 @@ def _depth(row: TableRow) -> int:
 
 def _unfold(
     rows: Sequence[TableRow], above: TypedCriterion
-) -> Iterator[TypedCriterion | PassedRow]:
+) -> Iterator[TypedCriterion | SkippedRow]:
     """Flatten the rows under ``above`` into criteria and skipped rows."""
     for nth, (row, children) in enumerate(_branch(rows), start=1):
         own = _read_row(row)
@@ -173,5 +173,5 @@ def _points(row: TableRow) -> Decimal:
     return Decimal(text if re.fullmatch(r"\d+(\.\d+)?", text) else 0)
 
 
-def _pass_detail(row: TableRow) -> PassedRow:
-    return PassedRow(row.places["name"], _read_row(row).name, "detail")
+def _pass_detail(row: TableRow) -> SkippedRow:
+    return SkippedRow(row.places["name"], _read_row(row).name, "detail")

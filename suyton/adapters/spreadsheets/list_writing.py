@@ -53,14 +53,14 @@ def write_workbook(
             cell.font = Font(bold=True)
     page.append(cells)
     last = 1
-    for row in _yielding(chain(first, rest)):
+    for row in _release_gil_between(chain(first, rest)):
         page.append([_cell(page, value) for value in row])
         last += 1
     page.auto_filter.ref = f"A1:{get_column_letter(len(headings))}{last}"
     written.save(out)
 
 
-def write_text(
+def write_csv(
     out: BinaryIO,
     title: str,
     headings: Sequence[str],
@@ -71,11 +71,11 @@ def write_text(
     text = TextIOWrapper(out, "utf-8-sig", newline="", write_through=True)
     lines = csv.writer(text, delimiter=separator)
     lines.writerow(headings)
-    lines.writerows([_plain(value) for value in row] for row in _yielding(rows))
+    lines.writerows([_plain(value) for value in row] for row in _release_gil_between(rows))
     text.detach()
 
 
-def _yielding(rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[Value]]:
+def _release_gil_between(rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[Value]]:
     """Yield the rows, releasing the GIL after each so that other requests are not delayed."""
     for row in rows:
         yield row

@@ -36,7 +36,7 @@ _VNI = str.maketrans("ñÑæóòÆÓÒîÎôÔöÖ", "đĐỉĩịỈĨỊỵỴ
 _VNI_MARKED = re.compile(f"([aeouyôöAEOUYÔÖ])([{''.join(_VNI_MARKS)}])", re.IGNORECASE)
 
 
-def read_as_drawn(text: str, font: str) -> str:
+def decode_legacy_font(text: str, font: str) -> str:
     """Convert text to the Unicode characters that this font displays for it."""
     if font.startswith(".Vn"):
         read = text.translate(_TCVN3)
@@ -47,6 +47,6 @@ def read_as_drawn(text: str, font: str) -> str:
     return text
 
 
-def guess_drawn(text: str) -> str:
+def guess_legacy_encoding(text: str) -> str:
     """Decode text that looks like TCVN3, for files that have lost the font's name."""
-    return read_as_drawn(text, ".Vn" if len(_IS_TCVN3.findall(text)) > 1 else "")
+    return decode_legacy_font(text, ".Vn" if len(_IS_TCVN3.findall(text)) > 1 else "")

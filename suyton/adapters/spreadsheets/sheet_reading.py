@@ -14,7 +14,7 @@ from suyton.adapters.spreadsheets import sheet_writing as columns
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
 from suyton.adapters.spreadsheets.sheet_writing import FIRST, SheetToFill, tag_of
 from suyton.adapters.spreadsheets.table_finding import is_total
-from suyton.adapters.spreadsheets.workbook import pages_of, place
+from suyton.adapters.spreadsheets.workbook import place, read_worksheets
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty
 from suyton.domain.round import score_table
@@ -22,7 +22,7 @@ from suyton.domain.round.score_table import SheetLine
 
 
 @dataclass(frozen=True)
-class CellFault:
+class CellError:
     """An error in a spreadsheet: its location, wording key and parameters."""
 
     place: str
@@ -43,13 +43,13 @@ class SheetReading:
     lines: list[SheetLine] = field(default_factory=list)
     places: dict[str, str] = field(default_factory=dict)
     """The cell of a criterion's points, by its code."""
-    faults: list[CellFault] = field(default_factory=list)
+    faults: list[CellError] = field(default_factory=list)
 
     def fault(self, where: str, code: str, **facts: str) -> None:
-        self.faults.append(CellFault(where, f"cell_fault.{code}", facts))
+        self.faults.append(CellError(where, f"cell_fault.{code}", facts))
 
 
-FAULTS_TOLD = 100
+MAX_REPORTED_ERRORS = 100
 """The most errors reported for one file. A file with more is not a filled score sheet."""
 
 
@@ -57,7 +57,7 @@ def read_sheet(content: BinaryIO, sheet: SheetToFill) -> tuple[SheetLine, ...]:
     """Parse the score sheet's lines. Raises SheetFileFaulty with the file's errors."""
     found = _read_lines(content, sheet)
     if found.faults:
-        reported = [asdict(error) for error in found.faults[:FAULTS_TOLD]]
+        reported = [asdict(error) for error in found.faults[:MAX_REPORTED_ERRORS]]
         raise SheetFileFaulty(
             count=len(found.faults), cells=json.dumps(reported, ensure_ascii=False)
         )
@@ -68,7 +68,7 @@ def _read_lines(content: BinaryIO, sheet: SheetToFill) -> SheetReading:
     """Collect the lines and errors. The lines are valid only if there are no errors."""
     found = SheetReading(sheet)
     try:
-        pages = pages_of(content)
+        pages = read_worksheets(content)
     except FileUnusable as unusable:
         found.fault("", unusable.code, **unusable.facts)
         return found
@@ -84,7 +84,7 @@ def _read_lines(content: BinaryIO, sheet: SheetToFill) -> SheetReading:
     _read_criteria(criteria, found)
     for page in others:
         _read_evidence(page, found)
-    _judge(criteria, found)
+    _validate_lines(criteria, found)
     return found
 
 
@@ -182,14 +182,14 @@ def _below_the_head(page: SheetPage, found: SheetReading) -> Iterator[tuple[int,
             yield number, readable
 
 
-def _judge(page: SheetPage, found: SheetReading) -> None:
+def _validate_lines(page: SheetPage, found: SheetReading) -> None:
     """Validate the lines against the score table, recording errors at the points cells."""
     known = {fault.place for fault in found.faults}
     for refusal in score_table.faults(found.sheet.table, found.lines):
         where = found.places.get(refusal.facts["criterion"], page.title)
         # An unreadable cell has already been reported.
         if where not in known:
-            found.faults.append(CellFault(where, f"error.{refusal.code}", refusal.facts))
+            found.faults.append(CellError(where, f"error.{refusal.code}", refusal.facts))
 
 
 def _text(cell: Cell | None) -> str:

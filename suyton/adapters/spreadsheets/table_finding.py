@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
-from suyton.adapters.spreadsheets.old_letters import guess_drawn
+from suyton.adapters.spreadsheets.old_letters import guess_legacy_encoding
 from suyton.adapters.spreadsheets.workbook import place
 from suyton.domain.names import fold_for_search
 
@@ -37,7 +37,7 @@ class TableRow:
 
 
 @dataclass(frozen=True)
-class PassedRow:
+class SkippedRow:
     """A non-empty row that was skipped because it is not part of the list."""
 
     place: str
@@ -51,7 +51,7 @@ class FoundTable:
     """The data rows and skipped rows of all matching worksheets."""
 
     rows: tuple[TableRow, ...]
-    passed: tuple[PassedRow, ...]
+    passed: tuple[SkippedRow, ...]
 
 
 def find_table(
@@ -62,19 +62,19 @@ def find_table(
     With ``with_parts``, section headings are returned as rows too.
     """
     rows: list[TableRow] = []
-    passed: list[PassedRow] = []
+    passed: list[SkippedRow] = []
     needed = [one.id for one in headings if one.is_needed]
     is_found = False
-    for page in map(_read_old_letters, pages):
+    for page in map(_decode_legacy_text, pages):
         if head := _find_head(page, headings):
             is_found = True
-            for row, skipped in _sort_rows(_fill_down(page), *head, needed):
+            for row, skipped in _classify_rows(_fill_down(page), *head, needed):
                 if skipped is None or (with_parts and skipped.why == "part"):
                     rows.append(row)
                 else:
                     passed.append(skipped)
         elif not _has_our_choices(page):
-            passed.append(_pass_over(next(iter(page.rows.values())), "sheet"))
+            passed.append(_skip_row(next(iter(page.rows.values())), "sheet"))
     if not is_found:
         required = ", ".join(f"“{one.words[0]}”" for one in headings if one.is_needed)
         raise FileUnusable("other_list", columns=required)
@@ -86,14 +86,16 @@ def _has_our_choices(page: WorksheetPage) -> bool:
     return page.title in {"Danh mục", "Options"} and 1 not in page.rows.get(1, {})
 
 
-def _pass_over(row: Row, why: str) -> PassedRow:
+def _skip_row(row: Row, why: str) -> SkippedRow:
     cells = list(row.values())
-    return PassedRow(cells[0].place, " ".join(cell.text.strip() for cell in cells), why)
+    return SkippedRow(cells[0].place, " ".join(cell.text.strip() for cell in cells), why)
 
 
-def _read_old_letters(page: WorksheetPage) -> WorksheetPage:
+def _decode_legacy_text(page: WorksheetPage) -> WorksheetPage:
     rows = {
-        number: {at: replace(cell, text=guess_drawn(cell.text)) for at, cell in row.items()}
+        number: {
+            at: replace(cell, text=guess_legacy_encoding(cell.text)) for at, cell in row.items()
+        }
         for number, row in page.rows.items()
     }
     return replace(page, rows=rows)
@@ -175,10 +177,10 @@ _PART = re.compile(r"([IVX]+|[A-ZĐ])(?:[.)/-]+ *(\w.*)?)?$", re.DOTALL)
 """The start of a section heading: “II. Khối các trường”, or “II” in the number column."""
 
 
-def _sort_rows(
+def _classify_rows(
     page: WorksheetPage, last: int, columns: Mapping[str, int], needed: Sequence[str]
-) -> Iterator[tuple[TableRow, PassedRow | None]]:
-    """Yield each row below the headings, with a PassedRow if it is not data."""
+) -> Iterator[tuple[TableRow, SkippedRow | None]]:
+    """Yield each row below the headings, with a SkippedRow if it is not data."""
     across = {(top, left) for top, left, _, right in page.merged if right > left}
     before = last
     has_ended = False
@@ -202,7 +204,7 @@ def _sort_rows(
             begins_as = _read_beginning(row) if at <= columns[needed[0]] else ""
             why = begins_as or ("note" if is_alone else "")
         places = {name: place(page.title, column, number) for name, column in columns.items()}
-        yield TableRow(cells, places), _pass_over(row, why) if why else None
+        yield TableRow(cells, places), _skip_row(row, why) if why else None
 
 
 def _is_numbering(row: Row) -> bool:

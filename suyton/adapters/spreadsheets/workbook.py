@@ -26,7 +26,7 @@ BYTES_AT_MOST = 5 * 1024 * 1024
 """The size limit of the uploaded file."""
 
 
-def pages_of(content: BinaryIO) -> tuple[WorksheetPage, ...]:
+def read_worksheets(content: BinaryIO) -> tuple[WorksheetPage, ...]:
     """Read the file's non-empty worksheets.
 
     Raises:

@@ -17,7 +17,7 @@ class Choice(StrEnum):
     ABSTAIN = "abstain"
 
 
-TELLS_VOTE = {"tells_vote": True}
+REVEALS_VOTE = {"tells_vote": True}
 """Metadata of a dataclass field that shows how somebody voted. The codec hides such fields."""
 
 
@@ -242,10 +242,10 @@ def count(ballot: Ballot, papers: Sequence[Choices], ranking: Ranking = ()) -> T
     The award's tie rule settles a tie for the last place under a quota: by ``ranking``, by the
     chair, or not at all. If the ranking is tied too, none of those tied is carried.
     """
-    return count_lines(ballot, len(papers), by_line(ballot, papers), ranking)
+    return count_lines(ballot, len(papers), group_choices_by_candidate(ballot, papers), ranking)
 
 
-def by_line(ballot: Ballot, papers: Sequence[Choices]) -> Lines:
+def group_choices_by_candidate(ballot: Ballot, papers: Sequence[Choices]) -> Lines:
     """Group the papers' choices by candidate. A recused voter's paper has none for them.
 
     Raises:
@@ -300,12 +300,12 @@ def within_quotas(
     for line in rules:
         if line.rule.quota is not None:
             settles = ranking if line.rule.tie is TieRule.RANKING else ()
-            left = left_of_a_tie(line.rule)
+            left = unsettled_tie_result(line.rule)
             lines = _within_quota(lines, line.award_id, line.rule.quota, settles, left)
     return lines
 
 
-def left_of_a_tie(rule: BallotRule) -> LineResult:
+def unsettled_tie_result(rule: BallotRule) -> LineResult:
     """Return the result of a tie that no ranking settles: second ballot, chair's choice or lost."""
     if rule.second_ballots > 0:
         return LineResult.TIE_AGAIN

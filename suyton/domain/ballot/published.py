@@ -23,10 +23,10 @@ from suyton.domain.ballot.ballot import (
     Tally,
     TallyLine,
     Voter,
-    by_line,
     complete_paper,
     count,
     count_lines,
+    group_choices_by_candidate,
     own_lines,
 )
 from suyton.domain.errors import DomainError
@@ -87,7 +87,7 @@ def publish_count(
     tally = count(ballot, [*(paper.choices for paper in papers), *opinions], ranking)
     if not ballot.secret or not any(ballot.recused(one) for one in ballot.slate):
         return PublishedCount(ballot, sealed, papers, opinions, ranking, tally)
-    by_candidate = by_line(ballot, [paper.choices for paper in papers])
+    by_candidate = group_choices_by_candidate(ballot, [paper.choices for paper in papers])
     lines = tuple(
         PublishedLine(name, tuple(sorted(choices))) for name, choices in by_candidate.items()
     )
@@ -100,7 +100,7 @@ def recount(published: PublishedCount) -> Tally:
     if not published.lines:
         choices = [*(paper.choices for paper in published.papers), *opinions]
         return count(ballot, choices, published.ranking)
-    written = by_line(ballot, opinions)
+    written = group_choices_by_candidate(ballot, opinions)
     lines = {
         line.nomination_id: [*line.choices, *written[line.nomination_id]]
         for line in published.lines
@@ -273,11 +273,11 @@ class CountExamination:
 
 def examine(published: PublishedCount) -> CountExamination:
     """Verify a published count and recount it."""
-    sound = tuple(_sound(published))
+    sound = tuple(_check_countable(published))
     if not all(finding.holds for finding in sound):
-        return CountExamination((*sound, *_lists(published)), ())
+        return CountExamination((*sound, *_check_paper_lists(published)), ())
     counted = recount(published)
-    findings = (*sound, *_lists(published), *_totals(published.tally, counted))
+    findings = (*sound, *_check_paper_lists(published), *_check_totals(published.tally, counted))
     named = {line.nomination_id: line for line in published.tally.lines}
     lines = tuple(
         CountedLine(named[line.nomination_id], line)
@@ -292,13 +292,13 @@ def receipt_stands(published: PublishedCount, paper: str) -> bool:
     return paper.strip().lower() in published.sealed
 
 
-def _sound(published: PublishedCount) -> Iterator[CountFinding]:
+def _check_countable(published: PublishedCount) -> Iterator[CountFinding]:
     """Check what must hold before anything can be counted: rules, slate and papers."""
     ballot = published.ballot
     known = {line.award_id for line in ballot.rules if (line.rule.quota or 0) >= 0}
     lacking = sorted({one.award_id for one in ballot.slate} - known)
     yield CountFinding("rules", not lacking, {"awards": ", ".join(lacking)})
-    twice = _twice(one.nomination_id for one in ballot.slate)
+    twice = _find_duplicates(one.nomination_id for one in ballot.slate)
     yield CountFinding("slate", not twice, {"twice": ", ".join(twice)})
     if lacking or twice:
         return  # without these the papers cannot be validated
@@ -306,7 +306,7 @@ def _sound(published: PublishedCount) -> Iterator[CountFinding]:
     papers += [(frozenset(), opinion) for opinion in published.opinions]
     faulty = next((place for place, one in enumerate(papers, 1) if not _valid(ballot, *one)), 0)
     yield CountFinding("valid", not faulty, {"count": str(len(papers)), "faulty": str(faulty)})
-    yield CountFinding("cut", _cut_holds(published))
+    yield CountFinding("cut", _is_split_correctly(published))
 
 
 def _own_of(ballot: Ballot, paper: PublishedPaper) -> frozenset[str]:
@@ -314,7 +314,7 @@ def _own_of(ballot: Ballot, paper: PublishedPaper) -> frozenset[str]:
     return own_lines(ballot.slate, ballot.rules, Voter(paper.voter_id, paper.voter_name))
 
 
-def _cut_holds(published: PublishedCount) -> bool:
+def _is_split_correctly(published: PublishedCount) -> bool:
     """Return whether papers are split by candidate exactly when secrecy requires it."""
     ballot = published.ballot
     reveals_voter = ballot.secret and any(ballot.recused(one) for one in ballot.slate)
@@ -326,26 +326,28 @@ def _cut_holds(published: PublishedCount) -> bool:
     return reveals_voter and not published.papers and sorted(named) == sorted(slate) and in_order
 
 
-def _lists(published: PublishedCount) -> Iterator[CountFinding]:
+def _check_paper_lists(published: PublishedCount) -> Iterator[CountFinding]:
     """Compare the lists of encrypted and decrypted papers with each other and with the roll."""
     ballot, sealed, papers = published.ballot, published.sealed, published.papers
-    yield _lengths(published)
+    yield _check_paper_counts(published)
     broken = [one for one in sealed if not SHA256.fullmatch(one)]
     yield CountFinding("sums", not broken, {"broken": ", ".join(broken)})
-    twice = _twice(sealed)
+    twice = _find_duplicates(sealed)
     yield CountFinding("once", not twice, {"twice": ", ".join(twice)})
     yield CountFinding("sorted", list(sealed) == sorted(sealed))
-    doubled = _twice(voter.id for voter in ballot.roll)
+    doubled = _find_duplicates(voter.id for voter in ballot.roll)
     cast = max(len(sealed), len(papers))
     roll = {"cast": str(cast), "roll": str(len(ballot.roll)), "twice": ", ".join(doubled)}
     yield CountFinding("roll", not doubled and cast <= len(ballot.roll), roll)
     answered = (len(sealed) if published.lines else len(papers)) + len(published.opinions)
     total = {"answered": str(answered), "electorate": str(ballot.electorate)}
     yield CountFinding("electorate", answered <= ballot.electorate, total)
-    yield CountFinding("names_secret" if ballot.secret else "names_open", _names_hold(published))
+    yield CountFinding(
+        "names_secret" if ballot.secret else "names_open", _are_voter_names_valid(published)
+    )
 
 
-def _lengths(published: PublishedCount) -> CountFinding:
+def _check_paper_counts(published: PublishedCount) -> CountFinding:
     """Check that as many papers were decrypted as cast. A line may lack recused voters."""
     ballot, sealed = published.ballot, len(published.sealed)
     if not published.lines:
@@ -362,16 +364,16 @@ def _lengths(published: PublishedCount) -> CountFinding:
     )
 
 
-def _names_hold(published: PublishedCount) -> bool:
+def _are_voter_names_valid(published: PublishedCount) -> bool:
     """Return whether secret papers have no names, and open ones name distinct voters on the roll."""
     names = [(paper.voter_id, paper.voter_name) for paper in published.papers]
     if published.ballot.secret:
         return not any(any(name) for name in names)
     roll = {(voter.id, voter.name) for voter in published.ballot.roll}
-    return not _twice(voter_id for voter_id, _ in names) and roll.issuperset(names)
+    return not _find_duplicates(voter_id for voter_id, _ in names) and roll.issuperset(names)
 
 
-def _totals(published: Tally, counted: Tally) -> Iterator[CountFinding]:
+def _check_totals(published: Tally, counted: Tally) -> Iterator[CountFinding]:
     whose = [line.nomination_id for line in published.lines]
     same = whose == [line.nomination_id for line in counted.lines]
     yield CountFinding("candidates", same)
@@ -402,7 +404,7 @@ def _valid(ballot: Ballot, own: frozenset[str], choices: Choices) -> bool:
         return False
 
 
-def _twice(names: Iterable[str]) -> list[str]:
+def _find_duplicates(names: Iterable[str]) -> list[str]:
     return sorted(name for name, times in Counter(names).items() if times > 1)
 
 

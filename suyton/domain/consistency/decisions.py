@@ -20,7 +20,7 @@ from suyton.domain.decision.decision import (
     Recipient,
     awaited_tasks,
 )
-from suyton.domain.decision.issue import day_of, wage_on
+from suyton.domain.decision.issue import decision_date, wage_on
 from suyton.domain.decision.outcomes import when_renumbered
 from suyton.domain.decision.prints import ChangedPart, PrintContent, list_changes, print_content
 from suyton.domain.invariants import Invariant, Violation
@@ -67,13 +67,13 @@ def check_day(
     decision: Decision, log: Sequence[LoggedAct], grant: Decision | None
 ) -> Iterator[Violation]:
     """Check that a decision is dated between its draft and its last act, and after its grant."""
-    day = day_of(decision)
+    day = decision_date(decision)
     if day < log[0].day:
         detail = f"it is dated {day}, but was drafted on {log[0].day}"
     elif day > (last := max(act.day for act in log)):
         detail = f"it is dated {day}, but was entered on {last}"
-    elif grant is not None and day < day_of(grant):
-        detail = f"it is dated {day}, but changes {grant.number} of {day_of(grant)}"
+    elif grant is not None and day < decision_date(grant):
+        detail = f"it is dated {day}, but changes {grant.number} of {decision_date(grant)}"
     else:
         return
     yield Violation(Invariant.DATES_IN_ORDER, decision.chain, detail, _remedy_for(decision))
@@ -87,7 +87,7 @@ def check_print(
     if not decision.is_on_paper:
         return
     if printed is None:
-        day = day_of(decision)
+        day = decision_date(decision)
         late = [act.day for act in log if act.tag in _CHANGING_THE_DRAFT and act.day > day]
         detail = f"it was signed on {day}, and its draft changed on {late[0]}" if late else ""
     else:
@@ -122,7 +122,7 @@ def check_wage(
     ``tables`` are all wage tables that were ever in force: a wage that was entered after the
     signature does not change the money.
     """
-    day = day_of(decision)
+    day = decision_date(decision)
     wages = {wage.vnd for table in tables if (wage := wage_on(table, day))}
     if decision.wage_vnd and wages and decision.wage_vnd not in wages:
         detail = f"its prizes follow a base wage of {decision.wage_vnd}, which is not that of {day}"
@@ -139,7 +139,7 @@ def check_deductions(
     paid on that day. An earlier grant of the same nomination was cancelled, and does not count."""
     paid: defaultdict[tuple[str, int], list[Recipient]] = defaultdict(list)
     for title in titles:
-        for one in title.standing if day_of(title) == day_of(decision) else ():
+        for one in title.standing if decision_date(title) == decision_date(decision) else ():
             if case := cases.get(one.nomination_id):
                 paid[case.honoured_id, case.year].append(one)
     for one in decision.standing:
@@ -228,7 +228,7 @@ def _check_number(case: Nomination, grant: Decision) -> Iterator[Violation]:
     if _misnames(case, grant):
         detail = (
             f"it names {case.decision_number} of {decided_on(case)}, "
-            f"but its decision is {grant.number} of {day_of(grant)}"
+            f"but its decision is {grant.number} of {decision_date(grant)}"
         )
         yield _disagrees(case, detail, remedies.REPAIR_DATA)
 
@@ -249,7 +249,7 @@ class GivenNumbers:
         self._holders: defaultdict[tuple[str, int], dict[str | int, str]] = defaultdict(dict)
 
     def add(self, decision: Decision) -> Iterator[Violation]:
-        year, chain = day_of(decision).year, decision.chain
+        year, chain = decision_date(decision).year, decision.chain
         holders = self._holders[decision.province_id, year]
         golden = (one.golden_number for one in decision.standing if one.golden_number)
         numbers: list[str | int] = [decision.number, *golden]

@@ -62,7 +62,7 @@ class Revocation:
     revoked_on: date
 
 
-def chain_of(assignment_id: str) -> str:
+def assignment_chain_id(assignment_id: str) -> str:
     """Return the id of an assignment's audit chain."""
     return f"assignment:{assignment_id}"
 
@@ -133,13 +133,15 @@ def enter_assignment(
         raise errors.NotViceChairman(signer=signer.name)
     entered = replace(assignment, paper=paper)
     for revocation in revocations:
-        if _restores(entered, paper, revocation):
+        if _restores_revoked_authority(entered, paper, revocation):
             day = revocation.revoked_on.isoformat()
             raise errors.AssignmentRevoked(signer=signer.name, day=day)
     return _step(entered, permission, act, _S.NEW)
 
 
-def _restores(entered: Assignment, paper: PaperAssignment, revocation: Revocation) -> bool:
+def _restores_revoked_authority(
+    entered: Assignment, paper: PaperAssignment, revocation: Revocation
+) -> bool:
     """Return whether an entry extends past a revocation without a newer paper.
 
     A paper has a date but no time, so one of the same day does not count as newer. Neither does the
@@ -217,7 +219,7 @@ def _step(
     entry = make_entry(
         permission,
         act,
-        chain=chain_of(after.id),
+        chain=assignment_chain_id(after.id),
         stage_from=stage,
         stage_to=permission.transition.to or stage,
         facts=facts,

@@ -35,7 +35,7 @@ class BoundCertificate:
     """A certificate bound to ``holder`` from ``bound_at`` until ``unbound_at`` (exclusive)."""
 
     holder: str
-    """An account id, or the result of :func:`seal_of` for an office."""
+    """An account id, or the result of :func:`seal_holder_id` for an office."""
     province_id: str
     certificate: Certificate
     bound_at: datetime
@@ -51,7 +51,7 @@ class BoundCertificate:
         return self.bound_at <= at and (self.unbound_at is None or at < self.unbound_at)
 
 
-def seal_of(province_id: str) -> str:
+def seal_holder_id(province_id: str) -> str:
     """Return the holder id of the seal of a province's People's Committee."""
     return f"{SEAL}{province_id}"
 
@@ -92,7 +92,7 @@ PROCEDURE: Procedure[CertificateAct, CertificateStage] = Procedure(
 # fmt: on
 
 
-def chain_of(fingerprint: str) -> str:
+def certificate_chain_id(fingerprint: str) -> str:
     """Return the id of a certificate's audit chain."""
     return f"certificate:{fingerprint}"
 
@@ -102,7 +102,7 @@ def scopes(bound: BoundCertificate) -> Scopes:
     return dict.fromkeys((Role.ADMINISTRATOR, *_HOLDERS), bound.province_id)
 
 
-CURABLE = frozenset(
+RECOVERABLE_TRUST_FAILURES = frozenset(
     {"issuer_unknown", "chain_incomplete", "other_key", "folder_unreadable"}
     | {"list_missing", "list_expired", "list_invalid"}
 )
@@ -111,14 +111,14 @@ CURABLE = frozenset(
 
 def check_bindable(binding: BoundCertificate, problem: DomainError | None) -> None:
     """Raise the validation error, unless the certificate may still become usable."""
-    if problem is None or problem.facts.get("cause") in CURABLE:
+    if problem is None or problem.facts.get("cause") in RECOVERABLE_TRUST_FAILURES:
         return
     is_early = binding.bound_at < binding.certificate.valid_from
     if not (isinstance(problem, CertificateExpired) and is_early):
         raise problem
 
 
-def bound_now(binding: BoundCertificate, act: Act) -> Step[BoundCertificate]:
+def bind_to_holder(binding: BoundCertificate, act: Act) -> Step[BoundCertificate]:
     """Bind the certificate to its holder from now on. Raises NotAuthorised."""
     permission = PROCEDURE.permit(_A.BIND, _S.NEW, act.actor, scopes(binding), act.at)
     return _step(replace(binding, bound_at=act.at, unbound_at=None), permission, act, _S.NEW)
@@ -137,7 +137,7 @@ def unbound(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
     return _step(replace(bound, unbound_at=act.at), permission, act, stage)
 
 
-def note_tried(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
+def record_test_signature(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
     """Record that a test page was signed successfully with the certificate.
 
     Raises:
@@ -162,7 +162,7 @@ def _step(
     entry = make_entry(
         permission,
         act,
-        chain=chain_of(certificate.fingerprint),
+        chain=certificate_chain_id(certificate.fingerprint),
         stage_from=stage,
         stage_to=permission.transition.to or stage,
         facts={

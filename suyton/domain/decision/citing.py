@@ -9,10 +9,10 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from suyton.domain import errors
-from suyton.domain.calendar import HANOI, day_in_words
+from suyton.domain.calendar import HANOI, format_official_date
 from suyton.domain.decision.changes import apply_changes, correct_recipient
 from suyton.domain.decision.decision import AS_PRINTED, Decision, DecisionKind, Recipient
-from suyton.domain.decision.issue import day_of, name_recipients
+from suyton.domain.decision.issue import decision_date, with_recipients
 from suyton.domain.decision.namesakes import mark_namesakes
 from suyton.domain.nomination.nomination import Nomination
 
@@ -21,11 +21,11 @@ _DAY_IN_WORDS = r" ngày \d+ tháng \d+ năm \d+"
 
 def cite_grant(change: Decision, grant: Decision) -> Decision:
     """Update the change, and its title, to cite the grant's current number and date."""
-    day = day_of(grant)
+    day = decision_date(grant)
     cited = rf"(?<!\d){re.escape(change.refers_to_number or grant.number)}({_DAY_IN_WORDS})?"
     title = re.sub(
         cited,
-        lambda old: f"{grant.number} {day_in_words(day)}" if old[1] else grant.number,
+        lambda old: f"{grant.number} {format_official_date(day)}" if old[1] else grant.number,
         change.title,
     )
     return replace(change, title=title, refers_to_number=grant.number, refers_to_day=day)
@@ -54,7 +54,7 @@ def follow_grant(change: Decision, grant: Decision, changes: Iterable[Decision])
         )
 
     named = mark_namesakes(map(describe, change.recipients), grant.standing, current)
-    return name_recipients(cite_grant(change, grant), named)
+    return with_recipients(cite_grant(change, grant), named)
 
 
 def check_follows_grant(change: Decision, grant: Decision, changes: Iterable[Decision]) -> None:
@@ -122,7 +122,7 @@ def check_restorable(restored: Nomination, decisions: Iterable[Decision]) -> Non
     recovery, decided_at = restored.recovery, restored.decided_at
     cited = restored.decision_number, decided_at and decided_at.astimezone(HANOI).date()
     for one in (one for one in decisions if one.numbers_before):
-        if one.id == restored.decision_id and cited != (one.number, day_of(one)):
+        if one.id == restored.decision_id and cited != (one.number, decision_date(one)):
             raise errors.ActedOnSince()
         if recovery and one.id == recovery.decision_id and recovery.cancelled_by != one.number:
             raise errors.ActedOnSince()

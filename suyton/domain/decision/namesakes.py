@@ -5,7 +5,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
 from suyton.domain.decision.decision import Recipient
-from suyton.domain.names import spell_alike, without_mark
+from suyton.domain.names import canonicalize_name, strip_namesake_suffix
 from suyton.domain.rules.terms import SubjectKind
 
 
@@ -29,7 +29,7 @@ def find_namesake_places(
     """
     bearers: dict[str, set[str]] = defaultdict(set)
     for one in (*printed, *renamed):
-        bearers[spell_alike(without_mark(one.honoured_name))].add(one.nomination_id)
+        bearers[canonicalize_name(strip_namesake_suffix(one.honoured_name))].add(one.nomination_id)
     namesakes = {one for same in bearers.values() if len(same) > 1 for one in same}
     counted, places = Counter[SubjectKind](), {}
     for one in printed:

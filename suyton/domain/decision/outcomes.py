@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from suyton.domain.decision.changes import correct_recipient
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, Recipient
-from suyton.domain.decision.issue import day_of
+from suyton.domain.decision.issue import decision_date
 from suyton.domain.nomination.bodies import BodyAct, Done
 from suyton.domain.nomination.incidents import Outcome
 from suyton.domain.nomination.procedure import NominationAct
@@ -40,7 +40,7 @@ def when_sent_back(decision: Decision) -> Iterator[Done]:
 def when_issued(decision: Decision) -> Iterator[Done]:
     """Yield the act that the issued decision applies to each nomination."""
     for one in decision.standing:
-        facts = {"decided_on": day_of(decision).isoformat()}
+        facts = {"decided_on": decision_date(decision).isoformat()}
         if decision.kind is DecisionKind.CORRECT:
             facts = {"name": ""} | _corrected_parts(one, correct_recipient(one, one))
         elif decision.kind is DecisionKind.CANCEL and decision.ground is not None:
@@ -76,7 +76,7 @@ def when_renumbered(decision: Decision) -> Iterator[Done]:
     """Yield the acts that give each nomination the corrected number, date and prize."""
     facts = {
         "numbers_before": "; ".join(decision.numbers_before),
-        "decided_on": day_of(decision).isoformat(),
+        "decided_on": decision_date(decision).isoformat(),
     }
     act = _make_entry_act(decision, NominationAct.NOTE_NUMBER, "", facts)
     act = replace(act, key=f"{act.key}:{len(decision.numbers_before)}")
@@ -84,7 +84,7 @@ def when_renumbered(decision: Decision) -> Iterator[Done]:
         yield one.nomination_id, replace(act, facts=facts | {"money": str(one.prize_vnd)})
 
 
-def so_far(decision: Decision) -> Iterator[Iterable[Done]]:
+def replay_decision_acts(decision: Decision) -> Iterator[Iterable[Done]]:
     """Yield again, in ordered batches, the acts that follow from the decision before its issue.
 
     This is for nominations that may have missed a signal. A nomination ignores duplicates.

@@ -16,7 +16,7 @@ _WITH_PUBLIC_FACTS = frozenset(
 """Tags of audit entries whose facts are on the paper. The facts of other entries are hidden."""
 
 
-def outline_decision(decision: Decision) -> Decision:
+def redact_decision(decision: Decision) -> Decision:
     """Return the decision without struck names, annulments and internal reasons."""
     return replace(
         decision,
@@ -27,7 +27,7 @@ def outline_decision(decision: Decision) -> Decision:
     )
 
 
-def outline_decision_entry(sealed: SealedEntry) -> SealedEntry:
+def redact_decision_entry(sealed: SealedEntry) -> SealedEntry:
     """Reduce an audit entry of a decision to what was done, when and by whom."""
     entry = replace(sealed.entry, reason="", attachments=())
     if entry.tag not in _WITH_PUBLIC_FACTS:

@@ -16,11 +16,11 @@ from suyton.domain import errors
 from suyton.domain.authority import Assignment
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, Recipient
-from suyton.domain.decision.issue import LENGTH, shown_code
+from suyton.domain.decision.issue import LENGTH, format_lookup_code
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 
-CHANGES_NAMED = 10
+MAX_CHANGES_LISTED = 10
 """An error lists this many differences and only counts the others."""
 
 
@@ -137,7 +137,9 @@ def check_unchanged(printed: Print, current: PrintContent) -> None:
     if changes:
         raise errors.DraftChanged(
             version=printed.version,
-            changes=json.dumps([vars(one) for one in changes[:CHANGES_NAMED]], ensure_ascii=False),
+            changes=json.dumps(
+                [vars(one) for one in changes[:MAX_CHANGES_LISTED]], ensure_ascii=False
+            ),
             count=len(changes),
         )
 
@@ -191,7 +193,7 @@ def read_print_version(decision: Decision, qr_codes: Iterable[str]) -> int | Non
     found = [match for match in map(_QR_CODE.search, qr_codes) if match]
     own = [match for match in found if match["code"] == decision.code]
     if found and not own:
-        raise errors.ScanOfOtherDecision(code=shown_code(found[0]["code"]))
+        raise errors.ScanOfOtherDecision(code=format_lookup_code(found[0]["code"]))
     return int(own[0]["version"] or 0) if own else None
 
 

@@ -16,7 +16,7 @@ from suyton.domain.calendar import HANOI, end_of
 from suyton.domain.decision import decision as drafting
 from suyton.domain.decision.annulment import restore_draft
 from suyton.domain.decision.decision import (
-    LETTERS_OF_A_MERIT,
+    MAX_MERIT_LENGTH,
     PROCEDURE,
     AnnulmentRequest,
     Decision,
@@ -24,18 +24,18 @@ from suyton.domain.decision.decision import (
     DecisionKind,
     Recipient,
     Signer,
-    check_before,
+    check_may_prepare,
     check_may_sign,
-    check_prepares,
     check_signer,
+    check_signer_or_chairman,
     format_number,
     scopes,
 )
 from suyton.domain.decision.issue import (
     add_prizes,
-    name_recipients,
     sign_by_hand,
-    signing_capacity,
+    with_recipients,
+    with_signing_capacity,
     with_wage,
 )
 from suyton.domain.documents import DocumentReference
@@ -113,7 +113,7 @@ class StrikeRecipient(OnDecision):
     act = DecisionAct.STRIKE_RECIPIENT
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        check_before(case, act.actor, self.permit(case, act.at).capacity.role)
+        check_signer_or_chairman(case, act.actor, self.permit(case, act.at).capacity.role)
         named = {one.nomination_id: one for one in case.standing}
         if self.nomination_id not in named:
             raise errors.NotARecipient(
@@ -150,8 +150,8 @@ class WordMerit(OnDecision):
         """Raise NotAGrant, MeritTooLong or NotARecipient if the draft cannot take this change."""
         if not case.kind.takes_from_lists:
             raise errors.NotAGrant()
-        if len(self.citation) > LETTERS_OF_A_MERIT:
-            raise errors.MeritTooLong(letters=len(self.citation), most=LETTERS_OF_A_MERIT)
+        if len(self.citation) > MAX_MERIT_LENGTH:
+            raise errors.MeritTooLong(letters=len(self.citation), most=MAX_MERIT_LENGTH)
         for nomination_id in {*self.nomination_ids} - {one.nomination_id for one in case.standing}:
             raise errors.NotARecipient(number=case.number or case.title, nomination=nomination_id)
 
@@ -209,7 +209,7 @@ class SendBack(OnDecision):
     told = (Role.STANDING_OFFICER, "decision_sent_back")
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        check_before(case, act.actor, self.permit(case, act.at).capacity.role)
+        check_signer_or_chairman(case, act.actor, self.permit(case, act.at).capacity.role)
         return Change(replace(case, reason=self.reason))
 
 
@@ -249,7 +249,7 @@ class Prepare(OnDecision):
     act = DecisionAct.PREPARE
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        check_prepares(case, act.actor, self.permit(case, act.at).capacity.role)
+        check_may_prepare(case, act.actor, self.permit(case, act.at).capacity.role)
         if self.drawn is None:
             return Change(case)
         draft, recipients, paper = self.drawn.draft, self.drawn.recipients, self.drawn.paper
@@ -261,7 +261,7 @@ class Prepare(OnDecision):
             for drafted, now in zip(draft.recipients, recipients, strict=True)
             if now.unit_name != drafted.unit_name
         }
-        after = replace(name_recipients(draft, recipients), paper=paper)
+        after = replace(with_recipients(draft, recipients), paper=paper)
         return Change(after, {"sha256": paper.sha256} | renamed)
 
 
@@ -288,7 +288,7 @@ class Sign(OnDecision):
         check_may_sign(case.signer_role, case.award_id, rulebook)
         if not self.is_looked_up:
             return make_step(case, case, permission, act, {})
-        after = signing_capacity(case, self.assignment, act)
+        after = with_signing_capacity(case, self.assignment, act)
         if case.paper is None or self.document is None or after.capacity != case.capacity:
             raise errors.DocumentNotPrepared(title=case.title)
         due_at = issue_due(act.at, rulebook)
@@ -340,7 +340,9 @@ class Number(OnDecision):
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         dated_on = act.at.astimezone(HANOI).date()
         number = format_number(self.number, case.symbol) if self.number else ""
-        after = count_from(replace(case, dated_on=dated_on, number=number), self.golden_number)
+        after = with_first_golden_number(
+            replace(case, dated_on=dated_on, number=number), self.golden_number
+        )
         return Change(after, {"dated_on": dated_on.isoformat()})
 
 
@@ -486,11 +488,11 @@ class IssueOnPaper(OnPaper):
         if self.drawn is not None:
             if case.revision != self.drawn.draft.revision:
                 raise errors.DocumentNotPrepared(title=case.title)
-            named = name_recipients(self.drawn.draft, self.drawn.recipients)
+            named = with_recipients(self.drawn.draft, self.drawn.recipients)
             case = replace(named, paper=self.drawn.paper)
         entered = self.enter(case, act, rulebook)
         after = replace(entered.state, print_version=self.print_version or 0)
-        after = count_from(after, self.golden_number)
+        after = with_first_golden_number(after, self.golden_number)
         return _issue(after, {**entered.facts, **_money_facts(after)}, act, publish=self.publish)
 
 
@@ -616,7 +618,7 @@ class PublishDecision(OnDecision):
         return Change(replace(case, published_at=act.at), {"number": case.number})
 
 
-def count_from(decision: Decision, golden_number: int | None) -> Decision:
+def with_first_golden_number(decision: Decision, golden_number: int | None) -> Decision:
     """Set the golden book number of a grant's first recipient, if a number is given."""
     if not golden_number or decision.kind is not DecisionKind.GRANT:
         return decision

@@ -14,10 +14,10 @@ from hashlib import sha256
 from suyton.domain import errors
 from suyton.domain.decision.decision import AS_PRINTED, Decision
 
-SILENCE = timedelta(seconds=60)
+BATCH_HEARTBEAT_TIMEOUT = timedelta(seconds=60)
 """A running batch without a heartbeat for longer than this counts as interrupted."""
 
-FATAL = (
+BATCH_FATAL_ERRORS = (
     errors.WrongSecret,
     errors.KeyResting,
     errors.TokenAbsent,
@@ -111,16 +111,16 @@ class SigningBatch:
         """Return the status of the batch at ``at``."""
         if self.ended_at is not None:
             return BatchStanding.STOPPED if self.left else BatchStanding.FINISHED
-        if at - self.beat_at > SILENCE:
+        if at - self.beat_at > BATCH_HEARTBEAT_TIMEOUT:
             return BatchStanding.INTERRUPTED
         return BatchStanding.STOPPING if self.stop_asked else BatchStanding.RUNNING
 
-    def asks_the_same_as(self, other: "SigningBatch") -> bool:
+    def is_same_request_as(self, other: "SigningBatch") -> bool:
         """Return whether both batches are the same request, sent twice."""
-        return _list_asked(self) == _list_asked(other)
+        return _batch_identity(self) == _batch_identity(other)
 
 
-def _list_asked(batch: SigningBatch) -> tuple[object, ...]:
+def _batch_identity(batch: SigningBatch) -> tuple[object, ...]:
     ids = tuple(one.decision_id for one in batch.items)
     return batch.account_id, batch.act, batch.publish, ids
 
@@ -153,13 +153,13 @@ def mark_done(batch: SigningBatch, decision_id: str, at: datetime) -> SigningBat
 def mark_failed(
     batch: SigningBatch, decision_id: str, error: errors.DomainError, at: datetime
 ) -> SigningBatch:
-    """Mark a decision as failed. An error in ``FATAL`` also ends the batch."""
+    """Mark a decision as failed. An error in ``BATCH_FATAL_ERRORS`` also ends the batch."""
     item = BatchItem(decision_id, ItemStanding.FAILED, error.code, error.facts)
     after = _mark_item(batch, item, at)
-    return end_batch(after, at) if isinstance(error, FATAL) else after
+    return end_batch(after, at) if isinstance(error, BATCH_FATAL_ERRORS) else after
 
 
-def stop_wanted(batch: SigningBatch) -> SigningBatch:
+def request_batch_stop(batch: SigningBatch) -> SigningBatch:
     """Request that the batch stop after the current decision. An ended batch is unchanged."""
     return batch if batch.ended_at is not None else replace(batch, stop_asked=True)
 
@@ -231,9 +231,9 @@ class OpenedPaper:
     sha256: str = ""
     """SHA-256 hash of the file that was read."""
 
-    def is_of(self, decision: Decision) -> bool:
+    def matches_content(self, decision: Decision) -> bool:
         """Return whether the decision's content is unchanged since it was read."""
-        return self.words == sum_of_words(decision)
+        return self.words == hash_decision_content(decision)
 
     def check_signs(self, prepared: Decision) -> None:
         """Raise ReadOtherwise unless the file to be signed is exactly the file that was read.
@@ -244,7 +244,7 @@ class OpenedPaper:
             raise errors.ReadOtherwise(title=prepared.title)
 
 
-def sum_of_words(decision: Decision) -> str:
+def hash_decision_content(decision: Decision) -> str:
     """Return the SHA-256 hash of a decision's content: names, merits, prizes and terms."""
     recipients = [
         (one.nomination_id, one.honoured_name, one.corrected_name, one.merit, one.prize_vnd)

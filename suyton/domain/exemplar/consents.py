@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 
 from suyton.domain.audit import Entry
 from suyton.domain.errors import ConsentPaperWithdrawn
-from suyton.domain.names import is_same, spell_alike
+from suyton.domain.names import canonicalize_name, is_same_name
 
 RECORDED, WITHDRAWN = "unit:consent:recorded", "unit:consent:withdrawn"
 
@@ -12,7 +12,7 @@ RECORDED, WITHDRAWN = "unit:consent:recorded", "unit:consent:withdrawn"
 def list_withdrawn(entries: Iterable[Entry]) -> tuple[str, ...]:
     """List the people who withdrew their consent and have not given it again."""
     last = {
-        spell_alike(one.facts["person"]): one
+        canonicalize_name(one.facts["person"]): one
         for one in entries
         if one.tag in {RECORDED, WITHDRAWN} and "person" in one.facts
     }
@@ -27,6 +27,8 @@ def check_paper_is_new(consent: Entry, earlier: Sequence[Entry]) -> None:
         if one.tag == RECORDED:
             on_file |= {paper.sha256 for paper in one.attachments}
         elif (
-            one.tag == WITHDRAWN and is_same(one.facts.get("person", ""), name) and given & on_file
+            one.tag == WITHDRAWN
+            and is_same_name(one.facts.get("person", ""), name)
+            and given & on_file
         ):
             raise ConsentPaperWithdrawn(name=name)

@@ -20,7 +20,7 @@ from suyton.domain.exemplar.exemplar import (
     ShownPerson,
     exemplar_id,
 )
-from suyton.domain.names import is_same
+from suyton.domain.names import is_same_name
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act, Step, make_step
@@ -88,7 +88,9 @@ def follow_case(
     was, now = model.award.honoured_name, award.honoured_name
     # A consent is for the name that was signed: a corrected name may be another person's.
     people = tuple(
-        ShownPerson(now, one.consents and is_same(was, now)) if is_same(one.name, was) else one
+        ShownPerson(now, one.consents and is_same_name(was, now))
+        if is_same_name(one.name, was)
+        else one
         for one in model.people
     )
     after = replace(model, award=award, people=people)

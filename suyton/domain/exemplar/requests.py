@@ -20,7 +20,7 @@ from suyton.domain.exemplar.exemplar import (
     UptakeStanding,
 )
 from suyton.domain.exemplar.following import forget_exemplar
-from suyton.domain.names import is_same, spell_alike
+from suyton.domain.names import canonicalize_name, is_same_name
 from suyton.domain.nomination.limits import reminder_at
 from suyton.domain.procedure import Act, Change, Scopes
 from suyton.domain.request import Figure, File, Files, Reason, Remark, Request, Text
@@ -91,8 +91,8 @@ class WriteExemplar(OnExemplar):
 def _list_people(case: Exemplar, names: Iterable[str]) -> tuple[ShownPerson, ...]:
     """List the people shown, always including an honoured person, and keep existing consents."""
     honoured = [case.award.honoured_name] if case.award.names_a_person else []
-    consenting = {spell_alike(one.name) for one in case.people if one.consents}
-    each = {spell_alike(name): name for name in (*honoured, *names)}
+    consenting = {canonicalize_name(one.name) for one in case.people if one.consents}
+    each = {canonicalize_name(name): name for name in (*honoured, *names)}
     return tuple(ShownPerson(name, spelt in consenting) for spelt, name in each.items())
 
 
@@ -144,11 +144,11 @@ class WithdrawConsent(OnExemplar):
 
 def _set_consent(case: Exemplar, name: str, *, consents: bool) -> Change[Exemplar]:
     known = (*(one.name for one in case.people), *case.withdrawn)
-    meant = next((one for one in known if is_same(one, name)), None)
+    meant = next((one for one in known if is_same_name(one, name)), None)
     if meant is None:
         raise errors.Unknown(noun="shown_person", id=name)
     people = (replace(one, consents=consents) if one.name == meant else one for one in case.people)
-    others = tuple(one for one in case.withdrawn if not is_same(one, meant))
+    others = tuple(one for one in case.withdrawn if not is_same_name(one, meant))
     withdrawn = others if consents else (*others, meant)
     return Change(replace(case, people=tuple(people), withdrawn=withdrawn), {"person": meant})
 

@@ -62,10 +62,10 @@ class ExemplarFilter:
 
     def choose(self, every: Iterable[ShownExemplar]) -> list[ShownExemplar]:
         """Return the matching models, sorted by most uptakes, then by latest year."""
-        matching = filter(self._means, every)
+        matching = filter(self._matches, every)
         return sorted(matching, key=lambda one: (-len(one.uptakes), -one.award.year, one.id))
 
-    def _means(self, one: ShownExemplar) -> bool:
+    def _matches(self, one: ShownExemplar) -> bool:
         descriptions = [part.what for part in one.method.gains] + [
             part.what for part in one.method.steps
         ]

@@ -15,7 +15,7 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import ExemplarUnhonoured, NotInMovement, PeriodReversed
-from suyton.domain.names import code_of
+from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, row, without_empty
 from suyton.domain.request import Files, Request, Text
 from suyton.domain.round.plan import Registration
@@ -149,7 +149,7 @@ class LaunchMovement(OnMovement):
     def movement(self, province_id: str, standing_body_id: str, at: datetime) -> Movement:
         """Build the new movement, before its launch."""
         return Movement(
-            code_of(self.name),
+            slugify_name(self.name),
             province_id,
             standing_body_id,
             self.name,
@@ -217,7 +217,7 @@ class ReviewMovement(OnMovement):
         named = {one.unit_id: one for one in self.honours}
         for one in named.values():
             case.check_joined(one.unit_id)
-            rulebook.only(given_in(rulebook)).award(one.award_id)
+            rulebook.only(list_movement_awards(rulebook)).award(one.award_id)
         if not named.keys() >= {*self.exemplary}:
             raise ExemplarUnhonoured()
         honours = tuple(named.values())
@@ -230,7 +230,7 @@ REQUESTS: tuple[type[OnMovement], ...] = (ReportMovement, JoinMovement, ReviewMo
 """The acts on an existing movement."""
 
 
-def given_in(rulebook: Rulebook) -> tuple[str, ...]:
+def list_movement_awards(rulebook: Rulebook) -> tuple[str, ...]:
     """List the awards that a unit can win in a movement."""
     return tuple(
         rule.id

@@ -60,7 +60,7 @@ class Judgement:
     evidence: Evidence
 
 
-def question_of(nomination: Nomination) -> EvidenceQuestion:
+def build_evidence_query(nomination: Nomination) -> EvidenceQuestion:
     """Build the evidence query for a nomination."""
     return EvidenceQuestion(
         subject_of(nomination), nomination.id, nomination.round_id, nomination.achievement_id
@@ -238,7 +238,7 @@ def honour_of(case: Nomination) -> Honour:
     )
 
 
-def follow_case(
+def update_honour_from_case(
     subject: Subject, fact: RecordedFact, step: Step[Nomination], act: Act
 ) -> Step[RecordedFact]:
     """Update a recorded honour after its award was cancelled, undone or renumbered."""
@@ -258,7 +258,7 @@ def _decided_on(case: Nomination) -> date:
 
 _S = NominationStage
 
-USING = frozenset(
+RESERVING_STAGES = frozenset(
     {
         _S.AWAITING_COUNCIL,
         _S.IN_COUNCIL,
@@ -273,7 +273,7 @@ USING = frozenset(
 A forwarded case is still undecided, so it keeps them.
 """
 
-LETTING_GO = (CLOSED - USING) | {_S.IN_RECOVERY}
+RELEASING_STAGES = (CLOSED - RESERVING_STAGES) | {_S.IN_RECOVERY}
 """Stages in which a case releases those reservations."""
 
 
@@ -312,7 +312,7 @@ def achievement_key(subject_id: str, achievement_id: str) -> str:
 
 def starts_using(before: NominationStage | None, after: NominationStage) -> bool:
     """Return whether this change of stage makes the case reserve what it uses."""
-    return after in USING and before not in USING
+    return after in RESERVING_STAGES and before not in RESERVING_STAGES
 
 
 def already_used_error(use: Use, nomination: str, decision: str) -> errors.DomainError:

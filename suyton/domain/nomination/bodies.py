@@ -93,14 +93,14 @@ def apply_body_act(
         nomination,
         body.act,
         act,
-        to=_leads_to(nomination, body),
+        to=_next_stage_override(nomination, body),
         outcome=body.outcome,
         clock=clock_after(nomination, body.act, act.at, rulebook),
         brings=lambda case: _change_by(case, body, act, rulebook),
     )
 
 
-def _leads_to(case: Nomination, body: BodyAct) -> NominationStage | None:
+def _next_stage_override(case: Nomination, body: BodyAct) -> NominationStage | None:
     """Return the next stage if it is not the one that the procedure or the route gives."""
     if body.act is _A.TAKE_OFF_SLATE and case.has_complained_rightly:
         return _S.AWAITING_FRESH_BALLOT

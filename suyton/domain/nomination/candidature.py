@@ -5,7 +5,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 
 from suyton.domain import errors
-from suyton.domain.names import code_of
+from suyton.domain.names import slugify_name
 from suyton.domain.nomination.nomination import nomination_id
 from suyton.domain.nomination.particulars import Particulars
 from suyton.domain.rules.rulebook import AwardRule
@@ -87,8 +87,8 @@ def with_achievement(candidature: Candidature, known: Iterable[Achievement]) -> 
     by_id = {one.id: one for one in known}
     name, code = candidature.achievement_name, candidature.achievement_id
     if name:
-        code = code_of(name)
-        code = next((one.id for one in by_id.values() if code_of(one.called) == code), code)
+        code = slugify_name(name)
+        code = next((one.id for one in by_id.values() if slugify_name(one.called) == code), code)
     elif code and code not in by_id:
         if not by_id:
             raise errors.NoAchievementYet(achievement=code)
@@ -131,7 +131,9 @@ def check_dated(candidature: Candidature, today: date) -> None:
             raise errors.AchievementAhead(day=day.isoformat())
 
 
-def as_usual(candidature: Candidature, rule: AwardRule, unsaid: Collection[str]) -> Candidature:
+def with_default_kinds(
+    candidature: Candidature, rule: AwardRule, unsaid: Collection[str]
+) -> Candidature:
     """Fill in an omitted ``kind`` or ``subject_kind`` if the award allows only one value."""
     kinds = [kind for kind in CommendationKind if rule.ways(kind)]
     if "kind" in unsaid and len(kinds) == 1:
@@ -148,7 +150,7 @@ def begins_in_bloc(candidature: Candidature, rule: AwardRule) -> bool:
     return rule.route(candidature.kind, within=within)[0] is Station.BLOC
 
 
-def route_of(candidature: Candidature, rule: AwardRule) -> tuple[Station, ...]:
+def resolve_candidature_route(candidature: Candidature, rule: AwardRule) -> tuple[Station, ...]:
     """Validate the candidature against the award's rule, and return its route.
 
     Raises:
@@ -168,7 +170,7 @@ def route_of(candidature: Candidature, rule: AwardRule) -> tuple[Station, ...]:
         allowed = ", ".join(kind.value for kind in subjects)
         raise errors.SubjectNotAllowed(subject=candidature.subject_kind.value, allowed=allowed)
     candidature.particulars.check(candidature.subject_kind, rule)
-    if _names_nobody(candidature):
+    if _lacks_subject(candidature):
         raise errors.SubjectNameless(subject=candidature.subject_id)
     within = is_within(candidature.subject_kind, candidature.subject_id, candidature.unit_id)
     route = rule.route(candidature.kind, within=within)
@@ -197,7 +199,7 @@ def _check_ground(candidature: Candidature, rule: AwardRule) -> None:
         )
 
 
-def _names_nobody(candidature: Candidature) -> bool:
+def _lacks_subject(candidature: Candidature) -> bool:
     """Return whether a subject other than the unit itself lacks its id or name."""
     is_another = candidature.subject_kind in NEVER_THE_UNIT or candidature.subject_id
     return bool(is_another and not (candidature.subject_id and candidature.subject_name))

@@ -43,19 +43,19 @@ class Disclosure:
     """Whether it stays when the dossier is destroyed."""
 
 
-SORT = Disclosure(ReadBy.EVERYBODY, Past.AS_NOW, is_kept=True)
+IDENTITY_FIELD = Disclosure(ReadBy.EVERYBODY, Past.AS_NOW, is_kept=True)
 """Fields that identify the case: unit, award and rules."""
-WAY = Disclosure(ReadBy.EVERYBODY, Past.IN_LISTS, is_kept=True)
+LISTED_PROGRESS_FIELD = Disclosure(ReadBy.EVERYBODY, Past.IN_LISTS, is_kept=True)
 """Progress fields that lists show."""
-STEP = Disclosure(ReadBy.EVERYBODY, Past.IN_BOOK, is_kept=True)
+AUDITED_PROGRESS_FIELD = Disclosure(ReadBy.EVERYBODY, Past.IN_BOOK, is_kept=True)
 """Progress fields that lists do not show."""
-CLOCK = Disclosure(ReadBy.EVERYBODY, Past.FORGOTTEN, is_kept=True)
+TRANSIENT_FIELD = Disclosure(ReadBy.EVERYBODY, Past.FORGOTTEN, is_kept=True)
 """Fields that matter only now, such as a running time limit."""
 PERSONAL = Disclosure(ReadBy.EVERYBODY, Past.AS_NOW, is_kept=False)
 """What the unit stated about the nominee."""
 HANDED_IN = Disclosure(ReadBy.EVERYBODY, Past.IN_BOOK, is_kept=False)
 """What the unit stated about the nominee and may supplement later."""
-WRITTEN_ABOVE = Disclosure(ReadBy.UNIT, Past.IN_BOOK, is_kept=False)
+REVIEW_FIELD = Disclosure(ReadBy.UNIT, Past.IN_BOOK, is_kept=False)
 """What the bodies above the bloc write about the unit."""
 
 ASKED_FOR = Disclosure(ReadBy.UNIT, Past.FORGOTTEN, is_kept=False)

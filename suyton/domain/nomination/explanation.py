@@ -56,7 +56,7 @@ STATIONS_OF: dict[NominationStage, frozenset[Station]] = {
 }
 """The stations to which a stage can belong. A route has at most one of each set."""
 
-THROUGH = frozenset({_S.AWARDED, _S.FORWARDED, _S.IN_RECOVERY, _S.CANCELLED})
+ROUTE_COMPLETED_STAGES = frozenset({_S.AWARDED, _S.FORWARDED, _S.IN_RECOVERY, _S.CANCELLED})
 """Stages that a case reaches only after its whole route."""
 
 
@@ -135,8 +135,8 @@ def explain(
         dates=_dates(nomination),
         awaited=_list_awaited(nomination, rulebook, tuple(tasks), now),
         clocks=clocks(nomination, rulebook, now),
-        stopped=stopped_by(nomination, rulebook),
-        ahead=_ahead(nomination, rulebook, route),
+        stopped=explain_blockers(nomination, rulebook),
+        ahead=_explain_next(nomination, rulebook, route),
         outcome=_outcome(nomination),
     )
 
@@ -154,7 +154,7 @@ def stations_left(nomination: Nomination, entries: Iterable[Entry]) -> dict[Stat
     here = 0
     for entry in entries:
         stage = next((one for one in _S if one == entry.stage_to), _S.NEW)
-        if stage in THROUGH:
+        if stage in ROUTE_COMPLETED_STAGES:
             reached = len(nomination.route)
         else:
             lies_at = STATIONS_OF.get(stage, frozenset())
@@ -168,16 +168,16 @@ def _route(
     nomination: Nomination, rulebook: Rulebook, left_at: NominationStage | None
 ) -> tuple[Stop, ...]:
     award = rulebook.award(nomination.award_id)
-    place = _place(nomination, left_at)
+    place = _count_stations_passed(nomination, left_at)
     return tuple(
         Stop(station, _standing(nomination, at, place), rules_at(station, award, rulebook))
         for at, station in enumerate(nomination.route)
     )
 
 
-def _place(nomination: Nomination, left_at: NominationStage | None) -> int:
+def _count_stations_passed(nomination: Nomination, left_at: NominationStage | None) -> int:
     """Count the stations that the case has passed."""
-    if nomination.stage in THROUGH:
+    if nomination.stage in ROUTE_COMPLETED_STAGES:
         return len(nomination.route)
     stage = nomination.returned_from or nomination.stage
     stations = STATIONS_OF.get(stage) or STATIONS_OF.get(left_at or _S.NEW, frozenset())
@@ -254,16 +254,16 @@ def _party(task: Task, nomination: Nomination, rulebook: Rulebook, now: datetime
     )
 
 
-def _ahead(
+def _explain_next(
     nomination: Nomination, rulebook: Rulebook, route: tuple[Stop, ...]
 ) -> tuple[ExplanationLine, ...]:
     """Explain what comes next: the station after, a supplement, a recovery or a complaint."""
     if nomination.stage is _S.RETURNED:
         return (explanation_line("back_to", stage=(nomination.returned_from or _S.IN_BLOC).value),)
     if nomination.stage is _S.IN_RECOVERY:
-        return (explanation_line("recovery", _of(rulebook, "recovery")),)
+        return (explanation_line("recovery", _limit_citation(rulebook, "recovery")),)
     if nomination.stage in DECIDED and nomination.complaint is None:
-        return (explanation_line("may_complain", _of(rulebook, "complaint")),)
+        return (explanation_line("may_complain", _limit_citation(rulebook, "complaint")),)
     if nomination.is_closed:
         return ()
     for stop in route:
@@ -272,7 +272,7 @@ def _ahead(
     return (explanation_line("last_station"),)
 
 
-def _of(rulebook: Rulebook, matter: str) -> Citation | None:
+def _limit_citation(rulebook: Rulebook, matter: str) -> Citation | None:
     limit = limit_for(matter, rulebook)
     return limit.citation if limit else None
 
@@ -330,7 +330,7 @@ def vote_rules(
     return tuple(found)
 
 
-def stopped_by(nomination: Nomination, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
+def explain_blockers(nomination: Nomination, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
     """List what must be settled before the case goes on, each with its rule."""
     if nomination.is_closed:
         return ()
@@ -404,7 +404,7 @@ class Foresight:
     verdict: Verdict
 
 
-def supposed_on(stored: SubjectRecord, by_hand: SubjectRecord) -> SubjectRecord:
+def with_hypothetical_facts(stored: SubjectRecord, by_hand: SubjectRecord) -> SubjectRecord:
     """Add hypothetical facts to a stored record, keeping the stored subject."""
     return replace(
         stored,
@@ -420,7 +420,9 @@ def supposed_on(stored: SubjectRecord, by_hand: SubjectRecord) -> SubjectRecord:
     )
 
 
-def foresee(record: SubjectRecord, claim: Claim, rulebook: Rulebook, now: datetime) -> Foresight:
+def preview_claim(
+    record: SubjectRecord, claim: Claim, rulebook: Rulebook, now: datetime
+) -> Foresight:
     """Preview the route, papers and verdict of a claim if it were submitted at ``now``.
 
     Raises:
@@ -443,7 +445,7 @@ def foresee(record: SubjectRecord, claim: Claim, rulebook: Rulebook, now: dateti
     )
 
 
-def facts_asked(claim: Claim, subject: SubjectKind, rulebook: Rulebook) -> tuple[str, ...]:
+def list_relevant_facts(claim: Claim, subject: SubjectKind, rulebook: Rulebook) -> tuple[str, ...]:
     """List the facts relevant to a claim, such as ``rating:2023``, in the order of the rules.
 
     These are the facts that would change the verdict on an empty record. Raises AwardUnknown.

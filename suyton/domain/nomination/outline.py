@@ -18,7 +18,7 @@ from suyton.domain.record.record import RecordedHold
 _S = NominationStage
 _WITH_THE_BLOC = {_S.IN_BLOC, _S.IN_BALLOT, _S.ACCLAIMED, _S.NOT_ACCLAIMED, _S.WITHDRAWN}
 _OF_A_HOLD = {Outcome.HELD, Outcome.HOLD_CLEARED, Outcome.HOLD_CONFIRMED}
-_SAID_TO_ALL = ("unit:nomination:", "bloc:nomination:")
+_UNREDACTED_TAG_PREFIXES = ("unit:nomination:", "bloc:nomination:")
 """Prefixes of the audit tags that the unit and its bloc write."""
 
 
@@ -48,25 +48,25 @@ def as_told(case: Nomination) -> Nomination:
     )
 
 
-def matter_as_told(matter: RecordedHold) -> RecordedHold:
+def redact_hold_for_unit(matter: RecordedHold) -> RecordedHold:
     """Hide from the unit that a hold on its record was caused by a complaint."""
     if matter.cause != HoldCause.COMPLAINT:
         return matter
     return replace(matter, cause=HoldCause.UNSAID.value)
 
 
-def outline_of_line(sealed: SealedEntry) -> SealedEntry:
+def redact_nomination_entry(sealed: SealedEntry) -> SealedEntry:
     """Reduce an audit entry to what was done, when and by whom.
 
     Entries that the unit or its bloc wrote stay complete.
     """
-    if sealed.entry.tag.startswith(_SAID_TO_ALL):
+    if sealed.entry.tag.startswith(_UNREDACTED_TAG_PREFIXES):
         return sealed
     entry = replace(sealed.entry, reason="", facts={}, attachments=(), salt="")
     return replace(sealed, entry=entry, is_outline=True)
 
 
-def line_as_told(sealed: SealedEntry) -> SealedEntry:
+def redact_entry_for_unit(sealed: SealedEntry) -> SealedEntry:
     """Redact an audit entry for the case's own unit: hide the cause of a hold."""
     facts = {name: value for name, value in sealed.entry.facts.items() if name != "cause"}
     if len(facts) == len(sealed.entry.facts):

@@ -40,7 +40,7 @@ _KEPT = tags_of(_A.KEEP)
 _ACTS = {row.tag: row.act for row in PROCEDURE.transitions}
 
 
-def without_what_came_since(case: Nomination, entries: Sequence[Entry], at: datetime) -> Nomination:
+def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) -> Nomination:
     """Return the case without what happened after ``at``, given all its audit entries.
 
     The caller sets the stage and the other fields that lists show. The audit log does not store the

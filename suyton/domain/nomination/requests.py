@@ -44,7 +44,7 @@ from suyton.domain.nomination.nomination import (
     stage_after,
     stage_reopened,
     step,
-    without_people,
+    without_personal_data,
 )
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage, tags_of
@@ -117,10 +117,10 @@ class Propose(OnNomination):
         try:
             return super().step(case, act, rulebook)
         except errors.WrongStage as refusal:
-            raise proposed_before(case) from refusal
+            raise already_proposed_error(case) from refusal
 
 
-def proposed_before(case: Nomination) -> errors.AlreadyProposed:
+def already_proposed_error(case: Nomination) -> errors.AlreadyProposed:
     """Build the refusal for a duplicate nomination, which may also be that of a namesake."""
     whom = "another" if case.subject_id else "ended" if case.is_closed else "itself"
     return errors.AlreadyProposed(
@@ -170,16 +170,20 @@ class Resubmit(OnNomination):
         if lacking := [one for one in case.to_bring if one not in new_kinds]:
             raise errors.DossierIncomplete(missing=", ".join(lacking))
         is_same_summary = self.summary.split() in ([], case.summary.split())
-        if not new_kinds and is_same_summary and self._told(case) == case.particulars:
+        if (
+            not new_kinds
+            and is_same_summary
+            and self._updated_particulars(case) == case.particulars
+        ):
             raise errors.NothingChanged()
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        told = self._told(case)
+        told = self._updated_particulars(case)
         if told != case.particulars:
             told.check(case.subject_kind, rulebook.award(case.award_id))
         return Change(replace(case, summary=self.summary or case.summary, particulars=told))
 
-    def _told(self, case: Nomination) -> Particulars:
+    def _updated_particulars(self, case: Nomination) -> Particulars:
         before = case.particulars
         return replace(
             before,
@@ -370,7 +374,7 @@ class AnswerConsultation(OnNomination):
         return Outcome.AGENCY_AGREED if self.agrees else Outcome.AGENCY_OBJECTED
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        consultation = self._asked(case)
+        consultation = self._find_consultation(case)
         if not (consultation.letter or act.actor.holds(AGENCY, consultation.agency_id, act.at)):
             raise errors.NotAuthorised(act=self.act.value, roles=AGENCY.value)
         answer = AgencyAnswer.POSITIVE if self.agrees else AgencyAnswer.NEGATIVE
@@ -382,12 +386,12 @@ class AnswerConsultation(OnNomination):
 
     def scopes(self, case: Nomination) -> Scopes:
         """Return the scopes with that of the consulted agency. Raises Unknown if there is none."""
-        return scopes(case, self._asked(case).agency_id)
+        return scopes(case, self._find_consultation(case).agency_id)
 
     def tells(self, case: Nomination) -> tuple[Role, str] | None:
-        return None if self._asked(case).letter else self.told
+        return None if self._find_consultation(case).letter else self.told
 
-    def _asked(self, case: Nomination) -> Consultation:
+    def _find_consultation(self, case: Nomination) -> Consultation:
         for consultation in reversed(case.consultations):
             if self.consultation_id in (consultation.id, consultation.agency_id):
                 return consultation
@@ -775,7 +779,7 @@ class DestroyDossier(OnNomination):
         until = max(self.keep_until, case.kept_until or self.keep_until)
         if act.at.astimezone(HANOI).date() <= until:
             raise errors.StillKept(until=f"{until:%d/%m/%Y}")
-        return Change(without_people(case, act.at))
+        return Change(without_personal_data(case, act.at))
 
 
 @dataclass(frozen=True)
@@ -839,7 +843,7 @@ def open_requests(case: Nomination, actor: Actor, at: datetime) -> tuple[type[On
     return tuple(one for one in REQUESTS if one.act in acts and one.is_called_for(case))
 
 
-def who_heard(case: Nomination) -> Role | None:
+def find_notified_role(case: Nomination) -> Role | None:
     """Return the role that was notified of the last act: the unit if the case is closed."""
     if case.is_closed:
         return UNIT

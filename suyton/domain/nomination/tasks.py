@@ -33,7 +33,7 @@ _WITH_THE_UNIT = {NominationStage.AWAITING_UNIT_DECISION, NominationStage.RETURN
 
 def awaited_tasks(nomination: Nomination) -> tuple[Task, ...]:
     """List the open tasks: the next step, agencies' opinions and answers to complaints."""
-    return (*_next_step(nomination), *_opinions(nomination), *_answer(nomination))
+    return (*_next_step(nomination), *_consultation_tasks(nomination), *_answer(nomination))
 
 
 def _next_step(nomination: Nomination) -> Iterator[Task]:
@@ -52,7 +52,7 @@ def _next_step(nomination: Nomination) -> Iterator[Task]:
     yield _make_task(nomination, act, role, nomination.stage_since, nomination.due_at)
 
 
-def _opinions(nomination: Nomination) -> Iterator[Task]:
+def _consultation_tasks(nomination: Nomination) -> Iterator[Task]:
     """Yield the tasks of consulted agencies.
 
     After an agency's deadline the standing body gets a task too, since it may go on without the

@@ -48,7 +48,7 @@ class _Stay:
     is_late: bool
 
 
-def time_awards(
+def measure_award_times(
     kind: CommendationKind,
     cases: Sequence[tuple[Nomination, Arrivals]],
     rules_of: Callable[[Nomination], Rulebook],

@@ -10,7 +10,7 @@ from hashlib import sha256
 
 from suyton.domain.authority import Role
 from suyton.domain.errors import RecordStays
-from suyton.domain.names import spell_alike
+from suyton.domain.names import canonicalize_name
 from suyton.domain.procedure import Act, Procedure, Step, make_entry, row
 from suyton.domain.record.keeping import Subject, scopes
 
@@ -50,7 +50,7 @@ def new_subject_id(unit_id: str, name: str) -> str:
     It becomes part of case ids, which stay in the audit log for ever, so it is a hash and not the
     name.
     """
-    return sha256(f"{unit_id}/{spell_alike(name)}".encode()).hexdigest()[:12]
+    return sha256(f"{unit_id}/{canonicalize_name(name)}".encode()).hexdigest()[:12]
 
 
 def carry_record(earlier: Subject, there: Subject, act: Act) -> Step[Subject]:

@@ -139,7 +139,7 @@ class RecordReading:
             if self.of_another_nomination(one.nomination_id)
         }.values()
         ratings = [one for year in years for one in self.ratings.get(year, ())]
-        row = _longest_row((one for one in honours if one.award_id == held.award_id), held.apart)
+        row = _longest_run((one for one in honours if one.award_id == held.award_id), held.apart)
         used = list(map(describe_honour, row)) if len(row) >= held.times else []
         for code in held.besides:
             found = [describe_honour(one) for one in honours if one.award_id == code]
@@ -238,7 +238,7 @@ def period(discipline: Discipline) -> str:
     return f"discipline {discipline.level} {discipline.since}..{discipline.to or ''}"
 
 
-def _longest_row(honours: Iterable[Honour], apart: int) -> list[Honour]:
+def _longest_run(honours: Iterable[Honour], apart: int) -> list[Honour]:
     """Return the longest run of honours at most ``apart`` years apart (0: no limit)."""
     rows: list[list[Honour]] = [[]]
     for one in honours:
@@ -417,7 +417,7 @@ def _finding(
     )
 
 
-def change_named(code: str) -> tuple[str, dict[str, str]]:
+def parse_would_change(code: str) -> tuple[str, dict[str, str]]:
     """Parse a ``would_change`` code into its wording key and the facts for that message.
 
     ``honour:title:2023`` becomes ``("honour", {"what": "title", "year": "2023"})``.

@@ -289,7 +289,7 @@ def _step(
     return Step(fact, entry)
 
 
-_PLACES: dict[type[Fact], str] = {
+_RECORD_FIELDS: dict[type[Fact], str] = {
     Rating: "ratings",
     Honour: "honours",
     Initiative: "initiatives",
@@ -312,11 +312,11 @@ def record_of(
 
     ``used_by`` maps an initiative to the nomination that uses it.
     """
-    found: dict[str, tuple[Fact, ...]] = dict.fromkeys(_PLACES.values(), ())
+    found: dict[str, tuple[Fact, ...]] = dict.fromkeys(_RECORD_FIELDS.values(), ())
     for fact in facts:
         if fact.standing in COUNTING:
             content = _with_evidence(fact, used_by)
-            place = _PLACES[type(content)]
+            place = _RECORD_FIELDS[type(content)]
             found[place] = (*found[place], content)
     empty = SubjectRecord(subject.id, subject.kind, subject.name, subject.unit_id)
     return replace(empty, known_years=frozenset(known_years), **found)  # type: ignore[arg-type]

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from suyton.domain.errors import NameNotOnRecord
-from suyton.domain.names import fold_for_search, is_same, without_mark
+from suyton.domain.names import fold_for_search, is_same_name, strip_namesake_suffix
 
 
 @dataclass(frozen=True)
@@ -17,8 +17,12 @@ class RecordNames:
 
     def has(self, name: str) -> bool:
         """Tell whether this is one of the names, also without its accents or its namesake's mark."""
-        known = {form for one in (self.name, *self.former) for form in (one, without_mark(one))}
-        return any(is_same(name, one) or is_same(name, fold_for_search(one)) for one in known)
+        known = {
+            form for one in (self.name, *self.former) for form in (one, strip_namesake_suffix(one))
+        }
+        return any(
+            is_same_name(name, one) or is_same_name(name, fold_for_search(one)) for one in known
+        )
 
     def resembles(self, name: str) -> bool:
         """Tell whether this is one of the names, or one with a typing error."""

@@ -271,27 +271,27 @@ def check_content(content: Fact, today: date) -> None:
             field is set that only a decision may set.
     """
     check_year(year_of(content), today)
-    for field, given, allowed in _faults(content, today):
+    for field, given, allowed in _find_fact_errors(content, today):
         raise FactInvalid(field=field, given=given, allowed=allowed)
 
 
-_Fault = tuple[str, str, str]
+_FieldError = tuple[str, str, str]
 
 
-def _faults(content: Fact, today: date) -> Iterator[_Fault]:
+def _find_fact_errors(content: Fact, today: date) -> Iterator[_FieldError]:
     """Yield each validation error as (field, given value, allowed values)."""
     match content:
         case Initiative():
             yield from _check_name("id", content.id)
             yield from _check_choice("scope", content.scope, INITIATIVE_SCOPES)
-            yield from _backwards("recognised_on", content.recognised_on, None, today)
+            yield from _check_dates("recognised_on", content.recognised_on, None, today)
             yield from _decided_only("used_for", content.used_for)
         case Discipline():
             yield from _check_choice("level", content.level, DISCIPLINE_LEVELS)
-            yield from _backwards("since", content.since, content.to, today)
+            yield from _check_dates("since", content.since, content.to, today)
         case RecordedHold():
             yield from _check_choice("cause", content.cause, HOLD_CAUSES)
-            yield from _backwards("since", content.since, content.to, today)
+            yield from _check_dates("since", content.since, content.to, today)
         case Honour():
             yield from _check_name("award_id", content.award_id)
             yield from _decided_only("nomination_id", content.nomination_id)
@@ -306,24 +306,24 @@ def _faults(content: Fact, today: date) -> Iterator[_Fault]:
             return
 
 
-def _check_name(field: str, given: str) -> Iterator[_Fault]:
+def _check_name(field: str, given: str) -> Iterator[_FieldError]:
     if not given.strip():
         yield field, "", "…"
 
 
-def _check_choice(field: str, given: str, allowed: tuple[str, ...]) -> Iterator[_Fault]:
+def _check_choice(field: str, given: str, allowed: tuple[str, ...]) -> Iterator[_FieldError]:
     if given not in allowed:
         yield field, given, ", ".join(allowed)
 
 
-def _backwards(field: str, since: date, to: date | None, today: date) -> Iterator[_Fault]:
+def _check_dates(field: str, since: date, to: date | None, today: date) -> Iterator[_FieldError]:
     if since > today:
         yield field, since.isoformat(), f"… {today}"
     if to is not None and to < since:
         yield "to", to.isoformat(), f"{since} …"
 
 
-def _decided_only(field: str, given: str) -> Iterator[_Fault]:
+def _decided_only(field: str, given: str) -> Iterator[_FieldError]:
     """Yield an error if a field that only a decision may set has a value."""
     if given:
         yield field, given, "–"

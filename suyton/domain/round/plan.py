@@ -53,7 +53,7 @@ def _due(start: datetime, name: str, rulebook: Rulebook) -> datetime | None:
     return working_days_after(start, limit.value, rulebook) if limit else None
 
 
-def to_aim_at(rulebook: Rulebook) -> tuple[str, ...]:
+def list_target_awards(rulebook: Rulebook) -> tuple[str, ...]:
     """List the yearly merit awards that the Chairman can give to a unit."""
     return tuple(
         rule.id
@@ -66,4 +66,4 @@ def to_aim_at(rulebook: Rulebook) -> tuple[str, ...]:
 
 def rules_of_year(rulebook: Rulebook) -> Rulebook:
     """Return a round's rulebook, with the awards that its units may aim at or stand for."""
-    return rulebook.to_vote_on((*rulebook.begun_in_blocs(), *to_aim_at(rulebook)))
+    return rulebook.to_vote_on((*rulebook.begun_in_blocs(), *list_target_awards(rulebook)))

@@ -86,7 +86,7 @@ class TableScale:
         table, lines = self.table, filled.lines
         before = {SheetKind.CROSS: unit.self_sheet, SheetKind.FINAL: unit.latest_sheet}.get(kind)
         if kind is SheetKind.SELF:
-            for error in score_table.evidence_faults(table, lines):
+            for error in score_table.find_missing_evidence(table, lines):
                 raise error
         if kind is SheetKind.FINAL and before:  # omitted criteria keep their points
             named = {line.code for line in lines}
@@ -244,7 +244,7 @@ def places(lines: Sequence[ScoreLine], table: ScoreTable, rulebook: Rulebook) ->
     on adoption, so that later readers need no rules.
     """
     standings = {
-        line.unit_id: (line.final_score, _parting(line.final_sheet.points, table, rulebook))
+        line.unit_id: (line.final_score, _tie_breaker(line.final_sheet.points, table, rulebook))
         for line in lines
         if line.final_score is not None and line.final_sheet is not None
     }
@@ -254,7 +254,7 @@ def places(lines: Sequence[ScoreLine], table: ScoreTable, rulebook: Rulebook) ->
     }
 
 
-def _parting(points: Sequence[Decimal], table: ScoreTable, rulebook: Rulebook) -> Decimal:
+def _tie_breaker(points: Sequence[Decimal], table: ScoreTable, rulebook: Rulebook) -> Decimal:
     """Return the tie-breaker for equal totals; 0 if the rule pack has none."""
     scored, group = zip(table.criteria, points, strict=True), rulebook.equal_scores_group
     if rulebook.equal_scores is EqualScores.BONUS:

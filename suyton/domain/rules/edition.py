@@ -140,7 +140,7 @@ def edition_of(editions: tuple[Edition, ...], edition_id: str) -> Edition:
     raise Unknown(noun="rule_pack", id=edition_id)
 
 
-def held_on(editions: tuple[Edition, ...], day: date) -> Edition:
+def find_edition_in_force(editions: tuple[Edition, ...], day: date) -> Edition:
     """Return the edition in force on a day, or the first one if none is."""
     return next((one for one in editions if one.holds(day)), editions[0])
 
@@ -152,9 +152,11 @@ def differences(before: Edition, after: Edition) -> tuple[Difference, ...]:
     return tuple(
         Difference(path, old.get(path), new.get(path))
         for path in old | new
-        if path not in old or path not in new or _says(old[path]) != _says(new[path])
+        if path not in old
+        or path not in new
+        or _comparable_content(old[path]) != _comparable_content(new[path])
     )
 
 
-def _says(one: Stated) -> tuple[object, ...]:
+def _comparable_content(one: Stated) -> tuple[object, ...]:
     return (one.code, one.facts, one.papers, one.source, one.confirmed)

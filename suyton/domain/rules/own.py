@@ -49,7 +49,7 @@ WAGE = "money.base_wage"
 """A base wage is stored under its start date, so that a new one does not replace the previous."""
 
 
-def under_its_day(rule: str, value: tuple[str, ...]) -> tuple[str, tuple[str, ...]]:
+def key_wage_by_date(rule: str, value: tuple[str, ...]) -> tuple[str, tuple[str, ...]]:
     """Return the rule and value for storage, moving a base wage's date into the rule's path."""
     if rule == WAGE and len(value) > 1:
         return f"{WAGE}.{value[1]}", value[:1]

@@ -436,7 +436,7 @@ END_OF = {
 """The last station in the province, by who decides (Law 06/2022/QH15 Arts. 77 to 79)."""
 
 
-def route_fault(stations: Sequence[Station], decided_by: str) -> str:
+def find_route_error(stations: Sequence[Station], decided_by: str) -> str:
     """Return an error message for the pack's author if the route is invalid, else ""."""
     end = END_OF[decided_by]
     if not stations or stations[-1] is not end:

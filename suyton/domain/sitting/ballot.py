@@ -23,7 +23,7 @@ def rules(
     return found
 
 
-def ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot:
+def build_council_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot:
     """Build the ballot on the whole agenda: those present vote, and all members form the base.
 
     Items set aside after the vote opened are still on the ballot papers. A second ballot covers
@@ -57,10 +57,10 @@ def item_ballot(sitting: Sitting, vote: ItemVote, rulebook: Rulebook) -> Ballot:
     return replace(found, opens_at=vote.opened_at, roll=voice.find_roll(sitting, vote))
 
 
-def ballot_now(sitting: Sitting, rulebook: Rulebook) -> Ballot | None:
+def current_sitting_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot | None:
     """Return the sitting's current ballot, or None between two items."""
     if sitting.vote_by is VoteBy.ONE_PAPER or sitting.second is not None:
-        return ballot(sitting, rulebook)
+        return build_council_ballot(sitting, rulebook)
     vote = sitting_items.open_vote(sitting)
     return None if vote is None else item_ballot(sitting, vote, rulebook)
 

@@ -53,7 +53,7 @@ def order_by_group(nominations: Sequence[Nomination]) -> tuple[Nomination, ...]:
     return tuple(sorted(nominations, key=lambda one: places[one.award_id, one.bloc_id]))
 
 
-def takes_items(sitting: Sitting) -> bool:
+def can_add_items(sitting: Sitting) -> bool:
     """Return whether items can still be added to the agenda.
 
     They cannot once a ballot on the whole list has opened, or a written opinion has come in.
@@ -81,7 +81,7 @@ def with_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
     return replace(after, agenda=tuple(agenda))
 
 
-def vote_on(sitting: Sitting, nomination_id: str) -> ItemVote | None:
+def find_item_vote(sitting: Sitting, nomination_id: str) -> ItemVote | None:
     """Return the vote that was opened on an item, or None."""
     found = (vote for vote in sitting.item_votes if vote.nomination_id == nomination_id)
     return next(found, None)
@@ -104,7 +104,7 @@ def waiting_items(sitting: Sitting) -> tuple[Candidate, ...]:
     return tuple(item for item in sitting.agenda if item.nomination_id not in opened)
 
 
-def may_be_set_aside(sitting: Sitting) -> tuple[Candidate, ...]:
+def list_unfinished_items(sitting: Sitting) -> tuple[Candidate, ...]:
     """List the items on which voting has not ended."""
     if sitting.second is not None:
         return ()  # all were voted on once
@@ -170,7 +170,7 @@ def _put_off(sitting: Sitting, left: Sequence[Candidate], act: Act) -> Step[Sitt
     return make_step(sitting, after, permission, act, facts)
 
 
-def concluded_empty(sitting: Sitting, act: Act) -> Step[Sitting]:
+def conclude_empty_sitting(sitting: Sitting, act: Act) -> Step[Sitting]:
     """Conclude a sitting whose items were all set aside before it opened."""
     permission = permit(sitting, SittingAct.CONCLUDE_EMPTY, act)
     return make_step(sitting, sitting, permission, act, {"set_aside": str(len(sitting.set_aside))})

@@ -12,7 +12,7 @@ from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Recusal
-from suyton.domain.sitting.items import vote_on
+from suyton.domain.sitting.items import find_item_vote
 from suyton.domain.sitting.state import (
     DifferingOpinion,
     Guest,
@@ -172,7 +172,7 @@ def _line_of(sitting: Sitting, tally: Tally, line: TallyLine) -> LineMinutes:
     if sitting.second is not None and not line.ballot_id:
         given = sitting.first_opinions  # later ones are on the second ballot
     opinions = sum(line.nomination_id in opinion.choices for opinion in given)
-    vote = None if line.ballot_id else vote_on(sitting, line.nomination_id)
+    vote = None if line.ballot_id else find_item_vote(sitting, line.nomination_id)
     issued = vote.roll if vote and vote.roll else len(sitting.roll)
     return _line(line, tally.electorate, issued, opinions)
 

@@ -40,7 +40,7 @@ def record_arrivals(sitting: Sitting, came: Collection[str]) -> Sitting:
     )
 
 
-def list_without_seat(sitting: Sitting) -> dict[str, str]:
+def guest_and_stand_in_facts(sitting: Sitting) -> dict[str, str]:
     """Return the guests and stand-ins who came, as facts for the audit log."""
     members = {seat.account_id: seat.name for seat in sitting.seats}
     facts = {

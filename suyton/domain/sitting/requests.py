@@ -12,7 +12,7 @@ from typing import Annotated, Self
 from suyton.domain import errors
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import (
-    TELLS_VOTE,
+    REVEALS_VOTE,
     Choice,
     complete_paper,
     meeting_facts,
@@ -101,7 +101,7 @@ class AddItems(OnSitting):
     act = SittingAct.ADD_ITEMS
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        if not sitting_items.takes_items(case):
+        if not sitting_items.can_add_items(case):
             raise errors.ListVotedOn()
         if not self.nomination_ids:
             raise errors.NoCandidates()
@@ -112,7 +112,7 @@ class AddItems(OnSitting):
             raise errors.MixedRules(packs=", ".join(sorted(packs)))
         for one in added:
             rulebook.award(one.award_id)
-        after = sitting_items.with_items(case, tuple(map(decision.candidate, added)))
+        after = sitting_items.with_items(case, tuple(map(decision.build_candidate, added)))
         numbers = (f"{after.numbers[one.id]}: {one.id}" for one in added)
         return Change(after, {"added": ", ".join(numbers)})
 
@@ -150,7 +150,7 @@ class TakeBackSittingAct(OnSitting):
                 # An earlier release may have stored ``before`` without these.
                 asks_absent_only=case.asks_absent_only,
                 item_votes=tuple(
-                    sitting_items.vote_on(case, one.nomination_id) or one
+                    sitting_items.find_item_vote(case, one.nomination_id) or one
                     for one in before.item_votes
                 ),
             )
@@ -313,7 +313,7 @@ class RecordPresence(OnSitting):
             tally=None,
         )
         facts |= {"ballot": ballot_id} if ballot_id else {}
-        facts |= sitting_people.list_without_seat(after)
+        facts |= sitting_people.guest_and_stand_in_facts(after)
         return make_step(case, after, permission, act, facts | meeting_facts(meeting))
 
 
@@ -341,7 +341,7 @@ class CorrectPresence(OnSitting):
         if attendance < needed:
             raise errors.QuorumLost(present=attendance, quorum=needed)
         arrived = [seat for seat in case.absent if seat not in after.absent]
-        after = voice.remove_entered(after, *arrived)
+        after = voice.remove_entered_opinions(after, *arrived)
         for seat in arrived:
             _check_may_get_papers(after, seat)
         after = replace(after, asks_absent_only=self.asks_absent_only)
@@ -371,10 +371,10 @@ class GiveOpinion(OnSitting):
     them. Answers on other items are ignored.
     """
 
-    choices: Mapping[str, Choice] = field(metadata=TELLS_VOTE)
-    remark: Text = field(default="", metadata=TELLS_VOTE)
+    choices: Mapping[str, Choice] = field(metadata=REVEALS_VOTE)
+    remark: Text = field(default="", metadata=REVEALS_VOTE)
     """Written to the audit log only with the count, because the log is readable during the vote."""
-    rest: Choice | None = field(default=None, metadata=TELLS_VOTE)
+    rest: Choice | None = field(default=None, metadata=REVEALS_VOTE)
     """The answer on each item that ``choices`` leaves out."""
     act = SittingAct.GIVE_OPINION
 
@@ -384,7 +384,7 @@ class GiveOpinion(OnSitting):
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = _voting_seat(case, act.actor.account_id, name=act.actor.name)
-        cleared = voice.remove_entered(case, seat)
+        cleared = voice.remove_entered_opinions(case, seat)
         after = _with_opinion(cleared, seat, self, act, rulebook)
         return Change(after, {} if cleared == case else {"replaces_opinion_of": seat.name})
 
@@ -398,10 +398,10 @@ class RecordOpinion(OnSitting):
     """
 
     member_id: str
-    choices: Mapping[str, Choice] = field(metadata=TELLS_VOTE)
-    paper: File = field(default=None, metadata=TELLS_VOTE)
-    remark: Text = field(default="", metadata=TELLS_VOTE)
-    rest: Choice | None = field(default=None, metadata=TELLS_VOTE)
+    choices: Mapping[str, Choice] = field(metadata=REVEALS_VOTE)
+    paper: File = field(default=None, metadata=REVEALS_VOTE)
+    remark: Text = field(default="", metadata=REVEALS_VOTE)
+    rest: Choice | None = field(default=None, metadata=REVEALS_VOTE)
     """The answer on each item that ``choices`` leaves out."""
     act = SittingAct.RECORD_OPINION
 
@@ -465,7 +465,7 @@ class RemoveOpinion(OnSitting):
         seat = _voting_seat(case, self.member_id, name=self.member_id)
         if seat not in voice.list_entered(case):
             raise errors.NoOpinionEntered(member=seat.name)
-        return Change(voice.remove_entered(case, seat), {"member": seat.name})
+        return Change(voice.remove_entered_opinions(case, seat), {"member": seat.name})
 
 
 @dataclass(frozen=True)
@@ -536,7 +536,7 @@ class SetAsideItem(OnSitting):
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         item = sitting_items.item_of(case, self.nomination_id)
-        if self.counting or item not in sitting_items.may_be_set_aside(case):
+        if self.counting or item not in sitting_items.list_unfinished_items(case):
             raise errors.ItemCounted(name=item.unit_name)
         held = (self.cause or HoldCause.INSPECTION) if self.way is Aside.HELD else None
         after = sitting_items.set_aside(case, SetAside(item, self.way, self.reason, act.at, held))
@@ -559,7 +559,7 @@ class OpenItem(OnSitting):
         if under_way is not None:
             voted_on = sitting_items.item_of(case, under_way.nomination_id)
             raise errors.ItemOpen(name=voted_on.unit_name)
-        if sitting_items.vote_on(case, self.nomination_id) is not None:
+        if sitting_items.find_item_vote(case, self.nomination_id) is not None:
             raise errors.ItemCounted(name=item.unit_name)
         number = case.items_opened + 1
         vote = ItemVote(self.nomination_id, f"{case.id}.i{number}", act.at)

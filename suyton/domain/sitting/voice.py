@@ -110,7 +110,7 @@ def list_entered(sitting: Sitting) -> tuple[Seat, ...]:
     return tuple(seat for seat in sitting.voting if seat.account_id in entered)
 
 
-def remove_entered(sitting: Sitting, *seats: Seat) -> Sitting:
+def remove_entered_opinions(sitting: Sitting, *seats: Seat) -> Sitting:
     """Remove what the office has entered for these members. Their own answers stay."""
     members = {seat.account_id for seat in seats}
     remaining = (
@@ -119,7 +119,7 @@ def remove_entered(sitting: Sitting, *seats: Seat) -> Sitting:
     return replace(sitting, opinions=tuple(remaining))
 
 
-def list_authors(sitting: Sitting, nomination_id: str = "") -> tuple[str, ...]:
+def list_opinion_accounts(sitting: Sitting, nomination_id: str = "") -> tuple[str, ...]:
     """List the accounts whose seat answered one item, or the whole list, in writing."""
     return tuple(
         account_id

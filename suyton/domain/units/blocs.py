@@ -11,9 +11,9 @@ from enum import StrEnum
 
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import LeadersAlike, MemberElsewhere, NameTaken, NotAMember
-from suyton.domain.names import is_same
+from suyton.domain.names import is_same_name
 from suyton.domain.procedure import Act, Procedure, Scopes, Step, make_entry, row
-from suyton.domain.units.changes import KEEPERS, scopes
+from suyton.domain.units.changes import UNIT_MANAGER_ROLES, scopes
 from suyton.domain.units.organisation import Bloc, BlocYear, UnitHistories
 
 
@@ -36,8 +36,8 @@ FOUNDED, ROTATED = "standing:bloc:founded", "standing:bloc:rotated"
 PROCEDURE: Procedure[BlocAct, BlocYearStage] = Procedure(
     "bloc",
     (
-        row(BlocAct.FOUND, {_S.NEW}, _S.PLANNED, KEEPERS, FOUNDED),
-        row(BlocAct.ROTATE, {_S.PLANNED}, None, KEEPERS, ROTATED),
+        row(BlocAct.FOUND, {_S.NEW}, _S.PLANNED, UNIT_MANAGER_ROLES, FOUNDED),
+        row(BlocAct.ROTATE, {_S.PLANNED}, None, UNIT_MANAGER_ROLES, ROTATED),
     ),
 )
 
@@ -56,7 +56,7 @@ def found_bloc(new: Bloc, blocs: Iterable[Bloc], standing_body_id: str, act: Act
     """
     where = scopes(standing_body_id, new.province_id)
     permission = PROCEDURE.permit(BlocAct.FOUND, _S.NEW, act.actor, where, act.at)
-    if any(new.id == one.id or is_same(new.name, one.name) for one in blocs):
+    if any(new.id == one.id or is_same_name(new.name, one.name) for one in blocs):
         raise NameTaken(name=new.name)
     facts = {"new_name": new.name}
     entry = make_entry(permission, act, chain_of(new.id), _S.NEW, _S.PLANNED, facts)

@@ -19,10 +19,10 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import format_number
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.documents import MEDIA_TYPES, DraftPaper
-from suyton.domain.names import code_of
+from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, row, without_empty
 from suyton.domain.request import File, LookedUp, Reason, Remark, Request
-from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules, under_its_day
+from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules, key_wage_by_date
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation
 from suyton.domain.units.organisation import POSTS, Council, Province, Seat
@@ -31,7 +31,7 @@ from suyton.domain.units.own_papers import (
     OwnOffice,
     OwnPapers,
     PrintShift,
-    place_of_picture,
+    signature_picture_path,
 )
 
 
@@ -97,7 +97,7 @@ PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
 # fmt: on
 
 
-FARTHEST_MM = 50
+MAX_PRINT_SHIFT_MM = 50
 """The largest print offset. A printer that is off by more has the wrong sheet."""
 
 
@@ -111,7 +111,7 @@ NEEDED = (
 """The roles that must be filled for a case to finish, besides an officer for each unit."""
 
 
-KEYED = (
+PASSKEY_ROLES = (
     Role.CHAIRMAN,
     Role.VICE_CHAIRMAN,
     Role.RECORDS_CLERK,
@@ -187,7 +187,7 @@ class FoundProvince(OnCentre):
 
     def centre(self, at: datetime) -> Centre:
         """Build the new province's state, before the act is applied."""
-        id_ = code_of(self.name)
+        id_ = slugify_name(self.name)
         province = Province(
             id_, self.name, f"{id_}-thuong-truc", self.standing_body_name, f"{id_}-hoi-dong"
         )
@@ -246,11 +246,11 @@ class EnterOffice(OwnOffice, OnCentre):
         before = case.papers or OwnPapers()
         office = OwnOffice(**{one.name: getattr(self, one.name) for one in fields(OwnOffice)})
         changed = office.changes(before.office)
-        facts = {name: write_field(value) for name, value in changed.items()}
+        facts = {name: format_office_field(value) for name, value in changed.items()}
         return Change(replace(case, papers=replace(before, office=office)), facts)
 
 
-def write_field(value: object) -> str:
+def format_office_field(value: object) -> str:
     """Format a changed document setting as one line. A dash means reset to the default."""
     every = value if isinstance(value, tuple) else (value,)
     return "; ".join(one.text if isinstance(one, OwnBasis) else str(one) for one in every) or "–"
@@ -338,7 +338,7 @@ class DemandKeys(OnCentre):
     act = CentreAct.DEMAND_KEYS
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
-        roles = tuple(one for one in KEYED if one in self.keyed_roles)
+        roles = tuple(one for one in PASSKEY_ROLES if one in self.keyed_roles)
         if unknown := set(self.keyed_roles) - set(roles):
             raise errors.OfficeUnknown(office=", ".join(sorted(unknown)))
         province = replace(case.province, keyed_roles=roles)
@@ -409,7 +409,7 @@ class UsePicture(OnCentre):
             )
             raise errors.FileKindRefused(name=self.picture.name, found=found, allowed="png")
         before = case.papers or OwnPapers()
-        files = {**before.files, place_of_picture(self.holder): self.picture}
+        files = {**before.files, signature_picture_path(self.holder): self.picture}
         return Change(replace(case, papers=replace(before, files=files)), {"holder": self.holder})
 
 
@@ -443,8 +443,8 @@ class ShiftPrint(OnCentre):
     act = CentreAct.SHIFT_PRINT
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
-        if max(abs(self.shift_right), abs(self.shift_down)) > FARTHEST_MM:
-            raise errors.PrintTooFar(most=FARTHEST_MM)
+        if max(abs(self.shift_right), abs(self.shift_down)) > MAX_PRINT_SHIFT_MM:
+            raise errors.PrintTooFar(most=MAX_PRINT_SHIFT_MM)
         if self.award_id:
             rulebook.award(self.award_id)
         before = case.papers or OwnPapers()
@@ -490,7 +490,7 @@ class HandOver(OnCentre):
         return Change(replace(case, handover=handover), facts)
 
 
-def is_keyed(actor: Actor, provinces: Iterable[Province], at: datetime) -> bool:
+def role_requires_passkey(actor: Actor, provinces: Iterable[Province], at: datetime) -> bool:
     """Return whether any office that the actor now holds requires a passkey."""
     return any(
         set(one.centre).intersection(actor.scopes(role, at))
@@ -562,7 +562,7 @@ class SetRule(OnOwnRules):
     @property
     def own(self) -> OwnRule:
         citation = Citation(self.source, self.is_checked)
-        rule, value = under_its_day(self.rule, self.value)
+        rule, value = key_wage_by_date(self.rule, self.value)
         return OwnRule(rule, self.award_id, value, citation, self.remark)
 
     def change(self, own: OwnRules) -> Change[OwnRules]:
@@ -620,7 +620,7 @@ class TakeBackDay(OnOwnRules):
 ON_RULES: tuple[type[OnOwnRules], ...] = (SetRule, TakeBackRule, SetDay, TakeBackDay)
 
 
-def made_up_of(council: Council, members: Mapping[str, str]) -> Council:
+def with_current_members(council: Council, members: Mapping[str, str]) -> Council:
     """Return the council with its current ``members`` (names by account id).
 
     Those who have left are removed. Those who joined since the posts were set are plain members.

@@ -6,7 +6,7 @@ A kind guessed from the name is only a suggestion, which a user must confirm.
 from collections.abc import Mapping
 
 from suyton.domain.errors import AwardForOthers
-from suyton.domain.names import spell_alike
+from suyton.domain.names import canonicalize_name
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.organisation import UnitHistory
@@ -39,11 +39,11 @@ _BEGINNINGS: Mapping[UnitKind, tuple[str, ...]] = {
 
 def guess_kind(name: str) -> UnitKind | None:
     """Guess a unit's kind from the longest known prefix of its name."""
-    called = f"{spell_alike(name)} "
+    called = f"{canonicalize_name(name)} "
     found = (
         (len(beginning), kind)
         for kind, beginnings in _BEGINNINGS.items()
-        for beginning in map(spell_alike, beginnings)
+        for beginning in map(canonicalize_name, beginnings)
         if called.startswith(f"{beginning} ")
     )
     return max(found, default=(0, None), key=lambda one: one[0])[1]

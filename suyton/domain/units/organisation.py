@@ -257,7 +257,9 @@ OF_UNITS = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
 """Roles held at a unit. A successor's officers also hold them at the units merged into it."""
 
 
-def following(appointments: Iterable[Appointment], units: UnitHistories) -> tuple[Appointment, ...]:
+def derive_merged_unit_roles(
+    appointments: Iterable[Appointment], units: UnitHistories
+) -> tuple[Appointment, ...]:
     """Derive appointments at merged units: one held at a unit holds at all merged into it."""
     return tuple(
         replace(one, scope_id=unit_id, valid_from=max(one.valid_from, since))
@@ -267,7 +269,7 @@ def following(appointments: Iterable[Appointment], units: UnitHistories) -> tupl
     )
 
 
-def at_merged_centres(
+def derive_merged_province_roles(
     appointments: Iterable[Appointment], provinces: Mapping[str, Province]
 ) -> tuple[Appointment, ...]:
     """Derive appointments at merged provinces: one held at a province holds at all merged into it."""
@@ -281,7 +283,7 @@ def at_merged_centres(
     )
 
 
-def leading(
+def derive_bloc_roles(
     appointments: Iterable[Appointment], years: Iterable[BlocYear]
 ) -> tuple[Appointment, ...]:
     """Derive yearly bloc leader and deputy appointments from a user's unit officer roles."""

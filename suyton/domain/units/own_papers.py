@@ -76,7 +76,7 @@ class OwnOffice:
         )
 
 
-def place_of_picture(holder: str) -> str:
+def signature_picture_path(holder: str) -> str:
     """Return the path of a signature's or seal's image on every machine."""
     return f"pictures/{holder.replace(':', '_')}.png"
 

@@ -5,7 +5,7 @@ import os
 import pytest
 
 import worker
-from suyton.adapters.ballot_encryption.configured import BallotKeysFault, ballot_keys_of
+from suyton.adapters.ballot_encryption.configured import BallotKeysFault, build_ballot_keys
 from suyton.settings import Settings
 
 NEEDED = {
@@ -22,7 +22,7 @@ def test_a_worker_without_the_setting_ends_with_one_sentence(capsys):
 
 def test_a_folder_is_made_and_left_empty(tmp_path):
     folder = tmp_path / "var" / "keys"
-    keys = ballot_keys_of(Settings.read(NEEDED | {"SUYTON_BALLOT_KEYS_DIR": str(folder)}))
+    keys = build_ballot_keys(Settings.read(NEEDED | {"SUYTON_BALLOT_KEYS_DIR": str(folder)}))
     assert list(folder.iterdir()) == []
     keys.make("b1")
     assert [file.name for file in folder.iterdir()] == ["b1.key"]
@@ -33,7 +33,7 @@ def test_a_folder_that_cannot_be_one_is_told(tmp_path):
     file.touch()
     settings = Settings.read(NEEDED | {"SUYTON_BALLOT_KEYS_DIR": str(file)})
     with pytest.raises(BallotKeysFault, match="keys cannot be kept in"):
-        ballot_keys_of(settings)
+        build_ballot_keys(settings)
 
 
 def test_a_file_system_without_hard_links_is_told_at_the_start(tmp_path, monkeypatch):
@@ -43,5 +43,5 @@ def test_a_file_system_without_hard_links_is_told_at_the_start(tmp_path, monkeyp
     monkeypatch.setattr(os, "link", refuse)
     settings = Settings.read(NEEDED | {"SUYTON_BALLOT_KEYS_DIR": str(tmp_path)})
     with pytest.raises(BallotKeysFault, match="hard links"):
-        ballot_keys_of(settings)
+        build_ballot_keys(settings)
     assert list(tmp_path.iterdir()) == []

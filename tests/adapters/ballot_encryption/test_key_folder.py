@@ -9,7 +9,13 @@ import pytest
 
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.ballot_encryption.no_keys import KeysOutOfReach, NoKeys
-from suyton.adapters.ballot_encryption.sealed_box import KeyPair, new_key, seal, sum_of, unseal
+from suyton.adapters.ballot_encryption.sealed_box import (
+    KeyPair,
+    encrypt_paper,
+    new_key,
+    sum_of,
+    unseal,
+)
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable
 from tests.adapters.persistence.racing import race
 
@@ -23,7 +29,7 @@ def keys(tmp_path: Path) -> FolderKeys:
 
 def test_a_key_opens_what_was_sealed_to_it(keys):
     public = keys.make(BALLOT)
-    sealed = [seal(public, content) for content in (b"one", b"two")]
+    sealed = [encrypt_paper(public, content) for content in (b"one", b"two")]
     assert keys.unseal(BALLOT, sealed) == [b"one", b"two"]
 
 
@@ -56,7 +62,7 @@ def test_no_ballots_name_leads_out_of_the_folder(keys):
 
 
 def test_a_destroyed_key_is_overwritten_and_gone(keys, tmp_path):
-    sealed = seal(keys.make(BALLOT), b"one")
+    sealed = encrypt_paper(keys.make(BALLOT), b"one")
     os.link(keys.file_of(BALLOT), tmp_path / "the-same-blocks-on-disk")
     keys.destroy(BALLOT)
     keys.destroy(BALLOT)
@@ -81,8 +87,8 @@ def test_destroying_where_there_is_no_folder_changes_nothing(keys):
 
 
 def test_papers_of_another_key_are_counted_and_none_is_given_out(keys):
-    own = seal(keys.make(BALLOT), b"one")
-    foreign = seal(keys.make("another"), b"two")
+    own = encrypt_paper(keys.make(BALLOT), b"one")
+    foreign = encrypt_paper(keys.make("another"), b"two")
     with pytest.raises(PaperUnreadable) as fault:
         keys.unseal(BALLOT, [own, foreign, own[:-1]])
     assert fault.value.facts == {"ballot": BALLOT, "papers": "2"}
@@ -90,7 +96,7 @@ def test_papers_of_another_key_are_counted_and_none_is_given_out(keys):
 
 def test_a_changed_paper_does_not_open():
     key = new_key()
-    sealed = bytearray(seal(key.public, b"one"))
+    sealed = bytearray(encrypt_paper(key.public, b"one"))
     sealed[-1] ^= 1
     with pytest.raises(ValueError, match="does not open"):
         unseal(key, bytes(sealed))

@@ -12,7 +12,7 @@ import boto3
 import pytest
 from moto.server import ThreadedMotoServer
 
-from suyton.adapters.documents.configured import store_of
+from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.s3_store import S3Store
 from suyton.adapters.documents.store import FolderStore
 from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreAway
@@ -169,7 +169,7 @@ def test_the_settings_choose_the_store(tmp_path):
         "SUYTON_TEMPORAL_ADDRESS": "x:1",
         "SUYTON_STORE_DIR": str(tmp_path),
     }
-    assert isinstance(store_of(Settings.read(told)), FolderStore)
+    assert isinstance(build_document_store(Settings.read(told)), FolderStore)
     told |= {"SUYTON_STORE_DIR": "", "SUYTON_STORE_URL": "s3://suyton-papers"}
     told |= {"SUYTON_S3_REGION": "x"}
-    assert isinstance(store_of(Settings.read(told)), S3Store)
+    assert isinstance(build_document_store(Settings.read(told)), S3Store)

@@ -14,7 +14,7 @@ from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN, DocxDrafts
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import FileTooHard, TemplateFailed
-from suyton.papers.decision import content_of
+from suyton.papers.decision import build_decision_content
 from suyton.papers.draft_fields import fields_of
 from suyton.papers.draft_samples import AT, UNIT, sample_decision, sample_nomination
 from suyton.papers.phrases import Content
@@ -30,7 +30,7 @@ NOMINATED = sample_nomination(RULES)
 LETTER = DocumentKind.SUBMISSION_LETTER
 SAID: dict[DocumentKind, Content] = {
     LETTER: submission_letter(NOMINATED, UNIT, RULES.award(NOMINATED.award_id), OFFICE, term),
-    DocumentKind.DECISION: content_of(
+    DocumentKind.DECISION: build_decision_content(
         sample_decision(RULES), OFFICE, RULES, AT.astimezone(HANOI).date()
     )[1],
 }

@@ -40,10 +40,10 @@ def test_a_file_that_needs_too_much_memory_is_given_up(file, monkeypatch):
 def test_whoever_comes_while_all_places_are_taken_is_told_so(file, monkeypatch):
     busy = SandboxedExaminer(None, seconds=1)
     for _ in range(sandbox.AT_ONCE):
-        busy._confined._places.acquire()
+        busy._confined._slots.acquire()
     with pytest.raises(CheckerBusy):
         busy.examine(file)
-    busy._confined._places.release()
+    busy._confined._slots.release()
 
 
 def test_a_file_of_endlessly_nested_lists_is_survived(tmp_path):

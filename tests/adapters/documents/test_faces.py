@@ -8,7 +8,7 @@ import pypdf
 import pytest
 from fontTools.ttLib import TTFont
 
-from suyton.adapters.documents.faces import COMES_ALONG, TIMES, faces
+from suyton.adapters.documents.faces import BUNDLED_FONTS_DIR, TIMES, faces
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.domain.documents import DocumentKind
 from tests.papers.samples import AT, GRANT, said
@@ -16,7 +16,9 @@ from tests.papers.samples import AT, GRANT, said
 VIETNAMESE = [chr(code) for code in range(0x1EA0, 0x1EFA)] + list("ĂÂĐÊÔƠƯăâđêôơư")
 
 
-@pytest.mark.parametrize("file", sorted(COMES_ALONG.glob("*.ttf")), ids=lambda file: file.stem)
+@pytest.mark.parametrize(
+    "file", sorted(BUNDLED_FONTS_DIR.glob("*.ttf")), ids=lambda file: file.stem
+)
 def test_the_face_that_comes_along_has_every_vietnamese_letter(file):
     known = TTFont(file).getBestCmap()
     assert [letter for letter in VIETNAMESE if ord(letter) not in known] == []
@@ -25,7 +27,7 @@ def test_the_face_that_comes_along_has_every_vietnamese_letter(file):
 def lay_times_in(folder: Path) -> None:
     """Something that calls itself Times New Roman: the real one is not free to pass on."""
     folder.mkdir(parents=True)
-    font = TTFont(COMES_ALONG / "LiberationSerif-Regular.ttf")
+    font = TTFont(BUNDLED_FONTS_DIR / "LiberationSerif-Regular.ttf")
     for record in font["name"].names:
         if record.nameID in {1, 4, 16}:
             record.string = TIMES
@@ -61,9 +63,9 @@ def test_a_province_may_bring_times_with_its_templates(tmp_path):
 
 def test_an_installed_liberation_never_takes_the_place_of_ours(tmp_path, monkeypatch):
     """Releases before 2 have no Vietnamese letters; some systems still install one."""
-    copytree(COMES_ALONG, tmp_path / ".fonts")
+    copytree(BUNDLED_FONTS_DIR, tmp_path / ".fonts")
     monkeypatch.setenv("HOME", str(tmp_path))
     files = {one.path for one in faces().fonts() if one.family == "Liberation Serif"}
-    assert {Path(file).parent for file in files} == {COMES_ALONG}
+    assert {Path(file).parent for file in files} == {BUNDLED_FONTS_DIR}
     drawn = TypstRenderer().render(DocumentKind.DECISION, said(GRANT), AT)
     assert "LibertinusSerif" not in faces_in(drawn.pdf)

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from PIL import Image
 
-from suyton.adapters.documents.sandbox import AT_ONCE, MOST_WAITING, ConfinedProcess
+from suyton.adapters.documents.sandbox import AT_ONCE, MOST_WAITING, SandboxedProcess
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.documents.uploads.previews import PagePreviews
 from suyton.domain.errors import CheckerBusy, FileTooHard
@@ -53,11 +53,11 @@ def test_what_is_no_page_at_all_is_given_up(store):
 def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, monkeypatch):
     tried = []
 
-    def hard(_: ConfinedProcess, module: str, page: str, *, given: bytes) -> bytes:
+    def hard(_: SandboxedProcess, module: str, page: str, *, given: bytes) -> bytes:
         tried.append(page)
         raise FileTooHard()
 
-    monkeypatch.setattr(ConfinedProcess, "run", hard)
+    monkeypatch.setattr(SandboxedProcess, "run", hard)
     previews, sha256 = PagePreviews(store), kept(store, scanned("PDF"))
     for page in range(1, 5):
         with pytest.raises(FileTooHard):
@@ -69,13 +69,13 @@ def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, 
 def test_few_wait_for_a_hard_file_and_the_rest_of_the_service_goes_on(monkeypatch):
     over, begun = threading.Event(), threading.Semaphore(0)
 
-    def hard(_: ConfinedProcess, module: str, *, given: bytes) -> bytes:
+    def hard(_: SandboxedProcess, module: str, *, given: bytes) -> bytes:
         begun.release()
         assert over.wait(10)
         return b""
 
-    monkeypatch.setattr(ConfinedProcess, "_run", hard)
-    confined = ConfinedProcess()
+    monkeypatch.setattr(SandboxedProcess, "_run", hard)
+    confined = SandboxedProcess()
     with ThreadPoolExecutor(AT_ONCE + MOST_WAITING) as readers:
         for _ in range(AT_ONCE + MOST_WAITING):
             readers.submit(confined.run, "any")

@@ -16,7 +16,7 @@ from suyton.domain.errors import (
 )
 from suyton.domain.units.organisation import Province
 from suyton.domain.units.own_papers import OwnBasis, OwnOffice
-from suyton.papers.office import named_after
+from suyton.papers.office import derive_office
 
 each_province = pytest.mark.parametrize(
     "province", [file.stem for file in sorted(OFFICES.glob("*.toml"))]
@@ -110,7 +110,7 @@ def test_a_province_that_begins_heads_its_papers_by_its_own_names(tmp_path):
     model = read_office("bac-kan")
     of_its_own = Province("bac-kan", "Tỉnh Bắc Kạn", "snv", "Sở Nội vụ (cơ quan thường trực)", "hd")
     undivided = replace(model.standing, division="")
-    assert named_after(of_its_own, model) == replace(model, standing=undivided)
+    assert derive_office(of_its_own, model) == replace(model, standing=undivided)
     new = Province("hue", "Thành phố Huế", "ban", "Ban Thi đua - Khen thưởng", "hd")
     office = IssuingOffices(tmp_path, lambda _: (new, None))("hue")
     assert (office.province, office.place) == ("thành phố Huế", "Huế")
@@ -130,12 +130,14 @@ def test_a_province_without_a_file_is_told_so(tmp_path):
 
 
 def test_what_names_the_standing_body_follows_its_new_name():
-    office = read_office("bac-kan").saying(OwnOffice(standing_name="Ban Thi đua - Khen thưởng"))
+    office = read_office("bac-kan").with_overrides(
+        OwnOffice(standing_name="Ban Thi đua - Khen thưởng")
+    )
     assert office.standing.lines == ("BAN THI ĐUA - KHEN THƯỞNG",)
     assert (office.standing.symbol, office.standing.head) == ("BTĐKT", "Trưởng ban")
     assert "Trưởng ban Ban Thi đua - Khen thưởng" in office.carried_out_by
     assert "Sở Nội vụ" not in str(office)
-    again = office.saying(OwnOffice(standing_name="Sở Nội vụ và Lao động"))
+    again = office.with_overrides(OwnOffice(standing_name="Sở Nội vụ và Lao động"))
     assert "Giám đốc Sở Tài chính" in again.carried_out_by
     assert "Thủ trưởng Sở Nội vụ và Lao động" not in again.carried_out_by
     assert "Giám đốc Sở Nội vụ và Lao động" in again.carried_out_by
@@ -154,7 +156,7 @@ def test_a_province_adds_bases_of_its_own_and_leaves_others_out():
             OwnBasis("Căn cứ Quyết định của năm sau", date(2027, 1, 1)),
         ),
     )
-    office = along.saying(own)
+    office = along.with_overrides(own)
     assert set(office.bases_on(today)) == {
         *others,
         "Căn cứ Luật Tổ chức chính quyền",
@@ -167,7 +169,7 @@ def test_a_province_adds_bases_of_its_own_and_leaves_others_out():
 def test_only_what_was_changed_is_kept_so_that_the_rest_follows():
     along = read_office("bac-kan")
     kept = OwnOffice(standing_head_name="Nguyễn Văn A", place_name="Thành phố Bắc Kạn")
-    shown = along.saying(kept).said
+    shown = along.with_overrides(kept).said
     typed = replace(shown, standing_name="Ban Thi đua - Khen thưởng", place_name="Bắc Kạn")
     own = typed.beyond(along.said, shown, kept)
     assert own == OwnOffice(
@@ -194,5 +196,5 @@ def test_only_what_was_changed_is_kept_so_that_the_rest_follows():
 )
 def test_what_cannot_stand_on_a_paper_is_refused(own, refusal, field):
     with pytest.raises(refusal) as refused:
-        read_office("bac-kan").saying(own).check(date(2026, 12, 24))
+        read_office("bac-kan").with_overrides(own).check(date(2026, 12, 24))
     assert not field or field in refused.value.concerns

@@ -11,7 +11,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from suyton.adapters.documents.templates_folder import BUILT_IN
-from suyton.domain.decision.decision import LETTERS_OF_A_MERIT
+from suyton.domain.decision.decision import MAX_MERIT_LENGTH
 from suyton.domain.documents import DocumentKind
 from suyton.papers.certificate import certificates_of
 from tests.adapters.documents.pictures import (
@@ -207,7 +207,7 @@ def test_a_certificate_tells_for_what_each_is_honoured(kind):
 
 
 def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock():
-    merit = ("Đã hoàn thành xuất sắc nhiệm vụ. " * 9)[:LETTERS_OF_A_MERIT]
+    merit = ("Đã hoàn thành xuất sắc nhiệm vụ. " * 9)[:MAX_MERIT_LENGTH]
     one = replace(ISSUED.recipients[1], name=LONG_NAME, merit=merit)
     content = certificates_of(replace(ISSUED, recipients=(one,)), OFFICE, RULES, ON)
     pdf = draw(content, DocumentKind.CERTIFICATE_OVERPRINT).pdf

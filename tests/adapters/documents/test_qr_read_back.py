@@ -7,9 +7,9 @@ import pypdfium2
 import pytest
 import zxingcpp
 
-from suyton.adapters.documents.decision_papers import DrawnDecisions
+from suyton.adapters.documents.decision_papers import DecisionRenderer
 from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.issue import verify_address
+from suyton.domain.decision.issue import build_verification_url
 from suyton.domain.documents import DocumentKind
 from suyton.papers.certificate import certificates_of
 from tests.adapters.documents.samples import RENDERER, draw
@@ -37,7 +37,7 @@ def read_from(pdf: bytes, dots_per_inch: int, turned: int = 0) -> list[list[str]
 
 
 def decision_paper(decision: Decision, public_url: str) -> bytes:
-    papers = DrawnDecisions(RENDERER, FIELDS, lambda _: OFFICE, public_url)
+    papers = DecisionRenderer(RENDERER, FIELDS, lambda _: OFFICE, public_url)
     prepared = papers.prepare(decision, RULES, date(2023, 12, 29), AT)
     numbered = replace(decision, number="0051/QĐ-UBND", dated_on=ON)
     return papers.fill(numbered, prepared)
@@ -55,7 +55,9 @@ def test_a_decision_on_paper_leads_to_where_it_is_verified(decision, dots_per_in
 @pytest.mark.parametrize("kind", [DocumentKind.CERTIFICATE, DocumentKind.CERTIFICATE_OVERPRINT])
 @pytest.mark.parametrize("dots_per_inch", [OFFICE_SCANNER, COARSE_FAX])
 def test_each_certificate_leads_to_where_its_decision_is_verified(dots_per_inch, kind):
-    content = certificates_of(ISSUED, OFFICE, RULES, ON, address=verify_address(PUBLIC_URL, CODE))
+    content = certificates_of(
+        ISSUED, OFFICE, RULES, ON, address=build_verification_url(PUBLIC_URL, CODE)
+    )
     pdf = draw(content, kind).pdf
     assert read_from(pdf, dots_per_inch) == [[SAYS]] * len(ISSUED.standing)
 

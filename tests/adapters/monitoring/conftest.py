@@ -14,7 +14,7 @@ from temporalio.common import RetryPolicy
 from temporalio.service import RPCError
 from temporalio.worker import UnsandboxedWorkflowRunner, Worker
 
-from suyton.adapters.monitoring.monitor import watch_process
+from suyton.adapters.monitoring.monitor import monitor_process
 from suyton.adapters.monitoring.traces import Traces
 from suyton.adapters.persistence.database import Database
 from suyton.process import free_port
@@ -44,12 +44,12 @@ async def watched(tmp_path_factory: pytest.TempPathFactory) -> Watched:
     traces = Traces(exporter)
 
     def follow(app: FastAPI, database: Database) -> None:
-        traces.follow_requests(app)
-        traces.follow_statements(database.engine)
+        traces.trace_requests(app)
+        traces.trace_statements(database.engine)
 
     with (
         Database.connect(settings_for(folder).database_url) as database,
-        watch_process(database, address) as monitor,
+        monitor_process(database, address) as monitor,
     ):
         async with running_dev_server() as engine:
             client = await connect(

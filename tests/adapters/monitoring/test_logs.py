@@ -10,7 +10,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from suyton.adapters.monitoring.logs import SAID_AGAIN_AFTER_SECONDS, start_logging
+from suyton.adapters.monitoring.logs import REPEAT_WARNING_AFTER_SECONDS, start_logging
 from suyton.process import CannotStart, check_port
 from tests.api.callers import in_days, program
 from tests.fixtures.browser import served
@@ -63,7 +63,7 @@ def test_a_fault_that_lasts_is_told_once_a_minute_with_its_number(written, monke
     monkeypatch.setattr("time.monotonic", lambda: now)
     for tried in range(100):
         log.warning("engine.away, tried %s times", tried)
-    now = SAID_AGAIN_AFTER_SECONDS
+    now = REPEAT_WARNING_AFTER_SECONDS
     log.warning("engine.away, tried 100 times")
     first, second = written.read_text("utf-8").splitlines()
     assert first.endswith("tried 0 times")

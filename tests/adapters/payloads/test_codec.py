@@ -9,8 +9,8 @@ from temporalio.converter import DataConverter
 from temporalio.exceptions import ApplicationError
 
 from suyton.adapters.payloads.cipher import PayloadUnreadable
-from suyton.adapters.payloads.codec import KEY_ID, AesGcmCodec, encrypting
-from suyton.adapters.payloads.keys import PayloadKeys, add_key, new_file, promote_key
+from suyton.adapters.payloads.codec import KEY_ID, AesGcmCodec, with_payload_encryption
+from suyton.adapters.payloads.keys import PayloadKeys, add_key, create_key_file, promote_key
 
 KEYS = PayloadKeys({"k1": b"1" * 32, "k2": b"2" * 32})
 SECRET = Payload(metadata={"encoding": b"json/plain"}, data="Ban Dân tộc".encode())
@@ -65,7 +65,7 @@ async def test_what_was_written_before_there_was_a_key_passes_through():
 
 async def test_a_key_is_changed_without_losing_what_the_old_one_closed(tmp_path):
     file = tmp_path / "payload.keys"
-    new_file(file)
+    create_key_file(file)
     (old,) = await AesGcmCodec(PayloadKeys.read(file)).encode([SECRET])
     waiting = add_key(file)
     prepared = AesGcmCodec(PayloadKeys.read(file))
@@ -80,7 +80,7 @@ async def test_a_key_is_changed_without_losing_what_the_old_one_closed(tmp_path)
 
 async def test_what_a_failure_says_is_closed_too():
     """A refusal repeats names: its message may not stand in a history in the clear."""
-    converter = encrypting(DataConverter.default, KEYS)
+    converter = with_payload_encryption(DataConverter.default, KEYS)
     failure = Failure()
     await converter.encode_failure(ApplicationError("Ban Dân tộc"), failure)
     assert "Dân tộc".encode() not in failure.SerializeToString()

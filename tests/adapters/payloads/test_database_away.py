@@ -9,7 +9,7 @@ from sqlalchemy.exc import OperationalError
 
 from api.schemas.examples import NOMINATION
 from suyton.adapters.payloads.converter import DATA_CONVERTER
-from suyton.adapters.payloads.rules_by_hash import naming_rules
+from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from tests.fixtures.province import rule_packs
 from worker import wait_for_database
 from workflows.messages import NominationCase
@@ -31,7 +31,7 @@ def fail_statements(database, count):
 async def test_rules_are_stored_and_read_once_the_database_is_back(sqlite_database, monkeypatch):
     monkeypatch.setattr("worker.DATABASE_RETRY_SECONDS", 0)
     waiting = partial(wait_for_database, asyncio.Event())
-    converter = naming_rules(DATA_CONVERTER, sqlite_database.rulebooks, waiting)
+    converter = with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks, waiting)
     on_writing = fail_statements(sqlite_database, 4)
     payloads = await converter.encode([CASE])
     on_reading = fail_statements(sqlite_database, 4)
@@ -45,4 +45,4 @@ async def test_a_worker_that_is_stopped_waits_no_longer(sqlite_database):
     waiting = partial(wait_for_database, stop)
     fail_statements(sqlite_database, 1)
     with pytest.raises(OperationalError):
-        await naming_rules(DATA_CONVERTER, sqlite_database.rulebooks, waiting).encode([CASE])
+        await with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks, waiting).encode([CASE])

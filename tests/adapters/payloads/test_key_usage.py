@@ -7,7 +7,7 @@ import pytest
 from temporalio.client import Schedule, ScheduleActionStartWorkflow, ScheduleSpec
 
 from suyton.adapters.payloads.cipher import Secrets
-from suyton.adapters.payloads.keys import PayloadKeys, add_key, new_file, promote_key
+from suyton.adapters.payloads.keys import PayloadKeys, add_key, create_key_file, promote_key
 from suyton.adapters.webhooks import with_fresh_key
 from suyton.cli.key_usage import check_keys
 from suyton.domain.authority import Role
@@ -42,7 +42,7 @@ async def test_an_older_key_is_needed_while_anything_names_it(
     sqlite_database, sqlite_url, tmp_path, capsys
 ):
     file = tmp_path / "keys"
-    unused = new_file(file)
+    unused = create_key_file(file)
     async with running_dev_server() as server:
         address = server.client.service_client.config.target_host
 
@@ -72,7 +72,7 @@ async def test_an_older_key_is_needed_while_anything_names_it(
 
 
 def test_no_key_is_called_unused_while_temporal_is_away(sqlite_url, tmp_path, capsys):
-    new_file(tmp_path / "keys")
+    create_key_file(tmp_path / "keys")
     add_key(tmp_path / "keys")
     assert check_keys(environment(tmp_path, sqlite_url, NO_SERVER)) == 2
     said = capsys.readouterr()

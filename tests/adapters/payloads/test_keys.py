@@ -10,9 +10,9 @@ from suyton.adapters.payloads.keys import (
     KeysFault,
     PayloadKeys,
     add_key,
-    keys_of,
-    new_file,
+    create_key_file,
     promote_key,
+    read_payload_keys,
 )
 from suyton.settings import Settings
 from tests.cli.test_settings import NEEDED
@@ -24,21 +24,21 @@ def file(tmp_path: Path) -> Path:
 
 
 def test_a_new_file_is_its_owners_alone_and_holds_one_key(file):
-    key_id = new_file(file)
+    key_id = create_key_file(file)
     assert stat.S_IMODE(file.stat().st_mode) == 0o600
     assert list(PayloadKeys.read(file).keys) == [key_id]
     assert len(PayloadKeys.read(file).current[1]) == KEY_BYTES
 
 
 def test_a_file_that_stands_is_not_overwritten(file):
-    key_id = new_file(file)
+    key_id = create_key_file(file)
     with pytest.raises(KeysFault, match="there already"):
-        new_file(file)
+        create_key_file(file)
     assert PayloadKeys.read(file).current[0] == key_id
 
 
 def test_an_added_key_closes_nothing_before_it_is_promoted(file):
-    first = new_file(file)
+    first = create_key_file(file)
     second = add_key(file)
     assert list(PayloadKeys.read(file).keys) == [first, second]
     assert promote_key(file) == second
@@ -64,7 +64,7 @@ def test_a_wrong_file_is_told_in_one_sentence(file, text, told):
 
 
 def test_a_key_that_stands_twice_is_refused(file):
-    new_file(file)
+    create_key_file(file)
     line = file.read_text(encoding="utf-8").splitlines()[-1]
     file.write_text(f"{line}\n{line}\n", encoding="utf-8")
     with pytest.raises(KeysFault, match="twice"):
@@ -72,11 +72,11 @@ def test_a_key_that_stands_twice_is_refused(file):
 
 
 def test_without_the_setting_nothing_is_encrypted():
-    assert keys_of(Settings.read(NEEDED)) is None
-    assert keys_of(Settings.read(NEEDED | {"SUYTON_PAYLOAD_KEYS_FILE": ""})) is None
+    assert read_payload_keys(Settings.read(NEEDED)) is None
+    assert read_payload_keys(Settings.read(NEEDED | {"SUYTON_PAYLOAD_KEYS_FILE": ""})) is None
 
 
 def test_a_file_that_is_not_there_is_told_with_how_to_make_one(file):
     settings = Settings.read(NEEDED | {"SUYTON_PAYLOAD_KEYS_FILE": str(file)})
     with pytest.raises(KeysFault, match="payload-keys new"):
-        keys_of(settings)
+        read_payload_keys(settings)

@@ -194,7 +194,7 @@ def drafted(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Step[Dec
 def prepared(
     laid: Decision, at: datetime = NOW, names: tuple[Recipient, ...] = ()
 ) -> Step[Decision]:
-    draft = decision_issue.signing_capacity(laid, ASSIGNMENT, act("", SIGNER, at))
+    draft = decision_issue.with_signing_capacity(laid, ASSIGNMENT, act("", SIGNER, at))
     drawn = DrawnPaper(draft, names or laid.recipients, PAPER)
     return done(laid, Prepare(SIGNER, drawn), f"{laid.id}:prepare", at)
 

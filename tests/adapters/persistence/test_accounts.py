@@ -83,7 +83,7 @@ def test_a_session_lasts_until_it_expires_or_is_ended(known):
     assert known.callers.by_session(secret, NOW).session == session
     assert (session.account, session.expires_at) == (ACCOUNT, later(hours=8))
     assert known.callers.by_session(secret, later(hours=1)) is None, "nobody used it for an hour"
-    accounts.note_use(secret, later(hours=7.5))
+    accounts.record_last_use(secret, later(hours=7.5))
     assert known.callers.by_session(secret, later(hours=7.9)) is not None
     assert known.callers.by_session(secret, later(hours=8)) is None
     assert known.callers.by_session("x", NOW) is None

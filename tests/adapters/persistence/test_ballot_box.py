@@ -235,8 +235,8 @@ def test_a_member_who_has_left_is_awaited_in_vain(database):
         )
         database.accounts.appoint(login, seat)
     database.box.open(_council_ballot(), "open", NOW)
-    assert database.records.awaited_in_vain(NOW) == {}
-    assert database.records.awaited_in_vain(later(days=1)) == {"sitting:s-1": ("uv-2",)}
+    assert database.records.list_awaited_former_members(NOW) == {}
+    assert database.records.list_awaited_former_members(later(days=1)) == {"sitting:s-1": ("uv-2",)}
 
 
 def test_the_outbox_forgets_what_was_sent(opened):

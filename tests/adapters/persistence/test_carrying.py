@@ -6,7 +6,7 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.errors import NotAuthorised, RecordStays, WrongStage
-from suyton.domain.nomination.appraisal import question_of
+from suyton.domain.nomination.appraisal import build_evidence_query
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Honour, Initiative, MemberHonours
@@ -52,7 +52,7 @@ def test_titles_and_initiatives_count_at_the_new_unit(database):
         records.carry("thuy", UNIT, STANDING, "k", NOW)
     receipt = records.carry("thuy", NEXT, STANDING, "k", NOW)
     assert records.carry("thuy", NEXT, STANDING, "k", NOW) == receipt
-    judged = database.subject_records.evidence(question_of(case)).record
+    judged = database.subject_records.evidence(build_evidence_query(case)).record
     assert [one.year for one in judged.honours] == [2022, 2021]
     assert [one.id for one in judged.initiatives] == ["sk-1"]
     assert database.records.namesakes_of(case) == ()

@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 
 from suyton.domain.authority import Role
-from suyton.domain.decision.certificates import BoundCertificate, Certificate, seal_of
+from suyton.domain.decision.certificates import BoundCertificate, Certificate, seal_holder_id
 from suyton.domain.errors import (
     CertificateTaken,
     IdempotencyKeyReused,
@@ -22,7 +22,7 @@ ELSEWHERE = someone("quan-tri-2", (Role.ADMINISTRATOR, "cao-bang"))
 OWN = Certificate("a" * 64, "CN=Lê Thị Hạnh", "CN=An authority", "0f", NOW, later(days=900))
 BOUND = BoundCertificate(SIGNER.account_id, "bac-kan", OWN, NOW)
 SEAL = BoundCertificate(
-    seal_of("bac-kan"), "bac-kan", replace(OWN, fingerprint="b" * 64, subject="CN=UBND"), NOW
+    seal_holder_id("bac-kan"), "bac-kan", replace(OWN, fingerprint="b" * 64, subject="CN=UBND"), NOW
 )
 
 
@@ -38,7 +38,7 @@ def test_binding_twice_binds_once(database):
 def test_each_holder_has_their_own(database):
     database.certificates.bind(BOUND, ADMINISTRATOR, "bind", NOW)
     database.certificates.bind(SEAL, ADMINISTRATOR, "bind", NOW)
-    assert database.certificates.bound_to(seal_of("bac-kan"), NOW) == (SEAL,)
+    assert database.certificates.bound_to(seal_holder_id("bac-kan"), NOW) == (SEAL,)
     assert database.certificates.all_bound("bac-kan") == (BOUND, SEAL)
     assert database.certificates.all_bound("cao-bang") == ()
 

@@ -18,7 +18,7 @@ from suyton.domain.consistency import remedies
 from suyton.domain.decision.decision import ISSUED_ON_PAPER, DecisionKind, DecisionStage
 from suyton.domain.decision.requests import Draft
 from suyton.domain.invariants import Invariant
-from suyton.domain.nomination.nomination import without_people
+from suyton.domain.nomination.nomination import without_personal_data
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.person import ABSENCE, APPOINTED
 from suyton.domain.record.keeping import FactStanding
@@ -139,7 +139,7 @@ def test_a_record_gets_the_name_of_its_last_correction(awards, wrong):
 
 def test_a_record_emptied_with_its_dossier_gets_the_name_on_its_decision(awards):
     awards.grant()
-    gone = without_people(awards.case("n1"), NOW)
+    gone = without_personal_data(awards.case("n1"), NOW)
     awards.rewrite(CASE, subject_name=gone.subject_name, destroyed_at=gone.destroyed_at)
     assert found(awards) == []
     run(awards, update(SubjectRow).values(name=""))

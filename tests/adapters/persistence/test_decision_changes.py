@@ -118,7 +118,7 @@ def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_numb
 
     assert "sign" in awaited()
     numbered = record(numbering).decision
-    database.laid_drafts.hand_back(samples.NOW)
+    database.laid_drafts.refresh_draft_tasks(samples.NOW)
     assert awaited() == {"send_back"}
     record(done(numbered, ReleaseNumber(samples.CLERK, "Nhầm"), "release"))
     assert "sign" in awaited()

@@ -11,7 +11,7 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.changes import apply_changes
 from suyton.domain.decision.decision import GOLDEN_BOOK, DecisionStage
-from suyton.domain.decision.requests import Number, count_from
+from suyton.domain.decision.requests import Number, with_first_golden_number
 from suyton.domain.errors import NumberTaken
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
@@ -54,7 +54,7 @@ def next_step(database, decision, **changes):
 def enter_on_paper(database, laid, number, typed=None, on=TODAY):
     step = next_step(
         database,
-        count_from(laid, typed),
+        with_first_golden_number(laid, typed),
         stage=DecisionStage.ISSUED,
         is_on_paper=True,
         signer_role=Role.CHAIRMAN,

@@ -33,12 +33,12 @@ def test_a_case_that_names_a_file_is_found_by_it(database):
     for step in (one, other, one):
         database.register.record_nomination(step)
     chains = (one.state.chain, other.state.chain)
-    assert database.handed_in.chains_naming(PAPER.sha256) == chains
-    assert database.handed_in.chains_naming("0" * 64) == ()
+    assert database.handed_in.list_referring_chains(PAPER.sha256) == chains
+    assert database.handed_in.list_referring_chains("0" * 64) == ()
 
 
 def test_a_score_sheet_names_its_evidence_for_the_round(database):
     round_ = with_table(database)
     filled = self_scored(round_)
     database.register.record_round(filled, filled.sheets)
-    assert database.handed_in.chains_naming(PROOF.sha256) == (round_.chain,)
+    assert database.handed_in.list_referring_chains(PROOF.sha256) == (round_.chain,)

@@ -14,7 +14,7 @@ from suyton.adapters.persistence.nomination_queries import (
     StageCount,
 )
 from suyton.adapters.persistence.transactions import read_pages
-from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence import samples
@@ -119,10 +119,10 @@ def test_names_are_sorted_as_in_a_vietnamese_dictionary():
     """Word by word, each by its letters and then its tone; people by their given name."""
     units = ["Ban Dân tộc", "Bảo hiểm Xã hội", "Báo Bắc Kạn", "Công an", "Đài Truyền hình"]
     units += ["Sở Tài chính", "Sở Tư pháp", "Sở Xây dựng", "Sở Y tế", "Tỉnh Đoàn", "Trường 2"]
-    assert sorted(set(units), key=place_in_alphabet) == units
+    assert sorted(set(units), key=vietnamese_sort_key) == units
     people = ["Trần Văn An", "Lê Văn Anh", "Đỗ Ánh", "Nguyễn Thị Ân", "Lê Bình", "Hoàng Văn Đạt"]
     people += ["Bà Lý Ngọc Hà", "Nguyễn Văn Hà (1985)", "Trần Thị Hà", "Lê Thị Hạ", "Phạm Văn Hạ"]
-    by_given_name = sorted(set(people), key=lambda one: place_in_alphabet(one, is_person=True))
+    by_given_name = sorted(set(people), key=lambda one: vietnamese_sort_key(one, is_person=True))
     assert by_given_name == people
 
 

@@ -9,7 +9,7 @@ import pytest
 from suyton.__main__ import run
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.rules.keeping import KeptRulebooks, keep_rulebooks
+from suyton.adapters.rules.keeping import KeptRulebooks, archive_rulebooks
 from suyton.domain.errors import RulesMissing, StaleRevision
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -68,17 +68,17 @@ def opened(database: Database, books: KeptRulebooks, unit: str) -> Nomination:
 
 @pytest.fixture
 def books(database: Database) -> KeptRulebooks:
-    return keep_rulebooks(rule_packs(), database.rulebooks)
+    return archive_rulebooks(rule_packs(), database.rulebooks)
 
 
 def test_the_next_case_goes_by_a_new_rule_in_every_process_and_an_older_one_does_not(
     database, books
 ):
-    elsewhere = keep_rulebooks(rule_packs(), database.rulebooks)
+    elsewhere = archive_rulebooks(rule_packs(), database.rulebooks)
     older = opened(database, elsewhere, "so-y-te")
     set_by(database, QUORUM, "k1")
     newer = opened(database, elsewhere, "so-tu-phap")
-    for process in (books, elsewhere, keep_rulebooks(rule_packs(), database.rulebooks)):
+    for process in (books, elsewhere, archive_rulebooks(rule_packs(), database.rulebooks)):
         assert [quorum(process.of(case)) for case in (older, newer)] == [Ratio(4, 5), Ratio(3, 4)]
     assert quorum(books.in_force("cao-bang").packs()[-1]) == Ratio(4, 5), "its neighbour's own"
 

@@ -62,7 +62,7 @@ def test_what_was_there_is_kept_and_can_be_put_back(stores, tmp_path, capsys):
 def test_what_is_new_after_a_restore_is_told_past_what_was_lost(stores, tmp_path):
     def last_told() -> int:
         with Database.connect(stores.databases["register"]) as database:
-            return database.order.last_told()
+            return database.order.last_public_position()
 
     taken = taken_in(stores, tmp_path)
     enter_more(stores)

@@ -11,7 +11,7 @@ import suyton.adapters.rules
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.keeping import KeptRulebooks, keep_rulebooks
+from suyton.adapters.rules.keeping import KeptRulebooks, archive_rulebooks
 from suyton.cli import production, serve
 from suyton.domain.errors import RulesMissing
 from suyton.domain.nomination.nomination import Nomination
@@ -39,7 +39,7 @@ def _write(home: Path, file: str, old: str, new: str) -> None:
 
 def _start(database: Database, home: Path) -> KeptRulebooks:
     """The rules of a process that starts with the packs as they are in this folder now."""
-    return keep_rulebooks(RulePacks.load(home), database.rulebooks)
+    return archive_rulebooks(RulePacks.load(home), database.rulebooks)
 
 
 def _opened_under(database: Database, book: Rulebook) -> Nomination:
@@ -79,7 +79,7 @@ def test_a_pack_that_changed_under_a_case_is_refused_with_what_to_do(database, h
     _write(home, HEAD, 'value = "4/5"', 'value = "9/10"')
     changed = RulePacks.load(home)
     with pytest.raises(CannotStart) as refusal:
-        keep_rulebooks(changed, database.rulebooks)
+        archive_rulebooks(changed, database.rulebooks)
     told = str(refusal.value)
     assert told.startswith("Rule pack 2024-01.5 was changed")
     assert before.pack_sha256 in told
@@ -147,7 +147,7 @@ def test_no_process_starts_on_a_pack_that_changed(
 ):
     book = replace(rule_packs().for_year(2023), pack_sha256="ab" * 32)
     _opened_under(database, book)
-    assert production.in_production(command, _settings(database_url, tmp_path)) == 1
+    assert production.run_production_command(command, _settings(database_url, tmp_path)) == 1
     told = capsys.readouterr().err.splitlines()[-1]  # migrating logs before it
     assert told.startswith("Rule pack 2024-01.5 was changed")
 
@@ -156,14 +156,14 @@ def test_migrating_asks_for_the_database_alone_and_keeps_the_packs_of_this_versi
     database, database_url
 ):
     asked = {"SUYTON_DATABASE_URL": database_url, "SUYTON_PROVINCE_OVERLAY": "bac-kan"}
-    assert production.in_production("migrate", asked) == 0
+    assert production.run_production_command("migrate", asked) == 0
     for book in rule_packs().packs():
         assert database.rulebooks.kept(book.pack_id, book.pack_sha256) == book
 
 
 def test_the_api_says_in_one_sentence_that_the_database_was_not_migrated(tmp_path, capsys):
     url = f"sqlite:///{tmp_path}/blank.sqlite"
-    assert production.in_production("api", _settings(url, tmp_path)) == 1
+    assert production.run_production_command("api", _settings(url, tmp_path)) == 1
     told = capsys.readouterr().err
     assert "was `suyton migrate` run?" in told
     assert len(told.splitlines()) == 1
@@ -172,7 +172,7 @@ def test_the_api_says_in_one_sentence_that_the_database_was_not_migrated(tmp_pat
 @pytest.mark.parametrize("command", ["migrate", "api"])
 def test_a_fault_in_the_packs_is_one_sentence_too(sqlite_url, tmp_path, capsys, command):
     settings = _settings(sqlite_url, tmp_path) | {"SUYTON_PROVINCE_OVERLAY": "ha-noi"}
-    assert production.in_production(command, settings) == 1
+    assert production.run_production_command(command, settings) == 1
     assert capsys.readouterr().err.splitlines()[-1].startswith("overlays/ha-noi.toml: (file): ")
 
 

@@ -8,7 +8,7 @@ from sqlalchemy.exc import ProgrammingError
 
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.migrating import let_serve
+from suyton.adapters.persistence.migrating import grant_service_role
 from suyton.cli.backup import Stores, backup, restore
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
@@ -24,8 +24,8 @@ def service(postgres_url: str, ballot_keys: FolderKeys) -> Iterator[Database]:
     """The register as the service's own role sees it."""
     address = service_address(postgres_url)
     with Database.connect(postgres_url) as owners:
-        let_serve(owners.engine, address)
-        let_serve(owners.engine, address)  # as every `suyton migrate` does
+        grant_service_role(owners.engine, address)
+        grant_service_role(owners.engine, address)  # as every `suyton migrate` does
     with Database.connect(address, ballot_keys=ballot_keys) as opened:
         yield opened
 

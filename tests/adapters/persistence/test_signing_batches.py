@@ -53,10 +53,10 @@ def test_each_decision_keeps_what_became_of_it(database):
 def test_a_stop_that_was_asked_for_survives_what_its_process_writes(database):
     batch = wanted()
     database.signing_batches.begin(batch)
-    assert database.signing_batches.beat(batch.id, NOW) is False
+    assert database.signing_batches.record_heartbeat(batch.id, NOW) is False
     database.signing_batches.ask_stop(batch.id)
     database.signing_batches.mark(batch.id, REFUSED, NOW)
-    assert database.signing_batches.beat(batch.id, later(seconds=9)) is True
+    assert database.signing_batches.record_heartbeat(batch.id, later(seconds=9)) is True
     assert database.signing_batches.batch(batch.id).beat_at == later(seconds=9)
 
 

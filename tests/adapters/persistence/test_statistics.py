@@ -56,7 +56,7 @@ def test_what_a_province_has_on_hand_is_told_in_numbers(database):
     database.register.record_round(samples.opened_round())
     heard = samples.store(database, NominationStage.AWAITING_COUNCIL, "u5")
     database.register.record_sitting(samples.convened((heard,)))
-    found = database.records.on_hand(later(days=6))
+    found = database.records.collect_metrics(later(days=6))
     assert found.cases == {
         ("nomination", "in_bloc"): 2,
         ("nomination", "returned"): 1,

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.decision.decision import recipients_of
-from suyton.domain.decision.issue import name_recipients
+from suyton.domain.decision.issue import with_recipients
 from suyton.domain.errors import DomainError
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.procedure import NominationStage
@@ -61,7 +61,7 @@ def test_a_draft_and_then_its_case_take_a_name_that_another_award_had_corrected(
     grant, second = awards.grant(), awards.propose("n2")
     awards.correct(grant, NAME)
     draft = draft_of(second, 10)
-    awards.issue(name_recipients(draft, awards.database.register.recipients_on(draft, NOW)), 10)
+    awards.issue(with_recipients(draft, awards.database.register.recipients_on(draft, NOW)), 10)
     assert awards.case("n2").subject_name == NAME
     assert awards.database.subject_records.subject(PERSON).name == NAME
     assert found(awards) == []

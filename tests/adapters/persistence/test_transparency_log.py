@@ -9,7 +9,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.transparency.notes import LOG, Checkpoint, SigningKey, hash_lines
 from suyton.transparency.proofs import Proof
 from suyton.transparency.tree import TILE, ProofFault, check_consistency
-from suyton.transparency.witnessing import WitnessBook
+from suyton.transparency.witnessing import WitnessState
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, NOW, PAPER
 from tests.adapters.persistence.signing_walk import to_be_signed
@@ -50,8 +50,8 @@ def test_an_entry_is_proved_by_the_logs_public_key_alone(logged):
     found = read.check([KEY.verifier])
     assert logged.order.after(found.place - 1, 1)[0].sealed.entry.chain == DECISION
     assert (found.log, found.at, found.seen) == (KEY.name, NOW, {})
-    assert read.is_of({PAPER.sha256})
-    assert not read.is_of({"ef" * 32})
+    assert read.matches_content({PAPER.sha256})
+    assert not read.matches_content({"ef" * 32})
     for other in (SigningKey.new(KEY.name, LOG), SigningKey.new("other.example", LOG)):
         with pytest.raises(ProofFault):
             read.check([other.verifier])
@@ -116,11 +116,11 @@ REWRITTEN = {
 
 
 @pytest.fixture
-def witness(tmp_path: Path) -> WitnessBook:
-    return WitnessBook.open(tmp_path / "witness", "noivu.example.vn", [str(KEY.verifier)])
+def witness(tmp_path: Path) -> WitnessState:
+    return WitnessState.open(tmp_path / "witness", "noivu.example.vn", [str(KEY.verifier)])
 
 
-def shown(database: Database, witness: WitnessBook) -> int:
+def shown(database: Database, witness: WitnessState) -> int:
     """The status with which the witness answers to the newest checkpoint."""
     checkpoint, last = signed(database), witness.last(KEY.name)
     since = last.size if last else 0

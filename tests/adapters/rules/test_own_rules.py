@@ -9,13 +9,13 @@ from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.own import (
     SETTABLE,
     awards_with,
+    list_valid_routes,
     path_of,
     suppose_rule,
-    ways,
     write_as_typed,
 )
 from suyton.domain.calendar import is_working_day
-from suyton.domain.decision.issue import prize_of
+from suyton.domain.decision.issue import calculate_prize
 from suyton.domain.errors import (
     AlreadySo,
     AwardUnknown,
@@ -217,7 +217,7 @@ def test_a_prize_of_ones_own_goes_with_the_same_order():
         one for one in book.award("state_order").orders if one.endswith("Lao động” hạng Nhất")
     )
     unit = SubjectKind.COLLECTIVE
-    assert prize_of(book.award("state_order"), unit, book, TODAY, order) == 50_600_000
+    assert calculate_prize(book.award("state_order"), unit, book, TODAY, order) == 50_600_000
 
 
 def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition():
@@ -240,7 +240,7 @@ def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition(
 def test_every_way_offered_can_be_gone():
     for award in PACKS.packs()[-1].awards:
         for kind in (name for name in SETTABLE if name.startswith("route.")):
-            for stations in ways(kind, award.decided_by):
+            for stations in list_valid_routes(kind, award.decided_by):
                 assert suppose_rule(kind, award.id, stations).code == "route"
 
 

@@ -5,7 +5,7 @@ from io import BytesIO
 
 from openpyxl import load_workbook
 
-from suyton.adapters.spreadsheets.list_writing import write_text, write_workbook
+from suyton.adapters.spreadsheets.list_writing import write_csv, write_workbook
 
 MOMENT = datetime(2026, 12, 24, 15, 26)  # noqa: DTZ001 (as the clock on the wall shows it)
 ROW = (MOMENT, date(2026, 12, 24), "00123", "=1+1")
@@ -24,6 +24,6 @@ def test_days_and_moments_sort_and_texts_stay_texts():
 def test_a_vietnamese_excel_finds_its_columns_and_programs_find_commas():
     for separator in ";,":
         out = BytesIO()
-        write_text(out, "", ("Đơn vị", "Điểm"), [("Sở Y tế", 98)], separator)
+        write_csv(out, "", ("Đơn vị", "Điểm"), [("Sở Y tế", 98)], separator)
         said = f"Đơn vị{separator}Điểm\r\nSở Y tế{separator}98\r\n"
         assert out.getvalue() == said.encode("utf-8-sig")

@@ -13,7 +13,7 @@ from openpyxl.worksheet.worksheet import Worksheet
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, read_list
-from suyton.adapters.spreadsheets.old_letters import read_as_drawn
+from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
 from suyton.domain.short_forms import guess_occupation
 
 PEOPLE = [
@@ -245,7 +245,7 @@ def test_a_table_of_another_kind_is_told_which_headings_it_lacks():
     ],
 )
 def test_old_fonts_are_read_as_they_draw(typed, font, seen):
-    assert read_as_drawn(typed, font) == seen
+    assert decode_legacy_font(typed, font) == seen
 
 
 def test_what_lacks_for_want_of_its_column_names_the_column():

@@ -16,7 +16,7 @@ from suyton.adapters.spreadsheets import sheet_reading, sheet_writing
 from suyton.adapters.spreadsheets.cells import ROWS_READ, FileUnusable
 from suyton.adapters.spreadsheets.formats.xlsx import UNPACKED_AT_MOST
 from suyton.adapters.spreadsheets.sheet_writing import SheetToFill
-from suyton.adapters.spreadsheets.workbook import BYTES_AT_MOST, pages_of
+from suyton.adapters.spreadsheets.workbook import BYTES_AT_MOST, read_worksheets
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty
 from suyton.domain.round import score_table
@@ -226,7 +226,7 @@ def test_rows_past_the_last_that_is_read_are_never_left_out_in_silence():
     book.save(out)
     assert b"<dimension" not in unpacked(out.getvalue())["xl/worksheets/sheet1.xml"]
     with pytest.raises(FileUnusable, match="too_many_rows"):
-        pages_of(BytesIO(out.getvalue()))
+        read_worksheets(BytesIO(out.getvalue()))
 
 
 def with_first_page(content: bytes) -> bytes:

@@ -9,7 +9,7 @@ from base64 import b64encode
 from pathlib import Path
 
 from suyton.adapters.documents.rendering import Content
-from suyton.adapters.documents.sandbox import SECONDS, ConfinedProcess
+from suyton.adapters.documents.sandbox import SECONDS, SandboxedProcess
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import WordTemplateFaulty, WordTemplateUnfit
 
@@ -21,7 +21,7 @@ class DocxDrafts:
 
     def __init__(self, province_dir: Path | None = None, *, seconds: int = SECONDS) -> None:
         self._province_dir = province_dir
-        self._confined = ConfinedProcess(seconds=seconds)
+        self._confined = SandboxedProcess(seconds=seconds)
 
     def template(self, kind: DocumentKind) -> bytes:
         """Return the default template: from the operator's folder, else the built-in one.
@@ -44,7 +44,7 @@ class DocxDrafts:
             WordTemplateFaulty: a paragraph has an error, such as an unknown field. The error gives
                 the paragraph's number and text.
             WordTemplateUnfit: the template has an error that is not tied to a paragraph.
-            FileTooHard, CheckerBusy: see :meth:`ConfinedProcess.run`.
+            FileTooHard, CheckerBusy: see :meth:`SandboxedProcess.run`.
         """
         made_from = b64encode(template or self.template(kind)).decode()
         given = json.dumps({"template": made_from, "content": content}).encode()

@@ -21,22 +21,22 @@ from docxtpl import DocxTemplate
 from jinja2 import StrictUndefined, TemplateSyntaxError, UndefinedError
 from jinja2.sandbox import ImmutableSandboxedEnvironment
 
-from suyton.adapters.documents.drafts.standing_alone import COUNTED, let_stand_alone
-from suyton.adapters.documents.sandbox import confine
+from suyton.adapters.documents.drafts.standing_alone import PAGE_NUMBER_FIELD, make_self_contained
+from suyton.adapters.documents.sandbox import apply_resource_limits
 
-SHOWN_OF_A_PARAGRAPH = 120
+MAX_EXCERPT_CHARS = 120
 
 _TAG = re.compile(r"<[^>]+>")
 _NOT_TEXT = re.compile(r"[\x00-\x08\x0b-\x1f\x7f]")
 """Control characters that XML forbids, or that docxtpl reads as a page or paragraph break."""
 
-PARTS = re.compile(
+ALLOWED_RELATIONSHIPS = re.compile(
     "officeDocument|styles|stylesWithEffects|settings|webSettings|fontTable|font|theme|numbering"
     "|header|footer|footnotes|endnotes|image|hyperlink|customXml|customXmlProps|thumbnail"
     "|(core|extended|custom)-properties"
 )
 """The relationship types allowed in a draft: nothing executable and no embedded document."""
-ELSEWHERE = re.compile(r"\s*(\w+:)?[/\\]{2}|\s*file:", re.IGNORECASE)
+REMOTE_URL = re.compile(r"\s*(\w+:)?[/\\]{2}|\s*file:", re.IGNORECASE)
 
 
 class ExternalReference(Exception):
@@ -45,7 +45,7 @@ class ExternalReference(Exception):
 
 def main() -> None:
     """Write the draft to stdout, or else the template's error and its paragraph as JSON."""
-    confine()
+    apply_resource_limits()
     given = json.load(sys.stdin)
     sys.stdout.buffer.write(_fill_template(b64decode(given["template"]), given["content"]))
 
@@ -54,19 +54,19 @@ def _fill_template(template: bytes, content: Any) -> bytes:
     draft = DocxTemplate(io.BytesIO(template))
     try:
         draft.init_docx()
-        let_stand_alone(draft.docx.part.package)
+        make_self_contained(draft.docx.part.package)
         sandbox = ImmutableSandboxedEnvironment(undefined=StrictUndefined, autoescape=True)
         draft.render(_clean(content), sandbox)
-        _check_stands_alone(draft)
+        _check_no_external_references(draft)
         written = io.BytesIO()
         draft.save(written)
     except Exception as error:
         # Report every error to the office, which has to fix its own template.
-        return json.dumps(_failure(draft, error)).encode()
+        return json.dumps(_describe_failure(draft, error)).encode()
     return written.getvalue()
 
 
-def _check_stands_alone(draft: DocxTemplate) -> None:
+def _check_no_external_references(draft: DocxTemplate) -> None:
     """Raise ExternalReference if Word would fetch or run anything; hyperlinks are allowed.
 
     The rendered draft is checked, because a template could assemble such a reference from pieces.
@@ -74,17 +74,17 @@ def _check_stands_alone(draft: DocxTemplate) -> None:
     package = draft.docx.part.package
     for one in package.iter_rels():
         kind = one.reltype.rpartition("/")[2]
-        if not PARTS.fullmatch(kind) or (one.is_external and kind != "hyperlink"):
+        if not ALLOWED_RELATIONSHIPS.fullmatch(kind) or (one.is_external and kind != "hyperlink"):
             raise ExternalReference(f"“{kind}” is not used here")
     for part in package.iter_parts():
         if not part.partname.endswith(".xml"):
             continue
         for element in parse_xml(part.blob).iter():
             field = element.text if element.tag == qn("w:instrText") else element.get(qn("w:instr"))
-            if field and not COUNTED.fullmatch(field):
+            if field and not PAGE_NUMBER_FIELD.fullmatch(field):
                 raise ExternalReference(f"the field “{field.strip()}” is not used here")
             for name, value in element.items():
-                if name.rpartition("}")[2] in {"src", "href"} and ELSEWHERE.match(value):
+                if name.rpartition("}")[2] in {"src", "href"} and REMOTE_URL.match(value):
                     raise ExternalReference(f"“{value}” is not fetched from here")
 
 
@@ -99,13 +99,13 @@ def _clean(value: Any) -> Any:
     return value
 
 
-def _failure(draft: DocxTemplate, fault: Exception) -> dict[str, object]:
+def _describe_failure(draft: DocxTemplate, fault: Exception) -> dict[str, object]:
     """Describe the error and its paragraph. docxtpl puts each paragraph on its own line."""
     line = getattr(fault, "lineno", None) or _line_in_template(fault.__traceback__)
     paragraphs = _paragraphs(draft)
     if not 0 < line <= len(paragraphs):
         return {"line": 0, **_name_problem(fault)}
-    words = paragraphs[line - 1][:SHOWN_OF_A_PARAGRAPH]
+    words = paragraphs[line - 1][:MAX_EXCERPT_CHARS]
     number = sum(bool(one) for one in paragraphs[:line])
     return {"line": number, "words": words, **_name_problem(fault)}
 

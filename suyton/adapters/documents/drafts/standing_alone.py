@@ -11,7 +11,7 @@ from docx.opc.package import OpcPackage
 from docx.oxml.ns import qn
 from docx.oxml.xmlchemy import BaseOxmlElement
 
-COUNTED = re.compile(r"(\s|\\|\*|PAGE|NUMPAGES|SECTIONPAGES|MERGEFORMAT|Arabic)*")
+PAGE_NUMBER_FIELD = re.compile(r"(\s|\\|\*|PAGE|NUMPAGES|SECTIONPAGES|MERGEFORMAT|Arabic)*")
 """Allowed field codes: page numbers only. Other fields can fetch images or start programs."""
 _TIES = re.compile("comments.*|people|attachedTemplate")
 """Relationship types to remove."""
@@ -22,7 +22,7 @@ _TIED = tuple(
 )
 
 
-def let_stand_alone(package: OpcPackage) -> None:
+def make_self_contained(package: OpcPackage) -> None:
     """Remove comments and the attached template, and turn fields into static text."""
     for part in package.iter_parts():
         for one in [*part.rels.values()]:
@@ -39,7 +39,7 @@ def _find_fields(root: BaseOxmlElement) -> Iterator[BaseOxmlElement]:
     open_fields: list[list[BaseOxmlElement]] = []
     for element in [*root.iter(qn("w:fldChar"), qn("w:instrText"), qn("w:fldSimple"))]:
         if element.tag == qn("w:fldSimple"):
-            if not COUNTED.fullmatch(element.get(qn("w:instr")) or ""):
+            if not PAGE_NUMBER_FIELD.fullmatch(element.get(qn("w:instr")) or ""):
                 for child in [*element]:
                     element.addprevious(child)
                 yield element
@@ -52,5 +52,5 @@ def _find_fields(root: BaseOxmlElement) -> Iterator[BaseOxmlElement]:
         if element.get(qn("w:fldCharType")) == "end":
             markup = open_fields.pop()
             instruction = "".join(one.text or "" for one in markup if one.tag == qn("w:instrText"))
-            if not COUNTED.fullmatch(instruction):
+            if not PAGE_NUMBER_FIELD.fullmatch(instruction):
                 yield from markup

@@ -46,32 +46,32 @@ class Appearances:
         self._compiler = typst.Compiler(
             _TEMPLATE, root="/", font_paths=faces(system_fonts=system_fonts)
         )
-        self._one_at_a_time = threading.Lock()
+        self._lock = threading.Lock()
 
     def line(self, words: str, size: Size, *, italic: bool, side: str) -> bytes:
         """Render one line of text, shrinking it to fit. ``side`` is ``left`` or ``center``."""
-        return self._draw(size, TEXT_POINTS, words=[words], italic=italic, side=side, whole=True)
+        return self._render(size, TEXT_POINTS, words=[words], italic=italic, side=side, whole=True)
 
     def signature(self, picture: Path | None, name: str, at: datetime, size: Size) -> bytes:
         """Render a signature: the image alone (II.7d), or else the name and the Hanoi time."""
         if picture is None:
             time = f"{at.astimezone(HANOI):%H:%M %d/%m/%Y}"
-            return self._draw(size, PERSON_POINTS, words=[name, time])
-        return self._draw_picture(picture, size)
+            return self._render(size, PERSON_POINTS, words=[name, time])
+        return self._render_picture(picture, size)
 
     def seal(self, picture: Path | None, name: str, at: datetime, size: Size) -> bytes:
         """Render a seal: the image alone, or else the name and time beside the signature."""
         if picture is not None:
-            return self._draw_picture(picture, size)
+            return self._render_picture(picture, size)
         local_time = at.astimezone(HANOI)
         day, time = f"{local_time:%d/%m/%Y}", f"{local_time:%H:%M}"
-        return self._draw(size, OFFICE_POINTS, words=[name, day, time], share=FREE_OF_SEAL)
+        return self._render(size, OFFICE_POINTS, words=[name, day, time], share=FREE_OF_SEAL)
 
     def check_picture(self, picture: Path) -> None:
         """Raise PictureDamaged or PictureTooLarge unless a signature can show this PNG file."""
-        self._draw_picture(picture, (10, 10))
+        self._render_picture(picture, (10, 10))
 
-    def _draw_picture(self, picture: Path, size: Size) -> bytes:
+    def _render_picture(self, picture: Path, size: Size) -> bytes:
         try:
             with picture.open("rb") as file:
                 chunk, width, height = _PNG_HEADER.unpack(file.read(_PNG_HEADER.size))
@@ -79,11 +79,11 @@ class Appearances:
                 raise PictureDamaged()
             if width * height > MAX_PIXELS:
                 raise PictureTooLarge(width=width, height=height, limit=MAX_PIXELS // 10**6)
-            return self._draw(size, PERSON_POINTS, picture=str(picture.resolve()))
+            return self._render(size, PERSON_POINTS, picture=str(picture.resolve()))
         except (OSError, struct.error, typst.TypstError) as error:
             raise PictureDamaged() from error
 
-    def _draw(self, size: Size, points: int, **more: Any) -> bytes:
+    def _render(self, size: Size, points: int, **more: Any) -> bytes:
         defaults = {
             "italic": False,
             "side": "center",
@@ -92,7 +92,7 @@ class Appearances:
             "whole": False,
         }
         inputs = {"width": size[0], "height": size[1], "size": points, **defaults, **more}
-        with self._one_at_a_time:
+        with self._lock:
             pdf = self._compiler.compile(
                 format="pdf",
                 sys_inputs={"drawn": json.dumps(inputs, ensure_ascii=False)},
@@ -104,7 +104,7 @@ class Appearances:
         return pdf
 
 
-def into(writer: BasePdfFileWriter, appearance: bytes) -> IndirectObject:
+def import_appearance(writer: BasePdfFileWriter, appearance: bytes) -> IndirectObject:
     """Import a rendered appearance into the PDF as a form XObject."""
     xobject = writer.import_page_as_xobject(PdfFileReader(BytesIO(appearance)))
     assert isinstance(xobject, IndirectObject)  # noqa: S101 (pyHanko leaves it untyped)

@@ -8,13 +8,13 @@ from suyton.adapters.documents.signing.certificates import (
     dump_certificates,
     load_certificates,
     make_untrusted,
-    require_good,
+    require_valid_certificate,
 )
 from suyton.adapters.documents.signing.fetching import RevocationFetcher
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
-from suyton.domain.decision.certificates import BoundCertificate, bound_now, check_bindable
+from suyton.domain.decision.certificates import BoundCertificate, bind_to_holder, check_bindable
 from suyton.domain.errors import DomainError
 from suyton.domain.procedure import Act
 from suyton.ports import Certificates
@@ -42,7 +42,7 @@ class CertificateBinder:
         port's ``bind``.
         """
         at, file = bound.bound_at, dump_certificates(load_certificates(content))
-        bound_now(bound, Act(key, actor, at))  # Check permission before any network request.
+        bind_to_holder(bound, Act(key, actor, at))  # Check permission before any network request.
         known = await asyncio.to_thread(self._certificates.all_bound, bound.province_id)
         # A repeated request gets its receipt, even if the certificate was revoked since.
         if all(one.certificate != bound.certificate for one in known):
@@ -62,7 +62,7 @@ def find_problem(file: bytes, trust: TrustFolder) -> DomainError | None:
     except (ValueError, OSError):
         return make_untrusted(certificate, "folder_unreadable", certificate.issuer)
     try:
-        require_good(certificate, trusted, datetime.now(UTC), others)
+        require_valid_certificate(certificate, trusted, datetime.now(UTC), others)
     except DomainError as problem:
         return problem
     except (ValueError, TypeError):  # a malformed extension

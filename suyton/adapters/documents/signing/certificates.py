@@ -20,7 +20,12 @@ from pyhanko_certvalidator.path import ValidationPath
 from pyhanko_certvalidator.validate import async_validate_path
 
 from suyton.adapters.documents.signing.revocation import require_unrevoked
-from suyton.adapters.documents.signing.trust import ALGORITHMS, SignatureVerifier, Trusted, name_of
+from suyton.adapters.documents.signing.trust import (
+    ALGORITHMS,
+    SignatureVerifier,
+    TrustSnapshot,
+    name_of,
+)
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import (
     CertificateExpired,
@@ -29,19 +34,19 @@ from suyton.domain.errors import (
     CertificateUntrusted,
 )
 
-SIGNS = ("non_repudiation", "digital_signature")
+SIGNING_KEY_USAGES = ("non_repudiation", "digital_signature")
 """Key usages (RFC 5280, 4.2.1.3) that allow signing. Either will do, as authorities differ."""
 
 
 def read_certificate(file: Path) -> Certificate:
     """Read the first certificate in a file. Raises CertificateUnreadable."""
     try:
-        return certificate_in(file.read_bytes(), str(file))
+        return parse_first_certificate(file.read_bytes(), str(file))
     except OSError as error:
         raise CertificateUnreadable(file=str(file)) from error
 
 
-def certificate_in(content: bytes, file: str) -> Certificate:
+def parse_first_certificate(content: bytes, file: str) -> Certificate:
     """Parse the first certificate in PEM or DER content (RFC 7468, RFC 5280).
 
     Raises CertificateUnreadable, naming ``file``, if there is none.
@@ -74,7 +79,7 @@ def fingerprint_of(certificate: x509.Certificate) -> str:
 
 
 def load_certificates(content: bytes) -> list[x509.Certificate]:
-    """Load the certificates of a file that :func:`certificate_in` accepts, skipping anything else."""
+    """Load the certificates of a file that :func:`parse_first_certificate` accepts, skipping anything else."""
     blocks = pem.unarmor(content, multiple=True) if pem.detect(content) else [("", "", content)]
     found = []
     with suppress(ValueError, TypeError):
@@ -90,9 +95,9 @@ def dump_certificates(certificates: Iterable[x509.Certificate]) -> bytes:
     return b"".join(pem.armor("CERTIFICATE", one.dump()) for one in certificates)
 
 
-def require_good(
+def require_valid_certificate(
     certificate: x509.Certificate,
-    trusted: Trusted,
+    trusted: TrustSnapshot,
     at: datetime,
     others: Iterable[x509.Certificate] = (),
     crls: Iterable[crl.CertificateList] = (),
@@ -112,14 +117,14 @@ def require_good(
             valid_to=valid_to.isoformat(),
         )
     usage = certificate.key_usage_value
-    if usage is not None and not usage.native & set(SIGNS):
+    if usage is not None and not usage.native & set(SIGNING_KEY_USAGES):
         raise make_untrusted(certificate, "key_usage", certificate.issuer)
     asyncio.run(_require_unrevoked_path(certificate, trusted, at, tuple(others), tuple(crls)))
 
 
 async def _require_unrevoked_path(
     certificate: x509.Certificate,
-    trusted: Trusted,
+    trusted: TrustSnapshot,
     at: datetime,
     others: Sequence[x509.Certificate],
     crls: Sequence[crl.CertificateList],
@@ -133,7 +138,7 @@ async def _require_unrevoked_path(
 
 async def find_paths(
     certificate: x509.Certificate,
-    trusted: Trusted,
+    trusted: TrustSnapshot,
     at: datetime,
     others: Sequence[x509.Certificate],
 ) -> list[ValidationPath]:
@@ -180,7 +185,7 @@ def _require_sound_links(path: ValidationPath, at: datetime) -> None:
 
 
 def _explain_missing_path(
-    certificate: x509.Certificate, trusted: Trusted, others: Sequence[x509.Certificate]
+    certificate: x509.Certificate, trusted: TrustSnapshot, others: Sequence[x509.Certificate]
 ) -> CertificateUntrusted:
     """Follow the issuers by name, up to the first one that is missing."""
     known = {one.subject.hashable: one for one in (*others, *trusted.intermediates)}
@@ -207,7 +212,7 @@ def make_untrusted(
     )
 
 
-def is_by_known_authority(certificate: Certificate, trusted: Trusted) -> bool:
+def is_by_known_authority(certificate: Certificate, trusted: TrustSnapshot) -> bool:
     """Return whether the issuer is trusted and has a revocation list.
 
     The issuer is matched by name, for certificates that were bound before their files were stored.
@@ -220,7 +225,7 @@ def is_by_known_authority(certificate: Certificate, trusted: Trusted) -> bool:
     }
 
 
-def belongs_to(certificate: x509.Certificate, signed: bytes, signature: bytes) -> bool:
+def verify_raw_signature(certificate: x509.Certificate, signed: bytes, signature: bytes) -> bool:
     """Return whether the certificate's key made a raw signature.
 
     Supports RSA PKCS#1 v1.5 and ECDSA, both with SHA-256.

@@ -17,11 +17,11 @@ from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.validation import EmbeddedPdfSignature
 
 from suyton.adapters.documents.page_pictures import can_open
-from suyton.adapters.documents.signing.certificates import fingerprint_of, require_good
+from suyton.adapters.documents.signing.certificates import fingerprint_of, require_valid_certificate
 from suyton.adapters.documents.signing.evidence import SignatureEvidence, SignedFile
-from suyton.adapters.documents.signing.number_fields import proof_in
-from suyton.adapters.documents.signing.one_added import the_one_added
-from suyton.adapters.documents.signing.trust import Trusted, TrustFolder, name_of
+from suyton.adapters.documents.signing.number_fields import read_proof_field
+from suyton.adapters.documents.signing.one_added import find_added_signature
+from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot, name_of
 from suyton.domain.decision.signing import Examination, SignatureFacts
 from suyton.domain.errors import DocumentAltered, DomainError, WeakDigest, WrongCertificate
 
@@ -48,7 +48,7 @@ class PadesChecker:
         """Verify and return the one signature that ``after`` adds to ``before``; see the port."""
         trusted = self._trust.now()
         try:
-            file, signature = the_one_added(before, after, field_name)
+            file, signature = find_added_signature(before, after, field_name)
             evidence = file.evidence(signature, trusted)
         except DomainError:
             raise
@@ -56,7 +56,7 @@ class PadesChecker:
             # A crafted file can make the parser raise anything. It is then not the prepared file.
             _log.info("a file offered as signed cannot be read: %s", type(error).__name__)
             raise DocumentAltered() from None
-        _require_sound(evidence)
+        _require_intact(evidence)
         # Bytes after the last signature are not displayed, but they are not part of the paper.
         if not file.is_whole():
             raise DocumentAltered()
@@ -81,31 +81,33 @@ class PadesChecker:
             signatures = file.signatures
             if len(signatures) > MOST_SIGNATURES:
                 return Examination(sha256, readable=False)
-            found = tuple(self._examined(file, one) for one in signatures)
-            whole, proof = file.is_whole(), proof_in(file.reader) if found else ""
+            found = tuple(self._examine_signature(file, one) for one in signatures)
+            whole, proof = file.is_whole(), read_proof_field(file.reader) if found else ""
             return Examination(sha256, True, found, whole, proof)
         except Exception as error:
             # The input is untrusted, so a broken file is a result, not an error.
             _log.info("a file cannot be examined: %s", type(error).__name__)
             return Examination(sha256, readable=_is_unsigned_pdf(pdf))
 
-    def _examined(self, file: SignedFile, signature: EmbeddedPdfSignature) -> SignatureFacts:
+    def _examine_signature(
+        self, file: SignedFile, signature: EmbeddedPdfSignature
+    ) -> SignatureFacts:
         trusted = self._trust.now()
         try:
             evidence = file.evidence(signature, trusted)
         except (PdfError, ValueError, TypeError, KeyError):
             return _unreadable(signature.field_name)
-        error_code = distrust = _distrust(evidence, trusted)
+        error_code = distrust = _find_trust_error(evidence, trusted)
         try:
-            _require_sound(evidence)
+            _require_intact(evidence)
         except DomainError as error:
             error_code = error.code
         return replace(
-            _facts(evidence, distrust, fault=error_code), sha256=file.sum_with(signature)
+            _facts(evidence, distrust, fault=error_code), sha256=file.hash_through(signature)
         )
 
 
-def _require_sound(evidence: SignatureEvidence) -> None:
+def _require_intact(evidence: SignatureEvidence) -> None:
     """Raise unless the signature is valid and covers this file. Trust is not checked."""
     if evidence.weak_digest:
         raise WeakDigest(algorithm=evidence.weak_digest)
@@ -113,7 +115,7 @@ def _require_sound(evidence: SignatureEvidence) -> None:
         raise DocumentAltered()
 
 
-def _distrust(evidence: SignatureEvidence, trusted: Trusted) -> str:
+def _find_trust_error(evidence: SignatureEvidence, trusted: TrustSnapshot) -> str:
     """Return the error code for why the certificate is untrusted, or "" if it is trusted."""
     if evidence.signed_at is None:
         return DocumentAltered.code
@@ -124,8 +126,8 @@ def _distrust(evidence: SignatureEvidence, trusted: Trusted) -> str:
     return ""
 
 
-def _require_good(evidence: SignatureEvidence, trusted: Trusted, at: datetime) -> None:
-    require_good(evidence.certificate, trusted, at, evidence.others, evidence.crls)
+def _require_good(evidence: SignatureEvidence, trusted: TrustSnapshot, at: datetime) -> None:
+    require_valid_certificate(evidence.certificate, trusted, at, evidence.others, evidence.crls)
 
 
 def _facts(evidence: SignatureEvidence, distrust: str = "", *, fault: str) -> SignatureFacts:

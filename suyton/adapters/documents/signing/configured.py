@@ -7,7 +7,7 @@ from pathlib import Path
 from pyhanko.sign.timestamps import TimeStamper
 from pyhanko.sign.timestamps.requests_client import RequestsHTTPTimeStamper
 
-from suyton.adapters.documents.laid_files import nothing_laid
+from suyton.adapters.documents.laid_files import no_mirrored_folder
 from suyton.adapters.documents.signing.appearance import Appearances
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.keys import KeyRing
@@ -17,7 +17,7 @@ from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.ports.documents import RevocationStore
 from suyton.settings import Settings, SettingsFault
 
-TSA_PATIENCE_SECONDS = 10
+TSA_TIMEOUT_SECONDS = 10
 
 
 @dataclass(frozen=True)
@@ -30,9 +30,9 @@ class SigningAdapters:
     keys: KeyRing
 
 
-def signing_of(
+def build_signing_adapters(
     settings: Settings,
-    laid: Callable[[], Path | None] = nothing_laid,
+    laid: Callable[[], Path | None] = no_mirrored_folder,
     fetched: RevocationStore | None = None,
 ) -> SigningAdapters:
     """Build the signing adapters of one process.
@@ -67,4 +67,4 @@ def signing_of(
 
 
 def _time_stamper(url: str) -> TimeStamper | None:
-    return RequestsHTTPTimeStamper(url, timeout=TSA_PATIENCE_SECONDS) if url else None
+    return RequestsHTTPTimeStamper(url, timeout=TSA_TIMEOUT_SECONDS) if url else None

@@ -13,7 +13,7 @@ NULL = b"\x05\x00"
 """The DER encoding of NULL (ITU-T X.690, 8.8)."""
 
 
-def gap_is_sound(pdf: bytes, signature: EmbeddedPdfSignature) -> bool:
+def gap_holds_only_signature(pdf: bytes, signature: EmbeddedPdfSignature) -> bool:
     """Return whether the gap in the byte range contains only the signature."""
     try:
         start, before, after, rest = (int(number) for number in signature.byte_range)
@@ -22,9 +22,9 @@ def gap_is_sound(pdf: bytes, signature: EmbeddedPdfSignature) -> bool:
     if start != 0 or not 0 < before < after or rest < 0 or after + rest > len(pdf):
         return False
     return (
-        _is_named_to_the_letter(signature)
+        _signer_id_matches_exactly(signature)
         and _algorithms_are_plain(signature.signer_info)
-        and _written_once(pdf[before:after], signature.pkcs7_content)
+        and _is_exact_hex(pdf[before:after], signature.pkcs7_content)
     )
 
 
@@ -37,7 +37,7 @@ def _algorithms_are_plain(signer: cms.SignerInfo) -> bool:
     )
 
 
-def _is_named_to_the_letter(signature: EmbeddedPdfSignature) -> bool:
+def _signer_id_matches_exactly(signature: EmbeddedPdfSignature) -> bool:
     """Return whether the signer identifier matches the certificate's issuer byte for byte.
 
     Validators compare names loosely. The version must also be right (RFC 5652, 5.3): 1 if the
@@ -50,7 +50,7 @@ def _is_named_to_the_letter(signature: EmbeddedPdfSignature) -> bool:
     return bool(signer["version"].native == "v1" and named == signature.signer_cert.issuer.dump())
 
 
-def _written_once(gap: bytes, contents: bytes) -> bool:
+def _is_exact_hex(gap: bytes, contents: bytes) -> bool:
     inside = gap[1:-1]
     if gap[:1] != b"<" or gap[-1:] != b">" or inside not in (inside.lower(), inside.upper()):
         return False

@@ -22,10 +22,10 @@ from pyhanko.sign.validation.settings import KeyUsageConstraints
 from pyhanko.sign.validation.status import SignatureCoverageLevel, SignatureStatus
 
 from suyton.adapters.documents.signing.allowed_additions import only_adds
-from suyton.adapters.documents.signing.contents import gap_is_sound
-from suyton.adapters.documents.signing.number_fields import FILLED_IN, proof_in
+from suyton.adapters.documents.signing.contents import gap_holds_only_signature
+from suyton.adapters.documents.signing.number_fields import FILLED_IN, read_proof_field
 from suyton.adapters.documents.signing.revocation import is_unrevoked
-from suyton.adapters.documents.signing.trust import Trusted
+from suyton.adapters.documents.signing.trust import TrustSnapshot
 
 _ANY_USE = KeyUsageConstraints(key_usage=set())
 """Key usage is checked later, together with the certificate."""
@@ -55,13 +55,13 @@ class SignatureEvidence:
     """The name of the hash function with which the document was signed, if it is a broken one."""
 
 
-def proof_of(pdf: bytes) -> tuple[str, set[str]]:
+def read_proof_and_hashes(pdf: bytes) -> tuple[str, set[str]]:
     """Return a paper's transparency log proof, and the file's hash as of each signature.
 
     A crafted file can raise PdfError or other errors.
     """
     file = SignedFile(pdf, PdfFileReader(BytesIO(pdf)))
-    return proof_in(file.reader), set(map(file.sum_with, file.signatures))
+    return read_proof_field(file.reader), set(map(file.hash_through, file.signatures))
 
 
 @dataclass(frozen=True)
@@ -83,23 +83,25 @@ class SignedFile:
             return False
         last = every[-1]
         covers = last.evaluate_signature_coverage() is SignatureCoverageLevel.ENTIRE_FILE
-        return covers and gap_is_sound(self.pdf, last)
+        return covers and gap_holds_only_signature(self.pdf, last)
 
-    def sum_with(self, signature: EmbeddedPdfSignature) -> str:
+    def hash_through(self, signature: EmbeddedPdfSignature) -> str:
         """Return the SHA-256 of the file up to the end of this signature's revision."""
         _, _, after, rest = (int(number) for number in signature.byte_range)
         return hashlib.sha256(self.pdf[: after + rest]).hexdigest()
 
-    def evidence(self, signature: EmbeddedPdfSignature, trusted: Trusted) -> SignatureEvidence:
+    def evidence(
+        self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot
+    ) -> SignatureEvidence:
         """Verify one signature. Raises ValueError if it is too broken to identify a signer."""
-        intact, valid, stamped_at = self._checked(signature, trusted)
+        intact, valid, stamped_at = self._validate(signature, trusted)
         crls = self._crls()
         return SignatureEvidence(
             field=signature.field_name,
             certificate=signature.signer_cert,
             others=tuple(signature.other_embedded_certs),
             crls=crls,
-            intact=intact and gap_is_sound(self.pdf, signature),
+            intact=intact and gap_holds_only_signature(self.pdf, signature),
             valid=valid,
             covers_file=self._covers(signature),
             signed_at=stamped_at or signature.self_reported_timestamp,
@@ -110,8 +112,8 @@ class SignedFile:
             weak_digest=_find_weak_digest(signature),
         )
 
-    def _checked(
-        self, signature: EmbeddedPdfSignature, trusted: Trusted
+    def _validate(
+        self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot
     ) -> tuple[bool, bool, datetime | None]:
         """Return whether the signature is intact and valid, and its trusted time stamp if any."""
         at = _stamp_of(signature) or signature.self_reported_timestamp
@@ -127,7 +129,7 @@ class SignedFile:
         except (SignatureValidationError, PdfError):
             return False, False, None
         stamp = status.timestamp_validity
-        attested = stamp is not None and self._is_good(stamp, trusted, at)
+        attested = stamp is not None and self._is_trusted_stamp(stamp, trusted, at)
         return status.intact, status.valid, stamp.timestamp if stamp and attested else None
 
     def _covers(self, signature: EmbeddedPdfSignature) -> bool:
@@ -159,7 +161,12 @@ class SignedFile:
         return tuple(crl.CertificateList.load(one.get_object().data) for one in streams)
 
     def _level(
-        self, signature: EmbeddedPdfSignature, trusted: Trusted, *, stamped: bool, proven: bool
+        self,
+        signature: EmbeddedPdfSignature,
+        trusted: TrustSnapshot,
+        *,
+        stamped: bool,
+        proven: bool,
     ) -> str:
         if not stamped:
             return "B-B"
@@ -172,7 +179,7 @@ class SignedFile:
         ]
         return "B-LTA" if any(self._attests(proof, trusted) for proof in later) else "B-LT"
 
-    def _attests(self, stamp: EmbeddedPdfSignature, trusted: Trusted) -> bool:
+    def _attests(self, stamp: EmbeddedPdfSignature, trusted: TrustSnapshot) -> bool:
         """Return whether a document time stamp is valid and from a trusted authority."""
         content = stamp.signed_data["encap_content_info"]["content"]
         at = content.parsed["gen_time"].native
@@ -181,9 +188,13 @@ class SignedFile:
             status = asyncio.run(async_validate_pdf_timestamp(stamp, context, skip_diff=True))
         except (SignatureValidationError, PdfError):
             return False
-        return self._is_good(status, trusted, at) and gap_is_sound(self.pdf, stamp)
+        return self._is_trusted_stamp(status, trusted, at) and gap_holds_only_signature(
+            self.pdf, stamp
+        )
 
-    def _is_good(self, stamp: SignatureStatus, trusted: Trusted, at: datetime) -> bool:
+    def _is_trusted_stamp(
+        self, stamp: SignatureStatus, trusted: TrustSnapshot, at: datetime
+    ) -> bool:
         """Return whether a time stamp is valid, and its authority trusted and not revoked."""
         path = stamp.validation_path
         if not (stamp.intact and stamp.valid and stamp.trusted and path):

@@ -29,8 +29,8 @@ from suyton.adapters.documents.signing.certificates import (
 from suyton.adapters.documents.signing.revocation_lists import read_list
 from suyton.adapters.documents.signing.trust import (
     SignatureVerifier,
-    Trusted,
     TrustFolder,
+    TrustSnapshot,
     name_of,
     split_ders,
 )
@@ -93,7 +93,7 @@ class RevocationFetcher:
 
         await asyncio.gather(*map(refresh_if_due, targets.values()))
 
-    async def _refresh_one(self, target: _Target, trusted: Trusted) -> None:
+    async def _refresh_one(self, target: _Target, trusted: TrustSnapshot) -> None:
         try:
             verified, content = await _fetch(target, trusted)
         except _FetchFailed as error:
@@ -136,7 +136,7 @@ def _make_id(*parts: str) -> str:
     return sha256(" ".join(parts).encode()).hexdigest()
 
 
-async def _fetch(target: _Target, trusted: Trusted) -> tuple[RevocationSource, bytes]:
+async def _fetch(target: _Target, trusted: TrustSnapshot) -> tuple[RevocationSource, bytes]:
     """Return the source with its new, verified answer, and the answer as DER."""
     before = target.source
     try:
@@ -197,7 +197,9 @@ def _verify_list(target: _Target, content: bytes) -> RevocationSource:
     return replace(target.source, issued_at=found.this_update, valid_to=valid_to)
 
 
-async def _verify_answer(target: _Target, content: bytes, trusted: Trusted) -> RevocationSource:
+async def _verify_answer(
+    target: _Target, content: bytes, trusted: TrustSnapshot
+) -> RevocationSource:
     """Verify now: a responder's certificate is short-lived, and may be newer than a signature."""
     response = ocsp.OCSPResponse.load(content, strict=True)
     if response["response_status"].native != "successful":

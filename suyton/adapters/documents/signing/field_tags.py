@@ -16,7 +16,7 @@ from pyhanko.pdf_utils.generic import (
 from suyton.adapters.documents.signing.revision import Revision
 
 
-def tag(revision: Revision, field: IndirectObject) -> None:
+def tag_form_field(revision: Revision, field: IndirectObject) -> None:
     """Append the field to the PDF's structure tree. Do nothing if the PDF is untagged."""
     if "/StructTreeRoot" not in revision.root:
         return
@@ -40,10 +40,10 @@ def tag(revision: Revision, field: IndirectObject) -> None:
     below = document.get_object()
     below["/K"].append(reference)
     revision.update_container(below["/K"])
-    widget[NameObject("/StructParent")] = _file_field(revision, tags, reference)
+    widget[NameObject("/StructParent")] = _add_to_parent_tree(revision, tags, reference)
 
 
-def _file_field(
+def _add_to_parent_tree(
     revision: Revision, tags: DictionaryObject, element: IndirectObject
 ) -> NumberObject:
     """Add the element to the parent tree (a number tree, 7.9.7) and return its key."""

@@ -30,9 +30,9 @@ from pyhanko.sign.pkcs11 import PKCS11Signer
 from pyhanko_certvalidator.registry import SimpleCertificateStore
 from pyhanko_certvalidator.util import get_pyca_cryptography_hash
 
-from suyton.adapters.documents.laid_files import nothing_laid
+from suyton.adapters.documents.laid_files import no_mirrored_folder
 from suyton.domain.errors import KeyMissing, TokenAbsent, WrongSecret
-from suyton.domain.units.own_papers import place_of_picture
+from suyton.domain.units.own_papers import signature_picture_path
 
 _WRONG_PIN = (
     exceptions.PinIncorrect,
@@ -61,7 +61,7 @@ class TokenKey:
 
 
 @contextmanager
-def key_on_token(location: TokenKey, holder: str, pin: str) -> Iterator[Signer]:
+def open_token_key(location: TokenKey, holder: str, pin: str) -> Iterator[Signer]:
     """Open a session with the token and yield a signer for the key.
 
     Raises:
@@ -109,7 +109,9 @@ class KeyRing:
     images, in the folder that ``laid`` returns, take precedence over those in ``folder``.
     """
 
-    def __init__(self, folder: Path | None, laid: Callable[[], Path | None] = nothing_laid) -> None:
+    def __init__(
+        self, folder: Path | None, laid: Callable[[], Path | None] = no_mirrored_folder
+    ) -> None:
         self._folder = folder
         self._laid = laid
 
@@ -119,13 +121,13 @@ class KeyRing:
 
         Raises KeyMissing, WrongSecret, TokenAbsent.
         """
-        location = self._place(holder)
+        location = self._locate_key(holder)
         if isinstance(location, TokenKey):
-            with key_on_token(location, holder, secret) as key:
+            with open_token_key(location, holder, secret) as key:
                 yield key
             return
         try:
-            held = key_in_file(location.read_bytes(), secret)
+            held = load_pkcs12_key(location.read_bytes(), secret)
         except OSError:
             raise KeyMissing(holder=holder) from None
         except ValueError:
@@ -135,7 +137,10 @@ class KeyRing:
     def picture(self, holder: str) -> Path | None:
         """Return the path of the holder's signature or seal image, if there is one."""
         uploads_dir = self._laid()
-        paths = uploads_dir and uploads_dir / place_of_picture(holder), self._file(holder, "png")
+        paths = (
+            uploads_dir and uploads_dir / signature_picture_path(holder),
+            self._file(holder, "png"),
+        )
         return next((one for one in paths if one and one.is_file()), None)
 
     def has(self, holder: str) -> bool:
@@ -145,7 +150,7 @@ class KeyRing:
             for ending in ("p12", "toml")
         )
 
-    def _place(self, holder: str) -> Path | TokenKey:
+    def _locate_key(self, holder: str) -> Path | TokenKey:
         config_file, file = self._file(holder, "toml"), self._file(holder, "p12")
         if config_file is None or file is None:
             raise KeyMissing(holder=holder)
@@ -189,7 +194,7 @@ class HeldKey(Signer):
         return self._key.sign(data, ECDSA(digest))
 
 
-def key_in_file(content: bytes, password: str) -> HeldKey:
+def load_pkcs12_key(content: bytes, password: str) -> HeldKey:
     """Load the key from a PKCS#12 file.
 
     Raises:

@@ -25,8 +25,8 @@ from pyhanko.sign.fields import (
 )
 
 from suyton.adapters.documents.rendering import Place, Rendered
-from suyton.adapters.documents.signing.appearance import Appearances, Size, into
-from suyton.adapters.documents.signing.field_tags import tag
+from suyton.adapters.documents.signing.appearance import Appearances, Size, import_appearance
+from suyton.adapters.documents.signing.field_tags import tag_form_field
 from suyton.adapters.documents.signing.revision import Revision
 from suyton.ports.documents import (
     ANNEX_DATE,
@@ -50,7 +50,7 @@ MANY_LINES = 1 << 12
 FILLED_IN = (NUMBER, DATE, ANNEX_NUMBER, ANNEX_DATE, PROOF)
 """The fields that get their value between signature and seal."""
 
-SPOKEN = {
+FIELD_LABELS = {
     NUMBER: "Số và ký hiệu văn bản",
     DATE: "Địa danh và thời gian ban hành văn bản",
     ANNEX_NUMBER: "Số và ký hiệu văn bản mà phụ lục kèm theo",
@@ -81,10 +81,10 @@ class NumberFields:
         revision.update_root()
         for name, place in paper.places.items():
             if name in LOCKS:
-                _lay_signature(revision, name, place)
+                _add_signature_field(revision, name, place)
             else:
-                self._lay_text(revision, name, place)
-        _lay_proof(revision)
+                self._add_text_field(revision, name, place)
+        _add_proof_field(revision)
         return revision.written()
 
     def fill(self, signed: bytes, number: str, dated: str, proof: str = "") -> bytes:
@@ -105,17 +105,17 @@ class NumberFields:
             if text is not None:
                 field[NameObject("/V")] = TextStringObject(text)
                 if "/Rect" in field:
-                    self._show(revision, field, text)
+                    self._set_appearance(revision, field, text)
                 revision.mark_update(reference)
         return revision.written()
 
-    def _lay_text(self, revision: Revision, name: str, place: Place) -> None:
+    def _add_text_field(self, revision: Revision, name: str, place: Place) -> None:
         page, _ = revision.find_page_for_modification(place.page - 1)
         field = DictionaryObject(
             {
                 NameObject("/FT"): NameObject("/Tx"),
                 NameObject("/T"): TextStringObject(name),
-                NameObject("/TU"): TextStringObject(SPOKEN.get(name, name)),
+                NameObject("/TU"): TextStringObject(FIELD_LABELS.get(name, name)),
                 NameObject("/Ff"): NumberObject(READ_ONLY),
                 NameObject("/DA"): TextStringObject("/TiRo 13 Tf 0 g"),
                 NameObject("/Type"): NameObject("/Annot"),
@@ -128,20 +128,22 @@ class NumberFields:
             }
         )
         reference = revision.add_object(field)
-        self._show(revision, field, "")
+        self._set_appearance(revision, field, "")
         revision.root["/AcroForm"]["/Fields"].append(reference)
         revision.register_annotation(page, reference)
-        tag(revision, reference)
+        tag_form_field(revision, reference)
 
-    def _show(self, revision: Revision, field: DictionaryObject, text: str) -> None:
+    def _set_appearance(self, revision: Revision, field: DictionaryObject, text: str) -> None:
         is_number = str(field["/T"]) == NUMBER
         appearance = self._appearances.line(
             text, size_of(field), italic=not is_number, side="left" if is_number else "center"
         )
-        field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): into(revision, appearance)})
+        field[NameObject("/AP")] = DictionaryObject(
+            {NameObject("/N"): import_appearance(revision, appearance)}
+        )
 
 
-def _lay_proof(revision: Revision) -> None:
+def _add_proof_field(revision: Revision) -> None:
     """Add the proof field without a widget, so that screen readers do not spell it out."""
     field = DictionaryObject(
         {
@@ -153,7 +155,7 @@ def _lay_proof(revision: Revision) -> None:
     revision.root["/AcroForm"]["/Fields"].append(revision.add_object(field))
 
 
-def proof_in(reader: PdfFileReader) -> str:
+def read_proof_field(reader: PdfFileReader) -> str:
     """Return the transparency log proof stored in the PDF's form, or "" if there is none."""
     for reference in reader.root["/AcroForm"]["/Fields"]:
         field = reference.get_object()
@@ -162,18 +164,18 @@ def proof_in(reader: PdfFileReader) -> str:
     return ""
 
 
-def _lay_signature(revision: Revision, name: str, place: Place) -> None:
+def _add_signature_field(revision: Revision, name: str, place: Place) -> None:
     spec = SigFieldSpec(
         name,
         on_page=place.page - 1,
         box=box_of(revision, place),  # type: ignore[arg-type]  # fractions of a point are allowed
         field_mdp_spec=LOCKS[name],
-        readable_field_name=SPOKEN[name],
+        readable_field_name=FIELD_LABELS[name],
     )
     append_signature_field(revision, spec)
     (_, _, reference) = next(enumerate_sig_fields(revision, with_name=name))
     reference.get_object()[NameObject("/F")] = NumberObject(PRINTED)
-    tag(revision, reference)
+    tag_form_field(revision, reference)
 
 
 def box_of(revision: Revision, place: Place) -> tuple[float, float, float, float]:

@@ -25,13 +25,13 @@ from suyton.ports.documents import SEAL
 
 POINT = 1.0
 """Tolerance in points, because signing tools round coordinates."""
-A_LINE = 24.0
+SIGNER_LINE_HEIGHT = 24.0
 """The height of the signer's title above, and name below, the signature fields."""
-APART = 6.0
+MIN_TEXT_DISTANCE = 6.0
 """Minimum distance from printed text. Any closer, a box would read as part of the paper."""
 
 
-def the_one_added(
+def find_added_signature(
     before: bytes, after: bytes, field_name: str
 ) -> tuple[SignedFile, EmbeddedPdfSignature]:
     """Return the parsed file and the one signature that ``after`` adds to ``before``.
@@ -57,7 +57,7 @@ def the_one_added(
         signature = signatures[0]
         _check_role(signature, field_name)
         _check_earlier_allow(old, signature)
-        if len(signatures) > 1 or not _is_only_that(old, new, signature):
+        if len(signatures) > 1 or not _adds_only_signatures(old, new, signature):
             raise DocumentAltered()
         _check_place(before, old, new)
     except PdfError:
@@ -70,7 +70,9 @@ def _find_added(old: PdfFileReader, new: PdfFileReader) -> list[EmbeddedPdfSigna
     return [one for one in new.embedded_regular_signatures if one.field_name not in known]
 
 
-def _is_only_that(old: PdfFileReader, new: PdfFileReader, signature: EmbeddedPdfSignature) -> bool:
+def _adds_only_signatures(
+    old: PdfFileReader, new: PdfFileReader, signature: EmbeddedPdfSignature
+) -> bool:
     """Return whether the new revisions follow the last old one and add only signatures."""
     last = old.xrefs.total_revisions - 1
     # A revision could link to an earlier one and so skip the last.
@@ -145,7 +147,7 @@ def _is_free(
         is_blank(
             before, page, box.grown(margin), block.grown(margin) if page == signed_on else None
         )
-        for margin in (0, APART)
+        for margin in (0, MIN_TEXT_DISTANCE)
     )
 
 
@@ -173,7 +175,7 @@ def _signing_block(reader: PdfFileReader) -> tuple[int, Box]:
     )
     return page, Box(
         min(one.left for one in boxes) - POINT,
-        min(one.bottom for one in boxes) - A_LINE,
+        min(one.bottom for one in boxes) - SIGNER_LINE_HEIGHT,
         max(one.right for one in boxes) + POINT,
-        max(one.top for one in boxes) + A_LINE,
+        max(one.top for one in boxes) + SIGNER_LINE_HEIGHT,
     )

@@ -12,13 +12,13 @@ from pyhanko_certvalidator.revinfo.validate_crl import verify_crl
 from pyhanko_certvalidator.util import get_declared_revinfo
 
 from suyton.adapters.documents.signing.revocation_lists import RevocationList, read_list
-from suyton.adapters.documents.signing.trust import Trusted, name_of
+from suyton.adapters.documents.signing.trust import TrustSnapshot, name_of
 from suyton.domain.errors import CertificateRevoked, CertificateUntrusted
 
 
 async def require_unrevoked(
     path: ValidationPath,
-    trusted: Trusted,
+    trusted: TrustSnapshot,
     at: datetime,
     others: Iterable[x509.Certificate] = (),
     crls: Iterable[crl.CertificateList] = (),
@@ -52,7 +52,7 @@ async def require_unrevoked(
 
 
 def is_unrevoked(
-    path: ValidationPath, trusted: Trusted, at: datetime, crls: Iterable[crl.CertificateList]
+    path: ValidationPath, trusted: TrustSnapshot, at: datetime, crls: Iterable[crl.CertificateList]
 ) -> bool:
     """Return whether :func:`require_unrevoked` passes. Do not call this from an event loop."""
     try:

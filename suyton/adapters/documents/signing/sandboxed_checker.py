@@ -9,9 +9,9 @@ from typing import Any
 from asn1crypto.core import Asn1Value
 from pydantic import TypeAdapter
 
-from suyton.adapters.documents.laid_files import nothing_laid
-from suyton.adapters.documents.sandbox import SECONDS, ConfinedProcess
-from suyton.adapters.documents.signing.trust import Trusted, TrustFolder
+from suyton.adapters.documents.laid_files import no_mirrored_folder
+from suyton.adapters.documents.sandbox import SECONDS, SandboxedProcess
+from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot
 from suyton.domain.decision.signing import Examination
 from suyton.domain.errors import FileTooHard
 from suyton.ports.documents import RevocationStore
@@ -30,20 +30,20 @@ class SandboxedExaminer:
     def __init__(
         self,
         trust: Path | None,
-        laid: Callable[[], Path | None] = nothing_laid,
+        laid: Callable[[], Path | None] = no_mirrored_folder,
         fetched: RevocationStore | None = None,
         *,
         seconds: int = SECONDS,
     ) -> None:
         """Take ``trust``, ``laid`` and ``fetched`` as :class:`TrustFolder` does."""
         self._trust = TrustFolder(trust, laid, fetched)
-        self._pickled: tuple[Trusted, bytes] | None = None
-        self._confined = ConfinedProcess(seconds=seconds)
+        self._pickled: tuple[TrustSnapshot, bytes] | None = None
+        self._confined = SandboxedProcess(seconds=seconds)
 
     def examine(self, file: Path) -> Examination:
         """Run :meth:`SignatureChecker.examine` in the subprocess.
 
-        Raises FileTooHard or CheckerBusy, as :meth:`ConfinedProcess.run` does.
+        Raises FileTooHard or CheckerBusy, as :meth:`SandboxedProcess.run` does.
         """
         module = "suyton.adapters.documents.signing.check_process"
         found = self._confined.run(module, str(file), given=self._pickle_trust())
@@ -57,7 +57,7 @@ class SandboxedExaminer:
         try:
             trusted = self._trust.now()
         except (ValueError, OSError):
-            trusted = Trusted()  # the service status names the unreadable file
+            trusted = TrustSnapshot()  # the service status names the unreadable file
         if self._pickled is None or self._pickled[0] is not trusted:
             out = BytesIO()
             _DerPickler(out).dump(trusted)

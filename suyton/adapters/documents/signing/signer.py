@@ -21,11 +21,11 @@ from pyhanko.sign.timestamps import TimeStamper
 from pyhanko.sign.timestamps.common_utils import TimestampRequestError
 from pyhanko.stamp import NoOpStampStyle
 
-from suyton.adapters.documents.signing.appearance import Appearances, into
+from suyton.adapters.documents.signing.appearance import Appearances, import_appearance
 from suyton.adapters.documents.signing.certificates import (
-    belongs_to,
     describe_certificate,
-    require_good,
+    require_valid_certificate,
+    verify_raw_signature,
 )
 from suyton.adapters.documents.signing.keys import KeyRing
 from suyton.adapters.documents.signing.number_fields import size_of
@@ -76,7 +76,7 @@ class PadesSigner:
         self._appearances = appearances
         self._level = level
         self._time_stamper = time_stamper if level is not Level.BASIC else None
-        self._room: dict[bytes, int] = {}
+        self._reserved_bytes: dict[bytes, int] = {}
         """Caches the bytes to reserve for a signature, with a margin, by certificate hash."""
 
     def ready(self, holder: str, secret: str, at: datetime) -> Certificate:
@@ -95,10 +95,10 @@ class PadesSigner:
                 self._appearances.check_picture(picture)
             trial = secrets.token_bytes(32)
             signature = asyncio.run(key.async_sign_raw(trial, "sha256"))
-            if not belongs_to(_certificate_of(key), trial, signature):
+            if not verify_raw_signature(_certificate_of(key), trial, signature):
                 raise KeyMissing(holder=holder)
             if self._time_stamper is not None:
-                with _time_stamps_from(self._time_stamper):
+                with _convert_time_stamp_errors(self._time_stamper):
                     asyncio.run(self._time_stamper.async_timestamp(bytes(32), "sha256"))
             return describe_certificate(_certificate_of(key))
 
@@ -111,14 +111,14 @@ class PadesSigner:
         """
         with self._keys.open(wish.holder, secret) as key:
             self._require_good(key, wish.at)
-            revision = self._shown(pdf, wish, name_of(_certificate_of(key).subject))
-            with _time_stamps_from(self._time_stamper):
-                return asyncio.run(self._signed(revision, wish, key))
+            revision = self._add_appearance(pdf, wish, name_of(_certificate_of(key).subject))
+            with _convert_time_stamp_errors(self._time_stamper):
+                return asyncio.run(self._sign_revision(revision, wish, key))
 
     def _require_good(self, key: Key, at: datetime) -> None:
-        require_good(_certificate_of(key), self._trust.now(), at, key.cert_registry)
+        require_valid_certificate(_certificate_of(key), self._trust.now(), at, key.cert_registry)
 
-    def _shown(self, pdf: bytes, wish: SigningWish, name: str) -> Revision:
+    def _add_appearance(self, pdf: bytes, wish: SigningWish, name: str) -> Revision:
         """Start the revision to be signed, with the signature's appearance in its field."""
         try:
             revision = Revision(pdf)
@@ -130,11 +130,13 @@ class PadesSigner:
         is_seal = wish.field_name == SEAL
         render = self._appearances.seal if is_seal else self._appearances.signature
         appearance = render(self._keys.picture(wish.holder), name, wish.at, size_of(field))
-        field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): into(revision, appearance)})
+        field[NameObject("/AP")] = DictionaryObject(
+            {NameObject("/N"): import_appearance(revision, appearance)}
+        )
         revision.mark_update(reference)
         return revision
 
-    async def _signed(self, revision: Revision, wish: SigningWish, key: Key) -> bytes:
+    async def _sign_revision(self, revision: Revision, wish: SigningWish, key: Key) -> bytes:
         """Sign as ``PdfSigner.sign_pdf`` does, but with the given signing time."""
         signer = PdfSigner(
             self._metadata(wish, key),
@@ -148,10 +150,10 @@ class PadesSigner:
         for path in (validation and validation.ts_validation_paths) or ():
             await require_unrevoked(path, self._trust.now(), wish.at)
         certificate = _certificate_of(key).sha256
-        if certificate not in self._room:  # estimated with a throwaway signature
+        if certificate not in self._reserved_bytes:  # estimated with a throwaway signature
             size = await session.estimate_signature_container_size(validation)
-            self._room[certificate] = size
-        to_sign = session.prepare_tbs_document(validation, self._room[certificate])
+            self._reserved_bytes[certificate] = size
+        to_sign = session.prepare_tbs_document(validation, self._reserved_bytes[certificate])
         out = BytesIO()
         digest, _ = to_sign.digest_tbs_document(output=out)
         done = await to_sign.perform_signature(
@@ -186,7 +188,7 @@ def _certificate_of(key: Key) -> x509.Certificate:
 
 
 @contextmanager
-def _time_stamps_from(time_stamper: TimeStamper | None) -> Iterator[None]:
+def _convert_time_stamp_errors(time_stamper: TimeStamper | None) -> Iterator[None]:
     """Convert a failed time-stamp request to TimeStampAbsent."""
     try:
         yield

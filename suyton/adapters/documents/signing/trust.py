@@ -27,7 +27,7 @@ from pyhanko_certvalidator.sig_validate import (
     SignatureValidationContext,
 )
 
-from suyton.adapters.documents.laid_files import nothing_laid
+from suyton.adapters.documents.laid_files import no_mirrored_folder
 from suyton.adapters.documents.signing.revocation_lists import RevocationList, read_list
 from suyton.domain.decision.revocation import LIST_INTERVAL, RevocationSource, SourceKind
 from suyton.domain.errors import AuthorityUnreadable
@@ -130,7 +130,7 @@ class Authority:
 
 
 @dataclass(frozen=True)
-class Trusted:
+class TrustSnapshot:
     """A snapshot of the trust store."""
 
     roots: tuple[x509.Certificate, ...] = ()
@@ -298,20 +298,20 @@ class TrustFolder:
     def __init__(
         self,
         folder: Path | None,
-        laid: Callable[[], Path | None] = nothing_laid,
+        laid: Callable[[], Path | None] = no_mirrored_folder,
         fetched: RevocationStore | None = None,
     ) -> None:
         self._folder = folder
         self._laid = laid
         self._fetched = fetched
-        self._last: tuple[object, Trusted] = None, Trusted()
+        self._last: tuple[object, TrustSnapshot] = None, TrustSnapshot()
         """The cache key (the state of the files and sources) and the cached snapshot."""
 
     def folders(self) -> tuple[Path, ...]:
         """List the configured folder and the folder of uploads, where there are any."""
         return tuple(filter(None, (self._folder, self._laid())))
 
-    def now(self) -> Trusted:
+    def now(self) -> TrustSnapshot:
         """Return the current snapshot, reloading it if a file or source has changed.
 
         Raises:
@@ -319,12 +319,12 @@ class TrustFolder:
         """
         folders = self.folders()
         sources = [one for one in self._fetched.sources() if one.sha256] if self._fetched else []
-        state = tuple(_as_they_are(folders)), tuple(one.sha256 for one in sources)
+        state = tuple(_stat_files(folders)), tuple(one.sha256 for one in sources)
         known, trusted = self._last
         if state != known:
             answers = tuple(one for one in sources if one.kind is SourceKind.OCSP)
             lists = self._load(one for one in sources if one.kind is SourceKind.CRL)
-            trusted = Trusted(
+            trusted = TrustSnapshot(
                 tuple(_read_part(folders, ROOTS, _parse_certificate)),
                 tuple(_read_part(folders, INTERMEDIATES, _parse_certificate)),
                 (*_read_part(folders, CRLS, read_list), *map(read_list, lists)),
@@ -375,7 +375,7 @@ def _files(folders: Iterable[Path], part: str) -> Iterator[Path]:
             yield from sorted(one for one in files if not one.name.startswith("."))
 
 
-def _as_they_are(folders: Iterable[Path]) -> Iterator[tuple[str, int, int]]:
+def _stat_files(folders: Iterable[Path]) -> Iterator[tuple[str, int, int]]:
     for part in (ROOTS, INTERMEDIATES, CRLS):
         for path in _files(folders, part):
             stat = path.stat()

@@ -5,11 +5,11 @@ import sys
 import pypdfium2
 from pypdfium2.raw import FPDF_ERR_PASSWORD, FPDF_ERR_SECURITY
 
-from suyton.adapters.documents.sandbox import confine
+from suyton.adapters.documents.sandbox import apply_resource_limits
 
 
 def main() -> None:
-    confine()
+    apply_resource_limits()
     try:
         with pypdfium2.PdfDocument(sys.stdin.buffer.read()) as document:
             kind = "pdf" if len(document) else "damaged"

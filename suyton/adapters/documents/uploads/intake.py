@@ -2,9 +2,9 @@
 
 from typing import BinaryIO
 
-from suyton.adapters.documents.sandbox import ConfinedProcess
+from suyton.adapters.documents.sandbox import SandboxedProcess
 from suyton.adapters.documents.store import BYTES_PER_MB
-from suyton.adapters.documents.uploads.kinds import is_doubtful, kind_of
+from suyton.adapters.documents.uploads.kinds import detect_file_kind, may_be_unreadable_pdf
 from suyton.adapters.documents.uploads.macros import drop_macros
 from suyton.adapters.documents.uploads.virus_scan import Scanner
 from suyton.domain.documents import (
@@ -12,9 +12,9 @@ from suyton.domain.documents import (
     UNUSED_DAYS,
     DocumentReference,
     UploadRule,
+    get_file_extension,
     is_list,
-    kept_name,
-    kind_named,
+    make_safe_file_name,
 )
 from suyton.domain.errors import FileKindRefused, FileMisnamed, FilesUnused
 from suyton.ports import DocumentStore
@@ -32,9 +32,9 @@ class Uploads:
         self._store = store
         self._rule = rule
         self._scanner = scanner
-        self._confined = ConfinedProcess()
+        self._confined = SandboxedProcess()
 
-    def check_room(self, unused: int, size: int) -> None:
+    def check_upload_quota(self, unused: int, size: int) -> None:
         """Raise FilesUnused if ``size`` more bytes would exceed the quota of unused uploads.
 
         ``unused`` is the size of the user's uploads that no case uses yet.
@@ -52,29 +52,33 @@ class Uploads:
             FileKindRefused: the file type is not allowed.
             FileMisnamed: the extension does not match the content.
             FileInfected, ScannerAway: the virus scan found something, or did not complete.
-            FileTooLarge, StoreFull, StoreAway, and the errors of :meth:`ConfinedProcess.run`.
+            FileTooLarge, StoreFull, StoreAway, and the errors of :meth:`SandboxedProcess.run`.
         """
-        if is_list(kind) and kind_named(name) == "xlsm" and kind_of(content) in {"macros", "xlsx"}:
-            content, name = drop_macros(content), kept_name(name, "xlsx")
-        found = self._judged(self._kind_of(content), name)
+        if (
+            is_list(kind)
+            and get_file_extension(name) == "xlsm"
+            and detect_file_kind(content) in {"macros", "xlsx"}
+        ):
+            content, name = drop_macros(content), make_safe_file_name(name, "xlsx")
+        found = self._check_kind(self._kind_of(content), name)
         if self._scanner is not None:
             self._scanner.check(content, name)
         content.seek(0)
-        plain = kept_name(name, found, self._rule.name_letters)
+        plain = make_safe_file_name(name, found, self._rule.name_letters)
         return self._store.put(content, MEDIA_TYPES[found], plain, kind)
 
     def _kind_of(self, content: BinaryIO) -> str:
         """Detect the file type; an unreadable PDF is ``encrypted`` or ``damaged``."""
-        found = kind_of(content)
-        if found != "pdf" or not is_doubtful(content):
+        found = detect_file_kind(content)
+        if found != "pdf" or not may_be_unreadable_pdf(content):
             return found
         content.seek(0)
         return self._confined.run(
             "suyton.adapters.documents.uploads.check_process", given=content.read()
         ).decode()
 
-    def _judged(self, found: str, name: str) -> str:
-        said = kind_named(name)
+    def _check_kind(self, found: str, name: str) -> str:
+        said = get_file_extension(name)
         if found in _ALIKE and said in _ALIKE:
             found = said
         if found not in self._rule.kinds:

@@ -45,7 +45,7 @@ _SIGNATURES: tuple[tuple[bytes, str], ...] = (
 _HEIC = frozenset({b"ftypheic", b"ftypheix", b"ftypmif1", b"ftypheim", b"ftyphevc"})
 """The magic numbers of HEIC photos, at offset 4."""
 
-_ALSO_WORDS = (b"MZ", b"BM", b"BZh", b"RIFF", b"GIF8")
+_AMBIGUOUS_MAGIC = (b"MZ", b"BM", b"BZh", b"RIFF", b"GIF8")
 """Magic numbers that plain text can also start with, so text is tested first."""
 
 _MARKUP = re.compile(
@@ -59,7 +59,7 @@ _BEFORE_TEXT = b"\xef\xbb\xbf\xff\xfe \t\r\n"
 """Byte order marks and whitespace."""
 
 
-def kind_of(content: BinaryIO) -> str:
+def detect_file_kind(content: BinaryIO) -> str:
     """Detect the kind of file. Reads from the start and does not restore the position."""
     content.seek(0)
     head = content.read(_HEAD_BYTES)
@@ -72,14 +72,14 @@ def kind_of(content: BinaryIO) -> str:
     if head[4:12] in _HEIC:
         return "heic"
     found = next((kind for first, kind in _SIGNATURES if head.startswith(first)), "")
-    if found and not head.startswith(_ALSO_WORDS):
+    if found and not head.startswith(_AMBIGUOUS_MAGIC):
         return found
     if _is_text(content, head):
         return _kind_of_text(head)
     return found or ("pdf" if _PDF in head else "unknown")
 
 
-def is_doubtful(content: BinaryIO) -> bool:
+def may_be_unreadable_pdf(content: BinaryIO) -> bool:
     """Return whether a PDF may be truncated or encrypted, and so must be opened to check."""
     content.seek(max(0, content.seek(0, 2) - _HEAD_BYTES))
     if b"%%EOF" not in content.read():

@@ -8,8 +8,8 @@ import json
 import sys
 from dataclasses import astuple
 
-from suyton.adapters.documents.page_pictures import picture, words
-from suyton.adapters.documents.sandbox import confine
+from suyton.adapters.documents.page_pictures import extract_page_texts, render_page_png
+from suyton.adapters.documents.sandbox import apply_resource_limits
 from suyton.adapters.documents.uploads.photos import photos_to_pdf
 
 PAGES_AT_MOST = 40
@@ -17,14 +17,16 @@ PAGES_AT_MOST = 40
 
 
 def main() -> None:
-    (page,) = map(int, confine())
+    (page,) = map(int, apply_resource_limits())
     pdf = sys.stdin.buffer.read()
     if pdf.startswith((b"\x89PNG", b"\xff\xd8\xff")):
         pdf = photos_to_pdf([pdf])
     if page:
-        output = picture(pdf, page) or b""
+        output = render_page_png(pdf, page) or b""
     else:
-        output = json.dumps([astuple(one) for one in words(pdf, PAGES_AT_MOST)]).encode()
+        output = json.dumps(
+            [astuple(one) for one in extract_page_texts(pdf, PAGES_AT_MOST)]
+        ).encode()
     sys.stdout.buffer.write(output)
 
 

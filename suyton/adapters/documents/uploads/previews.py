@@ -10,16 +10,16 @@ from io import BytesIO
 
 from PIL import Image
 
-from suyton.adapters.documents.page_pictures import PAPERS_KEPT, PageWords
-from suyton.adapters.documents.sandbox import ConfinedProcess
+from suyton.adapters.documents.page_pictures import PREVIEW_CACHE_SIZE, PageText
+from suyton.adapters.documents.sandbox import SandboxedProcess
 from suyton.adapters.documents.uploads.preview_process import PAGES_AT_MOST
 from suyton.domain.documents import MEDIA_TYPES
 from suyton.domain.errors import FileTooHard
 from suyton.ports import DocumentStore
 
-PICTURED = frozenset(MEDIA_TYPES[kind] for kind in ("pdf", "png", "jpg"))
+PREVIEWABLE_MEDIA_TYPES = frozenset(MEDIA_TYPES[kind] for kind in ("pdf", "png", "jpg"))
 """Media types that can be previewed."""
-REST_SECONDS = 600
+COOLDOWN_SECONDS = 600
 """Cooldown after a file hits the limits, so that it cannot block the sandbox page by page."""
 
 
@@ -28,33 +28,33 @@ class PagePreviews:
 
     def __init__(self, store: DocumentStore) -> None:
         self._store = store
-        self._confined = ConfinedProcess()
-        self._rests: dict[str, float] = {}
+        self._confined = SandboxedProcess()
+        self._retry_after: dict[str, float] = {}
         """Maps the hash of a file that hit the limits to the time when it may be retried."""
-        self.words = lru_cache(PAPERS_KEPT)(self._words)
-        self.picture = lru_cache(PAPERS_KEPT)(self._picture)
-        self.photo = lru_cache(PAPERS_KEPT)(self._photo)
+        self.words = lru_cache(PREVIEW_CACHE_SIZE)(self._words)
+        self.picture = lru_cache(PREVIEW_CACHE_SIZE)(self._picture)
+        self.photo = lru_cache(PREVIEW_CACHE_SIZE)(self._photo)
 
-    def _words(self, sha256: str) -> tuple[PageWords, ...]:
+    def _words(self, sha256: str) -> tuple[PageText, ...]:
         """Extract the text of the first pages, which is empty for a scan.
 
-        Raises the errors of :meth:`ConfinedProcess.run` and of the store's ``open``.
+        Raises the errors of :meth:`SandboxedProcess.run` and of the store's ``open``.
         """
-        return tuple(PageWords(*page) for page in json.loads(self._seen(sha256, 0)))
+        return tuple(PageText(*page) for page in json.loads(self._run_preview(sha256, 0)))
 
     def _picture(self, sha256: str, page: int) -> bytes:
         """Render a page (counted from 1) as PNG; empty if it is absent or beyond the limit."""
-        return self._seen(sha256, page) if 1 <= page <= PAGES_AT_MOST else b""
+        return self._run_preview(sha256, page) if 1 <= page <= PAGES_AT_MOST else b""
 
     def _photo(self, sha256: str) -> bytes:
         """Render a photo as a small JPEG without camera metadata, such as the location."""
         small = BytesIO()
-        with Image.open(BytesIO(self._seen(sha256, 1))) as image:
+        with Image.open(BytesIO(self._run_preview(sha256, 1))) as image:
             image.convert("RGB").save(small, "JPEG")
         return small.getvalue()
 
-    def _seen(self, sha256: str, page: int) -> bytes:
-        if time.monotonic() < self._rests.get(sha256, 0):
+    def _run_preview(self, sha256: str, page: int) -> bytes:
+        if time.monotonic() < self._retry_after.get(sha256, 0):
             raise FileTooHard()
         with self._store.open(sha256) as content:
             given = content.read()
@@ -63,5 +63,5 @@ class PagePreviews:
                 "suyton.adapters.documents.uploads.preview_process", str(page), given=given
             )
         except FileTooHard:
-            self._rests[sha256] = time.monotonic() + REST_SECONDS
+            self._retry_after[sha256] = time.monotonic() + COOLDOWN_SECONDS
             raise

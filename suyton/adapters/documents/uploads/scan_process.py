@@ -11,7 +11,7 @@ import pypdfium2
 import zxingcpp
 from pypdfium2.raw import FPDF_PAGEOBJ_IMAGE
 
-from suyton.adapters.documents.sandbox import confine
+from suyton.adapters.documents.sandbox import apply_resource_limits
 from suyton.adapters.documents.uploads.photos import LONGEST_SIDE, photos_to_pdf
 
 PAGES_INSPECTED = 3
@@ -19,7 +19,7 @@ PAGES_INSPECTED = 3
 
 def main() -> None:
     """Run the command that the arguments name."""
-    command, *sizes = confine()
+    command, *sizes = apply_resource_limits()
     files = sys.stdin.buffer
     try:
         if command == "convert":

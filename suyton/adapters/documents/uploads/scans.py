@@ -6,10 +6,10 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from io import BytesIO
 
-from suyton.adapters.documents.sandbox import ConfinedProcess
-from suyton.adapters.documents.uploads.kinds import kind_of
+from suyton.adapters.documents.sandbox import SandboxedProcess
+from suyton.adapters.documents.uploads.kinds import detect_file_kind
 from suyton.adapters.documents.uploads.preview_process import PAGES_AT_MOST
-from suyton.domain.documents import MEDIA_TYPES, DocumentReference, kept_name
+from suyton.domain.documents import MEDIA_TYPES, DocumentReference, make_safe_file_name
 from suyton.domain.errors import NotAScan, ScanInParts
 from suyton.ports import DocumentStore
 
@@ -35,7 +35,7 @@ class Scans:
 
     def __init__(self, store: DocumentStore) -> None:
         self._store = store
-        self._process = ConfinedProcess()
+        self._process = SandboxedProcess()
         self._read_cached = lru_cache(CACHE_SIZE)(self._read)
 
     def read(self, files: Sequence[DocumentReference]) -> Scan:
@@ -54,7 +54,7 @@ class Scans:
         if len(files) > PAGES_AT_MOST:
             raise ScanInParts(most=PAGES_AT_MOST)
         contents = [self._load(file) for file in files]
-        kinds = [kind_of(BytesIO(content)) for content in contents]
+        kinds = [detect_file_kind(BytesIO(content)) for content in contents]
         for file, kind in zip(files, kinds, strict=True):
             if kind != "pdf" and kind not in PHOTO_KINDS:
                 raise NotAScan(name=file.name)
@@ -67,7 +67,7 @@ class Scans:
         else:
             sizes = (str(len(content)) for content in contents)
             pdf = self._run(files, "convert", *sizes, given=b"".join(contents))
-            name = kept_name(first.name, "pdf")
+            name = make_safe_file_name(first.name, "pdf")
             document = self._store.put(BytesIO(pdf), MEDIA_TYPES["pdf"], name, first.kind)
         return Scan(document, **json.loads(self._run(files, "inspect", given=pdf)))
 

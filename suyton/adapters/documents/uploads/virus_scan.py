@@ -19,7 +19,7 @@ _ANSWER_BYTES = 4096
 
 _LENGTH = struct.Struct("!L")
 _CLEAN, _FOUND = "OK", "FOUND"
-_NOT_SEEN = "stream: Heuristics.Limits.Exceeded"
+_NOT_FULLY_SCANNED = "stream: Heuristics.Limits.Exceeded"
 """What ``AlertExceedsMax`` reports for a file that was not fully scanned (clamd.conf(5))."""
 
 log = logging.getLogger("suyton.uploads")
@@ -43,18 +43,18 @@ class ClamdScanner:
 
     def __init__(self, address: str, patience: float = PATIENCE_SECONDS) -> None:
         self._address = address
-        self._patience = patience
+        self._timeout = patience
 
     def check(self, content: BinaryIO, name: str) -> None:
         content.seek(0)
         try:
-            with self._line() as connection:
+            with self._connect() as connection:
                 answer = _ask_scanner(connection, content)
         except OSError as error:
             log.warning("scanner.away %s", type(error).__name__)
             raise ScannerAway() from error
         status = answer.rpartition(" ")[2]
-        if status == _FOUND and not answer.startswith(_NOT_SEEN):
+        if status == _FOUND and not answer.startswith(_NOT_FULLY_SCANNED):
             found = answer.removeprefix("stream: ").removesuffix(f" {_FOUND}")
             log.warning("upload.infected %s", found)
             raise FileInfected(name=name, found=found)
@@ -63,10 +63,10 @@ class ClamdScanner:
             log.warning("scanner.unsure %s", answer)
             raise ScannerAway()
 
-    def _line(self) -> socket.socket:
+    def _connect(self) -> socket.socket:
         if self._address.startswith("unix:"):
             connection = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
-            connection.settimeout(self._patience)
+            connection.settimeout(self._timeout)
             try:
                 connection.connect(self._address.removeprefix("unix:"))
             except OSError:
@@ -74,7 +74,7 @@ class ClamdScanner:
                 raise
             return connection
         host, _, port = self._address.rpartition(":")
-        return socket.create_connection((host.strip("[]"), int(port)), self._patience)
+        return socket.create_connection((host.strip("[]"), int(port)), self._timeout)
 
 
 def _ask_scanner(connection: socket.socket, content: BinaryIO) -> str:

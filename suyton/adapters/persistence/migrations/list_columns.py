@@ -6,9 +6,13 @@ The row classes define each column's type, and whether it has a daily history.
 import sqlalchemy as sa
 from alembic import op
 
-from suyton.adapters.persistence.tables.cases import NominationRow, StandingOfNomination, StoodRow
+from suyton.adapters.persistence.tables.cases import (
+    NominationHistoryRow,
+    NominationRow,
+    StandingOfNomination,
+)
 
-NOW, STOOD = NominationRow.__tablename__, StoodRow.__tablename__
+NOW, STOOD = NominationRow.__tablename__, NominationHistoryRow.__tablename__
 
 
 def add_list_column(name: str, default: str | sa.ColumnElement[bool] | None = None) -> None:

@@ -11,7 +11,7 @@ from suyton.adapters.persistence.tables.base import (
     EnumText,
     Json,
     Structured,
-    only_where,
+    partial_index_where,
 )
 from suyton.domain.audit import BrokenLink
 from suyton.domain.authority import Role
@@ -56,7 +56,7 @@ class EntryRow(Base):
         Index(None, "role", "at"),
         Index(None, "stage_to", "at"),
         Index(None, "tag", "at"),
-        Index("ix_audit_entries_for_another", "at", **only_where(FOR_ANOTHER)),
+        Index("ix_audit_entries_for_another", "at", **partial_index_where(FOR_ANOTHER)),
     )
 
     id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
@@ -88,11 +88,13 @@ class EntryRow(Base):
     award_id: Mapped[str | None]
 
 
-class PlaceRow(Base):
+class AuditPositionRow(Base):
     """An entry's position in the global order of the audit log; NULL until it is assigned."""
 
     __tablename__ = "audit_places"
-    __table_args__ = (Index("ix_audit_places_awaited", "entry_id", **only_where("place IS NULL")),)
+    __table_args__ = (
+        Index("ix_audit_places_awaited", "entry_id", **partial_index_where("place IS NULL")),
+    )
 
     entry_id: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
     place: Mapped[int | None] = mapped_column(BIG_ID, unique=True)

@@ -11,7 +11,7 @@ from suyton.adapters.persistence.tables.base import (
     EnumText,
     StateRow,
     Structured,
-    kept_as_value,
+    deferred_json_column,
 )
 from suyton.domain.ballot.ballot import Ballot, BallotStage, Tally
 
@@ -30,7 +30,7 @@ class BallotRow(StateRow):
     """
     paper_bytes: Mapped[int]
     """The length of every paper before encryption."""
-    state: Mapped[Ballot] = kept_as_value(Ballot)
+    state: Mapped[Ballot] = deferred_json_column(Ballot)
     """The ballot with the rules that it was opened under, which later rule packs do not change.
 
     The roll is stored in rows instead, since casting updates one voter.

@@ -117,7 +117,7 @@ class Structured(TypeDecorator[Any]):
         return self.impl_instance
 
 
-def only_where(condition: str) -> dict[str, Any]:
+def partial_index_where(condition: str) -> dict[str, Any]:
     """Build the option that limits an index to some rows, on either database."""
     return dict.fromkeys(("sqlite_where", "postgresql_where"), text(condition))
 
@@ -162,6 +162,6 @@ class StateRow(Base):
         return state
 
 
-def kept_as_value(kind: type) -> Any:
+def deferred_json_column(kind: type) -> Any:
     """Declare a JSON state column. It may be large, so it is loaded only when needed."""
     return mapped_column(Structured(kind), deferred=True)

@@ -10,7 +10,7 @@ from suyton.adapters.persistence.tables.base import (
     EnumText,
     StateRow,
     Structured,
-    kept_as_value,
+    deferred_json_column,
 )
 from suyton.domain.authority import PaperAssignment, Role
 from suyton.domain.exemplar.exemplar import Exemplar, ExemplarStage
@@ -172,7 +172,7 @@ class PasskeyRow(Base):
     used_at: Mapped[datetime | None]
 
 
-class TieRow(Base):
+class LinkedIdentityRow(Base):
     """Links an identity at a single sign-on provider to an account."""
 
     __tablename__ = "provider_ties"
@@ -218,7 +218,7 @@ class MovementRow(StateRow):
     __tablename__ = "movements"
 
     province_id: Mapped[str]
-    state: Mapped[Movement] = kept_as_value(Movement)
+    state: Mapped[Movement] = deferred_json_column(Movement)
 
 
 class ExemplarRow(StateRow):
@@ -228,7 +228,7 @@ class ExemplarRow(StateRow):
 
     province_id: Mapped[str]
     stage: Mapped[ExemplarStage] = mapped_column(EnumText(ExemplarStage))
-    state: Mapped[Exemplar] = kept_as_value(Exemplar)
+    state: Mapped[Exemplar] = deferred_json_column(Exemplar)
 
 
 class UnitNameRow(Base):

@@ -13,10 +13,10 @@ from suyton.adapters.persistence.tables.base import (
     EnumText,
     StateRow,
     Structured,
-    kept_as_value,
-    only_where,
+    deferred_json_column,
+    partial_index_where,
 )
-from suyton.domain.alphabet import place_in_alphabet
+from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage
 from suyton.domain.decision.issue import PaperStage
@@ -49,7 +49,7 @@ class CaseRow(StateRow):
 
     They are folded in Python, since the databases fold differently.
     """
-    state: Mapped[Any] = kept_as_value(object)
+    state: Mapped[Any] = deferred_json_column(object)
 
     @validates("state")
     def draw(self, _name: str, state: Any) -> Any:
@@ -102,9 +102,9 @@ class NominationRow(StandingOfNomination, CaseRow):
         Index(None, "due_at", "id"),
         Index(None, "stage_since", "id"),
         Index(None, "sort_name", "id"),
-        Index("ix_nominations_open", "stage", "due_at", **only_where("NOT is_closed")),
+        Index("ix_nominations_open", "stage", "due_at", **partial_index_where("NOT is_closed")),
         Index(None, "decided_at"),
-        Index("ix_nominations_occupation", "year", **only_where("occupation IS NOT NULL")),
+        Index("ix_nominations_occupation", "year", **partial_index_where("occupation IS NOT NULL")),
     )
 
     unit_name: Mapped[str]
@@ -115,7 +115,7 @@ class NominationRow(StandingOfNomination, CaseRow):
     pack_id: Mapped[str]
     pack_sha256: Mapped[str]
     reason: Mapped[str]
-    state: Mapped[Nomination] = kept_as_value(Nomination)
+    state: Mapped[Nomination] = deferred_json_column(Nomination)
 
     @validates("state")
     def draw(self, _name: str, state: Nomination) -> Nomination:
@@ -124,7 +124,7 @@ class NominationRow(StandingOfNomination, CaseRow):
         self.due_at = min(limits, default=None)
         self.proposed_at = state.proposed_at or state.stage_since
         is_person = state.subject_kind is SubjectKind.INDIVIDUAL
-        self.sort_name = place_in_alphabet(state.honoured_name, is_person=is_person)
+        self.sort_name = vietnamese_sort_key(state.honoured_name, is_person=is_person)
         return state
 
     def said(self, state: Nomination) -> tuple[str, ...]:
@@ -132,7 +132,7 @@ class NominationRow(StandingOfNomination, CaseRow):
         return (*names, state.id, state.summary, state.decision_number)
 
 
-class StoodRow(StandingOfNomination, Base):
+class NominationHistoryRow(StandingOfNomination, Base):
     """A nomination's list columns at the end of each day in the range [``since``, ``until``).
 
     A trigger writes it with each audit entry (``migrations/list_columns.py``).
@@ -147,7 +147,7 @@ class StoodRow(StandingOfNomination, Base):
             "ix_nominations_stood_closed",
             *("year", "bloc_id", "unit_id", "award_id", "kind", "subject_kind", "occupation"),
             *("stage", "since", "until", "proposed_at", "nomination_id"),
-            **only_where("is_closed"),
+            **partial_index_where("is_closed"),
         ),
     )
 
@@ -157,7 +157,7 @@ class StoodRow(StandingOfNomination, Base):
     """The year 9999 for the current period."""
 
 
-class StoodWholeRow(Base):
+class CaseSnapshotRow(Base):
     """A snapshot of a round, sitting, decision or movement at the end of a day with an act.
 
     A trigger writes it with each audit entry (migration 0025).
@@ -167,7 +167,7 @@ class StoodWholeRow(Base):
 
     chain: Mapped[str] = mapped_column(primary_key=True)
     since: Mapped[date] = mapped_column(primary_key=True)
-    state: Mapped[Any] = kept_as_value(object)
+    state: Mapped[Any] = deferred_json_column(object)
 
 
 class StateBeforeRow(Base):
@@ -177,7 +177,7 @@ class StateBeforeRow(Base):
 
     chain: Mapped[str] = mapped_column(primary_key=True)
     revision: Mapped[int]
-    state: Mapped[Any] = kept_as_value(object)
+    state: Mapped[Any] = deferred_json_column(object)
 
 
 class NominationCountRow(Base):
@@ -208,7 +208,7 @@ class RoundRow(CaseRow):
     year: Mapped[int]
     pack_id: Mapped[str]
     pack_sha256: Mapped[str]
-    state: Mapped[BlocRound] = kept_as_value(BlocRound)
+    state: Mapped[BlocRound] = deferred_json_column(BlocRound)
 
     def said(self, state: BlocRound) -> tuple[str, ...]:
         return (state.bloc_name, str(state.year), state.id)
@@ -223,7 +223,7 @@ class SittingRow(CaseRow):
     meets_at: Mapped[datetime]
     convened_at: Mapped[datetime]
     """When it was first recorded; it never changes, so lists can be paged by it."""
-    state: Mapped[Sitting] = kept_as_value(Sitting)
+    state: Mapped[Sitting] = deferred_json_column(Sitting)
 
     def said(self, state: Sitting) -> tuple[str, ...]:
         day = state.meets_at.astimezone(HANOI)
@@ -238,7 +238,7 @@ class DecisionRow(CaseRow):
         Index(None, "stage", "drafted_at", "id"),
         Index(None, "refers_to"),
         Index(None, "published_at", "id"),
-        Index("ix_decisions_code", "code", unique=True, **only_where("code <> ''")),
+        Index("ix_decisions_code", "code", unique=True, **partial_index_where("code <> ''")),
     )
 
     title: Mapped[str]
@@ -259,7 +259,7 @@ class DecisionRow(CaseRow):
     due_at: Mapped[datetime | None]
     dated_on: Mapped[date | None]
     total_vnd: Mapped[int] = mapped_column(BigInteger)
-    state: Mapped[Decision] = kept_as_value(Decision)
+    state: Mapped[Decision] = deferred_json_column(Decision)
 
     def said(self, state: Decision) -> tuple[str, ...]:
         return (state.number, state.title, state.id)

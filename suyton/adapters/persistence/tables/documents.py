@@ -12,7 +12,7 @@ Typed = tuple[tuple[str, str], ...]
 """Names and texts of a form's fields, in its order."""
 
 
-class HandedInRow(Base):
+class UploadRow(Base):
     """A file that an account uploaded, with the name that it had then."""
 
     __tablename__ = "documents_handed_in"

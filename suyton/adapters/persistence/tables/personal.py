@@ -11,7 +11,7 @@ from suyton.adapters.persistence.tables.base import (
     EnumText,
     StateRow,
     Structured,
-    kept_as_value,
+    deferred_json_column,
 )
 from suyton.domain.letters import Rhythm
 from suyton.domain.many import ManyActs
@@ -20,7 +20,7 @@ LONG_AGO = "2026-01-01T00:00:00.000000+00:00"
 """The default ``chosen_at`` of e-mail preferences that are older than that column."""
 
 
-class KeptLinkRow(Base):
+class BookmarkRow(Base):
     """A user's named bookmark."""
 
     __tablename__ = "kept_links"
@@ -41,7 +41,7 @@ class NoticesSeenRow(Base):
     at: Mapped[datetime]
 
 
-class MailWishRow(Base):
+class EmailPreferenceRow(Base):
     """A user's e-mail address and preferences."""
 
     __tablename__ = "mail_wishes"
@@ -55,7 +55,7 @@ class MailWishRow(Base):
     chosen_at: Mapped[datetime] = mapped_column(server_default=LONG_AGO)
 
 
-class LetterRow(Base):
+class SentEmailRow(Base):
     """An e-mail that was sent, stored so that nothing is reported twice."""
 
     __tablename__ = "letters"
@@ -87,4 +87,4 @@ class ManyActsRow(StateRow):
     __table_args__ = (Index(None, "account_id"),)
 
     account_id: Mapped[str]
-    state: Mapped[ManyActs] = kept_as_value(ManyActs)
+    state: Mapped[ManyActs] = deferred_json_column(ManyActs)

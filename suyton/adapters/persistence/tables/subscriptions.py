@@ -5,7 +5,13 @@ from datetime import datetime
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from suyton.adapters.persistence.tables.base import BIG_ID, Base, Json, StateRow, kept_as_value
+from suyton.adapters.persistence.tables.base import (
+    BIG_ID,
+    Base,
+    Json,
+    StateRow,
+    deferred_json_column,
+)
 from suyton.domain.subscription import Subscription
 
 
@@ -15,7 +21,7 @@ class SubscriptionRow(StateRow):
     __tablename__ = "subscriptions"
 
     province_id: Mapped[str]
-    state: Mapped[Subscription] = kept_as_value(Subscription)
+    state: Mapped[Subscription] = deferred_json_column(Subscription)
     is_closed: Mapped[bool]
     reached: Mapped[int] = mapped_column(BIG_ID, default=0)
     signing_keys: Mapped[Json] = mapped_column(default=dict)
@@ -42,7 +48,7 @@ class UnsentRow(Base):
     """The result of the last attempt: an HTTP status, or a word for why there was none."""
 
 
-class UntoldRow(Base):
+class PortalBacklogRow(Base):
     """A dossier whose updates after ``place`` the public-service portal has not accepted."""
 
     __tablename__ = "portal_untold"

@@ -9,7 +9,7 @@ from xlrd.book import Book
 from xlrd.sheet import Cell
 
 from suyton.adapters.spreadsheets.cells import FileUnusable, FoundSheet, SeenCell
-from suyton.adapters.spreadsheets.old_letters import read_as_drawn
+from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
 from suyton.adapters.spreadsheets.seen_values import read_value
 
 
@@ -43,7 +43,7 @@ def _read_cell(book: Book, cell: Cell) -> SeenCell:
         case xlrd.XL_CELL_NUMBER:
             pass
         case _:
-            return SeenCell(read_as_drawn(str(value), book.font_list[shape.font_index].name))
+            return SeenCell(decode_legacy_font(str(value), book.font_list[shape.font_index].name))
     return read_value(value, book.format_map[shape.format_key].format_str)
 
 

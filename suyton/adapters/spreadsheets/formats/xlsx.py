@@ -19,7 +19,7 @@ from suyton.adapters.spreadsheets.cells import (
     Merged,
     SeenCell,
 )
-from suyton.adapters.spreadsheets.old_letters import read_as_drawn
+from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
 from suyton.adapters.spreadsheets.seen_values import read_value
 
 UNPACKED_AT_MOST = 32 * 1024 * 1024
@@ -88,7 +88,7 @@ def _read_cell(cell: Any, result: Any) -> SeenCell:
     if result.data_type == "e":
         return SeenCell(str(result.value), fault="error")
     if isinstance(result.value, str):
-        return SeenCell(read_as_drawn(unescape(result.value), result.font.name or ""))
+        return SeenCell(decode_legacy_font(unescape(result.value), result.font.name or ""))
     return read_value(result.value, result.number_format)
 
 

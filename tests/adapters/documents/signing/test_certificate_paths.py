@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 from asn1crypto import algos, crl, x509
 
-from suyton.adapters.documents.signing.certificates import require_good
+from suyton.adapters.documents.signing.certificates import require_valid_certificate
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.errors import CertificateUntrusted
 from suyton.wording import LANGUAGES, Wording
@@ -16,7 +16,9 @@ YESTERDAY = AT - timedelta(days=1)
 
 
 def check(issued, folder, crls=()):
-    require_good(x509.Certificate.load(issued.der), TrustFolder(folder).now(), AT, crls=crls)
+    require_valid_certificate(
+        x509.Certificate.load(issued.der), TrustFolder(folder).now(), AT, crls=crls
+    )
 
 
 def find_cause(issued, folder, crls=()):

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from suyton.adapters.documents.signing.configured import signing_of
+from suyton.adapters.documents.signing.configured import build_signing_adapters
 from suyton.settings import Settings, SettingsFault
 from tests.adapters.documents.signing.desk import AT, CHAIRMAN, SECRET, refused
 
@@ -18,7 +18,7 @@ def settings(tmp_path: Path) -> Settings:
 
 
 def test_without_settings_nobody_signs_here_and_nobody_is_trusted(settings, desk):
-    signing = signing_of(settings)
+    signing = build_signing_adapters(settings)
     assert refused(lambda: signing.signer.ready(CHAIRMAN, SECRET, AT)) == "key_missing"
     (facts,) = signing.checker.examine(desk.signed).signatures
     assert facts.fault == "certificate_untrusted"
@@ -26,20 +26,20 @@ def test_without_settings_nobody_signs_here_and_nobody_is_trusted(settings, desk
 
 def test_keys_and_trust_are_taken_from_their_folders(settings, desk):
     keys, trust = desk.folder / "keys", desk.folder / "trust"
-    signing = signing_of(replace(settings, signing_keys_dir=keys, trust_dir=trust))
+    signing = build_signing_adapters(replace(settings, signing_keys_dir=keys, trust_dir=trust))
     assert signing.signer.ready(CHAIRMAN, SECRET, AT) == desk.chairman.described
 
 
 def test_a_level_without_its_authority_is_told_at_the_start(settings):
     with pytest.raises(SettingsFault, match="SUYTON_TSA_URL is missing"):
-        signing_of(replace(settings, pades_level="b-lt"))
+        build_signing_adapters(replace(settings, pades_level="b-lt"))
 
 
 def test_a_trust_folder_that_cannot_be_read_is_told_at_the_start(settings, tmp_path):
     (tmp_path / "roots").mkdir()
     (tmp_path / "roots" / "note.txt").write_text("no certificate")
     with pytest.raises(SettingsFault, match=r"SUYTON_TRUST_DIR cannot be read.*note\.txt"):
-        signing_of(replace(settings, trust_dir=tmp_path))
+        build_signing_adapters(replace(settings, trust_dir=tmp_path))
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ from asn1crypto import x509
 from pyhanko.pdf_utils.reader import PdfFileReader
 
 from suyton.adapters.documents.signing import fetching
-from suyton.adapters.documents.signing.certificates import require_good
+from suyton.adapters.documents.signing.certificates import require_valid_certificate
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.fetching import RevocationFetcher
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
@@ -45,7 +45,7 @@ class Service:
     def judge(self, issued, at=None):
         try:
             certificate = x509.Certificate.load(issued.der)
-            require_good(certificate, self.trust.now(), at or datetime.now(UTC))
+            require_valid_certificate(certificate, self.trust.now(), at or datetime.now(UTC))
         except DomainError as error:
             return error.facts.get("cause", error.code)
         return "good"

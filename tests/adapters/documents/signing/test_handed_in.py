@@ -2,8 +2,8 @@
 
 from io import BytesIO
 
-from suyton.adapters.documents.decision_papers import DrawnDecisions
-from suyton.adapters.documents.laid_files import LaidFiles
+from suyton.adapters.documents.decision_papers import DecisionRenderer
+from suyton.adapters.documents.laid_files import MirroredFiles
 from suyton.adapters.documents.offices import IssuingOffices
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.signer import PadesSigner
@@ -26,9 +26,9 @@ from tests.adapters.documents.signing.desk import (
 
 def test_a_test_page_is_signed_once_its_authority_is_handed_in(desk, tmp_path):
     store, named = FolderStore(tmp_path / "documents", 5), dict[str, DocumentReference]()
-    trust = TrustFolder(None, LaidFiles(store, lambda: named).folder)
+    trust = TrustFolder(None, MirroredFiles(store, lambda: named).folder)
     signer, checker = PadesSigner(desk.keys, trust, APPEARANCES), PadesChecker(trust)
-    papers = DrawnDecisions(RENDERER, FIELDS, IssuingOffices(None), "https://thidua.example.vn")
+    papers = DecisionRenderer(RENDERER, FIELDS, IssuingOffices(None), "https://thidua.example.vn")
     assert refused(lambda: signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
 
     own = desk.authority.own.der, desk.authority.crl()

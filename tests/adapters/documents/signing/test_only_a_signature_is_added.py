@@ -53,7 +53,7 @@ def signed_outside(
         docmdp_permissions=certify or MDPPerm.NO_CHANGES,
         md_algorithm=digest,
     )
-    signer = PdfSigner(metadata, keys.key_in_file(desk.chairman.p12("x"), "x"))
+    signer = PdfSigner(metadata, keys.load_pkcs12_key(desk.chairman.p12("x"), "x"))
     signed: bytes = asyncio.run(signer.async_sign_pdf(writer)).getvalue()
     return signed
 

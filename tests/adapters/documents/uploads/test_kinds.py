@@ -7,7 +7,7 @@ import zipfile
 
 import pytest
 
-from suyton.adapters.documents.uploads.kinds import OLE, kind_of, kind_of_package
+from suyton.adapters.documents.uploads.kinds import OLE, detect_file_kind, kind_of_package
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.documents.uploads.files import (
     ILL,
@@ -22,7 +22,7 @@ from tests.adapters.documents.uploads.files import (
 
 
 def told(content: bytes) -> str:
-    return kind_of(io.BytesIO(content))
+    return detect_file_kind(io.BytesIO(content))
 
 
 @pytest.mark.parametrize("ending", WELL)
