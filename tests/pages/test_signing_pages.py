@@ -75,12 +75,12 @@ async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(cler
 
 async def test_a_list_too_long_for_one_page_says_how_many_follow(clerk, monkeypatch):
     monkeypatch.setattr(signing, "LISTED_AT_ONCE", 1)
-    monkeypatch.setattr(context.Desk, "tasks", property(lambda at: 2 * laid_before(at)))
+    monkeypatch.setattr(context.PageContext, "tasks", property(lambda at: 2 * laid_before(at)))
     page = await open_as(clerk, "pho-chu-tich", "/signing")
     assert re.search(r"[1-9]\d* văn bản khác, hạn muộn hơn", page.text)
 
 
-def laid_before(at: context.Desk) -> tuple[Task, ...]:
+def laid_before(at: context.PageContext) -> tuple[Task, ...]:
     return at.container.records.tasks(at.actor, at.now)
 
 
