@@ -234,8 +234,11 @@ def change_keys(action: str, file: Path) -> int:
     """Create the payload key file, add a key to it, or promote its newest key."""
     acts = {
         "new": (payload_keys.create_key_file, "is in use"),
-        "add": (payload_keys.add_key, "opens from the next start on, and closes once promoted"),
-        "promote": (payload_keys.promote_key, "closes from the next start on"),
+        "add": (
+            payload_keys.add_key,
+            "decrypts from the next start on, and encrypts once promoted",
+        ),
+        "promote": (payload_keys.promote_key, "encrypts from the next start on"),
     }
     act, message = acts[action]
     try:
