@@ -41,13 +41,15 @@ AT_REST_SECONDS = 0.03
 PREPARE = """
 import sys
 from pathlib import Path
+from argon2 import PasswordHasher
 from bench.bare import Workload
 from bench.world import prepare
-from tests.factories.registers import QUICK_HASHER
 home, url, *shape = sys.argv[1:]
-prepare(Path(home), Workload(*map(int, shape)), url, QUICK_HASHER)
+quick = PasswordHasher(time_cost=1, memory_cost=8, parallelism=1)
+prepare(Path(home), Workload(*map(int, shape)), url, quick)
 """
-"""Run in the checkout that is measured: each version needs its own schema."""
+"""Run in the checkout that is measured: each version needs its own schema. So it may import only
+what every version has."""
 
 
 class MeteredTemporal(TemporalServer):
