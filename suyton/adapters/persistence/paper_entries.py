@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit_log import lock_chain
@@ -15,6 +15,7 @@ from suyton.adapters.persistence.decision_changes import list_changes
 from suyton.adapters.persistence.drafters import check_signer_step, find_drafter
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.signing import paid_by_other_titles
+from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, AssignmentRow
 from suyton.adapters.persistence.tables.cases import (
     DecisionFileRow,
@@ -95,9 +96,11 @@ def check_paper_step(session: Session, step: Step[Decision], stored: DecisionRow
             prints.check_before_answers(after, list_nominations(session, after))
     if after.issued_paper and after.issued_paper != before.issued_paper:
         _check_scan_is_free(session, after.id, after.issued_paper.sha256)
-    if tag == ISSUED_ON_PAPER:
-        return _match_print(session, step, before)
-    return _follow_corrected_day(session, step, before)
+    complete = _match_print if tag == ISSUED_ON_PAPER else _follow_corrected_day
+    step = complete(session, step, before)
+    if after.dated_on != before.dated_on and not step.state.print_version:
+        _check_draft_unchanged(session, after)
+    return step
 
 
 def list_nominations(session: Session, decision: Decision) -> Sequence[Nomination]:
@@ -137,6 +140,14 @@ def _match_print(session: Session, step: Step[Decision], draft: Decision) -> Ste
         prints.check_authority_at_print(from_row(assignment, Assignment), printed, entered)
     facts = {**step.entry.facts, "print_version": str(printed.version)}
     return Step(replace(entered, print_version=printed.version), replace(step.entry, facts=facts))
+
+
+def _check_draft_unchanged(session: Session, entered: Decision) -> None:
+    """Check a sheet by its date, where there is no recorded print to compare it with."""
+    changes = select(func.max(EntryRow.at)).where(
+        EntryRow.chain == entered.chain, EntryRow.tag.in_(prints.DRAFT_CHANGE_TAGS)
+    )
+    prints.check_not_changed_since(decision_date(entered), session.scalar(changes))
 
 
 def _follow_corrected_day(

@@ -11,10 +11,8 @@ from suyton.domain.consistency.nominations import decided_on
 from suyton.domain.decision.changes import apply_changes
 from suyton.domain.decision.decision import (
     ISSUED_ON_PAPER,
-    PROCEDURE,
     SIGNER_TASKS,
     Decision,
-    DecisionAct,
     DecisionKind,
     DecisionStage,
     Recipient,
@@ -22,7 +20,13 @@ from suyton.domain.decision.decision import (
 )
 from suyton.domain.decision.issue import decision_date, wage_on
 from suyton.domain.decision.outcomes import when_renumbered
-from suyton.domain.decision.prints import ChangedPart, PrintContent, list_changes, print_content
+from suyton.domain.decision.prints import (
+    DRAFT_CHANGE_TAGS,
+    ChangedPart,
+    PrintContent,
+    list_changes,
+    print_content,
+)
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.bodies import BodyAct
 from suyton.domain.nomination.nomination import Nomination
@@ -30,13 +34,7 @@ from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
 from suyton.domain.rules.terms import BaseWage
 from suyton.domain.task import Task
 
-_A = DecisionAct
 _S = NominationStage
-_CHANGING_THE_DRAFT = {
-    row.tag
-    for row in PROCEDURE.transitions
-    if row.act in {_A.STRIKE, _A.STRIKE_RECIPIENT, _A.WORD_MERIT}
-}
 
 
 @dataclass(frozen=True)
@@ -88,7 +86,7 @@ def check_print(
         return
     if printed is None:
         day = decision_date(decision)
-        late = [act.day for act in log if act.tag in _CHANGING_THE_DRAFT and act.day > day]
+        late = [act.day for act in log if act.tag in DRAFT_CHANGE_TAGS and act.day > day]
         detail = f"it was signed on {day}, and its draft changed on {late[0]}" if late else ""
     else:
         # Another may sign in the named signer's place, and prizes follow a corrected day.

@@ -15,13 +15,20 @@ from unicodedata import normalize
 from suyton.domain import errors
 from suyton.domain.authority import Assignment
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.decision.decision import PROCEDURE, Decision, DecisionAct, Recipient
 from suyton.domain.decision.issue import LENGTH, format_lookup_code
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 
 MAX_CHANGES_LISTED = 10
 """An error lists this many differences and only counts the others."""
+
+DRAFT_CHANGE_TAGS = frozenset(
+    row.tag
+    for row in PROCEDURE.transitions
+    if row.act in {DecisionAct.STRIKE, DecisionAct.STRIKE_RECIPIENT, DecisionAct.WORD_MERIT}
+)
+"""The audit tags of the acts that change a draft's names or citations."""
 
 
 @dataclass(frozen=True)
@@ -155,6 +162,13 @@ def check_signing_day(day: date, drafted_at: datetime, changes: Iterable[Decisio
     for change in changes:
         if change.dated_on is not None and change.dated_on < day:
             raise errors.DayAfterChange(number=change.number, day=change.dated_on.isoformat())
+
+
+def check_not_changed_since(day: date, changed_at: datetime | None) -> None:
+    """Raise DayBeforeDraft if the draft last changed after the day on which it was signed."""
+    if changed_at is not None and day < (changed_on := changed_at.astimezone(HANOI).date()):
+        days = {"day": day.isoformat(), "drafted_on": changed_on.isoformat()}
+        raise errors.DayBeforeDraft(**days, variant="changed")
 
 
 def check_before_answers(letter: Decision, nominations: Iterable[Nomination]) -> None:

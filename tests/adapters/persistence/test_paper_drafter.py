@@ -1,14 +1,22 @@
-"""One account cannot both draft a decision and sign it, or issue it on paper."""
+"""Guards of a paper entry: not by or for its drafter, and not dated before the draft changed."""
 
 from dataclasses import replace
+from datetime import timedelta
 
 import pytest
 
 from suyton.adapters.persistence.accounts import Account
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.requests import Draft, HandInSigned, IssueOnPaper, Reassign
-from suyton.domain.errors import DomainError, DrafterCannotIssue
+from suyton.domain.decision.requests import (
+    CorrectEntry,
+    Draft,
+    HandInSigned,
+    IssueOnPaper,
+    Reassign,
+    WordMerit,
+)
+from suyton.domain.errors import DayBeforeDraft, DomainError, DrafterCannotIssue
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.wording import Wording
 from tests.adapters.persistence import samples
@@ -70,3 +78,26 @@ def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(databa
     moved = record(samples.done(ready, away, "away")).decision
     back = Reassign(STANDING, SIGNER.account_id, "Đi vắng", SIGNER.name)
     assert refused(samples.done(moved, back, "back")) == "drafter_cannot_sign"
+
+
+def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(database):
+    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    record, later = database.register.record_decision, NOW + timedelta(days=1)
+    listed = samples.store(database, NominationStage.AWAITING_DECISION)
+    draft = record(samples.drafted((listed,))).decision
+
+    def do(case, request, key):
+        return record(samples.done(case, request, key, later)).decision
+
+    changed = do(draft, WordMerit(STANDING, "Đã có thành tích khác"), "reword")
+    old_day, new_day = (one.astimezone(HANOI).date() for one in (NOW, later))
+    entry = IssueOnPaper(CLERK, 7, old_day, "", PAPER, None, ASSIGNMENT)
+    with pytest.raises(DayBeforeDraft) as refused:
+        do(changed, entry, "enter")
+    said = Wording.load().say("en", "error.day_before_draft", **refused.value.facts)
+    assert "The draft changed" in said
+
+    issued = do(changed, replace(entry, signed_on=new_day), "enter")
+    backdated = CorrectEntry(CLERK, 7, old_day, "", reason="Ghi nhầm", assignment=ASSIGNMENT)
+    with pytest.raises(DayBeforeDraft):
+        do(issued, backdated, "correct")
