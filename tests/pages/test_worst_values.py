@@ -20,7 +20,6 @@ from api.routes import act_table as table
 from api.routes.act_endpoints import OpeningOperation
 from api.services.files import FileAccess
 from api.services.temporal.sender import ActSender, SentAct
-from api.services.temporal.starts import WorkflowStart
 from api.web.auth.identity import Caller
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.persistence.accounts import Account
@@ -136,7 +135,7 @@ def put(there: Registrar, case: Any) -> Any:
 def at_once(populated: Registrar, monkeypatch: pytest.MonkeyPatch) -> None:
     """Acts are judged and written here; then the case is put back, so that the next finds it so."""
 
-    async def act(engine: ActSender, sending: SentAct, _: WorkflowStart | None = None) -> Receipt:
+    async def act(engine: ActSender, sending: SentAct, *_, **__) -> Receipt:
         asked = sending.request
         carried = await DATA_CONVERTER.encode([asked])
         (request,) = await DATA_CONVERTER.decode(carried, [type(asked)])
