@@ -7,6 +7,8 @@ import pytest
 
 from suyton.domain.authority import PROCESS
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
+from suyton.domain.decision import outcomes as decision_outcomes
+from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.nomination.bodies import Done, apply_body_act
 from suyton.domain.nomination.incidents import Hold, HoldCause, Outcome
 from suyton.domain.nomination.nomination import Nomination
@@ -17,7 +19,16 @@ from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.sitting import outcomes as sitting_outcomes
 from suyton.domain.sitting.state import Aside, SetAside, SittingStage
 from suyton.wording import Wording
-from tests.domain.cases import NOW, act, award_rule, bloc_round, nomination, rulebook, sitting
+from tests.domain.cases import (
+    NOW,
+    act,
+    award_rule,
+    bloc_round,
+    decision,
+    nomination,
+    rulebook,
+    sitting,
+)
 
 ROUND = bloc_round(RoundStage.COUNTED)
 SITTING = sitting(SittingStage.CONCLUDED)
@@ -125,3 +136,13 @@ def test_an_item_set_aside_is_told_how_and_leaves_the_sitting(way, outcome, stag
     after = step.state
     assert (after.sitting_id, after.reason, after.is_held) == ("", "Chưa rõ", way is Aside.HELD)
     assert (after.due_at is None) is (way is not Aside.SENT_BACK), "only the appraisal has a limit"
+
+
+@pytest.mark.parametrize("remark", ["", "  ", "Trình nhầm"])
+def test_a_draft_taken_back_releases_its_nominations_with_or_without_a_remark(remark):
+    draft = decision(DecisionStage.IN_SIGNING)
+    case = replace(nomination(S.IN_SIGNING), decision_id=draft.id)
+    named = replace(draft.recipients[0], nomination_id=case.id)
+    back = replace(draft, recipients=(named,), reason=remark, is_taken_back=True)
+    step = told(case, decision_outcomes.when_sent_back(back))
+    assert (step.state.stage, step.state.outcome) == (S.AWAITING_DECISION, Outcome.DRAFT_TAKEN_BACK)

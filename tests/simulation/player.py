@@ -235,6 +235,8 @@ class Player:
             raise NothingFits
         form = Form(self._rng, self._view, move, case, login, next(self._forms), self._now)
         path, body = form.fill()
+        if body and form.number % 3 == 0:
+            body.pop("remark", None)  # it is optional, and people leave it out
         step = Step(
             self._number, self._now, login, move.name, path, body, chain, filled_in=form.number
         )

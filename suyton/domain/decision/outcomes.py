@@ -7,7 +7,7 @@ from suyton.domain.decision.changes import correct_recipient
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, Recipient
 from suyton.domain.decision.issue import decision_date
 from suyton.domain.nomination.bodies import BodyAct, Done
-from suyton.domain.nomination.incidents import Outcome
+from suyton.domain.nomination.incidents import DRAFT_TAKEN_BACK, Outcome
 from suyton.domain.nomination.procedure import NominationAct
 
 ON_ISSUE = {
@@ -32,7 +32,9 @@ def when_placed(decision: Decision) -> Iterator[Done]:
 
 def when_sent_back(decision: Decision) -> Iterator[Done]:
     """Yield the acts that make the nominations of a returned draft await another decision."""
-    act = _make_act(decision, NominationAct.SEND_BACK, decision.reason)
+    # The nomination's act needs a reason, and a draft can be taken back without one.
+    reason = decision.reason if decision.reason.strip() else DRAFT_TAKEN_BACK
+    act = _make_act(decision, NominationAct.SEND_BACK, reason)
     outcome = Outcome.DRAFT_TAKEN_BACK.value if decision.is_taken_back else act.outcome
     return _to_all(decision, replace(act, outcome=outcome))
 
