@@ -126,3 +126,21 @@ async def test_an_act_waits_only_while_the_placing_advances(monkeypatch, counts,
     monkeypatch.setattr(placing, "POLL_SECONDS", 0)
     monkeypatch.setattr(placing, "monotonic", lambda: next(clock))
     assert await placing.wait_until_placed(iter(counts).__next__) is is_placed
+
+
+async def test_an_act_is_not_sent_if_its_caller_was_dismissed_while_it_waited(
+    service, caller, monkeypatch
+):
+    container = service.app.state.container
+    ids = await enter_appraised(service.database, container.rulebooks, container.repairs, [UNIT], 1)
+    secretary, administrator = [await program(caller, one) for one in ("thu-ky", "quan-tri")]
+
+    async def dismiss(_):
+        await administrator.do("/people/thu-ky/dismissal", {"reason": "Nghỉ việc"})
+        return True
+
+    monkeypatch.setattr(type(service.database.records), "count_unplaced", lambda *_: 1)
+    monkeypatch.setattr(sender, "wait_until_placed", dismiss)
+    body = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(1), "nomination_ids": ids}
+    assert code(await secretary.act("/sittings", body)) == (503, "unsettled")
+    assert service.database.records.nomination(ids[0]).stage == "awaiting_council"

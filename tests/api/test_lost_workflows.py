@@ -88,7 +88,7 @@ async def test_a_refusal_by_a_state_that_the_case_has_left_is_none(service, call
     name = await opened(service, await program(caller, UNITS[0]), 2022)
     records = service.database.records
     request = ExtendScoring(PROCESS, datetime.now(UTC), "Chờ hai đơn vị")
-    engine = ActSender(service.client, records, service.app.state.container.repairs)
+    engine = ActSender(service.client, service.database, service.app.state.container.repairs)
     for stage, told in (("launched", Unsettled), (records.round(name).stage.value, WrongStage)):
         with pytest.raises(told):
             async with engine.settled(SentAct(name, request, "key")):

@@ -212,7 +212,7 @@ async def test_a_worker_that_remembers_more_than_the_engine_hides_no_loss(
 
 async def test_an_act_on_a_case_that_a_worker_remembers_too_well_is_done(sqlite_database, tmp_path):
     async with put_back_at_work(sqlite_database, tmp_path) as office:
-        engine = ActSender(office.client, sqlite_database.records, office.repairs)
+        engine = ActSender(office.client, sqlite_database, office.repairs)
         named = sqlite_database.register.nominations_named([office.of(UNITS[0])])
         opening = OpenBallot(office.leader, await office.soon(days=9), nominations=named)
         await retry_act(partial(engine.act, SentAct(office.round_id, opening, "open")))
@@ -305,7 +305,7 @@ async def test_an_act_that_came_too_early_is_heard_when_it_is_sent_again(
     async with office_on(dev_server, sqlite_database) as office:
         nomination = await office.bring_one("awaiting_decision")
         draft = await office.lay(nomination)
-        engine = ActSender(office.client, sqlite_database.records, office.repairs)
+        engine = ActSender(office.client, sqlite_database, office.repairs)
         signing = SentAct(draft, Prepare(office.signer).with_content_sum(), "key")
         placed = sqlite_database.records.nomination(nomination)
         on_its_way = replace(placed, stage=NominationStage.AWAITING_DECISION, decision_id="")

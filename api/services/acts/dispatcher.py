@@ -150,7 +150,7 @@ class Acts:
         self._nudge = nudge
         self._nudge_subscribed = nudge_subscribed
         self._papers = papers
-        self._sender = ActSender(client, database.records, repairs)
+        self._sender = ActSender(client, database, repairs)
         self.openings = CaseOpener(
             self._sender,
             database,

@@ -17,7 +17,7 @@ from api.services.temporal.placing import wait_until_placed
 from api.services.temporal.repairs import Obstacle, Repairs
 from api.services.temporal.starts import Starts, WorkflowStart
 from suyton.adapters.monitoring.metrics import ACTS_WAITING
-from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Receipt
 from suyton.domain.errors import (
     DomainError,
@@ -75,9 +75,10 @@ class SentAct:
 class ActSender:
     """Sends acts to workflows. A repeated act returns its original receipt."""
 
-    def __init__(self, client: Client, records: RegisterQueries, repairs: Repairs) -> None:
+    def __init__(self, client: Client, database: Database, repairs: Repairs) -> None:
         self._client = client
-        self._records = records
+        self._records = database.records
+        self._accounts = database.accounts
         self._repairs = repairs
         self._starts = Starts(client)
 
@@ -97,14 +98,26 @@ class ActSender:
     async def wait_for_placing(
         self, sending: SentAct, nomination_ids: Collection[str] = ()
     ) -> bool:
-        """Wait until long lists have placed what a new act depends on: its own list or nomination,
-        and the nominations that it names. Return True if it waited for that."""
+        """Wait until long lists have placed what a new act depends on; return True if it waited.
+
+        That is the act's own list or nomination, and the nominations that it names.
+
+        Raises:
+            Unsettled: the caller's roles changed meanwhile, so the request must be authorised again.
+        """
         if sending.request.procedure.noun == "nomination":
             nomination_ids = (sending.case_id,)
         count = partial(self._records.count_unplaced, sending.chain, nomination_ids)
         if not await run_in_threadpool(count) or await self.receipt(sending):
             return False
-        return await wait_until_placed(count)
+        find_roles = partial(
+            run_in_threadpool, self._accounts.actor, sending.request.actor.account_id
+        )
+        before = await find_roles()
+        is_placed = await wait_until_placed(count)
+        if await find_roles() != before:
+            raise Unsettled()
+        return is_placed
 
     async def act(self, sending: SentAct, *, is_new: bool = False) -> Receipt:
         """Perform an act on an existing case. ``is_new``: it is known not to be in the audit log.
