@@ -82,6 +82,15 @@ function restore() {
   }
 }
 
+// A part with on="time" has no event to follow, so it is polled for as long as it shows something.
+function poll() {
+  const shown = 'live-part[on="time"]:has(*)';
+  if (!document.querySelector(shown)) return;
+  if (!document.hidden) renew(shown);
+  setTimeout(poll, 3000);
+}
+
 restore();
 listen();
+poll();
 document.addEventListener("visibilitychange", listen);
