@@ -28,7 +28,7 @@ def _compile_template(text: str) -> re.Pattern[str]:
 
 _FORMS = {
     code: _compile_template(text)
-    for code, text in {**incidents.STORED_REASONS, **choice.KEPT}.items()
+    for code, text in {**incidents.STORED_REASONS, **choice.STORED_REASONS}.items()
 }
 
 

@@ -12,7 +12,8 @@ import pytest
 from fastapi import FastAPI
 from fastapi.routing import APIRoute
 
-from api import pages, routes
+from api import routes
+from api.pages import routers as page_routers
 from api.routes.act_endpoints import OpeningOperation
 from api.routes.act_table import DECISIONS, MOVEMENTS, NOMINATIONS, PEOPLE, ROUNDS, SITTINGS
 from api.web.routing import PREFIX
@@ -101,7 +102,7 @@ RATED = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
 
 def every_route(method: str) -> list[APIRoute]:
     """All that the application answers to. Who listens for events is not answered soon."""
-    every = (*pages.ROUTES, *routes.ROUTES)
+    every = (*page_routers.ROUTES, *routes.ROUTES)
     return [one for one in every if method in one.methods and one.path != "/events"]
 
 

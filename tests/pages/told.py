@@ -7,7 +7,7 @@ from typing import Any, Self
 
 from fastapi import FastAPI
 
-from api import pages
+from api.pages import routers as page_routers
 from api.services.background.tasks import ManyActsRunner
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
@@ -55,8 +55,8 @@ class Told:
 def telling(app: FastAPI, told: Told) -> FastAPI:
     """The pages of an application, but for their acts, which go no further than ``told``."""
     other, container = FastAPI(), app.state.container
-    other.router.routes.extend(pages.ROUTES)
-    pages.install(other)
+    other.router.routes.extend(page_routers.ROUTES)
+    page_routers.install(other)
     other.state.container = replace(
         container, acts=told, many_acts=ManyActsRunner(container.database.personal)
     )

@@ -28,7 +28,7 @@ FACTS = {
 
 @pytest.mark.parametrize(
     ("code", "text"),
-    [*incidents.STORED_REASONS.items(), *choice.KEPT.items()],
+    [*incidents.STORED_REASONS.items(), *choice.STORED_REASONS.items()],
     ids=lambda one: one[:20],
 )
 def test_every_text_that_a_case_keeps_is_said_in_both_languages(code, text):
@@ -45,7 +45,7 @@ def test_no_text_that_a_case_keeps_is_forgotten(module):
     public = {name: one for name, one in vars(module).items() if name[0].isalpha()}
     written = {name for name, one in public.items() if isinstance(one, str)}
     assert written
-    assert {public[name] for name in written} <= set(module.KEPT.values())
+    assert {public[name] for name in written} <= set(module.STORED_REASONS.values())
 
 
 def test_each_way_a_count_ends_without_the_award_has_its_text():

@@ -459,7 +459,7 @@ QUESTIONS = (
     ("waived", "clock"),
     ("cancelled", "alert"),
 )
-"""The searches that inspectors use most: a key of `history.DEEDS` and an icon."""
+"""The searches that inspectors use most: a key of `history.TAGS_BY_ACTION` and an icon."""
 
 
 def _render_home_without_office(ctx: PageContext) -> Response:

@@ -20,7 +20,7 @@ NOT_OF_A_YEAR = (
     f"{_IN_FORCE} nhận hồ sơ {{day:%d/%m/%Y}}. {{because}}"
 )
 
-KEPT: Mapping[str, str] = {
+STORED_REASONS: Mapping[str, str] = {
     "rules_by_year": BY_YEAR,
     "rules_by_receipt": BY_RECEIPT,
     "rules_not_of_a_year": NOT_OF_A_YEAR,

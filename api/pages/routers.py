@@ -1,0 +1,93 @@
+"""All page routers. Their order decides which route matches."""
+
+from api.pages import sittings
+from api.pages.accounts import accounts, invitations, passkeys, sign_in, single_sign_on
+from api.pages.admin import (
+    certificates,
+    province_papers,
+    province_signing,
+    provinces,
+    rules,
+    service_health,
+    spreadsheet_import,
+    subscriptions,
+    units,
+)
+from api.pages.base import bulk_acts
+from api.pages.decisions import citations, decisions, papers, signing, signing_trials
+from api.pages.home import api_docs, home, live_events, personal
+from api.pages.movements import exemplar_work, exemplars, movements
+from api.pages.nominations import (
+    nomination_list,
+    nominations,
+    proposal_import,
+    proposals,
+    prospects,
+    subject_records,
+)
+from api.pages.reports import history, honours, recent, search, statistics, yearly_tables
+from api.pages.rounds import ballots, blocs, criteria_review, rounds, score_tables, scores, sheets
+
+ROUTERS = (
+    sign_in.router,
+    single_sign_on.router,
+    accounts.own_router,
+    passkeys.router,
+    invitations.router,
+    accounts.router,
+    home.router,
+    search.router,
+    personal.router,
+    nomination_list.router,
+    bulk_acts.router,
+    live_events.router,
+    subject_records.what_if_router,
+    nominations.router,
+    blocs.router,
+    provinces.router,
+    province_signing.router,
+    province_papers.router,
+    spreadsheet_import.router,
+    movements.router,
+    exemplar_work.router,
+    exemplars.router,
+    criteria_review.router,
+    rounds.router,
+    scores.router,
+    score_tables.router,
+    sheets.files_router,
+    sheets.router,
+    rules.router,
+    proposal_import.router,
+    proposals.router,
+    prospects.router,
+    honours.router,
+    papers.handed_in_router,
+    papers.router,
+    ballots.router,
+    sittings.router,
+    signing_trials.router,
+    signing.router,
+    decisions.files_router,
+    decisions.router,
+    citations.router,
+    history.router,
+    recent.router,
+    statistics.router,
+    yearly_tables.router,
+    service_health.router,
+    api_docs.router,
+    certificates.router,
+    subscriptions.router,
+    units.assignments_router,
+    subject_records.router,
+    units.router,
+    ballots.receipts_router,
+)
+"""The routers in the order in which a URL is matched against them."""
+
+ROUTES = [route for router in ROUTERS for route in router.routes]
+
+install = sign_in.install
+
+__all__ = ["ROUTES", "install"]
