@@ -75,9 +75,9 @@ def cancellable() -> Iterator[None]:
         raise
 
 
-async def send_signal(client: Client, chain: str, name: str, payload: object) -> bool:
+async def send_signal(client: Client, chain: str, name: str, message: object) -> bool:
     """Signal a case's workflow, and return whether it is running."""
     with suppress(NotRunning), missing_workflow():
-        await client.get_workflow_handle(chain).signal(name, payload, rpc_timeout=RPC_LIMIT)
+        await client.get_workflow_handle(chain).signal(name, message, rpc_timeout=RPC_LIMIT)
         return True
     return False

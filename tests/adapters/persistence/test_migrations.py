@@ -76,8 +76,7 @@ def blank_url(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[str]:
 
 _MIGRATE = """
 import sys
-from suyton.persistence.case_writer import CaseWriter
-from suyton.persistence.database import Database
+from suyton.adapters.persistence.database import Database
 with Database.connect(sys.argv[1]) as database:
     database.migrate()
     assert database.records.is_ready()
