@@ -131,7 +131,7 @@ def read_pages(code: Iterable[Path]) -> str:
 
 def keys_in(text: str) -> set[str]:
     keys = set(re.findall(r'"((?:page|fault)\.[a-z_.]+)"', text))
-    return keys | {f"fault.{code}" for code in re.findall(r'FormFault\(\s*"([a-z_]+)"', text)}
+    return keys | {f"fault.{code}" for code in re.findall(r'FormError\(\s*"([a-z_]+)"', text)}
 
 
 @both_languages
