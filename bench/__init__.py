@@ -1,1 +1,1 @@
-"""The load that the README quotes: the whole procedure through the API, and the bare engine."""
+"""Benchmarks that the README quotes: the whole procedure through the API, and bare Temporal."""

@@ -1,21 +1,30 @@
-"""``make bench``: one table of what a whole nomination costs, and what the engine alone costs.
+"""``make bench``: print what a whole nomination costs, compared with Temporal alone.
 
-``python -m bench --against COMMIT`` runs this checkout and another version at the same moment, and
-compares their counts and processor time. ``python -m bench --help`` lists the options of both.
+``python -m bench --against COMMIT`` runs this checkout and another version at the same time, and
+compares their counts and CPU time. ``python -m bench --help`` lists the options of both.
+
 ``python -m bench december`` measures acts on cold and warm cases among 15,000 open ones.
-``python -m bench eligibility`` measures the eligibility engine alone; it needs no Temporal.
-``python -m bench ballots`` measures casting and counting, against bare commits and updates.
-``python -m bench papers`` measures drawing a decision by its number of recipients, and a paper
-all the way from drawing to the store.
-``python -m bench signing`` measures many decisions signed and issued one by one, and in a batch.
-``python -m bench pages`` measures every main page in a province of ten years; a number after it says
-how many nominations that has, 300,000 where none is given.
-``python -m bench past`` measures the feed, proofs and days that are past; a number after it says how many
-entries the book has, three million where none is given.
-``python -m bench exports`` measures a page beside ten people who take long lists along; a number after
-it says how many nominations these have, 6,000 where none is given.
-``python -m bench lists`` measures convening, drafting and issuing a long list; a number after it says
-how many names that has, 400 where none is given.
+
+``python -m bench eligibility`` measures eligibility checks alone; it needs no Temporal.
+
+``python -m bench ballots`` compares casting and counting with bare commits and workflow updates.
+
+``python -m bench papers`` measures rendering a decision by its number of recipients, and each step
+from rendering to storage.
+
+``python -m bench signing`` measures signing and issuing many decisions, singly and in a batch.
+
+``python -m bench pages [COUNT]`` measures every main page in a province with ten years of data and
+COUNT nominations (default 300,000).
+
+``python -m bench past [COUNT]`` measures the event feed, Merkle proofs and queries as of a past
+date, with COUNT entries in the audit log (default three million).
+
+``python -m bench exports [COUNT]`` measures a page's latency while ten users export a list of COUNT
+nominations (default 6,000).
+
+``python -m bench lists [COUNT]`` measures convening, drafting and issuing a list of COUNT names
+(default 400).
 """
 
 import argparse
@@ -44,7 +53,7 @@ OF_ANY_SIZE: dict[str, Callable[..., None]] = {
 
 
 def measure_whole() -> None:
-    """Measure whole nominations as the options say."""
+    """Parse the options and run the benchmark of whole nominations."""
     parser = argparse.ArgumentParser(
         "python -m bench", description=__doc__, formatter_class=argparse.RawTextHelpFormatter
     )
@@ -68,7 +77,7 @@ def measure_whole() -> None:
 
 
 def main() -> None:
-    """Measure what the arguments name, or else the whole nomination, and print."""
+    """Run the benchmark that the arguments name; by default, that of whole nominations."""
     match sys.argv[1:]:
         case []:
             measure_whole()

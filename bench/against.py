@@ -1,8 +1,8 @@
-"""Two versions under the same load at the same moment, compared by counts and processor time.
+"""Compare counts and CPU time of two versions under the same load at the same time.
 
-The same code differs by a third from one run to the next, so runs one after the other cannot show
-a gain of a tenth. Both versions use this interpreter, its libraries and these players; the players'
-own time is the control, and should be the same for both.
+The same code varies by a third between runs, so consecutive runs cannot show a gain of a tenth.
+Both versions use this interpreter, its libraries and these players (simulated users). The players'
+own CPU time is the control, and should be the same for both.
 """
 
 import asyncio
@@ -50,7 +50,7 @@ def _measure(checkout: Path, shape: Workload, both: Barrier) -> Run:
 
 
 def _measure_both(other: Path, shape: Workload) -> list[Run]:
-    """Give each version's players a process of their own, so that their time can be told apart."""
+    """Run each version's players in a separate process, to measure their CPU time separately."""
     context = multiprocessing.get_context("spawn")
     with context.Manager() as manager, ProcessPoolExecutor(2, context) as pool:
         both = manager.Barrier(2)
@@ -63,7 +63,7 @@ def _measure_both(other: Path, shape: Workload) -> list[Run]:
 
 
 def report(version: str, shape: Workload, statements: int = 0) -> None:
-    """Measure this checkout beside ``version``, and print the table."""
+    """Measure this checkout against ``version``, and print the table."""
     with checked_out(version) as other:
         ours, theirs = _measure_both(other, shape)
 

@@ -1,7 +1,7 @@
-"""The same procedure by a state machine written by hand, to see what durability costs.
+"""The same procedure as a hand-written state machine, to show what durability costs.
 
-One process does one act after the other: the same rules, the same rows and lines in the book, but no
-engine that would go on after a crash, no HTTP, and no paper that is drawn or signed.
+One process does the acts in sequence, with the same rules, rows and audit entries. There is no
+Temporal to resume after a crash, no HTTP, and no PDF is rendered or signed.
 """
 
 import time
@@ -16,7 +16,7 @@ LEADER = "truong-khoi"
 
 
 def run_by_hand() -> float:
-    """Seconds that a processor works for one nomination, from proposal to award."""
+    """Return the CPU seconds per nomination, from proposal to award."""
     with temporary_home() as home, open_register(home) as database:
         there = Registrar.begin(database)
         start = time.process_time()
@@ -25,7 +25,7 @@ def run_by_hand() -> float:
 
 
 def _played(there: Registrar) -> int:
-    """A bloc's year in which every unit is proposed for the same award and has it in the end."""
+    """Play a bloc's year in which every unit wins the same award; return the number of awards."""
     units = there.database.records.bloc_year("vhxh", 2023).member_unit_ids
     round_, cases = there.put_to_vote("vhxh", 2023, LEADER, [(unit, MERIT) for unit in units])
     cases = [there.appraise(one) for one in there.report(round_, LEADER, cases)]

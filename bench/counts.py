@@ -1,4 +1,4 @@
-"""Counts of work, which unlike times do not depend on the machine: SQL, and Temporal's own."""
+"""Counts of Temporal's work, which unlike timings do not depend on the machine."""
 
 from collections import Counter
 from dataclasses import dataclass, field
@@ -23,7 +23,7 @@ WRITES = {
     "CreateWorkflowExecution": "workflow state writes",
     "UpdateWorkflowExecution": "workflow state writes",
 }
-"""By the operation that Temporal's metrics name."""
+"""Maps an operation in Temporal's metrics to the count that it adds to."""
 TEMPORAL_COUNTS = (
     *("history events", "history kB", *EVENTS.values(), "local activities"),
     *dict.fromkeys(WRITES.values()),
@@ -37,7 +37,7 @@ TASK_ENDS = {
 
 @dataclass
 class Histories:
-    """What the histories of some workflows hold together."""
+    """Totals and maxima over the histories of several workflows."""
 
     counts: Counter[str] = field(default_factory=Counter)
     longest_task: float = 0
@@ -47,7 +47,7 @@ class Histories:
     timeouts: int = 0
 
     def add(self, history: WorkflowHistory) -> None:
-        """Count one history."""
+        """Add one history to the totals."""
         scheduled = started = 0.0
         for event in history.events:
             kind, at = event.event_type, event.event_time.ToMicroseconds() / 1e6
@@ -68,7 +68,7 @@ class Histories:
 
 
 async def read_histories(client: Client, since: datetime) -> Histories:
-    """Count the histories of all workflow runs that started since then."""
+    """Count the histories of all workflow runs that started at or after ``since``."""
     histories = Histories()
     runs = client.list_workflows(f'StartTime >= "{since.isoformat()}"')
     async for history in runs.map_histories():
@@ -77,7 +77,7 @@ async def read_histories(client: Client, since: datetime) -> Histories:
 
 
 def count_writes(metrics: str) -> Counter[str]:
-    """Sum the writes to its database that Temporal's server reports in its metrics."""
+    """Sum the database writes that the Temporal server reports in its metrics."""
     writes: Counter[str] = Counter()
     for family in text_string_to_metric_families(metrics):
         if family.name in {"persistence_requests", "visibility_persistence_requests"}:

@@ -1,7 +1,7 @@
-"""A province after ten years: hundreds of thousands of cases beside the few that were there.
+"""Fill a province with ten years of data: hundreds of thousands of cases.
 
-Made in PostgreSQL itself from one awarded case and its decision, because 300,000 cases and three
-million entries would take the register an hour. What stands in the book has no true seals.
+PostgreSQL copies them from one awarded case and its decision, because recording 300,000 cases and
+three million audit entries through the product would take an hour. The entries' hashes are fake.
 """
 
 from pathlib import Path
@@ -23,7 +23,7 @@ FIRST_YEAR = 2017
 YEARS = 10
 ON_A_DECISION = 100
 OPEN_OF_THE_LAST_YEAR = 12
-"""One in so many cases of the last year is still under way."""
+"""One in this many cases of the last year is still open."""
 ENTRIES_EACH = 10
 
 _NOMINATIONS = """
@@ -178,8 +178,10 @@ COMMUNES = 500
 
 
 def begin_province(home: Path, cluster: Cluster, name: str) -> Database:
-    """A new register of this name with something on every page, and as many units as a province has
-    with its communes, each with somebody who can sign in."""
+    """Create a database with data for every page, and a realistic number of units.
+
+    Each added commune has an account.
+    """
     with psycopg.connect(f"{cluster.url}/postgres", autocommit=True) as connection:
         connection.execute(f"CREATE DATABASE {name}")
     database = open_register(home, f"{cluster.url}/{name}")
@@ -198,7 +200,7 @@ def begin_province(home: Path, cluster: Cluster, name: str) -> Database:
 
 
 def fill(engine: Engine, nominations: int) -> None:
-    """Add a crowd of so many to a province that has begun."""
+    """Add about this many nominations and their related rows to a `begin_province` database."""
     with engine.begin() as connection:
         _units_and_people(connection)
         counts = {
@@ -209,7 +211,7 @@ def fill(engine: Engine, nominations: int) -> None:
             "on_decision": ON_A_DECISION,
             "open_of_last": OPEN_OF_THE_LAST_YEAR,
         }
-        # What they would note line by line is written at once.
+        # The rows that these triggers would write one by one are inserted in bulk.
         connection.execute(text("ALTER TABLE audit_entries DISABLE TRIGGER USER"))
         for table, statements in {
             "nominations": (_NOMINATIONS,),
@@ -228,7 +230,7 @@ def fill(engine: Engine, nominations: int) -> None:
 
 
 def _units_and_people(connection: Connection) -> None:
-    """The province's own units, and names to honour."""
+    """Create temporary tables of the province's units and of recipients' names."""
     connection.execute(
         text(
             "CREATE TEMPORARY TABLE crowd_units (place_of_unit int, unit_id text, unit_name text, "
@@ -275,7 +277,10 @@ def _units_and_people(connection: Connection) -> None:
 def without_indexes(
     connection: Connection, table: str, statements: tuple[str, ...], facts: dict[str, int]
 ) -> None:
-    """An index is made in a fraction of the time that it takes to grow it row by row."""
+    """Run the statements with the table's indexes dropped, then recreate the indexes.
+
+    Building an index at once is much faster than growing it row by row.
+    """
     plain = text(
         "SELECT indexname, indexdef FROM pg_indexes WHERE tablename = :of AND NOT EXISTS "
         "(SELECT FROM pg_constraint WHERE conname = indexname)"
@@ -287,5 +292,5 @@ def without_indexes(
         connection.execute(text(statement), facts)
     for _, definition in indexes:
         connection.exec_driver_sql(definition)
-    # The next statements join this table, and would be planned for the few rows that it had.
+    # The next statements join this table, and would otherwise be planned with stale statistics.
     connection.execute(text(f"ANALYZE {table}"))

@@ -1,4 +1,4 @@
-"""Checks of eligibility a second on one core, on mixed records and an award with four grounds."""
+"""Eligibility checks per second on one core, with mixed records and an award of four grounds."""
 
 import random
 import time
@@ -43,7 +43,7 @@ PERSON = (SubjectKind.INDIVIDUAL,)
 
 
 def report() -> None:
-    """Judge many different records some times over; print how fast, and how the answers fell."""
+    """Check many different records repeatedly; print the rate and the distribution of answers."""
     chance = random.Random(3)
     rulebook, claim = _rulebook(), Claim("certificate", YEAR, achievement_id="work-2024")
     records = [_record(chance, number) for number in range(CHECKS)]

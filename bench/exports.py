@@ -1,7 +1,7 @@
-"""What whoever opens a page notices of ten long lists that are made beside it.
+"""How ten concurrent exports of a long list affect the latency of a page.
 
-The service is a process of its own, and both sides are asked in one run: the page alone, then the
-page while ten people take all nominations along as a workbook, each coming back when told to.
+The API runs in its own process. One run times the page alone, then while ten users export all
+nominations as a workbook, each retrying after the ``Retry-After`` delay.
 """
 
 import asyncio
@@ -27,7 +27,7 @@ PAGE, EXPORT = "/tasks", "/nominations.xlsx"
 
 
 def report(nominations: int = NOMINATIONS) -> None:
-    """Print how long the page takes alone and beside the exports, and the ratio."""
+    """Print the page's latency alone and during the exports, and the ratio."""
     with temporary_home() as home, open_register(home) as database:
         populate(database)
         _fill(database, nominations)
@@ -35,7 +35,7 @@ def report(nominations: int = NOMINATIONS) -> None:
 
 
 def _fill(database: Database, nominations: int) -> None:
-    """Copy one nomination so often; what the list shows of each stands in its row."""
+    """Copy one nomination's row this many times; the export needs nothing but the rows."""
     names = [column.name for column in NominationRow.__table__.columns]
     copied = {"id": "id || '.' || n", "state": "json_set(state, '$.id', id || '.' || n)"}
     taken = ", ".join(copied.get(name, f'"{name}"') for name in names)
@@ -69,7 +69,7 @@ async def _measure(database: Database, base_url: str, nominations: int) -> None:
         return found
 
     async def export() -> int:
-        """How often they were told to come back."""
+        """Download the export, and return the number of retries after a 503."""
         told = 0
         async with browser(AUDITOR) as reader:
             while (answer := await reader.get(EXPORT)).status_code == 503:

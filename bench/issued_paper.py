@@ -1,6 +1,7 @@
-"""A decision for 400 from drawing to the store: each step's milliseconds, and the memory it takes.
+"""Time and memory of each step from rendering a decision of 400 recipients to storing it.
 
-Demonstration keys (P-256, PKCS#12), PAdES B-B, each signature checked as the workflow checks it.
+It uses demonstration keys (P-256, PKCS#12) and PAdES B-B, and verifies each signature as the
+workflow does.
 """
 
 import io
@@ -34,7 +35,7 @@ Result = TypeVar("Result")
 
 
 class PaperTools:
-    """Everything that handles one paper, below one folder."""
+    """The renderer, signer, verifier and document store, with their files in one folder."""
 
     def __init__(self, home: Path) -> None:
         keys, trust = home / "keys", home / "trust"
@@ -52,14 +53,14 @@ class PaperTools:
         self.took: dict[str, list[float]] = defaultdict(list)
 
     def timed(self, step: str, work: Callable[[], Result]) -> Result:
-        """What ``work`` gives; its milliseconds are kept."""
+        """Return the result of ``work``, and record its milliseconds under ``step``."""
         begun = time.perf_counter()
         result = work()
         self.took[step].append((time.perf_counter() - begun) * 1000)
         return result
 
     def issue(self, nth: int) -> None:
-        """One paper of the aim's size, all the way."""
+        """Take one decision of the target size through every step from rendering to storage."""
         at = datetime.now(UTC)
         kind, content = build_decision_content(
             decision_for(AIM_RECIPIENTS, nth), OFFICE, RULES, at.date(), address="https://e.vn/v/1"
@@ -85,7 +86,7 @@ class PaperTools:
 
 
 def report() -> None:
-    """Print milliseconds of each step: of this process's first paper, and the median of the rest."""
+    """Print each step's milliseconds: for the process's first paper, and the median of the rest."""
     before = peak_mb()
     with temporary_home() as home:
         desk = PaperTools(home)

@@ -1,7 +1,7 @@
-"""Run a command of ``suyton`` and count its SQL, without any help from the product's code.
+"""Run a ``suyton`` command and count its SQL statements, without any help from the product's code.
 
-This file is run as a script with any version of the product on the path, so it imports nothing
-from ``bench``. Its standard input is a pipe on which it answers each message with its counts.
+This file is run as a script with any version of the product on the path, so it imports nothing from
+``bench``. Its standard input is a pipe on which it answers each message with its counts.
 """
 
 import runpy
@@ -20,7 +20,7 @@ REQUESTS, FEED, BACKGROUND = "requests", "event feed", "background"
 
 _cause = ContextVar("cause", default=BACKGROUND)
 _counts: Counter[tuple[str, str]] = Counter()
-"""By cause and statement."""
+"""Keyed by cause and statement."""
 _lock = threading.Lock()
 
 
@@ -52,7 +52,7 @@ def _mark_requests() -> None:
 
 
 class QuickHasher(argon2.PasswordHasher):
-    """Signing in is not measured, and hundreds of players would wait minutes for argon2."""
+    """Cheap password hashing: sign-in is not measured, and hundreds would take minutes."""
 
     def __init__(self) -> None:
         super().__init__(time_cost=1, memory_cost=8, parallelism=1)

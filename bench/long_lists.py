@@ -81,7 +81,7 @@ async def enter_appraised(
 
 
 class Stopwatch:
-    """Times acts. A thread polls the audit log to see the moment of the commit."""
+    """Times acts. A thread polls the audit log to detect when the act commits."""
 
     def __init__(self, player: Player, engine: Engine) -> None:
         self.player = player
@@ -89,7 +89,7 @@ class Stopwatch:
         self.timings: list[Timing] = []
 
     def time(self, name: str, tag: str, login: str, path: str, body: Json) -> str:
-        """Do the act that records ``tag``, wait until its list is placed, and return the list's id."""
+        """Time the act that records ``tag`` until its list is placed, and return the case's id."""
         with self._engine.connect() as connection:
             last = connection.scalar(select(func.max(EntryRow.id))) or 0
         sent_at = time.perf_counter()
@@ -161,7 +161,7 @@ async def _enter_and_start(database: Database, address: str, count: int) -> list
     rulebooks = KeptRulebooks(RulePacks.load(), database.rulebooks)
     repairs = Repairs(client, database, rulebooks)
     ids = await enter_appraised(database, rulebooks, repairs, units_of(SHAPE, 0), count)
-    for one in ids:  # answered once the worker has started it
+    for one in ids:  # the query returns once the worker has started the workflow
         await client.get_workflow_handle(f"nomination:{one}").query("known")
     return ids
 
@@ -178,5 +178,5 @@ def _lines(timings: list[Timing], count: int) -> Iterator[str]:
 
 def report(count: int = 400) -> None:
     """Measure, and print the table."""
-    logging.getLogger("suyton.repairs").setLevel(logging.ERROR)  # it warns of each case it starts
+    logging.getLogger("suyton.repairs").setLevel(logging.ERROR)  # it warns of each workflow started
     print("\n".join(_lines(uvloop.run(_measure(count)), count)))

@@ -1,4 +1,4 @@
-"""What every measurement needs: a folder of its own, a clock, and the machine's name."""
+"""Helpers for all benchmarks: a temporary folder, a timer, table rows and the machine's name."""
 
 import argparse
 import os
@@ -16,13 +16,13 @@ MACHINE = f"{PYTHON} ({os.path.realpath(sys.executable)}), {os.cpu_count()} core
 
 @contextmanager
 def temporary_home() -> Iterator[Path]:
-    """A folder that goes with the block."""
+    """Yield a temporary folder that is deleted when the block ends."""
     with tempfile.TemporaryDirectory(prefix="suyton-bench-") as folder:
         yield Path(folder)
 
 
 def seconds_of(work: Callable[[], object]) -> float:
-    """How long it takes by the clock on the wall."""
+    """Return the wall-clock seconds that ``work`` takes."""
     begun = time.perf_counter()
     work()
     return time.perf_counter() - begun

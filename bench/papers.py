@@ -1,4 +1,4 @@
-"""What drawing a decision costs by its number of recipients, and the memory that it takes."""
+"""Time and memory of rendering a decision, by its number of recipients."""
 
 import subprocess
 import sys
@@ -27,8 +27,11 @@ EMPTY = blank_decision("d-1", MERIT, TITLE, AT, stage=DecisionStage.IN_SIGNING)
 
 
 def report() -> None:
-    """Print first and later drawings of each size, in ms; the memory of a process that draws many
-    papers of the size that the aim speaks of, with what it had before; then a paper's whole way."""
+    """Print the time of first and later renderings for each size.
+
+    Then print the memory of a process that renders many papers of the target size, and the cost of
+    each step of issuing a paper.
+    """
     cost = drawn_in_a_process(MANY)
     first = {size: _drawn(TypstRenderer(system_fonts=False), size, 0)[0] for size in SIZES}
     renderer = TypstRenderer(system_fonts=False)
@@ -45,13 +48,13 @@ def report() -> None:
         f"{cost.many_mb:.0f} MB; before drawing {cost.before_mb:.0f} MB\n",
         flush=True,
     )
-    # In a process of its own, whose memory is that of these papers alone.
+    # A separate process, so that its peak memory is that of these papers alone.
     subprocess.run([sys.executable, "-m", "bench.issued_paper"], check=True)
 
 
 @dataclass(frozen=True)
 class Cost:
-    """Milliseconds of the first drawing, and peaks of memory: before it, after it, after all."""
+    """Milliseconds of the first rendering, and peak memory before it, after it and after all."""
 
     first_ms: float
     before_mb: float
@@ -60,7 +63,7 @@ class Cost:
 
 
 def drawn_in_a_process(papers: int) -> Cost:
-    """Draw so many papers of the aim's size in a process of its own."""
+    """Render this many papers of the target size in a new process, and return the cost."""
     told = subprocess.run(
         [sys.executable, "-c", f"from bench.papers import tell_cost; tell_cost({papers})"],
         capture_output=True,
@@ -71,7 +74,7 @@ def drawn_in_a_process(papers: int) -> Cost:
 
 
 def tell_cost(papers: int) -> None:
-    """Draw them in this process, and print the cost."""
+    """Render this many papers in this process, and print the fields of `Cost`."""
     before, renderer = peak_mb(), TypstRenderer(system_fonts=False)
     first_ms, _ = _drawn(renderer, AIM_RECIPIENTS, 0)
     one = peak_mb()
@@ -81,13 +84,16 @@ def tell_cost(papers: int) -> None:
 
 
 def peak_mb() -> float:
-    """Of this process alone, as Linux tells it; what ``getrusage`` tells counts the parent's too."""
+    """Return this process's peak memory from /proc; ``getrusage`` would include the parent's."""
     status = Path("/proc/self/status").read_text()
     return int(next(line for line in status.splitlines() if "VmHWM" in line).split()[1]) / 1000
 
 
 def _drawn(renderer: TypstRenderer, recipients: int, nth: int) -> tuple[float, int]:
-    """Milliseconds and bytes. ``nth`` makes it another paper, so that nothing is remembered."""
+    """Render a decision, and return the milliseconds and the PDF's size in bytes.
+
+    ``nth`` varies the content, so that nothing comes from a cache.
+    """
     kind, content = build_decision_content(
         decision_for(recipients, nth), OFFICE, RULES, AT.date(), address=f"https://example.vn/{nth}"
     )
@@ -97,7 +103,7 @@ def _drawn(renderer: TypstRenderer, recipients: int, nth: int) -> tuple[float, i
 
 
 def decision_for(recipients: int, nth: int) -> Decision:
-    """A certificate for so many schools; ``nth`` makes their names others."""
+    """Build a decision that awards certificates to this many schools; ``nth`` varies their names."""
     named = tuple(
         Recipient(f"n-{one}", f"u-{one}", f"Trường Trung học cơ sở số {one} đợt {nth}")
         for one in range(recipients)

@@ -1,7 +1,7 @@
-"""What rests on the order of the book, in a province of ten years: the feed, proofs, and questions as
-of a day that is past beside the same of today.
+"""Cost of the event feed, Merkle proofs and queries as of a past date, with ten years of data.
 
-Counted is the time that a processor works for it, here and in PostgreSQL.
+All of them rely on the order of the audit log. The figures are CPU time in this process and in
+PostgreSQL.
 """
 
 import statistics
@@ -32,7 +32,7 @@ ENTRIES = 3_000_000
 TIMES = 5
 ACTS = 30
 ALONE = "max_parallel_workers_per_gather=0"
-"""Else a part of the work is done by processes that nobody counts."""
+"""Otherwise parallel workers, whose CPU time is not counted, would do part of the work."""
 FIRST, DAYS = date(2017, 1, 1), 3652
 LAST = FIRST + timedelta(days=DAYS)
 EVENINGS = {
@@ -44,7 +44,7 @@ EVENINGS = {
 
 
 def report(entries: int = ENTRIES) -> None:
-    """Print what each question takes, in milliseconds, and an act beside one of which nothing is kept."""
+    """Print each query's milliseconds, and those of an act with and without `_KEEPING`."""
     with (
         temporary_home() as home,
         running_cluster((*QUICK, ALONE)) as cluster,
@@ -67,7 +67,10 @@ def report(entries: int = ENTRIES) -> None:
 
 
 def _took(database: Database, done: Callable[[], object], times: int = TIMES) -> float:
-    """The middle one of so many, after one that does not count; of none that one."""
+    """Return the median CPU milliseconds of ``times`` runs after a warm-up run.
+
+    If ``times`` is 0, return those of the warm-up run.
+    """
     found = []
     for _ in range(times + 1):
         worked_ms = start_processor_clock(database)
@@ -94,7 +97,7 @@ ASKED: Mapping[str, Callable[[Database, date | None], object]] = {
 
 
 def _prove(database: Database) -> None:
-    """As for a case file: a new checkpoint, and the proof of every line of a case."""
+    """Make a new checkpoint and prove every audit entry of a case, as for a case file."""
     _propose(database)
     case = database.records.lines(NominationFilter(year=2020), limit=1).items[0]
     database.log.proofs([case.chain])
@@ -109,11 +112,11 @@ OF_THE_ORDER: Mapping[str, Callable[[Database], object]] = {
 
 _NUMBERS = count()
 _KEEPING = "audit_entries_await_place", "nominations_stand"
-"""The triggers that note an entry for the order, and how its case stands in the evening."""
+"""The triggers that queue an audit entry for ordering, and store its case's end-of-day state."""
 
 
 def _acts(database: Database) -> tuple[float, float]:
-    """Milliseconds that an act takes, and one without what is kept for the order and the past."""
+    """Return the CPU milliseconds of an act with the `_KEEPING` triggers, and without them."""
     took: dict[str, list[float]] = {"ENABLE": [], "DISABLE": []}
     for _ in range(TIMES * 2):
         for does, each in took.items():
@@ -131,7 +134,7 @@ def _act(database: Database) -> None:
 
 
 def _propose(database: Database) -> None:
-    """The proposal of a unit that has made none before; nothing is read for it."""
+    """Record a proposal by a new unit, without loading anything first."""
     unit, now = f"new-{next(_NUMBERS)}", datetime.now(UTC)
     officer = Actor(unit, unit, (Appointment(Role.UNIT_OFFICER, unit, now),))
     blank = blank_nomination("2023.vhxh", unit, FLAG, now)

@@ -1,4 +1,4 @@
-"""A PostgreSQL server of one's own, in a temporary folder, gone afterwards."""
+"""A private PostgreSQL server for tests and benchmarks, by default in a temporary folder."""
 
 import os
 import pwd
@@ -23,17 +23,17 @@ START_LIMIT_S = 30
 STOP_LIMIT_S = 20
 
 QUICK = ("fsync=off", "synchronous_commit=off", "full_page_writes=off")
-"""For tests whose server is never killed: nothing must outlive it, so it need not wait for the disk."""
+"""For tests that never kill the server: no data must survive, so it need not wait for the disk."""
 
 DURABLE: tuple[str, ...] = ()
-"""As PostgreSQL comes: what it has acknowledged is on disk."""
+"""PostgreSQL's defaults: every acknowledged commit is on disk."""
 
 WHO_GETS_IN = "host all suyton 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n"
-"""Roles that a test makes give their password, as in production."""
+"""pg_hba.conf: roles that a test creates need their password, as in production."""
 
 
 def postgresql_folder() -> Path | None:
-    """The folder with initdb and postgres, the newest version first; None where there is none."""
+    """Find the folder of initdb and postgres: on the PATH, or else the newest version."""
     found = shutil.which("initdb")
     folders = [Path(found).resolve().parent] if found else []
     versions = Path("/usr/lib/postgresql")
@@ -45,7 +45,7 @@ def postgresql_folder() -> Path | None:
 
 
 def lack_of_cluster() -> str:
-    """Why no server can be started here; empty when one can."""
+    """Return why no server can be started here, or an empty string if one can."""
     if postgresql_folder() is None:
         return "no initdb is installed here"
     if os.geteuid() == 0 and not _has_account(SERVER_ACCOUNT):
@@ -62,7 +62,7 @@ def _has_account(name: str) -> bool:
 
 
 class Cluster:
-    """A server on a free local port that can be killed and started again over the same data."""
+    """A server on a free local port that can be killed and restarted with the same data."""
 
     def __init__(self, home: Path, settings: tuple[str, ...]) -> None:
         folder = postgresql_folder()
@@ -77,7 +77,7 @@ class Cluster:
             os.chown(home, owner.pw_uid, owner.pw_gid)
         self._port = free_port()
         self.url = f"postgresql://suyton@127.0.0.1:{self._port}"
-        """Without a database's name."""
+        """The server's URL, without a database name."""
         if not self._data.exists():
             self._run_initdb()
 
@@ -101,7 +101,7 @@ class Cluster:
         (self._data / "pg_hba.conf").write_text(WHO_GETS_IN)
 
     def start(self) -> None:
-        """Start it, anew or again, and wait until it answers."""
+        """Start or restart the server, and wait until it accepts connections."""
         settings = (
             f"port={self._port}",
             "listen_addresses=127.0.0.1",
@@ -135,28 +135,27 @@ class Cluster:
                 return
 
     def kill(self) -> None:
-        """SIGKILL for the server and everything it started, each a session of its own."""
+        """Send SIGKILL to the server and its children, each of which has its own session."""
         self.send(signal.SIGKILL)
         self._server.wait(STOP_LIMIT_S)
 
     def send(self, number: signal.Signals) -> None:
-        """Send a signal to the server and everything it started."""
-        self._server.send_signal(signal.SIGSTOP)  # so that it starts nobody meanwhile
+        """Send a signal to the server and its children."""
+        self._server.send_signal(signal.SIGSTOP)  # so that it forks no child meanwhile
         for pid in (*children_of(self._server.pid), self._server.pid):
             with suppress(ProcessLookupError):
                 os.kill(pid, number)
 
     def has_ended(self) -> bool:
-        """Whether it has ended by itself."""
         return self._server.poll() is not None
 
     def dump(self, to: Path) -> None:
-        """Write its database into a file as SQL."""
+        """Dump the ``postgres`` database to a file as SQL."""
         program = str(self._folder / "pg_dump")
         subprocess.run([program, f"--file={to}", f"{self.url}/postgres"], check=True)
 
     def stop(self) -> None:
-        """A fast shutdown: connections left open by a failed test are cut."""
+        """Do a fast shutdown, which closes connections that a failed test left open."""
         self._server.send_signal(signal.SIGINT)
         try:
             self._server.wait(STOP_LIMIT_S)
@@ -167,7 +166,7 @@ class Cluster:
 
 @contextmanager
 def running_cluster(settings: tuple[str, ...] = QUICK) -> Iterator[Cluster]:
-    """A server that runs until the block ends."""
+    """Run a server in a temporary folder until the block ends."""
     home = Path(tempfile.mkdtemp(prefix="suyton-pg-"))
     try:
         cluster = Cluster(home, settings)

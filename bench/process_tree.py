@@ -1,4 +1,4 @@
-"""Which process started which, whether it still runs, and its processor time."""
+"""Inspect processes: their children, whether they still run, and their CPU time."""
 
 import os
 import subprocess
@@ -9,7 +9,7 @@ from pathlib import Path
 
 
 def children_of(parent: int) -> list[int]:
-    """Processes whose parent is this one; read from /proc, or asked of ps elsewhere."""
+    """List the pids of a process's direct children, using ps."""
     listed = subprocess.run(
         ["ps", "-eo", "pid=,ppid="], capture_output=True, text=True, check=True
     ).stdout
@@ -18,19 +18,19 @@ def children_of(parent: int) -> list[int]:
 
 
 def is_alive(pid: int) -> bool:
-    """Whether it runs; one that has ended and waits for its parent to notice does not."""
+    """Return whether the process is running; a zombie is not."""
     asked = ["ps", "-o", "stat=", "-p", str(pid)]
     state = subprocess.run(asked, capture_output=True, text=True, check=False).stdout.strip()
     return bool(state) and not state.startswith("Z")
 
 
 def processor_seconds(pids: Mapping[str, int]) -> dict[str, float]:
-    """Sum the processor time of each named process and all its descendants, living or ended."""
+    """Sum the CPU time of each named process and all its descendants, running or exited."""
     ticks: dict[int, int] = {}
     children: dict[int, list[int]] = defaultdict(list)
     for file in Path("/proc").glob("[0-9]*/stat"):
-        with suppress(OSError):  # it has ended meanwhile
-            # The name may hold blanks, so fields are counted from its end.
+        with suppress(OSError):  # the process has exited meanwhile
+            # The process name may contain spaces, so fields are counted from its end.
             fields = file.read_text("utf-8", "replace").rpartition(")")[2].split()
             ticks[int(file.parent.name)] = sum(map(int, fields[11:15]))
             children[int(fields[1])].append(int(file.parent.name))

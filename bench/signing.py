@@ -1,4 +1,4 @@
-"""``python -m bench signing``: many decisions one by one over HTTP, against the same in a batch."""
+"""``python -m bench signing``: sign and issue many decisions over HTTP, singly and in a batch."""
 
 import asyncio
 import time
@@ -16,19 +16,19 @@ from suyton.demo.site import Site, SiteUser
 from tests.factories.blanks import MERIT
 
 COUNT = 12
-"""Decisions on each side; one unit each."""
+"""The number of decisions for each method; each decision names one unit."""
 
 LOOKS_EACH_SECONDS = 0.2
-"""How often whoever waits asks; more would itself be the load."""
+"""The polling interval for a batch; polling more often would itself add load."""
 
 SHAPE = Workload(blocs=2, units=COUNT, members=1)
 KINDS = ("submission_letter", "achievement_report", "achievement_confirmation")
 ACTS = {"sign": ("chairman", "signature"), "issue": (RECORDS_CLERK, "issue")}
-"""Who does each act, and the last word of its address on one decision."""
+"""For each act, who does it and the last segment of its URL for a single decision."""
 
 
 def report() -> None:
-    """Print the seconds of both ways for each act, and their ratio."""
+    """Print the seconds of both methods for each act, and their ratio."""
     asyncio.run(_measure())
 
 
@@ -49,13 +49,13 @@ def _compare(base_url: str) -> None:
 
 
 def _drafts(counter: Site, bloc: int) -> list[str]:
-    """A draft for each unit of the bloc: a sudden achievement, appraised and laid before its signer."""
+    """Draft a decision for each unit of the bloc, and return the decisions' ids."""
     office = counter.person(STANDING_OFFICER)
     return [draft(counter.person(unit), office, unit, "chairman") for unit in units_of(SHAPE, bloc)]
 
 
 def draft(officer: SiteUser, office: SiteUser, unit: str, signer: str) -> str:
-    """A decision on one unit's sudden achievement, laid before its signer; gives back its id."""
+    """Propose and appraise a unit's sudden achievement, and return its draft decision's id."""
     wanted = {
         "unit_id": unit,
         "award_id": MERIT,

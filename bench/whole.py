@@ -1,4 +1,4 @@
-"""What a whole nomination costs, each figure beside the bare engine's on the same machine."""
+"""The cost of a whole nomination, compared with Temporal alone on the same machine."""
 
 import asyncio
 import re
@@ -35,8 +35,10 @@ SQL_SOURCES = {
     "API, background": ("api", BACKGROUND),
     "worker": ("worker", BACKGROUND),
 }
-"""The event feed and the API's background tasks look once a second, so their counts grow on a slow
-machine."""
+"""The event feed and the API's background tasks poll once a second.
+
+Their counts therefore grow on a slow machine.
+"""
 
 PAGES = ("/sign-in", "/tasks", "/nominations", "/blocs", "/decisions", "/history", "/statistics")
 
@@ -59,23 +61,23 @@ ACTS = {
 
 @dataclass(frozen=True)
 class Run:
-    """What some nominations took from proposal to award."""
+    """Measurements of a set of nominations from proposal to award."""
 
     nominations: int
     seconds: float
     worked: Counter[str]
-    """Seconds of processor time, by process."""
+    """CPU seconds by process."""
     sql: Counter[tuple[str, str, str]]
-    """By process, cause and statement."""
+    """Counts by process, cause and statement."""
     histories: Histories
     writes: Counter[str]
 
     def processor_ms(self, *processes: str) -> float:
-        """Sum the processor time of these processes for one nomination."""
+        """Return the CPU milliseconds of these processes per nomination."""
         return sum(self.worked[name] for name in processes) * 1000 / self.nominations
 
     def count_sql(self, sources: Sequence[tuple[str, str]], *, commits: bool) -> float:
-        """Count the commits, or else the statements, for one nomination."""
+        """Count the commits, or else the statements, per nomination."""
         counts = (
             count
             for (process, cause, statement), count in self.sql.items()
@@ -84,14 +86,14 @@ class Run:
         return sum(counts) / self.nominations
 
     def count_in_temporal(self, name: str) -> float:
-        """Give one of ``TEMPORAL_COUNTS`` for one nomination."""
+        """Return one of ``TEMPORAL_COUNTS`` per nomination."""
         counts = self.histories.counts + self.writes
         total = counts["history bytes"] / 1e3 if name == "history kB" else counts[name]
         return total / self.nominations
 
 
 async def measure(world: World, nominations: int, work: Callable[[], Awaitable[object]]) -> Run:
-    """Measure ``work``, with what the service still does after the last answer."""
+    """Measure ``work``, including what the service does after the last response."""
     await world.come_to_rest()
     writes, since = world.temporal.count_writes(), datetime.now(UTC)
     sql, worked, start = world.count_sql(), world.worked(), time.perf_counter()
@@ -114,7 +116,7 @@ class Service:
     shape: Workload
 
     async def play_alone(self, spare_bloc: int) -> dict[str, list[float]]:
-        """Play spare bloc 0 or 1, and return the seconds of its acts."""
+        """Play spare bloc 0 or 1, and return the latencies of its acts in seconds."""
         self.player.acts.clear()
         bloc = self.shape.blocs + spare_bloc
         await asyncio.to_thread(play_blocs, self.player, self.shape, range(bloc, bloc + 1))
@@ -133,7 +135,7 @@ class Service:
 async def signed_in(shape: Workload, checkout: Path = HOME) -> AsyncIterator[Service]:
     """Run the service of a checkout with everyone signed in."""
     province = replace(shape, blocs=shape.blocs + 2)
-    # Without the overlay's quota of two certificates a bloc, every nomination goes the whole way.
+    # Without the overlay's quota of two certificates per bloc, every nomination is awarded.
     async with running(province, checkout, SUYTON_PROVINCE_OVERLAY="") as world:
         with Site(world.base_url, PASSWORD) as site:
             player = TimedPlayer(site)
@@ -156,7 +158,7 @@ async def _report(shape: Workload, statements: int) -> None:
             bare_alone = BareLoad(client, replace(shape, blocs=1))
             await bare_alone.run()
             bare = await measure(world, shape.nominations, BareLoad(client, shape).run)
-    bare = replace(bare, sql=Counter())  # that of the idle service beside it
+    bare = replace(bare, sql=Counter())  # its SQL came from the idle service
     acts = service.player.acts
     lines = (
         f"{describe(shape)}, {sum(map(len, acts.values()))} acts\n",
@@ -197,12 +199,12 @@ def _visit_twice(world: World) -> tuple[list[float], list[float]]:
 
 
 def describe(shape: Workload) -> str:
-    """Name the machine and the load."""
+    """Describe the machine and the load."""
     return f"{MACHINE}; {shape.nominations} nominations of {shape.blocs} blocs at once"
 
 
 def count_rows(*runs: Run) -> Iterator[str]:
-    """Format the counts for one nomination and the longest workflow task, a column for each run."""
+    """Format the counts per nomination and the longest workflow task, a column for each run."""
     for title, commits in (("SQL statements for each", False), ("commits for each", True)):
         sources = {title: list(SQL_SOURCES.values())}
         sources |= {f"  {name}": [source] for name, source in SQL_SOURCES.items()}
@@ -239,7 +241,7 @@ def _time_rows(service: Run, bare: Run) -> Iterator[str]:
 
 
 def statement_rows(run: Run, most: int) -> Iterator[str]:
-    """Format the most frequent statements, with how often each runs for one nomination."""
+    """Format the most frequent SQL statements, with how often each runs per nomination."""
     for (process, cause, statement), count in run.sql.most_common(most):
         text = " ".join(statement.split())
         short = re.sub(r"^SELECT (.{30}).*? FROM ", r"SELECT \1… FROM ", text)[:150]
@@ -247,5 +249,5 @@ def statement_rows(run: Run, most: int) -> Iterator[str]:
 
 
 def report(shape: Workload = SHAPE, statements: int = 0) -> None:
-    """Measure, and print the table with so many of the most frequent statements."""
+    """Measure, and print the table and the ``statements`` most frequent SQL statements."""
     uvloop.run(_report(shape, statements))

@@ -1,6 +1,7 @@
-"""The service as it runs on one machine: Temporal's server, a worker and the API, each a process.
+"""Run the service on one machine: the Temporal server, a worker and the API, each a process.
 
-State is on disk as in ``make run``: Temporal's SQLite and the register's, both WAL and FULL.
+State is on disk as in ``make run``: Temporal's SQLite database and the service's, both in WAL mode
+with ``synchronous=FULL``.
 """
 
 import asyncio
@@ -35,7 +36,7 @@ from suyton.process import HOME, free_port
 READY_WITHIN_SECONDS = 300
 STOPS_WITHIN_SECONDS = 15
 AT_REST_SECONDS = 0.03
-"""Of processor time in a second: what a process that waits for work still takes."""
+"""A process that uses at most this much CPU time per second counts as idle."""
 
 
 PREPARE = """
@@ -48,12 +49,14 @@ home, url, *shape = sys.argv[1:]
 quick = PasswordHasher(time_cost=1, memory_cost=8, parallelism=1)
 prepare(Path(home), Workload(*map(int, shape)), url, quick)
 """
-"""Run in the checkout that is measured: each version needs its own schema. So it may import only
-what every version has."""
+"""Runs in the measured checkout, because each version needs its own schema.
+
+It may therefore import only what every version has.
+"""
 
 
 class MeteredTemporal(TemporalServer):
-    """The development server with its metrics at a known address."""
+    """The Temporal development server, with its metrics on a known port."""
 
     def __init__(self, home: Path, *, is_durable: bool = True) -> None:
         super().__init__(home / "temporal.db", home / "temporal.log")
@@ -67,7 +70,7 @@ class MeteredTemporal(TemporalServer):
         return command
 
     def count_writes(self) -> Counter[str]:
-        """Count its writes so far."""
+        """Count the server's database writes so far."""
         names = "persistence_requests", "visibility_persistence_requests"
         return count_writes(fetch_metrics(f"127.0.0.1:{self.metrics_port}", *names))
 
@@ -80,7 +83,7 @@ class Process:
     pipe: Connection
 
     def count_sql(self) -> Counter[tuple[str, str]]:
-        """Ask for its statements so far, by cause and text."""
+        """Fetch the counts of the process's SQL statements so far, by cause and text."""
         self.pipe.send("count")
         counts: Counter[tuple[str, str]] = self.pipe.recv()
         return counts
@@ -100,7 +103,7 @@ class World:
         }
 
     def worked(self) -> Counter[str]:
-        """Read the processor seconds so far of each process, and of this one as ``players``."""
+        """Read the CPU seconds so far of each process, and of this one as ``players``."""
         return Counter(processor_seconds(self.pids) | {"players": time.process_time()})
 
     def count_sql(self) -> Counter[tuple[str, str, str]]:
@@ -121,7 +124,7 @@ class World:
             before, now = now, self.worked()
 
     def resident(self) -> dict[str, int]:
-        """Bytes of memory that each of them holds now."""
+        """Return the resident memory of each process in bytes."""
         page = os.sysconf("SC_PAGE_SIZE")
         return {
             name: page * int(Path(f"/proc/{pid}/statm").read_text("utf-8").split()[1])
@@ -131,7 +134,7 @@ class World:
 
 @contextlib.asynccontextmanager
 async def running(shape: Workload, checkout: Path = HOME, **changed: str) -> AsyncIterator[World]:
-    """Run the service of a checkout over a new province of this shape, with ``changed`` settings."""
+    """Run a checkout's service with a new province of this size and ``changed`` settings."""
     with temporary_home() as home:
         environ = settings(home) | changed
         arguments = (home, environ["SUYTON_DATABASE_URL"], shape.blocs, shape.units, shape.members)
@@ -145,7 +148,7 @@ async def running(shape: Workload, checkout: Path = HOME, **changed: str) -> Asy
 async def running_service(
     home: Path, environ: Mapping[str, str], checkout: Path = HOME, *, is_durable: bool = True
 ) -> AsyncIterator[World]:
-    """Run Temporal, worker and API over a prepared ``home`` until the block ends."""
+    """Run Temporal, worker and API on a prepared ``home`` until the block ends."""
     async with running_temporal(home, is_durable=is_durable) as temporal:
         environ = {**environ, "SUYTON_TEMPORAL_ADDRESS": temporal.address}
         commands = "worker", "api"
@@ -157,7 +160,7 @@ async def running_service(
 async def running_temporal(
     home: Path, *, is_durable: bool = True
 ) -> AsyncIterator[MeteredTemporal]:
-    """A server that takes requests until the block ends, with its state in ``home``."""
+    """Run a Temporal server with its state in ``home`` until the block ends."""
     temporal = MeteredTemporal(home, is_durable=is_durable)
     try:
         await temporal.start()
@@ -174,7 +177,10 @@ async def serving(
     sign: str,
     checkout: Path = HOME,
 ) -> AsyncIterator[tuple[str, dict[str, Process]]]:
-    """Run each command as a process; yield the API's URL and them once it answers at ``sign``."""
+    """Run each command as a process, and yield the API's URL and the processes.
+
+    Waits until the API responds with success at the path ``sign``.
+    """
     started, processes = [], {}
     with (home / "processes.log").open("ab") as log:
         for name in commands:
@@ -200,7 +206,7 @@ async def serving(
 
 
 def settings(home: Path) -> dict[str, str]:
-    """Settings of a service whose state lies in ``home``; all of it, unless told otherwise."""
+    """Return the environment variables of a service that stores all its state in ``home``."""
     return {
         "SUYTON_DATABASE_URL": f"sqlite:///{home / 'suyton.db'}",
         "SUYTON_STORE_DIR": str(home / "documents"),
@@ -218,7 +224,7 @@ def settings(home: Path) -> dict[str, str]:
 def prepare(
     home: Path, shape: Workload, database_url: str, hasher: PasswordHasher | None = None
 ) -> None:
-    """Migrate, and load a province of this shape with keys for everyone who signs."""
+    """Migrate the database, and load a province of this size with keys for all signers."""
     file = home / "province.toml"
     file.write_text(province_toml(shape), "utf-8")
     office = home / "templates" / "offices" / f"{PROVINCE}.toml"
@@ -242,7 +248,7 @@ def prepare(
 async def _wait_until_ready(
     address: str, log: Path, started: list["subprocess.Popen[bytes]"]
 ) -> None:
-    """Wait until the API serves; raises RuntimeError with the end of its log."""
+    """Wait until the API is ready, or raise RuntimeError with the end of its log."""
     async with httpx.AsyncClient() as http:
         for _ in range(READY_WITHIN_SECONDS * 10):
             if any(process.poll() is not None for process in started):
@@ -257,7 +263,7 @@ async def _wait_until_ready(
 
 
 def _stop(started: list["subprocess.Popen[bytes]"]) -> None:
-    """End them: politely, then not."""
+    """Terminate the processes, and kill those that do not exit in time."""
     for process in started:
         process.terminate()
     for process in started:

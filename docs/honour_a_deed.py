@@ -1,6 +1,6 @@
-"""A sudden deed is honoured, from the unit's proposal to the issued decision, by the four who do it.
+"""Example: take an award for a sudden deed from proposal to issued decision, as four API users.
 
-``python honour_a_deed.py ADDRESS PAPERS YEAR``: the folder has a file for each kind of paper, named by it.
+``python honour_a_deed.py URL PAPERS YEAR``: each file in PAPERS is named after its kind of paper.
 """
 
 import sys
@@ -13,7 +13,7 @@ AWARD = "provincial_certificate_of_merit"
 
 
 def honour(address, papers, year, ask=getpass):
-    """The number of the decision; ``ask`` gives each person's token, then what opens their key."""
+    """Return the issued decision's number; ``ask`` prompts for tokens and key passwords."""
     with (
         Suyton(address, ask("Token of the unit: ")) as unit,
         Suyton(address, ask("Token of the office: ")) as office,

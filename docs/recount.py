@@ -1,7 +1,7 @@
-"""Count a published ballot again: ``python recount.py count.json``. Standard library alone.
+"""Recount a published ballot: ``python recount.py count.json``. Needs only the standard library.
 
-Written from docs/published-count.md and from nothing else, as any other program can be. It ends
-with 0 where the totals are those of the papers and with 1 where they are not.
+Written from docs/published-count.md alone, as any other program can be. The exit code is 0 if the
+totals match the papers, and 1 if they do not.
 """
 
 import json
@@ -9,7 +9,7 @@ import sys
 
 
 def least(share, total):
-    """The least whole number that is at least, or more than, a share of the total."""
+    """Return the smallest integer that reaches (or, with ``more_than``, exceeds) the share."""
     part = share["numerator"] * total
     if share.get("more_than"):
         return part // share["denominator"] + 1
@@ -17,7 +17,7 @@ def least(share, total):
 
 
 def counted(document):
-    """The lines of the tally as the papers and written opinions give them."""
+    """Compute the lines of the tally from the papers and written opinions."""
     ballot, total = document["ballot"], document["ballot"]["electorate"]
     rules = {line["award_id"]: line["rule"] for line in ballot["rules"]}
     papers = [paper["choices"] for paper in document["papers"]] + document["opinions"]
@@ -48,7 +48,7 @@ def counted(document):
 
 
 def within_quota(lines, rule, document):
-    """Mark those that passed but have no place, and those tied for the last place."""
+    """Mark the carried lines that exceed the quota or tie for the last place."""
     tie, quota, again = rule.get("tie", "ranking"), rule["quota"], rule.get("second_ballots", 0)
     ranks = enumerate(document["ranking"] if tie == "ranking" else ())
     places = {name: place for place, equals in ranks for name in equals}

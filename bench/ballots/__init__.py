@@ -1,1 +1,1 @@
-"""``python -m bench ballots``: what casting costs, as ratios to what it stands on, in one run."""
+"""``python -m bench ballots``: the cost of voting, relative to baselines from the same run."""

@@ -1,6 +1,6 @@
-"""Papers a second through the box, and what they are compared with on the same database.
+"""Throughput of the ballot box, compared with two baselines on the same database.
 
-Bare single-row commits are the most it could do; votes as workflow updates, the other design.
+Bare single-row commits are the upper bound. Votes as workflow updates are the alternative design.
 """
 
 import asyncio
@@ -30,7 +30,7 @@ CLIENTS = (1, 8)
 
 
 def report() -> None:
-    """Print what each number of clients gets done a second on each database."""
+    """Print the throughput for each database and number of clients."""
     print("\npapers through the box      ÷ updates   ÷ commits   papers/s  updates/s  commits/s")
     with temporary_home() as home:
         for database in _databases(home):
@@ -39,7 +39,7 @@ def report() -> None:
 
 
 def _databases(home: Path) -> Iterator[Database]:
-    """SQLite, then PostgreSQL where it can be had, each empty and as durable as in service."""
+    """Yield an empty SQLite database, then PostgreSQL if available, both with durable commits."""
     with migrated(home) as database:
         yield database
     if not lack_of_cluster():
@@ -52,7 +52,7 @@ def _databases(home: Path) -> Iterator[Database]:
 
 @contextmanager
 def migrated(home: Path, url: str = "") -> Iterator[Database]:
-    """The database at ``url``, or else in ``home``, where the keys of its ballots lie."""
+    """Yield the migrated database at ``url`` (default: in ``home``, with the ballot keys)."""
     keys = FolderKeys(home / "ballot-keys")
     with Database.connect(url or database_url(home), ballot_keys=keys) as database:
         database.migrate()
@@ -60,7 +60,7 @@ def migrated(home: Path, url: str = "") -> Iterator[Database]:
 
 
 async def _compare(home: Path, database: Database, clients: int) -> None:
-    """Take turns, so that what else the machine does falls on all alike."""
+    """Alternate the three measurements, so that other load on the machine affects all equally."""
     _make_table(database.engine)
     cast, committed, updated = [], [], []
     for _ in range(ROUNDS):
@@ -76,7 +76,7 @@ async def _compare(home: Path, database: Database, clients: int) -> None:
 
 
 def papers_per_second(database: Database, clients: int) -> float:
-    """One ballot, everybody on its roll voting through so many clients."""
+    """Open a ballot and measure how fast its whole roll votes through concurrent clients."""
     ballot = new_ballot(VOTERS, NAMES)
     database.box.open(ballot, "open", ballot.opens_at)
     return VOTERS / seconds_to_cast(database, ballot, clients)
@@ -85,7 +85,7 @@ def papers_per_second(database: Database, clients: int) -> float:
 def seconds_to_cast(
     database: Database, ballot: Ballot, clients: int, told: Callable[[], object] = lambda: None
 ) -> float:
-    """Everybody on the roll votes, through so many clients at once; ``told`` after each paper."""
+    """Time every voter on the roll casting a paper, and call ``told`` after each paper."""
     waiting = list(papers(ballot))
 
     def cast_share(client: int) -> None:
@@ -98,8 +98,8 @@ def seconds_to_cast(
 
 
 def commits_per_second(engine: Engine, clients: int) -> float:
-    """One row, one commit, on a connection of each client's own, with nothing in between."""
-    # SQLite has one writer at a time; left to itself it polls the file, which would be slower.
+    """Measure single-row commits through the raw driver, with one connection per client."""
+    # SQLite allows one writer at a time. Without a lock it polls the file, which is slower.
     turn = threading.Lock() if engine.dialect.name == "sqlite" else nullcontext()
 
     def commit_share(_client: int) -> None:

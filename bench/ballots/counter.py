@@ -1,6 +1,6 @@
-"""What a voter waits at the counter: alone, and when fifty press in the same second.
+"""Latency of casting a paper: for one voter alone, and for fifty in the same second.
 
-Through the API as it runs, a process of its own on a SQLite file; the load shares its two cores.
+The API runs in its own process on SQLite, and shares the CPU cores with the load generator.
 """
 
 import asyncio
@@ -30,7 +30,7 @@ LONE_BALLOTS = 4
 
 
 async def report() -> None:
-    """Four ballots of fifty voters one by one, then one where all fifty press at once."""
+    """Print the latencies of four ballots cast one by one, and of one cast all at once."""
     async with running(Workload(1, 3, MEMBERS)) as world:
         client = await connect(world.temporal.address)
         with migrated(world.home) as database, _voters(world.base_url) as voters:
@@ -49,7 +49,7 @@ async def report() -> None:
     print("\na voter waits              ÷ empty p50     p50 ms     p95 ms     max ms")
     for name, waits in (
         ("an empty request", empty),
-        ("one voter alone", lone[MEMBERS:]),  # the first ballot only warms
+        ("one voter alone", lone[MEMBERS:]),  # the first ballot is a warm-up
         (f"{len(crowd)} in the same second", crowd),
     ):
         p50, p95 = median(waits), quantiles(waits, n=20, method="inclusive")[-1]
@@ -58,7 +58,7 @@ async def report() -> None:
 
 
 class _Voters:
-    """Fifty members, signed in, on connections that are open."""
+    """Fifty signed-in council members who share a pool of open HTTP connections."""
 
     def __init__(self, http: httpx.Client, headers: Mapping[str, Mapping[str, str]]) -> None:
         self._http = http
@@ -82,11 +82,11 @@ class _Voters:
             return list(threads.map(press, range(len(ballot.roll))))
 
     def _ask(self) -> float:
-        """An empty request over the same connection, for comparison; its milliseconds."""
+        """Return the milliseconds of a liveness request, as a baseline."""
         return seconds_of(lambda: self._http.get("/health/live").raise_for_status()) * 1000
 
     def _press(self, ballot: Ballot, place: int) -> float:
-        """One paper; milliseconds until the receipt."""
+        """Cast one paper, and return the milliseconds until the receipt."""
         headers = {**self._headers[ballot.roll[place].id], "Idempotency-Key": ballot.id}
         body = {"choices": {name: said.value for name, said in paper(ballot, place).items()}}
         cast = partial(self._http.post, f"/ballots/{ballot.id}/papers", json=body, headers=headers)

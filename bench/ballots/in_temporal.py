@@ -1,4 +1,4 @@
-"""The workflows that are measured. They have a file of their own: each run imports it anew."""
+"""The Temporal workflows that the ballot benchmarks measure."""
 
 from collections.abc import Callable
 from datetime import timedelta
@@ -14,7 +14,7 @@ from workflows.messages import VotesCast
 
 @workflow.defn
 class HeldBallot:
-    """Open, watch, close, count: what rounds and sittings do with a ballot, and nothing else."""
+    """Opens, watches, closes and counts a ballot as rounds and sittings do, and nothing else."""
 
     @workflow.init
     def __init__(self, ballot: Ballot) -> None:
@@ -36,7 +36,7 @@ class HeldBallot:
 
     @workflow.update
     async def be_open(self) -> None:
-        """Answers once papers can be cast."""
+        """Return once papers can be cast."""
         await self._watch.opened(lambda: self._ballot.id)
 
     @workflow.signal
@@ -50,13 +50,13 @@ class VoteActivities:
 
     @activity.defn
     def keep_vote(self, choices: dict[str, str]) -> None:
-        """The least that a vote needs: one row, committed."""
+        """Commit one row, the minimum that a vote needs."""
         self._keep()
 
 
 @workflow.defn
 class VotesAsUpdates:
-    """Takes as many votes as it is told to expect, each an update, then ends."""
+    """Accepts the expected number of votes, each as an update, then completes."""
 
     @workflow.init
     def __init__(self, expected: int) -> None:

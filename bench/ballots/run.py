@@ -1,4 +1,4 @@
-"""Measures everything that is said of ballots, one thing after the other."""
+"""Run all ballot benchmarks in sequence."""
 
 import asyncio
 from datetime import UTC, datetime
@@ -9,11 +9,11 @@ from bench.ballots import casting, counter, held, sizes
 from bench.measuring import MACHINE
 
 QUIET = TelemetryConfig(logging=LoggingConfig(TelemetryFilter("ERROR", "ERROR")))
-"""Votes that come without a pause keep a workflow's task open, of which the SDK would warn each time."""
+"""Continuous votes keep a workflow task open, and the Temporal SDK would warn each time."""
 
 
 def report() -> None:
-    """Print each part as it is measured, ratios before their figures; takes some minutes."""
+    """Print each benchmark as it finishes; the whole run takes some minutes."""
     Runtime.set_default(Runtime(telemetry=QUIET))
     print(f"{datetime.now(UTC):%-d %B %Y}, {MACHINE}")
     casting.report()

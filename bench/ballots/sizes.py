@@ -1,4 +1,4 @@
-"""What Temporal would carry of the largest sitting: tens of members, hundreds of items."""
+"""Temporal payload sizes for the largest sitting: tens of members, hundreds of items."""
 
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -20,9 +20,11 @@ YEAR = 2024
 
 
 async def report() -> None:
-    """Print what a sitting of fifteen members weighs, a third of them answering in writing: its
-    ballot, that with the opinions as the counting activity is given it, and the whole case with the
-    rules that judge it, as it goes on in a new run."""
+    """Print the payload sizes for a sitting of fifteen, five of whom answer in writing.
+
+    The payloads are the ballot, the counting activity's input with the written opinions, and the
+    whole case with its rules as passed to continue-as-new.
+    """
     ballot = new_ballot(MEMBERS, ITEMS, Role.COUNCIL_MEMBER, "m{:02}")
     now = datetime.now(UTC)
     answers = tuple(paper(ballot, place) for place in range(MEMBERS))

@@ -1,4 +1,4 @@
-"""Ballots to measure with: as many voters and names on the slate as wanted, and papers for them."""
+"""Factories for benchmark ballots of any size, and for their papers."""
 
 import uuid
 from collections.abc import Iterator
@@ -18,9 +18,9 @@ RULE = BallotRule(Ratio(1, 2), Ratio(1, 2), secret=True, quota=None, citation=SO
 def new_ballot(
     voters: int, names: int, role: Role = Role.UNIT_OFFICER, voter_id: str = "u{}"
 ) -> Ballot:
-    """A secret ballot of ``voters`` over ``names`` nominations, open for an hour.
+    """Build a secret ballot of ``voters`` over ``names`` nominations, open for an hour.
 
-    ``voter_id`` is what a voter is called by their place. The ballot's id names its workflow too.
+    ``voter_id`` is formatted with each voter's index. The ballot's id is also its workflow id.
     """
     ballot_id = f"bench.{uuid.uuid4().hex[:8]}"
     now = datetime.now(UTC)
@@ -44,7 +44,7 @@ def new_ballot(
 
 
 def paper(ballot: Ballot, place: int) -> Choices:
-    """The paper of the voter at this place: a yes for most, no two neighbours alike."""
+    """Return the choices of the voter at this index: mostly yes, varying by voter."""
     return {
         line.nomination_id: Choice.NO if (place + at) % 7 == 0 else Choice.YES
         for at, line in enumerate(ballot.slate)
@@ -52,7 +52,7 @@ def paper(ballot: Ballot, place: int) -> Choices:
 
 
 def papers(ballot: Ballot) -> Iterator[tuple[Actor, Choices]]:
-    """Somebody who votes for each unit on the roll, with their paper."""
+    """Yield an officer of each unit on the roll, with their choices."""
     for place, voter in enumerate(ballot.roll):
         officer = Actor(voter.id, voter.name, (Appointment(Role.UNIT_OFFICER, voter.id, LONG_AGO),))
         yield officer, paper(ballot, place)

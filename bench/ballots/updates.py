@@ -1,8 +1,8 @@
-"""The same votes sent as workflow updates: what casting would cost if papers went through Temporal.
+"""Votes sent as workflow updates: what casting would cost if papers went through Temporal.
 
-The least that could be done: no rules, no roll, no book. An update is answered once a local
-activity has committed one row. A workflow takes 2,000 updates in all and 10 at once, so each
-client has workflows of its own, which is kinder than one ballot could be.
+This is a lower bound: no rules, no roll, no audit log. An update returns once a local activity has
+committed one row. A workflow accepts 2,000 updates in total and 10 at once, so each client has its
+own workflows, which is more favourable than one shared ballot would be.
 """
 
 import asyncio
@@ -28,14 +28,14 @@ AT_LEAST_PER_CLIENT = 25
 
 
 def _keep(engine: Engine) -> None:
-    """One row, one commit."""
+    """Insert and commit one row."""
     with closing(engine.raw_connection()) as connection:
         connection.cursor().execute("INSERT INTO bench_rows (what) VALUES ('vote')")
         connection.commit()
 
 
 async def updates_per_second(home: Path, database: Database, clients: int) -> float:
-    """Votes a second through so many clients, on a server of its own with its state on disk."""
+    """Measure concurrent clients' votes on a dedicated Temporal server with its state on disk."""
     async with running_temporal(home) as temporal:
         client = await connect(temporal.address)
         with ThreadPoolExecutor(16) as threads:
@@ -48,7 +48,7 @@ async def updates_per_second(home: Path, database: Database, clients: int) -> fl
                 workflow_runner=UnsandboxedWorkflowRunner(),
             ):
                 each = max(AT_LEAST_PER_CLIENT, VOTES // clients)
-                await _vote(client, 10)  # warm
+                await _vote(client, 10)  # warm-up
                 begun = time.perf_counter()
                 await asyncio.gather(*(_vote(client, each) for _ in range(clients)))
                 return clients * each / (time.perf_counter() - begun)

@@ -1,1 +1,1 @@
-"""An act on a case that the worker must first replay, among the open cases of a December."""
+"""Latency of an act on a case that the worker must first replay, among December's open cases."""

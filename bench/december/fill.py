@@ -1,7 +1,7 @@
 """Fill an installation with open nominations, each a running workflow that awaits its appraisal.
 
-Each proposal is judged by the domain and recorded, and its workflow is started from the database,
-as ``suyton repair`` does. That spares the HTTP request and the update.
+Each proposal is checked by the domain and recorded, and its workflow is started from the database,
+as ``suyton repair`` does. This avoids the HTTP request and the update.
 """
 
 import asyncio
@@ -38,7 +38,7 @@ AT_ONCE = 20
 SUMMARY = "Kịp thời sơ tán và cứu trợ nhân dân trong đợt lũ."
 UNITS = [unit for bloc in range(SHAPE.blocs) for unit in units_of(SHAPE, bloc)]
 AGE = LOOKS_BACK + timedelta(hours=1)
-"""Of a younger act without an update, the API would suspect that Temporal has forgotten it."""
+"""The API would suspect that Temporal has lost a more recent act that has no update."""
 
 
 def filled_cases(home: Path) -> list[str]:
@@ -48,7 +48,7 @@ def filled_cases(home: Path) -> list[str]:
 
 
 class Proposals:
-    """Records numbered proposals for a sudden achievement; the same number twice is one."""
+    """Records numbered proposals for a sudden achievement; repeating a number is idempotent."""
 
     def __init__(self, settings: Settings, database: Database, dossier: Dossier) -> None:
         self._database = database
@@ -76,7 +76,7 @@ class Proposals:
         )
 
     def record(self, number: int) -> NominationCase:
-        """Record one, and return the input of its workflow."""
+        """Record a proposal, and return the input of its workflow."""
         wanted = self._candidature(number)
         draft = draft_nomination(wanted, self._province, self._rulebook, self._at)
         draft = replace(draft, route=resolve_candidature_route(wanted, self._rulebook.award(MERIT)))
@@ -87,7 +87,7 @@ class Proposals:
 
 
 async def _start_all(client: Client, starts: Starts, cases: list[NominationCase]) -> None:
-    """Start their workflows, and wait until the worker has run the last one."""
+    """Start the cases' workflows, and wait until the worker has run the last one."""
     options = [await starts.options(case.nomination.chain, case) for case in cases]
     *_, last = await asyncio.gather(
         *(

@@ -20,7 +20,7 @@ KEYS_FILE = "payload.keys"
 
 @dataclass(frozen=True)
 class Installation:
-    """A running database, and the settings of a service over it."""
+    """A running PostgreSQL server, and the settings of a service that uses it."""
 
     home: Path
     cluster: Cluster
@@ -29,9 +29,9 @@ class Installation:
 
 @contextmanager
 def installed(home: Path, postgres_settings: tuple[str, ...]) -> Iterator[Installation]:
-    """Run the folder's PostgreSQL with today's schema; set the province up if it is not there."""
+    """Start and migrate the folder's PostgreSQL, and set up the province on first use."""
     keys = home / KEYS_FILE
-    if not keys.exists():  # it is written last, so all else is from an interrupted attempt
+    if not keys.exists():  # written last, so anything else is from an interrupted attempt
         for folder in ("postgres", "templates", "signing-keys", "trust"):
             shutil.rmtree(home / folder, ignore_errors=True)
         (home / "postgres").mkdir()

@@ -1,6 +1,6 @@
-"""Measure acts on cold and warm cases, in a copy of the filled folder so that it can be repeated.
+"""Measure acts on cold and warm cases, in a copy of the filled folder so that runs are repeatable.
 
-The measured cases are made anew through the API, so their histories are those of today's code. The
+The measured cases are created through the API, so their histories come from the current code. The
 service is then restarted, and the worker's cache is filled with other cases.
 """
 
@@ -43,17 +43,17 @@ REPORTED = script_of(SHAPE, 0)
 SCORED = [script_of(SHAPE, bloc) for bloc in range(1, 6)]
 """Rounds that lack only the last two cross-checks."""
 AFTER_ACT_SECONDS = 0.3
-"""What the service does for an act after its answer counts as the act's processor time."""
+"""Work that the service does this long after responding counts towards the act's CPU time."""
 
 
 @dataclass
 class Acts:
-    """Acts of one kind, one at a time."""
+    """Measurements of one kind of act, done one at a time."""
 
     seconds: list[float] = field(default_factory=list)
     worked: Counter[str] = field(default_factory=Counter)
     events: list[int] = field(default_factory=list)
-    """The length of the history after each."""
+    """The length of the workflow history after each act."""
 
 
 def _score_nearly_all(player: Player, script: RoundScript) -> None:
@@ -85,7 +85,7 @@ def _read_cache(installation: Installation) -> Counter[str]:
 
 
 async def _fill_cache(installation: Installation, client: Client) -> int:
-    """Query cases until the worker evicts one, or all are queried; return how many it holds."""
+    """Query cases until the worker evicts one or none are left; return the cache's size."""
     cases = filled_cases(installation.home)
     for first in range(0, len(cases), AT_ONCE):
         handles = map(client.get_workflow_handle, cases[first : first + AT_ONCE])
@@ -98,7 +98,7 @@ async def _fill_cache(installation: Installation, client: Client) -> int:
 async def _time_acts(
     installation: Installation, world: World, client: Client, player: Player
 ) -> dict[str, Acts]:
-    """Act on cold and warm cases in turn, so that both meet the same machine."""
+    """Time acts on cold and warm cases alternately, so that both see the same machine load."""
     pids = world.pids | {"PostgreSQL": installation.cluster.pid}
     kinds = {
         f"{noun}, {state}": Acts() for noun in ("nomination", "round") for state in ("cold", "warm")
@@ -111,7 +111,7 @@ async def _time_acts(
         acts.worked.update({name: s - before[name] for name, s in processor_seconds(pids).items()})
         acts.events.append((await client.get_workflow_handle(case).describe()).history_length)
 
-    # The first act of each kind in a process compiles its statements, and is not counted.
+    # The first act of each kind in a process compiles its SQL statements, and is not counted.
     for place, nomination in enumerate(bloc_story.nomination_ids(REPORTED)):
         case, state = f"nomination:{nomination}", ("cold", "warm")[place % 2]
         if state == "warm":
@@ -142,7 +142,7 @@ def _act_rows(kinds: dict[str, Acts]) -> Iterator[str]:
 async def _measure(installation: Installation) -> None:
     home, environ = installation.home, installation.environ
     async with running_service(home, environ) as world:
-        # Not left by ``with``, which would sign everyone out: the tokens outlive the restart.
+        # No ``with``: leaving it would sign everyone out, and the tokens must outlive the restart.
         site = Site(world.base_url, PASSWORD)
         player = TimedPlayer(site)
         await asyncio.to_thread(_make_cases, player)
@@ -180,7 +180,7 @@ def _fill_and_measure(home: Path, cases: int, *, fills_only: bool) -> None:
 
 
 def report(arguments: Sequence[str]) -> None:
-    """Fill the folder that the arguments name as far as needed, measure, and print the table."""
+    """Fill the folder with any missing cases, measure, and print the table."""
     parser = argparse.ArgumentParser("python -m bench december", description=__doc__)
     add = parser.add_argument
     add("--dir", type=Path, default=Path("var/december"), help="keeps the cases (%(default)s)")

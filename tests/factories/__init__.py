@@ -1,1 +1,1 @@
-"""A province's year played straight on the register, for the benchmarks and for the tests."""
+"""Factories that write a province's year directly to the database, for benchmarks and tests."""

@@ -1,4 +1,4 @@
-"""The four cases of Bắc Kạn before their first act; ``fields`` sets whatever is to be otherwise."""
+"""Factories for the four kinds of case before their first act; ``fields`` overrides defaults."""
 
 from dataclasses import replace
 from datetime import datetime, timedelta
@@ -21,7 +21,7 @@ _NO_PACK: dict[str, Any] = {"pack_id": "", "pack_sha256": "", "pack_reason": ""}
 
 
 def pack_of(rules: Rulebook) -> dict[str, str]:
-    """The fields by which a round or a nomination names its rules."""
+    """Return the fields by which a round or a nomination refers to its rule pack."""
     return {
         "pack_id": rules.pack_id,
         "pack_sha256": rules.pack_sha256,
@@ -30,7 +30,7 @@ def pack_of(rules: Rulebook) -> dict[str, str]:
 
 
 def blank_round(of: BlocYear, at: datetime, /, **fields: Any) -> BlocRound:
-    """The bloc and its units are named by their ids; scores are due in ten days."""
+    """Build a round with scores due in ten days; the bloc's and units' names are their ids."""
     blank = BlocRound(
         id=round_id(of.bloc_id, of.year),
         bloc_id=of.bloc_id,
@@ -50,7 +50,7 @@ def blank_round(of: BlocYear, at: datetime, /, **fields: Any) -> BlocRound:
 def blank_nomination(
     in_round: str, unit_id: str, award_id: str, at: datetime, /, **fields: Any
 ) -> Nomination:
-    """A unit's own, which is named by its id."""
+    """Build a nomination of the unit itself; the unit's name is its id."""
     year, _, bloc_id = in_round.partition(".")
     blank = Nomination(
         id=nomination_id(in_round, unit_id, award_id),
@@ -68,7 +68,7 @@ def blank_nomination(
 
 
 def blank_sitting(sitting_id: str, council: Council, at: datetime, /, **fields: Any) -> Sitting:
-    """Of the whole council, at once, with nothing on its agenda."""
+    """Build a sitting of the whole council that meets at ``at``, with an empty agenda."""
     blank = Sitting(
         id=sitting_id,
         council_id=council.id,
@@ -88,7 +88,7 @@ def blank_sitting(sitting_id: str, council: Council, at: datetime, /, **fields: 
 def blank_decision(
     decision_id: str, award_id: str, title: str, at: datetime, /, **fields: Any
 ) -> Decision:
-    """It names nobody yet, and is for the first vice-chairman to sign."""
+    """Build a decision without recipients, for the first vice-chairman to sign."""
     blank = Decision(
         id=decision_id,
         award_id=award_id,

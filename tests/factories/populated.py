@@ -1,6 +1,6 @@
-"""A province with something on every page.
+"""Populate a province with data for every page.
 
-No Temporal is needed to read, so none is started: pages are rendered from what stands here.
+Reading needs no Temporal, so none is started: pages are rendered from the database.
 """
 
 from datetime import UTC, date, datetime, timedelta
@@ -45,17 +45,17 @@ from tests.factories.registrar import MINUTES, PAPER, Registrar
 from tests.factories.sheets import TABLE, lines, own
 
 LEADER_OF_TIED = "van-phong"
-"""Whoever leads the bloc whose ballot ended in a tie."""
+"""The leader of the bloc whose ballot ended in a tie."""
 BY_TABLE = "2023.noi-chinh"
-"""The round of a bloc that scores by a table; below, three of its units by how far they are."""
+"""The round of a bloc that scores by a table. Below are three of its units, named by progress."""
 CHECKED, FILLED, AWAITED = "thanh-tra", "so-tu-phap", "van-phong"
 LEADER = AWAITED
 TO_REPORT = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
-"""How a nomination leaves its bloc."""
+"""The acts that take a nomination out of its bloc."""
 
 
 def populate(database: Database) -> Registrar:
-    """Fill an empty register so that each page has something of each kind to show."""
+    """Fill an empty database so that each page has something of each kind to show."""
     there = Registrar.begin(database)
     _played(there)
     _under_way(there)
@@ -73,7 +73,7 @@ def populate(database: Database) -> Registrar:
 
 
 def _on_record(there: Registrar) -> None:
-    """One unit has a fact of each standing that a person can give it, and a closed year."""
+    """Give one unit a declared, a confirmed and a struck fact, and a closed year."""
     records, unit = there.database.subject_records, "ban-dan-toc"
     officer, body = there.actor(unit), there.actor("so-noi-vu")
     facts: tuple[Fact, ...] = (
@@ -89,12 +89,13 @@ def _on_record(there: Registrar) -> None:
 
 
 def _batches(there: Registrar) -> None:
-    """Two batches of the signer: one that runs, one that ended with a refusal."""
+    """Add two signing batches: one running, and one that ended with a refusal."""
     kept = there.database.signing_batches
     for name in ("running", "ended"):
         ids, signer = ("d-0", "d-1", "d-gone"), "pho-chu-tich"
         kept.begin(signing.begin_batch(name, signer, BatchAct.SIGN, ids, there.now))
-        # Its last sign of life is to come, so that it runs still however late a test looks.
+        # The heartbeat is in the future, so the batch is still running however late a test reads
+        # it.
         kept.mark(name, BatchItem("d-0", ItemStanding.DONE), there.now + timedelta(days=1))
     refused = BatchItem(
         "d-1",
@@ -107,7 +108,7 @@ def _batches(there: Registrar) -> None:
 
 
 def _played(there: Registrar) -> None:
-    """The round of 2023 is reported; its cases stand at every station beyond the bloc."""
+    """Add a reported round of 2023, with nominations at the stages after the bloc."""
     units = ("so-giao-duc", "ban-dan-toc", "so-lao-dong", "so-van-hoa", "so-y-te")
     proposals = [("ban-dan-toc", FLAG), *((unit, MERIT) for unit in units)]
     round_, slated = there.put_to_vote("vhxh", 2023, "truong-khoi", proposals)
@@ -139,7 +140,7 @@ def _announce(there: Registrar, ended: Nomination) -> None:
 
 
 def _recommended(there: Registrar, items: tuple[Nomination, ...]) -> None:
-    """The sitting ``s-0``, in which everyone there was for each of them."""
+    """Add the sitting ``s-0``, in which everyone present voted for every item."""
     meeting = there.attended(there.sitting("s-0", items))
     there.box_opened(meeting)
     there.database.box.close(meeting.ballot_id, "close", there.now)
@@ -153,7 +154,7 @@ def _recommended(there: Registrar, items: tuple[Nomination, ...]) -> None:
 
 
 def _under_way(there: Registrar) -> None:
-    """Two rounds of 2024: one scores, one votes."""
+    """Add two rounds of 2024: one in scoring, one in voting."""
     scoring = there.round("vhxh", 2024, "pho-khoi")
     there.proposed(scoring, "ban-dan-toc", FLAG)
     there.done(scoring, SubmitSelfScore(there.actor("so-van-hoa"), "so-van-hoa", Decimal(98)))
@@ -162,7 +163,7 @@ def _under_way(there: Registrar) -> None:
 
 
 def _tied(there: Registrar) -> None:
-    """A round whose leader, and a sitting whose chair, must break a tie for one place."""
+    """Add a round whose leader, and a sitting whose chair, must break a tie for one place."""
     units = there.database.records.bloc_year("noi-chinh", 2024).member_unit_ids
     merits = [(unit, MERIT) for unit in units[:2]]
     round_, slated = there.put_to_vote("noi-chinh", 2024, LEADER_OF_TIED, merits)
@@ -180,7 +181,7 @@ def _tied(there: Registrar) -> None:
 def _equal_votes(
     ballot_id: str, items: list[Nomination], electorate: int, answered: int | None = None
 ) -> Tally:
-    """Everyone who answered for each of them, where only one may go in."""
+    """Build a tally in which all items get every vote and tie for a single place."""
     cast = electorate if answered is None else answered
     lines = (
         TallyLine(one.id, one.unit_name, MERIT, cast, 0, 0, 1, result=LineResult.TIE_OPEN)
@@ -190,13 +191,13 @@ def _equal_votes(
 
 
 def _pass_late(there: Registrar, unit: str, award_id: str) -> Nomination:
-    """One more of the round of 2023, through its bloc and found fit for the council."""
+    """Add a nomination to the round of 2023, and take it through its bloc and appraisal."""
     proposed = there.proposed(there.database.records.round("2023.vhxh"), unit, award_id)
     return there.appraise(there.process(proposed, *TO_REPORT))
 
 
 def _scored_by_table(there: Registrar) -> None:
-    """One unit's sheet is checked, one is filled, one is awaited."""
+    """Add a round scored by a table: one sheet is checked, one filled in, one awaited."""
     members = (CHECKED, FILLED, AWAITED)
     there.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2023, LEADER, FILLED, members))
     round_ = there.round("noi-chinh", 2023, LEADER)
@@ -213,7 +214,7 @@ def _scored_by_table(there: Registrar) -> None:
 
 
 def _begun_with_a_plan(there: Registrar) -> None:
-    """One unit has registered, the others are awaited."""
+    """Add a round launched with a plan, in which only one unit has registered."""
     members = ("so-tai-chinh", "so-xay-dung", "so-nong-nghiep")
     year = BlocYear("kinh-te", 2025, members[0], members[1], members)
     there.database.organisation.save_bloc_year(year)
@@ -223,7 +224,7 @@ def _begun_with_a_plan(there: Registrar) -> None:
 
 
 def _movement(there: Registrar) -> None:
-    """One unit has joined it."""
+    """Add a movement that one unit has joined."""
     first, last = date(2026, 2, 1), date(2030, 12, 31)
     office, unit = there.actor("so-noi-vu"), there.actor("ban-dan-toc")
     name, plan = "Chuyển đổi số 2026-2030", "Mọi thủ tục hành chính được làm trực tuyến."
@@ -239,7 +240,7 @@ MODEL = exemplar_id(AWARDED)
 
 
 def _exemplar(there: Registrar) -> None:
-    """The flag is a published model, which one unit applies."""
+    """Publish the awarded flag as an exemplar, which one unit takes up."""
     office, unit = there.actor("so-noi-vu"), there.actor("ban-dan-toc")
     named = "Nhận hồ sơ tại chợ phiên", Sector.ADMINISTRATION
     gains = (Gain("Thời gian chờ", Decimal(15), Decimal(4), "ngày"),)
@@ -255,7 +256,7 @@ def _exemplar(there: Registrar) -> None:
 
 
 def _subscribed(there: Registrar) -> None:
-    """Another system is told what happens, and has not taken everything."""
+    """Add a webhook subscription with some failed deliveries."""
     keeper, kept = there.actor("quan-tri"), there.database.subscriptions
     wanted = (
         "Phần mềm văn thư",
@@ -279,8 +280,10 @@ def _subscribed(there: Registrar) -> None:
 
 
 def _to_vote_by_item(there: Registrar) -> None:
-    """Sittings that vote item by item: one called, one between two items, one with an item open;
-    and somebody whom a member could send."""
+    """Add three sittings that vote item by item, and a deputy whom a member could send.
+
+    One sitting is convened, one is between items, and one has an item open.
+    """
     deputy = Account("pho-so-y-te", "pho-so-y-te", "Phó Giám đốc Sở Y tế")
     there.database.accounts.save_account(deputy, read_province(BAC_KAN).initial_password)
     long_ago = datetime(2020, 1, 1, tzinfo=UTC)
@@ -297,8 +300,10 @@ def _to_vote_by_item(there: Registrar) -> None:
 
 
 def _voted_by_item(there: Registrar) -> None:
-    """A sitting whose one item had a vote of its own. Nobody came to the box, so the count is
-    empty; what matters is that it is published."""
+    """Add a concluded sitting whose only item had its own ballot.
+
+    Nobody voted, so the count is empty; what matters is that it is published.
+    """
     passed = _pass_late(there, "so-y-te", FLAG)
     meeting, (listed,) = there.convene("s-6", [passed], vote_by=VoteBy.ITEM_BY_ITEM)
     office = there.actor("thu-ky")

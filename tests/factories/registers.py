@@ -1,4 +1,4 @@
-"""Registers in which a password costs nothing, and whose log is signed with a key that all know."""
+"""Test databases, with cheap password hashing and a fixed key for signing the audit log."""
 
 from pathlib import Path
 
@@ -10,13 +10,13 @@ from suyton.transparency.notes import LOG, SigningKey
 from suyton.transparency.witnesses import LogKeys
 
 QUICK_HASHER = PasswordHasher(time_cost=1, memory_cost=8, parallelism=1)
-"""What a password costs in service is argon2's own recommendation."""
+"""Production uses the cost that argon2 recommends."""
 
 LOG_KEYS = LogKeys(SigningKey("thidua.example.vn/log", LOG, bytes(32)))
 
 
 def open_register(home: Path, url: str = "") -> Database:
-    """The register at ``url``, or else in ``home``, where the keys of its ballots lie."""
+    """Connect to the database at ``url`` (default: SQLite in ``home``, with the ballot keys)."""
     return Database.connect(
         url or f"sqlite:///{home / 'suyton.db'}",
         hasher=QUICK_HASHER,

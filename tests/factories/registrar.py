@@ -1,4 +1,4 @@
-"""Acts written straight to the register, step by step as the workflows would, without Temporal."""
+"""Write acts directly to the database, step by step as the workflows would, without Temporal."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -58,15 +58,15 @@ from tests.factories.blanks import (
 
 PAPER = DocumentReference("ab" * 32, 123456, "application/pdf", "Tờ trình.pdf", "submission_letter")
 FILE = DocumentReference("f" * 64, 10, "application/pdf", "quyet-dinh.pdf", "prepared")
-"""A decision's paper where nobody looks at it."""
+"""A placeholder for a decision's PDF, for tests that do not read it."""
 MINUTES = DocumentReference("cd" * 32, 4096, "application/pdf", "Biên bản.pdf", "ballot_minutes")
 BODIES = {"bloc": "round", "council": "sitting", "decision": "decision"}
-"""For whom the process enters something on a nomination, by the beginning of its tag."""
+"""Maps the prefix of an audit tag to the type of case that causes that act on a nomination."""
 
 
 @dataclass
 class Registrar:
-    """Writes the acts of a province's people into its register, one after the other."""
+    """Records the acts of a province's users in its database, in sequence."""
 
     database: Database
     rulebook: Rulebook
@@ -78,7 +78,7 @@ class Registrar:
 
     @classmethod
     def begin(cls, database: Database) -> Self:
-        """Migrate an empty register and put Bắc Kạn into it, to be played by the rules of 2023."""
+        """Migrate an empty database, load Bắc Kạn, and return a registrar with the 2023 rules."""
         database.migrate()
         province.load(database)
         return cls(database, RulePacks.load().for_year(2023), datetime.now(UTC))
@@ -88,17 +88,17 @@ class Registrar:
         return self.database.accounts.actor(found[login])
 
     def act(self, who: Actor, reason: str = "", *papers: DocumentReference) -> Act:
-        """An act some days ago, a minute after the one before."""
+        """Build an act dated about five days ago, a minute after the previous one."""
         at = self.now - timedelta(days=5) + timedelta(minutes=next(self._minutes))
         return Act(next(self._keys), who, at, reason, papers)
 
     def done(self, case: CaseT, request: Request[CaseT]) -> CaseT:
-        """The case after what a person asks of it."""
+        """Apply and record a user's request, and return the updated case."""
         act = self.act(request.actor, request.reason_given, *request.attached)
         return self.kept(request.step(case, act, self.rulebook))
 
     def kept(self, step: Step[CaseT]) -> CaseT:
-        """The case as the register has it after a step: a decision gets its number there."""
+        """Record a step and reload the case, since the database assigns a decision's number."""
         noun, _, case_id = step.state.chain.partition(":")
         sheets = {"sheets": step.sheets} if isinstance(step, ScoredStep) else {}
         getattr(self.database.register, f"record_{noun}")(step, **sheets)
@@ -108,7 +108,7 @@ class Registrar:
     # --- rounds --------------------------------------------------------------------------
 
     def round(self, bloc_id: str, year: int, leader: str, plan: str = "") -> BlocRound:
-        """A bloc's year begun with a plan, or with its scores."""
+        """Open a bloc's round: launched with ``plan`` if given, or else directly for scoring."""
         records = self.database.records
         bloc_year = records.bloc_year(bloc_id, year)
         lines = tuple(
@@ -126,7 +126,7 @@ class Registrar:
         return self.done(blank, LaunchYear(who, plan, (PAPER,)) if plan else OpenRound(who))
 
     def scored(self, round_: BlocRound, leader: str) -> BlocRound:
-        """Each unit scores itself, and the conference adopts it."""
+        """Submit each unit's self-score, and adopt the scores as the leader."""
         for place, line in enumerate(round_.scores):
             score = Decimal("97.5") - place
             own = SubmitSelfScore(self.actor(line.unit_id), line.unit_id, score)
@@ -139,7 +139,10 @@ class Registrar:
     def put_to_vote(
         self, bloc_id: str, year: int, leader: str, proposals: Iterable[tuple[str, str]]
     ) -> tuple[BlocRound, list[Nomination]]:
-        """A bloc's year up to its open ballot, and what stands on it: each a unit for an award."""
+        """Play a bloc's year up to its open ballot, and return the round and its slate.
+
+        Each proposal is a unit's id and an award's id.
+        """
         round_ = self.scored(self.round(bloc_id, year, leader), leader)
         proposed = [self.proposed(round_, unit, award) for unit, award in proposals]
         slated = [self.process(one, NominationAct.PLACE_ON_SLATE) for one in proposed]
@@ -148,7 +151,7 @@ class Registrar:
     def report(
         self, round_: BlocRound, leader: str, slated: Iterable[Nomination]
     ) -> list[Nomination]:
-        """Every unit is for all of them, and the leader reports them upward."""
+        """Have every unit vote yes on all nominations, count, and report them as the leader."""
         self.voted(round_, [line.unit_id for line in round_.scores])
         self.done(self.counted(round_), ReportRound(self.actor(leader), (MINUTES,)))
         return [self.process(one, NominationAct.ACCLAIM, NominationAct.REPORT) for one in slated]
@@ -156,7 +159,7 @@ class Registrar:
     def ballot_opened(
         self, round_: BlocRound, leader: str, nominations: Iterable[Nomination]
     ) -> BlocRound:
-        """A ballot over all of these, whether or not they lead the bloc."""
+        """Open a ballot on all these nominations, whether or not they rank first in the bloc."""
         proposed = tuple(replace(one, stage=NominationStage.IN_BLOC) for one in nominations)
         closes_at = self.now + timedelta(days=2)
         opening = OpenBallot(self.actor(leader), closes_at, nominations=proposed)
@@ -199,7 +202,7 @@ class Registrar:
         self.cast(round_.ballot_id, round_.slate, voters)
 
     def cast(self, ballot_id: str, slate: Iterable[Candidate], voters: Iterable[str]) -> None:
-        """Each of these voters is for everyone."""
+        """Cast a paper for each voter, with a yes for every candidate."""
         choices = {line.nomination_id: Choice.YES for line in slate}
         for voter in voters:
             self.database.box.cast(
@@ -253,7 +256,7 @@ class Registrar:
         return one
 
     def appraise(self, one: Nomination) -> Nomination:
-        """The standing body finds it fit for the council."""
+        """Pass the nomination's appraisal as the standing body."""
         return self.moved(one, NominationAct.PASS_APPRAISAL, self.act(self.actor("so-noi-vu")))
 
     def told(self, one: Nomination, code: str, **facts: str) -> None:
@@ -280,7 +283,7 @@ class Registrar:
     def convene(
         self, sitting_id: str, items: Sequence[Nomination], **terms: Any
     ) -> tuple[Sitting, list[Nomination]]:
-        """A sitting, and its items once they have heard of it."""
+        """Convene a sitting, and return it with the nominations placed on its agenda."""
         meeting = self.sitting(sitting_id, items, **terms)
         placing = NominationAct.PLACE_ON_AGENDA
         return meeting, [self.process(one, placing, sitting_id=sitting_id) for one in items]
@@ -289,14 +292,14 @@ class Registrar:
         return self.kept(conclude_sitting(meeting, tally, self.act(PROCESS)))
 
     def attended(self, meeting: Sitting) -> Sitting:
-        """All but the last two members are there."""
+        """Record all but the last two members as present."""
         present = tuple(seat.account_id for seat in meeting.seats[:-2])
         until = self.now + timedelta(days=2)
         there = RecordPresence(self.actor("thu-ky"), present, until, until)
         return self.done(meeting, there)
 
     def voting(self, meeting: Sitting) -> Sitting:
-        """Most are there; the last member answers in writing."""
+        """Record presence, open the ballot box, and add the last member's written opinion."""
         meeting = self.attended(meeting)
         self.box_opened(meeting)
         choices = {line.nomination_id: Choice.YES for line in meeting.agenda}
@@ -324,7 +327,7 @@ class Registrar:
     def correcting(
         self, decision_id: str, issued_id: str, items: tuple[Nomination, ...]
     ) -> Decision:
-        """A draft that corrects names; it takes nothing from the lists."""
+        """Draft a decision that corrects names; it removes no recipient."""
         names = {one.id: f"{one.unit_name} (đúng)" for one in items}
         return self.changing(
             decision_id, issued_id, items, names, kind=DecisionKind.CORRECT, explanation="Sai tên"
@@ -338,7 +341,7 @@ class Registrar:
         names: Mapping[str, str],
         **terms: Any,
     ) -> Decision:
-        """A draft that changes an issued decision."""
+        """Draft a decision that changes an issued one."""
         issued = self.database.records.decision(issued_id)
         draft = replace(
             issued,
@@ -361,7 +364,7 @@ class Registrar:
         return self.done(replace(draft, **terms), Draft(self.actor("so-noi-vu")))
 
     def signed(self, draft: Decision) -> Decision:
-        """Prepared and signed by the vice-chairman it lies before."""
+        """Prepare and sign the draft as the vice-chairman."""
         signer = self.actor("pho-chu-tich")
         act = self.act(signer)
         live = self.database.register.assignment_for(draft.signer_id, "bac-kan", act.at)
@@ -370,11 +373,11 @@ class Registrar:
         return self.done(prepared, Sign(signer, FILE, live, is_looked_up=True))
 
     def issued(self, draft: Decision, paper: DocumentReference = FILE) -> Decision:
-        """The whole way: signed, numbered, sealed, issued and published."""
+        """Sign, number, seal, issue and publish the draft."""
         return self.sealed(self.signed(draft), paper)
 
     def sealed(self, signed: Decision, paper: DocumentReference = FILE) -> Decision:
-        """One that is signed: numbered, sealed, issued as this paper, and published."""
+        """Give a signed decision its number, then seal, issue and publish it as ``paper``."""
         clerk = self.actor("van-thu")
         numbered = self.done(signed, Number(clerk))
         there = self.kept(enter_numbered_paper(numbered, FILE, self.act(PROCESS)))

@@ -1,4 +1,4 @@
-"""A bloc's table of criteria, and what its units write on their sheets."""
+"""A bloc's table of criteria, and its units' score sheets."""
 
 from collections.abc import Mapping
 from decimal import Decimal
@@ -23,7 +23,7 @@ PROOF = DocumentReference("e" * 64, 1200, "application/pdf", "minh-chung.pdf", "
 def lines(
     points: Mapping[str, str], reasons: Mapping[str, str] | None = None
 ) -> tuple[SheetLine, ...]:
-    """These points, with a paper beside the criterion that asks for one."""
+    """Build sheet lines with these points, and attach evidence where the criterion requires it."""
     told = reasons or {}
     return tuple(
         SheetLine(code, Decimal(given), told.get(code, ""), (PROOF,) if code == "I.1" else ())
@@ -32,5 +32,5 @@ def lines(
 
 
 def own(place: int) -> dict[str, str]:
-    """What the unit at this place gives itself: one point less than the unit before it."""
+    """Return the self-score of the unit at this index: one point less than the previous unit's."""
     return {"I.1": str(58 - place), "I.2": "20", "II.1": "20", "T.1": "1"}
