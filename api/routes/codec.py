@@ -52,7 +52,7 @@ class CodecCorsMiddleware:
 
     def __init__(self, app: ASGIApp, page: str) -> None:
         self._app = app
-        self._wait_until_opened = CORSMiddleware(
+        self._with_cors = CORSMiddleware(
             app,
             allow_origins=[page] if page else [],
             allow_credentials=True,
@@ -62,7 +62,7 @@ class CodecCorsMiddleware:
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         is_codec = scope["type"] == "http" and scope["path"].startswith(f"{PREFIX}/")
-        await (self._wait_until_opened if is_codec else self._app)(scope, receive, send)
+        await (self._with_cors if is_codec else self._app)(scope, receive, send)
 
 
 @router.post("/decode")

@@ -267,7 +267,7 @@ def _find_log_entry(database: Database, found: Examination) -> LoggedEntry | Non
     """Find the log entry by the file's embedded proof; None if that is missing or invalid."""
     with suppress(ProofFault):
         proof = Proof.read(found.proof)
-        if proof.matches_content({one.sha256 for one in found.signatures}):
+        if proof.covers({one.sha256 for one in found.signatures}):
             return database.log.standing(proof)
     return None
 

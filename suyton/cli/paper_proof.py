@@ -24,7 +24,7 @@ def verify_paper(args: argparse.Namespace) -> int:
         return 2
     try:
         proof = Proof.read(written)
-        if not proof.matches_content(hashes):
+        if not proof.covers(hashes):
             raise ProofFault("it is of another file")
         found = proof.check(logs, witnesses)
     except ProofFault as error:

@@ -91,7 +91,7 @@ class Season:
         self._language = language
         self._stages = frozenset[str]()
         self._left: dict[str, bool] = {}
-        self._run_preview: Counter[str] = Counter()
+        self._seen: Counter[str] = Counter()
         self.refusals: dict[str, Refused] = {}
         """The refused acts that have not succeeded since."""
 
@@ -168,8 +168,8 @@ class Season:
     def _is_left(self, act: str, name: str) -> bool:
         """Return whether to skip this task: every second task of each kind is skipped."""
         if name not in self._left:
-            self._left[name] = self._run_preview[act] % 2 == 1
-            self._run_preview[act] += 1
+            self._left[name] = self._seen[act] % 2 == 1
+            self._seen[act] += 1
         return self._left[name]
 
     def _do(self, acts: Mapping[str, Callable[[], None]]) -> None:

@@ -98,7 +98,7 @@ class Office:
     def __str__(self) -> str:
         return f"{self.role.value}/{self.scope_id}"
 
-    def matches_content(self, one: Appointment) -> bool:
+    def matches(self, one: Appointment) -> bool:
         return (one.role, one.scope_id) == (self.role, self.scope_id)
 
 
@@ -286,7 +286,7 @@ class Relieve(OnPerson):
 
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         office = parse_office(self.office)
-        if not any(office.matches_content(one) for one in case.held(act.at)):
+        if not any(office.matches(one) for one in case.held(act.at)):
             raise errors.OfficeNotHeld(name=case.name)
         ends, end_facts = _end_after(self.last_day, act.at)
         return Change(_end_offices(case, ends, office), {"office": self.office, **end_facts})
@@ -464,7 +464,7 @@ def _add_office(
     ends = None if last is None else midnight(last + _DAY)
     if ends is not None:
         check_future(ends, begins)
-    if any(office.matches_content(one) and _overlap(one, begins, ends) for one in case.offices):
+    if any(office.matches(one) and _overlap(one, begins, ends) for one in case.offices):
         raise errors.OfficeHeld(name=case.name)
     given = Appointment(office.role, office.scope_id, begins, ends)
     facts = {"office": written, "begins_on": first.isoformat()}
@@ -490,10 +490,7 @@ def _end_offices(case: Person, at: datetime, office: Office | None = None) -> Pe
 
     Appointments that have not begun by then are removed.
     """
-    kept = (
-        _cut(one, at) if office is None or office.matches_content(one) else one
-        for one in case.offices
-    )
+    kept = (_cut(one, at) if office is None or office.matches(one) else one for one in case.offices)
     return replace(
         case,
         offices=tuple(filter(None, kept)),
@@ -508,7 +505,7 @@ def _end_stand_ins(
     cut = (
         (
             one,
-            _cut(one.held, at) if office is None or office.matches_content(one.held) else one.held,
+            _cut(one.held, at) if office is None or office.matches(one.held) else one.held,
         )
         for one in stand_ins
     )

@@ -43,7 +43,7 @@ class WitnessState:
         self._file = file
         self._key = key
         self._logs: set[Verifier] = set()
-        self._run_preview: dict[str, Checkpoint] = {}
+        self._seen: dict[str, Checkpoint] = {}
         """Keyed by the log's name, which outlives its keys."""
         self._lock = threading.Lock()
 
@@ -63,7 +63,7 @@ class WitnessState:
         if wrong := next((one for one in witness._logs if one.kind != LOG), None):
             raise ProofFault(f"the key of {wrong.name} is no log's")
         seen = map(Checkpoint.read, stored["seen"])
-        witness._run_preview = {checkpoint.origin: checkpoint for checkpoint in seen}
+        witness._seen = {checkpoint.origin: checkpoint for checkpoint in seen}
         witness._keep()
         return witness
 
@@ -71,7 +71,7 @@ class WitnessState:
         stored = {
             "key": self._key.written(),
             "logs": sorted(map(str, self._logs)),
-            "seen": list(map(str, self._run_preview.values())),
+            "seen": list(map(str, self._seen.values())),
         }
         secret_file.replace(self._file, json.dumps(stored, ensure_ascii=False, indent=1))
 
@@ -82,11 +82,11 @@ class WitnessState:
 
     def last(self, origin: str) -> Checkpoint | None:
         """Return the checkpoint of a log that the witness saw last, signed by both."""
-        return self._run_preview.get(origin)
+        return self._seen.get(origin)
 
     def shown(self, origin_hash: str) -> WitnessResponse:
         """Respond with the last checkpoint of the log whose name has this SHA-256."""
-        for origin, checkpoint in self._run_preview.items():
+        for origin, checkpoint in self._seen.items():
             if sha256(origin.encode()).hexdigest() == origin_hash:
                 return WitnessResponse(200, str(checkpoint))
         return WitnessResponse(404, "nothing was seen of such a log\n")
@@ -125,7 +125,7 @@ class WitnessState:
             return WitnessResponse(422, f"{error}\n")
         cosignature = self._key.sign(checkpoint.note.text, datetime.now(UTC))
         by_log = (one for one in checkpoint.note.signatures if any(map(one.is_by, logs)))
-        self._run_preview[checkpoint.origin] = checkpoint.signed_by((*by_log, cosignature))
+        self._seen[checkpoint.origin] = checkpoint.signed_by((*by_log, cosignature))
         self._keep()
         return WitnessResponse(200, str(cosignature))
 
@@ -145,4 +145,4 @@ class WitnessState:
         answer = self.add_checkpoint(f"old {since}\n{hash_lines(path)}\n{checkpoint}")
         if answer.status != 200:
             raise ProofFault(answer.body.strip())
-        return self._run_preview[checkpoint.origin]
+        return self._seen[checkpoint.origin]

@@ -36,7 +36,7 @@ class Comparison:
 
     def __init__(self, before: Json, now: Json) -> None:
         self._before, self._now = before, now
-        self._run_preview: set[tuple[str, str, bool]] = set()
+        self._seen: set[tuple[str, str, bool]] = set()
 
     def breaks(self) -> Iterator[str]:
         for path, methods in self._before["paths"].items():
@@ -74,9 +74,9 @@ class Comparison:
 
     def _schemas(self, before: Json, now: Json, name: str, *, sent: bool) -> Iterator[str]:
         pair = (before.get("$ref", name), now.get("$ref", name), sent)
-        if pair in self._run_preview:
+        if pair in self._seen:
             return
-        self._run_preview.add(pair)
+        self._seen.add(pair)
         before, now = _resolved(before, self._before), _resolved(now, self._now)
         needed, today = set(before.get("required", ())), set(now.get("required", ()))
         if sent:

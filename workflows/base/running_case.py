@@ -104,7 +104,7 @@ class RunningCase(Generic[T]):
             with refusals(self.state.revision):
                 take(act)
 
-    def check_upload_quota(self, after: T) -> None:
+    def check_room(self, after: T) -> None:
         """Raise `CaseFull` if a long text is added to a case near Temporal's payload limit.
 
         Short acts still pass, so that one user cannot block the others by filling the case.
@@ -399,7 +399,7 @@ class CaseWorkflow(ABC, Generic[T]):
         def take(act: Act) -> None:
             after = self._judge_of(request)(act).state
             request.check_new(self._state, act.at)
-            self._case.check_upload_quota(after)
+            self._case.check_room(after)
 
         self._case.check(take, act_of(request))
 

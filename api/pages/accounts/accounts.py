@@ -182,7 +182,7 @@ def _find_replaced(
         if office.role in SINGLE_HOLDER_ROLES
         else ()
     )
-    holders = (one for one in people if any(map(office.matches_content, one.held(begins))))
+    holders = (one for one in people if any(map(office.matches, one.held(begins))))
     return next((one for one in holders if one.id != account_id), None)
 
 
@@ -263,7 +263,7 @@ def show_leaving(account_id: str, ctx: SignedIn) -> Response:
     for task in waiting:
         # A bloc leader's tasks belong to their appointment as unit officer.
         office = Office(task.role, task.scope_id)
-        appointment = next(filter(office.matches_content, held), own.get(Role.UNIT_OFFICER))
+        appointment = next(filter(office.matches, held), own.get(Role.UNIT_OFFICER))
         tasks[appointment][task.act] += 1
     return ctx.page(
         "people/leaving.html",

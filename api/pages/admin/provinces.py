@@ -232,7 +232,7 @@ def _rounds(ctx: PageContext, bloc_ids: set[str], people: Iterable[Person]) -> S
         text = ctx.say("page.set_up.begun", count=counted[year], year=year)
         return SetupChecklistItem("rounds", bool(begun), text, "/blocs")
     (year, bloc), leader = idle[0], Office(Role.UNIT_OFFICER, led[idle[0]])
-    who = next((one for one in people if any(map(leader.matches_content, one.held(ctx.now)))), None)
+    who = next((one for one in people if any(map(leader.matches, one.held(ctx.now)))), None)
     name = who.name if who else ctx.names.unit(leader.scope_id)
     text = ctx.say("page.set_up.begins", name=name, bloc=ctx.names.bloc(bloc), year=year)
     if len(idle) > 1:

@@ -50,8 +50,8 @@ def test_an_entry_is_proved_by_the_logs_public_key_alone(logged):
     found = read.check([KEY.verifier])
     assert logged.order.after(found.place - 1, 1)[0].sealed.entry.chain == DECISION
     assert (found.log, found.at, found.seen) == (KEY.name, NOW, {})
-    assert read.matches_content({PAPER.sha256})
-    assert not read.matches_content({"ef" * 32})
+    assert read.covers({PAPER.sha256})
+    assert not read.covers({"ef" * 32})
     for other in (SigningKey.new(KEY.name, LOG), SigningKey.new("other.example", LOG)):
         with pytest.raises(ProofFault):
             read.check([other.verifier])
