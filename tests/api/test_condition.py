@@ -78,7 +78,7 @@ async def test_workers_that_are_given_no_work_are_no_workers(
     async def upgraded_too_early(*_: object, **__: object) -> dict[str, bool]:
         return {"7@new": False}
 
-    monkeypatch.setattr(service_health, "workers", upgraded_too_early)
+    monkeypatch.setattr(service_health, "list_temporal_workers", upgraded_too_early)
     found = troubles(await readiness(settings_for(tmp_path), sqlite_database, NO_SERVER))
     assert "set-current-version" in found["version_not_current"]
 

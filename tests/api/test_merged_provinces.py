@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from api.services.visibility import visibility_of
+from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.demo.province import BAC_KAN, load
@@ -56,10 +57,13 @@ async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(pro
     ]
     engine, openings = caught(provinces)
     wanted = Granting(TITLE, EVERYTHING_THERE, samples.FLAG, tuple(cases))
+    drafter = samples.someone("cb-soan-thao", (Role.STANDING_OFFICER, "cb-noi-vu"))
+    provinces.accounts.save_account(Account(drafter.account_id, "cb-soan-thao", "Soạn Thảo"), None)
+    provinces.accounts.appoint(drafter.account_id, *drafter.appointments)
     with pytest.raises(NotAuthorised):
-        await openings.open(provinces.accounts.actor(EVERYTHING_THERE), "k1", wanted)
+        await openings.open(provinces.accounts.actor(drafter.account_id), "k1", wanted)
     merge(provinces, tmp_path)
-    office = provinces.accounts.actor(EVERYTHING_THERE)
+    office = provinces.accounts.actor(drafter.account_id)
     await openings.open(office, "k1", wanted)
     # Its number comes from the series of the province that it names.
     assert engine.case.decision.province_id == "cao-bang"
