@@ -20,9 +20,9 @@ from api.routes import act_table as table
 from api.routes.act_endpoints import OpeningOperation
 from api.services.files import FileAccess
 from api.services.temporal.sender import ActSender, SentAct
-from api.web.auth.identity import Caller
 from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.callers import Identity
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.domain.audit import Entry, Receipt
 from suyton.domain.authority import PROCESS, Role
@@ -268,8 +268,9 @@ async def test_an_act_of_a_program_is_refused_or_done(operation, visitor, popula
     async def sent(case: Any, body: Json) -> str:
         """The problem's code; empty where the act was done."""
         who = somebody(case, request)
-        caller = Caller(Account(who, who, who), Anyone(who, "Người", STANDING.appointments), NOW)
-        monkeypatch.setattr("api.web.auth.identity._caller", lambda *_: caller)
+        actor = Anyone(who, "Người", STANDING.appointments)
+        caller = Identity(Account(who, who, who), actor, has_key=False, provinces={})
+        monkeypatch.setattr("api.web.auth.identity._identify_with_csrf_check", lambda *_: caller)
         path = operation.path.format_map(
             {"hold_id": "h1", "consultation_id": "c1", "objection_id": "o1", **fitting(case)}
         )

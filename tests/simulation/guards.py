@@ -118,7 +118,7 @@ GUARDS = {
         lambda *given: given[-1],
     ),
     Invariant.NO_DEAD_END: Guard(
-        "suyton.domain.nomination.nomination._answer", complaint_about_a_refusal
+        "suyton.domain.nomination.tasks._answer", complaint_about_a_refusal
     ),
     Invariant.OUTCOME_ANNOUNCED: Guard(
         "suyton.adapters.persistence.member_notices._list_recipients", sitting_is_cancelled
