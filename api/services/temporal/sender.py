@@ -110,12 +110,10 @@ class ActSender:
         count = partial(self._records.count_unplaced, sending.chain, nomination_ids)
         if not await run_in_threadpool(count) or await self.receipt(sending):
             return False
-        find_roles = partial(
-            run_in_threadpool, self._accounts.actor, sending.request.actor.account_id
-        )
-        before = await find_roles()
+        find_actor = partial(self._accounts.actor, sending.request.actor.account_id)
+        before = await run_in_threadpool(find_actor)
         is_placed = await wait_until_placed(count)
-        if await find_roles() != before:
+        if await run_in_threadpool(find_actor) != before:
             raise Unsettled()
         return is_placed
 
