@@ -44,7 +44,7 @@ from suyton.transparency.witnesses import LogKeys
 from suyton.wording import Language, Wording
 from worker import build_worker
 from workflows.connection import connect
-from workflows.schedules import prepare_namespace as prepare_namespace
+from workflows.schedules import prepare_namespace
 
 WORKER_STOPS_WITHIN_SECONDS = 8
 

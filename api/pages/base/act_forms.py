@@ -114,7 +114,7 @@ class ActForm:
 
     @property
     def can_be_filled_in(self) -> bool:
-        """Whether every choice field has an option or accepts free text."""
+        """Return whether every choice field has an option or accepts free text."""
         return all(
             one.options or one.takes_more or one.control not in {"choice", "ticks"}
             for one in self.fields
