@@ -11,6 +11,7 @@ from dataclasses import MISSING, dataclass, field, fields, is_dataclass, replace
 from datetime import date, datetime
 from decimal import Decimal
 from functools import cache, partial
+from operator import attrgetter
 from types import UnionType
 from typing import Annotated, Any, Union, get_args, get_origin, get_type_hints
 from urllib.parse import quote
@@ -86,15 +87,14 @@ class Operation:
         return not isinstance(self, OpeningOperation)
 
 
-def _open_case(acts: Acts, actor: Actor, key: str, wanted: Opening) -> Awaitable[Receipt]:
-    return acts.openings.open(actor, key, wanted)
-
-
 @dataclass(frozen=True, kw_only=True)
 class OpeningOperation(Operation):
     """An operation that opens a case. Its path is relative to the collection's URL."""
 
-    by: Callable[[Acts, Actor, str, Any], Awaitable[Receipt]] = _open_case
+    by: Callable[[Acts], Callable[[Actor, str, Any], Awaitable[Receipt]]] = attrgetter(
+        "openings.open"
+    )
+    """Selects the service method that opens the case."""
     location: str = "/{}"
     """The Location of the new case, relative to the collection's URL."""
     name: str = ""
@@ -128,7 +128,7 @@ def _route(operation: Operation, noun: str, prefix: str) -> Callable[..., Any]:
         if not isinstance(operation, OpeningOperation):
             asked = replace(asked, expected_revision=given.get("expected_revision"))
             return await acts.do(given[f"{noun}_id"], key, asked)
-        receipt = await operation.by(acts, actor, key, asked)
+        receipt = await operation.by(acts)(actor, key, asked)
         where = operation.location.format(quote(receipt.chain.partition(":")[2]))
         given["response"].headers["Location"] = f"{prefix}{where}"
         return receipt

@@ -5,7 +5,6 @@ Each act's permissions, stages and effects are defined with its request class in
 
 from api.routes.act_endpoints import OpeningOperation, Operation
 from api.schemas.fields import PAPER
-from api.services.acts.dispatcher import Acts
 from suyton.domain import openings
 from suyton.domain import person as of_person
 from suyton.domain.decision import requests as of_decision
@@ -94,7 +93,7 @@ MOVEMENTS = (
     OpeningOperation(LaunchMovement, "", "Launch a movement", "launched", ("period_reversed",),
               {"name": "Chuyển đổi số 2026-2030", "begins_on": "2026-02-01", "ends_on": "2030-12-31",
                "plan": "Mọi thủ tục hành chính được làm trực tuyến.", "papers": [PAPER]},
-              by=Acts.launch_movement, location="", published_as={LaunchMovement: "LaunchedMovement"}),
+              by=lambda acts: acts.movements.launch_movement, location="", published_as={LaunchMovement: "LaunchedMovement"}),
     Operation(JoinMovement, "/registrations", "Join a movement", "launched", ("award_unknown",),
               {"unit_id": "ban-dan-toc", "award_ids": ["provincial_certificate_of_merit"],
                "targets": "100% hồ sơ trực tuyến."}),
@@ -116,7 +115,7 @@ _METHOD: dict[str, object] = {
 EXEMPLARS = (
     OpeningOperation(of_exemplar.OpenExemplar, "", "Make a model of an awarded case", "to_write", ("not_awarded",),
               {"nomination_id": FLAG, "title": "Nhận hồ sơ tại chợ phiên", "sector": "administration"},
-              by=Acts.open_exemplar, published_as={of_exemplar.OpenExemplar: "NewExemplar"}),
+              by=lambda acts: acts.exemplars.create_exemplar, published_as={of_exemplar.OpenExemplar: "NewExemplar"}),
     Operation(of_exemplar.WriteExemplar, "/method", "Write how it was done", "to_publish", ("method_incomplete", "consent_paper_shown"), _METHOD),
     Operation(of_exemplar.RecordConsent, "/consents", "Record a person's consent", "to_publish", ("dossier_incomplete", "consent_paper_withdrawn"),
               {"person": "Triệu Thị Mai", "paper": PAPER | {"kind": "consent"}}),
@@ -147,7 +146,7 @@ PEOPLE = (
     OpeningOperation(of_person.AdmitPerson, "", "Add a person", "at_work",
               ("name_has_line_break", "login_unfit", "login_taken", "office_unknown", "period_reversed", "deadline_in_past"),
               {"login": "nguyen.thi.lan", "name": "Nguyễn Thị Lan", "office": "unit_officer/ban-dan-toc", "begins_on": "2026-01-01"},
-              by=Acts.admit_person, location="/{}/link", published_as={of_person.AdmitPerson: "NewPerson"}),
+              by=lambda acts: acts.accounts.create_account, location="/{}/link", published_as={of_person.AdmitPerson: "NewPerson"}),
     Operation(of_person.Appoint, "/offices", "Assign a role", "at_work",
               ("own_account", "office_unknown", "office_held", "period_reversed", "deadline_in_past"),
               {"office": "records_clerk/bac-kan", "begins_on": "2026-01-01", "ends_on": "2026-12-31"}),
@@ -174,7 +173,7 @@ PROVINCES = (
     OpeningOperation(of_province.FoundProvince, "", "Begin a province", "standing", (),
               {"name": "Tỉnh Bắc Kạn", "standing_body_name": "Sở Nội vụ",
                "council_name": "Hội đồng Thi đua - Khen thưởng tỉnh Bắc Kạn", "keeper_name": "Đinh Quang Minh"},
-              by=Acts.found_province, location="", published_as={of_province.FoundProvince: "NewProvince"}),
+              by=lambda acts: acts.province.create_province, location="", published_as={of_province.FoundProvince: "NewProvince"}),
     Operation(of_province.SeatCouncil, "/council", "Assign the posts of the council", "standing", ("not_a_council_member",),
               {"founding_decision": "12/QĐ-UBND", "chair": "chu-tich", "vice_chairs": ["uy-vien-02"],
                "committee": ["chu-tich", "uy-vien-02"]}),
@@ -226,7 +225,7 @@ PROVINCES = (
 SUBSCRIPTIONS = (
     OpeningOperation(Subscribe, "", "Subscribe another system to events", "unproved", ("address_unfit", "event_type_unknown"),
               {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton", "types": ["decision:nomination:awarded"]},
-              by=Acts.subscribe, published_as={Subscribe: "NewSubscription"}),
+              by=lambda acts: acts.subscriptions.create_subscription, published_as={Subscribe: "NewSubscription"}),
     Operation(ChangeKey, "/key", "Sign with a new key", "live"),
     Operation(SendAgain, "/unsent/retry", "Send again what has not arrived", "live"),
     Operation(EndSubscription, "/end", "End a subscription", "ended",

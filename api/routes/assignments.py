@@ -71,7 +71,7 @@ def assign(
         paper = PaperAssignment(entered.number, entered.decided_on, entered.scan)
     period = wanted.valid_from, wanted.valid_to
     photos = wanted.paper.photos if wanted.paper else ()
-    receipt = container.acts.assign(
+    receipt = container.acts.assignments.create_assignment(
         caller.actor, key, province_id, wanted.signer_id, period, paper, photos
     )
     response.headers["Location"] = "/api/v1/assignments"

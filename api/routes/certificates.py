@@ -92,7 +92,7 @@ async def bind(
     One that could never sign is refused. One that lacks its authority or a revocation list is
     linked, and `problem` names the cause.
     """
-    bind_, content = container.acts.bind_certificate, wanted.certificate.encode()
+    bind_, content = container.acts.certificates.bind_certificate, wanted.certificate.encode()
     receipt = await bind_(caller.actor, key, wanted.holder, content, "PEM")
     response.headers["Location"] = "/api/v1/certificates"
     listed = await run_in_threadpool(certificates, request, caller, container)
@@ -113,7 +113,9 @@ def unbind(
     fingerprint: str, wanted: Explained, caller: SignedIn, key: Key, container: AppContainer
 ) -> Receipt:
     """Unlink a certificate, as the administrator. Earlier signatures stay valid."""
-    return container.acts.end_certificate(caller.actor, key, fingerprint, wanted.reason)
+    return container.acts.certificates.unbind_certificate(
+        caller.actor, key, fingerprint, wanted.reason
+    )
 
 
 @certificates_router.get(
@@ -231,6 +233,8 @@ async def enter_authority(
     async with request.form() as fields:
         file = require_form_file(fields)
         content = await file.read()
-    entered = await container.acts.enter_authority(caller.actor, key, content, file.filename or "")
+    entered = await container.acts.certificates.add_authority(
+        caller.actor, key, content, file.filename or ""
+    )
     response.headers["Location"] = "/api/v1/certificates/authorities"
     return entered

@@ -79,7 +79,7 @@ async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_it
 ):
     committed, hung_up = asyncio.Event(), asyncio.Event()
     acts: Acts = hall.app.state.container.acts
-    cast = acts.cast
+    cast = acts.votes.cast_vote
 
     async def answering_nobody(*paper: object) -> BallotReceipt:
         receipt = await cast(*paper)
@@ -89,7 +89,7 @@ async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_it
 
     async with served(hall.app) as site, httpx.AsyncClient(base_url=site, timeout=30) as line:
         voter, key = await program(line, VOTER), fresh_key()
-        monkeypatch.setattr(acts, "cast", answering_nobody)
+        monkeypatch.setattr(acts.votes, "cast_vote", answering_nobody)
         request = _request(voter, f"{API}{hall.address}/papers", paper(hall), key)
         await _hang_up(site, request, after=committed)
         hung_up.set()

@@ -15,6 +15,8 @@ from suyton.domain.errors import DomainError
 from suyton.domain.request import Request
 
 AT = datetime(2030, 1, 5, 10, 0, tzinfo=UTC)
+SERVICES = {"openings", "signing", "enricher", "accounts", "assignments", "certificates"}
+SERVICES |= {"exemplars", "movements", "province", "subscriptions", "units", "votes"}
 
 
 class Told:
@@ -30,15 +32,10 @@ class Told:
     async def do(self, case_id: str, key: str, request: Request[Any]) -> Receipt:
         return self._noted(key, case_id, request)
 
-    @property
-    def openings(self) -> Self:
-        return self
+    def __getattr__(self, name: str) -> Self | Callable[..., Awaitable[Receipt]]:
+        if name in SERVICES:
+            return self
 
-    @property
-    def signing(self) -> Self:
-        return self
-
-    def __getattr__(self, name: str) -> Callable[..., Awaitable[Receipt]]:
         async def asked(actor: Actor, key: str, *given: Any) -> Receipt:
             return self._noted(key, name, actor.account_id, *given)
 

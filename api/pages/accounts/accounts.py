@@ -150,7 +150,7 @@ async def admit_person(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Create an account for a new person."""
     request = read_act(form, AdmitPerson, ctx.actor)
     request = await _confirm_replacement(ctx, form, request, request.login)
-    return await ctx.container.acts.admit_person(ctx.actor, form.key, request)
+    return await ctx.container.acts.accounts.create_account(ctx.actor, form.key, request)
 
 
 async def _confirm_replacement(

@@ -82,7 +82,7 @@ async def bind_certificate(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Bind an uploaded certificate to its holder."""
     sent = form.required_file("certificate")
     content = await sent.read(FILE_BYTES)
-    return await ctx.container.acts.bind_certificate(
+    return await ctx.container.acts.certificates.bind_certificate(
         ctx.actor, form.key, form.needed("holder"), content, sent.filename or ""
     )
 
@@ -91,4 +91,6 @@ async def bind_certificate(ctx: SignedIn, form: Form) -> AnyReceipt:
 @form_route(list_certificates, "/certificates")
 def end_certificate(fingerprint: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """End a certificate's binding; its earlier signatures stay valid."""
-    return ctx.container.acts.end_certificate(ctx.actor, form.key, fingerprint, form.text("reason"))
+    return ctx.container.acts.certificates.unbind_certificate(
+        ctx.actor, form.key, fingerprint, form.text("reason")
+    )

@@ -80,7 +80,7 @@ def plan_people_import(ctx: PageContext, rows: Sequence[ListEntry], form: Form) 
             outcome.faults += find_capitals(row, "name", is_person=True)
             outcome.faults += find_unprintable(ctx, row, "name")
             admit = AdmitPerson(ctx.actor, login, name, office, ctx.today)
-            step = partial(acts.admit_person, ctx.actor, wanted=admit)
+            step = partial(acts.accounts.create_account, ctx.actor, request=admit)
             outcome.steps.append(ListStep("person", (f"{name} ({login}): {role}",), step))
         elif person is None or not _holds(person, office, ctx.now):
             appoint = Appoint(ctx.actor, office, ctx.today)

@@ -92,7 +92,7 @@ async def do_signing_act(province_id: str, name: str, ctx: SignedIn) -> Response
 
     async def doing(form: Form) -> AnyReceipt:
         sent = form.required_file("file")
-        enter, content = ctx.container.acts.enter_authority, await sent.read()
+        enter, content = ctx.container.acts.certificates.add_authority, await sent.read()
         return await enter(ctx.actor, form.key, content, sent.filename or "")
 
     return await handle_submitted_form(ctx, doing, then=here, again=again)

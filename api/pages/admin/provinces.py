@@ -62,7 +62,7 @@ def render_province_creation(ctx: PageContext) -> Response:
 async def found_first_province(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Create the first province, with the user as its administrator."""
     wanted = read_act(form, FoundProvince, ctx.actor)
-    return await ctx.container.acts.found_province(ctx.actor, form.key, wanted)
+    return await ctx.container.acts.province.create_province(ctx.actor, form.key, wanted)
 
 
 # --- the setup checklist ---

@@ -208,7 +208,7 @@ async def do_rule_act(name: str, ctx: SignedIn) -> Response:
     province_id = await run_in_threadpool(lambda: ctx.province_id)
 
     def describe(request: OnOwnRules) -> Review:
-        found = differences(*ctx.container.acts.outlook(province_id, request))
+        found = differences(*ctx.container.acts.province.preview_rule_change(province_id, request))
         return Review(_describe_change(ctx, request), "rules/change.html", found)
 
     async def doing(form: Form) -> AnyReceipt:

@@ -36,7 +36,7 @@ def list_subscriptions(ctx: SignedIn) -> Response:
 async def begin_subscription(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Subscribe another system to events."""
     request = read_act(form, Subscribe, ctx.actor)
-    return await ctx.container.acts.subscribe(ctx.actor, form.key, request)
+    return await ctx.container.acts.subscriptions.create_subscription(ctx.actor, form.key, request)
 
 
 @router.get("/{subscription_id}")

@@ -103,7 +103,9 @@ def plan_units_import(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -
             row = next(iter(joined.values()))
             outcome.faults += find_capitals(row, "bloc")
             outcome.faults += find_unprintable(ctx, row, "bloc")
-            found = partial(ctx.container.acts.found_bloc, ctx.actor, name=row.values["bloc"])
+            found = partial(
+                ctx.container.acts.units.create_bloc, ctx.actor, name=row.values["bloc"]
+            )
             outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
     known = set(map(_sort_members, ctx.container.database.units.bloc_years()))
     years = [_plan_year(ctx, bloc_id, joined, known) for bloc_id, joined in members.items()]
@@ -121,11 +123,11 @@ def _enter_units(ctx: PageContext, listed: Sequence[tuple[str, ListEntry]]) -> I
         if known is None:
             new.append(Unit(unit_id, name, row.values["short_name"], ctx.province_id, kind))
         elif kind and kind is not known.kind:
-            classify = partial(acts.classify_unit, ctx.actor, unit_id=unit_id, kind=kind)
+            classify = partial(acts.units.set_unit_kind, ctx.actor, unit_id=unit_id, kind=kind)
             yield ListStep("kind", (name,), classify)
     for first in range(0, len(new), FOUNDED_AT_ONCE):
         some = new[first : first + FOUNDED_AT_ONCE]
-        found = partial(acts.found_units, ctx.actor, units=some, decision_number=LISTED)
+        found = partial(acts.units.create_units, ctx.actor, units=some, decision_number=LISTED)
         yield ListStep("unit", tuple(one.name for one in some), found)
 
 
@@ -144,7 +146,9 @@ def _plan_year(
     if _sort_members(year) in known:
         return None
     wanted = {"leaders": (leaders[0], deputies[0]), "members": tuple(joined)}
-    rotate = partial(ctx.container.acts.rotate_bloc, ctx.actor, bloc_id=bloc_id, year=year.year)
+    rotate = partial(
+        ctx.container.acts.units.plan_bloc_year, ctx.actor, bloc_id=bloc_id, year=year.year
+    )
     named = row.values["bloc"]
     before = (one for one in known if (one.bloc_id, one.year) == (bloc_id, year.year))
     if left := [

@@ -112,7 +112,7 @@ async def assign_signer(ctx: SignedIn, form: Form) -> AnyReceipt:
             }
         )
         paper = PaperAssignment(**values)
-    assign = ctx.container.acts.assign
+    assign = ctx.container.acts.assignments.create_assignment
     return await run_in_threadpool(
         assign, ctx.actor, form.key, province_id, signer_id, period, paper, scans
     )
@@ -185,7 +185,7 @@ def kinds_to_choose(ctx: PageContext) -> Options:
 @form_route(list_units)
 async def found_new_unit(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Create a unit, as the standing body."""
-    return await ctx.container.acts.found_unit(
+    return await ctx.container.acts.units.create_unit(
         ctx.actor,
         form.key,
         form.name("name"),
@@ -199,7 +199,7 @@ async def found_new_unit(ctx: SignedIn, form: Form) -> AnyReceipt:
 @form_route(list_units, "/units")
 async def classify_units(ctx: SignedIn, form: Form) -> AnyReceipt | None:
     """Set the kinds of several units, confirming or correcting the guesses."""
-    receipt, classify = None, ctx.container.acts.classify_unit
+    receipt, classify = None, ctx.container.acts.units.set_unit_kind
     for unit_id, kind in form.starting("kind:").items():
         if kind in set(UnitKind):
             key = f"{form.key}.{unit_id}"
@@ -251,7 +251,7 @@ def show_unit(unit_id: str, ctx: SignedIn) -> Response:
 async def classify_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Set the unit's kind."""
     kind = form.one_of("kind", UnitKind)
-    return await ctx.container.acts.classify_unit(ctx.actor, form.key, unit_id, kind)
+    return await ctx.container.acts.units.set_unit_kind(ctx.actor, form.key, unit_id, kind)
 
 
 @router.post("/{unit_id}/names")
@@ -264,7 +264,7 @@ async def rename_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
         form.text("decision_number"),
         form.text("short_name"),
     )
-    return await ctx.container.acts.rename_unit(ctx.actor, form.key, unit_id, name)
+    return await ctx.container.acts.units.rename_unit(ctx.actor, form.key, unit_id, name)
 
 
 @router.post("/{unit_id}/spelling")
@@ -272,7 +272,9 @@ async def rename_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 async def respell_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Correct a typing error in a unit's name, which needs no decision."""
     name, short_name = form.name("name"), form.text("short_name")
-    return await ctx.container.acts.respell_unit(ctx.actor, form.key, unit_id, name, short_name)
+    return await ctx.container.acts.units.correct_unit_name(
+        ctx.actor, form.key, unit_id, name, short_name
+    )
 
 
 @router.post("/{unit_id}/ending")
@@ -283,7 +285,7 @@ async def end_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
         form.day("effective_on"), form.text("decision_number"), form.text("successor_id")
     )
     await check_reviewed(ctx, form, lambda: _describe_ending(ctx, unit_id, ending))
-    return await ctx.container.acts.end_unit(ctx.actor, form.key, unit_id, ending)
+    return await ctx.container.acts.units.end_unit(ctx.actor, form.key, unit_id, ending)
 
 
 def _describe_ending(ctx: PageContext, unit_id: str, ending: UnitEnding) -> Review:

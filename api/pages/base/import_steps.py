@@ -15,6 +15,16 @@ from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.errors import NameHasLineBreak, SignUnprintable
 from suyton.domain.names import KnownNames, fix_all_caps
 
+_HASHED_NAMES = {
+    "person": "admit_person",
+    "office": "do",
+    "unit": "found_units",
+    "kind": "classify_unit",
+    "bloc": "found_bloc",
+    "bloc_year": "rotate_bloc",
+}
+"""These and the keyword names are hashed into stored idempotency keys, so must never change."""
+
 
 @dataclass(frozen=True)
 class ListStep:
@@ -29,11 +39,16 @@ class ListStep:
     @property
     def content_hash(self) -> str:
         """The hash by which a confirmation names the step that its preview showed."""
-        return sum_of(self.what, self.whom, self.act.keywords)[:16]
+        return sum_of(self.what, self.whom, self._hashed_arguments)[:16]
+
+    @property
+    def _hashed_arguments(self) -> dict[str, Any]:
+        given = self.act.keywords
+        return {"wanted": given["request"]} if self.what == "person" else given
 
     async def take(self, key: str) -> Receipt:
         """Do the act, under an idempotency key derived from `key` and the act's content."""
-        content = sum_of(self.act.func.__name__, self.act.keywords)
+        content = sum_of(_HASHED_NAMES[self.what], self._hashed_arguments)
         return await self.act(key=f"{key}.{content[:16]}")
 
 

@@ -143,7 +143,7 @@ def _review(
     before = ctx.find_decision(decision_id)
     if ctx.container.records.receipt(before.chain, update_id(ctx.actor.account_id, form.key)):
         return  # sent twice
-    after = ctx.container.acts.preview_entry(before, request)
+    after = ctx.container.acts.enricher.preview_paper_entry(before, request)
     if isinstance(request, IssueOnPaper) and after.print_version > 1 and not request.print_version:
         raise FormError("missing", "print_version")
     content, reviewed = print_content(after), form.text("reviewed")

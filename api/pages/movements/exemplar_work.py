@@ -86,7 +86,7 @@ def list_exemplar_work(ctx: SignedIn) -> Response:
 async def open_exemplar(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Create an exemplar from an awarded nomination."""
     request = read_act(form, of_exemplar.OpenExemplar, ctx.actor)
-    return await ctx.container.acts.open_exemplar(ctx.actor, form.key, request)
+    return await ctx.container.acts.exemplars.create_exemplar(ctx.actor, form.key, request)
 
 
 # --- writing and publishing -----------------------------------------------------------------------

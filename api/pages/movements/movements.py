@@ -67,7 +67,7 @@ def list_movements(ctx: AnyDay) -> Response:
 async def launch_movement(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Record a movement that the Chairman launches."""
     request = read_act(form, LaunchMovement, ctx.actor, await store_files(ctx, form))
-    return await ctx.container.acts.launch_movement(ctx.actor, form.key, request)
+    return await ctx.container.acts.movements.launch_movement(ctx.actor, form.key, request)
 
 
 @router.get("/{movement_id}")

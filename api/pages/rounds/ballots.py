@@ -205,7 +205,7 @@ async def cast_paper(ballot_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     if form.text("unread"):
         raise FormError("paper_unread")
     try:
-        return await ctx.container.acts.cast(
+        return await ctx.container.acts.votes.cast_vote(
             ctx.actor, form.key, ballot_id, parse_vote_choices(form), parse_default_choice(form)
         )
     except PaperIncomplete:

@@ -44,7 +44,7 @@ def list_blocs(ctx: AnyDay) -> Response:
 @form_route(list_blocs)
 async def found_new_bloc(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Create a bloc."""
-    return await ctx.container.acts.found_bloc(ctx.actor, form.key, form.name("name"))
+    return await ctx.container.acts.units.create_bloc(ctx.actor, form.key, form.name("name"))
 
 
 @router.get("/{bloc_id}")
@@ -151,7 +151,7 @@ async def launch_year(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 @form_route(show_bloc)
 async def rotate_bloc_leaders(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Appoint a bloc's leader and deputy, and set its members, for a year."""
-    return await ctx.container.acts.rotate_bloc(
+    return await ctx.container.acts.units.plan_bloc_year(
         ctx.actor,
         form.key,
         bloc_id,

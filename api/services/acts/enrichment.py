@@ -1,0 +1,200 @@
+"""Adds database facts to requests, since a workflow cannot query the database itself."""
+
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+from typing import Any
+
+from starlette.concurrency import run_in_threadpool
+
+from api.services.acts.openings import CaseOpener
+from api.services.acts.paper_entries import attach_scan, try_entry
+from api.services.acts.signing import SigningActs
+from api.services.files import FileAccess
+from api.services.papers.sources import PaperSources
+from api.services.queries.retention import keep_until
+from api.services.temporal.sender import ActSender, SentAct
+from api.services.visibility import (
+    colleague,
+)
+from suyton.adapters.persistence.database import Database
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision import decision as drafting
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.requests import (
+    CorrectEntry,
+    HandInSigned,
+    IssueOnPaper,
+    Number,
+    OnDecision,
+    Prepare,
+    Reassign,
+)
+from suyton.domain.errors import (
+    NobodyAnswers,
+)
+from suyton.domain.names import is_same_name
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.requests import (
+    Consult,
+    DestroyDossier,
+    RecordHigherDecision,
+    ReturnForSupplement,
+)
+from suyton.domain.request import Request
+from suyton.domain.round.requests import Register
+from suyton.domain.rules.terms import BaseWage
+from suyton.domain.sitting import people as sitting_people
+from suyton.domain.sitting.requests import AddItems, RecordStandIn
+from suyton.domain.units.kinds import check_is_for
+from suyton.ports import Rulebooks
+
+
+def list_base_wages(rulebooks: Rulebooks, decision: Decision) -> tuple[BaseWage, ...]:
+    return rulebooks.in_force(decision.province_id).packs()[-1].base_wages
+
+
+@dataclass
+class RequestEnricher:
+    database: Database
+    rulebooks: Rulebooks
+    file_access: FileAccess
+    papers: PaperSources
+    sender: ActSender
+    openings: CaseOpener
+    signing: SigningActs
+
+    async def enrich_request(self, act: SentAct) -> Request[Any]:
+        """Validate the request against the database and add the data that its workflow needs."""
+        match act.request:
+            case DestroyDossier() | RecordHigherDecision() as request:
+                return await run_in_threadpool(self._add_earliest_day, act, request)
+            case ReturnForSupplement(reason="", to_bring=papers) as request if papers:
+                reason = self.papers.wording.say("vi", "to_bring.reason", papers=", ".join(papers))
+                return replace(request, reason=reason)
+            case Consult() as request:
+                receipt = await self.sender.receipt(act)
+                return await run_in_threadpool(self._add_agency, act, request, receipt)
+            case Register() as request:
+                if await self.sender.receipt(act) is None:
+                    await run_in_threadpool(self._check_registered_awards, act, request)
+            case RecordStandIn() as request:
+                return await run_in_threadpool(self._add_stand_in_name, act, request)
+            case AddItems() as request:
+                await run_in_threadpool(self._check_agenda_items, act, request)
+                await self.sender.wait_for_placing(act, request.nomination_ids)
+            case OnDecision() as request:
+                receipt = await self.sender.receipt(act)
+                return await run_in_threadpool(self._enrich_decision_request, act, request, receipt)
+        return act.request
+
+    def _enrich_decision_request(
+        self, act: SentAct, request: OnDecision, receipt: Receipt | None
+    ) -> OnDecision:
+        if receipt is None:
+            self.signing.check_mode(act)
+        match request:
+            case Reassign():
+                return self._add_signer(act, request, receipt)
+            case IssueOnPaper() | CorrectEntry() if receipt is None:
+                return self._enrich_paper_entry(self.sender.case(act), request)
+            case Prepare() | HandInSigned():
+                return replace(
+                    request, base_wages=list_base_wages(self.rulebooks, self.sender.case(act))
+                )
+            case Number():
+                self.signing.check_before_numbering(request.actor, self.sender.case(act))
+        return request
+
+    def _add_earliest_day(
+        self, act: SentAct, request: DestroyDossier | RecordHigherDecision
+    ) -> DestroyDossier | RecordHigherDecision:
+        """Add the day that bounds the act: the end of retention, or the date of the submission."""
+        case: Nomination = self.sender.case(act)
+        if isinstance(request, DestroyDossier):
+            return replace(request, keep_until=keep_until(case, self.rulebooks))
+        # Read from the letter, since the first answer overwrites the nomination's own date.
+        letter = self.database.records.decisions_by_id([case.decision_id]).get(case.decision_id)
+        return replace(request, forwarded_on=letter.dated_on if letter else None)
+
+    def _add_agency(self, act: SentAct, request: Consult, receipt: Receipt | None) -> Consult:
+        """Resolve the agency by id or name; an unknown agency keeps the given name."""
+        now, units = datetime.now(UTC), self.database.records.units()
+        id_or_name = request.agency_id
+        found = next(
+            (one for one in units if one.id == id_or_name or is_same_name(one.name, id_or_name)),
+            None,
+        )
+        agency = found.id if found else id_or_name
+        name = self.database.records.unit(agency).name if found else id_or_name
+        staffed = self.database.accounts.staffed_scopes(Role.AGENCY_OFFICER, [agency], now)
+        if receipt is None and not (staffed or request.letter):
+            request.permit(self.sender.case(act), now)  # before revealing anything
+            raise NobodyAnswers(agency=name)
+        return replace(request, agency_id=agency, agency_name=name)
+
+    def _check_registered_awards(self, act: SentAct, request: Register) -> None:
+        """Raise AwardForOthers if the unit registers for an award not open to its kind."""
+        round_, now = self.sender.case(act), datetime.now(UTC)
+        request.permit(round_, now)  # before revealing anything
+        unit = self.database.records.unit_histories().of(request.unit_id)
+        name, rulebook = unit.name_on(now.astimezone(HANOI).date()), self.rulebooks.of(round_)
+        for award_id in request.award_ids:
+            check_is_for(rulebook.award(award_id), unit, name)
+
+    def _add_stand_in_name(self, act: SentAct, request: RecordStandIn) -> RecordStandIn:
+        sitting, now = self.sender.case(act), datetime.now(UTC)
+        # Check permission first, so that an unauthorised user learns nothing about accounts.
+        request.permit(sitting, now)
+        stand_in = colleague(self.database, request.actor, request.account_id, now)
+        sitting_people.check_appointed(sitting, stand_in, now)
+        return replace(request, name=stand_in.name)
+
+    def _check_agenda_items(self, act: SentAct, request: AddItems) -> None:
+        """Raise Unknown unless all nominations belong to the sitting's province."""
+        sitting = self.sender.case(act)
+        request.permit(sitting, datetime.now(UTC))  # before revealing anything
+        self.openings.listed(request.nomination_ids, sitting.province_id)
+
+    def _add_signer(self, act: SentAct, request: Reassign, receipt: Receipt | None) -> Reassign:
+        decision, now = self.sender.case(act), datetime.now(UTC)
+        if receipt is not None:
+            # Already in the audit log, but the workflow may not know: send it again.
+            return replace(
+                request, signer_name=decision.signer_name, signer_role=decision.signer_role
+            )
+        request.permit(decision, now)
+        account = colleague(self.database, request.actor, request.signer_id, now)
+        signer = drafting.signer_of(account, decision.province_id, now)
+        find_assignment = self.database.register.assignment_for
+        drafting.check_assigned(
+            signer, find_assignment(signer.account_id, decision.province_id, now)
+        )
+        return replace(request, signer_name=signer.name, signer_role=signer.role)
+
+    def preview_paper_entry(
+        self, decision: Decision, request: IssueOnPaper | CorrectEntry
+    ) -> Decision:
+        """Return the decision as this paper entry would leave it; raise as the act would."""
+        completed = self._enrich_paper_entry(decision, request)
+        step = try_entry(self.papers, decision, completed, datetime.now(UTC))
+        return self.database.paper_entries.preview(step)
+
+    def _enrich_paper_entry(
+        self, decision: Decision, request: IssueOnPaper | CorrectEntry
+    ) -> IssueOnPaper | CorrectEntry:
+        """Add who signed the sheet, their authority on that day, the base wages and the scan."""
+        now = datetime.now(UTC)
+        request.permit(decision, now)  # before revealing anything
+        account = colleague(
+            self.database, request.actor, request.signer_id or decision.signer_id, now
+        )
+        day = min(request.signed_on, now.astimezone(HANOI).date())
+        signer = drafting.signer_on(account, decision.province_id, day)
+        signed = replace(decision, signer_id=signer.account_id)
+        assignment = self.database.register.assignment_on(signed, request.signed_on)
+        wages = list_base_wages(self.rulebooks, decision)
+        request = replace(request, signer=signer, assignment=assignment, base_wages=wages)
+        prints = self.database.paper_entries.list_prints(decision.id)
+        return attach_scan(self.file_access, decision, prints, request)

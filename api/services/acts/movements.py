@@ -1,0 +1,41 @@
+"""Acts on emulation movements."""
+
+from dataclasses import dataclass
+from datetime import UTC, datetime
+
+from starlette.concurrency import run_in_threadpool
+
+from api.services.acts.callers import find_managed_province, stamp_act
+from api.services.files import FileAccess
+from suyton.adapters.persistence.database import Database
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Actor
+from suyton.domain.calendar import HANOI
+from suyton.domain.movement.movement import LaunchMovement, Movement, OnMovement
+from suyton.domain.rules.terms import CommendationKind
+from suyton.ports import Rulebooks
+
+
+@dataclass
+class MovementActs:
+    database: Database
+    rulebooks: Rulebooks
+    file_access: FileAccess
+
+    async def launch_movement(self, actor: Actor, key: str, request: LaunchMovement) -> Receipt:
+        now = datetime.now(UTC)
+        await run_in_threadpool(self.file_access.check_named, actor, request.attached)
+        owners = await run_in_threadpool(find_managed_province, self.database, actor, now)
+        return await run_in_threadpool(
+            self._record_act, request.movement(*owners, now), key, request
+        )
+
+    async def update_movement(self, movement_id: str, key: str, request: OnMovement) -> Receipt:
+        movement = await run_in_threadpool(self.database.movements.movement, movement_id)
+        return await run_in_threadpool(self._record_act, movement, key, request)
+
+    def _record_act(self, movement: Movement, key: str, request: OnMovement) -> Receipt:
+        _, act_id, now = stamp_act(request.actor, key)
+        rules, today = self.rulebooks.in_force(movement.province_id), now.astimezone(HANOI).date()
+        rulebook = rules.for_case(CommendationKind.MOVEMENT, today.year, today)
+        return self.database.movements.do(movement, request, act_id, now, rulebook)

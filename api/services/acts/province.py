@@ -1,0 +1,159 @@
+"""Acts on a province's settings and its own rules."""
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+from pathlib import Path
+from shutil import copyfileobj
+from tempfile import NamedTemporaryFile
+
+from starlette.concurrency import run_in_threadpool
+
+from api.services.acts.callers import (
+    stamp_act,
+)
+from api.services.acts.printable_text import check_printable
+from api.services.papers.samples import samples, try_template
+from api.services.papers.sources import PaperSources
+from api.services.queries.retention import list_awaiting_handover
+from api.services.temporal.sender import ActSender, SentAct
+from api.services.visibility import (
+    check_administers,
+)
+from suyton.adapters.documents.signing.appearance import Appearances
+from suyton.adapters.persistence.database import Database
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Actor
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.certificates import seal_holder_id
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import (
+    KeyFirst,
+    StaleRevision,
+    Unknown,
+)
+from suyton.domain.rules.edition import Edition, find_edition_in_force
+from suyton.domain.units.centre import (
+    Centre,
+    CentreStage,
+    ChooseSigningMode,
+    ContinueNumbers,
+    DemandKeys,
+    EnterAuthority,
+    EnterOffice,
+    FetchRevocations,
+    FoundProvince,
+    HandOver,
+    OnCentre,
+    OnOwnRules,
+    UsePicture,
+    UseTemplate,
+)
+from suyton.ports import Rulebooks
+
+
+@dataclass
+class ProvinceActs:
+    database: Database
+    rulebooks: Rulebooks
+    papers: PaperSources
+    sender: ActSender
+    wake_revocation_refresher: Callable[[], None]
+
+    async def create_province(self, actor: Actor, key: str, request: FoundProvince) -> Receipt:
+        """Create a province in a new database, for the holder of the first invitation link."""
+        await run_in_threadpool(check_printable, self.papers.renderer.check_name, request)
+        case = request.centre(datetime.now(UTC))
+        return await run_in_threadpool(self._record_act, case, key, request)
+
+    async def update_province(self, province_id: str, key: str, request: OnCentre) -> Receipt:
+        receipt = await run_in_threadpool(self._change_setting, province_id, key, request)
+        if isinstance(request, EnterAuthority | FetchRevocations):
+            self.wake_revocation_refresher()
+        return receipt
+
+    def preview_rule_change(self, province_id: str, request: OnOwnRules) -> tuple[Edition, Edition]:
+        """Return the editions of the rules for a case opened today, before and after the act.
+
+        Raises the DomainError that would refuse the act.
+        """
+        case, now = self._load_province(province_id), datetime.now(UTC)
+        request.permit(case, now)
+        today = now.astimezone(HANOI).date()
+        own_rules = request.change(case.rules).state
+        before = self.rulebooks.in_force(province_id).editions()
+        after = self.rulebooks.proposed(province_id, own_rules, today).editions()
+        return find_edition_in_force(before, today), find_edition_in_force(after, today)
+
+    def _change_setting(self, province_id: str, key: str, request: OnCentre) -> Receipt:
+        requires_passkeys = isinstance(request, DemandKeys) and request.keyed_roles
+        if requires_passkeys and not self.database.passkeys.has(request.actor.account_id):
+            raise KeyFirst()  # so that nobody locks everyone out
+        case, now = self._load_province(province_id), datetime.now(UTC)
+        request.permit(case, now)  # render and reveal nothing for an unauthorised user
+        match request:
+            case OnOwnRules():
+                return self._change_own_rules(case, key, request)
+            case HandOver():
+                today = now.astimezone(HANOI).date()
+                dossiers = list_awaiting_handover(
+                    self.database, self.rulebooks, province_id, request.year, today
+                )
+                request = replace(request, awaiting=tuple(dossier.chain for dossier in dossiers))
+            case _:
+                self._validate_setting(province_id, request, now)
+        receipt = self._record_act(case, key, request)
+        if isinstance(request, ChooseSigningMode):
+            self.database.laid_drafts.refresh_draft_tasks(datetime.now(UTC))
+        return receipt
+
+    def _change_own_rules(self, case: Centre, key: str, request: OnOwnRules) -> Receipt:
+        """Change one of the province's own rules, if national law allows it."""
+        province_id = case.province.id
+        if receipt := self.sender.find_receipt(SentAct(province_id, request, key)):
+            return receipt
+        before, after = self.preview_rule_change(province_id, request)
+        try:
+            return self._record_act(case, key, replace(request, editions=(before.id, after.id)))
+        except StaleRevision:
+            # Another rule was set concurrently; retry, as the two may be compatible.
+            return self._change_setting(province_id, key, request)
+
+    def _validate_setting(self, province_id: str, request: OnCentre, now: datetime) -> None:
+        """Validate a setting that affects papers, by rendering samples where it can."""
+        match request:
+            case EnterOffice():
+                samples(self.papers, province_id, request, now)
+            case UseTemplate(draft=draft, template=DocumentReference() as template):
+                try_template(self.papers, province_id, draft, template)
+            case UsePicture(holder=holder):
+                if holder != seal_holder_id(province_id):
+                    check_administers(request.actor, self.database.people.person(holder), now)
+                self._check_picture(request.picture)
+            case ContinueNumbers():
+                if request.symbol not in self.papers.office_of(province_id).symbols:
+                    raise Unknown(noun="series", id=request.symbol)
+
+    def _check_picture(self, picture: DocumentReference | None) -> None:
+        """Test-render a PNG as a signature would. The request itself refuses other file types."""
+        if picture is None or picture.media_type != "image/png":
+            return
+        with (
+            self.papers.store.open(picture.sha256) as content,
+            NamedTemporaryFile(suffix=".png") as file,
+        ):
+            copyfileobj(content, file)
+            file.flush()
+            Appearances(system_fonts=False).check_picture(Path(file.name))
+
+    def _load_province(self, province_id: str) -> Centre:
+        province, now = self.database.records.province(province_id), datetime.now(UTC)
+        if province.id != province_id:
+            raise Unknown(noun="province", id=province_id)
+        council = self.database.accounts.council(province.council_id, now)
+        rules = self.database.rulebooks.own(province_id)
+        return Centre(province, council, CentreStage.STANDING, now, rules=rules)
+
+    def _record_act(self, case: Centre, key: str, request: OnCentre) -> Receipt:
+        _, act_id, now = stamp_act(request.actor, key)
+        return self.database.centres.do(case, request, act_id, now, self.rulebooks.packs()[-1])

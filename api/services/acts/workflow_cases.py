@@ -1,0 +1,71 @@
+"""Acts on the cases that have a workflow."""
+
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from datetime import UTC, datetime
+
+from starlette.concurrency import run_in_threadpool
+
+from api.services.acts.enrichment import RequestEnricher
+from api.services.acts.printable_text import check_printable
+from api.services.files import FileAccess
+from api.services.temporal.sender import ActSender, SentAct
+from api.services.temporal.starts import start_from
+from suyton.adapters.persistence.database import Database
+from suyton.domain.audit import Receipt
+from suyton.domain.decision.decision import Decision
+from suyton.domain.decision.requests import (
+    ON_ISSUED,
+)
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.ports import Rulebooks
+
+WORKFLOW_CASE_TYPES = frozenset({"nomination", "round", "sitting", "decision"})
+
+
+@dataclass
+class WorkflowActs:
+    database: Database
+    rulebooks: Rulebooks
+    file_access: FileAccess
+    sender: ActSender
+    enricher: RequestEnricher
+    check_text: Callable[[str], None]
+
+    async def send_act(self, act: SentAct) -> Receipt:
+        """Send an act to its workflow, restarting the workflow if the case is closed."""
+        act = replace(act, request=await self.enricher.enrich_request(act))
+        stored, is_new = await run_in_threadpool(self._check_act, act)
+        if stored and stored.is_closed:  # a long list may be about to reopen it
+            await self.sender.wait_for_placing(act)
+            stored = await run_in_threadpool(self.sender.case, act)
+        if stored and stored.is_closed:
+            return await self._restart_and_send(act, stored)
+        return await self.sender.act(act, is_new=is_new)
+
+    def _check_act(self, act: SentAct) -> tuple[Nomination | BlocRound | Decision | None, bool]:
+        """Check an act's files and text; return its case if restartable, and if the act is new.
+
+        Raises DocumentMissing, Unknown, and for a new act SignUnprintable.
+        """
+        request = act.request
+        self.file_access.check_named(request.actor, request.attached)
+        is_new = self.database.records.receipt(act.chain, act.id) is None
+        if is_new:
+            check_printable(self.check_text, request)
+        may_restart = request.procedure.noun in {"nomination", "round"} or isinstance(
+            request, ON_ISSUED
+        )
+        return (self.sender.case(act) if may_restart else None), is_new
+
+    async def _restart_and_send(
+        self, act: SentAct, stored: Nomination | BlocRound | Decision
+    ) -> Receipt:
+        if receipt := await self.sender.receipt(act):
+            return receipt
+        act.request.permit(stored, datetime.now(UTC))
+        start = await run_in_threadpool(
+            start_from, stored, self.database.records, self.rulebooks, woken=True
+        )
+        return await self.sender.start(act, start)
