@@ -17,9 +17,10 @@ from bench.crowd import ENTRIES_EACH, begin_province, fill
 from bench.measuring import temporary_home
 from bench.pages import start_processor_clock
 from bench.postgres_cluster import QUICK, running_cluster
+from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.decision_queries import DecisionFilter
 from suyton.adapters.persistence.nomination_queries import Facet, NominationFilter
-from suyton.adapters.persistence.register_queries import DecisionFilter, HistoryFilter
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import end_of
 from suyton.domain.nomination.nomination import step

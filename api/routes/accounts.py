@@ -13,7 +13,7 @@ from api.web.auth.identity import SignedIn, change_password
 from api.web.container import AppContainer
 from api.web.openapi import listing, operation
 from api.web.routing import json_router
-from suyton.adapters.persistence.register_queries import require_found
+from suyton.adapters.persistence.transactions import require_found
 from suyton.domain.person import PROCEDURE, Person
 
 router = json_router("/people", tags=["people"])
@@ -49,7 +49,7 @@ def link(account_id: str, caller: SignedIn, container: AppContainer) -> LinkShow
     if caller.reads_only:  # the link gives full access to the account
         raise ApiFault("token_reads_only")
     PROCEDURE.check_proved(caller.actor)
-    found = require_found(container.database.accounts.link(person.id), "link", person.id)
+    found = require_found(container.database.credentials.link(person.id), "link", person.id)
     return LinkShown.of(found, container.settings.public_url)
 
 

@@ -8,7 +8,7 @@ from fastapi.responses import PlainTextResponse
 
 from api.web.auth.identity import address_of
 from api.web.container import AppContainer
-from suyton.adapters.persistence.register_queries import require_found
+from suyton.adapters.persistence.transactions import require_found
 from suyton.domain.errors import Unknown
 from suyton.transparency.tiles import read_path
 from suyton.transparency.tree import ProofFault

@@ -25,8 +25,9 @@ from api.web.auth.identity import SignedIn, admit_person, finish_session, start_
 from api.web.container import AppContainer, Container, container_of
 from api.web.openapi import listing, operation
 from api.web.routing import json_router
-from suyton.adapters.persistence.accounts import Account, TokenInfo
-from suyton.adapters.persistence.register_queries import HistoryFilter
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.audit_queries import HistoryFilter
+from suyton.adapters.persistence.credentials import TokenInfo
 from suyton.domain.audit import SealedEntry
 from suyton.domain.errors import KeyNeeded
 from suyton.ports import Notice
@@ -106,7 +107,7 @@ def _issue_token(
     container: Container, response: Response, account: Account, options: TokenWanted, now: datetime
 ) -> TokenIssued:
     expires_at = None if options.days is None else now + timedelta(days=options.days)
-    secret, known = container.database.accounts.issue_token(
+    secret, known = container.database.credentials.issue_token(
         account.id, options.name, now, expires_at, reads_only=options.reads_only, only=options.only
     )
     response.headers["Location"] = f"/api/v1/tokens/{known.id}"
@@ -131,14 +132,14 @@ def join_program(
     The account can then no longer sign in with a password. A new link revokes the token.
     """
     now, code = datetime.now(UTC), wanted.link.rpartition("/")[2]
-    account = container.database.accounts.make_service_account(code, now)
+    account = container.database.credentials.make_service_account(code, now)
     return _issue_token(container, response, account, wanted, now)
 
 
 @router.get("/tokens", **listing("My tokens", examples.TOKEN))
 def tokens(caller: SignedIn, container: AppContainer) -> Listed[TokenInfo]:
     """List the caller's tokens, without their secrets."""
-    return Listed(items=list(container.database.accounts.tokens(caller.account.id)))
+    return Listed(items=list(container.database.credentials.tokens(caller.account.id)))
 
 
 @router.delete(
@@ -146,7 +147,7 @@ def tokens(caller: SignedIn, container: AppContainer) -> Listed[TokenInfo]:
 )
 def revoke_token(token_id: str, caller: SignedIn, container: AppContainer) -> None:
     """Revoke one of the caller's tokens immediately."""
-    container.database.accounts.revoke_token(caller.account.id, token_id)
+    container.database.credentials.revoke_token(caller.account.id, token_id)
 
 
 work_router = json_router(tags=["work"])

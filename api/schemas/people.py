@@ -6,7 +6,8 @@ from typing import Annotated
 from pydantic import BaseModel, Field
 
 from api.schemas.fields import Line, Name, RequestBody, Slug, copy_fields, example
-from suyton.adapters.persistence.accounts import Account, Link, TokenInfo
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.credentials import Link, TokenInfo
 from suyton.domain.authority import Appointment
 
 Password = Annotated[str, Field(max_length=1000)]

@@ -27,10 +27,11 @@ from suyton.adapters.documents.sandbox import AT_ONCE
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.documents.uploads.scans import Scan, Scans
+from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.documents import UploadRecords
 from suyton.adapters.persistence.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import HistoryFilter, RegisterQueries
+from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.transactions import read_all
 from suyton.domain.authority import Actor, Role
 from suyton.domain.decision.decision import Decision
@@ -43,12 +44,7 @@ from suyton.domain.decision.issue import (
 )
 from suyton.domain.decision.signing import Examination
 from suyton.domain.documents import UNUSED_DAYS, DocumentReference, clean_name
-from suyton.domain.errors import (
-    CheckerBusy,
-    DocumentMissing,
-    DocumentNotPrepared,
-    FileTooLarge,
-)
+from suyton.domain.errors import CheckerBusy, DocumentMissing, DocumentNotPrepared, FileTooLarge
 from suyton.ports import DocumentStore
 from suyton.transparency.proofs import LoggedEntry, Proof
 from suyton.transparency.tree import ProofFault

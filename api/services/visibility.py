@@ -11,17 +11,13 @@ from dataclasses import replace
 from datetime import UTC, date, datetime
 from functools import partial
 
+from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.personal import Personal
-from suyton.adapters.persistence.register_queries import (
-    BallotView,
-    HistoryFilter,
-    RegisterQueries,
-    require_found,
-)
+from suyton.adapters.persistence.register_queries import BallotView, RegisterQueries
 from suyton.adapters.persistence.signing import SigningBatches
-from suyton.adapters.persistence.transactions import read_all
+from suyton.adapters.persistence.transactions import read_all, require_found
 from suyton.domain.authority import BLOC_ROLES, Actor, Role
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published import CAST_TAG, own_receipts

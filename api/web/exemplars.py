@@ -11,7 +11,7 @@ from api.web.container import Container
 from api.web.files import stream_file
 from suyton.adapters.documents.uploads.kinds import detect_file_kind
 from suyton.adapters.persistence.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import require_found
+from suyton.adapters.persistence.transactions import require_found
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import MEDIA_TYPES, DocumentReference, make_download_name
 from suyton.domain.exemplar.exemplar import Exemplar, ExemplarCounts, ExemplarStage, count_year

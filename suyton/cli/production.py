@@ -121,10 +121,10 @@ def renew_access(environ: Mapping[str, str], home: Path, login: str, reason: str
     now, renew = datetime.now(UTC), RenewAccess(PROCESS, reason)
     try:
         with _open_ready_database(_stores(environ, home)) as database:
-            person = database.people.person(database.accounts.id_of(login) or login)
+            person = database.people.person(database.credentials.id_of(login) or login)
             rules = RulePacks.load().packs()[-1]
             database.people.do(person, renew, f"command:{now.isoformat()}", now, rules)
-            link = database.accounts.link(person.id)
+            link = database.credentials.link(person.id)
     except (SettingsFault, CannotStart) as error:
         sys.stderr.write(f"{error}\n")
         return 2
@@ -180,7 +180,7 @@ def load_province(environ: Mapping[str, str], file: Path) -> int:
             loaded = province.load(database, path=file)
             own = database.rulebooks.own(loaded.province.id)
             administrators = dict.fromkeys(one.id for one, _ in loaded.holders(Role.ADMINISTRATOR))
-            links = [database.accounts.link(one) for one in administrators]
+            links = [database.credentials.link(one) for one in administrators]
     except (SettingsFault, DataFileFault, OSError) as error:
         sys.stderr.write(f"{error}\n")
         return 2
@@ -301,7 +301,7 @@ def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> 
 
 def build_first_run_message(database: Database, public_url: str, language: Language = "en") -> str:
     """Return the first-run message with its sign-up link; empty once a province exists."""
-    link = database.accounts.first_link(datetime.now(UTC))
+    link = database.credentials.first_link(datetime.now(UTC))
     if link is None:
         return ""
     url = f"{public_url}/join/{link.code}"

@@ -7,7 +7,7 @@ import pytest
 
 from api.services.files import FileAccess
 from api.services.visibility import find_decision, visibility_of
-from suyton.adapters.persistence.register_queries import DecisionFilter
+from suyton.adapters.persistence.decision_queries import DecisionFilter
 from suyton.domain.authority import PROCESS
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import strike_nomination

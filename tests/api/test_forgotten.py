@@ -14,7 +14,8 @@ from temporalio.worker import Worker
 
 from api.services.temporal.errors import translate_temporal_errors
 from api.services.temporal.lost_updates import LOOKS_BACK, SETTLED_AFTER, ForgottenActs
-from suyton.adapters.persistence.register_queries import HistoryFilter, RegisterQueries
+from suyton.adapters.persistence.audit_queries import HistoryFilter
+from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.transactions import Page
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import PROCESS

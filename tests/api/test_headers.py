@@ -8,7 +8,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from suyton.adapters.persistence.accounts import Accounts
+from suyton.adapters.persistence.credentials import Credentials
 from suyton.adapters.persistence.database import Database
 from tests.api.callers import API
 from tests.fixtures.province import PASSWORD, settle
@@ -64,7 +64,7 @@ async def test_an_answer_to_a_defect_is_as_guarded_as_any(over_https, monkeypatc
     def broken(*_: object) -> None:
         raise ZeroDivisionError
 
-    monkeypatch.setattr(Accounts, "check_password", broken)
+    monkeypatch.setattr(Credentials, "check_password", broken)
     for answer in (
         await over_https.post(f"{API}/session", json=CHAIRMAN),
         await over_https.post("/sign-in", data=CHAIRMAN),

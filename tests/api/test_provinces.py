@@ -30,10 +30,10 @@ POSTS = {
 async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_database, tmp_path):
     sqlite_database.migrate()
     now = datetime.now(UTC)
-    link = sqlite_database.accounts.first_link(now)
+    link = sqlite_database.credentials.first_link(now)
     assert link is not None
-    assert link == sqlite_database.accounts.first_link(now), "every process tells the same"
-    sqlite_database.accounts.choose_password(link.code, "con mèo ngủ trên mái nhà", now)
+    assert link == sqlite_database.credentials.first_link(now), "every process tells the same"
+    sqlite_database.credentials.choose_password(link.code, "con mèo ngủ trên mái nhà", now)
     app = await build_app(sqlite_database, tmp_path)
     async with visit(app) as client:
         first = await program(client, "quan-tri", "con mèo ngủ trên mái nhà")
@@ -41,7 +41,7 @@ async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_databa
         assert code(await first.act("/provinces", NEW | {"name": "Tỉnh Khác"}))[0] == 403
         (office,) = (await first.read("/me"))["appointments"]
         assert (office["role"], office["scope_id"]) == ("administrator", "tinh-son-ha")
-    assert sqlite_database.accounts.first_link(now) is None
+    assert sqlite_database.credentials.first_link(now) is None
     assert list(sqlite_database.records.broken_links()) == []
 
 

@@ -7,7 +7,7 @@ from collections import Counter
 import httpx
 import pytest
 
-from suyton.adapters.persistence.accounts import Accounts
+from suyton.adapters.persistence.credentials import Credentials
 from tests.api.callers import API, Program, code, fresh_key, in_days, program
 from tests.fixtures.province import PASSWORD
 
@@ -127,11 +127,11 @@ async def test_whoever_waits_for_a_password_to_be_checked_holds_up_nobody(
     """Forty at once took every thread of the service, and 2.4 GB."""
     over, checked = threading.Event(), []
 
-    def slowly(_: Accounts, login: str, *__: object) -> None:
+    def slowly(_: Credentials, login: str, *__: object) -> None:
         checked.append(login)
         assert over.wait(60)
 
-    monkeypatch.setattr(Accounts, "check_password", slowly)
+    monkeypatch.setattr(Credentials, "check_password", slowly)
     many = [someone_at(f"198.51.100.{one}", without_engine) for one in range(60)]
     tries = [asyncio.create_task(guessed(one)) for one in many]
     try:

@@ -62,7 +62,7 @@ async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(
     monkeypatch.setattr("suyton.adapters.rules.keeping.SECONDS", 3600)
     settle(sqlite_database)
     now = datetime.now(UTC)
-    secret, _ = sqlite_database.accounts.open_session(login, now, now + timedelta(hours=1))
+    secret, _ = sqlite_database.credentials.open_session(login, now, now + timedelta(hours=1))
     app = await build_app(sqlite_database, tmp_path)
     counts: dict[str, list[int]] = {}
     async with visit(app, cookies={SESSION_COOKIE: secret}) as caller:

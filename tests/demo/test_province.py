@@ -35,10 +35,10 @@ def test_the_province_stands_in_the_register_as_in_its_file(sqlite_database):
 def test_people_sign_in_and_hold_what_the_file_gives_them(sqlite_database):
     load(sqlite_database)
     accounts = sqlite_database.accounts
-    leader = accounts.check_password("truong-khoi", PASSWORD, NOW)
+    leader = sqlite_database.credentials.check_password("truong-khoi", PASSWORD, NOW)
     assert leader is not None
     assert set(accounts.actor(leader.id).appointments) == set(actor("truong-khoi").appointments)
-    assert accounts.check_password("truong-khoi", "wrong", NOW) is None
+    assert sqlite_database.credentials.check_password("truong-khoi", "wrong", NOW) is None
 
 
 class _CountingHasher(PasswordHasher):
@@ -78,7 +78,10 @@ def test_loading_again_changes_nothing_that_people_changed(sqlite_database):
     load(sqlite_database)
     assert sqlite_database.records.provinces() == (asking,)
     assert not accounts.account("cao-dang").active
-    assert accounts.check_password("so-y-te", "a password of my own", NOW) is not None
+    assert (
+        sqlite_database.credentials.check_password("so-y-te", "a password of my own", NOW)
+        is not None
+    )
     assert len(sqlite_database.records.chain("assignment:uy-quyen-ky")) == 1
 
 

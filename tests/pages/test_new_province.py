@@ -80,7 +80,7 @@ async def test_a_province_begins_and_opens_its_first_round(browser, tmp_path):
         window(browser, service.base_url) as first,
         window(browser, service.base_url) as second,
     ):
-        link = service.database.accounts.first_link(datetime.now(UTC))
+        link = service.database.credentials.first_link(datetime.now(UTC))
         assert link is not None
         keeper = await join(first, f"/join/{link.code}")
         await keeper.do(

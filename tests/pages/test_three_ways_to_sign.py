@@ -121,7 +121,7 @@ async def province(tmp_path):
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
     ):
         new = Province(api, browser, tmp_path / "keys")
-        link = service.database.accounts.first_link(datetime.now(UTC))
+        link = service.database.credentials.first_link(datetime.now(UTC))
         assert link is not None
         await new.join(link.code)
         await set_up(new)

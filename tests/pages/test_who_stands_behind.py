@@ -3,7 +3,7 @@
 import httpx
 import pytest
 
-from suyton.adapters.persistence.register_queries import HistoryFilter
+from suyton.adapters.persistence.audit_queries import HistoryFilter
 from tests.api.callers import Json, program
 from tests.factories.blanks import FLAG, MERIT
 from tests.pages.page_reading import open_page

@@ -163,7 +163,7 @@ class World:
     async def request(self, login: str, path: str, body=None, key="", files=None) -> httpx.Response:
         """POST the body below the API's prefix, or GET without one. Raises TimeoutError."""
         if login not in self._tokens:
-            issued = self.database.accounts.issue_token(login, "simulation", START, None)
+            issued = self.database.credentials.issue_token(login, "simulation", START, None)
             self._tokens[login] = issued[0]
         headers = {"Authorization": f"Bearer {self._tokens[login]}", "Idempotency-Key": key}
         async with asyncio.timeout(PATIENCE_SECONDS):

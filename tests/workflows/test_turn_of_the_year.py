@@ -2,8 +2,8 @@
 
 from datetime import UTC, datetime, time, timedelta
 
+from suyton.adapters.persistence.decision_queries import DecisionFilter
 from suyton.adapters.persistence.nomination_queries import NominationFilter
-from suyton.adapters.persistence.register_queries import DecisionFilter
 from suyton.domain.calendar import HANOI, end_of, format_official_date
 from suyton.domain.decision.issue import decision_date, signed_on
 from suyton.domain.yearly_table import period_of

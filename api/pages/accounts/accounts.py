@@ -36,8 +36,8 @@ from api.services.visibility import check_staffed, check_visible
 from api.web.auth.identity import change_password, read_session_secret
 from api.web.routing import page_router
 from api.web.templating import case_address
-from suyton.adapters.persistence.accounts import Link
-from suyton.adapters.persistence.register_queries import HistoryFilter
+from suyton.adapters.persistence.audit_queries import HistoryFilter
+from suyton.adapters.persistence.credentials import Link
 from suyton.adapters.persistence.transactions import read_pages
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Actor, Appointment, Role
@@ -107,7 +107,9 @@ def list_people(ctx: SignedIn) -> Response:
     matching = filter(STAFF_FILTERS.get(only, STAFF_FILTERS[""]), lines)
     admits = ctx.actor.holds(Role.ADMINISTRATOR, province_id, ctx.now)
     waiting = [one.person.id for one in lines if STAFF_FILTERS["waiting"](one)]
-    links = ctx.container.database.accounts.links(waiting) if admits and only == "waiting" else {}
+    links = (
+        ctx.container.database.credentials.links(waiting) if admits and only == "waiting" else {}
+    )
     return ctx.page(
         "people/list.html",
         people=[one for one in matching if says(f"{one.person.name} {one.person.login}", q)],
@@ -203,7 +205,7 @@ def show_person(account_id: str, ctx: SignedIn) -> Response:
         idle.add(PersonAct.READMIT)
     leaves, idle = PersonAct.DISMISS in acts, idle | {PersonAct.DISMISS}
     acts = tuple(one for one in acts if one not in idle)
-    link = ctx.container.database.accounts.link(person.id) if acts else None
+    link = ctx.container.database.credentials.link(person.id) if acts else None
     return ctx.page(
         "people/page.html",
         person=person,
@@ -299,20 +301,20 @@ own_router = page_router()
 @own_router.get("/account")
 def show_own_account(ctx: SignedIn) -> Response:
     """Show the user's own appointments, sessions, tokens, passkeys and e-mail settings."""
-    accounts, account_id = ctx.container.database.accounts, ctx.actor.account_id
+    credentials, account_id = ctx.container.database.credentials, ctx.actor.account_id
     person = ctx.container.database.people.person(account_id)
     own = [EndAbsence] if person.away(ctx.now) else []
     offers: Offers = {EnterAbsence: Offer({"substitute": _list_substitutes(ctx, person)})}
     return ctx.page(
         "people/account.html",
         held=ctx.appointments,
-        sessions=accounts.sessions(
+        sessions=credentials.sessions(
             account_id,
             read_session_secret(ctx.request),
             ctx.now,
             timedelta(minutes=ctx.container.settings.session_idle_minutes),
         ),
-        tokens=accounts.tokens(account_id),
+        tokens=credentials.tokens(account_id),
         away=person.away(ctx.now),
         forms=build_forms(ctx, [EnterAbsence, *own], offers)
         if _can_delegate_office(person, ctx)
@@ -338,10 +340,10 @@ def _read_own_data(ctx: PageContext) -> dict[str, object]:
     own_acts = partial(database.records.history, HistoryFilter(account_id=account_id))
     return {
         "person": database.people.person(account_id),
-        "sessions": database.accounts.sessions(
+        "sessions": database.credentials.sessions(
             account_id, read_session_secret(ctx.request), ctx.now
         ),
-        "tokens": database.accounts.tokens(account_id),
+        "tokens": database.credentials.tokens(account_id),
         "passkeys": [
             (one.name, one.created_at, one.used_at) for one in database.passkeys.of(account_id)
         ],
@@ -380,7 +382,7 @@ async def change_own_password(ctx: SignedIn, form: Form) -> None:
 @form_route(show_own_account, "/account")
 def end_sessions(ctx: SignedIn, form: Form) -> None:
     """End all of the user's sessions except the current one."""
-    ctx.container.database.accounts.end_sessions(
+    ctx.container.database.credentials.end_sessions(
         ctx.actor.account_id, read_session_secret(ctx.request)
     )
 
@@ -401,13 +403,13 @@ def choose_mail(ctx: SignedIn, form: Form) -> None:
 @form_route(show_own_account, "/account")
 def end_token(token_id: str, ctx: SignedIn, form: Form) -> None:
     """Revoke one of the user's API tokens."""
-    ctx.container.database.accounts.revoke_token(ctx.actor.account_id, token_id)
+    ctx.container.database.credentials.revoke_token(ctx.actor.account_id, token_id)
 
 
 @own_router.get("/join/{code}")
 def show_join(code: str, ctx: AnyContext) -> Response:
     """Show the form on which the holder of an invitation link chooses a password."""
-    account = ctx.container.database.accounts.account_of_link(code, ctx.now)
+    account = ctx.container.database.credentials.account_of_link(code, ctx.now)
     return ctx.page("people/join.html", account=account, code=code)
 
 
@@ -418,8 +420,8 @@ async def join_by_link(code: str, ctx: AnyContext) -> Response:
     try:
         if is_cross_site_form(ctx):
             raise FormError("not_from_here")
-        password, accounts = _read_new_password(form), ctx.container.database.accounts
-        account = await run_in_threadpool(accounts.choose_password, code, password, ctx.now)
+        password, credentials = _read_new_password(form), ctx.container.database.credentials
+        account = await run_in_threadpool(credentials.choose_password, code, password, ctx.now)
     except FormError as exc:
         wrong = FieldError(ctx.format_form_error(exc), exc.field)
     except (PasswordShort, PasswordKnown) as error:

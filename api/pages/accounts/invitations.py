@@ -82,7 +82,7 @@ def _invitations(ctx: PageContext) -> list[Invitation]:
         for one in ctx.container.database.people.every(_find_province(ctx))
         if one.stage is PersonStage.AT_WORK and not one.has_password
     }
-    links = ctx.container.database.accounts.links(people)
+    links = ctx.container.database.credentials.links(people)
     return [
         Invitation(one, show_link(ctx, links[id_]), next(map(ctx.office, one.held(ctx.now)), ""))
         for id_, one in people.items()

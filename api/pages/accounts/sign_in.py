@@ -31,7 +31,8 @@ from api.web.auth.identity import (
 from api.web.middleware.body_limit import BYTES_PER_MB, WITHOUT_FILES_MB
 from api.web.routing import page_router
 from api.web.templating import STATIC, static_version
-from suyton.adapters.persistence.accounts import Account, SignInSession
+from suyton.adapters.persistence.accounts import Account
+from suyton.adapters.persistence.credentials import SignInSession
 from suyton.wording import LANGUAGES
 
 router = page_router()
@@ -140,7 +141,7 @@ def complete_sign_in(
     A user who has a passkey is asked for it first.
     """
     going = RedirectResponse(where, 303)
-    ctx.container.database.accounts.end_session(read_session_secret(ctx.request))
+    ctx.container.database.credentials.end_session(read_session_secret(ctx.request))
     secret, session = start_session(ctx.container, going, account, ctx.now)
     if not session.awaits_key:
         response = _continue_after_sign_in(ctx, session, where, unsent)

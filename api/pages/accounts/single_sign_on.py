@@ -100,14 +100,14 @@ def _find_or_link_account(
     ctx: PageContext, provider: Provider, attempt: Attempt, claims: Mapping[str, Any]
 ) -> Account | None:
     """Find the account linked to the provider's subject, or link one now if allowed."""
-    accounts, subject = ctx.container.database.accounts, str(claims["sub"])
+    credentials, subject = ctx.container.database.credentials, str(claims["sub"])
     if attempt.ties:
-        return accounts.tie(ctx.actor.account_id, provider.id, subject)
-    if known := accounts.tied(provider.id, subject):
+        return credentials.tie(ctx.actor.account_id, provider.id, subject)
+    if known := credentials.tied(provider.id, subject):
         return known
     login = str(claims.get(provider.login_claim, "")) if provider.login_claim else ""
-    named = accounts.id_of(login) if login else ""
-    return accounts.tie(named, provider.id, subject) if named else None
+    named = credentials.id_of(login) if login else ""
+    return credentials.tie(named, provider.id, subject) if named else None
 
 
 async def _sync_offices(

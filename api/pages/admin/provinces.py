@@ -20,7 +20,7 @@ from api.pages.base.forms import AnyReceipt, Form
 from api.pages.rounds.blocs import year_to_plan
 from api.services.visibility import check_centre, check_visible
 from api.web.routing import page_router
-from suyton.adapters.persistence.register_queries import HistoryFilter
+from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.decision.decision import format_number

@@ -16,7 +16,7 @@ from api.services.queries.finding_text import (
 )
 from api.web.container import Container
 from api.web.templating import Names
-from suyton.adapters.persistence.register_queries import DecisionLine
+from suyton.adapters.persistence.decision_queries import DecisionLine
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import (
     IN_PLACE_OF,

@@ -72,13 +72,13 @@ from api.services.visibility import may_read
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
+from suyton.adapters.persistence.decision_queries import DecisionFilter
 from suyton.adapters.persistence.nomination_queries import (
     CaseListRow,
     CaseOrder,
     NominationFilter,
     urgent_first,
 )
-from suyton.adapters.persistence.register_queries import DecisionFilter
 from suyton.adapters.persistence.transactions import read_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.authority import Role

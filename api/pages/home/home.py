@@ -26,6 +26,7 @@ from api.services.papers.of_decisions import with_expected_prizes
 from api.services.queries.explanations import judge_for_reader
 from api.services.visibility import check_visible, may_read, may_read_nomination
 from api.web.routing import page_router
+from suyton.adapters.persistence.decision_queries import DecisionFilter, DecisionLine
 from suyton.adapters.persistence.nomination_queries import (
     CaseListRow,
     CaseOrder,
@@ -33,7 +34,6 @@ from suyton.adapters.persistence.nomination_queries import (
     StageCount,
     urgent_first,
 )
-from suyton.adapters.persistence.register_queries import DecisionFilter, DecisionLine
 from suyton.adapters.persistence.todos import Todo, TodoSort
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.alphabet import vietnamese_sort_key

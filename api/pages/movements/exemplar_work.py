@@ -22,7 +22,7 @@ from api.pages.base.forms import AnyReceipt, Form, parse_year
 from api.services.visibility import check_visible, find_visible_nomination, may_read
 from api.web.exemplars import find_exemplar, list_own_exemplars, with_own_uptakes
 from api.web.routing import page_router
-from suyton.adapters.persistence.register_queries import HistoryFilter
+from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.domain.authority import Role
 from suyton.domain.errors import ConsentWithdrawn
 from suyton.domain.exemplar import requests as of_exemplar

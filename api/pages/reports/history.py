@@ -20,7 +20,7 @@ from api.pages.base.forms import parse_year
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.queries.history_search import Names, ParsedQuestion, parse_question
 from api.web.routing import page_router
-from suyton.adapters.persistence.register_queries import HistoryFilter
+from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.transactions import read_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.audit import SealedEntry, SignatureStatus, personal_data_matches_hash, seal

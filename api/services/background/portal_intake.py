@@ -20,8 +20,8 @@ from api.services.periodic_task import PeriodicTask
 from api.services.queries.case_names import replace_ids_with_names
 from api.services.queries.finding_text import format_refusal_facts
 from suyton.adapters.documents.uploads.intake import Uploads
+from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.register_queries import HistoryFilter
 from suyton.adapters.portal.interface import (
     SOURCE,
     Access,

@@ -6,8 +6,8 @@ from datetime import date
 from functools import partial
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.decision_queries import DecisionFilter
 from suyton.adapters.persistence.nomination_queries import NominationFilter
-from suyton.adapters.persistence.register_queries import DecisionFilter
 from suyton.adapters.persistence.transactions import read_all
 from suyton.adapters.rules.retention import GRANTED, retention
 from suyton.domain.calendar import HANOI

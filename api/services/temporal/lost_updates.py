@@ -15,7 +15,8 @@ from temporalio.client import (
 from api.services.periodic_task import PeriodicTask
 from api.services.temporal.errors import NotRunning, cancellable, missing_workflow, send_signal
 from api.services.temporal.repairs import RestartWorkflow
-from suyton.adapters.persistence.register_queries import HistoryFilter, RegisterQueries
+from suyton.adapters.persistence.audit_queries import HistoryFilter
+from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.transactions import read_all
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import PROCESS

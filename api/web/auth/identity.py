@@ -17,8 +17,9 @@ from api.services.visibility import visibility_of
 from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import READING, Container, container_of
 from api.web.openapi import KEY, KEY_LENGTH
-from suyton.adapters.persistence.accounts import NOTED_EVERY, Account, SignInSession
+from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.callers import Identity
+from suyton.adapters.persistence.credentials import NOTED_EVERY, SignInSession
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
@@ -153,7 +154,7 @@ def _identify_by_cookie(request: Request, now: datetime) -> Identity | None:
     by_hand = request.headers.get("sec-fetch-dest", "document") == "document"
     is_use = by_hand or request.method not in READING
     if found and found.session and is_use and _is_stale(found.session.used_at, now):
-        container.database.accounts.record_last_use(secret, now)
+        container.database.credentials.record_last_use(secret, now)
     return found
 
 
@@ -170,7 +171,7 @@ def _identify_by_token(
     if found is None or (token := found.token) is None:
         return None
     if _is_stale(token.used_at, now):
-        database.accounts.record_last_use(secret, now, is_token=True)
+        database.credentials.record_last_use(secret, now, is_token=True)
     if token.reads_only and not asks and request.method not in READING:
         raise ApiFault("token_reads_only")
     if token.only and f"{request.url.path}/".split("/")[3] != token.only:
@@ -196,15 +197,15 @@ async def admit_person(request: Request, login: str, password: str, at: datetime
         ApiFault: too_many_attempts.
     """
     container, address = container_of(request), address_of(request)
-    accounts, limits = container.database.accounts, container.sign_in_limits
+    credentials, limits = container.database.credentials, container.sign_in_limits
     device_cookie = _read_cookie(request, DEVICE_COOKIE)
-    device = await run_in_threadpool(accounts.recognise_device, login, device_cookie)
+    device = await run_in_threadpool(credentials.recognise_device, login, device_cookie)
     async with limits.guess(login.strip().lower(), address, device):
-        check = partial(accounts.check_password, login, password, at)
+        check = partial(credentials.check_password, login, password, at)
         account = await to_thread.run_sync(check, limiter=limits.places)
         if account is None:
             # Never log the typed login: some users type their password there.
-            tried = await run_in_threadpool(accounts.id_of, login) or "unknown"
+            tried = await run_in_threadpool(credentials.id_of, login) or "unknown"
             log.info("sign_in.refused", extra={"account": tried, "address": address})
             raise SignInRefused()
     return account
@@ -224,7 +225,7 @@ async def change_password(
     current_secret = request.headers.get("authorization", "").partition(" ")[
         2
     ] or read_session_secret(request)
-    change = container_of(request).database.accounts.change_password
+    change = container_of(request).database.credentials.change_password
     await run_in_threadpool(change, account, new_password, current_secret)
 
 
@@ -232,10 +233,10 @@ def start_session(
     container: Container, response: Response, account: Account, at: datetime
 ) -> tuple[str, SignInSession]:
     """Open a session, set the session and device cookies, and return secret and session."""
-    settings, accounts = container.settings, container.database.accounts
+    settings, credentials = container.settings, container.database.credentials
     expires_at = at + timedelta(hours=settings.session_hours)
-    secret, session = accounts.open_session(account.id, at, expires_at)
-    device = accounts.new_device(account.id)
+    secret, session = credentials.open_session(account.id, at, expires_at)
+    device = credentials.new_device(account.id)
     for cookie, value, until in (
         (SESSION_COOKIE, secret, expires_at),
         (DEVICE_COOKIE, device, at + YEAR),
@@ -255,7 +256,7 @@ def start_session(
 def finish_session(request: Request, response: Response) -> None:
     """End the session in the database and delete its cookie."""
     container = container_of(request)
-    container.database.accounts.end_session(read_session_secret(request))
+    container.database.credentials.end_session(read_session_secret(request))
     response.delete_cookie(
         cookie_name(SESSION_COOKIE, container.settings), secure=container.settings.cookie_secure
     )

@@ -10,8 +10,9 @@ from urllib.parse import urlsplit
 
 from api.errors import ApiFault
 from api.web.container import Container
-from suyton.adapters.persistence.accounts import Account, sha256
+from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.callers import Identity
+from suyton.adapters.persistence.credentials import sha256
 from suyton.adapters.persistence.passkeys import Passkey
 from suyton.domain.authority import Actor
 from suyton.domain.units.centre import role_requires_passkey

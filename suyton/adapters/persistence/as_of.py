@@ -7,9 +7,10 @@ audit log. Rounds, sittings and decisions are few, and their full state is store
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from copy import copy
 from dataclasses import dataclass, fields, replace
 from datetime import date, datetime
-from typing import Any, cast
+from typing import Any, Self, cast
 
 from sqlalchemy import (
     Boolean,
@@ -17,6 +18,7 @@ from sqlalchemy import (
     Date,
     Select,
     Table,
+    bindparam,
     func,
     insert,
     literal,
@@ -40,7 +42,7 @@ from suyton.adapters.persistence.tables.cases import (
     RoundRow,
     SittingRow,
 )
-from suyton.adapters.persistence.transactions import Transactions
+from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import Entry
 from suyton.domain.calendar import HANOI, end_of
 from suyton.domain.nomination.nomination import Nomination
@@ -265,3 +267,32 @@ def _build_history_rows(row: NominationRow, entries: Sequence[Entry]) -> Iterato
         }
         then = now if one.until == NEVER else now | derived
         yield {"nomination_id": row.id, "since": one.since, "until": one.until, **then}
+
+
+# Built once: building a frequent statement costs more than running it.
+_STATES: dict[type[CaseRow], Select[Any]] = {
+    row: select(row.state).where(row.id == bindparam("id"))
+    for row in (NominationRow, RoundRow, SittingRow, DecisionRow)
+}
+
+
+class DatedQueries(Queries):
+    """The base class for queries that can read the state of a past day."""
+
+    day: date | None = None
+    """The past day as of whose end rounds, sittings, decisions, ballots and chains are read.
+
+    None means now. For nominations, the filter's ``on`` sets the day.
+    """
+
+    def as_of(self, day: date | None) -> Self:
+        """Return a copy whose queries read the state as of the end of a past day."""
+        then = copy(self)
+        then.day = day
+        return then
+
+    def _find_state(self, row: type[CaseRow], case_id: str, day: date | None) -> Any:
+        """Find a case's current state, or its state at the end of ``day``."""
+        if day is not None:
+            return self._find(past_state_query(row, day).where(row.id == case_id))
+        return next((state for (state,) in self._fetch(_STATES[row], id=case_id)), None)

@@ -17,15 +17,14 @@ from sqlalchemy import bindparam, func, select, update
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.audit_log import chained_entry_from_row
-from suyton.adapters.persistence.nomination_queries import Visibility
-from suyton.adapters.persistence.register_queries import (
+from suyton.adapters.persistence.audit_queries import (
     HistoryFilter,
     audit_filter_conditions,
     entries_for_reader,
-    require_found,
 )
+from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, EntryRow, RestoreRow
-from suyton.adapters.persistence.transactions import Queries, take_advisory_lock
+from suyton.adapters.persistence.transactions import Queries, require_found, take_advisory_lock
 from suyton.domain.audit import PlacedEntry, SealedEntry
 from suyton.domain.errors import Unknown
 from suyton.domain.event import Event

@@ -13,12 +13,14 @@ from sqlalchemy import ColumnElement, Row, Select, and_, bindparam, exists, or_,
 
 from suyton.adapters.persistence.accounts import (
     APPOINTMENT_ORDER,
-    IDLE,
     Account,
-    SignInSession,
-    TokenInfo,
     add_derived_appointments,
     derive_appointments,
+)
+from suyton.adapters.persistence.credentials import (
+    IDLE,
+    SignInSession,
+    TokenInfo,
     is_live_session,
     sha256,
 )

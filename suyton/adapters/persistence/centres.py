@@ -15,7 +15,7 @@ from suyton.adapters.persistence.audit_log import (
 )
 from suyton.adapters.persistence.golden_book import next_golden_number
 from suyton.adapters.persistence.mapping import from_row, to_row
-from suyton.adapters.persistence.register_queries import read_provinces
+from suyton.adapters.persistence.organisation_queries import read_provinces
 from suyton.adapters.persistence.rulebooks import own_rules
 from suyton.adapters.persistence.signing import Series, continue_from, next_number
 from suyton.adapters.persistence.tables.bodies import (

@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.accounts import add_derived_appointments
 from suyton.adapters.persistence.decision_changes import is_overtaken
 from suyton.adapters.persistence.mapping import columns_of, fact_from, from_row
-from suyton.adapters.persistence.register_queries import read_provinces
+from suyton.adapters.persistence.organisation_queries import read_provinces
 from suyton.adapters.persistence.subject_names import list_differing
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.ballots import RollRow

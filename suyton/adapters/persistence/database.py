@@ -19,6 +19,7 @@ from suyton.adapters.persistence.case_progress import ProgressQueries
 from suyton.adapters.persistence.centres import Centres
 from suyton.adapters.persistence.change_queries import ChangeQueries
 from suyton.adapters.persistence.consistency import ConsistencyChecks
+from suyton.adapters.persistence.credentials import Credentials
 from suyton.adapters.persistence.data_repairs import DataRepairs
 from suyton.adapters.persistence.documents import UploadRecords
 from suyton.adapters.persistence.exemplars import Exemplars
@@ -27,6 +28,7 @@ from suyton.adapters.persistence.letters import EmailStore
 from suyton.adapters.persistence.movements import Movements
 from suyton.adapters.persistence.paper_entries import PaperEntries
 from suyton.adapters.persistence.passkeys import Passkeys
+from suyton.adapters.persistence.passwords import Passwords
 from suyton.adapters.persistence.people import People
 from suyton.adapters.persistence.personal import Personal
 from suyton.adapters.persistence.portal import PortalBacklog
@@ -90,7 +92,9 @@ class Database:
         self.data_repairs: DataRepairs = DataRepairs(transactions, self.register)
         self.registered: ProgressQueries = ProgressQueries(transactions)
         self.subject_records: SubjectRecords = SqlSubjectRecords(transactions)
-        self.accounts: Accounts = Accounts(transactions, hasher)
+        passwords = Passwords(hasher)
+        self.accounts: Accounts = Accounts(transactions, passwords)
+        self.credentials: Credentials = Credentials(transactions, passwords)
         self.callers: Callers = Callers(transactions)
         self.passkeys: Passkeys = Passkeys(transactions)
         self.people: People = People(transactions)

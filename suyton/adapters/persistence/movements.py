@@ -16,20 +16,15 @@ from suyton.adapters.persistence.audit_log import (
     lock_chain,
     replace_tasks,
 )
-from suyton.adapters.persistence.register_queries import read_provinces, require_found, units_under
+from suyton.adapters.persistence.organisation_queries import read_provinces, units_under
 from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.cases import NominationRow
-from suyton.adapters.persistence.transactions import Queries
+from suyton.adapters.persistence.transactions import Queries, require_found
 from suyton.adapters.persistence.unit_histories import histories
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.movement.movement import (
-    Movement,
-    MovementStage,
-    OnMovement,
-    awaited_tasks,
-)
+from suyton.domain.movement.movement import Movement, MovementStage, OnMovement, awaited_tasks
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind

@@ -5,7 +5,7 @@ from datetime import datetime
 
 from sqlalchemy import bindparam, delete, func, select, update
 
-from suyton.adapters.persistence.accounts import end_access
+from suyton.adapters.persistence.credentials import end_access
 from suyton.adapters.persistence.mapping import to_row
 from suyton.adapters.persistence.tables.bodies import PasskeyRow, SessionRow
 from suyton.adapters.persistence.transactions import Queries

@@ -17,13 +17,12 @@ from suyton.adapters.persistence.audit_log import (
     read_chain,
 )
 from suyton.adapters.persistence.mapping import from_row, to_columns, to_row
-from suyton.adapters.persistence.passwords import NOT_CHOSEN, make_password_placeholder
-from suyton.adapters.persistence.register_queries import (
+from suyton.adapters.persistence.organisation_queries import (
     current_province_id,
     read_provinces,
-    require_found,
     units_under,
 )
+from suyton.adapters.persistence.passwords import NOT_CHOSEN, make_password_placeholder
 from suyton.adapters.persistence.substitute_notices import list_absence_notices
 from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow
 from suyton.adapters.persistence.tables.bodies import (
@@ -35,7 +34,7 @@ from suyton.adapters.persistence.tables.bodies import (
     TokenRow,
     UnitRow,
 )
-from suyton.adapters.persistence.transactions import Queries
+from suyton.adapters.persistence.transactions import Queries, require_found
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Appointment, bloc_of

@@ -8,7 +8,6 @@ from sqlalchemy import delete, func, or_, select, update
 
 from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.mapping import from_row
-from suyton.adapters.persistence.register_queries import require_found
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow
 from suyton.adapters.persistence.tables.personal import (
     BookmarkRow,
@@ -17,7 +16,7 @@ from suyton.adapters.persistence.tables.personal import (
     RecordReaderRow,
 )
 from suyton.adapters.persistence.tasks import addressed_to
-from suyton.adapters.persistence.transactions import Queries
+from suyton.adapters.persistence.transactions import Queries, require_found
 from suyton.domain.authority import Actor
 from suyton.domain.errors import IdempotencyKeyReused
 from suyton.domain.many import ManyActs

@@ -19,6 +19,7 @@ from suyton.adapters.persistence.audit_log import (
 )
 from suyton.adapters.persistence.case_writer import CaseWriter, check_follows
 from suyton.adapters.persistence.decision_changes import check_change, check_restored
+from suyton.adapters.persistence.decision_queries import record_decision_files
 from suyton.adapters.persistence.drafters import check_signer_step
 from suyton.adapters.persistence.erasure import FILES_TO_DESTROY, forget
 from suyton.adapters.persistence.exemplars import follow_publication, update_exemplar
@@ -33,7 +34,6 @@ from suyton.adapters.persistence.mapping import (
 from suyton.adapters.persistence.member_notices import list_member_notices
 from suyton.adapters.persistence.movements import note_nominated
 from suyton.adapters.persistence.paper_entries import check_paper_step, list_nominations
-from suyton.adapters.persistence.register_queries import record_decision_files
 from suyton.adapters.persistence.score_keeping import store_score_sheets, store_score_table
 from suyton.adapters.persistence.signer_notices import list_signer_notices
 from suyton.adapters.persistence.stalled_drafts import update_tasks, update_tasks_of_changes
@@ -55,12 +55,7 @@ from suyton.domain.audit import Receipt
 from suyton.domain.authority import PROCESS, Assignment
 from suyton.domain.decision.annulment import STAGE_AFTER_ISSUE
 from suyton.domain.decision.decision import Decision, DecisionKind, Recipient
-from suyton.domain.errors import (
-    ActedOnSince,
-    NominationNotReady,
-    SubjectElsewhere,
-    Unknown,
-)
+from suyton.domain.errors import ActedOnSince, NominationNotReady, SubjectElsewhere, Unknown
 from suyton.domain.event import UNDO_TAGS
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination import procedure as nomination_procedure

@@ -17,7 +17,7 @@ from suyton.adapters.persistence.audit_log import (
     replace_tasks,
 )
 from suyton.adapters.persistence.mapping import fact_from, fact_row, from_row, to_row
-from suyton.adapters.persistence.register_queries import province_of
+from suyton.adapters.persistence.organisation_queries import province_of
 from suyton.adapters.persistence.subject_names import check_proposed_name, find_current_names
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.bodies import UnitRow
@@ -46,13 +46,7 @@ from suyton.domain.record.keeping import (
     YearStanding,
     record_of,
 )
-from suyton.domain.record.record import (
-    Fact,
-    FactKind,
-    Initiative,
-    MemberHonours,
-    SubjectRecord,
-)
+from suyton.domain.record.record import Fact, FactKind, Initiative, MemberHonours, SubjectRecord
 from suyton.domain.round.score_table import top_scorers
 from suyton.domain.rules.terms import SubjectKind
 from suyton.ports.register import SubjectFile

@@ -17,9 +17,14 @@ from suyton.adapters.persistence.audit_log import (
 )
 from suyton.adapters.persistence.audit_order import LAST_POSITION, OrderedEntry, PublicPositions
 from suyton.adapters.persistence.mapping import from_row
-from suyton.adapters.persistence.register_queries import require_found
 from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow, UnsentRow
-from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page
+from suyton.adapters.persistence.transactions import (
+    Page,
+    Queries,
+    SortColumn,
+    fetch_page,
+    require_found,
+)
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import PROCESS
 from suyton.domain.rules.rulebook import Rulebook

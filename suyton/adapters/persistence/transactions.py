@@ -417,3 +417,13 @@ def _value(part: object, by: SortColumn) -> Value:
     elif type(part) is by.kind and isinstance(part, int | str):
         return part
     raise ValueError(part)
+
+
+FoundT = TypeVar("FoundT")
+
+
+def require_found(found: FoundT | None, noun: str, subject_id: str) -> FoundT:
+    """Return the value, or raise Unknown if it is None."""
+    if found is None:
+        raise Unknown(noun=noun, id=subject_id)
+    return found

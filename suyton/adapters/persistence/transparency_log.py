@@ -18,8 +18,8 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.audit_order import AuditLogOrder
+from suyton.adapters.persistence.audit_queries import entries_for_reader
 from suyton.adapters.persistence.nomination_queries import EVERYTHING
-from suyton.adapters.persistence.register_queries import entries_for_reader
 from suyton.adapters.persistence.tables.audit_log import (
     AuditPositionRow,
     CheckpointRow,

@@ -14,7 +14,11 @@ from suyton.adapters.persistence.audit_log import (
     lock_chain,
 )
 from suyton.adapters.persistence.mapping import from_row, to_row
-from suyton.adapters.persistence.register_queries import province_of, read_provinces, units_under
+from suyton.adapters.persistence.organisation_queries import (
+    province_of,
+    read_provinces,
+    units_under,
+)
 from suyton.adapters.persistence.tables.base import Base
 from suyton.adapters.persistence.tables.bodies import (
     BlocMemberRow,

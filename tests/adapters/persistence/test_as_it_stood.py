@@ -9,13 +9,14 @@ from random import Random
 import pytest
 
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.decision_queries import DecisionFilter
 from suyton.adapters.persistence.nomination_queries import (
     CaseOrder,
     Facet,
     NominationFilter,
     Visibility,
 )
-from suyton.adapters.persistence.register_queries import DecisionFilter, RegisterQueries
+from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import DecisionStage

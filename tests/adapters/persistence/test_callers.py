@@ -17,8 +17,8 @@ def test_every_account_is_identified_in_one_query(database):
     provinces = {one.id: one for one in database.records.provinces()}
     roles = set()
     for account in accounts.accounts():
-        token, _ = accounts.issue_token(account.id, "test", NOW, None)
-        cookie, _ = accounts.open_session(account.id, NOW, later(hours=1))
+        token, _ = database.credentials.issue_token(account.id, "test", NOW, None)
+        cookie, _ = database.credentials.open_session(account.id, NOW, later(hours=1))
         with sent_to(database.engine) as sent:
             found = database.callers.by_token(token, NOW), database.callers.by_session(cookie, NOW)
         assert len(sent) == 2
@@ -30,7 +30,7 @@ def test_every_account_is_identified_in_one_query(database):
 
 def test_a_merger_counts_from_the_next_request(database):
     settle(database)
-    token, _ = database.accounts.issue_token("so-y-te", "test", NOW, None)
+    token, _ = database.credentials.issue_token("so-y-te", "test", NOW, None)
     before = database.callers.by_token(token, NOW).actor
     office = someone("so-noi-vu", (Role.STANDING_OFFICER, "so-noi-vu"))
     ending = UnitEnding(date(2025, 3, 1), "1/QĐ-UBND", "so-y-te")

@@ -7,8 +7,8 @@ import pytest
 
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence import case_writer
+from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.register_queries import HistoryFilter
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.adapters.persistence.register_queries import HistoryFilter
+from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.ballot.ballot import Meeting
 from suyton.domain.errors import IdempotencyKeyReused, StaleRevision, Unknown

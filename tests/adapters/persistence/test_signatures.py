@@ -5,8 +5,8 @@ from datetime import datetime, timedelta
 import pytest
 
 from suyton.adapters.persistence.audit_log import NOBODY, append_entry, lock_chain
+from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility
-from suyton.adapters.persistence.register_queries import HistoryFilter
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.audit import Entry
 from suyton.domain.calendar import HANOI
