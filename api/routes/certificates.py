@@ -21,11 +21,11 @@ from api.schemas.request_bodies import (
     NewCertificate,
     Signature,
 )
-from api.services.papers.sources import PDF, as_file
+from api.services.papers.sources import PDF
 from api.services.visibility import check_visible, own_certificate
 from api.web.auth.identity import Key, SignedIn, language_of
 from api.web.container import AppContainer, Container
-from api.web.files import file_form, require_form_file
+from api.web.files import as_file, file_form, require_form_file
 from api.web.middleware.body_limit import takes_files
 from api.web.openapi import entering, fetching, listing, operation
 from api.web.routing import json_router

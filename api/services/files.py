@@ -12,9 +12,6 @@ from hashlib import sha256
 from pathlib import Path
 from typing import IO, BinaryIO
 
-from starlette.concurrency import run_in_threadpool
-from starlette.datastructures import UploadFile
-
 from api.services.visibility import (
     check_visible,
     find_decision,
@@ -33,6 +30,7 @@ from suyton.adapters.persistence.documents import UploadRecords
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.transactions import read_all
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor, Role
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import (
@@ -53,7 +51,9 @@ from suyton.transparency.tree import ProofFault
 def take_in(
     uploads: Uploads,
     upload_log: UploadRecords,
-    file: UploadFile,
+    content: BinaryIO,
+    name: str,
+    size: int,
     kind: str,
     account_id: str,
     at: datetime,
@@ -63,9 +63,8 @@ def take_in(
     Raises FilesUnused, and as :meth:`Uploads.take` does.
     """
     unused = upload_log.unused(account_id, at - timedelta(days=UNUSED_DAYS))
-    uploads.check_upload_quota(unused, file.size or 0)
-    name = file.filename or ""
-    reference = uploads.take(file.file, name, kind)
+    uploads.check_upload_quota(unused, size)
+    reference = uploads.take(content, name, kind)
     upload_log.note(reference, account_id, clean_name(name), at)
     return reference
 

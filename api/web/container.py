@@ -200,9 +200,12 @@ class Container:
         self, file: UploadFile, kind: str, account_id: str, at: datetime
     ) -> DocumentReference:
         """Store an upload; raise as :func:`api.services.files.take_in` does."""
-        upload_log = self.database.handed_in
+        upload_log, given = (
+            self.database.handed_in,
+            (file.file, file.filename or "", file.size or 0),
+        )
         return await run_in_threadpool(
-            take_in, self.uploads, upload_log, file, kind, account_id, at
+            take_in, self.uploads, upload_log, *given, kind, account_id, at
         )
 
     def close_streams(self) -> None:

@@ -1,5 +1,6 @@
 """File uploads and downloads over HTTP."""
 
+import re
 from collections.abc import Iterator
 from typing import Any, BinaryIO
 from urllib.parse import quote
@@ -9,10 +10,13 @@ from starlette.responses import Response, StreamingResponse
 
 from api.errors import ApiFault
 from api.services.files import CHUNK_BYTES
+from api.services.papers.sources import PDF, RenderedFile
+from suyton.adapters.documents.page_pictures import render_page_png
 from suyton.adapters.documents.uploads.kinds import detect_file_kind
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.spreadsheets.sheet_writing import SheetToFill, write
 from suyton.domain.documents import MEDIA_TYPES
+from suyton.domain.errors import Unknown
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.scores import table_of
 from suyton.wording import Language, Wording
@@ -45,6 +49,28 @@ def file_form(**texts: dict[str, Any]) -> dict[str, Any]:
     return {
         "requestBody": {"required": True, "content": {"multipart/form-data": {"schema": schema}}}
     }
+
+
+def as_file(content: bytes, media_type: str, name: str, *, is_download: bool = False) -> Response:
+    """Build the response for a generated file: inline for a PDF, else a download."""
+    disposition = "inline" if media_type == PDF and not is_download else "attachment"
+    safe_name = re.sub(r"[^A-Za-z0-9.-]+", "-", name)
+    headers = {"Content-Disposition": f'{disposition}; filename="{safe_name}"'}
+    return Response(content, media_type=media_type, headers=headers)
+
+
+def send_paper(paper: RenderedFile, page: int = 0) -> Response:
+    """Respond with a rendered paper, or with the image of one page if ``page`` is given."""
+    if page:
+        return as_picture(render_page_png(paper.content, page), page)
+    return as_file(paper.content, paper.media_type, paper.name, is_download=paper.is_download)
+
+
+def as_picture(png: bytes | None, page: int) -> Response:
+    """Wrap a page image in a response; raise Unknown if there is none."""
+    if not png:
+        raise Unknown(noun="page", id=str(page))
+    return Response(png, media_type="image/png")
 
 
 def stream_file(

@@ -21,7 +21,6 @@ from standardwebhooks import (
     WebhookAsymmetricSigner,
     WebhookVerificationError,
 )
-from starlette.concurrency import run_in_threadpool
 
 from suyton.adapters.outbound_http import DeliveryResult, PublicSender
 from suyton.adapters.payloads.cipher import PayloadUnreadable, Secrets
@@ -30,6 +29,7 @@ from suyton.adapters.persistence.audit_order import OrderedEntries, OrderedEntry
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.subscriptions import MOST_UNSENT, Receiver
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.errors import Unknown
 from suyton.domain.event import Event
 from suyton.domain.subscription import (

@@ -10,7 +10,6 @@ import httpx
 import pypdf
 import pytest
 from pypdf.generic import DictionaryObject
-from starlette.responses import Response
 
 from api.services.papers import of_decisions, of_nominations
 from api.services.papers.of_decisions import (
@@ -21,7 +20,7 @@ from api.services.papers.of_decisions import (
     papers_for,
 )
 from api.services.papers.of_nominations import NominationPaper
-from api.services.papers.sources import PaperSources, Reader
+from api.services.papers.sources import PaperSources, Reader, RenderedFile
 from suyton.adapters.documents.offices import no_province_settings
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility
@@ -79,13 +78,13 @@ def sources_of(
     return paper_sources(cast(Database, database), PACKS)
 
 
-def told(answer: Response) -> str:
-    return text_of(bytes(answer.body))
+def told(answer: RenderedFile) -> str:
+    return text_of(answer.content)
 
 
-def pictures_said(answer: Response) -> str:
+def pictures_said(answer: RenderedFile) -> str:
     """What a screen reader is told of the pictures, the QR code among them."""
-    reader = pypdf.PdfReader(io.BytesIO(bytes(answer.body)))
+    reader = pypdf.PdfReader(io.BytesIO(answer.content))
     size = int(str(reader.trailer["/Size"]))
     parts = (reader.get_object(number) for number in range(1, size))
     return " ".join(str(one.get("/Alt", "")) for one in parts if isinstance(one, DictionaryObject))
@@ -252,9 +251,9 @@ def test_a_draft_is_read_as_a_paper_before_it_is_signed(draft):
     assert papers_for(sources, draft, OTHER) == (DecisionPaper.DRAFT, DecisionPaper.PRINTED_DRAFT)
     drawn = of_decisions.decision_paper(sources, draft.id, DecisionPaper.DRAFT, OTHER)
     assert draft.standing[0].unit_name in told(drawn)
-    assert "Signature" in (pypdf.PdfReader(io.BytesIO(bytes(drawn.body))).get_fields() or {})
+    assert "Signature" in (pypdf.PdfReader(io.BytesIO(drawn.content)).get_fields() or {})
     printed = of_decisions.decision_paper(sources, draft.id, DecisionPaper.PRINTED_DRAFT, OTHER)
-    number = pypdf.PdfReader(io.BytesIO(bytes(printed.body))).get_fields()["Number"]["/V"]
+    number = pypdf.PdfReader(io.BytesIO(printed.content)).get_fields()["Number"]["/V"]
     assert number.strip() == f"/{draft.symbol}"  # with room before it, to be written in
     outside = replace(OTHER, visibility=Visibility(False))
     with pytest.raises(Unknown):

@@ -256,7 +256,7 @@ def test_what_a_sitting_recommends_is_laid_before_the_chairman(sqlite_database):
     sources, everything = paper_sources(sqlite_database), Visibility(everything=True)
     for kind in SittingPaper:
         drawn = of_meetings.sitting_paper(sources, "s-1", kind, everything)
-        told = text_of(bytes(drawn.body))
+        told = text_of(drawn.content)
         assert "Ban Dân tộc" in told
         assert ("Sở Y tế" in told) is (kind is not SittingPaper.SUBMISSION_TO_CHAIRMAN)
         assert "14/15" in told

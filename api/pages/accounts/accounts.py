@@ -30,10 +30,10 @@ from api.pages.base.forms import (
 from api.pages.base.reviews import check_reviewed, is_repeated
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.schemas.people import LinkShown
-from api.services.papers.sources import as_file
 from api.services.queries.history_search import says
 from api.services.visibility import check_staffed, check_visible
 from api.web.auth.identity import change_password, read_session_secret
+from api.web.files import as_file
 from api.web.routing import page_router
 from api.web.templating import case_address
 from suyton.adapters.persistence.audit_queries import HistoryFilter

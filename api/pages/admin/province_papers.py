@@ -29,7 +29,7 @@ from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.forms import AnyReceipt, Form, Refusal, Review, parse_year
 from api.pages.base.reviews import check_reviewed
 from api.schemas.fields import Year
-from api.services.papers.previews import PaperShown, build_inline_preview, picture_of_page
+from api.services.papers.previews import PaperShown, build_inline_preview
 from api.services.papers.samples import sample_draft, sample_paper, samples, template_of
 from api.services.queries.retention import (
     list_awaiting_handover,
@@ -39,6 +39,7 @@ from api.services.queries.retention import (
     until,
 )
 from api.web.archive_package import pack_year
+from api.web.files import send_paper
 from api.web.routing import page_router
 from suyton.adapters.rules.retention import retention
 from suyton.domain.decision.signing_mode import SigningMode
@@ -220,21 +221,21 @@ def show_sample_paper(
     """Render a sample paper with the province's current settings."""
     check_province_staff(ctx, province_id)
     paper = sample_paper(ctx.container.papers, province_id, kind, ctx.now)
-    return picture_of_page(paper, page) if page else paper
+    return send_paper(paper, page)
 
 
 @router.get("/{province_id}/drafts/{draft}")
 def download_sample_draft(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
     """Download a Word draft filled with sample data."""
     check_province_staff(ctx, province_id)
-    return sample_draft(ctx.container.papers, province_id, draft, ctx.now)
+    return send_paper(sample_draft(ctx.container.papers, province_id, draft, ctx.now))
 
 
 @router.get("/{province_id}/drafts/{draft}/template")
 def download_province_template(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
     """Download the Word template that the province uses."""
     check_province_staff(ctx, province_id)
-    return template_of(ctx.container.papers, draft, province_id)
+    return send_paper(template_of(ctx.container.papers, draft, province_id))
 
 
 @router.post("/{province_id}/{part}/acts/{name}")

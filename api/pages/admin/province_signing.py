@@ -21,8 +21,8 @@ from api.pages.base.act_forms import (
 from api.pages.base.context import SignedIn
 from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.forms import AnyReceipt, Form
-from api.services.papers.previews import picture_of_page
 from api.services.papers.samples import print_test
+from api.web.files import send_paper
 from api.web.routing import page_router
 from suyton.domain.request import name_of
 from suyton.domain.units.centre import (
@@ -136,7 +136,7 @@ def show_print_test(province_id: str, award_id: str, ctx: SignedIn, page: int = 
     """Render a test page to print and compare with the preprinted stock."""
     check_province_staff(ctx, province_id)
     paper = print_test(ctx.container.papers, province_id, award_id, ctx.now)
-    return picture_of_page(paper, page) if page else paper
+    return send_paper(paper, page)
 
 
 @router.post("/{province_id}/print/acts/{name}")

@@ -38,8 +38,7 @@ from api.pages.base.import_steps import (
     group_cell_errors,
 )
 from api.pages.nominations.proposal_import import check_text
-from api.services.papers.sources import as_file
-from api.web.files import MEDIA_TYPE
+from api.web.files import MEDIA_TYPE, as_file
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from suyton.adapters.spreadsheets import choice_lists

@@ -59,18 +59,15 @@ from api.services.papers.of_decisions import (
     with_expected_prizes,
     with_later_changes,
 )
-from api.services.papers.previews import (
-    as_picture,
-    build_inline_preview,
-    build_paper_preview,
-    picture_of_page,
-)
+from api.services.papers.previews import build_inline_preview, build_paper_preview
 from api.services.papers.sources import Reader
 from api.services.queries.history_search import says
 from api.services.queries.retention import find_archived
 from api.services.visibility import may_read
+from api.web.files import as_picture
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
+from suyton.adapters.documents.page_pictures import render_page_png
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.adapters.persistence.decision_queries import DecisionFilter
 from suyton.adapters.persistence.nomination_queries import (
@@ -224,7 +221,7 @@ def show_stored_paper(decision_id: str, stage: PaperStage, ctx: AnyDay, page: in
         return RedirectResponse(file, 303)
     if stage is PaperStage.ISSUED and (scan := ctx.find_decision(decision_id).scan):
         return as_picture(ctx.container.previews.picture(scan.sha256, page), page)
-    return picture_of_page(_read_decision_pdf(ctx, decision_id, stage), page)
+    return as_picture(render_page_png(_read_decision_pdf(ctx, decision_id, stage), page), page)
 
 
 def _read_decision_pdf(ctx: PageContext, decision_id: str, stage: PaperStage) -> bytes:
@@ -352,10 +349,10 @@ def build_decision_preview(ctx: PageContext, decision: Decision) -> dict[str, An
         if ctx.on:
             return found | {"paper_fault": ctx.say("page.past.no_paper")}
         reader = Reader(ctx.actor, ctx.now, ctx.visibility)
-        pdf = decision_paper(ctx.container.papers, decision.id, DecisionPaper.DRAFT, reader)
+        draft = decision_paper(ctx.container.papers, decision.id, DecisionPaper.DRAFT, reader)
         office = ctx.container.papers.office_of(decision.province_id)
         return found | {
-            "paper": build_paper_preview(pdf, f"{here}/drawn/draft"),
+            "paper": build_paper_preview(draft.content, f"{here}/drawn/draft"),
             "rests_on_unread": not all(one.confirmed for one in office.named_on(ctx.today)),
         }
     except DomainError as error:

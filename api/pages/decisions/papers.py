@@ -9,7 +9,7 @@ from api.errors import status_of
 from api.pages.base.context import AnyContext, AnyDay, PageContext, SignedIn
 from api.pages.base.forms import Form, Refusal
 from api.services.files import CheckedFile, find_log_entry, standing_by_code
-from api.services.papers import of_decisions, of_meetings, of_nominations, previews, samples
+from api.services.papers import of_decisions, of_meetings, of_nominations, samples
 from api.services.papers.of_decisions import DecisionPaper, NoticePaper
 from api.services.papers.of_meetings import RoundPaper, SittingPaper
 from api.services.papers.of_nominations import NominationPaper
@@ -17,7 +17,7 @@ from api.services.papers.sources import Reader
 from api.services.queries.finding_text import format_refusal_facts
 from api.services.visibility import check_visible
 from api.web.auth.identity import address_of
-from api.web.files import stream_file
+from api.web.files import as_picture, send_paper, stream_file
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from suyton.domain.decision.issue import (
@@ -44,7 +44,7 @@ def download_file(sha256: str, ctx: SignedIn, name: str = "", page: int = 0) -> 
         check_visible(
             container.file_access.may_fetch(ctx.actor, sha256, ctx.now), "document", sha256[:64]
         )
-        return previews.as_picture(container.previews.picture(sha256, page), page)
+        return as_picture(container.previews.picture(sha256, page), page)
     content = container.file_access.opened(ctx.actor, sha256, ctx.now)
     return stream_file(content, make_download_name(name or sha256))
 
@@ -66,26 +66,30 @@ def list_draft_fields(ctx: SignedIn) -> Response:
 @router.get("/drafts/{draft}/papers/template")
 def download_template(draft: DraftPaper, ctx: SignedIn) -> Response:
     """Download the Word template of a draft."""
-    return samples.template_of(ctx.container.papers, draft)
+    return send_paper(samples.template_of(ctx.container.papers, draft))
 
 
 @router.get("/nominations/{nomination_id}/papers/drafts/{paper}")
 def download_unit_draft(nomination_id: str, paper: NominationPaper, ctx: SignedIn) -> Response:
     """Download a nomination's submission letter or report as an editable draft."""
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
-    return of_nominations.nomination_draft(ctx.container.papers, nomination_id, reader, paper)
+    return send_paper(
+        of_nominations.nomination_draft(ctx.container.papers, nomination_id, reader, paper)
+    )
 
 
 @router.get("/decisions/{decision_id}/papers/drafts/decision")
 def download_decision_draft(decision_id: str, ctx: SignedIn) -> Response:
     """Download a decision as an editable draft."""
-    return of_decisions.decision_draft(ctx.container.papers, decision_id, ctx.visibility)
+    return send_paper(
+        of_decisions.decision_draft(ctx.container.papers, decision_id, ctx.visibility)
+    )
 
 
 @router.get("/rounds/{round_id}/papers/{kind}")
 def round_paper(round_id: str, kind: RoundPaper, ctx: SignedIn, page: int = 0) -> Response:
     """Render the minutes or the vote count record of a round."""
-    return _paper_or_page_image(
+    return send_paper(
         of_meetings.round_paper(ctx.container.papers, round_id, kind, ctx.visibility), page
     )
 
@@ -93,7 +97,7 @@ def round_paper(round_id: str, kind: RoundPaper, ctx: SignedIn, page: int = 0) -
 @router.get("/sittings/{sitting_id}/papers/{kind}")
 def sitting_paper(sitting_id: str, kind: SittingPaper, ctx: SignedIn, page: int = 0) -> Response:
     """Render a sitting's minutes, its vote count record or the submission after it."""
-    return _paper_or_page_image(
+    return send_paper(
         of_meetings.sitting_paper(ctx.container.papers, sitting_id, kind, ctx.visibility), page
     )
 
@@ -104,7 +108,7 @@ def nomination_paper(
 ) -> Response:
     """Render the submission letter or the report of a nomination."""
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
-    return _paper_or_page_image(
+    return send_paper(
         of_nominations.nomination_paper(ctx.container.papers, nomination_id, kind, reader), page
     )
 
@@ -115,7 +119,7 @@ def decision_paper(decision_id: str, kind: DecisionPaper, ctx: AnyDay, page: int
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
     sources = replace(ctx.container.papers, records=ctx.records)
     paper = of_decisions.decision_paper(sources, decision_id, kind, reader, is_download=not page)
-    return _paper_or_page_image(paper, page)
+    return send_paper(paper, page)
 
 
 @router.get("/nominations/{nomination_id}/papers/notices/{kind}")
@@ -123,14 +127,9 @@ def show_notice_paper(
     nomination_id: str, kind: NoticePaper, ctx: SignedIn, page: int = 0
 ) -> Response:
     """Render a notice to the nominating unit."""
-    return _paper_or_page_image(
+    return send_paper(
         of_decisions.render_notice(ctx.container.papers, nomination_id, kind, ctx.visibility), page
     )
-
-
-def _paper_or_page_image(paper: Response, page: int) -> Response:
-    """Return the paper, or an image of one of its pages if ``page`` is given."""
-    return previews.picture_of_page(paper, page) if page else paper
 
 
 @router.get("/verify")

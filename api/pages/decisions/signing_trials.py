@@ -6,8 +6,9 @@ from starlette.responses import Response
 from api.pages.base.context import PageContext, Proved
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form, read_key_secret
-from api.services.papers.sources import PDF, as_file
+from api.services.papers.sources import PDF
 from api.services.visibility import own_certificate, own_certificates
+from api.web.files import as_file
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from suyton.domain.decision.certificates import BoundCertificate

@@ -467,10 +467,10 @@ def _label_uploaded_paper(case: NominationView, ctx: PageContext, paper: Documen
 
 
 def _preview_rendered_paper(
-    ctx: PageContext, render: Callable[[], Response], file: str
+    ctx: PageContext, render: Callable[[], sources.RenderedFile], file: str
 ) -> PaperPreview:
     try:
-        return PaperPreview(previews.build_paper_preview(render(), file))
+        return PaperPreview(previews.build_paper_preview(render().content, file))
     except DomainError as refusal:  # such as a character in no font; still show the case
         return PaperPreview(fault=ctx.refused(refusal))
 

@@ -23,10 +23,9 @@ from api.pages.base.grouping import group_by
 from api.pages.base.import_steps import describe_skipped_rows, group_cell_errors
 from api.pages.nominations import proposals
 from api.schemas.fields import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
-from api.services.papers.sources import as_file
 from api.services.queries.explanations import judge_for_reader
 from api.services.queries.finding_text import format_finding, format_refusal_facts
-from api.web.files import MEDIA_TYPE
+from api.web.files import MEDIA_TYPE, as_file
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from suyton.adapters.spreadsheets import choice_lists

@@ -41,6 +41,7 @@ from api.services.queries.explanations import (
     judge_for_reader,
 )
 from api.services.visibility import check_visible, may_read
+from api.web.files import send_paper
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from api.web.templating import case_address
@@ -371,7 +372,7 @@ def download_paper_to_sign(
         ctx.refusal = Refusal(ctx.refused(lacking), typed, 422, papers=papers)
         return _render_proposal_form(ctx, round_, wanted)
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
-    return render_unsent_paper(ctx.container.papers, case, paper, ending, reader)
+    return send_paper(render_unsent_paper(ctx.container.papers, case, paper, ending, reader))
 
 
 def papers_to_sign(round_: BlocRound | None, wanted: Candidature) -> Mapping[str, Drafts]:

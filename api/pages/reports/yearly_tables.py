@@ -9,8 +9,7 @@ from starlette.responses import Response
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.forms import parse_year
 from api.pages.base.nomination_filter import TableFigure
-from api.services.papers.sources import as_file
-from api.web.files import MEDIA_TYPE
+from api.web.files import MEDIA_TYPE, as_file, send_paper
 from api.web.routing import page_router
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.adapters.persistence.statistics import HONOURED
@@ -109,7 +108,9 @@ def download_table_paper(code: str, ctx: SignedIn) -> Response:
     office = sources.office_of(filled.province.id)
     content = yearly_table_of(filled.table, filled.there, filled.year, office, ctx.today)
     counted_at = datetime.combine(ctx.today, time(), HANOI)
-    return sources.drawn(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name)
+    return send_paper(
+        sources.drawn(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name)
+    )
 
 
 @router.get("/{code}")

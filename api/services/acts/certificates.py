@@ -4,8 +4,6 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from io import BytesIO
 
-from starlette.concurrency import run_in_threadpool
-
 from api.services.acts.callers import DoAct, find_administered_province, stamp_act
 from api.services.visibility import (
     check_administers,
@@ -14,6 +12,7 @@ from suyton.adapters.documents.signing.binding import CertificateBinder
 from suyton.adapters.documents.signing.certificates import parse_first_certificate
 from suyton.adapters.documents.signing.trust import describe_authority
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id

@@ -4,7 +4,6 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client
 
 from api.services.acts.assignments import AssignmentActs
@@ -28,6 +27,7 @@ from api.services.temporal.sender import ActSender, SentAct
 from suyton.adapters.documents.signing.binding import CertificateBinder
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.request import Request
 from suyton.ports import Paperwork, Rulebooks

@@ -4,8 +4,6 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from typing import Any
 
-from starlette.concurrency import run_in_threadpool
-
 from api.services.acts.openings import CaseOpener
 from api.services.acts.paper_entries import attach_scan, try_entry
 from api.services.acts.signing import SigningActs
@@ -17,6 +15,7 @@ from api.services.visibility import (
     colleague,
 )
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI

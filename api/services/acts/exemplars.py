@@ -2,8 +2,6 @@
 
 from dataclasses import dataclass
 
-from starlette.concurrency import run_in_threadpool
-
 from api.services.acts.callers import DoAct, stamp_act
 from api.services.visibility import (
     check_visible,
@@ -12,6 +10,7 @@ from api.services.visibility import (
     visibility_of,
 )
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.errors import (

@@ -3,11 +3,10 @@
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from starlette.concurrency import run_in_threadpool
-
 from api.services.acts.callers import find_managed_province, stamp_act
 from api.services.files import FileAccess
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI

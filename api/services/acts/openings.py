@@ -11,8 +11,6 @@ from datetime import UTC, date, datetime
 from functools import partial
 from uuid import NAMESPACE_URL, uuid5
 
-from starlette.concurrency import run_in_threadpool
-
 from api.services.acts.printable_text import check_printable
 from api.services.acts.proposal_defaults import fill_proposal_defaults
 from api.services.files import FileAccess
@@ -20,6 +18,7 @@ from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
 from api.services.visibility import colleague
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI

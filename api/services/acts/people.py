@@ -4,8 +4,6 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from starlette.concurrency import run_in_threadpool
-
 from api.services.acts.callers import (
     find_administered_province,
     stamp_act,
@@ -15,6 +13,7 @@ from api.services.visibility import (
     check_administers,
 )
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import PROCESS, Actor
 from suyton.domain.person import AdmitPerson, OnPerson, Person, RenamePerson

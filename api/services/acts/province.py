@@ -7,8 +7,6 @@ from pathlib import Path
 from shutil import copyfileobj
 from tempfile import NamedTemporaryFile
 
-from starlette.concurrency import run_in_threadpool
-
 from api.services.acts.callers import (
     stamp_act,
 )
@@ -22,6 +20,7 @@ from api.services.visibility import (
 )
 from suyton.adapters.documents.signing.appearance import Appearances
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI

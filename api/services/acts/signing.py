@@ -10,11 +10,10 @@ from collections.abc import Callable
 from dataclasses import replace
 from datetime import UTC, datetime
 
-from starlette.concurrency import run_in_threadpool
-
 from api.services.rate_limits import RateLimit
 from api.services.temporal.sender import ActSender, SentAct
 from suyton.adapters.persistence.signing import ReadPapers
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id

@@ -5,8 +5,6 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 
-from starlette.concurrency import run_in_threadpool
-
 from api.services.acts.callers import (
     find_administered_province,
     stamp_act,
@@ -17,6 +15,7 @@ from api.services.visibility import (
 )
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.adapters.webhooks import with_fresh_key
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor

@@ -4,14 +4,13 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from starlette.concurrency import run_in_threadpool
-
 from api.services.acts.callers import (
     find_managed_province,
     stamp_act,
 )
 from api.services.acts.printable_text import check_names, check_printable
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.names import KnownNames

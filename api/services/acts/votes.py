@@ -3,12 +3,11 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from starlette.concurrency import run_in_threadpool
-
 from api.services.acts.callers import (
     stamp_act,
 )
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
 from suyton.domain.ballot.ballot import BallotReceipt, Choice, Choices
 

@@ -4,14 +4,13 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 
-from starlette.concurrency import run_in_threadpool
-
 from api.services.acts.enrichment import RequestEnricher
 from api.services.acts.printable_text import check_printable
 from api.services.files import FileAccess
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import start_from
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.requests import (

@@ -11,11 +11,10 @@ from collections.abc import AsyncIterator, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 
-from starlette.concurrency import run_in_threadpool
-
 from api.errors import ApiFault
 from suyton.adapters.persistence.audit_order import AuditLogOrder
 from suyton.adapters.persistence.change_queries import ChangeQueries
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
 from suyton.domain.task import Task
 

@@ -11,9 +11,6 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from io import BytesIO
 
-from starlette.concurrency import run_in_threadpool
-from starlette.datastructures import UploadFile
-
 from api.services.acts.dispatcher import Acts
 from api.services.files import take_in
 from api.services.periodic_task import PeriodicTask
@@ -29,6 +26,7 @@ from suyton.adapters.portal.interface import (
     PortalSession,
     find_portal_number,
 )
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, NotFound, NothingChanged, Unavailable, Unknown
@@ -150,6 +148,6 @@ class PortalIntake(PeriodicTask):
         """Download the dossier's papers, and check and store them like any upload."""
         papers, upload_log, now = [], self._database.handed_in, datetime.now(UTC)
         for name, kind, content in portal.fetch_papers(filed):
-            file = UploadFile(BytesIO(content), size=len(content), filename=name)
-            papers.append(take_in(self._uploads, upload_log, file, kind, filer.account_id, now))
+            file = BytesIO(content), name, len(content)
+            papers.append(take_in(self._uploads, upload_log, *file, kind, filer.account_id, now))
         return tuple(papers)

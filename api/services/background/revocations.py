@@ -2,12 +2,11 @@
 
 from datetime import UTC, datetime
 
-from starlette.concurrency import run_in_threadpool
-
 from api.services.periodic_task import PeriodicTask
 from suyton.adapters.documents.signing.fetching import RevocationFetcher
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 
 
 class RevocationRefresher(PeriodicTask):

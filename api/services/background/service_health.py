@@ -15,7 +15,6 @@ from pathlib import Path
 
 from sqlalchemy import make_url
 from sqlalchemy.exc import SQLAlchemyError
-from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client
 
 from suyton.adapters.documents.laid_files import no_mirrored_folder
@@ -24,6 +23,7 @@ from suyton.adapters.documents.signing.certificates import is_by_known_authority
 from suyton.adapters.documents.signing.trust import Authority, TrustFolder
 from suyton.adapters.monitoring.metrics import TROUBLE
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import CertificateExpired, CertificateUntrusted, DomainError
 from suyton.settings import Settings

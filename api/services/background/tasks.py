@@ -13,7 +13,6 @@ from functools import partial
 from uuid import NAMESPACE_URL, uuid5
 
 from pydantic import SecretStr
-from starlette.concurrency import run_in_threadpool
 from temporalio.client import (
     Client,
 )
@@ -30,6 +29,7 @@ from suyton.adapters.persistence.personal import Personal
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.stalled_drafts import UnsignedDrafts
 from suyton.adapters.persistence.subscriptions import Subscriptions
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
 from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.decision import PROCEDURE as DECISIONS

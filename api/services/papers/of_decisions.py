@@ -6,14 +6,12 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from enum import StrEnum
 
-from starlette.responses import Response
-
 from api.services.papers.sources import (
     FILE_NAMES,
     PDF,
     PaperSources,
     Reader,
-    as_file,
+    RenderedFile,
     check_paper_exists,
 )
 from api.services.queries.explanations import find_rulebook
@@ -49,7 +47,7 @@ from suyton.papers.money_table import money_table_of
 from suyton.papers.notices import notice_of_award, notice_of_non_award
 
 
-def decision_draft(sources: PaperSources, decision_id: str, visibility: Visibility) -> Response:
+def decision_draft(sources: PaperSources, decision_id: str, visibility: Visibility) -> RenderedFile:
     """Render a decision that grants an award as a Word draft."""
     decision = find_decision(sources.records, visibility, decision_id)
     check_paper_exists(DraftPaper.DECISION, decision_drafts(decision))
@@ -177,7 +175,7 @@ def decision_paper(
     reader: Reader,
     *,
     is_download: bool = False,
-) -> Response:
+) -> RenderedFile:
     """Render a decision's paper as a PDF.
 
     Raises NotAuthorised for a certificate if the user may not print it.
@@ -207,7 +205,7 @@ def decision_paper(
 
 def _draft(
     sources: PaperSources, decision: Decision, *, is_printed: bool, is_download: bool
-) -> Response:
+) -> RenderedFile:
     """Render exactly the PDF that the signer would be given now.
 
     The printed variant has blanks for the number and date, and its version in the footer.
@@ -225,7 +223,7 @@ def _draft(
     pdf = sources.papers.prepare(draft, rulebook, refers_on, decision.stage_since)
     if is_printed:
         pdf = sources.papers.fill(draft, pdf)
-    return as_file(pdf, PDF, f"{FILE_NAMES[KINDS[decision.kind]]}-{decision.id}.pdf")
+    return RenderedFile(pdf, PDF, f"{FILE_NAMES[KINDS[decision.kind]]}-{decision.id}.pdf")
 
 
 def as_prepared_for_signing(
@@ -248,7 +246,7 @@ def with_current_grant(records: RegisterQueries, decision: Decision) -> Decision
 
 def render_notice(
     sources: PaperSources, nomination_id: str, paper: NoticePaper, visibility: Visibility
-) -> Response:
+) -> RenderedFile:
     """Render the notice that informs a unit of its nomination's result."""
     nomination = find_visible_nomination(sources.records, visibility, nomination_id)
     check_paper_exists(paper, notices(visibility, nomination))

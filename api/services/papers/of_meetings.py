@@ -3,9 +3,7 @@
 from datetime import datetime
 from enum import StrEnum
 
-from starlette.responses import Response
-
-from api.services.papers.sources import PaperSources, check_paper_exists
+from api.services.papers.sources import PaperSources, RenderedFile, check_paper_exists
 from api.services.queries.explanations import find_rulebook
 from api.services.visibility import find_round, find_sitting
 from suyton.adapters.persistence.nomination_queries import Visibility
@@ -60,7 +58,7 @@ def sitting_papers(sitting: Sitting) -> tuple[SittingPaper, ...]:
 
 def round_paper(
     sources: PaperSources, round_id: str, paper: RoundPaper, visibility: Visibility
-) -> Response:
+) -> RenderedFile:
     """Render a paper of a round as a PDF."""
     round_ = find_round(sources.records, visibility, round_id)
     check_paper_exists(paper, round_papers(round_))
@@ -77,7 +75,7 @@ def round_paper(
 
 def sitting_paper(
     sources: PaperSources, sitting_id: str, paper: SittingPaper, visibility: Visibility
-) -> Response:
+) -> RenderedFile:
     """Render a paper of a sitting as a PDF."""
     sitting = find_sitting(sources.records, visibility, sitting_id)
     check_paper_exists(paper, sitting_papers(sitting))

@@ -1,10 +1,15 @@
 """Render a nomination's submission letter and achievement report."""
 
+from dataclasses import replace
 from enum import StrEnum
 
-from starlette.responses import Response
-
-from api.services.papers.sources import Ending, PaperSources, Reader, check_paper_exists
+from api.services.papers.sources import (
+    Ending,
+    PaperSources,
+    Reader,
+    RenderedFile,
+    check_paper_exists,
+)
 from api.services.visibility import (
     find_visible_nomination,
     may_read,
@@ -42,7 +47,7 @@ def nomination_papers(
 
 def nomination_paper(
     sources: PaperSources, nomination_id: str, paper: NominationPaper, reader: Reader
-) -> Response:
+) -> RenderedFile:
     """Render a nomination's paper as a PDF, dated when it was proposed."""
     nomination = find_visible_nomination(sources.records, reader.visibility, nomination_id)
     check_paper_exists(paper, nomination_papers(reader.visibility, nomination))
@@ -59,7 +64,7 @@ def render_unsent_paper(
     wanted: NominationPaper,
     ending: Ending,
     reader: Reader,
-) -> Response:
+) -> RenderedFile:
     """Render a paper of an unsent nomination, to be signed and submitted with it."""
     kind, content = (
         DocumentKind(wanted.value),
@@ -67,10 +72,8 @@ def render_unsent_paper(
     )
     if ending is Ending.DOCX:
         return sources.drafted(kind, content, nomination.province_id, nomination.id)
-    response = sources.drawn(kind, content, nomination.stage_since, nomination.id)
-    disposition = response.headers["Content-Disposition"]
-    response.headers["Content-Disposition"] = disposition.replace("inline", "attachment")
-    return response
+    paper = sources.drawn(kind, content, nomination.stage_since, nomination.id)
+    return replace(paper, is_download=True)
 
 
 def _build_nomination_content(
@@ -128,7 +131,7 @@ def nomination_draft(
     nomination_id: str,
     reader: Reader,
     paper: NominationPaper = NominationPaper.SUBMISSION_LETTER,
-) -> Response:
+) -> RenderedFile:
     """Render a nomination's submission letter or achievement report as a Word draft."""
     nomination = find_visible_nomination(sources.records, reader.visibility, nomination_id)
     check_paper_exists(paper, nomination_papers(reader.visibility, nomination))

@@ -4,10 +4,7 @@ from base64 import b64encode
 from dataclasses import dataclass, replace
 from hashlib import sha256
 
-from starlette.responses import Response
-
 from suyton.adapters.documents.page_pictures import PageText, extract_page_texts, render_page_png
-from suyton.domain.errors import Unknown
 
 
 @dataclass(frozen=True)
@@ -24,9 +21,8 @@ class PaperShown:
     """Page images as data URLs, for a paper that is not stored and so has no URL."""
 
 
-def build_paper_preview(paper: Response | bytes, address: str) -> PaperShown:
+def build_paper_preview(pdf: bytes, address: str) -> PaperShown:
     """Build the preview of a rendered or stored PDF."""
-    pdf = _pdf_of(paper)
     return PaperShown(address, extract_page_texts(pdf), sha256(pdf).hexdigest())
 
 
@@ -37,19 +33,3 @@ def build_inline_preview(pdf: bytes) -> PaperShown:
     return replace(
         preview, pictures=tuple(f"data:image/png;base64,{b64encode(one).decode()}" for one in pages)
     )
-
-
-def picture_of_page(paper: Response | bytes, page: int) -> Response:
-    """Render one page as a PNG response; raise Unknown if there is no such page."""
-    return as_picture(render_page_png(_pdf_of(paper), page), page)
-
-
-def as_picture(png: bytes | None, page: int) -> Response:
-    """Wrap a page image in a response; raise Unknown if there is none."""
-    if not png:
-        raise Unknown(noun="page", id=str(page))
-    return Response(png, media_type="image/png")
-
-
-def _pdf_of(paper: Response | bytes) -> bytes:
-    return paper if isinstance(paper, bytes) else bytes(paper.body)

@@ -3,9 +3,13 @@
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from starlette.responses import Response
-
-from api.services.papers.sources import DOCX, FILE_NAMES, PaperSources, as_file, check_paper_exists
+from api.services.papers.sources import (
+    DOCX,
+    FILE_NAMES,
+    PaperSources,
+    RenderedFile,
+    check_paper_exists,
+)
 from suyton.adapters.documents.offices import render_sample_papers
 from suyton.adapters.documents.rendering import Content
 from suyton.domain.calendar import HANOI
@@ -39,11 +43,11 @@ class BasisShown:
     confirmed: bool
 
 
-def template_of(sources: PaperSources, draft: DraftPaper, province_id: str = "") -> Response:
+def template_of(sources: PaperSources, draft: DraftPaper, province_id: str = "") -> RenderedFile:
     """Return the province's own Word template if there is one, else the built-in one."""
     kind = DocumentKind(draft.value)
     own = sources.own_template(kind, province_id) if province_id else b""
-    return as_file(own or sources.drafts.template(kind), DOCX, f"mau-{FILE_NAMES[kind]}.docx")
+    return RenderedFile(own or sources.drafts.template(kind), DOCX, f"mau-{FILE_NAMES[kind]}.docx")
 
 
 def list_draft_fields(
@@ -78,14 +82,16 @@ def list_legal_bases(sources: PaperSources) -> tuple[BasisShown, ...]:
 
 def sample_paper(
     sources: PaperSources, province_id: str, kind: DocumentKind, at: datetime
-) -> Response:
+) -> RenderedFile:
     """Render a province's paper with sample data."""
     check_paper_exists(kind, SAMPLED)
     content = _fill_sample(sources, kind, sources.office_of(province_id), at)
     return sources.drawn(kind, content, at, "mau")
 
 
-def print_test(sources: PaperSources, province_id: str, award_id: str, at: datetime) -> Response:
+def print_test(
+    sources: PaperSources, province_id: str, award_id: str, at: datetime
+) -> RenderedFile:
     """Render a printer alignment page: a certificate's overprint text with rulers."""
     rulebook, office = sources.rulebooks.packs()[-1], sources.office_of(province_id)
     content = ruled_certificate(office, rulebook, award_id, at.astimezone(HANOI).date())
@@ -94,7 +100,7 @@ def print_test(sources: PaperSources, province_id: str, award_id: str, at: datet
 
 def sample_draft(
     sources: PaperSources, province_id: str, draft: DraftPaper, at: datetime
-) -> Response:
+) -> RenderedFile:
     """Render a Word draft with sample data."""
     kind = DocumentKind(draft.value)
     content = _fill_sample(sources, kind, sources.office_of(province_id), at)

@@ -1,12 +1,9 @@
 """The data and renderers that all papers need, and the file that a paper becomes."""
 
-import re
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from enum import StrEnum
-
-from starlette.responses import Response
 
 from suyton.adapters.documents.drafts.docx_drafts import DocxDrafts
 from suyton.adapters.documents.offices import IssuingOffices
@@ -60,7 +57,14 @@ FILE_NAMES = {
 require.
 """
 
-_FOREIGN = re.compile(r"[^A-Za-z0-9.-]+")
+
+@dataclass(frozen=True)
+class RenderedFile:
+    content: bytes
+    media_type: str
+    name: str
+    is_download: bool = False
+    """Whether a browser should save even a PDF, rather than display it."""
 
 
 @dataclass(frozen=True)
@@ -128,17 +132,19 @@ class PaperSources:
         every = {one.id: one for pack in self.rulebooks.packs() for one in pack.awards}
         return every | {one.id: one for one in self.rulebooks.of(case).awards}
 
-    def drawn(self, kind: DocumentKind, content: Content, at: datetime, subject: str) -> Response:
-        """Render a PDF response. `at` dates the file: pass the state's time, not the request's."""
+    def drawn(
+        self, kind: DocumentKind, content: Content, at: datetime, subject: str
+    ) -> RenderedFile:
+        """Render a PDF. `at` dates the file: pass the state's time, not the request's."""
         rendered = self.renderer.render(kind, content, at)
-        return as_file(rendered.pdf, PDF, f"{FILE_NAMES[kind]}-{subject}.pdf")
+        return RenderedFile(rendered.pdf, PDF, f"{FILE_NAMES[kind]}-{subject}.pdf")
 
     def drafted(
         self, kind: DocumentKind, content: Content, province_id: str, subject: str
-    ) -> Response:
+    ) -> RenderedFile:
         """Render a Word draft, from the province's own template if it has one."""
         written = self.drafts.write(kind, content, self.own_template(kind, province_id))
-        return as_file(written, DOCX, f"{FILE_NAMES[kind]}-{subject}.docx")
+        return RenderedFile(written, DOCX, f"{FILE_NAMES[kind]}-{subject}.docx")
 
     def own_template(self, kind: DocumentKind, province_id: str) -> bytes:
         """Return the province's uploaded Word template, or empty bytes."""
@@ -148,16 +154,6 @@ class PaperSources:
     def handed_in(self, template: DocumentReference) -> bytes:
         with self.store.open(template.sha256) as content:
             return content.read()
-
-
-def as_file(content: bytes, media_type: str, name: str) -> Response:
-    """Build the response for a generated file: inline for a PDF, else a download."""
-    disposition = "inline" if media_type == PDF else "attachment"
-    return Response(
-        content,
-        media_type=media_type,
-        headers={"Content-Disposition": f'{disposition}; filename="{_FOREIGN.sub("-", name)}"'},
-    )
 
 
 class Ending(StrEnum):

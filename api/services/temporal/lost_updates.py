@@ -5,7 +5,6 @@ from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from functools import partial
 
-from starlette.concurrency import run_in_threadpool
 from temporalio.client import (
     Client,
     WorkflowUpdateFailedError,
@@ -18,6 +17,7 @@ from api.services.temporal.repairs import RestartWorkflow
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.transactions import read_all
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import PROCESS
 from workflows.base.ids import is_workflow

@@ -7,7 +7,7 @@ import asyncio
 from collections.abc import Callable
 from time import monotonic
 
-from starlette.concurrency import run_in_threadpool
+from suyton.adapters.threads import run_in_threadpool
 
 POLL_SECONDS = 0.3
 STALLED_SECONDS = 10.0

@@ -12,7 +12,6 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from enum import Enum, StrEnum, auto
 
-from starlette.concurrency import run_in_threadpool
 from temporalio.client import (
     Client,
     RPCError,
@@ -27,6 +26,7 @@ from api.services.temporal.errors import NotRunning, missing_workflow, translate
 from api.services.temporal.starts import Starts, WorkflowStart, start_from
 from suyton.adapters.persistence.audit_log import receipt_of
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.errors import DomainError, EngineAway, Unavailable, Unknown
 from suyton.domain.nomination.procedure import NominationStage

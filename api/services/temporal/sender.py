@@ -8,7 +8,6 @@ from functools import partial
 from typing import Any, NoReturn
 from uuid import uuid4
 
-from starlette.concurrency import run_in_threadpool
 from temporalio.client import Client, WithStartWorkflowOperation, WorkflowUpdateFailedError
 
 from activities.failures import refusal_in
@@ -18,6 +17,7 @@ from api.services.temporal.repairs import Obstacle, Repairs
 from api.services.temporal.starts import Starts, WorkflowStart
 from suyton.adapters.monitoring.metrics import ACTS_WAITING
 from suyton.adapters.persistence.database import Database
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.errors import (
     DomainError,
