@@ -63,8 +63,8 @@ class MeteredTemporal(TemporalServer):
         self.metrics_port = free_port()
         self._is_durable = is_durable
 
-    def _command(self, program: str) -> list[str]:
-        command = [*super()._command(program), "--metrics-port", str(self.metrics_port)]
+    def _build_command(self, program: str) -> list[str]:
+        command = [*super()._build_command(program), "--metrics-port", str(self.metrics_port)]
         if not self._is_durable:
             command[command.index("synchronous=FULL")] = "synchronous=OFF"
         return command

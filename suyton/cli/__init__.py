@@ -1,1 +1,1 @@
-"""The `suyton` commands, one file each."""
+"""The `suyton` commands. Each returns its exit status, or None for 0."""

@@ -16,18 +16,20 @@ from pathlib import Path
 from shutil import rmtree
 from typing import Self
 
+import click
 from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence import backup as copying
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import grant_service_role
+from suyton.cli.base import command, exit_on, var_option
 from suyton.process import CannotStart, Instance, database_url
-from suyton.settings import Settings
+from suyton.settings import Settings, SettingsFault
 
 DOCUMENTS = "documents"
 """The folder of documents that all backups share, since a file stored by hash never changes."""
-REGISTER, ABOUT = "register", "about.txt"
+MAIN_DATABASE, ABOUT = "register", "about.txt"
 UNFINISHED = ".unfinished"
 ABANDONED = timedelta(days=1)
 """An unfinished backup older than this is assumed to have been interrupted."""
@@ -47,7 +49,7 @@ class Stores:
     """The database URL for the service's role, if a different role owns the database."""
 
     @classmethod
-    def of(cls, environ: Mapping[str, str], home: Path) -> Self:
+    def locate(cls, environ: Mapping[str, str], home: Path) -> Self:
         """Find the stores in the settings, else those of the embedded service in ``home``."""
         if "SUYTON_DATABASE_URL" in environ:
             settings = Settings.read(environ)
@@ -55,34 +57,61 @@ class Stores:
                 f"engine-{n}": url for n, url in enumerate(settings.engine_database_urls, 1)
             }
             owner, service = settings.owner_database_url, settings.database_url
-            database = {REGISTER: owner or service}
+            database = {MAIN_DATABASE: owner or service}
             return cls(temporal | database, settings.store_dir, service=service if owner else "")
         temporal = {"engine-1": f"sqlite:///{(home / 'temporal.db').absolute()}"}
-        return cls(temporal | {REGISTER: database_url(home)}, home / DOCUMENTS, home)
+        return cls(temporal | {MAIN_DATABASE: database_url(home)}, home / DOCUMENTS, home)
 
 
-def backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
+@command
+@click.argument("folder", type=Path, help="Gets a subfolder named after the time (UTC).")
+@click.option("--keep-days", default=0, help="Then remove backups older than this; 0 keeps all.")
+@click.option("--check", is_flag=True, help="Instead, verify the newest in an empty database.")
+@var_option
+@click.pass_obj
+@exit_on(SettingsFault, CannotStart)
+def backup(
+    environ: Mapping[str, str], folder: Path, keep_days: int, check: bool, home: Path
+) -> int:
+    stores = Stores.locate(environ, home)
+    if check:
+        return verify_newest_backup(stores, folder)
+    return create_backup(stores, folder, keep_days)
+
+
+@command
+@click.argument("folder", type=Path, help="A backup, or a folder of backups for its newest.")
+@click.option("--yes", "is_confirmed", is_flag=True, help="Do not ask for confirmation.")
+@click.option("--without-engine", "without_temporal", is_flag=True, help="Skip Temporal's data.")
+@var_option
+@click.pass_obj
+@exit_on(SettingsFault, CannotStart)
+def restore(environ: Mapping[str, str], /, folder: Path, home: Path, **flags: bool) -> int:
+    return restore_backup(Stores.locate(environ, home), folder, **flags)
+
+
+def create_backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
     """Back up the running service into a new subfolder of ``folder``. Raises CannotStart.
 
     With ``keep_days``, older backups are then removed, as are documents that the service destroyed
     before that time.
     """
-    taken, damaged = _copy(stores, folder)
-    with Database.connect(stores.databases[REGISTER]) as database:
+    backup_dir, damaged = _copy_stores(stores, folder)
+    with Database.connect(stores.databases[MAIN_DATABASE]) as database:
         if database.records.is_ready():  # a database of another version is backed up too
             database.note_backup(datetime.now(UTC))
     if keep_days:
         _prune_backups(folder, timedelta(days=keep_days))
-    return _report_copies(f"In {taken}", stores, damaged)
+    return _report_copies(f"In {backup_dir}", stores, damaged)
 
 
-def _copy(stores: Stores, folder: Path, suffix: str = "") -> tuple[Path, tuple[str, ...]]:
+def _copy_stores(stores: Stores, folder: Path, suffix: str = "") -> tuple[Path, tuple[str, ...]]:
     """Copy the stores; return the new folder and the hashes of damaged documents."""
-    taken = folder / f"{datetime.now(UTC):%Y-%m-%dT%H-%M-%S}{suffix}"
-    unfinished = taken.with_suffix(UNFINISHED)
+    backup_dir = folder / f"{datetime.now(UTC):%Y-%m-%dT%H-%M-%S}{suffix}"
+    unfinished = backup_dir.with_suffix(UNFINISHED)
     unfinished.mkdir(mode=0o700, parents=True)
     try:
-        (unfinished / ABOUT).write_text(copying.describe(stores.databases[REGISTER]), "utf-8")
+        (unfinished / ABOUT).write_text(copying.describe(stores.databases[MAIN_DATABASE]), "utf-8")
         for name, url in stores.databases.items():
             copying.copy(url, unfinished / name)
         damaged: tuple[str, ...] = ()
@@ -91,8 +120,8 @@ def _copy(stores: Stores, folder: Path, suffix: str = "") -> tuple[Path, tuple[s
     except BaseException:  # a partial backup would keep a full disk full
         rmtree(unfinished, ignore_errors=True)
         raise
-    unfinished.rename(taken)
-    return taken, damaged
+    unfinished.rename(backup_dir)
+    return backup_dir, damaged
 
 
 def _prune_backups(folder: Path, age: timedelta) -> None:
@@ -102,86 +131,87 @@ def _prune_backups(folder: Path, age: timedelta) -> None:
     def is_older(path: Path, age: timedelta) -> bool:
         return now - path.stat().st_mtime > age.total_seconds()
 
-    for taken in folder.glob("????-??-??T*"):
-        if is_older(taken, ABANDONED if taken.suffix == UNFINISHED else age):
-            rmtree(taken)
+    for backup_dir in folder.glob("????-??-??T*"):
+        if is_older(backup_dir, ABANDONED if backup_dir.suffix == UNFINISHED else age):
+            rmtree(backup_dir)
     for document in (folder / DOCUMENTS).glob("??/*"):
         if is_older(document, age):
             document.unlink()
 
 
-def check(stores: Stores, folder: Path) -> int:
-    """Restore the newest backup in ``folder`` into an empty database, and verify it."""
+def verify_newest_backup(stores: Stores, folder: Path) -> int:
     from suyton.cli.production import verify_audit_log_and_documents
 
-    taken = _find_newest(folder)
-    sys.stdout.write(f"Checks {taken}: {_about(taken)}.\n")
+    backup_dir = _find_newest_backup(folder)
+    sys.stdout.write(f"Checking {backup_dir}: {_describe_backup(backup_dir)}.\n")
     with (
-        copying.open_copy(taken / REGISTER, stores.databases[REGISTER]) as url,
+        copying.open_copy(backup_dir / MAIN_DATABASE, stores.databases[MAIN_DATABASE]) as url,
         Database.connect(url) as database,
     ):
         return verify_audit_log_and_documents(database, FolderStore(folder / DOCUMENTS))
 
 
-def _find_newest(folder: Path) -> Path:
-    taken = max(folder.glob("????-??-??T??-??-??"), default=None)
-    if taken is None:
+def _find_newest_backup(folder: Path) -> Path:
+    backup_dir = max(folder.glob("????-??-??T??-??-??"), default=None)
+    if backup_dir is None:
         raise CannotStart(f"There is no backup in {folder}.")
-    return taken
+    return backup_dir
 
 
-def restore(
-    stores: Stores, taken: Path, *, is_agreed: bool = False, without_engine: bool = False
+def restore_backup(
+    stores: Stores, backup_dir: Path, *, is_confirmed: bool = False, without_temporal: bool = False
 ) -> int:
     """Restore a backup into a stopped service, completely or not at all.
 
-    The existing data is backed up first. If ``taken`` is a folder of backups, its newest is used.
+    The existing data is backed up first. If ``backup_dir`` is a folder of backups, its newest is used.
     Raises CannotStart.
     """
-    if not (taken / REGISTER).exists() and any(taken.glob("????-??-??T*")):
-        taken = _find_newest(taken)
-    if without_engine:
-        stores = replace(stores, databases={REGISTER: stores.databases[REGISTER]})
-    _check_backup_databases(stores, taken, without_engine=without_engine)
+    if not (backup_dir / MAIN_DATABASE).exists() and any(backup_dir.glob("????-??-??T*")):
+        backup_dir = _find_newest_backup(backup_dir)
+    if without_temporal:
+        stores = replace(stores, databases={MAIN_DATABASE: stores.databases[MAIN_DATABASE]})
+    _check_backup_databases(stores, backup_dir, without_temporal=without_temporal)
     with nullcontext() if stores.home is None else Instance.claim(stores.home):
-        for name, address in stores.databases.items():
-            copying.check(taken / name, address)
+        for name, url in stores.databases.items():
+            copying.check(backup_dir / name, url)
         sys.stdout.write(
-            f"Replaces {copying.describe(stores.databases[REGISTER])},\nby {_about(taken)}.\n"
+            f"Replaces {copying.describe(stores.databases[MAIN_DATABASE])},\nby {_describe_backup(backup_dir)}.\n"
         )
-        if not (is_agreed or not sys.stdin.isatty() or input("Go on? [y/N] ").lower() == "y"):
+        if not (is_confirmed or not sys.stdin.isatty() or input("Go on? [y/N] ").lower() == "y"):
             raise CannotStart("Nothing was changed.")
         existing = {
             name: url for name, url in stores.databases.items() if copying.database_exists(url)
         }
-        before, last_event = taken, None
-        if REGISTER in existing:
-            last_event = _last_sent_event(existing[REGISTER])
-            before, _ = _copy(replace(stores, databases=existing), taken.parent, "-before-restore")
-            sys.stdout.write(f"What was there is kept in {before}.\n")
+        previous_dir, last_event = backup_dir, None
+        if MAIN_DATABASE in existing:
+            last_event = _read_last_event_position(existing[MAIN_DATABASE])
+            previous_dir, _ = _copy_stores(
+                replace(stores, databases=existing), backup_dir.parent, "-before-restore"
+            )
+            sys.stdout.write(f"The previous data was saved in {previous_dir}.\n")
         damaged: tuple[str, ...] = ()
         if stores.documents is not None:
-            backed_up = FolderStore(taken.parent / DOCUMENTS)
+            backed_up = FolderStore(backup_dir.parent / DOCUMENTS)
             damaged = backed_up.copy_to(FolderStore(stores.documents), anew=True)
-        _replace_databases(stores, taken, before, last_event)
-    return _report_copies("Put back", stores, damaged)
+        _replace_databases(stores, backup_dir, previous_dir, last_event)
+    return _report_copies("Restored", stores, damaged)
 
 
-def _check_backup_databases(stores: Stores, taken: Path, *, without_engine: bool) -> None:
+def _check_backup_databases(stores: Stores, backup_dir: Path, *, without_temporal: bool) -> None:
     """Raise CannotStart unless the backup and the settings name the same databases."""
-    parts = {one.name for one in taken.glob("*") if one.name != ABOUT}
-    if lacking := [name for name in stores.databases if name not in parts]:
-        raise CannotStart(f"{taken} is no whole backup: it lacks {', '.join(lacking)}.")
-    unconfigured = sorted(parts - set(stores.databases))
-    if unconfigured and not without_engine:
+    names = {one.name for one in backup_dir.glob("*") if one.name != ABOUT}
+    if lacking := [name for name in stores.databases if name not in names]:
+        raise CannotStart(f"{backup_dir} is not a complete backup: it lacks {', '.join(lacking)}.")
+    unconfigured = sorted(names - set(stores.databases))
+    if unconfigured and not without_temporal:
         raise CannotStart(
-            f"{taken} also holds {', '.join(unconfigured)}, and no setting says where that belongs. Set "
+            f"{backup_dir} also holds {', '.join(unconfigured)}, and no setting says where that belongs. Set "
             "SUYTON_ENGINE_DATABASE_URLS as for the backup; or add --without-engine, empty Temporal's "
             "database, and run `suyton repair` afterwards."
         )
 
 
-def _last_sent_event(url: str) -> int | None:
+def _read_last_event_position(url: str) -> int | None:
     """Return the position of the last event sent to other systems, or None if unreadable."""
     with Database.connect(url) as database:
         try:
@@ -190,34 +220,36 @@ def _last_sent_event(url: str) -> int | None:
             return None
 
 
-def _replace_databases(stores: Stores, taken: Path, before: Path, last_event: int | None) -> None:
+def _replace_databases(
+    stores: Stores, backup_dir: Path, previous_dir: Path, last_event: int | None
+) -> None:
     replaced = []
     try:
         for name, url in stores.databases.items():
-            copying.restore_database(taken / name, url)
+            copying.restore_database(backup_dir / name, url)
             replaced.append(name)
-        with Database.connect(stores.databases[REGISTER]) as database:
+        with Database.connect(stores.databases[MAIN_DATABASE]) as database:
             database.migrate()
             database.order.skip_positions_after_restore(last_event)
     except CannotStart:
         for name in replaced:
-            copying.restore_database(before / name, stores.databases[name])
+            copying.restore_database(previous_dir / name, stores.databases[name])
         raise
     finally:
         if stores.service:
-            with Database.connect(stores.databases[REGISTER]) as database:
+            with Database.connect(stores.databases[MAIN_DATABASE]) as database:
                 grant_service_role(database.engine, stores.service)
 
 
-def _about(taken: Path) -> str:
-    about = taken / ABOUT
-    return about.read_text("utf-8") if about.exists() else f"the backup {taken.name}"
+def _describe_backup(backup_dir: Path) -> str:
+    about = backup_dir / ABOUT
+    return about.read_text("utf-8") if about.exists() else f"the backup {backup_dir.name}"
 
 
-def _report_copies(done: str, stores: Stores, damaged: Iterable[str]) -> int:
+def _report_copies(heading: str, stores: Stores, damaged: Iterable[str]) -> int:
     """Print what was copied. Return 1 if a damaged document was skipped, else 0."""
     names = [*stores.databases, *([DOCUMENTS] if stores.documents else [])]
-    sys.stdout.write(f"{done}: {', '.join(names)}.\n")
+    sys.stdout.write(f"{heading}: {', '.join(names)}.\n")
     if len(stores.databases) == 1:
         sys.stdout.write("Temporal's database is not among them: SUYTON_ENGINE_DATABASE_URLS.\n")
     for sha256 in damaged:

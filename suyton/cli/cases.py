@@ -1,44 +1,49 @@
 """``suyton verify case``: print and verify an exported case file, without database or network."""
 
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import partial
-from typing import Any
+from pathlib import Path
+
+import click
 
 from suyton.adapters.evidence.case_file import CaseFileReport, NoCaseFile, examine
-from suyton.cli.terminal import printable
+from suyton.cli.base import command, language_option, print_error
+from suyton.cli.terminal import make_printable
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.signatures import ENTERED_BY_OFFICE
 from suyton.transparency.notes import Verifier
 from suyton.transparency.tree import ProofFault
-from suyton.wording import Wording
-
-HOLDS, FAILS, UNREADABLE = 0, 1, 2
+from suyton.wording import Language, Wording
 
 
-def verify_case(args: Any) -> int:
-    """Verify a case file. Return 0 if it is valid, 1 if not, 2 if it is unreadable."""
+@command
+@click.argument("file", type=Path)
+@click.option("--log", "log_keys", multiple=True, metavar="KEY", help="A trusted log's public key.")
+@language_option
+def verify_case(file: Path, log_keys: Sequence[str], language: Language) -> int:
     wording = Wording.load()
-    say = partial(wording.say, args.lang)
+    say = partial(wording.say, language)
     try:
-        keys = [Verifier.read(one) for one in args.log]
-        with args.file.open("rb") as file:
-            found = examine(file, keys)
+        keys = [Verifier.read(one) for one in log_keys]
+        with file.open("rb") as stream:
+            report = examine(stream, keys)
     except (NoCaseFile, OSError, ProofFault) as error:
-        sys.stderr.write(f"{say('case_file.unreadable', file=args.file, why=error)}\n")
-        return UNREADABLE
-    lines = [*_format_audit_entries(found, wording, args.lang)]
-    lines += [f"✗ {say(f'case_file.fault.{one.code}', **one.facts)}" for one in found.faults]
+        return print_error(say("case_file.unreadable", file=file, why=error))
+    lines = [*_format_audit_entries(report, wording, language)]
+    lines += [f"✗ {say(f'case_file.fault.{one.code}', **one.facts)}" for one in report.faults]
     if not keys:
-        lines.append(say("case_file.own_key", key=found.key))
-    lines.append(say("case_file.fails" if found.faults else "case_file.holds"))
-    sys.stdout.write("".join(f"{printable(line)}\n" for line in lines))
-    return FAILS if found.faults else HOLDS
+        lines.append(say("case_file.own_key", key=report.key))
+    lines.append(say("case_file.fails" if report.faults else "case_file.holds"))
+    sys.stdout.write("".join(f"{make_printable(line)}\n" for line in lines))
+    return int(bool(report.faults))
 
 
-def _format_audit_entries(found: CaseFileReport, wording: Wording, language: Any) -> Iterator[str]:
-    yield wording.say(language, "case_file.of", lines=len(found.lines), files=found.files)
-    for position, entry in found.lines:
+def _format_audit_entries(
+    report: CaseFileReport, wording: Wording, language: Language
+) -> Iterator[str]:
+    yield wording.say(language, "case_file.of", lines=len(report.lines), files=report.files)
+    for position, entry in report.lines:
         fields = entry.said
         what = wording.term(language, "tag", str(fields["tag"]))
         reason = " ".join(str(fields.get("reason") or "").split())

@@ -1,11 +1,12 @@
 """``suyton certificate``: bind signing certificates to their holders, as the administrator."""
 
-import argparse
 import asyncio
-import sys
-from collections.abc import Callable, Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from datetime import UTC, datetime
 from pathlib import Path
+
+import click
 
 from suyton.adapters.documents.configured import build_document_store
 from suyton.adapters.documents.laid_files import MirroredFiles
@@ -13,34 +14,29 @@ from suyton.adapters.documents.signing.binding import CertificateBinder, find_pr
 from suyton.adapters.documents.signing.certificates import read_certificate
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.persistence.database import Database
+from suyton.cli.base import CommandGroup, exit_on, reason_option
+from suyton.cli.terminal import format_refusal
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.errors import DomainError, Unknown
 from suyton.settings import DatabaseSettings, SettingsFault, StoreSettings, name_of
-from suyton.wording import Wording
+
+certificate = CommandGroup()
+province_option = click.option("--province", "province_id", required=True, help="Such as bac-kan.")
+by_option = click.option("--by", "administrator", required=True, help="An administrator's login.")
 
 
-def certificate(asked: argparse.Namespace, environ: Mapping[str, str]) -> int:
-    """Bind, unbind or list certificates, and return the exit status."""
-    try:
-        with Database.connect(DatabaseSettings.read(environ).database_url) as database:
-            lines = _ACTIONS[asked.action](database, asked, environ)
-    except SettingsFault as error:
-        sys.stderr.write(f"{error}\n")
-        return 2
-    except DomainError as refusal:
-        sys.stderr.write(f"{_say(refusal)}\n")
-        return 2
-    sys.stdout.write("".join(f"{line}\n" for line in lines))
-    return 0
+@contextmanager
+def _connect_database(environ: Mapping[str, str]) -> Iterator[Database]:
+    """Connect, and exit with 2 on invalid settings or a refusal."""
+    with exit_on(SettingsFault), exit_on(DomainError, describe=format_refusal):
+        url = DatabaseSettings.read(environ).database_url
+        with Database.connect(url) as database:
+            yield database
 
 
-def _say(refusal: DomainError) -> str:
-    return Wording.load().say("en", f"error.{refusal.code}", **refusal.facts)
-
-
-def _open_trust(database: Database, environ: Mapping[str, str]) -> TrustFolder:
+def _open_trust_store(database: Database, environ: Mapping[str, str]) -> TrustFolder:
     """Open the store of trusted authorities. Raises SettingsFault if it is not configured."""
     settings, folder = StoreSettings.read(environ), environ.get(name_of("trust_dir"))
     uploaded = MirroredFiles(
@@ -49,60 +45,68 @@ def _open_trust(database: Database, environ: Mapping[str, str]) -> TrustFolder:
     return TrustFolder(Path(folder) if folder else None, uploaded, database.revocations)
 
 
-def _bind(database: Database, args: argparse.Namespace, environ: Mapping[str, str]) -> list[str]:
-    found = read_certificate(args.file)
-    now = datetime.now(UTC)
-    actor = _person(database, args.by)
-    holder = args.holder
-    if holder == "seal":
-        holder = seal_holder_id(args.province)
-    elif not holder.startswith("seal:"):
-        holder = _person(database, holder).account_id
-    bound = BoundCertificate(holder, args.province, found, now)
-    try:
-        trust, unchecked = _open_trust(database, environ), ""
-    except SettingsFault as error:
-        trust, unchecked = TrustFolder(None), f"Its path was not validated. {error}"
-    binder = CertificateBinder(trust, database.certificates, database.revocations)
-    content = args.file.read_bytes()
-    asyncio.run(binder.bind(bound, content, actor, f"command:{found.fingerprint}"))
-    lines = [
-        f"{found.subject}: signs for {holder}, until {found.valid_to.astimezone(HANOI):%Y-%m-%d}."
-    ]
-    if unchecked:
-        lines.append(unchecked)
-    elif problem := find_problem(content, trust):
-        lines.append(f"It cannot sign yet. {_say(problem)}")
-    return lines
+@certificate.command("bind")
+@click.argument("holder", help="A username, or “seal” for the office's digital seal.")
+@click.argument("file", type=Path, help="The certificate without its key, PEM or DER.")
+@province_option
+@by_option
+@click.pass_obj
+def bind_certificate(
+    environ: Mapping[str, str], holder: str, file: Path, province_id: str, administrator: str
+) -> None:
+    """Link a signing certificate to a person, or to the seal."""
+    with _connect_database(environ) as database:
+        found = read_certificate(file)
+        actor = _find_actor(database, administrator)
+        if holder == "seal":
+            holder = seal_holder_id(province_id)
+        elif not holder.startswith("seal:"):
+            holder = _find_actor(database, holder).account_id
+        bound = BoundCertificate(holder, province_id, found, datetime.now(UTC))
+        try:
+            trust, unchecked = _open_trust_store(database, environ), ""
+        except SettingsFault as error:
+            trust, unchecked = TrustFolder(None), f"Its path was not validated. {error}"
+        binder = CertificateBinder(trust, database.certificates, database.revocations)
+        content = file.read_bytes()
+        asyncio.run(binder.bind(bound, content, actor, f"command:{found.fingerprint}"))
+        until = found.valid_to.astimezone(HANOI)
+        click.echo(f"{found.subject}: signs for {holder}, until {until:%Y-%m-%d}.")
+        if unchecked:
+            click.echo(unchecked)
+        elif problem := find_problem(content, trust):
+            click.echo(f"It cannot sign yet. {format_refusal(problem)}")
 
 
-def _unbind(database: Database, args: argparse.Namespace, _: Mapping[str, str]) -> list[str]:
-    actor = _person(database, args.by)
-    key = f"command:{args.fingerprint}:unbound"
-    now = datetime.now(UTC)
-    database.certificates.unbind(args.fingerprint, actor, key, now, args.reason)
-    return [f"{args.fingerprint}: signs no more. What it has signed stays signed."]
+@certificate.command("unbind")
+@click.argument("fingerprint", help="Its SHA-256, as `list` shows it.")
+@reason_option
+@by_option
+@click.pass_obj
+def unbind_certificate(
+    environ: Mapping[str, str], fingerprint: str, reason: str, administrator: str
+) -> None:
+    """Stop accepting a certificate's signatures."""
+    with _connect_database(environ) as database:
+        actor, key = _find_actor(database, administrator), f"command:{fingerprint}:unbound"
+        database.certificates.unbind(fingerprint, actor, key, datetime.now(UTC), reason)
+    click.echo(f"{fingerprint}: can no longer sign. Its earlier signatures stay valid.")
 
 
-def _list(database: Database, args: argparse.Namespace, _: Mapping[str, str]) -> list[str]:
-    return [
-        f"{'in use' if one.unbound_at is None else 'ended '}  {one.holder}  "
-        f"{one.certificate.subject}  until {one.certificate.valid_to.astimezone(HANOI):%Y-%m-%d}  "
-        f"{one.certificate.fingerprint}"
-        for one in database.certificates.all_bound(args.province)
-    ]
+@certificate.command("list")
+@province_option
+@click.pass_obj
+def list_certificates(environ: Mapping[str, str], province_id: str) -> None:
+    """List a province's certificates."""
+    with _connect_database(environ) as database:
+        for bound in database.certificates.all_bound(province_id):
+            status, found = "in use" if bound.unbound_at is None else "ended ", bound.certificate
+            until = f"until {found.valid_to.astimezone(HANOI):%Y-%m-%d}"
+            click.echo(f"{status}  {bound.holder}  {found.subject}  {until}  {found.fingerprint}")
 
 
-_ACTIONS: Mapping[str, Callable[[Database, argparse.Namespace, Mapping[str, str]], list[str]]] = {
-    "bind": _bind,
-    "unbind": _unbind,
-    "list": _list,
-}
-
-
-def _person(database: Database, named: str) -> Actor:
-    """Return the actor with this login or account id. Raises Unknown."""
+def _find_actor(database: Database, login_or_id: str) -> Actor:
     for account in database.accounts.accounts():
-        if named in {account.login, account.id}:
+        if login_or_id in {account.login, account.id}:
             return database.accounts.actor(account.id)
-    raise Unknown(noun="account", id=named)
+    raise Unknown(noun="account", id=login_or_id)

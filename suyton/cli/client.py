@@ -8,25 +8,28 @@ import json
 import sys
 import time
 import tomllib
-from argparse import Namespace
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from functools import wraps
 from getpass import getpass
 from hashlib import sha256
 from itertools import islice
 from pathlib import Path
+from typing import Any
 from uuid import uuid4
 
+import click
+
+from suyton.cli.base import LOCAL_URL, command, language_option
 from suyton.cli.terminal import Terminal
 from suyton.client.connection import Json, NoAnswer, Refused, ServiceConnection
 from suyton.client.operations import Suyton
+from suyton.wording import Language
 
-DONE, REFUSED, WRONG = 0, 1, 2
+DONE, REFUSED, USAGE_ERROR = 0, 1, 2
 TOKEN, TOKEN_FILE, ADDRESS = "SUYTON_CLIENT_TOKEN", "SUYTON_CLIENT_FILE", "SUYTON_CLIENT_ADDRESS"
-LOCAL = "http://127.0.0.1:8080"
 GROUP_AND_OTHER_BITS = 0o077
-"""The file permission bits for group and others."""
-MOST_LINES = 50
-DAYS = 90
+LATEST_ENTRIES = 50
+TOKEN_DAYS = 90
 """The lifetime of a person's token. A service account's lasts until it gets a new link."""
 
 
@@ -34,27 +37,42 @@ class UsageFault(Exception):
     """A usage error; the message says how to fix it."""
 
 
-def client(asked: Namespace, environ: Mapping[str, str]) -> int:
-    """Run a client command and return its exit code.
+class ClientContext:
+    """The options that all client commands share."""
 
-    0 is success, 1 means that the service refused or did not answer, and 2 is a usage error.
-    """
-    terminal = Terminal(asked)
-    try:
-        if asked.command == "sign-in":
-            return _sign_in(terminal, asked, environ)
-        address, token = _read_url_and_token(terminal, asked, environ)
-        with Suyton(address, token, language=asked.lang) as suyton:
-            return _COMMANDS[asked.command](suyton, terminal, asked)
-    except UsageFault as error:
-        terminal.tell(str(error))
-        return WRONG
-    except Refused as refusal:
-        terminal.tell(say_refusal(refusal))
-        return REFUSED
-    except NoAnswer as error:
-        terminal.tell(terminal.say("no_answer", address=error.address))
-        return REFUSED
+    def __init__(self, url: str | None, language: Language, as_json: bool) -> None:
+        self.url, self.language, self.terminal = url, language, Terminal(language, as_json)
+        self.environ: Mapping[str, str] = click.get_current_context().obj
+
+    def connect(self) -> Suyton:
+        """Open a client that is closed when the command ends."""
+        client = Suyton(*_read_url_and_token(self), language=self.language)
+        return click.get_current_context().with_resource(client)
+
+
+def client_command(action: Callable[..., int]) -> click.Command:
+    """Make a command that gets a ``ClientContext``, and turns errors into an exit status."""
+
+    @command
+    @click.option("--at", "url", help="The service's URL. Default: where you signed in.")
+    @language_option
+    @click.option("--json", "as_json", is_flag=True, help="Print JSON instead of a table.")
+    @wraps(action)
+    def run(url: str | None, language: Language, as_json: bool, **params: Any) -> int:
+        ctx = ClientContext(url, language, as_json)
+        try:
+            return action(ctx, **params)
+        except UsageFault as error:
+            ctx.terminal.print_message(str(error))
+            return USAGE_ERROR
+        except Refused as refusal:
+            ctx.terminal.print_message(say_refusal(refusal))
+            return REFUSED
+        except NoAnswer as error:
+            ctx.terminal.print_message(ctx.terminal.say("no_answer", address=error.address))
+            return REFUSED
+
+    return run
 
 
 def say_refusal(refusal: Refused) -> str:
@@ -65,27 +83,16 @@ def say_refusal(refusal: Refused) -> str:
     )
 
 
-# --- the token -----------------------------------------------------------------------------------
-
-
 def _token_file_path(environ: Mapping[str, str]) -> Path:
     return Path(environ.get(TOKEN_FILE) or Path.home() / ".config" / "suyton" / "token")
 
 
-def _read_url_and_token(
-    terminal: Terminal, args: Namespace, environ: Mapping[str, str]
-) -> tuple[str, str]:
-    """Return the service URL and the token, from the environment or the token file.
-
-    The file holds both, or only the token.
-    """
-    url, token, file = (
-        args.at or environ.get(ADDRESS, ""),
-        environ.get(TOKEN, ""),
-        _token_file_path(environ),
-    )
+def _read_url_and_token(ctx: ClientContext) -> tuple[str, str]:
+    """Read them from the environment, else from the token file, in which the URL is optional."""
+    url, token = ctx.url or ctx.environ.get(ADDRESS, ""), ctx.environ.get(TOKEN, "")
+    terminal, file = ctx.terminal, _token_file_path(ctx.environ)
     if token:
-        return url or LOCAL, token
+        return url or LOCAL_URL, token
     if not file.is_file():
         raise UsageFault(terminal.say("no_token", file=file, variable=TOKEN))
     if file.stat().st_mode & GROUP_AND_OTHER_BITS:
@@ -93,32 +100,29 @@ def _read_url_and_token(
     words = file.read_text("utf-8").split()
     if not 1 <= len(words) <= 2:
         raise UsageFault(terminal.say("no_token", file=file, variable=TOKEN))
-    return url or (words[0] if len(words) == 2 else LOCAL), words[-1]
+    return url or (words[0] if len(words) == 2 else LOCAL_URL), words[-1]
 
 
-def _sign_in(terminal: Terminal, args: Namespace, environ: Mapping[str, str]) -> int:
-    """Get a token and save it to the token file.
-
-    A password signs a person in; an invitation link turns its account into a service account.
-    """
-    home, is_link, _ = args.login.partition("/join/")
-    address, file = (
-        args.at or (home if is_link else environ.get(ADDRESS)) or LOCAL,
-        _token_file_path(environ),
-    )
+@client_command
+@click.argument("login", help="A username, or an invitation link for a service account.")
+def sign_in(ctx: ClientContext, login: str) -> int:
+    link_url, is_link, _ = login.partition("/join/")
+    address = ctx.url or (link_url if is_link else ctx.environ.get(ADDRESS)) or LOCAL_URL
+    terminal, file = ctx.terminal, _token_file_path(ctx.environ)
+    body: Json
     if is_link:
-        path, body = "/tokens/of-programs", {"link": args.login}
+        path, body = "/tokens/of-programs", {"link": login}
     else:
-        path, body = "/tokens", {"login": args.login, "days": DAYS}
+        path, body = "/tokens", {"login": login, "days": TOKEN_DAYS}
         body["password"] = _read_secret(terminal.say("password"))
     with ServiceConnection(address) as connection:
-        headers = {"Accept-Language": args.lang}
+        headers = {"Accept-Language": ctx.language}
         response = connection.send("POST", path, json=body | {"name": "suyton"}, headers=headers)
     file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     file.unlink(missing_ok=True)
     file.touch(mode=0o600)
     file.write_text(f"{address} {response['token']}\n", "utf-8")
-    terminal.tell(terminal.say("signed_in", address=address, file=file))
+    terminal.print_message(terminal.say("signed_in", address=address, file=file))
     return DONE
 
 
@@ -127,60 +131,63 @@ def _read_secret(prompt: str) -> str:
     return getpass(f"{prompt}: ") if sys.stdin.isatty() else sys.stdin.readline().rstrip("\n")
 
 
-# --- the commands --------------------------------------------------------------------------------
-
-
-def _tasks(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
-    found = list(suyton.work.tasks())
+@client_command
+def list_tasks(ctx: ClientContext) -> int:
+    terminal, found = ctx.terminal, list(ctx.connect().work.tasks())
     rows = (
         (
-            terminal.time(one["until"]),
-            terminal.term("act", one["act"]),
+            terminal.format_time(one["until"]),
+            terminal.translate_term("act", one["act"]),
             one["title"],
             one["subject"],
         )
         for one in found
     )
-    terminal.show(found, "until", "act", "title", "case", rows=rows)
+    terminal.print_results(found, "until", "act", "title", "case", rows=rows)
     return DONE
 
 
-def _history(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
-    """Print a case's whole audit log, or without a case the latest entries."""
-    chain = args.case if ":" in args.case or not args.case else f"nomination:{args.case}"
-    entries = suyton.work.history(chain=chain)
-    found = list(entries if chain else islice(entries, MOST_LINES))
+@client_command
+@click.argument("case", default="", help="A nomination's id, or TYPE:ID. Default: the latest acts.")
+def show_history(ctx: ClientContext, case: str) -> int:
+    terminal, chain = ctx.terminal, case if ":" in case or not case else f"nomination:{case}"
+    entries = ctx.connect().work.history(chain=chain)
+    found = list(entries if chain else islice(entries, LATEST_ENTRIES))
     rows = (
         (
-            terminal.time(entry["at"]),
-            _who(terminal, one),
-            terminal.term("tag", entry["tag"]),
+            terminal.format_time(entry["at"]),
+            _format_actor(terminal, one),
+            terminal.translate_term("tag", entry["tag"]),
             entry["reason"],
             *([] if chain else [entry["chain"]]),
         )
         for one, entry in ((one, one["entry"]) for one in found)
     )
     columns = ("at", "who", "act", "reason", *([] if chain else ["case"]))
-    terminal.show(found, *columns, rows=rows)
+    terminal.print_results(found, *columns, rows=rows)
     return DONE
 
 
-def _who(terminal: Terminal, line: Json) -> str:
+def _format_actor(terminal: Terminal, line: Json) -> str:
     """Return who made an audit entry; for a signature entered by the office, both people."""
     signature = line.get("signature") or {}
     if signature.get("entered_by"):
-        return terminal.signature(signature)
+        return terminal.format_signature(signature)
     return str((line.get("caused_by") or {}).get("name") or line["entry"]["account_name"])
 
 
-def _submit(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
-    """Submit proposal files, reading all first so that a typo leaves nothing half done."""
-    proposals = [_read_proposal(terminal, file) for file in args.files]
+@client_command
+@click.argument("files", nargs=-1, required=True, type=Path, help="Nominations in TOML.")
+@click.option("--again", is_flag=True, help="Submit again what was withdrawn.")
+def submit_nominations(ctx: ClientContext, files: Sequence[Path], again: bool) -> int:
+    suyton, terminal = ctx.connect(), ctx.terminal
+    # Read all files first, so that a typo leaves nothing half done.
+    proposals = [_read_proposal(terminal, file) for file in files]
     outcomes: list[Json] = []
-    for position, (file, proposal) in enumerate(zip(args.files, proposals, strict=True), start=1):
-        terminal.progress(f"{position}/{len(proposals)}  {file}")
+    for position, (file, proposal) in enumerate(zip(files, proposals, strict=True), start=1):
+        terminal.print_progress(f"{position}/{len(proposals)}  {file}")
         try:
-            outcomes.append({"file": str(file), **_propose(suyton, proposal, again=args.again)})
+            outcomes.append({"file": str(file), **_submit_proposal(suyton, proposal, again=again)})
         except Refused as refusal:
             outcomes.append(
                 {"file": str(file), "refused": refusal.code, "why": say_refusal(refusal)}
@@ -188,12 +195,12 @@ def _submit(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
     rows = (
         (
             one["file"],
-            terminal.term("stage.unit", one.get("stage", "")) or "✗",
+            terminal.translate_term("stage.unit", one.get("stage", "")) or "✗",
             one.get("why") or one["nomination_id"],
         )
         for one in outcomes
     )
-    terminal.show(outcomes, "file", "stage", "case", rows=rows)
+    terminal.print_results(outcomes, "file", "stage", "case", rows=rows)
     return REFUSED if any("refused" in one for one in outcomes) else DONE
 
 
@@ -216,7 +223,7 @@ def _read_proposal(terminal: Terminal, file: Path) -> Json:
     return proposal
 
 
-def _propose(suyton: Suyton, proposal: Json, *, again: bool) -> Json:
+def _submit_proposal(suyton: Suyton, proposal: Json, *, again: bool) -> Json:
     """Upload the dossier, submit the proposal and return the nomination's id, stage and receipt.
 
     Unless `again` is set, the idempotency key is a hash of the content, so resending is harmless.
@@ -235,54 +242,59 @@ def _propose(suyton: Suyton, proposal: Json, *, again: bool) -> Json:
     return {"nomination_id": nomination_id, "stage": stage, "receipt": receipt}
 
 
-def _sign(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
-    """Download the decisions first and then sign them, so that what was read is signed."""
-    if args.signed:
-        return _sign_outside(suyton, terminal, args)
+@client_command
+@click.argument("decision_ids", nargs=-1, help="Default: all that wait for you.")
+@click.option("--papers", "folder", type=Path, default=".", help="Where to save the PDFs to read.")
+@click.option("--signed", "signed_file", type=Path, help="Upload a PDF that you signed elsewhere.")
+def sign_decisions(
+    ctx: ClientContext, decision_ids: Sequence[str], folder: Path, signed_file: Path | None
+) -> int:
+    suyton, terminal = ctx.connect(), ctx.terminal
+    if signed_file:
+        return _upload_signed_pdf(suyton, terminal, decision_ids, signed_file)
     waiting = [
         one["subject"].partition(":")[2] for one in suyton.work.tasks() if one["act"] == "sign"
     ]
-    decisions = [suyton.decisions.get(one) for one in args.decisions or waiting]
+    decisions = [suyton.decisions.get(one) for one in decision_ids or waiting]
     rows = []
     for decision in decisions:
         suyton.decisions.prepare(decision["id"])
-        file = args.papers / f"{decision['id']}.pdf"
+        file = folder / f"{decision['id']}.pdf"
         file.write_bytes(suyton.decisions.paper(decision["id"], "prepared"))
         rows.append(
             (decision["id"], decision["title"], str(len(decision["recipients"])), str(file))
         )
-    terminal.show(decisions, "decision", "title", "recipients", "file", rows=rows)
+    terminal.print_results(decisions, "decision", "title", "recipients", "file", rows=rows)
     has_key = decisions and suyton.organisation.signing(decisions[0]["province_id"])["has_own_key"]
     secret = _read_secret(terminal.say("pin")) if has_key else ""
     if not secret:
-        terminal.tell(terminal.say("not_signed"))
+        terminal.print_message(terminal.say("not_signed"))
         return DONE
     ids = [one["id"] for one in decisions]
     batch = suyton.decisions.begin_batch(act="sign", decision_ids=ids, secret=secret)
     while batch["ended_at"] is None and batch["standing"] != "interrupted":
         done = sum(one["standing"] != "waiting" for one in batch["items"])
-        terminal.progress(f"{done}/{len(ids)}")
+        terminal.print_progress(f"{done}/{len(ids)}")
         time.sleep(0.5)
         batch = suyton.decisions.batch(batch["id"])
-    return _report_signed(terminal, batch["items"])
+    return _report_signing_results(terminal, batch["items"])
 
 
-def _report_signed(terminal: Terminal, items: Sequence[Json]) -> int:
-    terminal.progress("")
+def _report_signing_results(terminal: Terminal, items: Sequence[Json]) -> int:
+    terminal.print_progress("")
     for one in items:
-        why = terminal.refusal(one["error"], one["facts"]) if one["error"] else ""
-        terminal.tell(f"{'✗' if why else '✓'} {one['decision_id']}  {why}".rstrip())
+        why = terminal.format_error(one["error"], one["facts"]) if one["error"] else ""
+        terminal.print_message(f"{'✗' if why else '✓'} {one['decision_id']}  {why}".rstrip())
     return DONE if all(one["standing"] == "done" for one in items) else REFUSED
 
 
-def _sign_outside(suyton: Suyton, terminal: Terminal, args: Namespace) -> int:
-    if len(args.decisions) != 1 or not args.signed.is_file():
-        raise UsageFault(terminal.say("signed_wrong", file=args.signed))
-    (decision,) = args.decisions
-    document = suyton.documents.store(file=args.signed, kind="signature")
+def _upload_signed_pdf(
+    suyton: Suyton, terminal: Terminal, decision_ids: Sequence[str], file: Path
+) -> int:
+    if len(decision_ids) != 1 or not file.is_file():
+        raise UsageFault(terminal.say("signed_wrong", file=file))
+    (decision,) = decision_ids
+    document = suyton.documents.store(file=file, kind="signature")
     suyton.decisions.sign(decision, document=document)
-    terminal.tell(f"✓ {decision}")
+    terminal.print_message(f"✓ {decision}")
     return DONE
-
-
-_COMMANDS = {"tasks": _tasks, "history": _history, "submit": _submit, "sign": _sign}

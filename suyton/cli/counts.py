@@ -4,32 +4,29 @@ import sys
 from collections.abc import Iterator
 from hashlib import sha256
 from pathlib import Path
-from typing import Any
+
+import click
 
 from suyton.adapters.ballot_encryption.count_file import CountFileFault, from_bytes
 from suyton.adapters.rules import RulePacks
-from suyton.cli.terminal import printable
+from suyton.cli.base import command, language_option, print_error
+from suyton.cli.terminal import load_wording_with_awards, make_printable
 from suyton.domain.ballot.published import CountExamination, PublishedCount, examine, receipt_stands
-from suyton.wording import Language, Wording
+from suyton.wording import Language
 from suyton.wording.counts import format_count_finding, format_counted_line
-
-HOLDS, FAILS, UNREADABLE = 0, 1, 2
 
 
 class CountPrinter:
     """Formats the result of a recount in one language, with award names from the rule packs."""
 
     def __init__(self, language: Language) -> None:
-        awards = [award for pack in RulePacks.load().sources() for award in pack.awards]
-        vietnamese = language == "vi"
-        names = {f"award.{one.id}": one.name_vi if vietnamese else one.name_en for one in awards}
-        self._wording = Wording.load().with_terms({language: names})
+        self._wording = load_wording_with_awards(language, RulePacks.load().sources())
         self._language = language
 
     def say(self, key: str, **facts: object) -> str:
         return self._wording.say(self._language, f"count.{key}", **facts)
 
-    def told(self, published: PublishedCount, found: CountExamination) -> Iterator[str]:
+    def format_report(self, published: PublishedCount, recount: CountExamination) -> Iterator[str]:
         """Yield the report's lines: the ballot, then each check and whether it passed."""
         ballot = published.ballot
         yield self.say("of", ballot=ballot.id, title=ballot.title)
@@ -40,58 +37,54 @@ class CountPrinter:
             papers=len(published.papers),
             opinions=len(published.opinions),
         )
-        for one in found.findings:
-            yield f"{_mark(one.holds)} {format_count_finding(self._wording, self._language, one)}"
+        for one in recount.findings:
+            yield f"{_format_check_mark(one.holds)} {format_count_finding(self._wording, self._language, one)}"
         for line in ballot.rules:
             if line.rule.quota is not None:
                 yield f"  {self.say('quota', award=line.award_id, quota=line.rule.quota)}"
-        for counted in found.lines:
+        for counted in recount.lines:
             text = format_counted_line(self._wording, self._language, ballot, counted)
-            yield f"{_mark(counted.holds)} {text}"
-        if not found.lines:
+            yield f"{_format_check_mark(counted.holds)} {text}"
+        if not recount.lines:
             yield self.say("not_counted")
 
-    def verdict(self, found: CountExamination) -> str:
-        """Return the overall result as one sentence."""
+    def format_verdict(self, recount: CountExamination) -> str:
         return (
-            self.say("not_all_holds", wrong=found.wrong) if found.wrong else self.say("all_holds")
+            self.say("not_all_holds", wrong=recount.wrong)
+            if recount.wrong
+            else self.say("all_holds")
         )
 
 
-def verify_count(args: Any) -> int:
-    """Recount a published ballot, and return the exit status.
-
-    0: everything agrees. 1: something differs, or the receipt is missing. 2: the file is
-    unreadable.
-    """
-    printer = CountPrinter(args.lang)
-    file: Path = args.file
+@command
+@click.argument("file", type=Path)
+@click.option("--receipt", metavar="HASH", help="Check that this ballot paper was counted.")
+@language_option
+def verify_count(file: Path, receipt: str | None, language: Language) -> int:
+    printer = CountPrinter(language)
     try:
         content = file.read_bytes()
         published = from_bytes(content)
     except OSError:
-        return _refuse(printer.say("no_file", file=file))
+        return print_error(make_printable(printer.say("no_file", file=file)))
     except CountFileFault as error:
-        return _refuse(
-            printer.say("unreadable", file=file, place=error.place, problem=error.problem)
-        )
-    found = examine(published)
-    holds = not found.wrong
-    lines = [printer.say("sum", sum=sha256(content).hexdigest()), *printer.told(published, found)]
-    lines.append(printer.verdict(found))
-    if args.receipt is not None:
-        stands = receipt_stands(published, args.receipt)
+        message = printer.say("unreadable", file=file, place=error.place, problem=error.problem)
+        return print_error(make_printable(message))
+    recount = examine(published)
+    holds = not recount.wrong
+    lines = [
+        printer.say("sum", sum=sha256(content).hexdigest()),
+        *printer.format_report(published, recount),
+    ]
+    lines.append(printer.format_verdict(recount))
+    if receipt is not None:
+        stands = receipt_stands(published, receipt)
         key = "receipt_stands" if stands else "receipt_missing"
-        lines.append(f"{_mark(stands)} {printer.say(key, paper=args.receipt)}")
+        lines.append(f"{_format_check_mark(stands)} {printer.say(key, paper=receipt)}")
         holds = holds and stands
-    sys.stdout.writelines(f"{printable(line)}\n" for line in lines)
-    return HOLDS if holds else FAILS
+    sys.stdout.writelines(f"{make_printable(line)}\n" for line in lines)
+    return int(not holds)
 
 
-def _refuse(sentence: str) -> int:
-    sys.stderr.write(f"{printable(sentence)}\n")
-    return UNREADABLE
-
-
-def _mark(holds: bool) -> str:
+def _format_check_mark(holds: bool) -> str:
     return "✓" if holds else "✗"

@@ -11,11 +11,10 @@ from typing import TextIO
 from suyton.adapters.persistence.consistency import SETTLING
 from suyton.adapters.persistence.data_repairs import BrokenChain
 from suyton.adapters.persistence.database import Database
-from suyton.cli.terminal import printable
+from suyton.cli.terminal import format_refusal, make_printable
 from suyton.domain.consistency import remedies
 from suyton.domain.errors import DomainError
 from suyton.domain.invariants import Violation
-from suyton.wording import Wording
 
 
 def verify_invariants(database: Database, *, at_once: bool = False) -> int:
@@ -24,7 +23,7 @@ def verify_invariants(database: Database, *, at_once: bool = False) -> int:
         database.consistency.find_violations(timedelta() if at_once else SETTLING)
     ):
         return 1
-    _say("✓ All invariants hold.")
+    _print_line("✓ All invariants hold.")
     return 0
 
 
@@ -33,9 +32,9 @@ def report_violations(violations: Iterable[Violation], file: TextIO | None = Non
     count = 0
     for violation in violations:
         count += 1
-        _say(f"! [{violation.code}] {violation}.", file)
+        _print_line(f"! [{violation.code}] {violation}.", file)
     if count:
-        _say(f"Violations of invariants: {count}. See docs/invariants.md.", file)
+        _print_line(f"Violations of invariants: {count}. See docs/invariants.md.", file)
     return count
 
 
@@ -49,45 +48,49 @@ def repair_data(database: Database) -> int:
             break
         for violation in new:
             tried.add(violation.code)
-            _repair(database, violation)
-    _say(f"Repaired: {len(tried - {one.code for one in left})}.")
+            _repair_violation(database, violation)
+    _print_line(f"Repaired: {len(tried - {one.code for one in left})}.")
     return int(bool(report_violations(left)))
 
 
-def _repair(database: Database, violation: Violation) -> None:
+def _repair_violation(database: Database, violation: Violation) -> None:
     try:
         database.data_repairs.repair(violation, datetime.now(UTC))
     except (BrokenChain, DomainError) as refusal:
-        _say(f"✗ {violation.subject}: {_explain(refusal)}")
+        _print_line(f"✗ {violation.subject}: {_format_repair_error(refusal)}")
     else:
-        _say(f"✓ {violation.subject}: {violation.detail}.")
+        _print_line(f"✓ {violation.subject}: {violation.detail}.")
 
 
 def accept_violation(database: Database, code: str, reason: str) -> int:
     """Record that a violation was reviewed, so that it is no longer listed; 2 if it cannot be."""
     found = next((one for one in database.consistency.find_violations() if one.code == code), None)
     if found is None:
-        return _refuse(f"No violation has the code {code}. `suyton verify invariants` lists them.")
+        return _print_error(
+            f"No violation has the code {code}. `suyton verify invariants` lists them."
+        )
     if not reason.strip():
-        return _refuse("--reason is empty. Say who reviewed the violation, and with what result.")
+        return _print_error(
+            "--reason is empty. Say who reviewed the violation, and with what result."
+        )
     try:
         database.data_repairs.accept(found, reason.strip(), datetime.now(UTC))
     except (BrokenChain, DomainError) as refusal:
-        return _refuse(_explain(refusal))
-    _say(f"Accepted: {found.subject}: {found.detail}.")
+        return _print_error(_format_repair_error(refusal))
+    _print_line(f"Accepted: {found.subject}: {found.detail}.")
     return 0
 
 
-def _explain(refusal: BrokenChain | DomainError) -> str:
+def _format_repair_error(refusal: BrokenChain | DomainError) -> str:
     if isinstance(refusal, BrokenChain):
         return f"The audit log of {refusal} is not intact. Run `suyton verify`."
-    return Wording.load().say("en", f"error.{refusal.code}", **refusal.facts)
+    return format_refusal(refusal)
 
 
-def _refuse(line: str) -> int:
-    _say(line, sys.stderr)
+def _print_error(line: str) -> int:
+    _print_line(line, sys.stderr)
     return 2
 
 
-def _say(line: str, file: TextIO | None = None) -> None:
-    (file or sys.stdout).write(f"{printable(line)}\n")
+def _print_line(line: str, file: TextIO | None = None) -> None:
+    (file or sys.stdout).write(f"{make_printable(line)}\n")

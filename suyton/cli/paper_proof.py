@@ -1,44 +1,56 @@
 """``suyton verify paper``: check a paper's transparency log proof, using only public keys."""
 
-import argparse
 import sys
+from collections.abc import Sequence
+from pathlib import Path
+
+import click
 
 from suyton.adapters.documents.signing.evidence import read_proof_and_hashes
+from suyton.cli.base import command, language_option, print_error
 from suyton.transparency.notes import Verifier
 from suyton.transparency.proofs import LoggedEntry, Proof
 from suyton.transparency.tree import ProofFault
 from suyton.wording import Language, Wording
 
 
-def verify_paper(args: argparse.Namespace) -> int:
-    """Verify the proof. Return 0 if it holds, 1 if not, 2 if a file or key is unreadable."""
+@command
+@click.argument("file", type=Path)
+@click.option(
+    "--log", "log_keys", multiple=True, required=True, metavar="KEY", help="The log's public key."
+)
+@click.option(
+    "--witness", "witness_keys", multiple=True, metavar="KEY", help="A trusted witness's key."
+)
+@language_option
+def verify_paper(
+    file: Path, log_keys: Sequence[str], witness_keys: Sequence[str], language: Language
+) -> int:
     wording = Wording.load()
     try:
-        logs, witnesses = (list(map(Verifier.read, keys)) for keys in (args.log, args.witness))
-        written, hashes = read_proof_and_hashes(args.file.read_bytes())
+        logs, witnesses = (list(map(Verifier.read, keys)) for keys in (log_keys, witness_keys))
+        written, hashes = read_proof_and_hashes(file.read_bytes())
     except (ProofFault, OSError) as error:
-        sys.stderr.write(f"{error}\n")
-        return 2
+        return print_error(error)
     except Exception:  # a crafted file can make the parser raise anything
-        sys.stderr.write(f"{wording.say(args.lang, 'page.verify.unreadable')}\n")
-        return 2
+        return print_error(wording.say(language, "page.verify.unreadable"))
     try:
         proof = Proof.read(written)
         if not proof.covers(hashes):
-            raise ProofFault("it is of another file")
-        found = proof.check(logs, witnesses)
+            raise ProofFault("it belongs to another file")
+        entry = proof.check(logs, witnesses)
     except ProofFault as error:
-        sys.stdout.write(f"✗ {wording.say(args.lang, 'page.verify.log_false')}: {error}\n")
+        sys.stdout.write(f"✗ {wording.say(language, 'page.verify.log_false')}: {error}\n")
         return 1
-    _print_log_entry(wording, args.lang, found)
+    _print_log_entry(wording, language, entry)
     return 0
 
 
-def _print_log_entry(wording: Wording, language: Language, found: LoggedEntry) -> None:
-    place = wording.say(language, "page.verify.log_place", place=found.place, at=found.at)
-    lines = [f"✓ {place} ({found.log})"]
-    for witness, at in found.seen.items():
+def _print_log_entry(wording: Wording, language: Language, entry: LoggedEntry) -> None:
+    place = wording.say(language, "page.verify.log_place", place=entry.place, at=entry.at)
+    lines = [f"✓ {place} ({entry.log})"]
+    for witness, at in entry.seen.items():
         lines.append(f"✓ {wording.say(language, 'page.verify.log_seen', witness=witness, at=at)}")
-    if not found.seen:
+    if not entry.seen:
         lines.append(wording.say(language, "page.verify.log_unseen"))
     sys.stdout.write("\n".join([*lines, ""]))

@@ -1,4 +1,4 @@
-"""The commands against a database or a running service, each returning its exit status."""
+"""``suyton api``, ``migrate``, ``access`` and ``province``, and the check of the audit log."""
 
 import asyncio
 import gc
@@ -11,6 +11,7 @@ from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
 
+import click
 import uvicorn
 import uvloop
 from sqlalchemy.exc import SQLAlchemyError
@@ -20,16 +21,16 @@ from suyton.adapters.documents.offices import IssuingOffices, read_office, rende
 from suyton.adapters.documents.paperwork import build_paperwork
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.monitoring.logs import start_logging
-from suyton.adapters.payloads import keys as payload_keys
-from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, read_payload_keys
+from suyton.adapters.payloads.keys import PayloadKeys, read_payload_keys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import grant_service_role
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.keeping import KeptRulebooks, archive_rulebooks
 from suyton.adapters.toml_reader import DataFileFault
+from suyton.cli.base import CommandGroup, command, exit_on, reason_option, var_option
 from suyton.cli.invariants import report_violations
+from suyton.cli.terminal import format_refusal
 from suyton.demo import province
-from suyton.demo import story as stories
 from suyton.demo.province_file import ProvinceFile, read_province
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.calendar import HANOI
@@ -45,17 +46,11 @@ from suyton.wording import Language, Wording
 
 log = logging.getLogger("suyton")
 
-
-def story(name: str, base_url: str) -> int:
-    """Play a demo story. Return 0 if all results match its source."""
-    if name not in stories.STORIES:
-        sys.stderr.write(f"There is no story “{name}”. There is: {', '.join(stories.STORIES)}.\n")
-        return 2
-    return stories.play(base_url, name=name)
+province_group = CommandGroup()
 
 
-def verify(
-    environ: Mapping[str, str], home: Path, sum_file: Path | None, checkpoints: Sequence[Path] = ()
+def verify_service_data(
+    environ: Mapping[str, str], home: Path, hash_file: Path | None, checkpoints: Sequence[Path] = ()
 ) -> int:
     """Verify the whole audit log. Return 1 if it is broken, 2 if it cannot be checked.
 
@@ -63,13 +58,13 @@ def verify(
     the embedded service's database is used. Violations of invariants are listed on standard error,
     and do not change the status.
     """
-    if sum_file is None and "SUYTON_DATABASE_URL" not in environ:
-        sum_file = home / "book-sum"
+    if hash_file is None and "SUYTON_DATABASE_URL" not in environ:
+        hash_file = home / "book-sum"
 
     def check(database: Database) -> int:
         saved = [Checkpoint.read(file.read_text("utf-8")) for file in checkpoints]
         status = verify_audit_log_and_documents(
-            database, build_document_store(_stores(environ, home)), sum_file, saved
+            database, build_document_store(_locate_stores(environ, home)), hash_file, saved
         )
         report_violations(database.consistency.find_violations(), sys.stderr)
         return status
@@ -78,12 +73,12 @@ def verify(
 
 
 def run_on_database(
-    environ: Mapping[str, str], home: Path, command: Callable[[Database], int]
+    environ: Mapping[str, str], home: Path, action: Callable[[Database], int]
 ) -> int:
     """Return the status of a command on the service's database, or 2 if it cannot be run."""
     try:
-        with _open_ready_database(_stores(environ, home)) as database:
-            return command(database)
+        with _open_ready_database(_locate_stores(environ, home)) as database:
+            return action(database)
     except (SettingsFault, CannotStart, ProofFault, OSError, UnicodeError) as error:
         sys.stderr.write(f"{error}\n")
     except SQLAlchemyError as error:
@@ -94,7 +89,7 @@ def run_on_database(
     return 2
 
 
-def _stores(environ: Mapping[str, str], home: Path) -> StoreSettings:
+def _locate_stores(environ: Mapping[str, str], home: Path) -> StoreSettings:
     """Find the stores in the settings, else of the service in this folder. Raises CannotStart."""
     if "SUYTON_DATABASE_URL" in environ:
         return StoreSettings.read(environ)
@@ -113,93 +108,95 @@ def _open_ready_database(settings: StoreSettings) -> Iterator[Database]:
         yield database
 
 
-def renew_access(environ: Mapping[str, str], home: Path, login: str, reason: str) -> int:
-    """Print a link to regain access, for a user whom no administrator can give one.
-
-    That is the case when the only administrator has lost their passkey.
-    """
+@command
+@click.argument("login", help="The username. Its password and all its passkeys stop working.")
+@reason_option
+@var_option
+@click.pass_obj
+@exit_on(SettingsFault, CannotStart)
+@exit_on(DomainError, describe=format_refusal)
+def reset_password(environ: Mapping[str, str], login: str, reason: str, home: Path) -> None:
     now, renew = datetime.now(UTC), RenewAccess(PROCESS, reason)
-    try:
-        with _open_ready_database(_stores(environ, home)) as database:
-            person = database.people.person(database.credentials.id_of(login) or login)
-            rules = RulePacks.load().packs()[-1]
-            database.people.do(person, renew, f"command:{now.isoformat()}", now, rules)
-            link = database.credentials.link(person.id)
-    except (SettingsFault, CannotStart) as error:
-        sys.stderr.write(f"{error}\n")
-        return 2
-    except DomainError as refusal:
-        sentence = Wording.load().say("en", f"error.{refusal.code}", **refusal.facts)
-        sys.stderr.write(f"{sentence}\n")
-        return 2
-    if link:
-        _say(f"{login} chooses a password at SUYTON_PUBLIC_URL/join/{link.code}")
-    return 0
+    with _open_ready_database(_locate_stores(environ, home)) as database:
+        person = database.people.person(database.credentials.id_of(login) or login)
+        rules = RulePacks.load().packs()[-1]
+        database.people.do(person, renew, f"command:{now.isoformat()}", now, rules)
+        if link := database.credentials.link(person.id):
+            click.echo(f"{login} chooses a password at SUYTON_PUBLIC_URL/join/{link.code}")
 
 
 def verify_audit_log_and_documents(
     database: Database,
     documents: DocumentStore,
-    sum_file: Path | None = None,
-    kept: Sequence[Checkpoint] = (),
+    hash_file: Path | None = None,
+    checkpoints: Sequence[Checkpoint] = (),
 ) -> int:
     """Verify the whole audit log and the documents. Return 1 if anything is broken."""
     chains = database.records.chains()
-    before = sum_file.read_text().strip() if sum_file and sum_file.exists() else ""
+    before = hash_file.read_text().strip() if hash_file and hash_file.exists() else ""
     errors = 0
-    for link in database.verifications.walk(documents, before, _progress(chains), kept):
+    progress = partial(_print_progress, chains)
+    for link in database.verifications.walk(documents, before, progress, checkpoints):
         errors += 1
-        _say(f"✗ {link.chain}, entry {link.sequence}: {link.fault}")
+        click.echo(f"✗ {link.chain}, entry {link.sequence}: {link.fault}")
     log_hash = database.marks.choose_hash_to_store(before)
-    if sum_file:
-        sum_file.write_text(f"{log_hash}\n")
+    if hash_file:
+        hash_file.write_text(f"{log_hash}\n")
     if errors:
-        _say(f"{errors} faults in {chains} chains.")
+        click.echo(f"{errors} errors in {chains} chains.")
         return 1
-    _say(f"✓ All {chains} chains hold. Sum of the audit log: {log_hash}")
+    click.echo(f"✓ All {chains} chains are intact. Hash of the audit log: {log_hash}")
     return 0
 
 
-def _progress(chains: int) -> Callable[[int], object]:
-    """Return a callback that prints progress if standard error is a terminal."""
-
-    def report(done: int) -> None:
+def _print_progress(chains: int, done: int) -> None:
+    if sys.stderr.isatty():
         sys.stderr.write(f"\r{done} of {chains} chains\r")
 
-    return report if sys.stderr.isatty() else int
 
-
-def load_province(environ: Mapping[str, str], file: Path) -> int:
-    """Validate a province file and its office file, and load it into the database."""
-    try:
-        settings = DatabaseSettings.read(environ)
-        province_file = read_province(file)
-        _check_names(settings, province_file, file)
-        _check_office(settings, province_file.province.id)
-        with Database.connect(settings.database_url) as database:
-            loaded = province.load(database, path=file)
-            own = database.rulebooks.own(loaded.province.id)
-            administrators = dict.fromkeys(one.id for one, _ in loaded.holders(Role.ADMINISTRATOR))
-            links = [database.credentials.link(one) for one in administrators]
-    except (SettingsFault, DataFileFault, OSError) as error:
-        sys.stderr.write(f"{error}\n")
-        return 2
-    _say(f"{loaded.province.name}: {len(loaded.units)} units, {len(loaded.officers)} accounts.")
+@province_group.command("load")
+@click.argument("file", type=Path)
+@click.pass_obj
+@exit_on(SettingsFault, DataFileFault, OSError)
+def load_province(environ: Mapping[str, str], file: Path) -> None:
+    """Validate and load a province file. Safe to repeat."""
+    settings = DatabaseSettings.read(environ)
+    province_file = read_province(file)
+    _check_names_printable(settings, province_file, file)
+    _check_office_file(settings, province_file.province.id)
+    with Database.connect(settings.database_url) as database:
+        loaded = province.load(database, path=file)
+        own = database.rulebooks.own(loaded.province.id)
+        administrators = dict.fromkeys(one.id for one, _ in loaded.holders(Role.ADMINISTRATOR))
+        links = [database.credentials.link(one) for one in administrators]
+    click.echo(
+        f"{loaded.province.name}: {len(loaded.units)} units, {len(loaded.officers)} accounts."
+    )
     if own.rules or own.days:
-        _say(f"Its own {len(own.rules)} rules and {len(own.days)} days stay as they were set.")
+        click.echo(
+            f"Its own {len(own.rules)} rules and {len(own.days)} days stay as they were set."
+        )
     for link in filter(None, links):
-        _say(f"{link.account.login} chooses a password at SUYTON_PUBLIC_URL/join/{link.code}")
-    return 0
+        click.echo(f"{link.account.login} chooses a password at SUYTON_PUBLIC_URL/join/{link.code}")
 
 
-def _check_names(settings: DatabaseSettings, wanted: ProvinceFile, file: Path) -> None:
-    """Raise DataFileFault for a name that cannot be printed on papers."""
+def _check_names_printable(
+    settings: DatabaseSettings, province_file: ProvinceFile, file: Path
+) -> None:
     names = (
-        *(wanted.province.name, wanted.province.standing_body_name, wanted.council.name),
-        *(name for one in wanted.units for name in (one.name, one.short_name)),
-        *(name for one in wanted.later_names for name in (one.name.name, one.name.short_name)),
-        *(one.name for one in wanted.blocs),
-        *(one.account.name for one in wanted.officers),
+        *(
+            province_file.province.name,
+            province_file.province.standing_body_name,
+            province_file.council.name,
+        ),
+        *(name for one in province_file.units for name in (one.name, one.short_name)),
+        *(
+            name
+            for one in province_file.later_names
+            for name in (one.name.name, one.name.short_name)
+        ),
+        *(one.name for one in province_file.blocs),
+        *(one.account.name for one in province_file.officers),
     )
     renderer = TypstRenderer(settings.templates_dir)
     for name in names:
@@ -210,12 +207,8 @@ def _check_names(settings: DatabaseSettings, wanted: ProvinceFile, file: Path) -
             raise DataFileFault(str(file), "name", problem, allowed) from refusal
 
 
-def _check_office(settings: DatabaseSettings, province_id: str) -> None:
-    """Render sample papers with the province's office file, if it has one.
-
-    Raises:
-        DataFileFault: papers cannot be rendered with it.
-    """
+def _check_office_file(settings: DatabaseSettings, province_id: str) -> None:
+    """Render sample papers with the province's office file, if any. Raises DataFileFault."""
     folder = settings.templates_dir
     if not IssuingOffices(folder).has_file(province_id):
         return
@@ -225,51 +218,27 @@ def _check_office(settings: DatabaseSettings, province_id: str) -> None:
     try:
         render_sample_papers(office, TypstRenderer(folder), rulebook, datetime.now(UTC), terms)
     except DomainError as refusal:
-        message = wording.say("en", f"error.{refusal.code}", **refusal.facts)
         file = f"offices/{province_id}.toml"
-        raise DataFileFault(file, "(file)", message, "what a paper can bear") from refusal
+        raise DataFileFault(file, "(file)", format_refusal(refusal), "printable text") from refusal
 
 
-def change_keys(action: str, file: Path) -> int:
-    """Create the payload key file, add a key to it, or promote its newest key."""
-    acts = {
-        "new": (payload_keys.create_key_file, "is in use"),
-        "add": (
-            payload_keys.add_key,
-            "decrypts from the next start on, and encrypts once promoted",
-        ),
-        "promote": (payload_keys.promote_key, "encrypts from the next start on"),
-    }
-    act, message = acts[action]
-    try:
-        key_id = act(file)
-    except KeysFault as error:
-        sys.stderr.write(f"{error}\n")
-        return 2
-    _say(f"{file}: key {key_id} {message}.")
-    return 0
+@command
+@click.pass_obj
+@exit_on(SettingsFault)
+@exit_on(CannotStart, DataFileFault, status=1)
+def run_api(environ: Mapping[str, str]) -> None:
+    settings = Settings.read(environ)
+    start_logging(settings.log_level, form=settings.log_format)
+    uvloop.run(_serve_api(settings, read_payload_keys(settings)))
 
 
-def run_production_command(
-    command: str, environ: Mapping[str, str], *, is_restored: bool = False
-) -> int:
-    """Run ``api`` or ``migrate``; each requires only the settings that it uses.
-
-    ``is_restored`` means that the database was restored by external tools before the migration.
-    """
-    try:
-        if command == "migrate":
-            return _migrate(DatabaseSettings.read(environ), is_restored)
-        settings = Settings.read(environ)
-        start_logging(settings.log_level, form=settings.log_format)
-        return uvloop.run(_api(settings, read_payload_keys(settings)))
-    except (SettingsFault, CannotStart, DataFileFault) as error:
-        sys.stderr.write(f"{error}\n")
-        return 2 if isinstance(error, SettingsFault) else 1
-
-
-def _migrate(settings: DatabaseSettings, is_restored: bool) -> int:
-    """Migrate the schema, then store the rule packs, to detect a changed pack before serving."""
+@command
+@click.option("--restored", "is_restored", is_flag=True, help="Another tool restored the database.")
+@click.pass_obj
+@exit_on(SettingsFault)
+@exit_on(CannotStart, DataFileFault, status=1)
+def migrate(environ: Mapping[str, str], is_restored: bool) -> None:
+    settings = DatabaseSettings.read(environ)
     start_logging(settings.log_level, form=settings.log_format)
     with Database.connect(settings.owner_database_url or settings.database_url) as database:
         database.migrate()
@@ -277,8 +246,7 @@ def _migrate(settings: DatabaseSettings, is_restored: bool) -> int:
             database.order.skip_positions_after_restore()
         if settings.owner_database_url:
             grant_service_role(database.engine, settings.database_url)
-        load_and_store_rulebooks(settings, database)
-    return 0
+        load_and_store_rulebooks(settings, database)  # detects a changed pack before serving
 
 
 def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> KeptRulebooks:
@@ -308,7 +276,7 @@ def build_first_run_message(database: Database, public_url: str, language: Langu
     return Wording.load().say(language, "console.no_province", address=url)
 
 
-async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
+async def _serve_api(settings: Settings, keys: PayloadKeys | None) -> None:
     from api.app import create_app, warm_up
     from suyton.adapters.monitoring.monitor import monitor_process
     from workflows.connection import connect_from_settings
@@ -359,7 +327,6 @@ async def _api(settings: Settings, keys: PayloadKeys | None) -> int:
         await asyncio.gather(
             ProductionServer(config, app.state.container.close_streams).serve(), warm_up(app)
         )
-    return 0
 
 
 class ProductionServer(uvicorn.Server):
@@ -367,12 +334,8 @@ class ProductionServer(uvicorn.Server):
 
     def __init__(self, config: uvicorn.Config, close_streams: Callable[[], None]) -> None:
         super().__init__(config)
-        self._let_go = close_streams
+        self._close_streams = close_streams
 
     async def shutdown(self, sockets: list[socket.socket] | None = None) -> None:
-        self._let_go()
+        self._close_streams()
         await super().shutdown(sockets)
-
-
-def _say(line: str) -> None:
-    sys.stdout.write(f"{line}\n")

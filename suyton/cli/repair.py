@@ -4,7 +4,10 @@ import asyncio
 import sys
 from collections.abc import Collection, Iterator, Mapping
 from datetime import timedelta
+from functools import partial
+from pathlib import Path
 
+import click
 from temporalio.client import Client
 
 from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, Repairs
@@ -12,32 +15,71 @@ from suyton.adapters.monitoring.logs import start_logging
 from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.consistency import SETTLING
 from suyton.adapters.persistence.database import Database
-from suyton.cli.production import load_and_store_rulebooks
+from suyton.cli.base import CommandGroup, exit_on, reason_option, var_option
+from suyton.cli.invariants import accept_violation, repair_data
+from suyton.cli.production import load_and_store_rulebooks, run_on_database
 from suyton.process import CannotStart
-from suyton.settings import Settings
+from suyton.settings import Settings, SettingsFault
 from workflows.connection import connect_from_settings, list_temporal_workers
 
-FOUND = {
+GAP_DESCRIPTIONS = {
     Gap.GONE: "no workflow runs, though the case is not over",
     Gap.BEHIND: "its workflow knows of {known} acts, the database of {registered}",
-    Gap.REMEMBERED: "Temporal has lost acts that a worker still remembers",
-    Gap.UNHEARD: "a nomination on it has not heard what became of it",
+    Gap.REMEMBERED: "Temporal has lost acts that a worker still has in its cache",
+    Gap.UNHEARD: "a nomination on it has missed the signal with its outcome",
     Gap.AHEAD: "its workflow knows of {known} acts, of which the database has lost all but {registered}",
     Gap.SILENT: "its workflow does not answer",
 }
-LEFT = """The others would lose what the database does not have. Restore a later backup of it, or give that
-up: `suyton repair --by-register` starts them again too."""
+UNREPAIRED_ADVICE = """Restarting the others would lose acts that the database lacks. Restore a later backup of the
+database, or accept the loss: `suyton repair --by-register` restarts them too."""
 
 WORKER_WITHIN_SECONDS = 30
 
 
-def repair(environ: Mapping[str, str], *, only_look: bool, by_register: bool) -> int:
-    """Report and repair the cases that differ. Return 1 if any remain unrepaired."""
-    start_logging("ERROR")
-    return asyncio.run(_repair(Settings.read(environ), only_look, by_register))
+@click.group(cls=CommandGroup, invoke_without_command=True)
+@click.option("--only-look", "dry_run", is_flag=True, help="Show what differs; change nothing.")
+@click.option(
+    "--by-register",
+    "trust_database",
+    is_flag=True,
+    help="Also restart workflows that do not answer, or have acts that the database lacks. "
+    "Those acts are lost.",
+)
+@click.pass_context
+@exit_on(SettingsFault, CannotStart)
+def repair(ctx: click.Context, dry_run: bool, trust_database: bool) -> int:
+    if not ctx.invoked_subcommand:
+        start_logging("ERROR")
+        return asyncio.run(_repair_workflows(Settings.read(ctx.obj), dry_run, trust_database))
+    if dry_run or trust_database:
+        raise CannotStart(
+            f"`suyton repair {ctx.invoked_subcommand}` takes neither --only-look nor "
+            "--by-register. To look, run `suyton verify invariants`."
+        )
+    return 0
 
 
-async def _repair(settings: Settings, only_look: bool, by_register: bool) -> int:
+@repair.command("data")
+@var_option
+@click.pass_obj
+def repair_derived_data(environ: Mapping[str, str], home: Path) -> int:
+    """Repair the data that can be derived from other data."""
+    return run_on_database(environ, home, repair_data)
+
+
+@repair.command("accept")
+@click.argument("code", help="As `suyton verify invariants` prints it.")
+@reason_option
+@var_option
+@click.pass_obj
+def accept_reviewed_violation(
+    environ: Mapping[str, str], code: str, reason: str, home: Path
+) -> int:
+    """Stop listing a violation that was reviewed."""
+    return run_on_database(environ, home, partial(accept_violation, code=code, reason=reason))
+
+
+async def _repair_workflows(settings: Settings, dry_run: bool, trust_database: bool) -> int:
     with Database.connect(settings.database_url) as database:
         try:
             client = await connect_from_settings(
@@ -50,18 +92,18 @@ async def _repair(settings: Settings, only_look: bool, by_register: bool) -> int
         repairs = Repairs(client, database, load_and_store_rulebooks(settings, database))
         found = await repairs.compare()
         repaired = [
-            one for one in found if not only_look and (by_register or one.gap in REPAIRABLE_GAPS)
+            one for one in found if not dry_run and (trust_database or one.gap in REPAIRABLE_GAPS)
         ]
         await repairs.mend(repaired)
         # After the urgent part: this reads every case.
-        unheard = await asyncio.to_thread(
+        missed = await asyncio.to_thread(
             find_missed_signals, database, {one.chain for one in found}
         )
-        found = (*found, *unheard)
-        if not only_look:
-            await repairs.mend(unheard)
-            repaired += unheard
-    sys.stdout.writelines(f"{line}\n" for line in report_gaps(found, repaired, only_look=only_look))
+        found = (*found, *missed)
+        if not dry_run:
+            await repairs.mend(missed)
+            repaired += missed
+    sys.stdout.writelines(f"{line}\n" for line in report_gaps(found, repaired, dry_run=dry_run))
     return int(len(repaired) < len(found))
 
 
@@ -77,19 +119,19 @@ def find_missed_signals(
 
 
 def report_gaps(
-    found: Collection[CaseGap], mended: Collection[CaseGap], *, only_look: bool
+    found: Collection[CaseGap], repaired: Collection[CaseGap], *, dry_run: bool
 ) -> Iterator[str]:
     """Yield the summary and advice first, then each case, since there may be hundreds."""
     lost = sum(one.gap in REPAIRABLE_GAPS for one in found)
-    if only_look:
+    if dry_run:
         yield f"{len(found)} cases differ; `suyton repair` starts {lost} of them again."
     else:
-        yield f"{len(found)} cases differ, {len(mended)} of them were started again."
-    if len(found) > max(lost, len(mended)):
-        yield LEFT
+        yield f"{len(found)} cases differ, {len(repaired)} of them were started again."
+    if len(found) > max(lost, len(repaired)):
+        yield UNREPAIRED_ADVICE
     for one in found:
-        gap = FOUND[one.gap].format(known=one.known, registered=one.registered)
-        yield f"{'✓' if one in mended else '✗'} {one.chain}: {gap}."
+        gap = GAP_DESCRIPTIONS[one.gap].format(known=one.known, registered=one.registered)
+        yield f"{'✓' if one in repaired else '✗'} {one.chain}: {gap}."
 
 
 async def _wait_for_worker(client: Client) -> None:
@@ -99,5 +141,5 @@ async def _wait_for_worker(client: Client) -> None:
             return
         await asyncio.sleep(1)
     raise CannotStart(
-        "No worker is given work, and cases answer through one. Start it, then repair."
+        "No worker polls Temporal, so no workflow can be queried. Start one, then repair."
     )

@@ -7,27 +7,40 @@ import os
 import sys
 from collections.abc import Callable, Iterator
 from datetime import datetime
-from typing import Any
+from functools import wraps
+from pathlib import Path
+from typing import ParamSpec
+
+import click
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import DataFileFault, RulePacks
 from suyton.adapters.rules.fingerprint import fingerprint
 from suyton.adapters.rules.pack import AwardName, Pack
 from suyton.adapters.rules.showing import edition, routes
+from suyton.cli.base import CommandGroup, exit_on, language_option
+from suyton.cli.terminal import load_wording_with_awards
 from suyton.domain.calendar import HANOI
 from suyton.domain.event import PROCEDURES
 from suyton.domain.rules.edition import Difference, Stated, differences
 from suyton.domain.rules.terms import Ratio
 from suyton.settings import DatabaseSettings, SettingsFault
-from suyton.wording import Language, Wording
+from suyton.wording import Language
 from suyton.wording.provisions import format_provision
 
 SHORT_HASH = 12
 EXAMPLES = (10, 15, 17)
 """Electorate sizes for which a share is also printed as a number of votes."""
 
+P = ParamSpec("P")
+rules = CommandGroup()
+overlay_option = click.option("--overlay", default="", help="Apply a province's overlay.")
+province_option = click.option(
+    "--province", "province_id", default="", help="Apply its own rules (SUYTON_DATABASE_URL)."
+)
 
-class NotInThePacks(Exception):
+
+class NotInPacksError(Exception):
     """The requested item does not exist. The message lists those that do."""
 
 
@@ -35,15 +48,10 @@ class RulePrinter:
     """Formats provisions in one language, with the award names from the given packs."""
 
     def __init__(self, language: Language, packs: tuple[Pack, ...]) -> None:
-        names = {
-            f"award.{one.id}": one.name_vi if language == "vi" else one.name_en
-            for pack in packs
-            for one in pack.awards
-        }
-        self._wording = Wording.load().with_terms({language: names})
+        self._wording = load_wording_with_awards(language, packs)
         self._language = language
 
-    def said(self, one: Stated) -> str:
+    def format_provision(self, one: Stated) -> str:
         """Format a provision; for a threshold or quorum, add example numbers of votes."""
         words = format_provision(self._wording, self._language, one)
         if one.key not in {"threshold", "quorum"}:
@@ -51,43 +59,43 @@ class RulePrinter:
         share = Ratio.parse(dict(one.facts)["value"])
         return f"{words} ({'; '.join(f'N = {n}: {share.least_of(n)}' for n in EXAMPLES)})"
 
-    def source(self, source: str, confirmed: bool) -> str:
+    def format_source(self, source: str, confirmed: bool) -> str:
         """Format a citation, and whether it was checked against the legal text."""
         checked = "confirmed" if confirmed else "unconfirmed"
         return f"{source}; {self._wording.say(self._language, f'provision.source.{checked}')}"
 
-    def difference(self, one: Difference) -> Iterator[str]:
+    def format_difference(self, one: Difference) -> Iterator[str]:
         """Yield a diff: the marked path, then the old and new provisions with their sources."""
         yield f"{'+' if one.before is None else '-' if one.after is None else '~'} {one.path}"
         for sign, provision in (("-", one.before), ("+", one.after)):
             if provision:
-                yield f"    {sign} {self.said(provision)} [{self.source(provision.source, provision.confirmed)}]"
+                yield f"    {sign} {self.format_provision(provision)} [{self.format_source(provision.source, provision.confirmed)}]"
 
 
-def rules(asked: Any) -> int:
-    """Run ``rules <action>``. Return 0, or 1 for an invalid file or an unknown item."""
-    actions: dict[str, Callable[[Any], Iterator[str]]] = {
-        "check": _check,
-        "list": _list,
-        "explain": _explain,
-        "diff": _diff,
-        "acts": _acts,
-    }
-    try:
-        lines = list(actions[asked.action](asked))
-    except (DataFileFault, NotInThePacks, SettingsFault) as error:
-        sys.stderr.write(f"{error}\n")
-        return 1
-    try:
-        sys.stdout.writelines(f"{line}\n" for line in lines)
-        sys.stdout.flush()
-    except BrokenPipeError:  # the reader, such as ``head``, has closed the pipe
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-    return 0
+def print_lines(produce: Callable[P, Iterator[str]]) -> Callable[P, None]:
+    """Print what a command yields, or only its error, with exit status 1."""
+
+    @wraps(produce)
+    def run(*args: P.args, **kwargs: P.kwargs) -> None:
+        with exit_on(DataFileFault, NotInPacksError, SettingsFault, status=1):
+            lines = list(produce(*args, **kwargs))
+        try:
+            sys.stdout.writelines(f"{line}\n" for line in lines)
+            sys.stdout.flush()
+        except BrokenPipeError:  # the reader, such as ``head``, has closed the pipe
+            os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+
+    return run
 
 
-def _check(args: Any) -> Iterator[str]:
-    packs = _load_packs(args)
+@rules.command("check")
+@click.argument("directory", type=Path, required=False, help="Another folder with packs/.")
+@overlay_option
+@province_option
+@print_lines
+def check_packs(directory: Path | None, overlay: str, province_id: str) -> Iterator[str]:
+    """Validate the rule packs, and report the first error."""
+    packs = _load_packs(overlay, province_id, directory)
     for pack in packs.sources():
         unread = sum(not found.citation.confirmed for found in pack.provisions.values())
         yield (
@@ -102,11 +110,16 @@ def _check(args: Any) -> Iterator[str]:
         "counted without swaps"
     )
     for rule, why in packs.left_out(datetime.now(HANOI).date()).items():
-        yield f"✗ {args.province}: {rule.rule} no longer holds: {why}"
+        yield f"✗ {province_id}: {rule.rule} no longer holds: {why}"
 
 
-def _list(args: Any) -> Iterator[str]:
-    for pack in _load_packs(args).sources():
+@rules.command("list")
+@overlay_option
+@province_option
+@print_lines
+def list_awards(overlay: str, province_id: str) -> Iterator[str]:
+    """List the awards of each pack, with their routes."""
+    for pack in _load_packs(overlay, province_id).sources():
         yield f"{pack.edition}: {pack.title}"
         for award in pack.awards:
             decided_by = pack.provisions[f"award.{award.id}.decided_by"].value
@@ -115,48 +128,76 @@ def _list(args: Any) -> Iterator[str]:
                 yield f"    {kind}: {' → '.join(stations)}"
 
 
-def _explain(args: Any) -> Iterator[str]:
-    packs = _load_packs(args).sources()
-    # Default to the newest pack, which is usually the one meant.
-    pack = _pack(packs, args.pack) if args.pack else packs[-1]
-    printer = RulePrinter(args.lang, (pack,))
+@rules.command("explain")
+@click.argument("award_id", metavar="[AWARD]", default="", help="Omit it for the general rules.")
+@click.option("--pack", "pack_id", help="Such as 2024-01. Default: the newest.")
+@language_option
+@overlay_option
+@province_option
+@print_lines
+def explain_award(
+    award_id: str, pack_id: str | None, language: Language, overlay: str, province_id: str
+) -> Iterator[str]:
+    """Show an award's provisions, with their sources."""
+    packs = _load_packs(overlay, province_id).sources()
+    pack = _get_pack(packs, pack_id) if pack_id else packs[-1]
+    printer = RulePrinter(language, (pack,))
     found = edition(pack).across
     yield f"{pack.edition}: {pack.title} (from {pack.valid_from})"
-    if args.award:
-        award = _award(pack, args.award)
-        name = award.name_vi if args.lang == "vi" else award.name_en
-        source = printer.source(award.citation.source, award.citation.confirmed)
+    if award_id:
+        award = _get_award(pack, award_id)
+        name = award.name_vi if language == "vi" else award.name_en
+        source = printer.format_source(award.citation.source, award.citation.confirmed)
         found = edition(pack).of_award(award.id)
         yield f"{name} [{source}]"
     for one in found:
         inner = "  " * (".condition." in one.path)
-        yield f"{inner}{one.rest}: {printer.said(one)}"
-        yield f"{inner}    [{printer.source(one.source, one.confirmed)}]"
+        yield f"{inner}{one.rest}: {printer.format_provision(one)}"
+        yield f"{inner}    [{printer.format_source(one.source, one.confirmed)}]"
 
 
-def _diff(args: Any) -> Iterator[str]:
-    old = _find_pack(args.old, RulePacks.load(overlay=args.overlay))
-    new = _find_pack(args.new, _load_packs(args))
-    if args.award and args.award not in {one.id for pack in (old, new) for one in pack.awards}:
-        _award(new, args.award)
-    printer = RulePrinter(args.lang, (old, new))
-    root = f"award.{args.award}" if args.award else ""
+@rules.command("diff")
+@click.argument("old_name", metavar="OLD", help="2024-01, or with an overlay 2024-01+son-ha.")
+@click.argument("new_name", metavar="NEW")
+@click.option("--award", "award_id", help="Compare only this award.")
+@language_option
+@overlay_option
+@province_option
+@print_lines
+def diff_packs(
+    old_name: str,
+    new_name: str,
+    award_id: str | None,
+    language: Language,
+    overlay: str,
+    province_id: str,
+) -> Iterator[str]:
+    """Show the differences between two packs."""
+    old = _find_pack(old_name, RulePacks.load(overlay=overlay))
+    new = _find_pack(new_name, _load_packs(overlay, province_id))
+    if award_id and award_id not in {one.id for pack in (old, new) for one in pack.awards}:
+        _get_award(new, award_id)
+    printer = RulePrinter(language, (old, new))
+    root = f"award.{award_id}" if award_id else ""
     found = [
         one
         for one in differences(edition(old), edition(new))
         if not root or one.path == root or one.path.startswith(f"{root}.")
     ]
     for difference in sorted(found, key=lambda one: one.path):
-        yield from printer.difference(difference)
-    yield f"{len(found)} provisions differ between {args.old} and {args.new}."
+        yield from printer.format_difference(difference)
+    yield f"{len(found)} provisions differ between {old_name} and {new_name}."
 
 
-def _acts(args: Any) -> Iterator[str]:
-    """Yield each act's roles, stages, next stage and audit log tag."""
-    found = [one for one in PROCEDURES if args.case in {"", one.noun}]
+@rules.command("acts")
+@click.argument("case", default="", help="A type of case, such as nomination. Default: all.")
+@print_lines
+def list_acts(case: str) -> Iterator[str]:
+    """List who may do what, at which stage of a case."""
+    found = [one for one in PROCEDURES if case in {"", one.noun}]
     if not found:
         known = ", ".join(one.noun for one in PROCEDURES)
-        raise NotInThePacks(f"There are no acts on “{args.case}”. There are on: {known}.")
+        raise NotInPacksError(f"There are no acts on “{case}”. These have acts: {known}.")
     for procedure in found:
         yield procedure.noun
         for row in procedure.transitions:
@@ -165,32 +206,34 @@ def _acts(args: Any) -> Iterator[str]:
             yield f"      at {', '.join(sorted(row.at))}{leads} [{row.tag}]"
 
 
-def _load_packs(args: Any) -> RulePacks:
+def _load_packs(overlay: str, province_id: str, directory: Path | None = None) -> RulePacks:
     """Load the packs with the requested overlay file and the province's own rules."""
-    packs = RulePacks.load(getattr(args, "directory", None), args.overlay)
-    if not args.province:
+    packs = RulePacks.load(directory, overlay)
+    if not province_id:
         return packs
-    with Database.connect(DatabaseSettings.read(os.environ).database_url) as database:
-        return packs.with_own(database.rulebooks.own(args.province))
+    with Database.connect(
+        DatabaseSettings.read(click.get_current_context().obj).database_url
+    ) as database:
+        return packs.with_own(database.rulebooks.own(province_id))
 
 
 def _find_pack(name: str, packs: RulePacks) -> Pack:
     """Find a pack by ``<id>`` or ``<id>+<overlay>``."""
     pack_id, plus, overlay = name.partition("+")
-    return _pack((RulePacks.load(overlay=overlay) if plus else packs).sources(), pack_id)
+    return _get_pack((RulePacks.load(overlay=overlay) if plus else packs).sources(), pack_id)
 
 
-def _pack(packs: tuple[Pack, ...], pack_id: str) -> Pack:
+def _get_pack(packs: tuple[Pack, ...], pack_id: str) -> Pack:
     for pack in packs:
         if pack_id in {pack.id, pack.edition}:
             return pack
     known = ", ".join(pack.id for pack in packs)
-    raise NotInThePacks(f"There is no pack “{pack_id}”. There is: {known}.")
+    raise NotInPacksError(f"There is no pack “{pack_id}”. There is: {known}.")
 
 
-def _award(pack: Pack, award_id: str) -> AwardName:
+def _get_award(pack: Pack, award_id: str) -> AwardName:
     for award in pack.awards:
         if award.id == award_id:
             return award
     known = ", ".join(award.id for award in pack.awards)
-    raise NotInThePacks(f"Pack {pack.edition} has no award “{award_id}”. It has: {known}.")
+    raise NotInPacksError(f"Pack {pack.edition} has no award “{award_id}”. It has: {known}.")

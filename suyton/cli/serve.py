@@ -7,12 +7,12 @@ resumes with every timer and open task.
 import asyncio
 import contextlib
 import signal
-import sys
 from collections.abc import Callable, Coroutine, Iterator, Mapping
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
+import click
 import uvicorn
 import uvloop
 from temporalio.service import RPCError
@@ -30,6 +30,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.keeping import KeptRulebooks, archive_rulebooks
 from suyton.adapters.webhooks import Webhooks
+from suyton.cli.base import print_error
 from suyton.cli.production import build_first_run_message
 from suyton.cli.temporal_server import TemporalServer
 from suyton.client import NoAnswer
@@ -51,45 +52,38 @@ WORKER_STOPS_WITHIN_SECONDS = 8
 
 @dataclass(frozen=True)
 class ServeOptions:
-    """The options of ``suyton serve``."""
-
     home: Path
     host: str
     port: int
-    play_story: bool
+    skip_story: bool
     metrics_address: str = ""
     is_empty: bool = False
-    """Whether to start without a province, instead of loading the demo."""
     province_id: str = "bac-kan"
     """The demo to load, a key of ``DEMONSTRATIONS``. A folder that has one keeps it."""
     language: Language = "vi"
-    """The language of console output."""
 
     @property
     def base_url(self) -> str:
         return f"http://{self.host}:{self.port}"
 
     def say(self, key: str, **facts: object) -> str:
-        """Return the ``console`` message with this key, in the console's language."""
         return Wording.load().say(self.language, f"console.{key}", **facts)
 
-    def tell(self, key: str, **facts: object) -> None:
-        """Print a console message, and flush it in case the output is piped."""
-        print(self.say(key, **facts), flush=True)  # noqa: T201 (what the command is for)
+    def print_message(self, key: str, **facts: object) -> None:
+        click.echo(self.say(key, **facts))
 
 
-def serve(options: ServeOptions) -> int:
+def run_embedded_service(options: ServeOptions) -> int:
     """Run the embedded service until Ctrl-C, and return the exit status."""
     try:
         check_port(options.host, options.port)
         with Instance.claim(options.home) as instance:
-            return uvloop.run(_serve(options, instance))
+            return uvloop.run(_start_and_serve(options, instance))
     except CannotStart as error:
-        sys.stderr.write(f"{error.said(options.language)}\n")
-        return 1
+        return print_error(error.said(options.language), status=1)
 
 
-async def _serve(options: ServeOptions, instance: Instance) -> int:
+async def _start_and_serve(options: ServeOptions, instance: Instance) -> int:
     start_logging("INFO", instance.home / "log" / "suyton.log")
     stop = _stop_on_signals()
     async with contextlib.AsyncExitStack() as stack:
@@ -97,16 +91,16 @@ async def _serve(options: ServeOptions, instance: Instance) -> int:
         database = Database.connect(
             instance.database_url,
             ballot_keys=keys_of_ballots,
-            log_keys=_log_keys(instance, options),
+            log_keys=_load_log_keys(instance, options),
         )
         stack.callback(database.close)
         store = FolderStore(instance.store, limit_mb=50)
         demo_id = "" if options.is_empty else options.province_id
-        rulebooks = await asyncio.to_thread(prepare, database, store, demo_id)
-        demonstration = find_demonstration(database)
+        rulebooks = await asyncio.to_thread(prepare_database, database, store, demo_id)
+        demonstration = find_demo_province_id(database)
         if demonstration:
-            await asyncio.to_thread(_give_keys, database, instance, demonstration)
-        keys = _payload_keys(instance, database)
+            await asyncio.to_thread(_create_demo_signing_keys, database, instance, demonstration)
+        keys = _load_payload_keys(instance, database)
         temporal = TemporalServer(instance.temporal_file, instance.home / "log" / "temporal.log")
         stack.push_async_callback(temporal.stop)
         await temporal.start()
@@ -117,7 +111,7 @@ async def _serve(options: ServeOptions, instance: Instance) -> int:
             temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime
         )
         await prepare_namespace(client)
-        settings = _settings(options, instance, temporal, _overlay(demonstration))
+        settings = _build_settings(options, instance, temporal, _choose_demo_overlay(demonstration))
         paperwork = build_paperwork(
             settings,
             store,
@@ -128,51 +122,48 @@ async def _serve(options: ServeOptions, instance: Instance) -> int:
         mailer, webhooks = SmtpMailer.of(settings, database), Webhooks.of(settings, database)
         worker = build_worker(client, database, paperwork, mailer, webhooks)
         working = asyncio.create_task(worker.run())
-        stack.push_async_callback(_end_worker, working, worker.shutdown)
+        stack.push_async_callback(_stop_worker, working, worker.shutdown)
         app = create_app(
-            settings,
-            database=database,
-            paperwork=paperwork,
-            rulebooks=rulebooks,
-            client=client,
+            settings, database=database, paperwork=paperwork, rulebooks=rulebooks, client=client
         )
         server = ApiServer(
             uvicorn.Config(app, options.host, options.port, log_config=None, access_log=False)
         )
-        await server.begin()
-        stack.push_async_callback(server.end)
+        await server.start()
+        stack.push_async_callback(server.stop)
         warming = asyncio.create_task(warm_up(app))
         stack.callback(warming.cancel)
         repairing = asyncio.create_task(_restart_lost_workflows(app.state.container.repairs))
         stack.callback(repairing.cancel)
         # Open event streams would keep the server from shutting down.
         stack.callback(app.state.container.close_streams)
-        pages = _pages(options, temporal, is_encrypted=keys is not None)
+        pages = _build_page_urls(options, temporal, is_encrypted=keys is not None)
         if demonstration:
-            greet = partial(_demonstrate, options, instance, pages, demonstration, stop.is_set)
+            print_intro = partial(_play_demo, options, instance, pages, demonstration, stop.is_set)
         else:
-            greet = partial(_print_first_run_help, options, pages, database)
-        return await _serve_until(stop, options, greet, {"worker": working, "api": server.serving})
+            print_intro = partial(_print_first_run_help, options, pages, database)
+        return await _serve_until_stopped(
+            stop, options, print_intro, {"worker": working, "api": server.serving}
+        )
 
 
-async def _serve_until(
+async def _serve_until_stopped(
     stop: asyncio.Event,
     options: ServeOptions,
-    greet: Callable[[], None],
-    parts: dict[str, "asyncio.Task[None]"],
+    print_intro: Callable[[], None],
+    tasks: dict[str, "asyncio.Task[None]"],
 ) -> int:
     """Print how to begin, then serve until stopped or until the worker or API fails."""
-    options.tell("ready", address=options.base_url)
+    options.print_message("ready", address=options.base_url)
     stopping = asyncio.create_task(stop.wait())
-    playing = asyncio.create_task(asyncio.to_thread(greet))
-    everything = {stopping, *parts.values()}
+    playing = asyncio.create_task(asyncio.to_thread(print_intro))
+    everything = {stopping, *tasks.values()}
     await asyncio.wait({playing, *everything}, return_when=asyncio.FIRST_COMPLETED)
     await asyncio.wait(everything, return_when=asyncio.FIRST_COMPLETED)
-    for name, part in parts.items():
-        if part.done():
-            sys.stderr.write(f"The {name} ended unexpectedly: {part.exception()}\n")
-            return 1
-    options.tell("ending")
+    for name, task in tasks.items():
+        if task.done():
+            return print_error(f"The {name} ended unexpectedly: {task.exception()}", status=1)
+    options.print_message("ending")
     return 0
 
 
@@ -183,31 +174,34 @@ async def _restart_lost_workflows(repairs: Repairs) -> None:
         await repairs.mend(one for one in found if one.gap in REPAIRABLE_GAPS)
 
 
-def prepare(database: Database, store: FolderStore, wanted: str = "bac-kan") -> KeptRulebooks:
+def prepare_database(
+    database: Database, store: FolderStore, demo_id: str = "bac-kan"
+) -> KeptRulebooks:
     """Migrate the embedded service's database and store the rule packs. Raises CannotStart.
 
-    The ``wanted`` demo, if any, is loaded unless the database already has another province.
+    The ``demo_id`` demo, if any, is loaded unless the database already has another province.
     """
     database.migrate()
-    begun = find_demonstration(database) or ("" if database.records.provinces() else wanted)
-    if begun:
-        loaded = province.load(database, path=province.DEMONSTRATIONS[begun])
-        if begun == "bac-kan":
+    province_id = find_demo_province_id(database) or (
+        "" if database.records.provinces() else demo_id
+    )
+    if province_id:
+        loaded = province.load(database, path=province.DEMONSTRATIONS[province_id])
+        if province_id == "bac-kan":
             subject_records.load(database, store, loaded)
     try:
-        packs = RulePacks.load(overlay=_overlay(begun))
+        packs = RulePacks.load(overlay=_choose_demo_overlay(province_id))
         return archive_rulebooks(packs, database.rulebooks)
     except CannotStart as error:
         raise CannotStart(f"{error} Or begin a new demonstration: --var ANOTHER_FOLDER.") from error
 
 
-def find_demonstration(database: Database) -> str:
-    """Return the id of the demo province in the database, or an empty string."""
+def find_demo_province_id(database: Database) -> str:
     there = (one.id for one in database.records.provinces() if one.id in province.DEMONSTRATIONS)
     return next(there, "")
 
 
-def _overlay(demonstration: str) -> str:
+def _choose_demo_overlay(demonstration: str) -> str:
     """Return the rule overlay for a demo province; only Bắc Kạn uses one.
 
     Sơn Hà's overlay shows everything that a province may set, and requires more evidence than its
@@ -216,8 +210,7 @@ def _overlay(demonstration: str) -> str:
     return demonstration if demonstration == "bac-kan" else ""
 
 
-def _give_keys(database: Database, instance: Instance, demonstration: str) -> None:
-    """Create and bind the demo's signing keys."""
+def _create_demo_signing_keys(database: Database, instance: Instance, demonstration: str) -> None:
     signing.create_and_bind_demo_keys(
         read_province(province.DEMONSTRATIONS[demonstration]),
         database.accounts,
@@ -227,7 +220,7 @@ def _give_keys(database: Database, instance: Instance, demonstration: str) -> No
     )
 
 
-def _payload_keys(instance: Instance, database: Database) -> PayloadKeys | None:
+def _load_payload_keys(instance: Instance, database: Database) -> PayloadKeys | None:
     """Read the payload encryption keys, creating them on the first start.
 
     The demo gets none, so that its payloads can be read in Temporal's web UI, unless an earlier
@@ -236,7 +229,7 @@ def _payload_keys(instance: Instance, database: Database) -> PayloadKeys | None:
     file = instance.payload_keys
     try:
         if not file.exists():
-            if find_demonstration(database):
+            if find_demo_province_id(database):
                 return None
             create_key_file(file)
         return PayloadKeys.read(file)
@@ -244,7 +237,7 @@ def _payload_keys(instance: Instance, database: Database) -> PayloadKeys | None:
         raise CannotStart(str(error)) from error
 
 
-def _log_keys(instance: Instance, options: ServeOptions) -> LogKeys:
+def _load_log_keys(instance: Instance, options: ServeOptions) -> LogKeys:
     """Read or create the transparency log's key. The log keeps the name given at creation."""
     try:
         if not instance.log_key.exists():
@@ -254,14 +247,14 @@ def _log_keys(instance: Instance, options: ServeOptions) -> LogKeys:
         raise CannotStart(str(error)) from error
 
 
-def _settings(
+def _build_settings(
     options: ServeOptions, instance: Instance, temporal: TemporalServer, overlay: str
 ) -> Settings:
     keys = instance.payload_keys
     return Settings(
         database_url=instance.database_url,
         temporal_address=temporal.address,
-        temporal_ui_url=temporal.page,
+        temporal_ui_url=temporal.web_ui_url,
         province_overlay=overlay,
         store_dir=instance.store,
         signing_keys_dir=instance.signing_keys,
@@ -274,7 +267,7 @@ def _settings(
     )
 
 
-def _pages(
+def _build_page_urls(
     options: ServeOptions, temporal: TemporalServer, *, is_encrypted: bool
 ) -> Mapping[str, str]:
     """Return the URLs to open in a browser, by their key in ``console.page``."""
@@ -282,11 +275,11 @@ def _pages(
     return {
         "product": options.base_url,
         "api": f"{options.base_url}/api/v1/docs",
-        "temporal": f"{temporal.page}{note}",
+        "temporal": f"{temporal.web_ui_url}{note}",
     }
 
 
-def _demonstrate(
+def _play_demo(
     options: ServeOptions,
     instance: Instance,
     pages: Mapping[str, str],
@@ -295,7 +288,7 @@ def _demonstrate(
 ) -> None:
     """Play the 2023 story once, in the Bắc Kạn demo only, and print what to try."""
     password = read_province(province.DEMONSTRATIONS[demonstration]).initial_password
-    has_story = options.play_story and demonstration == "bac-kan"
+    has_story = not options.skip_story and demonstration == "bac-kan"
     with contextlib.suppress(Stopped, NoAnswer), Site(options.base_url, password) as site:
         tour = Tour(site, pages, options.language, is_stopped=is_stopped)
         if has_story and not instance.story_played.exists() and tour.play():
@@ -306,7 +299,6 @@ def _demonstrate(
 def _print_first_run_help(
     options: ServeOptions, pages: Mapping[str, str], database: Database
 ) -> None:
-    """Print the URLs, and the link for setting up a province."""
     begin = build_first_run_message(database, options.base_url, options.language)
     lines = (
         *list_pages(pages, options.say),
@@ -314,7 +306,7 @@ def _print_first_run_help(
         "",
         options.say("to_end"),
     )
-    print("\n".join(lines), flush=True)  # noqa: T201
+    click.echo("\n".join(lines))
 
 
 def _stop_on_signals() -> asyncio.Event:
@@ -324,7 +316,7 @@ def _stop_on_signals() -> asyncio.Event:
     return stop
 
 
-async def _end_worker(
+async def _stop_worker(
     task: "asyncio.Task[None]", shutdown: Callable[[], Coroutine[None, None, None]]
 ) -> None:
     """Shut the worker down, and cancel it if it does not stop in time."""
@@ -343,16 +335,15 @@ class ApiServer(uvicorn.Server):
 
     @contextlib.contextmanager
     def capture_signals(self) -> Iterator[None]:
-        """Leave signals to the supervisor."""
         yield
 
-    async def begin(self) -> None:
+    async def start(self) -> None:
         """Start serving, and return once requests are accepted."""
         self.serving = asyncio.create_task(self.serve())
         while not self.started and not self.serving.done():  # noqa: ASYNC110 (uvicorn offers a flag, no event)
             await asyncio.sleep(0.01)
 
-    async def end(self) -> None:
+    async def stop(self) -> None:
         """Finish the requests under way, for some seconds at most."""
         self.should_exit = True
         done, _ = await asyncio.wait({self.serving}, timeout=STOPS_WITHIN_SECONDS)

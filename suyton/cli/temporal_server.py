@@ -18,10 +18,7 @@ from suyton.process import CannotStart, hold_port
 from workflows.connection import connect
 
 VERSION = "1.7.0"
-"""The Temporal CLI version to download if none is installed.
-
-Its server has the same minor version as the one in docker-compose.yml.
-"""
+"""The CLI to download. Its server has the same minor version as the one in docker-compose.yml."""
 
 PORT, WEB_UI_PORT = 7233, 8233
 """The default ports of Temporal and its Web UI, which the Temporal CLI expects too."""
@@ -31,29 +28,27 @@ STOP_WITHIN_SECONDS = 5
 
 
 def find_temporal_cli() -> Path:
-    """Find the Temporal CLI next to the interpreter or on PATH, or else download it.
-
-    Raises:
-        CannotStart: it is not installed and cannot be downloaded.
-    """
-    beside = Path(sys.executable).with_name("temporal")
-    path = os.pathsep.join((str(beside.parent), os.environ.get("PATH", "")))
+    """Find the CLI next to the interpreter or on PATH, or else download it. Raises CannotStart."""
+    local_path = Path(sys.executable).with_name("temporal")
+    path = os.pathsep.join((str(local_path.parent), os.environ.get("PATH", "")))
     found = shutil.which("temporal", path=path)
-    return Path(found) if found else _fetch_program(beside)
+    return Path(found) if found else _fetch_cli(local_path)
 
 
-def _fetch_program(to: Path) -> Path:
+def _fetch_cli(target: Path) -> Path:
     """Install the Temporal CLI from conda-forge with micromamba, or else through the SDK."""
     try:
-        with tempfile.TemporaryDirectory(dir=to.parent) as name:
+        with tempfile.TemporaryDirectory(dir=target.parent) as name:
             folder = Path(name)
-            (_install_program(folder) or asyncio.run(_download_program(folder))).replace(to)
+            (_install_with_micromamba(folder) or asyncio.run(_download_with_sdk(folder))).replace(
+                target
+            )
     except (OSError, RuntimeError) as error:
         raise CannotStart(cause="no_engine", version=VERSION, fault=error) from error
-    return to
+    return target
 
 
-def _install_program(folder: Path) -> Path | None:
+def _install_with_micromamba(folder: Path) -> Path | None:
     """Install the CLI with micromamba; return None if that is missing or fails."""
     package = ("-c", "conda-forge", f"temporalio-cli={VERSION}")
     with contextlib.suppress(FileNotFoundError):
@@ -65,8 +60,7 @@ def _install_program(folder: Path) -> Path | None:
     return next(folder.glob("conda/bin/temporal"), None)
 
 
-async def _download_program(folder: Path) -> Path:
-    """Download the CLI by having the SDK start a local server."""
+async def _download_with_sdk(folder: Path) -> Path:
     async with await WorkflowEnvironment.start_local(
         dev_server_download_version=f"v{VERSION}", download_dest_dir=str(folder)
     ):
@@ -83,18 +77,17 @@ class TemporalServer:
         self._log: IO[bytes] | None = None
         self._process: asyncio.subprocess.Process | None = None
         self._stopping = False
-        self._end_leftover()
+        self._stop_orphaned_server()
         self._held = hold_port(PORT), hold_port(WEB_UI_PORT)
-        self.port, self.page_port = (one.getsockname()[1] for one in self._held)
+        self.port, self.web_ui_port = (one.getsockname()[1] for one in self._held)
 
     @property
     def address(self) -> str:
         return f"127.0.0.1:{self.port}"
 
     @property
-    def page(self) -> str:
-        """The URL of the Temporal Web UI."""
-        return f"http://127.0.0.1:{self.page_port}"
+    def web_ui_url(self) -> str:
+        return f"http://127.0.0.1:{self.web_ui_port}"
 
     @property
     def pid(self) -> int:
@@ -102,15 +95,11 @@ class TemporalServer:
         return self._process.pid if self._process else 0
 
     async def start(self) -> None:
-        """Start the server and wait until it accepts requests, a while after it listens.
-
-        Raises:
-            CannotStart: there is no Temporal CLI, or the server exited or did not answer in time.
-        """
+        """Start the server and wait until it accepts requests. Raises CannotStart."""
         program = await asyncio.to_thread(find_temporal_cli)
         self._log = self._log or self._log_path.open("ab")
         self._process = await asyncio.create_subprocess_exec(
-            *self._command(str(program)),
+            *self._build_command(str(program)),
             stdin=asyncio.subprocess.DEVNULL,
             stdout=self._log,
             stderr=self._log,
@@ -127,7 +116,7 @@ class TemporalServer:
             await asyncio.sleep(0.05)
         raise CannotStart(cause="engine", log=self._log_path)
 
-    def _end_leftover(self) -> None:
+    def _stop_orphaned_server(self) -> None:
         """Stop a server that a killed service left behind, so that two do not share a database."""
         if not self._pid_file.exists():
             return
@@ -145,14 +134,18 @@ class TemporalServer:
                 os.kill(int(pid), signal.SIGKILL)
         self._pid_file.unlink()
 
-    def _command(self, program: str) -> list[str]:
+    def _build_command(self, program: str) -> list[str]:
         start = (program, "server", "start-dev")
         options = subprocess.run((*start, "--help"), capture_output=True, text=True, check=False)  # noqa: S603
         no_news = "--ui-disable-news-fetch"  # from 1.8 on the Web UI fetches news from the internet
         return [
             *start,
             *("--ip", "127.0.0.1", "--port", str(self.port)),
-            *("--ui-port", str(self.page_port), *([no_news] if no_news in options.stdout else [])),
+            *(
+                "--ui-port",
+                str(self.web_ui_port),
+                *([no_news] if no_news in options.stdout else []),
+            ),
             *("--db-filename", str(self._database)),
             *("--sqlite-pragma", "journal_mode=WAL", "--sqlite-pragma", "synchronous=FULL"),
             # Otherwise a single user waits 25 ms for each task that the server dispatches.
@@ -189,5 +182,5 @@ class TemporalServer:
 if __name__ == "__main__":  # `make` runs this on install, to download the CLI early
     try:
         find_temporal_cli()
-    except CannotStart as fault:
-        sys.exit(str(fault))
+    except CannotStart as error:
+        sys.exit(str(error))

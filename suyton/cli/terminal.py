@@ -2,63 +2,77 @@
 
 import json
 import sys
-from argparse import Namespace
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from suyton.wording import Wording
+from suyton.domain.errors import DomainError
+from suyton.wording import Language, Wording
+
+if TYPE_CHECKING:
+    from suyton.adapters.rules.pack import Pack
 
 
 class Terminal:
     """Prints output in one language, as tables or as JSON."""
 
-    def __init__(self, asked: Namespace) -> None:
-        self._wording, self._language, self._as_json = Wording.load(), asked.lang, asked.json
+    def __init__(self, language: Language, as_json: bool = False) -> None:
+        self._wording, self._language, self._as_json = Wording.load(), language, as_json
 
     def say(self, key: str, **facts: object) -> str:
         return self._wording.say(self._language, f"client.{key}", **facts)
 
-    def term(self, vocabulary: str, code: str) -> str:
+    def translate_term(self, vocabulary: str, code: str) -> str:
         return self._wording.term(self._language, vocabulary, code)
 
-    def time(self, moment: str | None) -> str:
-        return self.say("time", at=moment) if moment else ""
+    def format_time(self, timestamp: str | None) -> str:
+        return self.say("time", at=timestamp) if timestamp else ""
 
-    def refusal(self, code: str, facts: Mapping[str, str]) -> str:
-        """Return the message for a refusal that the service recorded earlier."""
+    def format_error(self, code: str, facts: Mapping[str, str]) -> str:
         return self._wording.say(self._language, f"error.{code}", **facts)
 
-    def signature(self, signature: Mapping[str, Any]) -> str:
+    def format_signature(self, signature: Mapping[str, Any]) -> str:
         """Name the signer of a decision and whoever entered the signature."""
         say, language = self._wording.say, self._language
         signed = say(language, "cause.signed", **signature)
         return say(language, f"signature.{signature['status']}", signed=signed, **signature)
 
-    def tell(self, sentence: str) -> None:
-        sys.stderr.writelines(f"{printable(line)}\n" for line in sentence.splitlines())
+    def print_message(self, message: str) -> None:
+        sys.stderr.writelines(f"{make_printable(line)}\n" for line in message.splitlines())
 
-    def progress(self, sentence: str) -> None:
+    def print_progress(self, message: str) -> None:
         """Overwrite the progress line, if standard error is a terminal."""
         if sys.stderr.isatty():
-            sys.stderr.write(f"\r\033[K{printable(sentence)}")
+            sys.stderr.write(f"\r\033[K{make_printable(message)}")
             sys.stderr.flush()
 
-    def show(self, found: Sequence[Any], *columns: str, rows: Iterable[Sequence[str]]) -> None:
+    def print_results(
+        self, results: Sequence[Any], *columns: str, rows: Iterable[Sequence[str]]
+    ) -> None:
         """Print the results as JSON, or as a table with these columns."""
-        self.progress("")
+        self.print_progress("")
         if self._as_json:
-            sys.stdout.write(json.dumps(found, ensure_ascii=False, indent=2) + "\n")
+            sys.stdout.write(json.dumps(results, ensure_ascii=False, indent=2) + "\n")
             return
         table = [[self.say(f"column.{one}") for one in columns], *map(list, rows)]
         if len(table) == 1:
-            self.tell(self.say("nothing"))
+            self.print_message(self.say("nothing"))
             return
         widths = [max(map(len, column)) for column in zip(*table, strict=True)]
         for row in table:
             cells = (cell.ljust(width) for cell, width in zip(row, widths, strict=True))
-            sys.stdout.write(printable("  ".join(cells).rstrip()) + "\n")
+            sys.stdout.write(make_printable("  ".join(cells).rstrip()) + "\n")
 
 
-def printable(text: str) -> str:
+def load_wording_with_awards(language: Language, packs: "Iterable[Pack]") -> Wording:
+    awards = (award for pack in packs for award in pack.awards)
+    names = {f"award.{one.id}": one.name_vi if language == "vi" else one.name_en for one in awards}
+    return Wording.load().with_terms({language: names})
+
+
+def format_refusal(refusal: DomainError) -> str:
+    return Wording.load().say("en", f"error.{refusal.code}", **refusal.facts)
+
+
+def make_printable(text: str) -> str:
     """Replace control characters, so that untrusted text cannot control the terminal."""
     return "".join(char if char.isprintable() else "\N{REPLACEMENT CHARACTER}" for char in text)

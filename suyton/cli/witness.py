@@ -1,9 +1,10 @@
 """``suyton log-key`` and ``suyton witness``: neither needs a database or any other setting."""
 
-import argparse
 import sys
+from collections.abc import Sequence
 from pathlib import Path
 
+import click
 import uvicorn
 from starlette.applications import Starlette
 from starlette.concurrency import run_in_threadpool
@@ -11,6 +12,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
+from suyton.cli.base import command, exit_on, print_error
 from suyton.settings import SettingsFault
 from suyton.transparency.configured import new_key
 from suyton.transparency.tree import ProofFault
@@ -20,31 +22,34 @@ MAX_CHECKPOINT_BYTES = 64 * 1024
 """The size limit of a checkpoint with its proof: enough for 60 hashes and 100 signatures."""
 
 
-def new_log_key(file: Path, name: str) -> int:
-    """Create the transparency log's signing key, and print its public key."""
-    try:
-        public = new_key(file, name)
-    except SettingsFault as error:
-        sys.stderr.write(f"{error}\n")
-        return 2
-    sys.stdout.write(
-        f"{file} signs the log. Its public key, for witnesses and auditors:\n{public}\n"
-    )
-    return 0
+@command
+@click.argument("file", type=Path)
+@click.argument("name", help="The log's permanent name, such as thidua.example.vn/log.")
+@exit_on(SettingsFault)
+def create_log_key(file: Path, name: str) -> None:
+    public_key = new_key(file, name)
+    click.echo(f"{file} signs the log. Its public key, for witnesses and auditors:\n{public_key}")
 
 
-def witness(args: argparse.Namespace) -> int:
-    """Check a log once, or serve as a witness. Return 1 if the log was rewritten."""
+@command
+@click.argument("file", type=Path, help="The witness's key and checkpoints; created if missing.")
+@click.option("--name", default="", help="The name of a new witness, such as noivu.example.vn.")
+@click.option("--follow", "log_keys", multiple=True, metavar="KEY", help="A log's public key.")
+@click.option("--look", "url", metavar="URL", help="Check a log once: https://example.vn/log.")
+@click.option("--host", default="127.0.0.1")
+@click.option("--port", type=int, help="Listen there for checkpoints to cosign.")
+def witness(
+    file: Path, name: str, log_keys: Sequence[str], url: str | None, host: str, port: int | None
+) -> int:
     try:
-        state = WitnessState.open(args.file, args.name, args.follow)
+        state = WitnessState.open(file, name, log_keys)
     except (ProofFault, OSError, ValueError, KeyError) as error:
-        sys.stderr.write(f"{args.file} cannot be used: {error}.\n")
-        return 2
-    sys.stdout.write(f"This witness signs with\n{state.key}\n")
-    if args.look:
-        return _check_log_once(state, args.look)
-    if args.port:
-        uvicorn.run(create_witness_app(state), host=args.host, port=args.port, log_level="warning")
+        return print_error(f"{file} cannot be used: {error}.")
+    click.echo(f"This witness signs with\n{state.key}")
+    if url:
+        return _check_log_once(state, url)
+    if port:
+        uvicorn.run(create_witness_app(state), host=host, port=port, log_level="warning")
     return 0
 
 
@@ -52,11 +57,9 @@ def _check_log_once(state: WitnessState, url: str) -> int:
     try:
         seen = state.look(url.rstrip("/"))
     except ProofFault as error:
-        sys.stderr.write(f"✗ This log is not what it was: {error}. Keep this witness's file.\n")
-        return 1
+        return print_error(f"✗ This log was rewritten: {error}. Keep this witness's file.", 1)
     except OSError as error:
-        sys.stderr.write(f"The log cannot be reached: {error}.\n")
-        return 2
+        return print_error(f"The log cannot be reached: {error}.")
     sys.stdout.write(f"✓ The log has only grown. It has {seen.size} entries now:\n\n{seen}")
     return 0
 
@@ -74,13 +77,13 @@ def create_witness_app(state: WitnessState) -> Starlette:
             await run_in_threadpool(state.add_checkpoint, body.decode(errors="replace"))
         )
 
-    async def last(request: Request) -> Response:
+    async def get_last_checkpoint(request: Request) -> Response:
         return _make_response(state.shown(request.path_params["origin"]))
 
     return Starlette(
         routes=[
             Route("/add-checkpoint", add_checkpoint, methods=["POST"]),
-            Route("/{origin}/checkpoint", last),
+            Route("/{origin}/checkpoint", get_last_checkpoint),
         ]
     )
 

@@ -13,7 +13,7 @@ from sqlalchemy import event, text
 from api.services.background import service_health
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.portal import PortalBacklogItem
-from suyton.cli.check_worker import is_worker_polling
+from suyton.cli.workers import is_worker_polling
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.settings import Settings
 from tests.fixtures.province import actor, settle

@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 import httpx
 import pytest
 
-from suyton.cli.production import renew_access
+from suyton.__main__ import run
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.names import slugify_name
@@ -199,8 +199,8 @@ async def test_the_only_administrator_who_lost_everything_gets_in_by_a_command(
     without_engine, sqlite_url, tmp_path, capsys
 ):
     asked = {"SUYTON_DATABASE_URL": sqlite_url, "SUYTON_STORE_DIR": str(tmp_path)}
-    assert renew_access(asked, tmp_path, "nobody", "Mất điện thoại") == 2
-    assert renew_access(asked, tmp_path, "quan-tri", "Mất điện thoại") == 0
+    assert run(["access", "nobody", "--reason", "Mất điện thoại"], asked) == 2
+    assert run(["access", "quan-tri", "--reason", "Mất điện thoại"], asked) == 0
     code_ = capsys.readouterr().out.strip().rpartition("/")[2]
     await joins(without_engine, f"/join/{code_}")
 

@@ -1,6 +1,5 @@
 """Every view names the signer of a paper as its signer, and the clerk as who entered it."""
 
-from argparse import Namespace
 from dataclasses import dataclass
 from datetime import datetime
 from itertools import count
@@ -159,7 +158,7 @@ async def test_programs_find_signatures_by_their_signer(caller, service, records
         assert await auditor.read_list("/history", chain=chain, signer_id=signer) == signed
     lines = await auditor.read_list(f"/nominations/{paper.nomination}/history")
     assert [one["caused_by"]["account_id"] for one in lines[-2:]] == ["chu-tich"] * 2
-    said = Terminal(Namespace(lang="en", json=False)).signature(second["signature"])
+    said = Terminal("en").format_signature(second["signature"])
     assert said == f"Signed by {CHAIRMAN}; entered by {paper.clerk_name}"
 
 

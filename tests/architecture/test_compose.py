@@ -15,9 +15,9 @@ import pytest
 import yaml
 from uvicorn.middleware.proxy_headers import ProxyHeadersMiddleware
 
-from suyton.__main__ import _parser
 from suyton.cli.temporal_server import find_temporal_cli
 from suyton.settings import Settings, name_of
+from tests.support.command_line import parse
 
 HOME = Path(__file__).parents[2]
 SCHEMA = json.loads(
@@ -167,4 +167,4 @@ def test_the_services_of_systemd_are_given_real_settings_and_commands():
     units = "\n".join(unit.read_text("utf-8") for unit in (HOME / "deploy").glob("suyton*"))
     assert set(re.findall(r"SUYTON_\w+", units)) <= SETTINGS
     for command in re.findall(r"bin/suyton (.+)", units):
-        assert _parser().parse_args(command.replace("%i", "worker").split())
+        assert parse(command.replace("%i", "worker"))

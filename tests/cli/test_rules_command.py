@@ -82,7 +82,7 @@ def test_every_award_of_every_pack_can_be_explained(language, overlay):
     for pack in RulePacks.load(overlay=overlay).sources():
         telling = RulePrinter(language, (pack,))
         for award in pack.awards:
-            told = [telling.said(one) for one in edition(pack).of_award(award.id)]
+            told = [telling.format_provision(one) for one in edition(pack).of_award(award.id)]
             text = "\n".join(told)
             assert all(told), (pack.id, award.id)
             assert "{" not in text, (pack.id, award.id)

@@ -28,7 +28,7 @@ def open_round(home: Path, year: int) -> None:
 def test_a_whole_book_is_told_with_what_it_comes_to(home, capsys):
     assert run(["verify", "--var", str(home)]) == 0
     kept = (home / "book-sum").read_text().strip()
-    assert capsys.readouterr().out == f"✓ All 1 chains hold. Sum of the audit log: {kept}\n"
+    assert capsys.readouterr().out == f"✓ All 1 chains are intact. Hash of the audit log: {kept}\n"
 
 
 def test_an_old_copy_of_the_register_is_told_until_somebody_looks_into_it(home, capsys):
@@ -47,7 +47,7 @@ def test_what_does_not_hold_is_named(home, capsys):
     assert run(["verify", "--var", str(home)]) == 1
     assert capsys.readouterr().out.splitlines() == [
         "✗ round:2023.vhxh, entry 1: its subject's year is not what the state says",
-        "1 faults in 1 chains.",
+        "1 errors in 1 chains.",
     ]
 
 

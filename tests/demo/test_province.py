@@ -7,12 +7,12 @@ from typing import Any
 import pytest
 from argon2 import PasswordHasher
 
+from suyton.__main__ import run
 from suyton.adapters.documents.offices import OFFICES
 from suyton.adapters.persistence import passwords
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.toml_reader import DataFileFault
-from suyton.cli import production
 from suyton.demo.province import BAC_KAN, DEMONSTRATIONS, load
 from suyton.demo.province_file import read_province
 from suyton.domain.authority import Role
@@ -163,10 +163,10 @@ def test_loading_a_province_asks_for_the_database_alone(
     database, database_url, capsys, monkeypatch
 ):
     monkeypatch.setattr(passwords, "PasswordHasher", lambda: QUICK_HASHER)
-    assert production.load_province({"SUYTON_DATABASE_URL": database_url}, BAC_KAN) == 0
+    assert run(["province", "load", str(BAC_KAN)], {"SUYTON_DATABASE_URL": database_url}) == 0
     assert "17 units" in capsys.readouterr().out
     assert database.accounts.accounts()
-    assert production.load_province({}, BAC_KAN) == 2
+    assert run(["province", "load", str(BAC_KAN)], {}) == 2
     assert capsys.readouterr().err.splitlines() == [
         "SUYTON_DATABASE_URL is missing: where the database is. Set it to a SQLAlchemy URL "
         "such as postgresql+psycopg://user:password@host/suyton."
@@ -194,7 +194,7 @@ def test_a_province_is_loaded_only_with_an_office_that_papers_can_bear(
         "SUYTON_TEMPLATES_DIR": str(tmp_path),
     }
     sqlite_database.migrate()
-    assert production.load_province(environ, BAC_KAN) == 2
+    assert run(["province", "load", str(BAC_KAN)], environ) == 2
     assert said in capsys.readouterr().err
     assert not sqlite_database.records.provinces()
 
@@ -205,6 +205,6 @@ def test_a_province_with_a_name_that_no_paper_can_show_is_not_loaded(
     file = tmp_path / "province.toml"
     file.write_text(BAC_KAN.read_text("utf-8").replace('"Ban Dân tộc"', '"Ban 😀"'), "utf-8")
     environ = {"SUYTON_DATABASE_URL": str(sqlite_database.engine.url)}
-    assert production.load_province(environ, file) == 2
+    assert run(["province", "load", str(file)], environ) == 2
     assert "'Ban 😀' cannot be printed" in capsys.readouterr().err
     assert not sqlite_database.records.provinces()

@@ -6,10 +6,10 @@ from datetime import UTC, datetime
 import pytest
 from temporalio.client import Schedule, ScheduleActionStartWorkflow, ScheduleSpec
 
+from suyton.__main__ import run
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.payloads.keys import PayloadKeys, add_key, create_key_file, promote_key
 from suyton.adapters.webhooks import with_fresh_key
-from suyton.cli.key_usage import check_keys
 from suyton.domain.authority import Role
 from suyton.domain.subscription import Subscribe
 from tests.adapters.persistence import samples
@@ -47,7 +47,9 @@ async def test_an_older_key_is_needed_while_anything_names_it(
         address = server.client.service_client.config.target_host
 
         async def check():
-            status = await asyncio.to_thread(check_keys, environment(tmp_path, sqlite_url, address))
+            status = await asyncio.to_thread(
+                run, ["payload-keys", "check"], environment(tmp_path, sqlite_url, address)
+            )
             return status, capsys.readouterr().out
 
         old = add_key(file)
@@ -74,6 +76,6 @@ async def test_an_older_key_is_needed_while_anything_names_it(
 def test_no_key_is_called_unused_while_temporal_is_away(sqlite_url, tmp_path, capsys):
     create_key_file(tmp_path / "keys")
     add_key(tmp_path / "keys")
-    assert check_keys(environment(tmp_path, sqlite_url, NO_SERVER)) == 2
+    assert run(["payload-keys", "check"], environment(tmp_path, sqlite_url, NO_SERVER)) == 2
     said = capsys.readouterr()
     assert (said.out, "Keep every key" in said.err) == ("", True)

@@ -10,7 +10,7 @@ from sqlalchemy import make_url
 
 from suyton.adapters.persistence.backup import describe
 from suyton.adapters.persistence.database import Database
-from suyton.cli.backup import Stores, backup, check, restore
+from suyton.cli.backup import Stores, create_backup, restore_backup, verify_newest_backup
 from suyton.process import CannotStart
 from tests.adapters.persistence import samples
 from tests.fixtures.database import new_postgres_database
@@ -36,7 +36,7 @@ def stores(postgres_server: str) -> Iterator[Stores]:
 
 
 def taken_in(stores: Stores, folder: Path) -> Path:
-    assert backup(stores, folder) == 0
+    assert create_backup(stores, folder) == 0
     [taken] = folder.glob("2*")
     return taken
 
@@ -51,11 +51,11 @@ def test_what_was_there_is_kept_and_can_be_put_back(stores, tmp_path, capsys):
     address, before = stores.databases["register"], describe(stores.databases["register"])
     taken = taken_in(stores, tmp_path)
     after = enter_more(stores)
-    assert restore(stores, taken) == 0
+    assert restore_backup(stores, taken) == 0
     assert describe(address) == before
     assert f"Replaces {after},\nby {before}." in capsys.readouterr().out
     [kept] = tmp_path.glob("*-before-restore")
-    assert restore(stores, kept) == 0
+    assert restore_backup(stores, kept) == 0
     assert describe(address) == after
 
 
@@ -67,7 +67,7 @@ def test_what_is_new_after_a_restore_is_told_past_what_was_lost(stores, tmp_path
     taken = taken_in(stores, tmp_path)
     enter_more(stores)
     lost = last_told()
-    assert restore(stores, taken) == 0
+    assert restore_backup(stores, taken) == 0
     enter_more(stores)
     assert last_told() > lost
 
@@ -77,7 +77,7 @@ def test_a_backup_that_was_cut_off_changes_nothing(stores, tmp_path):
     dump.write_bytes(dump.read_bytes()[:60_000])
     after = enter_more(stores)
     with pytest.raises(CannotStart, match="end of file"):
-        restore(stores, dump.parent)
+        restore_backup(stores, dump.parent)
     assert describe(stores.databases["register"]) == after
 
 
@@ -90,11 +90,11 @@ def test_nothing_is_put_back_under_a_service_in_a_role_of_its_own(
         psycopg.connect(f"{postgres_server}/{name}"),
         pytest.raises(CannotStart, match="1 connections still use"),
     ):
-        restore(stores, taken)
+        restore_backup(stores, taken)
 
 
 def test_a_backup_is_proved_in_an_empty_database(stores, tmp_path, capsys):
     taken_in(stores, tmp_path)
     enter_more(stores)
-    assert check(stores, tmp_path) == 0
+    assert verify_newest_backup(stores, tmp_path) == 0
     assert "✓ All" in capsys.readouterr().out

@@ -8,11 +8,12 @@ from shutil import copytree
 import pytest
 
 import suyton.adapters.rules
+from suyton.__main__ import run
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.keeping import KeptRulebooks, archive_rulebooks
-from suyton.cli import production, serve
+from suyton.cli import serve
 from suyton.domain.errors import RulesMissing
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -147,7 +148,7 @@ def test_no_process_starts_on_a_pack_that_changed(
 ):
     book = replace(rule_packs().for_year(2023), pack_sha256="ab" * 32)
     _opened_under(database, book)
-    assert production.run_production_command(command, _settings(database_url, tmp_path)) == 1
+    assert run([command], _settings(database_url, tmp_path)) == 1
     told = capsys.readouterr().err.splitlines()[-1]  # migrating logs before it
     assert told.startswith("Rule pack 2024-01.5 was changed")
 
@@ -156,14 +157,14 @@ def test_migrating_asks_for_the_database_alone_and_keeps_the_packs_of_this_versi
     database, database_url
 ):
     asked = {"SUYTON_DATABASE_URL": database_url, "SUYTON_PROVINCE_OVERLAY": "bac-kan"}
-    assert production.run_production_command("migrate", asked) == 0
+    assert run(["migrate"], asked) == 0
     for book in rule_packs().packs():
         assert database.rulebooks.kept(book.pack_id, book.pack_sha256) == book
 
 
 def test_the_api_says_in_one_sentence_that_the_database_was_not_migrated(tmp_path, capsys):
     url = f"sqlite:///{tmp_path}/blank.sqlite"
-    assert production.run_production_command("api", _settings(url, tmp_path)) == 1
+    assert run(["api"], _settings(url, tmp_path)) == 1
     told = capsys.readouterr().err
     assert "was `suyton migrate` run?" in told
     assert len(told.splitlines()) == 1
@@ -172,7 +173,7 @@ def test_the_api_says_in_one_sentence_that_the_database_was_not_migrated(tmp_pat
 @pytest.mark.parametrize("command", ["migrate", "api"])
 def test_a_fault_in_the_packs_is_one_sentence_too(sqlite_url, tmp_path, capsys, command):
     settings = _settings(sqlite_url, tmp_path) | {"SUYTON_PROVINCE_OVERLAY": "ha-noi"}
-    assert production.run_production_command(command, settings) == 1
+    assert run([command], settings) == 1
     assert capsys.readouterr().err.splitlines()[-1].startswith("overlays/ha-noi.toml: (file): ")
 
 
@@ -180,4 +181,4 @@ def test_the_embedded_service_also_offers_a_new_folder(sqlite_database, tmp_path
     book = replace(rule_packs().for_year(2023), pack_sha256="ab" * 32)
     _opened_under(sqlite_database, book)
     with pytest.raises(CannotStart, match="begin a new demonstration: --var"):
-        serve.prepare(sqlite_database, FolderStore(tmp_path, limit_mb=1))
+        serve.prepare_database(sqlite_database, FolderStore(tmp_path, limit_mb=1))

@@ -9,7 +9,7 @@ from sqlalchemy.exc import ProgrammingError
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import grant_service_role
-from suyton.cli.backup import Stores, backup, restore
+from suyton.cli.backup import Stores, create_backup, restore_backup
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
 from tests.adapters.persistence.test_past_kept import fill, found
@@ -41,8 +41,8 @@ def test_it_works_on_in_a_register_that_was_put_back(service, postgres_url, tmp_
     fill(service)
     service.close()
     stores = Stores({"register": postgres_url}, None, service=service_address(postgres_url))
-    assert backup(stores, tmp_path) == 0
-    assert restore(stores, next(tmp_path.glob("2*"))) == 0
+    assert create_backup(stores, tmp_path) == 0
+    assert restore_backup(stores, next(tmp_path.glob("2*"))) == 0
     service.register.record_round(samples.opened_round(2024))
     assert found(service) == []
 

@@ -1,10 +1,12 @@
-"""``suyton check-worker``: a liveness probe. It runs every half minute, so it imports little."""
+"""``suyton worker``, and its liveness probe ``check-worker``, which must import little."""
 
 import asyncio
 import socket
-import sys
 from collections.abc import Mapping
 
+import click
+
+from suyton.cli.base import command, exit_on
 from suyton.settings import Settings, SettingsFault
 from workflows.connection import (
     TEMPORAL_UNAVAILABLE_ERRORS,
@@ -13,16 +15,23 @@ from workflows.connection import (
 )
 
 
+@command
+@click.pass_obj
+def run_worker(environ: Mapping[str, str]) -> int:
+    import worker
+
+    return worker.work(environ)
+
+
+@command
+@click.pass_obj
+@exit_on(SettingsFault)
 def check_worker(environ: Mapping[str, str]) -> int:
-    """Return 0 if a worker on this host polls Temporal, 1 if none, 2 for invalid settings."""
-    try:
-        at_work = asyncio.run(is_worker_polling(Settings.read(environ)))
-    except SettingsFault as error:
-        sys.stderr.write(f"{error}\n")
-        return 2
-    message = "A worker asks for work." if at_work else "No worker of this machine asks for work."
-    sys.stdout.write(f"{message}\n")
-    return 0 if at_work else 1
+    if asyncio.run(is_worker_polling(Settings.read(environ))):
+        click.echo("A worker on this machine polls Temporal.")
+        return 0
+    click.echo("No worker on this machine polls Temporal.")
+    return 1
 
 
 async def is_worker_polling(settings: Settings) -> bool:

@@ -1,33 +1,68 @@
-"""``suyton payload-keys check``: tell whether anything still needs an older payload key."""
+"""``suyton payload-keys``: create and rotate the keys that encrypt Temporal's payloads."""
 
 import asyncio
 import sys
 from collections import Counter
 from collections.abc import AsyncIterator, Collection, Mapping
 from contextlib import suppress
+from pathlib import Path
 
+import click
 from sqlalchemy.exc import SQLAlchemyError
 from temporalio.api.common.v1 import Payload
 from temporalio.client import Client, WorkflowExecutionStatus
 
 from api.services.temporal.errors import NotRunning, missing_workflow
 from suyton.adapters.payloads.codec import KEY_ID
-from suyton.adapters.payloads.keys import KeysFault, read_payload_keys
+from suyton.adapters.payloads.keys import (
+    KeysFault,
+    add_key,
+    create_key_file,
+    promote_key,
+    read_payload_keys,
+)
 from suyton.adapters.persistence.database import Database
+from suyton.cli.base import CommandGroup, exit_on, print_error
 from suyton.settings import Settings, SettingsFault
 from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS, connect_from_settings
 
+payload_keys = CommandGroup()
 
-def check_keys(environ: Mapping[str, str]) -> int:
-    """Print what needs each older key. Return 0 if nothing does, 1 if so, 2 if that is unknown."""
+
+@payload_keys.command("new")
+@click.argument("file", type=Path)
+@exit_on(KeysFault)
+def create_payload_key_file(file: Path) -> None:
+    """Create a file with one key, readable only by its owner."""
+    click.echo(f"{file}: key {create_key_file(file)} is in use.")
+
+
+@payload_keys.command("add")
+@click.argument("file", type=Path)
+@exit_on(KeysFault)
+def add_payload_key(file: Path) -> None:
+    """Add a key that only decrypts. Restart every process, then promote it."""
+    key_id = add_key(file)
+    click.echo(f"{file}: key {key_id} decrypts from the next start on, and encrypts once promoted.")
+
+
+@payload_keys.command("promote")
+@click.argument("file", type=Path)
+@exit_on(KeysFault)
+def promote_payload_key(file: Path) -> None:
+    """Encrypt with the newest key from the next start on."""
+    click.echo(f"{file}: key {promote_key(file)} encrypts from the next start on.")
+
+
+@payload_keys.command("check")
+@click.pass_obj
+@exit_on(SettingsFault)
+def check_older_keys(environ: Mapping[str, str]) -> int:
+    """Show what still needs an older key. Exit with 1 if anything does."""
     try:
-        usage = asyncio.run(_check(Settings.read(environ)))
-    except SettingsFault as error:
-        sys.stderr.write(f"{error}\n")
-        return 2
+        usage = asyncio.run(_count_uses_of_older_keys(Settings.read(environ)))
     except (*TEMPORAL_UNAVAILABLE_ERRORS, SQLAlchemyError) as error:
-        sys.stderr.write(f"Temporal or the database did not answer. Keep every key ({error}).\n")
-        return 2
+        return print_error(f"Temporal or the database did not answer. Keep every key ({error}).")
     for key_id, uses in usage.items():
         needs = ", ".join(f"{what}: {count}" for what, count in sorted(uses.items()))
         verdict = (
@@ -39,7 +74,7 @@ def check_keys(environ: Mapping[str, str]) -> int:
     return int(any(usage.values()))
 
 
-async def _check(settings: Settings) -> dict[str, Counter[str]]:
+async def _count_uses_of_older_keys(settings: Settings) -> dict[str, Counter[str]]:
     keys = read_payload_keys(settings)
     if keys is None:
         raise KeysFault("SUYTON_PAYLOAD_KEYS_FILE is not set. Set it to the service's key file.")
@@ -47,17 +82,17 @@ async def _check(settings: Settings) -> dict[str, Counter[str]]:
     if not older:
         return {}
     with Database.connect(settings.database_url) as database:
-        return await count_uses(await connect_from_settings(settings, keys), database, older)
+        return await count_key_uses(await connect_from_settings(settings, keys), database, older)
 
 
-async def count_uses(
+async def count_key_uses(
     client: Client, database: Database, key_ids: Collection[str]
 ) -> dict[str, Counter[str]]:
     """Count, for each key, the workflows, schedules and subscriptions with data that it encrypted."""
     usage = {key_id: Counter[str]() for key_id in key_ids}
     # A payload names its key in its metadata, which is the same bytes wherever it is nested.
     marks = {one: Payload(metadata={KEY_ID: one.encode()}).SerializeToString() for one in key_ids}
-    async for what, stored in _read_temporal(client):
+    async for what, stored in _read_histories_and_schedules(client):
         for key_id, mark in marks.items():
             if mark in stored:
                 usage[key_id][what] += 1
@@ -68,8 +103,7 @@ async def count_uses(
     return usage
 
 
-async def _read_temporal(client: Client) -> AsyncIterator[tuple[str, bytes]]:
-    """Yield every history and schedule as Temporal stores it, with what it is counted as."""
+async def _read_histories_and_schedules(client: Client) -> AsyncIterator[tuple[str, bytes]]:
     async for run in client.list_workflows():
         is_open = run.status is WorkflowExecutionStatus.RUNNING
         events = client.get_workflow_handle(run.id, run_id=run.run_id).fetch_history_events()

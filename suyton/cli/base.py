@@ -1,0 +1,91 @@
+"""The Click classes, options and error handling that the commands share."""
+
+import re
+import sys
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from itertools import pairwise
+from pathlib import Path
+from pkgutil import resolve_name
+from typing import Any
+
+import click
+from click.exceptions import Exit
+
+LOCAL_URL = "http://127.0.0.1:8080"
+LANGUAGES = click.Choice(("vi", "en"))
+
+language_option = click.option("--lang", "language", type=LANGUAGES, default="vi")
+var_option = click.option(
+    "--var", "home", type=Path, default="var", help="The data folder of `suyton serve`."
+)
+reason_option = click.option("--reason", required=True, help="Recorded in the audit log.")
+
+
+class StrictCommand(click.Command):
+    """A command that accepts unique prefixes of its options, and no option as another's value."""
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        options = [one for one in self.get_params(ctx) if isinstance(one, click.Option)]
+        takes_value = {name: not option.is_flag for option in options for name in option.opts}
+        for name, value in pairwise(args):  # or `--reason --help` would run the command
+            if takes_value.get(name) and re.fullmatch(r"--?[a-z]\S*", value):
+                raise click.UsageError(f"Option '{name}' requires an argument.", ctx)
+        try:
+            return super().parse_args(ctx, list(args))
+        except click.NoSuchOption as error:
+            prefix = error.option_name
+            names = [name for name in takes_value if name.startswith(prefix)]
+            if len(names) != 1 or prefix == "--":
+                raise
+        position = [arg.partition("=")[0] for arg in args].index(prefix)
+        args[position] = args[position].replace(prefix, names[0], 1)
+        return self.parse_args(ctx, args)
+
+
+class CommandGroup(StrictCommand, click.Group):
+    """A group whose ``lazy_commands`` map a name to ``module:attribute`` and a summary."""
+
+    command_class = StrictCommand
+
+    def __init__(
+        self, *args: Any, lazy_commands: Mapping[str, tuple[str, str]] | None = None, **kwargs: Any
+    ) -> None:
+        super().__init__(*args, **kwargs)
+        self._lazy_commands = lazy_commands or {}
+        for name, (_, summary) in self._lazy_commands.items():  # placeholders, for --help
+            self.add_command(click.Command(name, short_help=summary))
+
+    def list_commands(self, ctx: click.Context) -> list[str]:
+        return list(self.commands)
+
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
+        name, command, rest = super().resolve_command(ctx, args)
+        if name and name in self._lazy_commands:
+            location, summary = self._lazy_commands[name]
+            loaded: click.Command = resolve_name(f"suyton.cli.{location}")
+            loaded.help = loaded.help or summary
+            return name, loaded, rest
+        return name, command, rest
+
+
+command = click.command(cls=StrictCommand)
+
+
+def print_error(message: object, status: int = 2) -> int:
+    """Write to standard error, and return ``status``."""
+    sys.stderr.write(f"{message}\n")
+    return status
+
+
+@contextmanager
+def exit_on(
+    *errors: type[Exception], status: int = 2, describe: Callable[[Any], str] = str
+) -> Iterator[None]:
+    """Turn these errors into their message on standard error, and an exit status."""
+    try:
+        yield
+    except errors as error:
+        raise Exit(print_error(describe(error), status)) from error

@@ -1,0 +1,73 @@
+"""``suyton serve``, ``story`` and ``demo``."""
+
+from datetime import datetime
+from typing import Any
+
+import click
+
+from suyton.cli.base import LANGUAGES, LOCAL_URL, command, print_error, var_option
+from suyton.demo.phases import Phase
+from suyton.domain.calendar import HANOI
+from suyton.process import language_of_console
+from suyton.wording import Language, Wording
+
+url_option = click.option("--at", "url", default=LOCAL_URL, help="The service's URL.")
+locale_option = click.option(
+    "--lang",
+    "language",
+    type=LANGUAGES,
+    default=lambda: language_of_console(click.get_current_context().obj),
+    show_default="from LANG",
+)
+
+
+@command
+@var_option
+@click.option("--host", default="127.0.0.1")
+@click.option("--port", default=8080)
+@click.option("--empty", "is_empty", is_flag=True, help="Start without a province, to add yours.")
+@click.option("--no-story", "skip_story", is_flag=True, help="Do not play the 2023 story.")
+@click.option(
+    "--province",
+    "province_id",
+    type=click.Choice(("bac-kan", "son-ha")),
+    default="bac-kan",
+    help="The demo: Bắc Kạn in 2023, or the fictional Sơn Hà for `suyton demo`.",
+)
+@click.option(
+    "--metrics", "metrics_address", default="", metavar="HOST:PORT", help="Serve metrics there."
+)
+@locale_option
+def serve(language: Language, **options: Any) -> int:
+    # Before the import, which takes seconds after an installation.
+    click.echo(Wording.load().say(language, "console.starting"))
+
+    from suyton.cli.serve import ServeOptions, run_embedded_service
+
+    return run_embedded_service(ServeOptions(language=language, **options))
+
+
+@command
+@click.argument("name", help="Such as bac-kan-2023.")
+@url_option
+def play_story(name: str, url: str) -> int:
+    from suyton.demo.story import STORIES, play
+
+    if name not in STORIES:
+        return print_error(f"There is no story “{name}”. There is: {', '.join(STORIES)}.")
+    return play(url, name=name)
+
+
+@command
+@click.option("--stage", type=click.Choice([one.value for one in Phase]), default="closing")
+@click.option("--year", default=datetime.now(HANOI).year)
+@click.option("--dossiers", default=400)
+@click.option("--seed", default=1, help="The same seed gives the same dossiers.")
+@url_option
+@locale_option
+def play_demo_year(
+    stage: str, year: int, dossiers: int, seed: int, url: str, language: Language
+) -> int:
+    from suyton.demo.season import SeasonOptions, play
+
+    return play(url, SeasonOptions(year, Phase(stage), dossiers, seed), language=language)

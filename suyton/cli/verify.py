@@ -1,0 +1,52 @@
+"""``suyton verify``. Imports are lazy, so that checking one file does not load the service."""
+
+from collections.abc import Sequence
+from functools import partial
+from pathlib import Path
+
+import click
+
+from suyton.cli.base import CommandGroup, var_option
+
+
+@click.group(
+    cls=CommandGroup,
+    invoke_without_command=True,
+    lazy_commands={
+        "case": ("cases:verify_case", "Verify an exported case file, and print its history."),
+        "count": ("counts:verify_count", "Recount a published ballot from its file alone."),
+        "paper": ("paper_proof:verify_paper", "Check that an issued PDF is in a transparency log."),
+    },
+)
+@var_option
+@click.option(
+    "--checkpoint", "checkpoint_files", type=Path, multiple=True, help="A saved log checkpoint."
+)
+@click.option(
+    "--sum-file",
+    "hash_file",
+    type=Path,
+    help="Saves the audit log's hash for the next check. Store it outside the database.",
+)
+@click.pass_context
+def verify(
+    ctx: click.Context, home: Path, checkpoint_files: Sequence[Path], hash_file: Path | None
+) -> int:
+    if ctx.invoked_subcommand:
+        return 0
+    from suyton.cli.production import verify_service_data
+
+    return verify_service_data(ctx.obj, home, hash_file, checkpoint_files)
+
+
+@verify.command("invariants")
+@click.option("--var", "home", type=Path, help="The data folder of `suyton serve`.")
+@click.option("--at-once", is_flag=True, help="Include cases with an act in the last ten minutes.")
+@click.pass_context
+def verify_invariants_only(ctx: click.Context, home: Path | None, at_once: bool) -> int:
+    """Check only that the cases agree with each other."""
+    from suyton.cli.invariants import verify_invariants
+    from suyton.cli.production import run_on_database
+
+    home = home or (ctx.parent or ctx).params["home"]  # --var may precede the subcommand
+    return run_on_database(ctx.obj, home, partial(verify_invariants, at_once=at_once))
