@@ -1,4 +1,4 @@
-# One image; the command chooses what it is: migrate, worker or api.
+# One image; its command selects the process: migrate, worker or api.
 FROM python:3.13-slim AS build
 WORKDIR /build
 COPY requirements.lock ./

@@ -1,9 +1,9 @@
-# The product's commands. `make run` and `make test` need Python 3.11+ and make, nothing else.
+# Project commands. `make run` and `make test` need Python 3.11+ and make, nothing else.
 PYTHON ?= python3
 BIN := .venv/bin
 PORT ?= 8080
 
-# Temporal's sandbox imports the workflows anew for every case: compiled once, they cost little.
+# Temporal's sandbox imports the workflows again for every case; cached bytecode makes that cheap.
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
@@ -12,7 +12,7 @@ unexport PYTHONDONTWRITEBYTECODE
 help: ## List these commands
 	@grep -hE '^[a-z]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{printf "  make %-8s %s\n", $$1, $$2}'
 
-run: .venv/runtime ## Start everything here, play a demonstration, say where to look
+run: .venv/runtime ## Start the service on this machine, with demo data, and print its URLs
 	@$(BIN)/suyton serve --port $(PORT)
 
 try: .venv/test ## Run a quick set of tests, and those that import what you changed
@@ -21,15 +21,15 @@ try: .venv/test ## Run a quick set of tests, and those that import what you chan
 test: .venv/test ## Run all but the slow tests; needs only Python
 	$(TESTS) -m "not proof"
 
-# The browser's tests run apart: they expect a service in which no other test has left cases.
-proof: test check provide ## Run all there is; what cannot run here is reported by name
+# Browser tests run separately: they expect a service in which no other test has left cases.
+proof: test check provide ## Run every test and check; list the tests that cannot run here
 	$(TESTS) -m "proof and not needs_chromium"
 	$(TESTS) -m needs_chromium || [ $$? = 5 ]  # 5: no test ran, as there is no Chromium
 
 PROCESSES ?= auto
 TESTS := $(BIN)/python -m pytest -n $(PROCESSES)
 
-faults: .venv/test provide ## Let everything fail under people at work: SEED=1 MINUTES=10
+faults: .venv/test provide ## Inject crashes and outages under load: SEED=1 MINUTES=10
 	$(BIN)/python -m tests.faults $(SEED) $(MINUTES)
 
 simulate: .venv/test ## Check the invariants under random acts: SEED=1 MINUTES=10 DATABASE=sqlite
@@ -39,26 +39,26 @@ DATABASE ?= sqlite
 SEED ?= 1
 MINUTES ?= 10
 
-check: .venv/test ## Lint, types, import contracts, templates
+check: .venv/test ## Check lint, formatting, types, imports and templates
 	$(BIN)/ruff check .
 	$(BIN)/ruff format --check .
 	$(BIN)/mypy
 	$(BIN)/lint-imports
 	$(BIN)/djlint --lint --quiet api/templates
 
-bench: .venv/runtime ## Measure whole nominations a second, against the bare engine
+bench: .venv/runtime ## Measure nominations per second, compared with Temporal alone
 	$(BIN)/python -m bench
 
-pictures: .venv/test provide ## Take the README's pictures anew, in both languages
+pictures: .venv/test provide ## Retake the README's screenshots, in both languages
 	$(BIN)/python -m tests.support.gallery
 
-lock: .venv/test ## Renew both lock files from pyproject.toml
+lock: .venv/test ## Upgrade both lock files from pyproject.toml
 	$(BIN)/uv pip compile -q --upgrade $(LOCK) -o requirements.lock pyproject.toml
 	$(BIN)/uv pip compile -q $(LOCK) --extra test -c requirements.lock -o requirements-test.lock pyproject.toml
 
 LOCK := --universal --python-version 3.11 --generate-hashes --no-header --no-annotate --no-emit-index-url
 
-provide: ## Install PostgreSQL and Chromium where that can be done (root on Debian)
+provide: ## Install PostgreSQL and Chromium for the tests (needs root on Debian)
 	@sh tests/support/provide.sh
 
 .venv/python:
@@ -79,6 +79,6 @@ provide: ## Install PostgreSQL and Chromium where that can be done (root on Debi
 	$(call install,--require-hashes -r requirements-test.lock)
 	@touch $@
 
-# In seconds by uv; where it finds no packages, pip may, which has settings of its own for that.
+# uv is faster. If it fails, try pip, which may be configured with another package index.
 install = @$(BIN)/uv pip install --quiet --python $(BIN)/python --no-deps $(1) 2>/dev/null || \
 	$(BIN)/python -m pip install --quiet --no-compile --no-deps $(1)

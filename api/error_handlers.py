@@ -64,7 +64,7 @@ def install(app: FastAPI) -> None:
     @app.exception_handler(PoolExhausted)
     async def register_away(request: Request, error: Exception) -> Response:
         # Log only the type: the SQL statement may contain a secret vote.
-        log.warning("register.away %s", type(error).__name__)
+        log.warning("database.unavailable %s", type(error).__name__)
         return await answer(request, "register_away", {})
 
     @app.exception_handler(Exception)

@@ -40,7 +40,7 @@ class PeriodicTask(ABC):
                 await self.run_once()
             except Exception as error:
                 log = logging.getLogger(f"suyton.{self.name}")
-                log.warning("%s.waiting %s", self.name, type(error).__name__)
+                log.warning("%s.failed %s", self.name, type(error).__name__)
                 await asyncio.sleep(self.retry_seconds or self.pause_seconds)
                 continue
             with suppress(TimeoutError):

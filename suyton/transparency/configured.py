@@ -26,7 +26,7 @@ def read_key(file: Path) -> SigningKey:
         return SigningKey.read(file.read_text("utf-8"))
     except (OSError, ValueError, ProofFault) as error:
         raise SettingsFault(
-            f"{file} holds no key of a log ({error}). Make one with: suyton log-key {file} NAME"
+            f"{file} is not a log key ({error}). Make one with: suyton log-key {file} NAME"
         ) from error
 
 
@@ -36,7 +36,7 @@ def new_key(file: Path, name: str) -> Verifier:
         key = SigningKey.new(name, LOG)
         secret_file.create_private_file(file, f"{key.written()}\n")
     except FileExistsError as error:
-        raise SettingsFault(f"{file} is there already; nothing was changed.") from error
+        raise SettingsFault(f"{file} already exists; nothing was changed.") from error
     except (OSError, ProofFault) as error:
         raise SettingsFault(f"{file} was not written: {error}.") from error
     return key.verifier

@@ -64,7 +64,7 @@ class Witness:
         except ProofFault as error:
             log.error("witness.refuses", extra=log_fields | {"fault": str(error)})
         except (OSError, ValueError) as error:
-            log.warning("witness.away", extra=log_fields | {"fault": str(error)})
+            log.warning("witness.unavailable", extra=log_fields | {"fault": str(error)})
         return None
 
     def _ask(self, checkpoint: Checkpoint, tree: Tree, since: int) -> tuple[int, str]:

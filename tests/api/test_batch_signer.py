@@ -201,7 +201,7 @@ async def test_a_defect_ends_the_batch_and_its_message_is_not_logged(
     desk.doing = defect
     batch = await ended(sqlite_database, await begun(signer))
     assert batch.left == LIST
-    assert logged == [f"batch.ended {batch.id} RuntimeError"]
+    assert logged == [f"batch.failed {batch.id} RuntimeError"]
 
 
 async def test_sent_twice_it_runs_once(signer, desk, sqlite_database):

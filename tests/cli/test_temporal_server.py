@@ -69,6 +69,6 @@ def test_it_comes_from_its_makers_elsewhere(tmp_path, monkeypatch):
 
 def test_where_none_can_be_had_one_sentence_says_what_to_do():
     with pytest.raises(
-        CannotStart, match=rf"no way out.*Install its program .* {VERSION} or newer"
+        CannotStart, match=rf"no way out.*Install the `temporal` CLI.* {VERSION} or newer"
     ):
         find_temporal_cli()

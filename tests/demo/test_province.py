@@ -168,7 +168,7 @@ def test_loading_a_province_asks_for_the_database_alone(
     assert database.accounts.accounts()
     assert run(["province", "load", str(BAC_KAN)], {}) == 2
     assert capsys.readouterr().err.splitlines() == [
-        "SUYTON_DATABASE_URL is missing: where the database is. Set it to a SQLAlchemy URL "
+        "SUYTON_DATABASE_URL is missing: the database's URL. Set it to a SQLAlchemy URL "
         "such as postgresql+psycopg://user:password@host/suyton."
     ]
 

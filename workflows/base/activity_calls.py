@@ -30,7 +30,7 @@ async def call_activity(activity: Callable[[Any, Any], R], question: object) -> 
         except (ActivityError, ApplicationError) as failure:
             if refusal_in(failure) is not None:
                 raise
-            workflow.logger.warning("register.away", extra={"activity": activity.__name__})
+            workflow.logger.warning("database.unavailable", extra={"activity": activity.__name__})
             return await workflow.execute_activity_method(
                 activity, question, **options.RETRY_FOREVER_OPTIONS, summary=_summary_of(question)
             )

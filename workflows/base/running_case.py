@@ -277,7 +277,7 @@ class RunningCase(Generic[T]):
             if not self._looks_up or self.state.revision == judged:
                 break
         workflow.logger.info(
-            "act.not_heeded", extra={"chain": self.state.chain, "refusal": refusal.code}
+            "signal.ignored", extra={"chain": self.state.chain, "refusal": refusal.code}
         )
         return False
 
@@ -412,7 +412,7 @@ class CaseWorkflow(ABC, Generic[T]):
     @workflow.signal
     async def say_again(self, unheard: Unheard) -> None:
         """Resend this case's signals, because it or a related case was restarted."""
-        workflow.logger.info("case.says_again", extra={"begun_anew": unheard.chain})
+        workflow.logger.info("signals.resent", extra={"begun_anew": unheard.chain})
         await self.announce_all()
 
     # --- queries ---------------------------------------------------------------------------------

@@ -72,7 +72,7 @@ async def _signal_or_reopen_one(nomination_id: str, act: BodyAct, rulebook: Rule
                 parent_close_policy=workflow.ParentClosePolicy.ABANDON,
             )
         except WorkflowAlreadyStartedError:
-            workflow.logger.info("case.woken_meanwhile", extra={"nomination": nomination_id})
+            workflow.logger.info("workflow.already_reopened", extra={"nomination": nomination_id})
 
 
 async def find_ended(nomination_ids: tuple[str, ...]) -> tuple[NominationWithdrawn, ...]:

@@ -90,7 +90,7 @@ class ChangeWatcher:
             try:
                 await self._poll()
             except Exception as error:
-                log.warning("live.waiting %s", type(error).__name__)
+                log.warning("live_updates.failed %s", type(error).__name__)
             await asyncio.sleep(PAUSE_SECONDS)
 
     async def heard(self, actor: Actor, lengths: Mapping[str, int]) -> AsyncIterator[LiveUpdate]:
@@ -147,7 +147,7 @@ class AuditLogWatcher:
             try:
                 self._tell(await run_in_threadpool(self._order.last_public_position))
             except Exception as error:
-                log.warning("live.waiting %s", type(error).__name__)
+                log.warning("live_updates.failed %s", type(error).__name__)
             await asyncio.sleep(PAUSE_SECONDS)
 
     async def past(self, place: int, until: float, account_id: str) -> bool:

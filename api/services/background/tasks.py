@@ -209,7 +209,7 @@ class BatchSigner:
                 batch = await self._process_decision(batch, decision_id, secret)
         except Exception as error:
             # Log only the type: the message could contain a secret passed to a library.
-            batches_log.error("batch.ended %s %s", batch.id, type(error).__name__)
+            batches_log.error("batch.failed %s %s", batch.id, type(error).__name__)
         finally:
             beating.cancel()
             await run_in_threadpool(self._batches.end, batch.id, datetime.now(UTC))
@@ -253,7 +253,7 @@ class BatchSigner:
 class DraftReturner(PeriodicTask):
     """Updates the tasks of drafts after their signer's office, assignment or certificate changed."""
 
-    name = "laid_drafts"
+    name = "drafts_pending_signature"
     pause_seconds = 30.0
 
     def __init__(self, drafts: UnsignedDrafts) -> None:
@@ -308,7 +308,7 @@ class ManyActsRunner:
         tried = await asyncio.gather(*map(one, many.case_ids), return_exceptions=True)
         for fault in (one for one in tried if one is not None):
             # The page lists this case as untried, so that the user can select it again.
-            batches_log.error("many.fault %s %s", many.id, type(fault).__name__)
+            batches_log.error("bulk_action.failed %s %s", many.id, type(fault).__name__)
         await run_in_threadpool(self._store.note, many.ended(datetime.now(UTC)))
 
 

@@ -35,7 +35,7 @@ log = logging.getLogger("suyton.forgotten")
 class ForgottenActs(PeriodicTask):
     """Signals workflows about acts that are in the audit log but unknown to Temporal."""
 
-    name = "forgotten"
+    name = "lost_updates"
     pause_seconds = 60.0
 
     def __init__(
@@ -89,7 +89,7 @@ class ForgottenActs(PeriodicTask):
             # Restart a lost workflow. A closed case finished its follow-up work before it ended.
             return await self._bring_back(chain)
         # Possibly needless: Temporal knows only the updates of a workflow's latest run.
-        log.info("case.told_to_look_up", extra={"chain": chain})
+        log.info("workflow.catch_up_requested", extra={"chain": chain})
         # After a Temporal restore, a worker with newer cached state may miss the signal.
         await self._bring_back(chain)
         return True

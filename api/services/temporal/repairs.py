@@ -259,7 +259,7 @@ class Repairs:
         begun: set[str] = set()
         lists: dict[str, str] = {}
         for one in found:
-            log.warning("case.begins_anew", extra={"chain": one.chain, "gap": one.gap.value})
+            log.warning("workflow.restarting", extra={"chain": one.chain, "gap": one.gap.value})
             if one.run_id:
                 await self._end(one)
             if not one.registered:  # a database restore lost the whole case

@@ -23,7 +23,7 @@ def build_document_store(settings: StoreSettings) -> DocumentStore:
             region=settings.s3_region,
         )
     if settings.store_dir is None:
-        raise SettingsFault("SUYTON_STORE_DIR is missing: where documents are kept.")
+        raise SettingsFault("SUYTON_STORE_DIR is missing: the folder for documents.")
     return FolderStore(settings.store_dir, settings.upload_limit_mb)
 
 

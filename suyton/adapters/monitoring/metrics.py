@@ -21,16 +21,16 @@ from suyton.process import check_port, free_port
 
 REQUESTS = Histogram(
     "suyton_request_seconds",
-    "From a request to the beginning of its answer.",
+    "Time from a request to the start of its response.",
     ["method", "route", "status"],
     buckets=(0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10),
 )
 REFUSALS = Counter("suyton_refusals", "Requests that were refused or failed, by code.", ["code"])
 for _code in ("internal_error", "engine_away"):
     REFUSALS.labels(_code)  # start at zero, or the first increase would not show
-TROUBLE = Gauge("suyton_trouble", "1 while /health/ready names it.", ["kind"])
+TROUBLE = Gauge("suyton_trouble", "1 while /health/ready reports this problem.", ["kind"])
 ACTS_WAITING = Gauge(
-    "suyton_acts_waiting_for_engine", "Acts that this process has sent to the engine, unanswered."
+    "suyton_acts_waiting_for_engine", "Acts of this process that await Temporal's response."
 )
 
 METRICS_CACHE_SECONDS = 10
@@ -83,30 +83,30 @@ class DatabaseMetrics:
         return self._counted
 
     def _connections(self) -> Iterator[Metric]:
-        prefix = "Connections to the register that this process "
+        prefix = "Database connections that this process "
         yield _gauge(
             "connections_in_use", f"{prefix}uses.", {(): self._database.connections_in_use}
         )
         yield _gauge("connections_allowed", f"{prefix}may use.", {(): self._database.connections})
 
     def _cases(self) -> Iterator[Metric]:
-        answers = "Whether the register answers this process."
+        answers = "Whether this process can reach the database."
         try:
             found = self._database.records.collect_metrics(datetime.now(UTC))
         except SQLAlchemyError:
             yield _gauge("register_up", answers, {(): 0})
             return
         yield _gauge("register_up", answers, {(): 1})
-        yield _gauge("cases", "Cases that are not over.", found.cases, "noun", "stage")
-        yield _gauge("overdue_cases", "Cases that wait past a limit.", found.overdue, "noun")
-        yield _gauge("waiting_tasks", "What waits for people.", found.tasks, "role")
-        untold = "Sealed papers of which the engine has not been told."
+        yield _gauge("cases", "Open cases.", found.cases, "noun", "stage")
+        yield _gauge("overdue_cases", "Cases past their deadline.", found.overdue, "noun")
+        yield _gauge("waiting_tasks", "Open tasks of users.", found.tasks, "role")
+        untold = "Encrypted ballot papers not yet reported to Temporal."
         yield _gauge("untold_papers", untold, {(): found.untold_papers})
-        undelivered = "What others have not taken yet; letters that were refused today."
+        undelivered = "Messages not yet delivered to other systems; e-mails rejected today."
         yield _gauge("undelivered", undelivered, found.undelivered, "to")
         last = found.backed_up_at
         at: dict[tuple[str, ...], float] = {(): last.timestamp()} if last else {}
-        yield _gauge("last_backup_timestamp_seconds", "When `suyton backup` was last done.", at)
+        yield _gauge("last_backup_timestamp_seconds", "When `suyton backup` last completed.", at)
 
 
 def _gauge(

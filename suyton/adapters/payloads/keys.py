@@ -54,7 +54,7 @@ class PayloadKeys:
             if line.strip() and not line.startswith("#"):
                 key_id, key = _read_line(file, number, line)
                 if key_id in keys:
-                    raise KeysFault(f"{file}, line {number}: the key {key_id} stands twice.")
+                    raise KeysFault(f"{file}, line {number}: the key {key_id} is listed twice.")
                 keys[key_id] = key
         if not keys:
             raise KeysFault(
@@ -79,7 +79,7 @@ def create_key_file(file: Path) -> str:
     try:
         secret_file.create_private_file(file, REMARK + line)
     except FileExistsError as error:
-        raise KeysFault(f"{file} is there already; nothing was changed.") from error
+        raise KeysFault(f"{file} already exists; nothing was changed.") from error
     except OSError as error:
         raise KeysFault(f"{file} cannot be written ({error.strerror}).") from error
     return key_id

@@ -32,7 +32,7 @@ def test_a_new_file_is_its_owners_alone_and_holds_one_key(file):
 
 def test_a_file_that_stands_is_not_overwritten(file):
     key_id = create_key_file(file)
-    with pytest.raises(KeysFault, match="there already"):
+    with pytest.raises(KeysFault, match="already exists"):
         create_key_file(file)
     assert PayloadKeys.read(file).current[0] == key_id
 

@@ -51,7 +51,7 @@ class ClamdScanner:
             with self._connect() as connection:
                 answer = _ask_scanner(connection, content)
         except OSError as error:
-            log.warning("scanner.away %s", type(error).__name__)
+            log.warning("scanner.unavailable %s", type(error).__name__)
             raise ScannerAway() from error
         status = answer.rpartition(" ")[2]
         if status == _FOUND and not answer.startswith(_NOT_FULLY_SCANNED):
