@@ -65,7 +65,7 @@ def test_a_secret_in_a_wrong_setting_is_not_repeated():
 
 
 def test_a_misspelt_setting_is_told():
-    with pytest.raises(SettingsFault, match="SUYTON_COOKIE_SECUR is no setting"):
+    with pytest.raises(SettingsFault, match="SUYTON_COOKIE_SECUR is not a setting"):
         Settings.read(NEEDED | {"SUYTON_COOKIE_SECUR": "true"})
 
 
