@@ -53,7 +53,10 @@ def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(
     (tmp_path / "book-sum").unlink()
     assert run(["verify", "--var", str(tmp_path)]) == 0
     assert run([*asked, str(kept)]) == 1
-    assert "✗ log, entry 2: the book is no more what it was at 2 entries" in capsys.readouterr().out
+    assert (
+        "✗ log, entry 2: the audit log differs from the checkpoint at 2 entries"
+        in capsys.readouterr().out
+    )
     kept.write_text("something else", "utf-8")
     assert run([*asked, str(kept)]) == 2
 

@@ -38,7 +38,7 @@ def test_an_old_copy_of_the_register_is_told_until_somebody_looks_into_it(home, 
     shutil.copyfile(home / "old", home / "suyton.db")
     for _ in range(2):
         assert run(["verify", "--var", str(home)]) == 1
-    assert "and was put back or written anew" in capsys.readouterr().out
+    assert "has since been restored or rewritten" in capsys.readouterr().out
 
 
 def test_what_does_not_hold_is_named(home, capsys):

@@ -276,7 +276,7 @@ class Repairs:
         """Terminate the inspected run, but not one started since."""
         handle = self._client.get_workflow_handle(one.chain, run_id=one.run_id)
         with suppress(NotRunning), missing_workflow():
-            await handle.terminate("begins anew from the register", rpc_timeout=RPC_LIMIT)
+            await handle.terminate("restarted from the database", rpc_timeout=RPC_LIMIT)
 
     async def _begin(self, chain: str, by: str) -> None:
         """Start the workflow from the database unless it runs, and make it resend its signals."""

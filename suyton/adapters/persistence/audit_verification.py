@@ -264,7 +264,7 @@ def _broken_past(chain: Chain) -> BrokenLink | None:
     expected = [(one.since, one.until, one.last.stage_to) for one in periods]
     if expected == [(row.since, row.until, row.stage) for row in chain.stood]:
         return None
-    return _report_end(chain.entries, "what lists say of its past is not what the book says")
+    return _report_end(chain.entries, "its stored history for lists differs from the audit log")
 
 
 def _broken_whole(chain: Chain) -> BrokenLink | None:

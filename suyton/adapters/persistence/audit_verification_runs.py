@@ -61,7 +61,9 @@ class SqlVerifications(Queries):
             broken.add(link.chain)
             yield link
         if before and not self._marks.has(before):
-            yield BrokenLink("book", 1, f"it came to {before}, and was put back or written anew")
+            yield BrokenLink(
+                "book", 1, f"its hash was {before}; it has since been restored or rewritten"
+            )
         yield from self._log.broken(kept)
         self._marks.set(without=broken)
         self._log.checkpoint()

@@ -136,7 +136,7 @@ def describe(address: str) -> str:
         with engine.connect() as connection:
             [(acts, latest)] = connection.execute(select(func.count(), func.max(EntryRow.at)))
     except SQLAlchemyError:
-        return "no register that can be read"
+        return "no readable database"
     finally:
         engine.dispose()
     return f"{acts} acts, the latest at {latest:%Y-%m-%d %H:%M} UTC" if acts else "no acts"

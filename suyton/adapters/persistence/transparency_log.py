@@ -146,7 +146,7 @@ class TransparencyLog(Queries):
         try:
             self._store_tiles(size)
             if last is not None and (last.size > size or self.tree(last.size).root() != last.root):
-                raise ProofFault(f"it is no more what it was at {last.size} entries")
+                raise ProofFault(f"it differs from the checkpoint at {last.size} entries")
             made = Checkpoint.signed(own, tree, now)
         except ProofFault as error:
             log.error("log.rewritten", extra={"entries": size, "fault": str(error)})
@@ -229,7 +229,7 @@ class TransparencyLog(Queries):
             own = session.scalars(_SIGNED, {"origin": session.scalar(latest)}).all()
             signed = sorted((*map(Checkpoint.read, own), *kept), key=lambda one: one.size)
             if session.scalar(select(exists(_UNKNOWN))):
-                yield BrokenLink("log", size, "some entries have no place in the order")
+                yield BrokenLink("log", size, "some entries have no global position")
             with closing(
                 session.scalars(_ENTRY_HASHES, {"after": 0, "until": size}, **_PIECEWISE)
             ) as entry_hashes:
@@ -237,8 +237,10 @@ class TransparencyLog(Queries):
                     for entry_hash in islice(entry_hashes, one.size - growing.size):
                         growing.add(hash_leaf(_record(entry_hash)))
                     if (growing.size, growing.root()) != (one.size, one.root):
-                        at = f"at {one.size} entries; at {holds} it is"
-                        yield BrokenLink("log", one.size, f"the book is no more what it was {at}")
+                        at = f"at {one.size} entries; it matches at {holds}"
+                        yield BrokenLink(
+                            "log", one.size, f"the audit log differs from the checkpoint {at}"
+                        )
                         return
                     holds = one.size
 

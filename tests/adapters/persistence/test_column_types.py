@@ -34,7 +34,7 @@ def test_a_moment_comes_back_in_utc_to_the_microsecond(database):
 
 
 def test_a_moment_without_its_zone_is_refused(database):
-    with pytest.raises(StatementError, match="must say its zone"):
+    with pytest.raises(StatementError, match="needs a time zone"):
         _stored(database, datetime(2023, 11, 2))  # noqa: DTZ001 (the fault under test)
 
 

@@ -156,7 +156,7 @@ def test_what_was_rewritten_later_is_found_from_there_on(logged):
     seal_anew(logged)
     (link,) = logged.log.broken([later, kept])
     assert link.sequence == later.size
-    assert f"at {kept.size} it is" in link.fault
+    assert f"it matches at {kept.size}" in link.fault
 
 
 def test_an_old_copy_put_back_is_found(logged, witness):
