@@ -3,8 +3,7 @@
 from fastapi import Request
 
 from api.errors import ApiFault
-from api.routes.act_endpoints import add_operations
-from api.routes.act_table import PEOPLE
+from api.routes.act_endpoints import add_act_routes, add_opening_route
 from api.schemas import examples
 from api.schemas.answers import Listed
 from api.schemas.people import LinkShown, PasswordChange
@@ -14,7 +13,7 @@ from api.web.container import AppContainer
 from api.web.openapi import listing, operation
 from api.web.routing import json_router
 from suyton.adapters.persistence.transactions import require_found
-from suyton.domain.person import PROCEDURE, Person
+from suyton.domain.person import PROCEDURE, REQUESTS, AdmitPerson, Person
 
 router = json_router("/people", tags=["people"])
 
@@ -53,7 +52,14 @@ def link(account_id: str, caller: SignedIn, container: AppContainer) -> LinkShow
     return LinkShown.of(found, container.settings.public_url)
 
 
-add_operations(router, "account", PEOPLE)
+add_opening_route(
+    router,
+    AdmitPerson,
+    "NewPerson",
+    service=lambda acts: acts.accounts.create_account,
+    location="/{}/link",
+)
+add_act_routes(router, REQUESTS)
 
 own_router = json_router(tags=["sign-in"])
 

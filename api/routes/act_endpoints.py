@@ -1,17 +1,16 @@
-"""Generates the JSON route, body model and OpenAPI description of each act.
+"""Generates the JSON route, body model and OpenAPI description of each act from its class.
 
 The body has the request class's user-supplied fields, validated by kind, except those in the URL
 path.
 """
 
-import inspect
 import re
-from collections.abc import Awaitable, Callable, Mapping, Sequence
-from dataclasses import MISSING, dataclass, field, fields, is_dataclass, replace
+from collections.abc import Awaitable, Callable, Iterable, Mapping
+from dataclasses import MISSING, fields, is_dataclass
 from datetime import date, datetime
 from decimal import Decimal
-from functools import cache, partial
-from operator import attrgetter
+from functools import cache
+from inspect import Parameter, signature
 from types import UnionType
 from typing import Annotated, Any, Union, get_args, get_origin, get_type_hints
 from urllib.parse import quote
@@ -42,11 +41,14 @@ from api.web.container import AppContainer
 from api.web.openapi import act
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
+from suyton.domain.decision.decision import CorrectedDetails
 from suyton.domain.documents import DocumentReference
-from suyton.domain.openings import Opening
+from suyton.domain.openings import Convening, Correction, Opening
 from suyton.domain.request import Request, kinds, list_input_fields, name_of
+from suyton.domain.sitting.state import Guest
 
 AnyRequest = type[Request[Any]]
+ActClass = AnyRequest | type[Opening]
 
 ExpectedRevision = Annotated[
     int | None,
@@ -57,146 +59,140 @@ ExpectedRevision = Annotated[
         "`sequence` of its last receipt or history entry.",
     ),
 ]
+OpenCase = Callable[[Actor, str, Any], Awaitable[Receipt]]
+
+_NESTED_SCHEMAS: Mapping[tuple[type, type], str] = {
+    (Convening, Guest): "Invited",
+    (Correction, CorrectedDetails): "CorrectedText",
+}
+"""Published schema names other than ``<class>Sent``, by body and nested type."""
 
 
-@dataclass(frozen=True)
-class Operation:
-    """An act's route: its request class, its path and its OpenAPI documentation."""
-
-    request: AnyRequest | type[Opening]
-    path: str
-    """Relative to the case's URL. A field in braces is a path parameter."""
-    summary: str
-    stage: str
-    """The case's stage in the example receipt."""
-    refusals: Sequence[str] = ()
-    """Problem codes specific to this operation."""
-    example: Mapping[str, object] = field(default_factory=dict)
-    left_out: Mapping[str, object] = field(default_factory=dict)
-    """Defaults in the JSON body for fields that the request class requires."""
-    published_as: Mapping[type, str] = field(default_factory=dict)
-    """Published schema names of the body and its nested types, where they differ."""
-
-    @property
-    def first_act(self) -> AnyRequest:
-        return self.request.first_act if issubclass(self.request, Opening) else self.request
-
-    @property
-    def takes_revision(self) -> bool:
-        """Whether it acts on an existing case, and so accepts ``expected_revision``."""
-        return not isinstance(self, OpeningOperation)
+def add_act_routes(router: APIRouter, requests: Iterable[AnyRequest]) -> None:
+    """Add a POST route for each act on an existing case that declares an endpoint."""
+    for kind in requests:
+        if "endpoint" in vars(kind):
+            _add_act_route(router, kind)
 
 
-@dataclass(frozen=True, kw_only=True)
-class OpeningOperation(Operation):
-    """An operation that opens a case. Its path is relative to the collection's URL."""
+def _add_act_route(router: APIRouter, kind: AnyRequest) -> None:
+    case_id = f"{kind.procedure.noun}_id"
 
-    by: Callable[[Acts], Callable[[Actor, str, Any], Awaitable[Receipt]]] = attrgetter(
-        "openings.open"
-    )
-    """Selects the service method that opens the case."""
-    location: str = "/{}"
-    """The Location of the new case, relative to the collection's URL."""
-    name: str = ""
-    """The route's name, if not that of its first act."""
+    async def handle(
+        caller: SignedIn,
+        key: Key,
+        container: AppContainer,
+        expected_revision: ExpectedRevision = None,
+        **inputs: Any,
+    ) -> Receipt:
+        values = read_fields(kind, inputs)
+        request = kind(caller.actor, expected_revision=expected_revision, **values)
+        return await container.acts.do(inputs[case_id], key, request)
 
-
-def add_operations(router: APIRouter, noun: str, operations: Sequence[Operation]) -> None:
-    """Add a POST route to the router for each operation."""
-    for one in operations:
-        name, path, status = name_of(one.first_act), f"/{{{noun}_id}}{one.path}", 200
-        if isinstance(one, OpeningOperation):
-            name, path, status = one.name or name, one.path, 201
-        documented = act(one.summary, _receipt(one, noun), *_refusals(one), status=status)
-        router.post(path, name=name, **documented)(_route(one, noun, router.prefix))
+    path = f"/{{{case_id}}}{kind.endpoint.path}"
+    _declare_inputs(handle, kind, path)
+    router.post(path, name=name_of(kind), **_describe(kind, "case_changed"))(handle)
 
 
-def _route(operation: Operation, noun: str, prefix: str) -> Callable[..., Any]:
-    kind: Any = operation.request
-    in_path = re.findall(r"{(\w+)}", operation.path)
-    body = body_of(operation, in_path)
+def add_opening_route(
+    router: APIRouter,
+    kind: ActClass,
+    schema_name: str = "",
+    *,
+    service: Callable[[Acts], OpenCase] = lambda acts: acts.openings.open,
+    location: str = "/{}",
+    name: str = "",
+) -> None:
+    """Add the POST route that opens a case.
 
-    async def handle(**given: Any) -> Receipt:
-        acts: Acts = given["container"].acts
-        actor, key = given["caller"].actor, given["key"]
-        values = {name: given[name] for name in in_path}
-        if body is not None:
-            values |= {
-                name: as_domain(getattr(given["wanted"], name)) for name in body.model_fields
-            }
-        asked = kind(**values) if issubclass(kind, Opening) else kind(actor, **values)
-        if not isinstance(operation, OpeningOperation):
-            asked = replace(asked, expected_revision=given.get("expected_revision"))
-            return await acts.do(given[f"{noun}_id"], key, asked)
-        receipt = await operation.by(acts)(actor, key, asked)
-        where = operation.location.format(quote(receipt.chain.partition(":")[2]))
-        given["response"].headers["Location"] = f"{prefix}{where}"
+    ``service`` selects the method that opens it. ``location`` is the new case's URL, relative to
+    the router. ``name`` is the route's, by default that of the case's first act.
+    """
+
+    async def handle(
+        response: Response, caller: SignedIn, key: Key, container: AppContainer, **inputs: Any
+    ) -> Receipt:
+        values = read_fields(kind, inputs)
+        request = kind(**values) if issubclass(kind, Opening) else kind(caller.actor, **values)
+        receipt = await service(container.acts)(caller.actor, key, request)
+        case_id = quote(receipt.chain.partition(":")[2])
+        response.headers["Location"] = router.prefix + location.format(case_id)
         return receipt
 
-    # FastAPI reads from the signature what to take from path, body and headers.
-    opens = isinstance(operation, OpeningOperation)
-    takes: dict[str, Any] = {"response": Response} if opens else {f"{noun}_id": str}
-    takes |= dict.fromkeys(in_path, str) | ({} if body is None else {"wanted": body})
-    takes |= {"caller": SignedIn, "key": Key, "container": AppContainer}
-    parameter = partial(inspect.Parameter, kind=inspect.Parameter.KEYWORD_ONLY)
-    parameters = [parameter(name, annotation=hint) for name, hint in takes.items()]
-    if operation.takes_revision:
-        parameters.append(parameter("expected_revision", annotation=ExpectedRevision, default=None))
-    handle.__signature__ = inspect.Signature(parameters, return_annotation=Receipt)  # type: ignore[attr-defined]
-    handle.__doc__ = kind.__doc__
-    return handle
+    _declare_inputs(handle, kind, kind.endpoint.path, schema_name)
+    name = name or name_of(_get_request_class(kind))
+    router.post(kind.endpoint.path, name=name, **_describe(kind, status=201))(handle)
 
 
-def _receipt(operation: Operation, noun: str) -> object:
-    request = operation.first_act
-    tag = next(row.tag for row in request.procedure.transitions if row.act is request.act)
-    return examples.example_receipt(examples.CHAINS[noun], tag, operation.stage)
+def _declare_inputs(
+    handler: Callable[..., Any], kind: ActClass, path: str, schema_name: str = ""
+) -> None:
+    """Replace ``**inputs`` by path parameters and body in the signature that FastAPI reads."""
+    hints: dict[str, Any] = dict.fromkeys(_list_path_parameters(path), str)
+    if body := build_body_model(kind, schema_name):
+        hints["body"] = body
+    inputs = [Parameter(n, Parameter.POSITIONAL_OR_KEYWORD, annotation=hints[n]) for n in hints]
+    *others, _ = signature(handler).parameters.values()
+    handler.__signature__ = signature(handler).replace(parameters=[*inputs, *others])  # type: ignore[attr-defined]
+    handler.__doc__ = kind.__doc__
 
 
-def _refusals(operation: Operation) -> tuple[str, ...]:
-    """List an operation's problem codes: its own, and those implied by its fields."""
-    request, found = operation.first_act, {*operation.refusals}
-    rows = request.procedure.transitions
-    if any(row.needs_reason for row in rows if row.act is request.act):
-        found.add("reason_missing")
+def _list_path_parameters(path: str) -> list[str]:
+    return re.findall(r"{(\w+)}", path)
+
+
+def _get_request_class(kind: ActClass) -> AnyRequest:
+    return kind.first_act if issubclass(kind, Opening) else kind
+
+
+def _describe(kind: ActClass, *error_codes: str, status: int = 200) -> dict[str, Any]:
+    """Return the route's OpenAPI arguments: summary, example receipt and possible errors."""
+    request = _get_request_class(kind)
+    rows = [row for row in request.procedure.transitions if row.act is request.act]
+    codes = {code for base in kind.__mro__ for code in vars(base).get("refusals", "").split()}
+    if any(row.needs_reason for row in rows):
+        codes.add("reason_missing")
     if {"files", "file"} & {*kinds(request).values()}:
-        found.add("document_missing")
-    if operation.takes_revision:
-        found.add("case_changed")
-    return tuple(sorted(found))
+        codes.add("document_missing")
+    stage = kind.endpoint.stage or rows[0].to or min(rows[0].at)
+    receipt = examples.example_receipt(
+        examples.CHAIN_IDS[request.procedure.noun], rows[0].tag, stage
+    )
+    return act(kind.endpoint.summary, receipt, *codes, *error_codes, status=status)
 
 
 # --- the body ------------------------------------------------------------------------------------
 
 
-def body_of(operation: Operation, in_path: Sequence[str]) -> type[BaseModel] | None:
-    """Build the request body's model, or None if all fields are in the path."""
-    request: type = operation.request
-    hints = {name: one for name, one in list_input_fields(request).items() if name not in in_path}
+def build_body_model(kind: ActClass, schema_name: str = "") -> type[BaseModel] | None:
+    """Build the request body's model, or return None if all fields are in the path."""
+    in_path = _list_path_parameters(kind.endpoint.path)
+    cls: type = kind  # mypy does not take a union of classes as hashable
+    hints = {name: one for name, one in list_input_fields(cls).items() if name not in in_path}
     if not hints:
         return None
-    name = f"{operation.first_act.procedure.noun.capitalize()}{request.__name__}"
-    definitions = _fields(request, hints, operation.published_as, operation.left_out)
-    name, config = operation.published_as.get(request, name), example(**operation.example)
-    return create_model(name, __config__=config, __doc__=request.__doc__, **definitions)
+    name = schema_name or _get_request_class(kind).procedure.noun.capitalize() + kind.__name__
+    definitions = _define_fields(kind, hints, kind.endpoint.defaults)
+    config = example(**kind.example)
+    return create_model(name, __config__=config, __doc__=kind.__doc__, **definitions)
 
 
-def _fields(
-    kind: type, hints: Mapping[str, Any], names: Mapping[type, str], left_out: Mapping[str, object]
+def _define_fields(
+    kind: type, hints: Mapping[str, Any], defaults: Mapping[str, object]
 ) -> dict[str, Any]:
     """Return the type and default of each field, for ``create_model``."""
     definitions = {}
     for one in (one for one in fields(kind) if one.name in hints):
-        usual = one.default if one.default_factory is MISSING else one.default_factory()
-        default = left_out.get(one.name, ... if usual is MISSING else usual)
+        own = one.default if one.default_factory is MISSING else one.default_factory()
+        default = defaults.get(one.name, ... if own is MISSING else own)
         definitions[one.name] = (
-            _type_in_json(hints[one.name], names, is_required=default is ...),
+            _to_json_type(hints[one.name], kind, is_required=default is ...),
             default,
         )
     return definitions
 
 
-_KINDS: Mapping[str, Any] = {
+_TYPES_BY_MARKER: Mapping[str, Any] = {
     "reason": Reason,
     "remark": Text,
     "text": Text,
@@ -208,27 +204,27 @@ _KINDS: Mapping[str, Any] = {
 }
 
 
-def _type_in_json(hint: Any, names: Mapping[type, str], *, is_required: bool = False) -> Any:
+def _to_json_type(hint: Any, owner: type, *, is_required: bool = False) -> Any:
     """Map a domain type to its validated JSON type, with bounds and time zones."""
     if get_origin(hint) is Annotated:
-        return _KINDS[hint.__metadata__[0]]
+        return _TYPES_BY_MARKER[hint.__metadata__[0]]
     if hint is str:
         return Name if is_required else Text
-    if hint in _PLAIN:
-        return _PLAIN[hint]
+    if hint in _BOUNDED_TYPES:
+        return _BOUNDED_TYPES[hint]
     if get_origin(hint) in {Union, UnionType}:
-        return Union[tuple(_type_in_json(one, names) for one in get_args(hint))]  # noqa: UP007
+        return Union[tuple(_to_json_type(one, owner) for one in get_args(hint))]  # noqa: UP007
     if get_origin(hint) is tuple:
-        each: Any = _type_in_json(get_args(hint)[0], names, is_required=True)
+        each: Any = _to_json_type(get_args(hint)[0], owner, is_required=True)
         return Annotated[tuple.__class_getitem__((each, ...)), Field(max_length=1000)]
     if get_origin(hint) is Mapping:
-        return dict[Id, _type_in_json(get_args(hint)[1], names)]  # type: ignore[misc]
-    if is_dataclass(hint):
-        return _part(hint, names.get(hint))  # type: ignore[arg-type]
+        return dict[Id, _to_json_type(get_args(hint)[1], owner)]  # type: ignore[misc]
+    if isinstance(hint, type) and is_dataclass(hint):
+        return _build_nested_model(hint, _NESTED_SCHEMAS.get((owner, hint), f"{hint.__name__}Sent"))
     return hint
 
 
-_PLAIN: dict[Any, Any] = {
+_BOUNDED_TYPES: dict[Any, Any] = {
     date: Day,
     datetime: Moment,
     Decimal: Points,
@@ -238,27 +234,31 @@ _PLAIN: dict[Any, Any] = {
 
 
 @cache
-def _part(kind: type, name: str | None) -> type[BaseModel]:
+def _build_nested_model(kind: type, name: str) -> type[BaseModel]:
     """Build the model of a nested dataclass, such as a line of a score sheet."""
-    made = _fields(kind, get_type_hints(kind, include_extras=True), {}, {})
-    model = create_model(
-        name or f"{kind.__name__}Sent", __base__=RequestBody, __doc__=kind.__doc__, **made
-    )
-    _DOMAIN[model] = kind
+    definitions = _define_fields(kind, get_type_hints(kind, include_extras=True), {})
+    model = create_model(name, __base__=RequestBody, __doc__=kind.__doc__, **definitions)
+    _DOMAIN_CLASSES[model] = kind
     return model
 
 
-_DOMAIN: dict[type[BaseModel], type] = {}
+_DOMAIN_CLASSES: dict[type[BaseModel], type] = {}
 """The domain class of each nested body model."""
 
 
-def as_domain(value: Any) -> Any:
+def read_fields(kind: ActClass, inputs: Mapping[str, Any]) -> dict[str, Any]:
+    """Collect the values of an act's fields from the path parameters and the validated ``body``."""
+    given = dict(inputs.get("body", ()))  # an inbox event's data also holds the case's id
+    given |= {name: inputs[name] for name in _list_path_parameters(kind.endpoint.path)}
+    return {one.name: _to_domain(given[one.name]) for one in fields(kind) if one.name in given}
+
+
+def _to_domain(value: Any) -> Any:
     """Convert a validated body value to domain objects, recursively."""
     if isinstance(value, BaseModel):
-        parts = {name: as_domain(getattr(value, name)) for name in type(value).model_fields}
-        return _DOMAIN[type(value)](**parts)
+        return _DOMAIN_CLASSES[type(value)](**{name: _to_domain(one) for name, one in value})
     if isinstance(value, tuple):
-        return tuple(map(as_domain, value))
+        return tuple(map(_to_domain, value))
     if isinstance(value, dict):
-        return {key: as_domain(one) for key, one in value.items()}
+        return {key: _to_domain(one) for key, one in value.items()}
     return value

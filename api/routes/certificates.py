@@ -149,7 +149,7 @@ async def try_certificate(
     )
     own = await run_in_threadpool(own_certificate, certificates, actor, fingerprint, caller.at)
     if wanted.document is None:
-        return await signing.try_signing(actor, key, own, wanted.opened_by)
+        return await signing.try_signing(actor, key, own, wanted.plain_secret)
     sha256 = wanted.document.sha256
     with await run_in_threadpool(container.file_access.opened, actor, sha256, caller.at) as content:
         signed = await run_in_threadpool(content.read)

@@ -5,8 +5,7 @@ from typing import Annotated
 
 from fastapi import Depends, Request, Response
 
-from api.routes.act_endpoints import add_operations
-from api.routes.act_table import EXEMPLARS
+from api.routes.act_endpoints import add_act_routes, add_opening_route
 from api.routes.query_params import CallerVisibility, describe_public_operation
 from api.schemas.answers import Listed
 from api.schemas.examples import AT, EXEMPLAR
@@ -18,6 +17,7 @@ from api.web.container import AppContainer
 from api.web.openapi import fetching, listing, operation
 from api.web.routing import json_router
 from suyton.domain.exemplar.exemplar import Exemplar, Uptake
+from suyton.domain.exemplar.requests import REQUESTS, OpenExemplar
 from suyton.domain.exemplar.showing import ExemplarFilter, ShownExemplar, show_exemplar
 from suyton.domain.exemplar.suggestions import ExemplarSuggestion
 
@@ -98,4 +98,7 @@ def uptake(
     return reading.with_own_uptakes(model, visibility).uptake(unit_id)
 
 
-add_operations(router, "exemplar", EXEMPLARS)
+add_opening_route(
+    router, OpenExemplar, "NewExemplar", service=lambda acts: acts.exemplars.create_exemplar
+)
+add_act_routes(router, REQUESTS)

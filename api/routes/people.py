@@ -165,7 +165,7 @@ def tasks(caller: SignedIn, container: AppContainer) -> Listed[TaskShown]:
 
 
 @work_router.get(
-    "/recent-acts", **operation("My recent acts", [RecentAct(examples.ENTRY, "take_back")])
+    "/recent-acts", **operation("My recent acts", [RecentAct(examples.AUDIT_ENTRY, "take_back")])
 )
 def recent_acts(caller: SignedIn, container: AppContainer) -> tuple[RecentAct, ...]:
     """List the last seven days' acts, newest first. `undone_by` names the act that undoes one."""
@@ -210,7 +210,7 @@ def read_filter(
     )
 
 
-@work_router.get("/history", **listing("Search the audit log", examples.ENTRY))
+@work_router.get("/history", **listing("Search the audit log", examples.AUDIT_ENTRY))
 def history(
     wanted: Annotated[HistoryFilter, Depends(read_filter)],
     container: AppContainer,

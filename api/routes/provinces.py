@@ -4,8 +4,7 @@ from collections.abc import Mapping
 
 from starlette.responses import StreamingResponse
 
-from api.routes.act_endpoints import add_operations
-from api.routes.act_table import PROVINCES
+from api.routes.act_endpoints import add_act_routes, add_opening_route
 from api.routes.query_params import CallerProvince, CallerVisibility
 from api.schemas import examples
 from api.schemas.answers import (
@@ -25,6 +24,7 @@ from api.web.container import AppContainer
 from api.web.openapi import fetching, listing, operation
 from api.web.routing import json_router
 from suyton.domain.rules.own import OwnRules
+from suyton.domain.units.centre import REQUESTS, FoundProvince
 from suyton.domain.units.organisation import Bloc, Council, Province
 
 organisation_router = json_router(tags=["organisation"])
@@ -137,7 +137,14 @@ def own_rules(province_id: str, caller: SignedIn, container: AppContainer) -> Ow
     return container.database.rulebooks.own(container.records.province(province_id).id)
 
 
-add_operations(provinces_router, "province", PROVINCES)
+add_opening_route(
+    provinces_router,
+    FoundProvince,
+    "NewProvince",
+    service=lambda acts: acts.province.create_province,
+    location="",
+)
+add_act_routes(provinces_router, REQUESTS)
 
 
 @organisation_router.get("/blocs", **listing("The blocs", examples.BLOC))
@@ -147,7 +154,7 @@ def blocs(caller: SignedIn, container: AppContainer) -> Listed[Bloc]:
 
 
 @organisation_router.get(
-    "/blocs/{bloc_id}", **operation("A bloc with its years", examples.BLOC_SHOWN, "unknown")
+    "/blocs/{bloc_id}", **operation("A bloc with its years", examples.BLOC_DETAILS, "unknown")
 )
 def bloc(bloc_id: str, caller: SignedIn, container: AppContainer) -> BlocShown:
     """Get a bloc with each year's leaders and members."""

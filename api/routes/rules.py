@@ -12,7 +12,7 @@ from suyton.domain.rules.edition import Difference, Edition, differences
 router = json_router("/rules", tags=["rules"])
 
 
-@router.get("", **listing("The rule packs", examples.SHORT))
+@router.get("", **listing("The rule packs", examples.EDITION_SUMMARY))
 def editions(province_id: CallerProvince, container: AppContainer) -> Listed[EditionShown]:
     """List the rule packs, oldest first, with their dates, legal basis and hash."""
     rules = container.rulebooks.in_force(province_id)

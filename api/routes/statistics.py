@@ -20,7 +20,7 @@ from suyton.domain.rules.terms import CommendationKind
 router = json_router("/statistics", tags=["statistics"])
 
 
-@router.get("", **operation("Figures of what I may read", examples.FIGURES))
+@router.get("", **operation("Figures of what I may read", examples.STATISTICS))
 def statistics(
     visibility: CallerVisibility,
     container: AppContainer,

@@ -1,8 +1,7 @@
 """Routes for webhook subscriptions, for a province's administrators."""
 
 from api.errors import ApiFault
-from api.routes.act_endpoints import add_operations
-from api.routes.act_table import SUBSCRIPTIONS
+from api.routes.act_endpoints import add_act_routes, add_opening_route
 from api.routes.query_params import WantedPage
 from api.schemas import examples
 from api.schemas.answers import Listed, SubscriptionShown
@@ -14,12 +13,12 @@ from api.web.routing import json_router
 from suyton.adapters.persistence.subscriptions import Unsent
 from suyton.adapters.webhooks import shared_secrets
 from suyton.domain.authority import Role
-from suyton.domain.subscription import PROCEDURE
+from suyton.domain.subscription import PROCEDURE, REQUESTS, Subscribe
 
 router = json_router("/subscriptions", tags=["events"])
 
 
-@router.get("", **listing("The subscriptions", examples.SUBSCRIPTION_SHOWN))
+@router.get("", **listing("The subscriptions", examples.SUBSCRIPTION_DETAILS))
 def subscriptions(caller: SignedIn, container: AppContainer) -> Listed[SubscriptionShown]:
     """List the subscriptions of the caller's provinces, including ended ones."""
     province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
@@ -29,7 +28,7 @@ def subscriptions(caller: SignedIn, container: AppContainer) -> Listed[Subscript
 
 @router.get(
     "/{subscription_id}",
-    **operation("A subscription with its keys", examples.SUBSCRIPTION_SHOWN, "unknown"),
+    **operation("A subscription with its keys", examples.SUBSCRIPTION_DETAILS, "unknown"),
 )
 def subscription(
     subscription_id: str, caller: SignedIn, container: AppContainer
@@ -63,7 +62,8 @@ def secrets(subscription_id: str, caller: SignedIn, container: AppContainer) -> 
 
 
 @router.get(
-    "/{subscription_id}/unsent", **listing("What has not arrived", examples.UNSENT, "unknown")
+    "/{subscription_id}/unsent",
+    **listing("What has not arrived", examples.PENDING_DELIVERY, "unknown"),
 )
 def unsent(
     subscription_id: str,
@@ -79,4 +79,10 @@ def unsent(
     return Listed.of(list_unsent(found.id, case, tag, page.cursor, page.limit))
 
 
-add_operations(router, "subscription", SUBSCRIPTIONS)
+add_opening_route(
+    router,
+    Subscribe,
+    "NewSubscription",
+    service=lambda acts: acts.subscriptions.create_subscription,
+)
+add_act_routes(router, REQUESTS)

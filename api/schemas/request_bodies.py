@@ -1,4 +1,4 @@
-"""Request bodies for proposing, voting and signing. ``api/acts`` generates most others."""
+"""Hand-written request bodies. ``api.routes.act_endpoints`` generates those of most acts."""
 
 from dataclasses import fields
 from typing import Annotated, Self
@@ -6,7 +6,6 @@ from typing import Annotated, Self
 from pydantic import Field, SecretStr, model_validator
 
 from api.schemas.fields import (
-    PAPER,
     Attachment,
     Day,
     Files,
@@ -21,6 +20,7 @@ from api.schemas.fields import (
     example,
 )
 from suyton.domain.ballot.ballot import Choice
+from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
@@ -91,21 +91,19 @@ class Proposal(RequestBody):
     model_config = example(
         award_id="provincial_emulation_flag",
         summary="Hoàn thành vượt các chỉ tiêu thi đua năm 2023.",
-        dossier=[PAPER],
+        dossier=[EXAMPLE_FILE],
     )
 
-    def candidature(self) -> Candidature:
-        """Convert the body to the domain's `Candidature`."""
+    def to_candidature(self) -> Candidature:
         given = self.model_dump(exclude={"summary", "dossier", "achievement"})
         particulars = Particulars(**{one.name: given.pop(one.name) for one in fields(Particulars)})
         return Candidature(**given, achievement_name=self.achievement, particulars=particulars)
 
-    def unsaid(self) -> frozenset[str]:
-        """Return the names of the omitted fields."""
+    def list_omitted_fields(self) -> frozenset[str]:
         return frozenset(type(self).model_fields.keys() - self.model_fields_set)
 
 
-WITH_PAPERS = {
+MULTIPART_PROPOSAL = {
     "requestBody": {
         "content": {
             "multipart/form-data": {
@@ -123,7 +121,7 @@ WITH_PAPERS = {
         }
     }
 }
-"""The OpenAPI description of a proposal sent as a form, with files by kind of paper."""
+"""The OpenAPI description of a proposal sent as a form, with one file field per kind of document."""
 
 
 class PaperDecision(RequestBody):
@@ -134,7 +132,7 @@ class PaperDecision(RequestBody):
     scan: Attachment | None = None
     photos: Annotated[Files, Field(description="One photo per page, in place of `scan`.")] = ()
 
-    model_config = example(number="15/QĐ-UBND", decided_on="2024-01-02", scan=PAPER)
+    model_config = example(number="15/QĐ-UBND", decided_on="2024-01-02", scan=EXAMPLE_FILE)
 
 
 class NewAssignment(RequestBody):
@@ -191,7 +189,7 @@ class Vote(RequestBody):
     choices: dict[Id, Choice]
     rest: Choice | None = None
 
-    model_config = example(choices={"2023.vhxh.ban-dan-toc.provincial_emulation_flag": "yes"})
+    model_config = example(choices={EXAMPLE_ID: "yes"})
 
 
 class Signature(RequestBody):
@@ -204,14 +202,14 @@ class Signature(RequestBody):
     secret: SecretStr | None = None
     document: Attachment | None = None
 
-    model_config = example("document", "secret", document=PAPER)
+    model_config = example("document", "secret", document=EXAMPLE_FILE)
 
     @property
-    def opened_by(self) -> str:
+    def plain_secret(self) -> str:
         return self.secret.get_secret_value() if self.secret else ""
 
     @model_validator(mode="after")
-    def _one_way(self) -> Self:
+    def _check_exactly_one(self) -> Self:
         if (self.secret is None) == (self.document is None):
             raise ValueError("give either the secret that opens your key, or the signed document")
         return self
@@ -222,4 +220,4 @@ class Sealing(Signature):
 
     publish: bool = False
 
-    model_config = example("document", "secret", document=PAPER, publish=True)
+    model_config = example("document", "secret", document=EXAMPLE_FILE, publish=True)

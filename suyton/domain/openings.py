@@ -14,6 +14,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import CorrectedDetails, Decision, DecisionKind, DecisionStage
 from suyton.domain.decision.requests import Draft
+from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, Endpoint, HasEndpoint
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.request import Files, LookedUp, Reason, Request, Text, Year
 from suyton.domain.round.requests import LaunchYear, OpenRound
@@ -24,7 +25,7 @@ from suyton.domain.units.organisation import Council, Province
 
 
 @dataclass(frozen=True)
-class Opening:
+class Opening(HasEndpoint):
     first_act: ClassVar[type[Request[Any]]]
 
     def to_request(self, actor: Actor) -> Request[Any]:
@@ -46,6 +47,9 @@ class YearWithScores(Opening):
     year: Year
     scores_due_at: datetime
     first_act = OpenRound
+    endpoint = Endpoint("", "Open a bloc's year")
+    example = {"bloc_id": "vhxh", "year": 2023, "scores_due_at": "2023-12-10T17:00:00+07:00"}
+    refusals = "round_exists rules_missing deadline_in_past plan_needed"
 
     def to_request(self, actor: Actor) -> OpenRound:
         return OpenRound(actor).with_content_sum(self.scores_due_at)
@@ -61,6 +65,10 @@ class YearWithPlan(Opening):
     plan: Text
     papers: Files = ()
     first_act = LaunchYear
+    endpoint = Endpoint("/launches", "Launch a bloc's year with its plan")
+    example = {"bloc_id": "vhxh", "year": 2024, "plan": "Đẩy mạnh chuyển đổi số.",
+               "papers": [EXAMPLE_FILE]}  # fmt: skip
+    refusals = "round_exists rules_missing"
 
     @property
     def scores_due_at(self) -> datetime:
@@ -88,6 +96,11 @@ class Convening(Opening):
     guests: tuple[Guest, ...] = ()
     vote_by: VoteBy | None = None
     first_act = Convene
+    endpoint = Endpoint("", "Convene a sitting of the council")
+    example = {"council_id": "hoi-dong-tdkt", "meets_at": "2024-01-15T08:00:00+07:00",
+               "nomination_ids": [EXAMPLE_ID]}  # fmt: skip
+    refusals = """no_candidates nomination_not_ready case_held mixed_rules rules_missing
+        not_for_this_body no_seats voting_form_fixed deadline_in_past"""
 
     def sitting(self, id_: str, council: Council, province: Province, at: datetime) -> Sitting:
         """Build the new sitting, with an empty agenda."""
@@ -119,6 +132,8 @@ class Drafting(Opening):
     title: Text
     signer_id: str
     first_act = Draft
+    refusals = """no_candidates nomination_not_ready no_live_assignment chairman_alone
+        drafter_cannot_sign"""
 
     def decision(self, id_: str, award_id: str, province: Province, at: datetime) -> Decision:
         """Build the new draft decision, without recipients."""
@@ -148,6 +163,11 @@ class Granting(Drafting):
     copies_to: tuple[Text, ...] = ()
     sent_back: Annotated[str, LookedUp] = ""
     """An earlier draft. The recipients that it names keep the merit that it states."""
+    endpoint = Endpoint("", "Send a draft decision for signature")
+    example = {"award_id": "provincial_emulation_flag",
+               "title": "Tặng Cờ thi đua của UBND tỉnh năm 2023", "nomination_ids": [EXAMPLE_ID],
+               "signer_id": "pho-chu-tich"}  # fmt: skip
+    refusals = "case_held mixed_rules rules_missing mixed_awards mixed_destinations"
 
     @property
     def terms(self) -> dict[str, Any]:
@@ -173,6 +193,11 @@ class Correction(Drafting):
     corrections: Mapping[str, CorrectedDetails] = field(default_factory=dict)
     kind = DecisionKind.CORRECT
     ground = None
+    endpoint = Endpoint("/{decision_id}/corrections", "Draft a decision that amends names")
+    example = {"title": "Sửa đổi tên đơn vị", "names": {EXAMPLE_ID: "Ban Dân tộc tỉnh"},
+               "reason": "In sai tên đơn vị", "signer_id": "pho-chu-tich"}  # fmt: skip
+    refusals = """name_unchanged not_a_grant not_a_recipient already_cancelled dossier_destroyed
+        reason_missing"""
 
     @property
     def nomination_ids(self) -> tuple[str, ...]:
@@ -194,6 +219,11 @@ class Cancellation(Drafting):
     kind = DecisionKind.CANCEL
     names: ClassVar[Mapping[str, str]] = {}
     corrections: ClassVar[Mapping[str, CorrectedDetails]] = {}
+    endpoint = Endpoint("/{decision_id}/cancellations", "Draft a decision that cancels awards")
+    example = {"title": "Hủy bỏ Cờ thi đua", "nomination_ids": [EXAMPLE_ID],
+               "ground": "false_declaration", "reason": "Kết luận thanh tra số 12",
+               "signer_id": "pho-chu-tich"}  # fmt: skip
+    refusals = "not_a_grant not_a_recipient already_cancelled dossier_destroyed reason_missing"
 
     def to_request(self, actor: Actor) -> Draft:
         return _draft_change(actor, self)

@@ -17,8 +17,9 @@ from suyton.domain import errors
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI, check_future
+from suyton.domain.endpoint import Endpoint
 from suyton.domain.procedure import Act, Change, Permit, Procedure, Scopes, row
-from suyton.domain.request import Reason, Remark, Request
+from suyton.domain.request import Reason, Remark, Request, find_requests
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.organisation import Province
 
@@ -186,7 +187,6 @@ def chain_of(account_id: str) -> str:
     return f"account:{account_id}"
 
 
-@dataclass(frozen=True)
 class OnPerson(Request[Person]):
     """What an administrator does to an account."""
 
@@ -214,7 +214,6 @@ class OnPerson(Request[Person]):
         return permission
 
 
-@dataclass(frozen=True)
 class AdmitPerson(OnPerson):
     """An administrator creates an account; its user chooses a password through an invitation link.
 
@@ -228,7 +227,11 @@ class AdmitPerson(OnPerson):
     begins_on: date
     ends_on: date | None = None
     replaces: str = ""
-    act = PersonAct.ADMIT
+    endpoint = Endpoint("", "Add a person")
+    example = {"login": "nguyen.thi.lan", "name": "Nguyễn Thị Lan",
+               "office": "unit_officer/ban-dan-toc", "begins_on": "2026-01-01"}  # fmt: skip
+    refusals = """name_has_line_break login_unfit login_taken office_unknown period_reversed
+        deadline_in_past"""
 
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         if not LOGIN.fullmatch(self.login):
@@ -244,7 +247,6 @@ class AdmitPerson(OnPerson):
         return Person(self.login, self.login, self.name, province_id, PersonStage.NEW, at)
 
 
-@dataclass(frozen=True)
 class Appoint(OnPerson):
     """Assign an office to the person from `begins_on`, through `ends_on` or indefinitely."""
 
@@ -254,7 +256,10 @@ class Appoint(OnPerson):
     remark: Remark = ""
     replaces: str = ""
     """The account of the previous holder, whose office ends when this one begins."""
-    act = PersonAct.APPOINT
+    endpoint = Endpoint("/offices", "Assign a role")
+    example = {"office": "records_clerk/bac-kan", "begins_on": "2026-01-01",
+               "ends_on": "2026-12-31"}  # fmt: skip
+    refusals = "own_account office_unknown office_held period_reversed deadline_in_past"
 
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         return _add_office(case, self.office, self.begins_on, self.ends_on, act.at)
@@ -263,26 +268,15 @@ class Appoint(OnPerson):
         return _relieve_former(self, case)
 
 
-@dataclass(frozen=True)
-class RenamePerson(OnPerson):
-    """Change the person's name. Earlier entries of the audit log keep the earlier name."""
-
-    name: str
-    act = PersonAct.RENAME
-
-    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        facts = {"former_name": case.name, "new_name": self.name}
-        return Change(replace(case, name=self.name), facts)
-
-
-@dataclass(frozen=True)
 class Relieve(OnPerson):
     """End an office after `last_day`, or now. An office that has not begun by then is cancelled."""
 
     office: str
     reason: Reason
     last_day: date | None = None
-    act = PersonAct.RELIEVE
+    endpoint = Endpoint("/relief", "End a role now")
+    example = {"office": "records_clerk/bac-kan", "reason": "Chuyển công tác"}
+    refusals = "own_account office_not_held"
 
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         office = parse_office(self.office)
@@ -292,66 +286,6 @@ class Relieve(OnPerson):
         return Change(_end_offices(case, ends, office), {"office": self.office, **end_facts})
 
 
-@dataclass(frozen=True)
-class RenewAccess(OnPerson):
-    """Invalidate the password. The person chooses a new one through a single-use link."""
-
-    reason: Reason
-    act = PersonAct.RENEW_ACCESS
-
-    def ends_access(self, before: Person, after: Person) -> bool:
-        return True
-
-
-@dataclass(frozen=True)
-class DismissPerson(OnPerson):
-    """Close the account and end all its offices after `last_day`, or now.
-
-    Successors take over from then on. A new last day moves the offices' ends and the successors'
-    starts.
-    """
-
-    reason: Reason
-    last_day: date | None = None
-    successors: tuple[Successor, ...] = ()
-    act = PersonAct.DISMISS
-
-    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        held = {str(Office(one.role, one.scope_id)) for one in case.held(act.at)}
-        if any(one.office not in held for one in self.successors):
-            raise errors.OfficeNotHeld(name=case.name)
-        ends, end_facts = _end_after(self.last_day, act.at)
-        after = replace(_end_offices(case, ends), closes_at=ends if ends > act.at else None)
-        return Change(after, end_facts)
-
-    def follow(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
-        for one in self.successors:
-            first = self.last_day + _DAY if self.last_day else at.astimezone(HANOI).date()
-            yield one.account_id, Appoint(self.actor, one.office, first, remark=f"← {case.name}")
-
-    def ends_access(self, before: Person, after: Person) -> bool:
-        return after.closes_at is None
-
-
-@dataclass(frozen=True)
-class ReadmitPerson(OnPerson):
-    """Reopen a closed account; its offices must be assigned again.
-
-    Before the last day, this cancels the departure: the person keeps their offices, and no
-    successor takes over.
-    """
-
-    reason: Reason
-    act = PersonAct.READMIT
-
-    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        return Change(replace(case, closes_at=None))
-
-    def ends_access(self, before: Person, after: Person) -> bool:
-        return before.stage is PersonStage.GONE
-
-
-@dataclass(frozen=True)
 class EnterAbsence(OnPerson):
     """Record an absence, during which a substitute holds the person's offices.
 
@@ -362,8 +296,12 @@ class EnterAbsence(OnPerson):
     begins_on: date
     ends_on: date
     reason: Reason
-    act = PersonAct.LEAVE
     by_oneself = True
+    endpoint = Endpoint("/absences", "Name a substitute for an absent person")
+    example = {"substitute": "van-thu", "begins_on": "2026-12-28", "ends_on": "2026-12-30",
+               "reason": "Nghỉ phép"}  # fmt: skip
+    refusals = """nothing_to_pass_on substitute_unfit own_substitute substitute_away period_reversed
+        deadline_in_past"""
 
     def period(self, at: datetime) -> tuple[datetime, datetime]:
         """Return the start of the absence (not before ``at``) and its end."""
@@ -397,14 +335,14 @@ class EnterAbsence(OnPerson):
         return Change(replace(case, stand_ins=(*before, *passed)), facts)
 
 
-@dataclass(frozen=True)
 class EndAbsence(OnPerson):
     """The person is back, and their stand-in's authority ends. Later absences stay; if none has
     begun, they are called off."""
 
     remark: Remark = ""
-    act = PersonAct.COME_BACK
     by_oneself = True
+    endpoint = Endpoint("/absences/end", "End an absence now")
+    example = {"remark": "Trở lại sớm"}
 
     def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         is_away = any(one.held.is_live(act.at) for one in case.stand_ins)
@@ -412,16 +350,83 @@ class EndAbsence(OnPerson):
         return Change(replace(case, stand_ins=(*_end_stand_ins(case.stand_ins, act.at), *later)))
 
 
-REQUESTS: tuple[type[OnPerson], ...] = (
-    Appoint,
-    Relieve,
-    EnterAbsence,
-    EndAbsence,
-    RenewAccess,
-    RenamePerson,
-    DismissPerson,
-    ReadmitPerson,
-)
+class RenewAccess(OnPerson):
+    """Invalidate the password. The person chooses a new one through a single-use link."""
+
+    reason: Reason
+    endpoint = Endpoint("/access", "Reset a password")
+    example = {"reason": "Quên mật khẩu"}
+    refusals = "own_account"
+
+    def ends_access(self, before: Person, after: Person) -> bool:
+        return True
+
+
+class RenamePerson(OnPerson):
+    """Change the person's name. Earlier entries of the audit log keep the earlier name."""
+
+    name: str
+    endpoint = Endpoint("/name", "Enter a person's new name")
+    example = {"name": "Nguyễn Thị Lan"}
+    refusals = "own_account name_has_line_break"
+
+    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        facts = {"former_name": case.name, "new_name": self.name}
+        return Change(replace(case, name=self.name), facts)
+
+
+class DismissPerson(OnPerson):
+    """Close the account and end all its offices after `last_day`, or now.
+
+    Successors take over from then on. A new last day moves the offices' ends and the successors'
+    starts.
+    """
+
+    reason: Reason
+    last_day: date | None = None
+    successors: tuple[Successor, ...] = ()
+    endpoint = Endpoint("/dismissal", "Close a person's account")
+    example = {"reason": "Nghỉ hưu", "last_day": "2026-12-31",
+               "successors": [{"office": "records_clerk/bac-kan", "account_id": "van-thu"}]}  # fmt: skip
+    refusals = "own_account unknown office_not_held office_held"
+
+    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        held = {str(Office(one.role, one.scope_id)) for one in case.held(act.at)}
+        if any(one.office not in held for one in self.successors):
+            raise errors.OfficeNotHeld(name=case.name)
+        ends, end_facts = _end_after(self.last_day, act.at)
+        after = replace(_end_offices(case, ends), closes_at=ends if ends > act.at else None)
+        return Change(after, end_facts)
+
+    def follow(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
+        for one in self.successors:
+            first = self.last_day + _DAY if self.last_day else at.astimezone(HANOI).date()
+            yield one.account_id, Appoint(self.actor, one.office, first, remark=f"← {case.name}")
+
+    def ends_access(self, before: Person, after: Person) -> bool:
+        return after.closes_at is None
+
+
+class ReadmitPerson(OnPerson):
+    """Reopen a closed account; its offices must be assigned again.
+
+    Before the last day, this cancels the departure: the person keeps their offices, and no
+    successor takes over.
+    """
+
+    reason: Reason
+    endpoint = Endpoint("/return", "Reopen a person's account")
+    example = {"reason": "Trở lại làm việc"}
+    refusals = "own_account"
+
+    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        return Change(replace(case, closes_at=None))
+
+    def ends_access(self, before: Person, after: Person) -> bool:
+        return before.stage is PersonStage.GONE
+
+
+REQUESTS = find_requests(globals(), OnPerson, exclude=AdmitPerson)
 """The acts on an existing account."""
 
 

@@ -13,9 +13,10 @@ from typing import Annotated
 from urllib.parse import urlsplit
 
 from suyton.domain.authority import PROCESS, Role
+from suyton.domain.endpoint import Endpoint
 from suyton.domain.errors import AddressUnfit
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, Step, make_step, row
-from suyton.domain.request import LookedUp, Reason, Request
+from suyton.domain.request import LookedUp, Reason, Request, find_requests
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.task import Task
 
@@ -110,7 +111,6 @@ class Subscription:
         return (self.key, self.key_before) if both else (self.key,)
 
 
-@dataclass(frozen=True)
 class OnSubscription(Request[Subscription]):
     """What an administrator does to a subscription."""
 
@@ -120,7 +120,6 @@ class OnSubscription(Request[Subscription]):
         return {Role.ADMINISTRATOR: case.province_id}
 
 
-@dataclass(frozen=True)
 class Subscribe(OnSubscription):
     """An administrator subscribes another system to the province's events of these `types`, or all.
 
@@ -134,7 +133,10 @@ class Subscribe(OnSubscription):
     fresh_key: Annotated[str, LookedUp] = ""
     signing_key: Annotated[str, LookedUp] = ""
     """The private key, encrypted for storage in the database."""
-    act = SubscriptionAct.SUBSCRIBE
+    endpoint = Endpoint("", "Subscribe another system to events")
+    example = {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton",
+               "types": ["decision:nomination:awarded"]}  # fmt: skip
+    refusals = "address_unfit event_type_unknown"
 
     def on(self, case: Subscription, act: Act, rulebook: Rulebook) -> Change[Subscription]:
         check_webhook_url(self.address)
@@ -149,13 +151,12 @@ class Subscribe(OnSubscription):
         )
 
 
-@dataclass(frozen=True)
 class ChangeKey(OnSubscription):
     """Rotate the signing key. For a week, messages are also signed with the previous key."""
 
     fresh_key: Annotated[str, LookedUp] = ""
     signing_key: Annotated[str, LookedUp] = ""
-    act = SubscriptionAct.CHANGE_KEY
+    endpoint = Endpoint("/key", "Sign with a new key", stage="live")
 
     def on(self, case: Subscription, act: Act, rulebook: Rulebook) -> Change[Subscription]:
         until = act.at + KEY_ROTATION_OVERLAP
@@ -163,22 +164,21 @@ class ChangeKey(OnSubscription):
         return Change(after, {"until": until.isoformat()})
 
 
-@dataclass(frozen=True)
 class SendAgain(OnSubscription):
     """Retry all undelivered events at once."""
 
-    act = SubscriptionAct.SEND_AGAIN
+    endpoint = Endpoint("/unsent/retry", "Send again what has not arrived", stage="live")
 
 
-@dataclass(frozen=True)
 class EndSubscription(OnSubscription):
     """End the subscription. No more events are sent."""
 
     reason: Reason
-    act = SubscriptionAct.END
+    endpoint = Endpoint("/end", "End a subscription")
+    example = {"reason": "Phần mềm cũ ngừng hoạt động"}
 
 
-REQUESTS: tuple[type[OnSubscription], ...] = (ChangeKey, SendAgain, EndSubscription)
+REQUESTS = find_requests(globals(), OnSubscription, exclude=Subscribe)
 """The acts on an existing subscription."""
 
 

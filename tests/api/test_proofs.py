@@ -10,14 +10,14 @@ import pytest
 import webauthn
 from sqlalchemy import text
 
-from api.routes import act_table
-from api.routes.act_endpoints import OpeningOperation, Operation
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.request import name_of
+from suyton.domain.round.sheets import SHEET_REQUESTS
 from tests.adapters.persistence import samples
 from tests.api.callers import API, Json, Program, code, fresh_key, program
+from tests.factories.act_samples import list_acts
 from tests.fixtures.province import PASSWORD
 
 KEEPER = {"login": "quan-tri", "password": PASSWORD}
@@ -95,21 +95,17 @@ PLACES = {
     "movement": ("/movements/m-1", "/movements/m-1"),
 }
 """Where each noun's acts are sent: by programs, and from pages."""
-EVERY = (
-    *(*act_table.PEOPLE, *act_table.PROVINCES, *act_table.SUBSCRIPTIONS, *act_table.DECISIONS),
-    *(*act_table.NOMINATIONS, *act_table.ROUNDS, *act_table.SITTINGS, *act_table.MOVEMENTS),
-)
 
 
-def page_of(operation: Operation) -> str:
-    name = name_of(operation.request)
+def page_of(request: type) -> str:
+    name = name_of(request)
     if name in {"set_rule", "take_back_rule", "set_day", "take_back_day"}:
         return f"/rules/acts/{name}"
     if name in {"use_picture", "drop_file", "fetch_revocations"}:
         return f"/provinces/bac-kan/authorities/acts/{name}"
     if name == "shift_print":
         return f"/provinces/bac-kan/print/acts/{name}"
-    noun = operation.request.procedure.noun
+    noun = request.procedure.noun
     here = PLACES[noun][0] if name in {"seat_council", "demand_keys"} else PLACES[noun][1]
     return f"{here}/acts/{name}"
 
@@ -125,16 +121,15 @@ def asks_for_key(answer: httpx.Response) -> bool:
 
 @pytest.mark.parametrize("noun", PLACES)
 async def test_an_act_asks_for_the_key_on_its_page_as_it_does_by_the_api(visitor, noun):
-    on_cases = (one for one in EVERY if not isinstance(one, OpeningOperation))
-    acts = [one for one in on_cases if one.request.procedure.noun == noun]
-    binds = acts[0].request.procedure.binds
+    acts = [one for one in list_acts(noun) if one not in SHEET_REQUESTS]
+    binds = acts[0].procedure.binds
     for ago, asked, some in ((31, binds, acts), (1, False, acts[:1])):
         visitor.showed_it(timedelta(minutes=ago))
         for one in some:
-            by_program = await visitor.act(PLACES[noun][0] + one.path, dict(one.example))
+            by_program = await visitor.act(PLACES[noun][0] + one.endpoint.path, dict(one.example))
             by_hand = await visitor.send(page_of(one), one.example)
             answers = asks_for_key(by_program), asks_for_key(by_hand)
-            assert answers == (asked, asked), (name_of(one.request), by_program.text)
+            assert answers == (asked, asked), (name_of(one), by_program.text)
 
 
 async def test_a_link_to_choose_a_password_is_shown_to_who_may_act_alone(visitor):

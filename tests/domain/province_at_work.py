@@ -3,9 +3,9 @@
 What the workflows tell one another lies in ``words`` until it is heard, in its order, as signals do.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
-from datetime import date, datetime
+from datetime import datetime
 from typing import TypeVar
 
 from suyton.domain.authority import PROCESS, Actor, Appointment, Role
@@ -58,8 +58,6 @@ from suyton.domain.nomination.bodies import (
 from suyton.domain.nomination.incidents import (
     AgencyAnswer,
     CancellationGround,
-    HoldCause,
-    HoldConclusion,
 )
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -81,6 +79,7 @@ from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.domain.task import Task
 from tests.domain import cases as samples
 from tests.domain.cases import AGENCY, DAY, HOUR, NOW, paper, rulebook, someone
+from tests.factories.act_samples import build_request
 
 S = NominationStage
 AnyList = TypeVar("AnyList", Sitting, Decision)
@@ -550,38 +549,13 @@ class ProvinceAtWork:
 
 def request_for(act: str, case: Nomination, who: Actor) -> on_case.OnNomination:
     """How somebody does this to a case, as a rule in its favour."""
-    why = "Đã xem xét"
-    ways: dict[str, Callable[[], on_case.OnNomination]] = {
-        "propose": lambda: on_case.Propose(who, "", DOSSIER),
-        "resubmit": lambda: on_case.Resubmit(who, remark=why),
-        "withdraw": lambda: on_case.Withdraw(who, why),
-        "return_for_supplement": lambda: on_case.ReturnForSupplement(who, why),
-        "pass_appraisal": lambda: on_case.PassAppraisal(who),
-        "refuse": lambda: on_case.Refuse(who, why),
-        "waive_lateness": lambda: on_case.WaiveLateness(who, why),
-        "open_hold": lambda: on_case.OpenHold(who, HoldCause.INSPECTION, why),
-        "close_hold": lambda: on_case.CloseHold(
-            who, case.open_holds[0].id, HoldConclusion.NO_FAULT, why
-        ),
-        "consult": lambda: on_case.Consult(who, AGENCY, why, "Công an tỉnh"),
-        "answer_consultation": lambda: on_case.AnswerConsultation(who, _asked(case), True, why),
-        "close_consultation": lambda: on_case.CloseConsultation(who, _asked(case), why),
-        "record_unit_decision": lambda: on_case.RecordUnitDecision(who, "12/QĐ", NOW.date()),
-        "record_higher_decision": lambda: on_case.RecordHigherDecision(
-            who, True, "12/QĐ-TTg", NOW.date()
-        ),
-        "complain": lambda: on_case.Complain(who, why),
-        "answer_complaint": lambda: on_case.AnswerComplaint(who, False, why),
-        "record_recovery": lambda: on_case.RecordRecovery(who, True, 0, why),
-        "take_back": lambda: on_case.TakeBack(who),
-        "keep_dossier": lambda: on_case.KeepDossier(who, NOW.date(), why),
-        "destroy_dossier": lambda: on_case.DestroyDossier(who, why, date.min),
-    }
-    return ways[act]()
-
-
-def _asked(case: Nomination) -> str:
-    return case.open_consultations[0].id
+    kind = next(one for one in on_case.REQUESTS if one.act == act)
+    if kind is on_case.Propose:
+        return on_case.Propose(who, "", DOSSIER)
+    request = build_request(kind, who, case)
+    if kind is on_case.Consult:
+        return replace(request, agency_id=AGENCY, agency_name="Công an tỉnh")
+    return request
 
 
 def _of(box: Ballot, said: Choice, papers: int) -> Tally:

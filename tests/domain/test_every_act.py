@@ -4,7 +4,6 @@ Whatever else came out would be an answer 500, or a workflow that tries for ever
 and decisions have no routes; ``tests/pages/test_worst_values.py`` sends them each of their acts.
 """
 
-import re
 from dataclasses import replace
 from functools import cache, partial
 from itertools import product
@@ -12,8 +11,6 @@ from typing import Any
 
 import pytest
 
-from api.routes import act_table
-from api.routes.act_endpoints import Operation, as_domain, body_of
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.errors import DomainError
@@ -21,23 +18,14 @@ from suyton.domain.nomination.bodies import BodyAct, apply_body_act
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import PassAppraisal, Propose
-from suyton.domain.request import Request, name_of
+from suyton.domain.request import name_of
 from suyton.domain.rules.rulebook import Rulebook
 from tests.domain import cases
 from tests.domain.cases import act, done
+from tests.factories.act_samples import build_request, list_acts
 from tests.support.people import Anyone
 
 ANYONE = Anyone("x", "Người")
-ADDRESSED = {"hold_id": "h1", "consultation_id": "c1", "objection_id": "o1"}
-
-
-def asked(operation: Operation) -> Request[Any]:
-    """The request that the act's own example makes."""
-    in_path = re.findall(r"{(\w+)}", operation.path)
-    body = body_of(operation, in_path)
-    sent = body(**operation.example) if body else None
-    said = {name: as_domain(getattr(sent, name)) for name in body.model_fields} if body else {}
-    return operation.request(ANYONE, **said, **{name: ADDRESSED[name] for name in in_path})
 
 
 @cache
@@ -60,7 +48,7 @@ def answered(stage: object, doing: Any) -> None:
         raise AssertionError(f"at {stage}: {error!r}") from error
 
 
-REQUESTS = (Propose(ANYONE), *map(asked, act_table.NOMINATIONS))
+REQUESTS = (Propose(ANYONE), *(build_request(one, ANYONE) for one in list_acts("nomination")))
 
 
 @pytest.mark.parametrize("request_", REQUESTS, ids=lambda one: name_of(type(one)))

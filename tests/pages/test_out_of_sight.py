@@ -14,8 +14,6 @@ from fastapi.routing import APIRoute
 
 from api import routes
 from api.pages import routers as page_routers
-from api.routes.act_endpoints import OpeningOperation
-from api.routes.act_table import DECISIONS, MOVEMENTS, NOMINATIONS, PEOPLE, ROUNDS, SITTINGS
 from api.web.routing import PREFIX
 from suyton.demo import province
 from suyton.domain.nomination import nomination
@@ -24,6 +22,7 @@ from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import CloseHold, OpenHold
 from suyton.domain.procedure import Change
 from suyton.domain.request import name_of
+from tests.factories.act_samples import PATH_VALUES, list_acts
 from tests.factories.blanks import MERIT
 from tests.factories.populated import MODEL
 from tests.factories.registrar import MINUTES, Registrar
@@ -54,7 +53,7 @@ THERE, MISSING = (
 )
 """What an address may name that not everyone may read."""
 KNOWN = {
-    "unit_id": "ban-dan-toc",
+    **{name: value for name, value in PATH_VALUES.items() if name not in THERE},
     "bloc_id": "noi-chinh",
     "movement_id": "chuyen-doi-so-2026-2030",
     "exemplar_id": MODEL,
@@ -71,11 +70,10 @@ KNOWN = {
     "version": "1",
     "province_id": "bac-kan",
     "provider_id": "vneid",
-    "member_id": "uy-vien-01",
     "what": "units",
     "group": "propose",
     "fingerprint": "0" * 64,  # stands in every paper that the certificate has signed
-    **dict.fromkeys(("fact_id", "hold_id", "consultation_id", "objection_id"), "1"),
+    "fact_id": "1",
 }
 """What everyone who has signed in may know of, or what tells nothing."""
 OWN = {"batch_id", "many_id", "link_id", "token_id", "key_id", "assignment_id", "subscription_id"}
@@ -83,15 +81,8 @@ OWN = {"batch_id", "many_id", "link_id", "token_id", "key_id", "assignment_id", 
 SECRETS = (CASE, "2024.vhxh.ban-dan-toc", "Thiếu xác nhận thuế")
 """Cases that are not decided, and why one was sent back."""
 ACTS = {
-    noun: name_of(next(one for one in operations if not isinstance(one, OpeningOperation)).request)
-    for noun, operations in {
-        "nominations": NOMINATIONS,
-        "rounds": ROUNDS,
-        "movements": MOVEMENTS,
-        "people": PEOPLE,
-        "sittings": SITTINGS,
-        "decisions": DECISIONS,
-    }.items()
+    {"account": "people"}.get(noun, f"{noun}s"): name_of(list_acts(noun)[0])
+    for noun in ("nomination", "round", "movement", "account", "sitting", "decision")
 }
 
 

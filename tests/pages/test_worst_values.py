@@ -7,17 +7,14 @@ no refusal there would be tried again for ever, and every later act on the case 
 
 import json
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
-from decimal import Decimal
 from typing import Any
 
 import pytest
 
-from api.routes import act_table as table
-from api.routes.act_endpoints import OpeningOperation
 from api.services.files import FileAccess
 from api.services.temporal.sender import ActSender, SentAct
 from suyton.adapters.payloads.converter import DATA_CONVERTER
@@ -27,36 +24,13 @@ from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.domain.audit import Entry, Receipt
 from suyton.domain.authority import PROCESS, Role
 from suyton.domain.decision.decision import Decision
-from suyton.domain.nomination.incidents import (
-    CancellationGround,
-    Complaint,
-    Consultation,
-    Hold,
-    HoldCause,
-    Lateness,
-    Objection,
-    Publication,
-    Recovery,
-)
-from suyton.domain.nomination.requests import (
-    AnswerComplaint,
-    AnswerConsultation,
-    AnswerObjection,
-    CloseConsultation,
-    CloseHold,
-    RecordObjection,
-    RecordRecovery,
-    WaiveLateness,
-)
 from suyton.domain.procedure import Step
 from suyton.domain.request import Request, name_of
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.round.requests import AdoptScores, CrossCheckScore
-from suyton.domain.round.score_table import Criterion, ScoreLine, ScoreTable
-from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.sitting.requests import GiveOpinion
 from suyton.domain.sitting.state import Sitting
 from tests.api.callers import API, Json, fresh_key
+from tests.factories.act_samples import PATH_VALUES, WORKFLOW_NOUNS, list_acts, prepare_case
 from tests.factories.registrar import Registrar
 from tests.fixtures.database import new_postgres_database
 from tests.pages.filling import filled
@@ -176,35 +150,6 @@ async def test_an_act_of_a_person_is_refused_or_done(visitor, login, page, typed
 
 NOW = datetime.now(UTC)
 SOON = (NOW + timedelta(days=40)).isoformat()
-TABLE = ScoreTable((Criterion("I.1", "Nhiệm vụ", "I", Decimal(100), evidence=True),), version=1)
-ASKED = Consultation("c1", "so-y-te", "Sở Y tế", "Thuế?", NOW, NOW)
-PUBLISHED = Publication(10, NOW + timedelta(days=10), (Objection("o1", "Đơn", NOW),))
-READY: Mapping[type[Request[Any]], Callable[[Any], Any]] = {
-    CloseHold: lambda case: replace(case, holds=(Hold("h1", HoldCause.PRESS, NOW, "Đơn"),)),
-    AnswerConsultation: lambda case: replace(case, consultations=(ASKED,)),
-    CloseConsultation: lambda case: replace(case, consultations=(ASKED,)),
-    RecordObjection: lambda case: replace(case, publication=PUBLISHED),
-    AnswerObjection: lambda case: replace(case, publication=PUBLISHED),
-    WaiveLateness: lambda case: replace(case, lateness=Lateness(NOW, NOW)),
-    AnswerComplaint: lambda case: replace(case, complaint=Complaint("Sai", NOW)),
-    RecordRecovery: lambda case: replace(
-        case, recovery=Recovery("d-0", CancellationGround.FORGED_EVIDENCE)
-    ),
-    CrossCheckScore: lambda case: scored(case, None),
-    AdoptScores: lambda case: scored(case, None),
-    SubmitSelfSheet: lambda case: scored(case, TABLE),
-    CrossCheckSheet: lambda case: scored(case, TABLE),
-    AdoptSheets: lambda case: scored(case, TABLE),
-}
-"""What a case must have for an act to be possible, where the province has none like it."""
-
-
-def scored(case: BlocRound, table: ScoreTable | None) -> BlocRound:
-    """Each unit has scored itself, by this table or none, and the time for it is over."""
-    lines = (
-        ScoreLine(line.unit_id, line.unit_name, self_score=Decimal("97.5")) for line in case.scores
-    )
-    return replace(case, table=table, scores=tuple(lines), scores_due_at=case.stage_since)
 
 
 def ready(there: Registrar, request: type[Request[Any]]) -> Iterator[Any]:
@@ -219,7 +164,7 @@ def ready(there: Registrar, request: type[Request[Any]]) -> Iterator[Any]:
     stages = sorted({stage for row in rows for stage in row.at})
     found = [case for case in every if case.stage in stages]
     for case in found or [replace(every[0], stage=stages[0])]:
-        yield put(there, READY.get(request, lambda case: case)(case))
+        yield put(there, prepare_case(request, case))
 
 
 def fitting(case: Any) -> dict[str, Any]:
@@ -253,27 +198,22 @@ def somebody(case: Any, request: type[Request[Any]]) -> str:
     return case.signer_id if isinstance(case, Decision) else "x"
 
 
-OPERATIONS = (*table.NOMINATIONS, *table.ROUNDS, *table.SHEETS, *table.SITTINGS, *table.DECISIONS)
-
-
 @pytest.mark.usefixtures("at_once")
 @pytest.mark.parametrize(
-    "operation",
-    [one for one in OPERATIONS if one.example and not isinstance(one, OpeningOperation)],
-    ids=lambda one: f"{one.request.procedure.noun}-{name_of(one.request)}",
+    "kind",
+    [one for one in list_acts(*WORKFLOW_NOUNS) if one.example],
+    ids=lambda one: f"{one.procedure.noun}-{name_of(one)}",
 )
-async def test_an_act_of_a_program_is_refused_or_done(operation, visitor, populated, monkeypatch):
-    request, noun = operation.request, operation.request.procedure.noun
+async def test_an_act_of_a_program_is_refused_or_done(kind, visitor, populated, monkeypatch):
+    noun = kind.procedure.noun
 
     async def sent(case: Any, body: Json) -> str:
         """The problem's code; empty where the act was done."""
-        who = somebody(case, request)
+        who = somebody(case, kind)
         actor = Anyone(who, "Người", STANDING.appointments)
         caller = Identity(Account(who, who, who), actor, has_key=False, provinces={})
         monkeypatch.setattr("api.web.auth.identity._identify_with_csrf_check", lambda *_: caller)
-        path = operation.path.format_map(
-            {"hold_id": "h1", "consultation_id": "c1", "objection_id": "o1", **fitting(case)}
-        )
+        path = kind.endpoint.path.format_map(PATH_VALUES | fitting(case))
         headers = {"Idempotency-Key": fresh_key(), "Content-Type": "application/json"}
         answer = await visitor.post(
             f"{API}/{noun}s/{case.id}{path}", content=json.dumps(body), headers=headers
@@ -282,8 +222,8 @@ async def test_an_act_of_a_program_is_refused_or_done(operation, visitor, popula
         code: str = answer.json().get("code", "")
         return code
 
-    for case in ready(populated, request):
-        ordinary = fitted(operation.example, fitting(case))
+    for case in ready(populated, kind):
+        ordinary = fitted(kind.example, fitting(case))
         before = await sent(case, ordinary)
         if not before:
             break

@@ -45,13 +45,12 @@ from suyton.domain.nomination.requests import Consult, ReturnForSupplement
 from suyton.domain.openings import Opening
 from suyton.domain.person import AdmitPerson, DismissPerson, RenamePerson, Successor
 from suyton.domain.procedure import TAKING_BACK, UNDOING
-from suyton.domain.request import Figure, Request, kinds, list_input_fields, name_of
+from suyton.domain.request import Figure, Request, RequestT, kinds, list_input_fields, name_of
 from suyton.domain.sitting.state import Guest
 from suyton.domain.units.centre import FoundProvince
 from suyton.domain.units.own_papers import OwnBasis
 
 OpeningT = TypeVar("OpeningT", bound=Opening)
-RequestT = TypeVar("RequestT", bound=Request[Any])
 
 _CONFIRMING_THE_PAGE = frozenset({ConfirmUptake, DismissPerson})
 """Acts that skip the review page, because their own page shows what is being confirmed."""

@@ -39,15 +39,24 @@ from suyton.domain.decision.issue import (
     with_wage,
 )
 from suyton.domain.documents import DocumentReference
+from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, Endpoint
 from suyton.domain.nomination.limits import exchange_due, issue_due, signing_due
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Change, Scopes, Step, make_step
-from suyton.domain.request import File, Files, LookedUp, Reason, Remark, Request, Text
+from suyton.domain.request import (
+    File,
+    Files,
+    LookedUp,
+    Reason,
+    Remark,
+    Request,
+    Text,
+    find_requests,
+)
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import BaseWage
 
 
-@dataclass(frozen=True)
 class OnDecision(Request[Decision]):
     """Base class of the acts on a decision."""
 
@@ -76,13 +85,11 @@ def check_named(decision: Decision, named: NamedCases) -> None:
 # --- the draft -----------------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
 class Draft(OnDecision):
     """The standing body sends the draft to its signer."""
 
     remark: Remark = ""
     named: Annotated[NamedCases | None, LookedUp] = None
-    act = DecisionAct.DRAFT
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if not case.recipients:
@@ -100,130 +107,6 @@ class Draft(OnDecision):
         return Change(with_wage(after, rulebook, act.at), facts)
 
 
-@dataclass(frozen=True)
-class StrikeRecipient(OnDecision):
-    """The signer or the Chairman removes a recipient before signing.
-
-    Its nomination awaits another decision. The last recipient cannot be removed: send the draft
-    back instead.
-    """
-
-    nomination_id: str
-    reason: Reason
-    act = DecisionAct.STRIKE_RECIPIENT
-
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        check_signer_or_chairman(case, act.actor, self.permit(case, act.at).capacity.role)
-        named = {one.nomination_id: one for one in case.standing}
-        if self.nomination_id not in named:
-            raise errors.NotARecipient(
-                number=case.number or case.title, nomination=self.nomination_id
-            )
-        if len(named) == 1:
-            raise errors.LastRecipient(recipient=named[self.nomination_id].honoured_name)
-        recipients = tuple(
-            replace(one, struck=self.reason, struck_by_signer=True)
-            if one.nomination_id == self.nomination_id
-            else one
-            for one in case.recipients
-        )
-        name = named[self.nomination_id].honoured_name
-        after = replace(case, recipients=recipients, paper=None)
-        return Change(after, {"nomination": self.nomination_id, "unit": name})
-
-
-@dataclass(frozen=True)
-class WordMerit(OnDecision):
-    """The standing body changes the citations, before the decision is signed."""
-
-    merit: Text
-    nomination_ids: tuple[str, ...] = ()
-    """The nominations to change; empty for all."""
-    act = DecisionAct.WORD_MERIT
-
-    @property
-    def citation(self) -> str:
-        """The text as it is printed, on one line."""
-        return " ".join(self.merit.split())
-
-    def check_citation(self, case: Decision) -> None:
-        """Raise NotAGrant, MeritTooLong or NotARecipient if the draft cannot take this change."""
-        if not case.kind.takes_from_lists:
-            raise errors.NotAGrant()
-        if len(self.citation) > MAX_MERIT_LENGTH:
-            raise errors.MeritTooLong(letters=len(self.citation), most=MAX_MERIT_LENGTH)
-        for nomination_id in {*self.nomination_ids} - {one.nomination_id for one in case.standing}:
-            raise errors.NotARecipient(number=case.number or case.title, nomination=nomination_id)
-
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        self.check_citation(case)
-        names = {one.nomination_id: one.honoured_name for one in case.standing}
-        whose = {*(self.nomination_ids or names)}
-        recipients = tuple(
-            replace(one, merit=self.citation) if one.nomination_id in whose else one
-            for one in case.recipients
-        )
-        facts = {"merit": self.citation, "recipients": str(len(whose))}
-        if len(self.nomination_ids) == 1:
-            facts |= {"nomination": self.nomination_ids[0], "unit": names[self.nomination_ids[0]]}
-        return Change(replace(case, recipients=recipients, paper=None), facts)
-
-
-@dataclass(frozen=True)
-class Reassign(OnDecision):
-    """The standing body, or the Chairman, sends an unsigned draft to another signer.
-
-    The signing deadline does not change.
-    """
-
-    signer_id: str
-    reason: Reason
-    signer_name: Annotated[str, LookedUp] = ""
-    signer_role: Annotated[Role, LookedUp] = Role.VICE_CHAIRMAN
-    act = DecisionAct.REASSIGN
-
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        if self.signer_id == case.signer_id:
-            raise errors.SameSigner(signer=self.signer_name)
-        check_may_sign(self.signer_role, case.award_id, rulebook)
-        after = replace(
-            case,
-            signer_id=self.signer_id,
-            signer_name=self.signer_name,
-            signer_role=self.signer_role,
-            paper=None,
-        )
-        return Change(after, {"signer_before": case.signer_name, "signer": self.signer_name})
-
-
-@dataclass(frozen=True)
-class SendBack(OnDecision):
-    """The signer sends the draft back to the standing body, with a reason.
-
-    The Chairman may send back any draft, since the power to decide is his (Art. 79.4). This also
-    frees a draft whose vice-chairman has left office.
-    """
-
-    reason: Reason
-    act = DecisionAct.SEND_BACK
-    told = (Role.STANDING_OFFICER, "decision_sent_back")
-
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        check_signer_or_chairman(case, act.actor, self.permit(case, act.at).capacity.role)
-        return Change(replace(case, reason=self.reason))
-
-
-@dataclass(frozen=True)
-class TakeBackDraft(OnDecision):
-    """The standing body takes its draft back from the signer, as long as it is not signed."""
-
-    remark: Remark = ""
-    act = DecisionAct.TAKE_BACK
-
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        return Change(replace(case, reason=self.remark, is_taken_back=True))
-
-
 # --- the paper -----------------------------------------------------------------------------------
 
 
@@ -236,7 +119,6 @@ class DrawnPaper:
     paper: DocumentReference
 
 
-@dataclass(frozen=True)
 class Prepare(OnDecision):
     """The signer or the office has the paper rendered for signing, with the current names.
 
@@ -246,7 +128,9 @@ class Prepare(OnDecision):
     drawn: Annotated[DrawnPaper | None, LookedUp] = None
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
     """The base wages known now, including any entered after the draft was made."""
-    act = DecisionAct.PREPARE
+    endpoint = Endpoint("/preparation", "Prepare the signing copy")
+    refusals = """not_the_signer no_live_assignment prize_uncertain already_cancelled
+        document_not_prepared template_failed signs_on_paper"""
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         check_may_prepare(case, act.actor, self.permit(case, act.at).capacity.role)
@@ -265,7 +149,6 @@ class Prepare(OnDecision):
         return Change(after, {"sha256": paper.sha256} | renamed)
 
 
-@dataclass(frozen=True)
 class Sign(OnDecision):
     """The signer submits the signed paper.
 
@@ -280,7 +163,6 @@ class Sign(OnDecision):
     """Whether the handler has loaded ``assignment`` from the database."""
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
     """The base wages known now. After signing, a new wage no longer changes the prizes."""
-    act = DecisionAct.SIGN
 
     def step(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
         permission = self.permit(case, act.at)
@@ -310,20 +192,23 @@ def _money_facts(case: Decision) -> dict[str, str]:
     return {"total_vnd": str(case.total_vnd), "fund": case.fund} if case.total_vnd else {}
 
 
-@dataclass(frozen=True)
 class HandInSigned(Sign):
     """The office hands in the prepared paper, which its signer has signed elsewhere.
 
     The certificate in the signature identifies the signer.
     """
 
-    act = DecisionAct.HAND_IN
+    endpoint = Endpoint("/signed-file", "Hand in what the signer has signed elsewhere")
+    example = {"document": EXAMPLE_FILE | {"kind": "signed_paper"}}
+    refusals = """not_signed document_altered signature_covers signature_locks weak_digest
+        wrong_certificate certificate_expired certificate_revoked certificate_untrusted
+        signs_on_paper drafter_cannot_sign not_the_signer no_live_assignment prize_uncertain
+        already_cancelled document_not_prepared template_failed"""
 
     def check_actor(self, case: Decision, act: Act) -> None:
         """Accept any member of the office."""
 
 
-@dataclass(frozen=True)
 class Number(OnDecision):
     """The records clerk gives a signed decision its number.
 
@@ -335,7 +220,10 @@ class Number(OnDecision):
     golden_number: int | None = None
     """The first recipient's number in the golden book. By default the book's next number."""
     remark: Remark = ""
-    act = DecisionAct.NUMBER
+    endpoint = Endpoint("/number", "Number a signed decision")
+    example = {"number": None, "golden_number": None, "remark": ""}
+    refusals = """document_not_prepared number_missing number_taken wage_changed grant_changed
+        earlier_signature_invalid"""
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         dated_on = act.at.astimezone(HANOI).date()
@@ -346,7 +234,6 @@ class Number(OnDecision):
         return Change(after, {"dated_on": dated_on.isoformat()})
 
 
-@dataclass(frozen=True)
 class Renumber(OnDecision):
     """The records clerk corrects a mistyped number before sealing.
 
@@ -355,14 +242,15 @@ class Renumber(OnDecision):
 
     number: int
     reason: Reason
-    act = DecisionAct.RENUMBER
+    endpoint = Endpoint("/number-correction", "Correct a number before the seal")
+    example = {"number": 3128, "reason": "Gõ nhầm số."}
+    refusals = "number_taken"
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         after = replace(case, number=format_number(self.number, case.symbol), numbered_paper=None)
         return Change(after, {"number_before": case.number})
 
 
-@dataclass(frozen=True)
 class ReleaseNumber(OnDecision):
     """The records clerk releases the number of a decision that is not sealed yet.
 
@@ -371,7 +259,8 @@ class ReleaseNumber(OnDecision):
     """
 
     reason: Reason
-    act = DecisionAct.RELEASE_NUMBER
+    endpoint = Endpoint("/number-release", "Free a number before the seal")
+    example = {"reason": "Chứng thư của người ký đã bị thu hồi."}
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         recipients = tuple(replace(one, golden_number=0) for one in case.recipients)
@@ -379,7 +268,6 @@ class ReleaseNumber(OnDecision):
         return Change(after, {"number_before": case.number})
 
 
-@dataclass(frozen=True)
 class Issue(OnDecision):
     """The records clerk issues the sealed paper, and its recipients are notified."""
 
@@ -387,7 +275,6 @@ class Issue(OnDecision):
     """The sealed file."""
     publish: bool = False
     """Whether to put it on the public list. A submission to a higher level is never listed."""
-    act = DecisionAct.ISSUE
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if case.numbered_paper is None or self.document is None:
@@ -410,7 +297,6 @@ PAPER_ORIGINAL = "paper_original"
 """The file kind of the scan of a decision signed by hand."""
 
 
-@dataclass(frozen=True)
 class OnPaper(OnDecision):
     """The details that the records clerk enters from a paper signed by hand and stamped."""
 
@@ -426,6 +312,10 @@ class OnPaper(OnDecision):
     """The assignment under which they signed for the Chairman on that date."""
     photos: Files = field(default=(), kw_only=True)
     """One photo per page, in place of ``scan``. The API turns them into a PDF."""
+    refusals = """day_ahead day_before_draft no_live_assignment chairman_alone number_taken
+        number_invalid document_missing not_a_scan scan_in_parts scan_is_draft scan_taken
+        scan_of_other_decision scan_of_other_print file_too_hard checker_busy prize_uncertain
+        drafter_cannot_sign"""
 
     def check_new(self, case: Decision, at: datetime) -> None:
         if self.number < 1:
@@ -466,7 +356,6 @@ class OnPaper(OnDecision):
         return Change(after, facts)
 
 
-@dataclass(frozen=True)
 class IssueOnPaper(OnPaper):
     """The records clerk issues a decision that was signed by hand. The issued file is its scan.
 
@@ -482,7 +371,12 @@ class IssueOnPaper(OnPaper):
     drawn: Annotated[DrawnPaper | None, LookedUp] = None
     """The draft with the names and prizes as of the date on the sheet."""
     print_version: int | None = field(default=None, kw_only=True)
-    act = DecisionAct.ISSUE_ON_PAPER
+    endpoint = Endpoint("/paper-original", "Issue a decision signed by hand")
+    example = {"number": 3128, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
+               "scan": EXAMPLE_FILE | {"kind": "paper_original"}, "publish": True,
+               "print_version": 1}  # fmt: skip
+    refusals = """signs_digitally dossier_incomplete already_cancelled draft_changed print_unknown
+        authority_ended_before_print drafter_cannot_issue"""
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if self.drawn is not None:
@@ -496,7 +390,6 @@ class IssueOnPaper(OnPaper):
         return _issue(after, {**entered.facts, **_money_facts(after)}, act, publish=self.publish)
 
 
-@dataclass(frozen=True)
 class CorrectEntry(OnPaper):
     """The records clerk corrects a paper entry: its number, date, signer or scan.
 
@@ -506,7 +399,12 @@ class CorrectEntry(OnPaper):
     reason: Reason = field(kw_only=True)
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = field(default=(), kw_only=True)
     """Empty in older workflow histories, in which a corrected date did not change the prizes."""
-    act = DecisionAct.CORRECT_ENTRY
+    endpoint = Endpoint(
+        "/paper-original/correction", "Correct what was entered of a decision on paper"
+    )
+    example = {"number": 3129, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
+               "scan": EXAMPLE_FILE | {"kind": "paper_original"}, "reason": "Gõ nhầm số."}  # fmt: skip
+    refusals = "not_on_paper day_after_change day_after_answer"
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_on_paper(case)
@@ -531,13 +429,17 @@ def _check_on_paper(case: Decision) -> None:
         raise errors.NotOnPaper(number=case.number)
 
 
-@dataclass(frozen=True)
 class RequestAnnulment(OnDecision):
     """The records clerk asks the signer to annul a paper entry that she made on the wrong draft.
     The decision stays issued until the signer or the Chairman confirms."""
 
     reason: Reason
-    act = DecisionAct.REQUEST_ANNULMENT
+    endpoint = Endpoint(
+        "/paper-original/annulment-request", "Ask the signer to annul a paper entry"
+    )
+    example = {"reason": "Ghi nhầm vào dự thảo khác."}
+    refusals = """not_on_paper changed_since_entry nomination_not_ready nomination_built_on_entry
+        annulment_pending"""
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_on_paper(case)
@@ -547,7 +449,6 @@ class RequestAnnulment(OnDecision):
         return Change(replace(case, annulment_request=request), {"number": case.number})
 
 
-@dataclass(frozen=True)
 class AnnulEntry(OnDecision):
     """The signer or the Chairman annuls a paper entry.
 
@@ -556,7 +457,10 @@ class AnnulEntry(OnDecision):
     """
 
     reason: Remark = ""
-    act = DecisionAct.ANNUL_ENTRY
+    endpoint = Endpoint("/paper-original/annulment", "Annul a paper entry")
+    example = {"reason": "Tôi chưa ký dự thảo này."}
+    refusals = """not_on_paper changed_since_entry nomination_not_ready nomination_built_on_entry
+        entry_of_other_signer reason_missing"""
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_signer_or(case, act, Role.CHAIRMAN)
@@ -572,12 +476,15 @@ class AnnulEntry(OnDecision):
         return Step(step.state, replace(step.entry, reason=step.state.annulled_entries[-1].reason))
 
 
-@dataclass(frozen=True)
 class DeclineAnnulment(OnDecision):
     """The signer or the Chairman keeps a paper entry, or the records clerk withdraws her request."""
 
     reason: Reason
-    act = DecisionAct.DECLINE_ANNULMENT
+    endpoint = Endpoint(
+        "/paper-original/annulment-refusal", "Keep a paper entry whose annulment was requested"
+    )
+    example = {"reason": "Đã đối chiếu bản gốc: ghi đúng."}
+    refusals = "entry_of_other_signer no_annulment_pending"
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         _check_signer_or(case, act, Role.CHAIRMAN, Role.RECORDS_CLERK)
@@ -589,7 +496,6 @@ class DeclineAnnulment(OnDecision):
 # --- the public list -----------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
 class UnpublishDecision(OnDecision):
     """The records clerk takes an issued decision off the public list.
 
@@ -597,7 +503,9 @@ class UnpublishDecision(OnDecision):
     """
 
     reason: Reason
-    act = DecisionAct.UNPUBLISH
+    endpoint = Endpoint("/unpublishing", "Take a decision off the public list")
+    example = {"reason": "Công bố nhầm."}
+    refusals = "not_published"
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if case.published_at is None:
@@ -605,12 +513,13 @@ class UnpublishDecision(OnDecision):
         return Change(replace(case, published_at=None), {"number": case.number})
 
 
-@dataclass(frozen=True)
 class PublishDecision(OnDecision):
     """The records clerk puts an issued decision on the public list."""
 
     remark: Remark = ""
-    act = DecisionAct.PUBLISH
+    endpoint = Endpoint("/publishing", "Put a decision on the public list")
+    example = {"remark": "Theo ý kiến Chánh Văn phòng."}
+    refusals = "cannot_publish"
 
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if not case.can_be_published:
@@ -627,28 +536,138 @@ def with_first_golden_number(decision: Decision, golden_number: int | None) -> D
     return replace(decision, recipients=tuple(others))
 
 
-REQUESTS: tuple[type[OnDecision], ...] = (
-    Draft,
-    Prepare,
-    Sign,
-    HandInSigned,
-    Number,
-    Renumber,
-    ReleaseNumber,
-    Issue,
-    IssueOnPaper,
-    CorrectEntry,
-    RequestAnnulment,
-    AnnulEntry,
-    DeclineAnnulment,
-    UnpublishDecision,
-    PublishDecision,
-    WordMerit,
-    Reassign,
-    StrikeRecipient,
-    SendBack,
-    TakeBackDraft,
-)
+# --- changing a draft -----------------------------------------------------------------------------
+
+
+class WordMerit(OnDecision):
+    """The standing body changes the citations, before the decision is signed."""
+
+    merit: Text
+    nomination_ids: tuple[str, ...] = ()
+    """The nominations to change; empty for all."""
+    endpoint = Endpoint("/merits", "Change the citation")
+    example = {"merit": "Đã hoàn thành xuất sắc nhiệm vụ năm 2023", "nomination_ids": [EXAMPLE_ID]}
+    refusals = "merit_too_long not_a_recipient not_a_grant"
+
+    @property
+    def citation(self) -> str:
+        """The text as it is printed, on one line."""
+        return " ".join(self.merit.split())
+
+    def check_citation(self, case: Decision) -> None:
+        """Raise NotAGrant, MeritTooLong or NotARecipient if the draft cannot take this change."""
+        if not case.kind.takes_from_lists:
+            raise errors.NotAGrant()
+        if len(self.citation) > MAX_MERIT_LENGTH:
+            raise errors.MeritTooLong(letters=len(self.citation), most=MAX_MERIT_LENGTH)
+        for nomination_id in {*self.nomination_ids} - {one.nomination_id for one in case.standing}:
+            raise errors.NotARecipient(number=case.number or case.title, nomination=nomination_id)
+
+    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        self.check_citation(case)
+        names = {one.nomination_id: one.honoured_name for one in case.standing}
+        whose = {*(self.nomination_ids or names)}
+        recipients = tuple(
+            replace(one, merit=self.citation) if one.nomination_id in whose else one
+            for one in case.recipients
+        )
+        facts = {"merit": self.citation, "recipients": str(len(whose))}
+        if len(self.nomination_ids) == 1:
+            facts |= {"nomination": self.nomination_ids[0], "unit": names[self.nomination_ids[0]]}
+        return Change(replace(case, recipients=recipients, paper=None), facts)
+
+
+class Reassign(OnDecision):
+    """The standing body, or the Chairman, sends an unsigned draft to another signer.
+
+    The signing deadline does not change.
+    """
+
+    signer_id: str
+    reason: Reason
+    signer_name: Annotated[str, LookedUp] = ""
+    signer_role: Annotated[Role, LookedUp] = Role.VICE_CHAIRMAN
+    endpoint = Endpoint("/reassignment", "Send a draft to another signer")
+    example = {"signer_id": "chu-tich", "reason": "Phó Chủ tịch đi công tác"}
+    refusals = "same_signer drafter_cannot_sign chairman_alone no_live_assignment"
+
+    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        if self.signer_id == case.signer_id:
+            raise errors.SameSigner(signer=self.signer_name)
+        check_may_sign(self.signer_role, case.award_id, rulebook)
+        after = replace(
+            case,
+            signer_id=self.signer_id,
+            signer_name=self.signer_name,
+            signer_role=self.signer_role,
+            paper=None,
+        )
+        return Change(after, {"signer_before": case.signer_name, "signer": self.signer_name})
+
+
+class StrikeRecipient(OnDecision):
+    """The signer or the Chairman removes a recipient before signing.
+
+    Its nomination awaits another decision. The last recipient cannot be removed: send the draft
+    back instead.
+    """
+
+    nomination_id: str
+    reason: Reason
+    endpoint = Endpoint("/strikes", "Leave a name out of a draft")
+    example = {"nomination_id": EXAMPLE_ID, "reason": "Chờ xác minh thêm"}
+    refusals = "not_the_signer not_a_recipient last_recipient"
+
+    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        check_signer_or_chairman(case, act.actor, self.permit(case, act.at).capacity.role)
+        named = {one.nomination_id: one for one in case.standing}
+        if self.nomination_id not in named:
+            raise errors.NotARecipient(
+                number=case.number or case.title, nomination=self.nomination_id
+            )
+        if len(named) == 1:
+            raise errors.LastRecipient(recipient=named[self.nomination_id].honoured_name)
+        recipients = tuple(
+            replace(one, struck=self.reason, struck_by_signer=True)
+            if one.nomination_id == self.nomination_id
+            else one
+            for one in case.recipients
+        )
+        name = named[self.nomination_id].honoured_name
+        after = replace(case, recipients=recipients, paper=None)
+        return Change(after, {"nomination": self.nomination_id, "unit": name})
+
+
+class SendBack(OnDecision):
+    """The signer sends the draft back to the standing body, with a reason.
+
+    The Chairman may send back any draft, since the power to decide is his (Art. 79.4). This also
+    frees a draft whose vice-chairman has left office.
+    """
+
+    reason: Reason
+    told = (Role.STANDING_OFFICER, "decision_sent_back")
+    endpoint = Endpoint("/sending-back", "Send a draft back")
+    example = {"reason": "Sai tên đơn vị."}
+    refusals = "not_the_signer"
+
+    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        check_signer_or_chairman(case, act.actor, self.permit(case, act.at).capacity.role)
+        return Change(replace(case, reason=self.reason))
+
+
+class TakeBackDraft(OnDecision):
+    """The standing body takes its draft back from the signer, as long as it is not signed."""
+
+    remark: Remark = ""
+    endpoint = Endpoint("/taking-back", "Withdraw a draft")
+    example = {"remark": "Nhầm danh sách."}
+
+    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        return Change(replace(case, reason=self.remark, is_taken_back=True))
+
+
+REQUESTS = find_requests(globals(), OnDecision)
 """All acts that a user can perform on a decision, in display order."""
 
 ON_ISSUED = (

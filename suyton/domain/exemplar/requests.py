@@ -1,16 +1,16 @@
 """The acts on an exemplary model."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import date, datetime
 
 from suyton.domain import errors
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI, end_of
+from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, Endpoint
 from suyton.domain.exemplar.exemplar import (
     PROCEDURE,
     Exemplar,
-    ExemplarAct,
     Gain,
     Method,
     MethodStep,
@@ -23,7 +23,7 @@ from suyton.domain.exemplar.following import forget_exemplar
 from suyton.domain.names import canonicalize_name, is_same_name
 from suyton.domain.nomination.limits import reminder_at
 from suyton.domain.procedure import Act, Change, Scopes
-from suyton.domain.request import Figure, File, Files, Reason, Remark, Request, Text
+from suyton.domain.request import Figure, File, Files, Reason, Remark, Request, Text, find_requests
 from suyton.domain.rules.rulebook import Rulebook
 
 DAYS_AT_MOST = 3650
@@ -35,7 +35,6 @@ def scopes(case: Exemplar, unit_id: str) -> Scopes:
     return {Role.STANDING_OFFICER: case.standing_body_id, Role.UNIT_OFFICER: unit_id}
 
 
-@dataclass(frozen=True)
 class OnExemplar(Request[Exemplar]):
     procedure = PROCEDURE
 
@@ -47,20 +46,21 @@ class OnExemplar(Request[Exemplar]):
         return case.unit_id
 
 
-@dataclass(frozen=True)
 class OpenExemplar(OnExemplar):
     """The standing body chooses an honoured case, and asks its unit to write how it was done."""
 
     nomination_id: str
     title: str
     sector: Sector
-    act = ExemplarAct.OPEN
+    endpoint = Endpoint("", "Make a model of an awarded case")
+    example = {"nomination_id": EXAMPLE_ID, "title": "Nhận hồ sơ tại chợ phiên",
+               "sector": "administration"}  # fmt: skip
+    refusals = "not_awarded"
 
     def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         return Change(replace(case, title=self.title, sector=self.sector), {"title": self.title})
 
 
-@dataclass(frozen=True)
 class WriteExemplar(OnExemplar):
     """The unit describes its results and method, and names everyone in the text or pictures."""
 
@@ -72,7 +72,13 @@ class WriteExemplar(OnExemplar):
     contact: str = ""
     people: tuple[str, ...] = ()
     papers: Files = ()
-    act = ExemplarAct.WRITE
+    endpoint = Endpoint("/method", "Write how it was done")
+    example = {"title": "Nhận hồ sơ tại chợ phiên", "sector": "administration",
+               "gains": [{"what": "Thời gian chờ", "before": "15", "after": "4",
+               "measure": "ngày"}], "steps": [{"what": "Xin lịch chợ của các xã", "days": 7}],
+               "needs": "Hai cán bộ, một gian hàng", "contact": "Văn phòng Ban Dân tộc",
+               "people": ["Triệu Thị Mai"], "papers": [EXAMPLE_FILE]}  # fmt: skip
+    refusals = "method_incomplete consent_paper_shown"
 
     def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         if not (self.gains and self.steps) or sum(one.days for one in self.steps) > DAYS_AT_MOST:
@@ -96,12 +102,13 @@ def _list_people(case: Exemplar, names: Iterable[str]) -> tuple[ShownPerson, ...
     return tuple(ShownPerson(name, spelt in consenting) for spelt, name in each.items())
 
 
-@dataclass(frozen=True)
 class CorrectExemplar(WriteExemplar):
     """The standing body corrects a published model. It cannot add people who have not consented."""
 
     reason: Reason = ""
-    act = ExemplarAct.CORRECT
+    endpoint = Endpoint("/correction", "Correct a published model")
+    example = {**WriteExemplar.example, "reason": "Sai số liệu."}
+    refusals = "consent_missing"
 
     def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         change = super().on(case, act, rulebook)
@@ -114,46 +121,6 @@ def _check_consent(case: Exemplar) -> None:
         raise errors.ConsentMissing(names="; ".join(case.without_consent))
 
 
-@dataclass(frozen=True)
-class RecordConsent(OnExemplar):
-    """The unit records a person's consent to be shown, with the signed paper."""
-
-    person: str
-    paper: File = None
-    act = ExemplarAct.RECORD_CONSENT
-
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        if self.paper is None:
-            raise errors.DossierIncomplete(missing="consent")
-        return _set_consent(case, self.person, consents=True)
-
-
-@dataclass(frozen=True)
-class WithdrawConsent(OnExemplar):
-    """Record that a person withdraws consent.
-
-    The model is unpublished at once, as it may show them.
-    """
-
-    person: str
-    act = ExemplarAct.WITHDRAW_CONSENT
-
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        return _set_consent(case, self.person, consents=False)
-
-
-def _set_consent(case: Exemplar, name: str, *, consents: bool) -> Change[Exemplar]:
-    known = (*(one.name for one in case.people), *case.withdrawn)
-    meant = next((one for one in known if is_same_name(one, name)), None)
-    if meant is None:
-        raise errors.Unknown(noun="shown_person", id=name)
-    people = (replace(one, consents=consents) if one.name == meant else one for one in case.people)
-    others = tuple(one for one in case.withdrawn if not is_same_name(one, meant))
-    withdrawn = others if consents else (*others, meant)
-    return Change(replace(case, people=tuple(people), withdrawn=withdrawn), {"person": meant})
-
-
-@dataclass(frozen=True)
 class PublishExemplar(OnExemplar):
     """The standing body publishes the model as it reviewed it at ``revision``.
 
@@ -163,7 +130,9 @@ class PublishExemplar(OnExemplar):
 
     revision: int
     remark: Remark = ""
-    act = ExemplarAct.PUBLISH
+    endpoint = Endpoint("/publication", "Publish a model")
+    example = {"revision": 3}
+    refusals = "consent_missing consent_withdrawn consent_paper_shown exemplar_changed"
 
     def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         _check_consent(case)
@@ -174,38 +143,6 @@ class PublishExemplar(OnExemplar):
         return Change(replace(case, published_on=case.published_on or _day_of(act.at)))
 
 
-@dataclass(frozen=True)
-class ReturnExemplar(OnExemplar):
-    """The standing body returns the model to the unit for rewriting. Until then it is not public."""
-
-    reason: Reason
-    act = ExemplarAct.RETURN
-
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        return Change(replace(case, reason=self.reason))
-
-
-@dataclass(frozen=True)
-class RetireExemplar(ReturnExemplar):
-    """The standing body ends a model that is no longer to be spread."""
-
-    act = ExemplarAct.RETIRE
-
-
-@dataclass(frozen=True)
-class ForgetExemplar(OnExemplar):
-    """The standing body permanently erases the text, names and files of a model that has ended."""
-
-    act = ExemplarAct.FORGET
-
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        return Change(forget_exemplar(case))
-
-
-# --- others apply it -------------------------------------------------------------------------------
-
-
-@dataclass(frozen=True)
 class OnUptake(OnExemplar):
     unit_id: str
 
@@ -223,69 +160,14 @@ class OnUptake(OnExemplar):
         return Change(replace(case, uptakes=uptakes), {"unit": self.unit_id, **facts})
 
 
-@dataclass(frozen=True)
-class TakeUpExemplar(OnUptake):
-    """Another unit takes up the model, with its baseline, target and deadline.
-
-    Resend to change them.
-    """
-
-    before: Figure
-    aim: Figure
-    until: date
-    act = ExemplarAct.TAKE_UP
-
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        if self.unit_id == case.unit_id:
-            raise errors.OwnExemplar()
-        self.check_unconfirmed(case)
-        if self.until < _day_of(act.at):
-            raise errors.DayPassed(day=self.until.isoformat())
-        earlier = case.uptakes.get(self.unit_id)
-        begun_on = earlier.begun_on if earlier else _day_of(act.at)
-        remind_at = reminder_at(end_of(self.until), rulebook) or act.at
-        uptake = Uptake(begun_on, self.until, self.before, self.aim, remind_at)
-        return self.keep(case, uptake, ends_on=self.until.isoformat())
-
-
-@dataclass(frozen=True)
-class GiveUpExemplar(OnUptake):
-    """A unit stops applying the model."""
-
-    reason: Reason
-    act = ExemplarAct.GIVE_UP
-
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        case.uptake(self.unit_id)
-        self.check_unconfirmed(case)
-        return self.keep(case, None)
-
-
-@dataclass(frozen=True)
-class ReportUptake(OnUptake):
-    """The unit reports its result, with evidence."""
-
-    reached: Figure
-    proof: File = None
-    remark: Remark = ""
-    act = ExemplarAct.REPORT_UPTAKE
-
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        uptake = replace(case.uptake(self.unit_id), standing=UptakeStanding.REPORTED)
-        self.check_unconfirmed(case)
-        if not (proof := self.proof or uptake.proof):
-            raise errors.DossierIncomplete(missing="uptake_proof")
-        reported = replace(uptake, reached=self.reached, remark=self.remark, proof=proof)
-        return self.keep(case, reported, reached=str(self.reached))
-
-
-@dataclass(frozen=True)
 class ConfirmUptake(OnUptake):
     """The standing body confirms a unit's result; or says why not, and the unit reports again."""
 
     is_confirmed: bool
     reason: Reason = ""
-    act = ExemplarAct.CONFIRM_UPTAKE
+    endpoint = Endpoint("/uptakes/{unit_id}/confirmation", "Confirm a unit's result")
+    example = {"is_confirmed": True, "reason": ""}
+    refusals = "uptake_unreported reason_missing"
 
     def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         uptake = case.uptake(self.unit_id)
@@ -301,13 +183,138 @@ class ConfirmUptake(OnUptake):
         return self.keep(case, replace(after, remark=self.reason))
 
 
+class RecordConsent(OnExemplar):
+    """The unit records a person's consent to be shown, with the signed paper."""
+
+    person: str
+    paper: File = None
+    endpoint = Endpoint("/consents", "Record a person's consent", stage="to_publish")
+    example = {"person": "Triệu Thị Mai", "paper": EXAMPLE_FILE | {"kind": "consent"}}
+    refusals = "dossier_incomplete consent_paper_withdrawn"
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        if self.paper is None:
+            raise errors.DossierIncomplete(missing="consent")
+        return _set_consent(case, self.person, consents=True)
+
+
+class WithdrawConsent(OnExemplar):
+    """Record that a person withdraws consent.
+
+    The model is unpublished at once, as it may show them.
+    """
+
+    person: str
+    endpoint = Endpoint("/consents/end", "Record that a person withdraws consent")
+    example = {"person": "Triệu Thị Mai"}
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        return _set_consent(case, self.person, consents=False)
+
+
+def _set_consent(case: Exemplar, name: str, *, consents: bool) -> Change[Exemplar]:
+    known = (*(one.name for one in case.people), *case.withdrawn)
+    meant = next((one for one in known if is_same_name(one, name)), None)
+    if meant is None:
+        raise errors.Unknown(noun="shown_person", id=name)
+    people = (replace(one, consents=consents) if one.name == meant else one for one in case.people)
+    others = tuple(one for one in case.withdrawn if not is_same_name(one, meant))
+    withdrawn = others if consents else (*others, meant)
+    return Change(replace(case, people=tuple(people), withdrawn=withdrawn), {"person": meant})
+
+
+class ReturnExemplar(OnExemplar):
+    """The standing body returns the model to the unit for rewriting. Until then it is not public."""
+
+    reason: Reason
+    endpoint = Endpoint("/return", "Return a model to its unit")
+    example = {"reason": "Cần nêu rõ kinh phí."}
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        return Change(replace(case, reason=self.reason))
+
+
+class RetireExemplar(ReturnExemplar):
+    """The standing body ends a model that is no longer to be spread."""
+
+    endpoint = Endpoint("/end", "End a model")
+    example = {"reason": "Thủ tục đã được bãi bỏ."}
+
+
+class ForgetExemplar(OnExemplar):
+    """The standing body permanently erases the text, names and files of a model that has ended."""
+
+    endpoint = Endpoint("/destruction", "Destroy what a model told")
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        return Change(forget_exemplar(case))
+
+
+# --- others apply it -------------------------------------------------------------------------------
+
+
+class ReportUptake(OnUptake):
+    """The unit reports its result, with evidence."""
+
+    reached: Figure
+    proof: File = None
+    remark: Remark = ""
+    endpoint = Endpoint("/uptakes/{unit_id}/result", "Report a result with a model")
+    example = {"reached": "6", "proof": EXAMPLE_FILE | {"kind": "uptake_proof"}, "remark": ""}
+    refusals = "dossier_incomplete uptake_confirmed"
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        uptake = replace(case.uptake(self.unit_id), standing=UptakeStanding.REPORTED)
+        self.check_unconfirmed(case)
+        if not (proof := self.proof or uptake.proof):
+            raise errors.DossierIncomplete(missing="uptake_proof")
+        reported = replace(uptake, reached=self.reached, remark=self.remark, proof=proof)
+        return self.keep(case, reported, reached=str(self.reached))
+
+
+class TakeUpExemplar(OnUptake):
+    """Another unit takes up the model, with its baseline, target and deadline.
+
+    Resend to change them.
+    """
+
+    before: Figure
+    aim: Figure
+    until: date
+    endpoint = Endpoint("/uptakes", "Take up a model")
+    example = {"unit_id": "so-y-te", "before": "12", "aim": "5", "until": "2027-06-30"}
+    refusals = "own_exemplar exemplar_elsewhere day_passed uptake_confirmed"
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        if self.unit_id == case.unit_id:
+            raise errors.OwnExemplar()
+        self.check_unconfirmed(case)
+        if self.until < _day_of(act.at):
+            raise errors.DayPassed(day=self.until.isoformat())
+        earlier = case.uptakes.get(self.unit_id)
+        begun_on = earlier.begun_on if earlier else _day_of(act.at)
+        remind_at = reminder_at(end_of(self.until), rulebook) or act.at
+        uptake = Uptake(begun_on, self.until, self.before, self.aim, remind_at)
+        return self.keep(case, uptake, ends_on=self.until.isoformat())
+
+
+class GiveUpExemplar(OnUptake):
+    """A unit stops applying the model."""
+
+    reason: Reason
+    endpoint = Endpoint("/uptakes/{unit_id}/end", "Stop applying a model")
+    example = {"reason": "Chưa bố trí được người."}
+    refusals = "uptake_confirmed"
+
+    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        case.uptake(self.unit_id)
+        self.check_unconfirmed(case)
+        return self.keep(case, None)
+
+
 def _day_of(at: datetime) -> date:
     return at.astimezone(HANOI).date()
 
 
-REQUESTS: tuple[type[OnExemplar], ...] = (
-    *(WriteExemplar, CorrectExemplar, PublishExemplar, ConfirmUptake, RecordConsent),
-    *(WithdrawConsent, ReturnExemplar, RetireExemplar, ForgetExemplar),
-    *(ReportUptake, TakeUpExemplar, GiveUpExemplar),
-)
+REQUESTS = find_requests(globals(), OnExemplar, exclude=OpenExemplar)
 """The acts on an existing model."""

@@ -14,10 +14,11 @@ from functools import partial
 from suyton.domain.authority import Role
 from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
 from suyton.domain.documents import DocumentReference
+from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
 from suyton.domain.errors import ExemplarUnhonoured, NotInMovement, PeriodReversed
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, row, without_empty
-from suyton.domain.request import Files, Request, Text
+from suyton.domain.request import Files, Request, Text, find_requests
 from suyton.domain.round.plan import Registration
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
@@ -119,7 +120,6 @@ class Movement:
         return f"movement:{self.id}"
 
 
-@dataclass(frozen=True)
 class OnMovement(Request[Movement]):
     """What people do to a movement."""
 
@@ -129,7 +129,6 @@ class OnMovement(Request[Movement]):
         return {Role.STANDING_OFFICER: case.standing_body_id}
 
 
-@dataclass(frozen=True)
 class LaunchMovement(OnMovement):
     """The standing body enters a movement that the Chairman launches."""
 
@@ -138,7 +137,11 @@ class LaunchMovement(OnMovement):
     ends_on: date
     plan: Text
     papers: Files = ()
-    act = MovementAct.LAUNCH
+    endpoint = Endpoint("", "Launch a movement")
+    example = {"name": "Chuyển đổi số 2026-2030", "begins_on": "2026-02-01",
+               "ends_on": "2030-12-31", "plan": "Mọi thủ tục hành chính được làm trực tuyến.",
+               "papers": [EXAMPLE_FILE]}  # fmt: skip
+    refusals = "period_reversed"
 
     def on(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         first, last = self.begins_on.isoformat(), self.ends_on.isoformat()
@@ -162,33 +165,15 @@ class LaunchMovement(OnMovement):
         )
 
 
-@dataclass(frozen=True)
-class JoinMovement(OnMovement):
-    """A unit registers its targets and the awards that it aims at. Resend to change them."""
-
-    unit_id: str
-    award_ids: tuple[str, ...]
-    targets: Text
-    act = MovementAct.JOIN
-
-    def scopes(self, case: Movement) -> Scopes:
-        return {Role.UNIT_OFFICER: self.unit_id}
-
-    def on(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
-        awards = tuple(rulebook.award(one).id for one in dict.fromkeys(self.award_ids))
-        registered = {self.unit_id: Registration(awards, self.targets, act.at)}
-        after = replace(case, registrations={**case.registrations, **registered})
-        return Change(after, {"unit": self.unit_id, "aims": ", ".join(awards)})
-
-
-@dataclass(frozen=True)
 class ReportMovement(OnMovement):
     """A unit reports how far it has met its targets. Resend to change the report."""
 
     unit_id: str
     percent: int
     achieved: Text
-    act = MovementAct.REPORT
+    endpoint = Endpoint("/results", "Report a unit's result in a movement")
+    example = {"unit_id": "ban-dan-toc", "percent": 97, "achieved": "97% hồ sơ trực tuyến."}
+    refusals = "not_in_movement"
 
     def scopes(self, case: Movement) -> Scopes:
         return {Role.UNIT_OFFICER: self.unit_id}
@@ -200,7 +185,27 @@ class ReportMovement(OnMovement):
         return Change(replace(case, results=results), facts)
 
 
-@dataclass(frozen=True)
+class JoinMovement(OnMovement):
+    """A unit registers its targets and the awards that it aims at. Resend to change them."""
+
+    unit_id: str
+    award_ids: tuple[str, ...]
+    targets: Text
+    endpoint = Endpoint("/registrations", "Join a movement")
+    example = {"unit_id": "ban-dan-toc", "award_ids": ["provincial_certificate_of_merit"],
+               "targets": "100% hồ sơ trực tuyến."}  # fmt: skip
+    refusals = "award_unknown"
+
+    def scopes(self, case: Movement) -> Scopes:
+        return {Role.UNIT_OFFICER: self.unit_id}
+
+    def on(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
+        awards = tuple(rulebook.award(one).id for one in dict.fromkeys(self.award_ids))
+        registered = {self.unit_id: Registration(awards, self.targets, act.at)}
+        after = replace(case, registrations={**case.registrations, **registered})
+        return Change(after, {"unit": self.unit_id, "aims": ", ".join(awards)})
+
+
 class ReviewMovement(OnMovement):
     """The province ends the movement, and names units for awards and as exemplary models.
 
@@ -211,7 +216,11 @@ class ReviewMovement(OnMovement):
     findings: Text
     honours: tuple[MovementHonour, ...] = ()
     exemplary: tuple[str, ...] = ()
-    act = MovementAct.REVIEW
+    endpoint = Endpoint("/review", "Review a movement at its end")
+    example = {"findings": "Bốn mươi đơn vị tham gia, ba mươi đạt chỉ tiêu.",
+               "exemplary": ["ban-dan-toc"], "honours": [{"unit_id": "ban-dan-toc",
+               "award_id": "provincial_certificate_of_merit"}]}  # fmt: skip
+    refusals = "not_in_movement award_unknown exemplar_unhonoured"
 
     def on(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         named = {one.unit_id: one for one in self.honours}
@@ -226,7 +235,7 @@ class ReviewMovement(OnMovement):
         return Change(after, without_empty(facts))
 
 
-REQUESTS: tuple[type[OnMovement], ...] = (ReportMovement, JoinMovement, ReviewMovement)
+REQUESTS = find_requests(globals(), OnMovement, exclude=LaunchMovement)
 """The acts on an existing movement."""
 
 

@@ -5,13 +5,14 @@ receives the case with its stage and clock already updated, and applies the othe
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import date, datetime, time
 from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI, end_of, working_days_after
+from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.appraisal import Judgement
 from suyton.domain.nomination.bodies import answer_consultation, register_arrival
@@ -49,13 +50,21 @@ from suyton.domain.nomination.nomination import (
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage, tags_of
 from suyton.domain.procedure import Act, Change, Scopes, Step, may_take_back, step_back
-from suyton.domain.request import File, Files, LookedUp, Reason, Remark, Request, Text
+from suyton.domain.request import (
+    File,
+    Files,
+    LookedUp,
+    Reason,
+    Remark,
+    Request,
+    Text,
+    find_requests,
+)
 from suyton.domain.rules.rulebook import Rulebook
 
 UNIT, STANDING_BODY, AGENCY = Role.UNIT_OFFICER, Role.STANDING_OFFICER, Role.AGENCY_OFFICER
 
 
-@dataclass(frozen=True)
 class OnNomination(Request[Nomination]):
     """Base class of the acts on a nomination."""
 
@@ -99,13 +108,11 @@ class OnNomination(Request[Nomination]):
         return True
 
 
-@dataclass(frozen=True)
 class Propose(OnNomination):
     """The unit nominates its subject. After a withdrawal it may do so again in the same round."""
 
     summary: Text = ""
     dossier: Files = ()
-    act = NominationAct.PROPOSE
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         check_dossier(rulebook.award(case.award_id), self.dossier, case.kind, case.ground_id)
@@ -128,24 +135,37 @@ def already_proposed_error(case: Nomination) -> errors.AlreadyProposed:
     )
 
 
-@dataclass(frozen=True)
-class ReturnForSupplement(OnNomination):
-    """Bloc leader or standing body sends the dossier back; its clock stops."""
+class PassAppraisal(OnNomination):
+    """The standing body passes the dossier on to those who review or decide.
 
-    reason: Reason
-    to_bring: tuple[str, ...] = ()
-    """The papers to supply or redo, by kind or by name."""
-    act = NominationAct.RETURN
-    told = (UNIT, "nomination_returned")
+    Lateness, consultations and objections must be settled first, and the subject's record must not
+    contradict the claim.
+    """
+
+    remark: Remark = ""
+    papers: Files = ()
+    judgement: Annotated[Judgement | None, LookedUp] = None
+    endpoint = Endpoint("/appraisal", "Pass a dossier at appraisal", stage="awaiting_council")
+    example = {"remark": "Hồ sơ đủ điều kiện trình Hội đồng.", "papers": []}
+    refusals = """case_held consultation_open late_unwaived achievement_rewarded initiative_used
+        not_eligible eligibility_unproven pass_unexplained publication_needed publication_runs
+        objection_open"""
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        named = (name.strip() for one in self.to_bring for name in one.split(","))
-        papers = tuple(dict.fromkeys(filter(None, named)))
-        facts = {"to_bring": ", ".join(papers)} if papers else {}
-        return Change(replace(case, to_bring=papers), facts)
+        late = case.lateness
+        if late is not None and not late.waived_by:
+            raise errors.LateUnwaived(last_day=late.last_day.astimezone(HANOI).date().isoformat())
+        waiting = [one.agency_name for one in case.open_consultations]
+        if waiting:
+            raise errors.ConsultationOpen(agencies=", ".join(waiting))
+        if case.publication is not None:
+            case.publication.check_over(act.at)
+        if self.judgement is None:
+            return Change(case)
+        appraisal.check_passes(self.judgement.verdict, rulebook, self.remark)
+        return Change(case, appraisal.verdict_facts(self.judgement.verdict, self.actor.name))
 
 
-@dataclass(frozen=True)
 class Resubmit(OnNomination):
     """The unit resubmits a dossier that was returned, or refused because of its papers."""
 
@@ -156,7 +176,9 @@ class Resubmit(OnNomination):
     post: str = ""
     address: str = ""
     """Details printed besides the name. Empty ones stay unchanged."""
-    act = NominationAct.RESUBMIT
+    endpoint = Endpoint("/resubmission", "Send the updated dossier", stage="in_bloc")
+    example = {"summary": "", "dossier": [EXAMPLE_FILE], "remark": "Đã bổ sung số liệu"}
+    refusals = "nothing_changed"
 
     def check_new(self, case: Nomination, at: datetime) -> None:
         """Check that the resubmission has a remark, or else a change and every requested paper.
@@ -197,116 +219,26 @@ class Resubmit(OnNomination):
         return case.stage is NominationStage.RETURNED or is_refused_for_papers(case)
 
 
-@dataclass(frozen=True)
-class Withdraw(OnNomination):
-    """The unit takes its nomination back, at any stage before signature."""
+class ReturnForSupplement(OnNomination):
+    """Bloc leader or standing body sends the dossier back; its clock stops."""
 
     reason: Reason
-    act = NominationAct.WITHDRAW
-
-
-@dataclass(frozen=True)
-class PassAppraisal(OnNomination):
-    """The standing body passes the dossier on to those who review or decide.
-
-    Lateness, consultations and objections must be settled first, and the subject's record must not
-    contradict the claim.
-    """
-
-    remark: Remark = ""
-    papers: Files = ()
-    judgement: Annotated[Judgement | None, LookedUp] = None
-    act = NominationAct.PASS_APPRAISAL
+    to_bring: tuple[str, ...] = ()
+    """The papers to supply or redo, by kind or by name."""
+    told = (UNIT, "nomination_returned")
+    endpoint = Endpoint("/return", "Return a dossier for changes")
+    example = {"reason": "Báo cáo thành tích thiếu số liệu; đề nghị bổ sung."}
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        late = case.lateness
-        if late is not None and not late.waived_by:
-            raise errors.LateUnwaived(last_day=late.last_day.astimezone(HANOI).date().isoformat())
-        waiting = [one.agency_name for one in case.open_consultations]
-        if waiting:
-            raise errors.ConsultationOpen(agencies=", ".join(waiting))
-        if case.publication is not None:
-            case.publication.check_over(act.at)
-        if self.judgement is None:
-            return Change(case)
-        appraisal.check_passes(self.judgement.verdict, rulebook, self.remark)
-        return Change(case, appraisal.verdict_facts(self.judgement.verdict, self.actor.name))
+        named = (name.strip() for one in self.to_bring for name in one.split(","))
+        papers = tuple(dict.fromkeys(filter(None, named)))
+        facts = {"to_bring": ", ".join(papers)} if papers else {}
+        return Change(replace(case, to_bring=papers), facts)
 
 
-@dataclass(frozen=True)
-class Refuse(OnNomination):
-    """The standing body refuses, on one of the four grounds and with a reason."""
-
-    reason: Reason
-    ground: RefusalGround | None = None
-    judgement: Annotated[Judgement | None, LookedUp] = None
-    """The verdict on the record, which may identify the missed standard."""
-    act = NominationAct.REFUSE
-
-    @property
-    def outcome(self) -> str:
-        return appraisal.refusal_outcome(self.ground, self.judgement)
-
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        return Change(case, {} if self.ground is None else {"ground": self.ground.value})
+# --- clearing what stands in the way of appraisal -------------------------------------------------
 
 
-# --- holds, consultations and objections ---------------------------------------------------------
-
-
-@dataclass(frozen=True)
-class OpenHold(OnNomination):
-    """The standing body puts the case on hold until a matter is concluded. Its clock pauses."""
-
-    cause: HoldCause
-    reason: Reason
-    """The reason shown to the unit."""
-    note: Text = ""
-    """An internal note, hidden from the unit."""
-    act = NominationAct.OPEN_HOLD
-    told = (UNIT, "nomination_held")
-
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        held = replace(case.held(self.cause, act, self.note), decision_id="")
-        return Change(held, {"hold": held.holds[-1].id, "cause": self.cause.value})
-
-
-@dataclass(frozen=True)
-class CloseHold(OnNomination):
-    """The standing body closes a hold.
-
-    Without fault the case goes on. If fault is found, it can only be refused or withdrawn.
-    """
-
-    hold_id: str
-    conclusion: HoldConclusion
-    reason: Reason
-    act = NominationAct.CLOSE_HOLD
-    told = (UNIT, "nomination_hold_closed")
-
-    @property
-    def outcome(self) -> str:
-        is_cleared = self.conclusion is HoldConclusion.NO_FAULT
-        return Outcome.HOLD_CLEARED if is_cleared else Outcome.HOLD_CONFIRMED
-
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        found = next((one for one in case.open_holds if one.id == self.hold_id), None)
-        if found is None:
-            raise errors.Unknown(noun="hold", id=self.hold_id)
-        closed = replace(
-            found, closed_at=act.at, conclusion=self.conclusion, closing_reason=self.reason
-        )
-        after = replace(case, holds=tuple(closed if hold is found else hold for hold in case.holds))
-        if not after.is_held:
-            after = after.with_clock(resume_clock(case.clock, act.at, rulebook))
-        return Change(after, {"hold": self.hold_id, "conclusion": self.conclusion.value})
-
-    @staticmethod
-    def is_called_for(case: Nomination) -> bool:
-        return bool(case.open_holds)
-
-
-@dataclass(frozen=True)
 class Consult(OnNomination):
     """The standing body asks an agency for its opinion by a deadline."""
 
@@ -318,8 +250,10 @@ class Consult(OnNomination):
     """The letter's number and date, if the request goes on paper."""
     answer_by: date | None = None
     """The deadline for the answer; by default the rule pack's limit."""
-    act = NominationAct.CONSULT
     told = (AGENCY, "agency_asked")
+    endpoint = Endpoint("/consultations", "Consult an agency")
+    example = {"agency_id": "so-tai-chinh", "question": "Đề nghị cho ý kiến về thuế."}
+    refusals = "already_consulted nobody_answers"
 
     def check_new(self, case: Nomination, at: datetime) -> None:
         """Raise DeadlineInPast if ``answer_by`` has passed."""
@@ -353,7 +287,6 @@ class Consult(OnNomination):
         return {"question": self.question, "until": until.isoformat()}
 
 
-@dataclass(frozen=True)
 class AnswerConsultation(OnNomination):
     """The agency agrees or objects. An objection puts the case on hold.
 
@@ -366,8 +299,11 @@ class AnswerConsultation(OnNomination):
     remark: Remark = ""
     paper: File = None
     """The agency's letter."""
-    act = NominationAct.ANSWER_CONSULTATION
     told = (STANDING_BODY, "agency_answered")
+    endpoint = Endpoint(
+        "/consultations/{consultation_id}/answer", "Answer for an agency", stage="in_appraisal"
+    )
+    example = {"agrees": True, "remark": "Đã hoàn thành nghĩa vụ thuế."}
 
     @property
     def outcome(self) -> str:
@@ -398,13 +334,17 @@ class AnswerConsultation(OnNomination):
         raise errors.Unknown(noun="consultation", id=self.consultation_id)
 
 
-@dataclass(frozen=True)
 class CloseConsultation(OnNomination):
     """The standing body goes on without an agency's answer, and says why."""
 
     consultation_id: str
     reason: Reason
-    act = NominationAct.CLOSE_CONSULTATION
+    endpoint = Endpoint(
+        "/consultations/{consultation_id}/closing",
+        "Continue without an agency's answer",
+        stage="in_appraisal",
+    )
+    example = {"reason": "Đã hết thời hạn và không có dấu hiệu vi phạm."}
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         return answer_consultation(case, self.consultation_id, AgencyAnswer.DISPENSED, act)
@@ -414,12 +354,12 @@ class CloseConsultation(OnNomination):
         return bool(case.open_consultations)
 
 
-@dataclass(frozen=True)
 class InviteObjections(OnNomination):
     """The standing body publishes the name, so that people may object to the award."""
 
-    act = NominationAct.INVITE_OBJECTIONS
     told = (UNIT, "objections_invited")
+    endpoint = Endpoint("/publication", "Publish a name for objections")
+    refusals = "unknown"
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if case.publication is None or case.publication.until is not None:
@@ -437,12 +377,12 @@ class InviteObjections(OnNomination):
         return case.publication is not None and case.publication.until is None
 
 
-@dataclass(frozen=True)
 class RecordObjection(OnNomination):
     """The standing body records an objection to the award. Only the central offices can read it."""
 
     text: Text
-    act = NominationAct.RECORD_OBJECTION
+    endpoint = Endpoint("/objections", "Record an objection")
+    example = {"text": "Ông Nguyễn Văn A: thành tích năm 2024 không đúng số liệu."}
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         publication = case.publication
@@ -457,13 +397,13 @@ class RecordObjection(OnNomination):
         return case.publication is not None and case.publication.until is not None
 
 
-@dataclass(frozen=True)
 class AnswerObjection(OnNomination):
     """The standing body answers an objection. Holding or refusing the case is a separate act."""
 
     objection_id: str
     answer: Text
-    act = NominationAct.ANSWER_OBJECTION
+    endpoint = Endpoint("/objections/{objection_id}/answer", "Answer an objection")
+    example = {"answer": "Đã đối chiếu với báo cáo thống kê; số liệu đúng."}
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         publication = case.publication
@@ -481,12 +421,48 @@ class AnswerObjection(OnNomination):
         return case.publication is not None and bool(case.publication.open_objections)
 
 
-@dataclass(frozen=True)
+class CloseHold(OnNomination):
+    """The standing body closes a hold.
+
+    Without fault the case goes on. If fault is found, it can only be refused or withdrawn.
+    """
+
+    hold_id: str
+    conclusion: HoldConclusion
+    reason: Reason
+    told = (UNIT, "nomination_hold_closed")
+    endpoint = Endpoint("/holds/{hold_id}/conclusion", "End a hold", stage="in_appraisal")
+    example = {"conclusion": "no_fault", "reason": "Kết luận thanh tra: không có vi phạm."}
+    refusals = "case_held"
+
+    @property
+    def outcome(self) -> str:
+        is_cleared = self.conclusion is HoldConclusion.NO_FAULT
+        return Outcome.HOLD_CLEARED if is_cleared else Outcome.HOLD_CONFIRMED
+
+    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        found = next((one for one in case.open_holds if one.id == self.hold_id), None)
+        if found is None:
+            raise errors.Unknown(noun="hold", id=self.hold_id)
+        closed = replace(
+            found, closed_at=act.at, conclusion=self.conclusion, closing_reason=self.reason
+        )
+        after = replace(case, holds=tuple(closed if hold is found else hold for hold in case.holds))
+        if not after.is_held:
+            after = after.with_clock(resume_clock(case.clock, act.at, rulebook))
+        return Change(after, {"hold": self.hold_id, "conclusion": self.conclusion.value})
+
+    @staticmethod
+    def is_called_for(case: Nomination) -> bool:
+        return bool(case.open_holds)
+
+
 class WaiveLateness(OnNomination):
     """The body named by the rule pack accepts a late dossier, with a reason."""
 
     reason: Reason
-    act = NominationAct.WAIVE_LATENESS
+    endpoint = Endpoint("/lateness-waiver", "Accept a late dossier")
+    example = {"reason": "Bưu điện chuyển chậm."}
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         late = case.lateness
@@ -531,7 +507,6 @@ def _record_decision(case: Nomination, number: str, day: date) -> Change[Nominat
     return Change(after, {"number": number, "decided_on": day.isoformat()})
 
 
-@dataclass(frozen=True)
 class RecordUnitDecision(OnNomination):
     """The unit or commune enters the decision that its own head has made."""
 
@@ -540,7 +515,11 @@ class RecordUnitDecision(OnNomination):
     remark: Remark = ""
     paper: File = None
     """The signed decision."""
-    act = NominationAct.RECORD_UNIT_DECISION
+    endpoint = Endpoint("/unit-decision", "Record the unit's own decision")
+    example = {"number": "12/QĐ-SYT", "decided_on": "2023-12-29", "paper": EXAMPLE_FILE,
+               "remark": ""}  # fmt: skip
+    refusals = """reason_missing day_ahead day_before_award_year day_before_achievement case_held
+        achievement_rewarded initiative_used"""
 
     def check_new(self, case: Nomination, at: datetime) -> None:
         _check_day_has_come(self.decided_on, at)
@@ -552,7 +531,6 @@ class RecordUnitDecision(OnNomination):
         return _record_decision(case, self.number, self.decided_on)
 
 
-@dataclass(frozen=True)
 class RecordHigherDecision(OnNomination):
     """The office enters the higher level's decision on a forwarded nomination.
 
@@ -568,7 +546,11 @@ class RecordHigherDecision(OnNomination):
     """Why it was not granted, or any other remark."""
     forwarded_on: Annotated[date | None, LookedUp] = None
     """The date of the letter that asked the higher level."""
-    act = NominationAct.RECORD_HIGHER_DECISION
+    endpoint = Endpoint("/higher-decision", "Record what a higher level has decided")
+    example = {"granted": True, "number": "1234/QĐ-TTg", "decided_on": "2024-03-15",
+               "paper": EXAMPLE_FILE, "remark": ""}  # fmt: skip
+    refusals = """reason_missing day_ahead day_before_forwarding day_before_award_year
+        day_before_achievement"""
 
     def check_new(self, case: Nomination, at: datetime) -> None:
         if self.forwarded_on and self.decided_on < self.forwarded_on:
@@ -602,13 +584,13 @@ class RecordHigherDecision(OnNomination):
         return _record_decision(case, self.number, self.decided_on)
 
 
-@dataclass(frozen=True)
 class Complain(OnNomination):
     """The unit complains about the result. Only one complaint can be open at a time."""
 
     reason: Reason
-    act = NominationAct.COMPLAIN
     told = (STANDING_BODY, "complaint_made")
+    endpoint = Endpoint("/complaint", "Complain about the result", stage="refused")
+    example = {"reason": "Kết quả kiểm phiếu chưa đúng."}
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if case.open_complaint is not None:
@@ -626,7 +608,6 @@ class Complain(OnNomination):
         return case.open_complaint is None
 
 
-@dataclass(frozen=True)
 class AnswerComplaint(OnNomination):
     """Whoever made the decision answers a complaint about it.
 
@@ -642,8 +623,9 @@ class AnswerComplaint(OnNomination):
     """Whether a bloc's contested vote is held again. In older histories the case moved on."""
     spares_later_result: Annotated[bool, LookedUp] = True
     """Whether a result later than the complaint stays. In older histories it was undone."""
-    act = NominationAct.ANSWER_COMPLAINT
     told = (UNIT, "complaint_answered")
+    endpoint = Endpoint("/complaint/answer", "Answer a complaint", stage="refused")
+    example = {"upheld": False, "reason": "Kết quả kiểm phiếu đã được đối chiếu lại."}
 
     def check_new(self, case: Nomination, at: datetime) -> None:
         """Raise NotAuthorised unless the actor has the role that made the decision."""
@@ -710,7 +692,6 @@ def _reopen(case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
     return case.with_clock(stop_clock(clock, act.at, rulebook) if case.is_held else clock)
 
 
-@dataclass(frozen=True)
 class RecordRecovery(OnNomination):
     """The standing body records the artefact and money (VND) returned after a cancellation.
 
@@ -723,7 +704,10 @@ class RecordRecovery(OnNomination):
     reason: Reason
     is_final: bool = False
     """Whether the rest cannot be recovered."""
-    act = NominationAct.RECORD_RECOVERY
+    endpoint = Endpoint("/recovery", "Record what was recovered")
+    example = {"artefact_returned": True, "money_returned_vnd": 11_700_000,
+               "reason": "Biên bản thu hồi số 3."}  # fmt: skip
+    refusals = "recovery_too_much"
 
     @property
     def tags(self) -> frozenset[str]:
@@ -752,26 +736,93 @@ class RecordRecovery(OnNomination):
         )
 
 
-@dataclass(frozen=True)
+# --- stopping, undoing and archiving --------------------------------------------------------------
+
+
+class OpenHold(OnNomination):
+    """The standing body puts the case on hold until a matter is concluded. Its clock pauses."""
+
+    cause: HoldCause
+    reason: Reason
+    """The reason shown to the unit."""
+    note: Text = ""
+    """An internal note, hidden from the unit."""
+    told = (UNIT, "nomination_held")
+    endpoint = Endpoint("/holds", "Put on hold", stage="in_appraisal")
+    example = {"cause": "inspection", "reason": "Đang thanh tra theo Quyết định số 12."}
+
+    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        held = replace(case.held(self.cause, act, self.note), decision_id="")
+        return Change(held, {"hold": held.holds[-1].id, "cause": self.cause.value})
+
+
+class Refuse(OnNomination):
+    """The standing body refuses, on one of the four grounds and with a reason."""
+
+    reason: Reason
+    ground: RefusalGround | None = None
+    judgement: Annotated[Judgement | None, LookedUp] = None
+    """The verdict on the record, which may identify the missed standard."""
+    endpoint = Endpoint("/refusal", "Refuse a nomination")
+    example = {"reason": "Chưa đủ hai năm liên tục.", "ground": "standards"}
+
+    @property
+    def outcome(self) -> str:
+        return appraisal.refusal_outcome(self.ground, self.judgement)
+
+    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        return Change(case, {} if self.ground is None else {"ground": self.ground.value})
+
+
+class Withdraw(OnNomination):
+    """The unit takes its nomination back, at any stage before signature."""
+
+    reason: Reason
+    endpoint = Endpoint("/withdrawal", "Withdraw a nomination")
+    example = {"reason": "Đơn vị xin rút để hoàn thiện thành tích."}
+    refusals = "already_signed"
+
+
+class TakeBack(OnNomination):
+    """Whoever acted last on the case undoes that act, provided nobody has acted since."""
+
+    remark: Remark = ""
+    before: Annotated[Nomination | None, LookedUp] = None
+    """The case as it was before that act."""
+    endpoint = Endpoint("/taking-back", "Undo the last step", stage="in_appraisal")
+    example = {"remark": "Bấm nhầm hồ sơ."}
+    refusals = "acted_on_since"
+
+    def scopes(self, case: Nomination) -> Scopes:
+        last = {case.last_act.role: case.last_act.scope_id} if case.last_act else {}
+        return {**scopes(case), **last}
+
+    def step(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+        return step_back(case, self.before, self.permit(case, act.at), act)
+
+
 class KeepDossier(OnNomination):
     """The office extends the dossier's retention, so that it is not destroyed before a date."""
 
     until: date
     reason: Reason
-    act = NominationAct.KEEP
+    endpoint = Endpoint("/keeping", "Keep a dossier longer", stage="awarded")
+    example = {"until": "2050-12-31", "reason": "Đang phục vụ thanh tra."}
+    refusals = "dossier_destroyed"
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         return Change(replace(case, kept_until=self.until), {"until": self.until.isoformat()})
 
 
-@dataclass(frozen=True)
 class DestroyDossier(OnNomination):
     """The records clerk destroys the dossier's personal data after its retention period."""
 
     reason: Reason
     keep_until: Annotated[date | None, LookedUp] = None
     """The last day of the retention period by the rules; None if it is permanent."""
-    act = NominationAct.DESTROY
+    endpoint = Endpoint("/destruction", "Destroy a dossier whose time is over", stage="awarded")
+    example = {"reason": "Quyết định tiêu hủy tài liệu hết giá trị số 12/QĐ-SNV."}
+    refusals = "still_kept kept_for_good dossier_destroyed"
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if self.keep_until is None:
@@ -782,48 +833,7 @@ class DestroyDossier(OnNomination):
         return Change(without_personal_data(case, act.at))
 
 
-@dataclass(frozen=True)
-class TakeBack(OnNomination):
-    """Whoever acted last on the case undoes that act, provided nobody has acted since."""
-
-    remark: Remark = ""
-    before: Annotated[Nomination | None, LookedUp] = None
-    """The case as it was before that act."""
-    act = NominationAct.TAKE_BACK
-
-    def scopes(self, case: Nomination) -> Scopes:
-        last = {case.last_act.role: case.last_act.scope_id} if case.last_act else {}
-        return {**scopes(case), **last}
-
-    def step(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
-        return step_back(case, self.before, self.permit(case, act.at), act)
-
-
-REQUESTS: tuple[type[OnNomination], ...] = (
-    Propose,
-    PassAppraisal,
-    Resubmit,
-    ReturnForSupplement,
-    Consult,
-    AnswerConsultation,
-    CloseConsultation,
-    InviteObjections,
-    RecordObjection,
-    AnswerObjection,
-    CloseHold,
-    WaiveLateness,
-    RecordUnitDecision,
-    RecordHigherDecision,
-    Complain,
-    AnswerComplaint,
-    RecordRecovery,
-    OpenHold,
-    Refuse,
-    Withdraw,
-    TakeBack,
-    KeepDossier,
-    DestroyDossier,
-)
+REQUESTS = find_requests(globals(), OnNomination)
 """All acts that a user can perform on a nomination, in display order."""
 
 

@@ -5,7 +5,7 @@ on the sitting; see the ballot.
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from datetime import date, datetime, timedelta
 from typing import Annotated, Self
 
@@ -21,10 +21,11 @@ from suyton.domain.ballot.ballot import (
 from suyton.domain.calendar import HANOI, check_extension, check_future
 from suyton.domain.decision import decision
 from suyton.domain.documents import DocumentReference
+from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, Endpoint
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Change, Scopes, Step, make_step, step_back
-from suyton.domain.request import File, LookedUp, Reason, Remark, Request, Text
+from suyton.domain.request import File, LookedUp, Reason, Remark, Request, Text, find_requests
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import StandIns, VoteBy
 from suyton.domain.sitting import items as sitting_items
@@ -51,7 +52,6 @@ from suyton.domain.sitting.state import (
 from suyton.domain.units.organisation import Seat
 
 
-@dataclass(frozen=True)
 class OnSitting(Request[Sitting]):
     """Base class of the acts on a sitting."""
 
@@ -61,13 +61,11 @@ class OnSitting(Request[Sitting]):
         return scopes(case)
 
 
-@dataclass(frozen=True)
 class Convene(OnSitting):
     """The office convenes the sitting, with its agenda and the current membership."""
 
     nominations: Annotated[tuple[Nomination, ...] | None, LookedUp] = None
     """The nominations on the agenda; None until the handler has loaded them."""
-    act = SittingAct.CONVENE
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if not case.voting:
@@ -87,7 +85,6 @@ class Convene(OnSitting):
         return Change(replace(case, numbered=numbered), facts)
 
 
-@dataclass(frozen=True)
 class AddItems(OnSitting):
     """The office adds nominations to the end of the agenda. No item's number changes.
 
@@ -98,7 +95,9 @@ class AddItems(OnSitting):
     nomination_ids: tuple[str, ...]
     nominations: Annotated[tuple[Nomination, ...] | None, LookedUp] = None
     """The nominations with these ids; None until the handler has loaded them."""
-    act = SittingAct.ADD_ITEMS
+    endpoint = Endpoint("/items", "Add items to an agenda")
+    example = {"nomination_ids": [EXAMPLE_ID]}
+    refusals = "list_voted_on no_candidates nomination_not_ready not_for_this_body mixed_rules"
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if not sitting_items.can_add_items(case):
@@ -117,72 +116,12 @@ class AddItems(OnSitting):
         return Change(after, {"added": ", ".join(numbers)})
 
 
-@dataclass(frozen=True)
-class TakeBackSittingAct(OnSitting):
-    """The office undoes its last act on the sitting, provided nobody has acted since.
-
-    Undoing the convening cancels the sitting. The opening of a vote can be undone only before a
-    ballot paper is cast.
-    """
-
-    remark: Remark = ""
-    before: Annotated[Sitting | None, LookedUp] = None
-    """The sitting as it was before that act."""
-    act = SittingAct.TAKE_BACK
-
-    def step(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
-        permission, before = self.permit(case, act.at), self.before
-        if case.last_act is not None and case.last_act.act == SittingAct.CONVENE:
-            before = replace(
-                case,
-                stage=SittingStage.CANCELLED,
-                stage_since=act.at,
-                revision=case.revision - 1,
-            )
-        elif before is not None:
-            # Keep the counters, so that no item number or ballot id is used twice.
-            before = replace(
-                before,
-                times_postponed=case.times_postponed + (before.stage is not case.stage),
-                items_opened=case.items_opened,
-                numbered=case.numbered,
-                returned=case.returned,
-                # An earlier release may have stored ``before`` without these.
-                asks_absent_only=case.asks_absent_only,
-                item_votes=tuple(
-                    sitting_items.find_item_vote(case, one.nomination_id) or one
-                    for one in before.item_votes
-                ),
-            )
-        return step_back(case, before, permission, act)
-
-
-@dataclass(frozen=True)
-class Postpone(OnSitting):
-    """The office moves the sitting to another time, with a reason."""
-
-    meets_at: datetime
-    reason: Reason
-    act = SittingAct.POSTPONE
-
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        return _put_off(case, self.meets_at, act)
-
-
 def _put_off(sitting: Sitting, meets_at: datetime, act: Act) -> Change[Sitting]:
     check_future(meets_at, act.at)
     after = replace(
         sitting, meets_at=meets_at, times_postponed=sitting.times_postponed + 1, stage_since=act.at
     )
     return Change(after, {"meets_at": meets_at.isoformat()})
-
-
-@dataclass(frozen=True)
-class Cancel(OnSitting):
-    """The office cancels the sitting. Its items await another one."""
-
-    reason: Reason
-    act = SittingAct.CANCEL
 
 
 # --- who is there --------------------------------------------------------------------------------
@@ -202,49 +141,6 @@ def _check_open(sitting: Sitting, at: datetime) -> None:
         raise errors.BallotClosed()
 
 
-@dataclass(frozen=True)
-class RecordStandIn(OnSitting):
-    """The office records a member's stand-in, who is appointed in writing.
-
-    A second stand-in for the same member replaces the first.
-    """
-
-    member_id: str
-    account_id: str
-    number: str
-    """The number of the written appointment."""
-    dated_on: date
-    paper: File = None
-    name: Annotated[str, LookedUp] = ""
-    act = SittingAct.RECORD_STAND_IN
-
-    def check_new(self, case: Sitting, at: datetime) -> None:
-        super().check_new(case, at)
-        if self.account_id == self.actor.account_id:
-            raise errors.OwnSubstitute()
-
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        if rulebook.stand_ins is not StandIns.ALLOWED:
-            raise errors.StandInsNotAllowed(pack=rulebook.pack_id)
-        member = _voting_seat(case, self.member_id, name=self.member_id)
-        others = tuple(one for one in case.stand_ins if one.member_id != self.member_id)
-        taken = {seat.account_id for seat in case.seats} | {one.account_id for one in others}
-        if self.account_id in taken:
-            raise errors.StandInHasSeat(name=self.name, member=member.name)
-        if not self.number.strip() or self.paper is None:
-            raise errors.StandInIncomplete()
-        sent = StandIn(
-            self.member_id, self.account_id, self.name, self.number, self.dated_on, self.paper
-        )
-        facts = {
-            "member": member.name,
-            "stand_in": self.name,
-            "number": self.number,
-            "dated_on": self.dated_on.isoformat(),
-        }
-        return Change(replace(case, stand_ins=(*others, sent)), facts)
-
-
 HEAD_START = timedelta(hours=1)
 """How long before its day begins a sitting may be opened, for one convened just after midnight."""
 
@@ -255,7 +151,6 @@ def day_has_come(sitting: Sitting, at: datetime) -> bool:
     return today >= sitting.meets_at.astimezone(HANOI).date()
 
 
-@dataclass(frozen=True)
 class RecordPresence(OnSitting):
     """The secretary records attendance. With a quorum the vote opens.
 
@@ -272,7 +167,13 @@ class RecordPresence(OnSitting):
     place: str = ""
     tellers: tuple[str, ...] = ()
     """The counting team: its head, then its secretary, then its members."""
-    act = SittingAct.RECORD_PRESENCE
+    endpoint = Endpoint("/presence", "Record who is present")
+    example = {"present": ["uy-vien-01", "uy-vien-02"], "closes_at": "2024-01-15T11:00:00+07:00",
+               "postpone_to": "2024-01-18T08:00:00+07:00",
+               "place": "Hội trường Sở Giáo dục và Đào tạo",
+               "tellers": ["Nguyễn Văn Đếm", "Trần Thị Ghi", "Lê Văn Xem"]}  # fmt: skip
+    refusals = """sitting_not_yet not_a_seat member_came no_candidates new_time_missing
+        deadline_in_past"""
 
     @property
     def tags(self) -> frozenset[str]:
@@ -317,7 +218,6 @@ class RecordPresence(OnSitting):
         return make_step(case, after, permission, act, facts | meeting_facts(meeting))
 
 
-@dataclass(frozen=True)
 class CorrectPresence(OnSitting):
     """The office corrects the attendance during the vote, for a late arrival or a mistake.
 
@@ -330,7 +230,9 @@ class CorrectPresence(OnSitting):
     """Everyone who is present now."""
     asks_absent_only: Annotated[bool, LookedUp] = False
     """True in the workflow histories of earlier releases; see ``Sitting.asks_absent_only``."""
-    act = SittingAct.CORRECT_PRESENCE
+    endpoint = Endpoint("/presence-correction", "Correct who is present")
+    example = {"present": ["uy-vien-01", "uy-vien-02", "uy-vien-03"]}
+    refusals = "not_a_seat member_came already_voted ballot_closed quorum_lost"
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         _check_open(case, act.at)
@@ -360,10 +262,49 @@ def _check_may_get_papers(sitting: Sitting, seat: Seat) -> None:
             raise errors.AlreadyVoted(voter=seat.name)
 
 
-# --- answers -------------------------------------------------------------------------------------
+# --- votes and opinions ---------------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
+class OpenItem(OnSitting):
+    """The office opens the vote on one item; each has a ballot of its own."""
+
+    nomination_id: str
+    endpoint = Endpoint("/items/{nomination_id}/vote", "Open the vote on one item")
+    refusals = "not_by_item item_open item_unknown item_counted ballot_closed"
+
+    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        if case.vote_by is not VoteBy.ITEM_BY_ITEM:
+            raise errors.NotByItem()
+        _check_open(case, act.at)
+        item = sitting_items.item_of(case, self.nomination_id)
+        under_way = sitting_items.open_vote(case)
+        if under_way is not None:
+            voted_on = sitting_items.item_of(case, under_way.nomination_id)
+            raise errors.ItemOpen(name=voted_on.unit_name)
+        if sitting_items.find_item_vote(case, self.nomination_id) is not None:
+            raise errors.ItemCounted(name=item.unit_name)
+        number = case.items_opened + 1
+        vote = ItemVote(self.nomination_id, f"{case.id}.i{number}", act.at)
+        after = replace(
+            case,
+            item_votes=(*case.item_votes, vote),
+            items_opened=number,
+            ballot_id=vote.ballot_id,
+        )
+        return Change(after, {"nomination": self.nomination_id, "ballot": vote.ballot_id})
+
+
+class CloseItem(OnSitting):
+    """The office closes the vote on the open item, even if someone present has not voted."""
+
+    ballot_id: str
+    endpoint = Endpoint("/item-votes/{ballot_id}/end", "End the vote on an item")
+    refusals = "item_unknown"
+
+    def step(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
+        return sitting_items.close_item_vote(case, self.ballot_id, act)
+
+
 class GiveOpinion(OnSitting):
     """A member gives a written opinion on the items that they missed.
 
@@ -376,7 +317,10 @@ class GiveOpinion(OnSitting):
     """Written to the audit log only with the count, because the log is readable during the vote."""
     rest: Choice | None = field(default=None, metadata=REVEALS_VOTE)
     """The answer on each item that ``choices`` leaves out."""
-    act = SittingAct.GIVE_OPINION
+    endpoint = Endpoint("/opinions", "Give a written opinion")
+    example = {"choices": {EXAMPLE_ID: "yes"}, "remark": ""}
+    refusals = """not_a_seat not_absent already_voted ballot_closed paper_incomplete paper_foreign
+        not_a_mark too_many_marks"""
 
     def with_content_sum(self, *besides: object) -> Self:
         """Return the request without a content hash, which could reveal the opinion too early."""
@@ -389,7 +333,6 @@ class GiveOpinion(OnSitting):
         return Change(after, {} if cleared == case else {"replaces_opinion_of": seat.name})
 
 
-@dataclass(frozen=True)
 class RecordOpinion(OnSitting):
     """The office enters an absent member's opinion from paper, with the scan.
 
@@ -403,7 +346,11 @@ class RecordOpinion(OnSitting):
     remark: Text = field(default="", metadata=REVEALS_VOTE)
     rest: Choice | None = field(default=None, metadata=REVEALS_VOTE)
     """The answer on each item that ``choices`` leaves out."""
-    act = SittingAct.RECORD_OPINION
+    endpoint = Endpoint("/paper-opinions", "Record a written opinion that came on paper")
+    example = {"member_id": "uy-vien-14", "choices": {}, "rest": "yes",
+               "paper": EXAMPLE_FILE | {"kind": "written_opinion"}}  # fmt: skip
+    refusals = """not_a_seat not_absent already_voted ballot_closed paper_incomplete paper_foreign
+        not_a_mark too_many_marks scan_missing scan_of_another_member"""
 
     def with_content_sum(self, *besides: object) -> Self:
         """Return the request without a content hash, which could reveal the opinion too early."""
@@ -453,13 +400,16 @@ def _with_opinion(
     return replace(case, opinions=(*case.opinions, opinion))
 
 
-@dataclass(frozen=True)
 class RemoveOpinion(OnSitting):
     """The office removes an opinion that it entered, before the count. The member is notified."""
 
     member_id: str
     reason: Reason
-    act = SittingAct.REMOVE_OPINION
+    endpoint = Endpoint(
+        "/paper-opinions/{member_id}/removal", "Remove an opinion that was entered from paper"
+    )
+    example = {"reason": "Ghi nhầm thành viên."}
+    refusals = "not_a_seat no_opinion_entered ballot_closed"
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = _voting_seat(case, self.member_id, name=self.member_id)
@@ -468,125 +418,9 @@ class RemoveOpinion(OnSitting):
         return Change(voice.remove_entered_opinions(case, seat), {"member": seat.name})
 
 
-@dataclass(frozen=True)
-class RecordDiffering(OnSitting):
-    """A member records a differing opinion on one item or on the whole agenda.
-
-    It is not secret, appears in the minutes and does not affect the count. Source: 86/2025/QĐ-UBND
-    of Bắc Ninh Art. 8.4 (differing opinions are reported to the Chairman).
-    """
-
-    text: Text
-    nomination_id: str = ""
-    act = SittingAct.RECORD_DIFFERING
-
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        who = act.actor.account_id
-        names = {voter.id: voter.name for voter in case.roll}
-        names |= {seat.account_id: seat.name for seat in case.voting}
-        if who not in names:
-            raise errors.NotASeat(names=act.actor.name)
-        if not self.text.strip():
-            raise errors.TextMissing()
-        if self.nomination_id:
-            sitting_items.item_of(case, self.nomination_id)
-        opinion = DifferingOpinion(who, names[who], self.text.strip(), act.at, self.nomination_id)
-        facts = {"text": opinion.text}
-        if self.nomination_id:
-            facts["nomination"] = self.nomination_id
-        return Change(replace(case, differing=(*case.differing, opinion)), facts)
-
-
-@dataclass(frozen=True)
-class ExtendSitting(OnSitting):
-    """The office extends the deadline for votes and written opinions, with a reason."""
-
-    until: datetime
-    reason: Reason
-    act = SittingAct.EXTEND
-
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        check_extension(self.until, case.closes_at, act.at)
-        return Change(replace(case, closes_at=self.until), {"until": self.until.isoformat()})
-
-
-# --- single items --------------------------------------------------------------------------------
-
-
-@dataclass(frozen=True)
-class SetAsideItem(OnSitting):
-    """The office puts off, sends back or holds one item, with a reason. The others go on.
-
-    An open vote on the item ends without a count. For a held item, ``cause`` defaults to an
-    inspection.
-    """
-
-    nomination_id: str
-    way: Aside
-    reason: Reason
-    cause: HoldCause | None = None
-    counting: Annotated[bool, LookedUp] = False
-    """Whether the ballot boxes are closed and being counted."""
-    act = SittingAct.SET_ASIDE
-
-    def check_new(self, case: Sitting, at: datetime) -> None:
-        """Raise OnlyUnitWithdraws for a withdrawal, which would never reach the nomination."""
-        if self.way is Aside.WITHDRAWN:
-            raise errors.OnlyUnitWithdraws()
-
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        item = sitting_items.item_of(case, self.nomination_id)
-        if self.counting or item not in sitting_items.list_unfinished_items(case):
-            raise errors.ItemCounted(name=item.unit_name)
-        held = (self.cause or HoldCause.INSPECTION) if self.way is Aside.HELD else None
-        after = sitting_items.set_aside(case, SetAside(item, self.way, self.reason, act.at, held))
-        return Change(after, {"nomination": self.nomination_id, "way": self.way.value})
-
-
-@dataclass(frozen=True)
-class OpenItem(OnSitting):
-    """The office opens the vote on one item; each has a ballot of its own."""
-
-    nomination_id: str
-    act = SittingAct.OPEN_ITEM
-
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        if case.vote_by is not VoteBy.ITEM_BY_ITEM:
-            raise errors.NotByItem()
-        _check_open(case, act.at)
-        item = sitting_items.item_of(case, self.nomination_id)
-        under_way = sitting_items.open_vote(case)
-        if under_way is not None:
-            voted_on = sitting_items.item_of(case, under_way.nomination_id)
-            raise errors.ItemOpen(name=voted_on.unit_name)
-        if sitting_items.find_item_vote(case, self.nomination_id) is not None:
-            raise errors.ItemCounted(name=item.unit_name)
-        number = case.items_opened + 1
-        vote = ItemVote(self.nomination_id, f"{case.id}.i{number}", act.at)
-        after = replace(
-            case,
-            item_votes=(*case.item_votes, vote),
-            items_opened=number,
-            ballot_id=vote.ballot_id,
-        )
-        return Change(after, {"nomination": self.nomination_id, "ballot": vote.ballot_id})
-
-
-@dataclass(frozen=True)
-class CloseItem(OnSitting):
-    """The office closes the vote on the open item, even if someone present has not voted."""
-
-    ballot_id: str
-    act = SittingAct.CLOSE_ITEM
-
-    def step(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
-        return sitting_items.close_item_vote(case, self.ballot_id, act)
-
-
 # --- a tie at the last place ---------------------------------------------------------------------
 
 
-@dataclass(frozen=True)
 class BreakTie(OnSitting):
     """The chair decides, with a reason, which of the tied nominations are recommended."""
 
@@ -594,7 +428,10 @@ class BreakTie(OnSitting):
     reason: Reason
     gone: Annotated[tuple[str, ...], LookedUp] = ()
     """Nominations withdrawn since the count. They do not use up the quota."""
-    act = SittingAct.BREAK_TIE
+    endpoint = Endpoint("/tie", "Break a tie at a sitting", defaults={"nomination_ids": ()})
+    example = {"nomination_ids": ["2023.vhxh.ban-dan-toc.provincial_certificate_of_merit"],
+               "reason": "Thành tích nổi trội hơn trong phong trào chung"}  # fmt: skip
+    refusals = "tie_break_wrong second_ballot_due not_in_the_chair"
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = chair_of(case, act.actor)
@@ -605,7 +442,6 @@ class BreakTie(OnSitting):
         return Change(after, {"post": seat.post, **tally.facts()})
 
 
-@dataclass(frozen=True)
 class HoldSecondBallot(OnSitting):
     """The chair opens a second ballot on the tied nominations, if the rule pack allows one.
 
@@ -618,7 +454,9 @@ class HoldSecondBallot(OnSitting):
     """Nominations withdrawn since the count."""
     holds_again: Annotated[bool, LookedUp] = True
     """Whether a void second ballot is held again. False in older workflow histories."""
-    act = SittingAct.HOLD_SECOND_BALLOT
+    endpoint = Endpoint("/second-ballot", "Hold a second ballot at a sitting")
+    example = {"closes_at": "2023-12-20T17:00:00+07:00"}
+    refusals = "not_in_the_chair no_second_ballot deadline_in_past"
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         seat = chair_of(case, act.actor)
@@ -638,24 +476,192 @@ class HoldSecondBallot(OnSitting):
         return Change(after, facts)
 
 
-REQUESTS: tuple[type[OnSitting], ...] = (
-    Convene,
-    AddItems,
-    RecordPresence,
-    CorrectPresence,
-    OpenItem,
-    CloseItem,
-    GiveOpinion,
-    RecordOpinion,
-    RemoveOpinion,
-    BreakTie,
-    HoldSecondBallot,
-    RecordStandIn,
-    RecordDiffering,
-    SetAsideItem,
-    ExtendSitting,
-    Postpone,
-    Cancel,
-    TakeBackSittingAct,
-)
+# --- changes to the sitting -----------------------------------------------------------------------
+
+
+class RecordStandIn(OnSitting):
+    """The office records a member's stand-in, who is appointed in writing.
+
+    A second stand-in for the same member replaces the first.
+    """
+
+    member_id: str
+    account_id: str
+    number: str
+    """The number of the written appointment."""
+    dated_on: date
+    paper: File = None
+    name: Annotated[str, LookedUp] = ""
+    endpoint = Endpoint("/stand-ins", "Record a stand-in")
+    example = {"member_id": "uy-vien-09", "account_id": "pho-giam-doc-so-y-te",
+               "number": "12/GUQ-SYT", "dated_on": "2024-01-12",
+               "paper": EXAMPLE_FILE | {"kind": "stand_in_appointment"}}  # fmt: skip
+    refusals = """stand_ins_not_allowed own_substitute not_a_seat stand_in_has_seat
+        stand_in_incomplete stand_in_not_appointed"""
+
+    def check_new(self, case: Sitting, at: datetime) -> None:
+        super().check_new(case, at)
+        if self.account_id == self.actor.account_id:
+            raise errors.OwnSubstitute()
+
+    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        if rulebook.stand_ins is not StandIns.ALLOWED:
+            raise errors.StandInsNotAllowed(pack=rulebook.pack_id)
+        member = _voting_seat(case, self.member_id, name=self.member_id)
+        others = tuple(one for one in case.stand_ins if one.member_id != self.member_id)
+        taken = {seat.account_id for seat in case.seats} | {one.account_id for one in others}
+        if self.account_id in taken:
+            raise errors.StandInHasSeat(name=self.name, member=member.name)
+        if not self.number.strip() or self.paper is None:
+            raise errors.StandInIncomplete()
+        sent = StandIn(
+            self.member_id, self.account_id, self.name, self.number, self.dated_on, self.paper
+        )
+        facts = {
+            "member": member.name,
+            "stand_in": self.name,
+            "number": self.number,
+            "dated_on": self.dated_on.isoformat(),
+        }
+        return Change(replace(case, stand_ins=(*others, sent)), facts)
+
+
+class RecordDiffering(OnSitting):
+    """A member records a differing opinion on one item or on the whole agenda.
+
+    It is not secret, appears in the minutes and does not affect the count. Source: 86/2025/QĐ-UBND
+    of Bắc Ninh Art. 8.4 (differing opinions are reported to the Chairman).
+    """
+
+    text: Text
+    nomination_id: str = ""
+    endpoint = Endpoint("/differing-opinions", "Record a differing opinion", stage="voting")
+    example = {"text": "Đề nghị xem lại tiêu chí về sáng kiến.", "nomination_id": ""}
+    refusals = "not_a_seat text_missing item_unknown"
+
+    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        who = act.actor.account_id
+        names = {voter.id: voter.name for voter in case.roll}
+        names |= {seat.account_id: seat.name for seat in case.voting}
+        if who not in names:
+            raise errors.NotASeat(names=act.actor.name)
+        if not self.text.strip():
+            raise errors.TextMissing()
+        if self.nomination_id:
+            sitting_items.item_of(case, self.nomination_id)
+        opinion = DifferingOpinion(who, names[who], self.text.strip(), act.at, self.nomination_id)
+        facts = {"text": opinion.text}
+        if self.nomination_id:
+            facts["nomination"] = self.nomination_id
+        return Change(replace(case, differing=(*case.differing, opinion)), facts)
+
+
+class SetAsideItem(OnSitting):
+    """The office puts off, sends back or holds one item, with a reason. The others go on.
+
+    An open vote on the item ends without a count. For a held item, ``cause`` defaults to an
+    inspection.
+    """
+
+    nomination_id: str
+    way: Aside
+    reason: Reason
+    cause: HoldCause | None = None
+    counting: Annotated[bool, LookedUp] = False
+    """Whether the ballot boxes are closed and being counted."""
+    endpoint = Endpoint("/items/{nomination_id}/set-aside", "Set aside an item")
+    example = {"way": "put_off", "reason": "Chờ bổ sung báo cáo.", "cause": None}
+    refusals = "item_unknown item_counted only_unit_withdraws"
+
+    def check_new(self, case: Sitting, at: datetime) -> None:
+        """Raise OnlyUnitWithdraws for a withdrawal, which would never reach the nomination."""
+        if self.way is Aside.WITHDRAWN:
+            raise errors.OnlyUnitWithdraws()
+
+    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        item = sitting_items.item_of(case, self.nomination_id)
+        if self.counting or item not in sitting_items.list_unfinished_items(case):
+            raise errors.ItemCounted(name=item.unit_name)
+        held = (self.cause or HoldCause.INSPECTION) if self.way is Aside.HELD else None
+        after = sitting_items.set_aside(case, SetAside(item, self.way, self.reason, act.at, held))
+        return Change(after, {"nomination": self.nomination_id, "way": self.way.value})
+
+
+class ExtendSitting(OnSitting):
+    """The office extends the deadline for votes and written opinions, with a reason."""
+
+    until: datetime
+    reason: Reason
+    endpoint = Endpoint("/extension", "Extend the council's voting")
+    example = {"until": "2023-12-15T17:00:00+07:00", "reason": "Chờ hai đơn vị"}
+    refusals = "ballot_closed deadline_in_past deadline_not_later"
+
+    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        check_extension(self.until, case.closes_at, act.at)
+        return Change(replace(case, closes_at=self.until), {"until": self.until.isoformat()})
+
+
+class Postpone(OnSitting):
+    """The office moves the sitting to another time, with a reason."""
+
+    meets_at: datetime
+    reason: Reason
+    endpoint = Endpoint("/postponement", "Postpone a sitting")
+    example = {"meets_at": "2024-01-18T08:00:00+07:00", "reason": "Trùng kỳ họp HĐND"}
+    refusals = "deadline_in_past"
+
+    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        return _put_off(case, self.meets_at, act)
+
+
+class Cancel(OnSitting):
+    """The office cancels the sitting. Its items await another one."""
+
+    reason: Reason
+    endpoint = Endpoint("/cancellation", "Cancel a sitting")
+    example = {"reason": "Chưa đủ hồ sơ để xét."}
+
+
+class TakeBackSittingAct(OnSitting):
+    """The office undoes its last act on the sitting, provided nobody has acted since.
+
+    Undoing the convening cancels the sitting. The opening of a vote can be undone only before a
+    ballot paper is cast.
+    """
+
+    remark: Remark = ""
+    before: Annotated[Sitting | None, LookedUp] = None
+    """The sitting as it was before that act."""
+    endpoint = Endpoint("/taking-back", "Undo the last step at a sitting")
+    example = {"remark": "Bấm nhầm."}
+    refusals = "acted_on_since ballot_closed"
+
+    def step(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
+        permission, before = self.permit(case, act.at), self.before
+        if case.last_act is not None and case.last_act.act == SittingAct.CONVENE:
+            before = replace(
+                case,
+                stage=SittingStage.CANCELLED,
+                stage_since=act.at,
+                revision=case.revision - 1,
+            )
+        elif before is not None:
+            # Keep the counters, so that no item number or ballot id is used twice.
+            before = replace(
+                before,
+                times_postponed=case.times_postponed + (before.stage is not case.stage),
+                items_opened=case.items_opened,
+                numbered=case.numbered,
+                returned=case.returned,
+                # An earlier release may have stored ``before`` without these.
+                asks_absent_only=case.asks_absent_only,
+                item_votes=tuple(
+                    sitting_items.find_item_vote(case, one.nomination_id) or one
+                    for one in before.item_votes
+                ),
+            )
+        return step_back(case, before, permission, act)
+
+
+REQUESTS = find_requests(globals(), OnSitting)
 """All acts that a user can perform on a sitting, in display order."""

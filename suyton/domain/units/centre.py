@@ -19,9 +19,10 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import format_number
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.documents import MEDIA_TYPES, DraftPaper
+from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
 from suyton.domain.names import slugify_name
 from suyton.domain.procedure import Act, Change, Procedure, Scopes, row, without_empty
-from suyton.domain.request import File, LookedUp, Reason, Remark, Request
+from suyton.domain.request import File, LookedUp, Reason, Remark, Request, find_requests
 from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules, key_wage_by_date
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation
@@ -161,7 +162,6 @@ def scopes(province_id: str) -> Scopes:
     return dict.fromkeys(_NUMBERING, province_id)
 
 
-@dataclass(frozen=True)
 class OnCentre(Request[Centre]):
     """An act on the province's settings, mostly by an administrator."""
 
@@ -171,7 +171,6 @@ class OnCentre(Request[Centre]):
         return scopes(case.province.id)
 
 
-@dataclass(frozen=True)
 class FoundProvince(OnCentre):
     """Create the province, with the first invitation link of an empty database.
 
@@ -183,7 +182,10 @@ class FoundProvince(OnCentre):
     standing_body_name: str
     council_name: str
     keeper_name: str
-    act = CentreAct.FOUND
+    endpoint = Endpoint("", "Begin a province")
+    example = {"name": "Tỉnh Bắc Kạn", "standing_body_name": "Sở Nội vụ",
+               "council_name": "Hội đồng Thi đua - Khen thưởng tỉnh Bắc Kạn",
+               "keeper_name": "Đinh Quang Minh"}  # fmt: skip
 
     def centre(self, at: datetime) -> Centre:
         """Build the new province's state, before the act is applied."""
@@ -203,7 +205,6 @@ class FoundProvince(OnCentre):
         return Change(case, {"new_name": self.name})
 
 
-@dataclass(frozen=True)
 class SeatCouncil(OnCentre):
     """Set the council's posts, as in the decision that appoints its members."""
 
@@ -212,7 +213,10 @@ class SeatCouncil(OnCentre):
     vice_chairs: tuple[str, ...] = ()
     committee: tuple[str, ...] = ()
     """The members who also sit on its standing committee."""
-    act = CentreAct.SEAT
+    endpoint = Endpoint("/council", "Assign the posts of the council")
+    example = {"founding_decision": "12/QĐ-UBND", "chair": "chu-tich",
+               "vice_chairs": ["uy-vien-02"], "committee": ["chu-tich", "uy-vien-02"]}  # fmt: skip
+    refusals = "not_a_council_member"
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         members = {seat.account_id for seat in case.council.seats}
@@ -236,11 +240,14 @@ class SeatCouncil(OnCentre):
         return replace(seat, post=post, on_committee=id_ in self.committee)
 
 
-@dataclass(frozen=True)
 class EnterOffice(OwnOffice, OnCentre):
     """Set the letterhead and footer of the province's documents."""
 
-    act = CentreAct.ENTER_OFFICE
+    endpoint = Endpoint("/office", "Change what is printed on documents")
+    example = {"standing_name": "Ban Thi đua - Khen thưởng", "standing_parent": ["SỞ NỘI VỤ"],
+               "bases": [{"text": "Căn cứ Quyết định số 31/2024/QĐ-UBND ngày 05 tháng 8 năm 2024",
+               "valid_from": "2024-08-20", "source": "Công báo tỉnh"}]}  # fmt: skip
+    refusals = "symbol_faulty period_reversed bases_missing template_failed"
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         before = case.papers or OwnPapers()
@@ -256,13 +263,14 @@ def format_office_field(value: object) -> str:
     return "; ".join(one.text if isinstance(one, OwnBasis) else str(one) for one in every) or "–"
 
 
-@dataclass(frozen=True)
 class UseTemplate(OnCentre):
     """Upload the province's own Word template for a kind of draft."""
 
     draft: DraftPaper
     template: File
-    act = CentreAct.USE_TEMPLATE
+    endpoint = Endpoint("/templates", "Use a provincial Word template")
+    example = {"draft": "submission_letter", "template": EXAMPLE_FILE}
+    refusals = "template_failed file_too_hard dossier_incomplete"
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if self.template is None:
@@ -273,12 +281,12 @@ class UseTemplate(OnCentre):
         return Change(replace(case, papers=papers), {"draft": self.draft.value})
 
 
-@dataclass(frozen=True)
 class DropTemplate(OnCentre):
     """Go back to the built-in Word template for a kind of draft."""
 
     draft: DraftPaper
-    act = CentreAct.DROP_TEMPLATE
+    endpoint = Endpoint("/templates/end", "Use the common Word template again")
+    example = {"draft": "submission_letter"}
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         before = case.papers or OwnPapers()
@@ -287,7 +295,6 @@ class DropTemplate(OnCentre):
         return Change(replace(case, papers=papers), {"draft": self.draft.value})
 
 
-@dataclass(frozen=True)
 class ContinueNumbers(OnCentre):
     """Set the next number of a series, to continue this year's register on paper."""
 
@@ -296,18 +303,20 @@ class ContinueNumbers(OnCentre):
     number: int
     """The next number to assign; 0 is treated as 1."""
     reason: Reason
-    act = CentreAct.CONTINUE_NUMBERS
+    endpoint = Endpoint("/numbers", "Set the next number of a series")
+    example = {"symbol": "QĐ-UBND", "number": 948, "reason": "Sổ văn bản đi đã đến số 947."}
+    refusals = "number_taken"
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         return Change(case, {"next_number": format_number(self.number or 1, self.symbol)})
 
 
-@dataclass(frozen=True)
 class ShareRegister(OnCentre):
     """Set whether decisions share their register of numbers with other papers."""
 
     is_shared: bool
-    act = CentreAct.SHARE_REGISTER
+    endpoint = Endpoint("/register", "Say whether other documents share the register")
+    example = {"is_shared": True}
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         papers = replace(case.papers or OwnPapers(), is_register_shared=self.is_shared)
@@ -315,13 +324,13 @@ class ShareRegister(OnCentre):
         return Change(replace(case, papers=papers), facts)
 
 
-@dataclass(frozen=True)
 class ChooseSigningMode(OnCentre):
     """The province signs its decisions digitally, on paper, or both ways. A decision that is signed
     already can still be sealed, and a draft that may be printed already can still be entered."""
 
     signing_mode: SigningMode
-    act = CentreAct.CHOOSE_SIGNING
+    endpoint = Endpoint("/signing", "Choose how decisions are signed")
+    example = {"signing_mode": "paper"}
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         before = case.papers or OwnPapers()
@@ -329,13 +338,14 @@ class ChooseSigningMode(OnCentre):
         return Change(replace(case, papers=papers), {"signing_mode": self.signing_mode.value})
 
 
-@dataclass(frozen=True)
 class DemandKeys(OnCentre):
     """Holders of these roles use a passkey besides the password to sign, to issue, or to assign
     roles. It replaces the roles chosen before."""
 
     keyed_roles: tuple[str, ...] = ()
-    act = CentreAct.DEMAND_KEYS
+    endpoint = Endpoint("/keys", "Choose the roles that need a passkey")
+    example = {"keyed_roles": ["chairman", "vice_chairman", "records_clerk", "administrator"]}
+    refusals = "office_unknown key_first"
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         roles = tuple(one for one in PASSKEY_ROLES if one in self.keyed_roles)
@@ -345,7 +355,6 @@ class DemandKeys(OnCentre):
         return Change(replace(case, province=province), {"keyed_roles": ", ".join(roles)})
 
 
-@dataclass(frozen=True)
 class EnterAuthority(OnCentre):
     """Upload a trusted certificate authority, or its certificate revocation list (CRL).
 
@@ -358,7 +367,6 @@ class EnterAuthority(OnCentre):
     """The file's path on every machine. A CRL's is under ``crls/``, with its issuer and date."""
     issuer: Annotated[str, LookedUp] = ""
     valid_to: Annotated[str, LookedUp] = ""
-    act = CentreAct.ENTER_AUTHORITY
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if self.file is None:
@@ -374,7 +382,6 @@ class EnterAuthority(OnCentre):
         return Change(replace(case, papers=papers), without_empty(facts))
 
 
-@dataclass(frozen=True)
 class FetchRevocations(OnCentre):
     """Turn on or off the fetching of revocation lists and OCSP answers from the URLs in the
     uploaded certificates.
@@ -383,7 +390,8 @@ class FetchRevocations(OnCentre):
     """
 
     is_fetching: bool
-    act = CentreAct.FETCH_REVOCATIONS
+    endpoint = Endpoint("/revocation-fetching", "Turn the fetching of revocation data on or off")
+    example = {"is_fetching": True}
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         papers = replace(case.papers or OwnPapers(), fetches_revocations=self.is_fetching)
@@ -391,14 +399,15 @@ class FetchRevocations(OnCentre):
         return Change(replace(case, papers=papers), facts)
 
 
-@dataclass(frozen=True)
 class UsePicture(OnCentre):
     """Upload the transparent PNG image shown in a person's signatures, or in the seal."""
 
     holder: str
     """An account, or ``seal:`` and the province."""
     picture: File
-    act = CentreAct.USE_PICTURE
+    endpoint = Endpoint("/pictures", "Choose the picture of a signature or the seal")
+    example = {"holder": "pho-chu-tich", "picture": EXAMPLE_FILE | {"media_type": "image/png"}}
+    refusals = "dossier_incomplete file_kind_refused picture_damaged picture_too_large unknown"
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if self.picture is None:
@@ -413,13 +422,14 @@ class UsePicture(OnCentre):
         return Change(replace(case, papers=replace(before, files=files)), {"holder": self.holder})
 
 
-@dataclass(frozen=True)
 class DropFile(OnCentre):
     """Remove an uploaded certificate authority, revocation list or signature image."""
 
     place: str
     reason: Reason
-    act = CentreAct.DROP_FILE
+    endpoint = Endpoint("/files/end", "Stop using an authority, its list or a picture")
+    example = {"place": "pictures/pho-chu-tich.png", "reason": "Thay ảnh mới"}
+    refusals = "unknown"
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         before = case.papers or OwnPapers()
@@ -430,7 +440,6 @@ class DropFile(OnCentre):
         return Change(replace(case, papers=replace(before, files=kept)), {"file": name})
 
 
-@dataclass(frozen=True)
 class ShiftPrint(OnCentre):
     """Set the print offset, in millimetres, for an award's preprinted certificates.
 
@@ -440,7 +449,10 @@ class ShiftPrint(OnCentre):
     shift_right: Decimal
     shift_down: Decimal
     award_id: str = ""
-    act = CentreAct.SHIFT_PRINT
+    endpoint = Endpoint("/print", "Move texts on printed certificates")
+    example = {"shift_right": "1.5", "shift_down": "-2",
+               "award_id": "provincial_certificate_of_merit"}  # fmt: skip
+    refusals = "award_unknown print_too_far"
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         if max(abs(self.shift_right), abs(self.shift_down)) > MAX_PRINT_SHIFT_MM:
@@ -458,7 +470,6 @@ class ShiftPrint(OnCentre):
         return Change(replace(case, papers=papers), without_empty(facts))
 
 
-@dataclass(frozen=True)
 class HandOver(OnCentre):
     """Record that the historical archive has taken a year's permanently retained dossiers."""
 
@@ -469,7 +480,9 @@ class HandOver(OnCentre):
     """Codes of the dossiers that the archive returned; they are handed over later."""
     awaiting: Annotated[tuple[str, ...], LookedUp] = ()
     """The audit chains of all dossiers that were due for handover."""
-    act = CentreAct.HAND_OVER
+    endpoint = Endpoint("/handovers", "Record what the historical archive received")
+    example = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-12-24", "not_taken": []}
+    refusals = "nothing_to_hand_over day_ahead"
 
     def on(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
         codes = {one.partition(":")[2]: one for one in self.awaiting}
@@ -499,29 +512,9 @@ def role_requires_passkey(actor: Actor, provinces: Iterable[Province], at: datet
     )
 
 
-REQUESTS: tuple[type[OnCentre], ...] = (
-    SeatCouncil,
-    DemandKeys,
-    EnterAuthority,
-    FetchRevocations,
-    UsePicture,
-    DropFile,
-    ShiftPrint,
-    EnterOffice,
-    UseTemplate,
-    DropTemplate,
-    ContinueNumbers,
-    ShareRegister,
-    ChooseSigningMode,
-    HandOver,
-)
-"""The acts on an existing province, other than those on its own rules."""
-
-
 # --- what the province sets for itself -----------------------------------------------------------
 
 
-@dataclass(frozen=True)
 class OnOwnRules(OnCentre):
     """An act that makes a new edition of the province's own rules. Running cases keep theirs."""
 
@@ -542,7 +535,6 @@ def _cite_source(source: str, *, is_checked: bool) -> dict[str, str]:
     return {"source": source, "checked": "confirmed" if is_checked else "unconfirmed"}
 
 
-@dataclass(frozen=True)
 class SetRule(OnOwnRules):
     """Set a rule of the province's own, for one award or for all, citing its legal source.
 
@@ -557,7 +549,11 @@ class SetRule(OnOwnRules):
     """Whether somebody checked the rule against its source."""
     award_id: str = ""
     remark: Remark = ""
-    act = CentreAct.SET_RULE
+    endpoint = Endpoint("/rules", "Set a provincial rule")
+    example = {"rule": "council_ballot.quorum", "value": ["3/4"],
+               "source": "Quyết định 12/2026/QĐ-UBND Điều 5", "is_checked": True, "award_id": "",
+               "remark": ""}  # fmt: skip
+    refusals = "rule_value_wrong rule_below_law rule_unfounded award_unknown already_so"
 
     @property
     def own(self) -> OwnRule:
@@ -572,21 +568,22 @@ class SetRule(OnOwnRules):
         )
 
 
-@dataclass(frozen=True)
 class TakeBackRule(OnOwnRules):
     """Remove a rule of the province's own, so that the common rule applies again."""
 
     rule: str
     award_id: str = ""
     remark: Remark = ""
-    act = CentreAct.TAKE_BACK_RULE
+    endpoint = Endpoint("/rules/end", "Use the common rule again")
+    example = {"rule": "council_ballot.quorum", "award_id": "",
+               "remark": "Quy chế mới không còn quy định"}  # fmt: skip
+    refusals = "rule_unfounded"
 
     def change(self, own: OwnRules) -> Change[OwnRules]:
         after = own.lacking(own.rule(self.rule, self.award_id))
         return Change(after, {"own_rule": self.rule, "award": self.award_id})
 
 
-@dataclass(frozen=True)
 class SetDay(OnOwnRules):
     """Make a day a working day, or a day off, in this province only."""
 
@@ -595,7 +592,10 @@ class SetDay(OnOwnRules):
     occasion: str
     source: str
     is_checked: bool
-    act = CentreAct.SET_DAY
+    endpoint = Endpoint("/days", "Set a provincial day off or working day")
+    example = {"day": "2026-06-12", "is_worked": False, "occasion": "Ngày thành lập tỉnh",
+               "source": "Quyết định 40/QĐ-UBND", "is_checked": True}  # fmt: skip
+    refusals = "already_so"
 
     def change(self, own: OwnRules) -> Change[OwnRules]:
         citation = Citation(self.source, self.is_checked)
@@ -605,19 +605,21 @@ class SetDay(OnOwnRules):
         return Change(after, facts | _cite_source(self.source, is_checked=self.is_checked))
 
 
-@dataclass(frozen=True)
 class TakeBackDay(OnOwnRules):
     """Remove the province's own setting for a day, so that the common calendar applies again."""
 
     day: date
     remark: Remark = ""
-    act = CentreAct.TAKE_BACK_DAY
+    endpoint = Endpoint("/days/end", "Withdraw a provincial day off or working day")
+    example = {"day": "2026-06-12", "remark": ""}
 
     def change(self, own: OwnRules) -> Change[OwnRules]:
         return Change(own.lacking(own.day(self.day)), {"day_taken_back": self.day.isoformat()})
 
 
-ON_RULES: tuple[type[OnOwnRules], ...] = (SetRule, TakeBackRule, SetDay, TakeBackDay)
+REQUESTS = find_requests(globals(), OnCentre, exclude=FoundProvince)
+"""The acts on an existing province."""
+ON_RULES = tuple(one for one in REQUESTS if issubclass(one, OnOwnRules))
 
 
 def with_current_members(council: Council, members: Mapping[str, str]) -> Council:

@@ -1,0 +1,37 @@
+"""What an act's class declares about its JSON endpoint. It is plain data that the API reads."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import ClassVar
+
+EXAMPLE_ID = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
+"""The id of the nomination in the examples."""
+EXAMPLE_FILE = {
+    "sha256": "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08",
+    "size": 48213,
+    "media_type": "application/pdf",
+    "name": "bao-cao-thanh-tich.pdf",
+    "kind": "achievement_report",
+}
+
+
+@dataclass(frozen=True)
+class Endpoint:
+    path: str
+    """Relative to the case's URL, or to the collection's. A field in braces is a path parameter."""
+    summary: str
+    stage: str = ""
+    """The stage in the example receipt, if not the one that the act's first transition suggests."""
+    defaults: Mapping[str, object] = field(default_factory=dict)
+    """Defaults in the JSON body for fields that the class requires."""
+
+
+class HasEndpoint:
+    """Base class of requests and openings."""
+
+    endpoint: ClassVar[Endpoint]
+    """Not set if the act has a hand-written route."""
+    example: ClassVar[Mapping[str, object]] = {}
+    """A JSON body. OpenAPI shows it, and the tests and the simulation send it."""
+    refusals: ClassVar[str] = ""
+    """The error codes to document besides those of the base classes, separated by spaces."""

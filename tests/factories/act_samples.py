@@ -1,0 +1,162 @@
+"""Every act, and what tests need to send it.
+
+An act's sample is the ``example`` on its class. ``SAMPLES`` adds to it only where the act needs
+something that an ordinary case lacks, or names a part of the case.
+"""
+
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from datetime import UTC, date, datetime, timedelta
+from decimal import Decimal
+from functools import cache
+from typing import Any
+
+from api.routes.act_endpoints import build_body_model, read_fields
+from suyton.domain.authority import Actor
+from suyton.domain.exemplar.exemplar import ExemplarAct
+from suyton.domain.nomination import requests as on_nomination
+from suyton.domain.nomination.incidents import (
+    CancellationGround,
+    Complaint,
+    Consultation,
+    Hold,
+    HoldCause,
+    Lateness,
+    Objection,
+    Publication,
+    Recovery,
+)
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.request import Request
+from suyton.domain.round import requests as on_round
+from suyton.domain.round import sheets
+from suyton.domain.round.bloc_round import BlocRound, RoundAct
+from suyton.domain.round.score_table import Criterion, ScoreLine, ScoreTable
+from suyton.domain.rules.terms import Station
+from suyton.domain.sitting.state import SittingAct
+
+
+def _find_subclasses(base: type[Any]) -> Iterator[type[Request[Any]]]:
+    for one in base.__subclasses__():
+        yield one
+        yield from _find_subclasses(one)
+
+
+ALL_REQUESTS = tuple(
+    one for one in _find_subclasses(Request) if "act" in vars(one) or not one.__subclasses__()
+)
+"""Every request class but the base classes. Importing the API's routes has defined them all."""
+
+
+def list_acts(*nouns: str) -> list[type[Request[Any]]]:
+    """List the acts on existing cases of these types that declare an endpoint."""
+    declared = (one for one in ALL_REQUESTS if "endpoint" in vars(one) and one.endpoint.path)
+    return [one for one in declared if one.procedure.noun in nouns]
+
+
+PATH_VALUES = {
+    "hold_id": "h1",
+    "consultation_id": "c1",
+    "objection_id": "o1",
+    "unit_id": "ban-dan-toc",
+    "member_id": "uy-vien-01",
+    "nomination_id": "n1",
+    "ballot_id": "b1",
+}
+"""A value for each parameter in the path of an act."""
+
+FINAL_ACTS = {
+    *(NominationAct.TAKE_BACK, NominationAct.DESTROY, ExemplarAct.FORGET),
+    # Votes and answers, what follows from a count, and a sitting that was called off for a reason.
+    *(SittingAct.TAKE_BACK, SittingAct.GIVE_OPINION, SittingAct.CLOSE_ITEM, SittingAct.CANCEL),
+    *(SittingAct.BREAK_TIE, SittingAct.HOLD_SECOND_BALLOT),
+    # A year that has begun, what settles a tie, and a result that others have in hand.
+    *(RoundAct.TAKE_BACK, RoundAct.LAUNCH, RoundAct.OPEN, RoundAct.REPORT),
+}
+"""Acts that cannot be undone, so that the user is asked to confirm them."""
+WORKFLOW_NOUNS = ("nomination", "round", "sitting", "decision")
+"""The types of case whose acts are workflow updates."""
+UNDOABLE_NOUNS = ("nomination", "sitting", "round", "exemplar")
+"""The types of case whose other acts all name the act that reverses them."""
+
+
+@dataclass(frozen=True)
+class Sample:
+    prepare: Callable[[Any], Any] = lambda case: case
+    """Gives a case what the act needs."""
+    values: Callable[[Any], Mapping[str, Any]] = lambda case: {}
+    """Returns the fields that must differ from the example to fit a case."""
+
+
+def _with(**fields: Any) -> Callable[[Any], Any]:
+    return lambda case: replace(case, **fields)
+
+
+def _scored_by(table: ScoreTable | None) -> Sample:
+    """Let each unit score itself, by this table or none, and end the time for scoring."""
+
+    def prepare(case: BlocRound) -> BlocRound:
+        score = Decimal("97.5")
+        lines = tuple(ScoreLine(x.unit_id, x.unit_name, self_score=score) for x in case.scores)
+        return replace(case, table=table, scores=lines, scores_due_at=case.stage_since)
+
+    return Sample(prepare)
+
+
+_NOW = datetime.now(UTC)
+_TABLE = ScoreTable((Criterion("I.1", "Nhiệm vụ", "I", Decimal(100), evidence=True),), version=1)
+_CONSULTED = Sample(
+    _with(consultations=(Consultation("c1", "so-y-te", "Sở Y tế", "Thuế?", _NOW, _NOW),)),
+    lambda case: {"consultation_id": case.open_consultations[0].id},
+)
+_PUBLISHED = Sample(
+    _with(publication=Publication(10, _NOW + timedelta(days=10), (Objection("o1", "Đơn", _NOW),)))
+)
+
+SAMPLES: Mapping[type[Request[Any]], Sample] = {
+    on_nomination.CloseHold: Sample(
+        _with(holds=(Hold("h1", HoldCause.PRESS, _NOW, "Đơn"),)),
+        lambda case: {"hold_id": case.open_holds[0].id},
+    ),
+    on_nomination.AnswerConsultation: _CONSULTED,
+    on_nomination.CloseConsultation: _CONSULTED,
+    on_nomination.InviteObjections: Sample(_with(publication=Publication(10))),
+    on_nomination.RecordObjection: _PUBLISHED,
+    on_nomination.AnswerObjection: _PUBLISHED,
+    on_nomination.WaiveLateness: Sample(_with(lateness=Lateness(_NOW, _NOW))),
+    on_nomination.RecordUnitDecision: Sample(
+        values=lambda case: {"decided_on": case.stage_since.date()}
+    ),
+    on_nomination.RecordHigherDecision: Sample(
+        _with(route=(Station.APPRAISAL, Station.FORWARDING)),
+        lambda case: {"number": "12/QĐ-TTg", "decided_on": case.stage_since.date()},
+    ),
+    on_nomination.AnswerComplaint: Sample(_with(complaint=Complaint("Sai", _NOW))),
+    on_nomination.RecordRecovery: Sample(
+        _with(recovery=Recovery("d-0", CancellationGround.FORGED_EVIDENCE)),
+        lambda case: {"money_returned_vnd": 0},
+    ),
+    on_nomination.KeepDossier: Sample(values=lambda case: {"until": case.stage_since.date()}),
+    on_nomination.DestroyDossier: Sample(values=lambda case: {"keep_until": date.min}),
+    on_round.CrossCheckScore: _scored_by(None),
+    on_round.AdoptScores: _scored_by(None),
+    sheets.SubmitSelfSheet: _scored_by(_TABLE),
+    sheets.CrossCheckSheet: _scored_by(_TABLE),
+    sheets.AdoptSheets: _scored_by(_TABLE),
+}
+
+
+def prepare_case(kind: type[Request[Any]], case: Any) -> Any:
+    return SAMPLES.get(kind, Sample()).prepare(case)
+
+
+def build_request(kind: type[Request[Any]], actor: Actor, case: Any = None) -> Any:
+    """Build the request that the API makes of the act's example, fitted to ``case`` if given."""
+    model = _build_body_model(kind)
+    values = read_fields(kind, PATH_VALUES | {"body": model(**kind.example) if model else ()})
+    if case is not None:
+        values |= SAMPLES.get(kind, Sample()).values(case)
+    return kind(actor, **values)
+
+
+_build_body_model = cache(build_body_model)
