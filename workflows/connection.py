@@ -38,21 +38,12 @@ async def connect(
 ) -> Client:
     """Connect to the Temporal server at `address` (`host:port`).
 
-    Args:
-        address: the Temporal frontend.
-        namespace: the Temporal namespace.
-        api_key: turns TLS on, if given.
-        tls: whether and how to use TLS.
-        lazy: connect on the first call, so that the API can start and serve reads while Temporal is
-            unavailable.
-        keys: encrypt all payloads. All processes of a province need the same keys.
-        rules: stores the rules that payloads refer to by hash. Needed to start or run cases.
-        run_query: runs the database queries for `rules`.
-        runtime: the SDK's metrics and logging (see `suyton.adapters.monitoring`).
-        interceptors: for tracing.
+    `api_key` turns TLS on. `lazy` connects on the first call, so that the API can start while
+    Temporal is unavailable; otherwise an unreachable server raises `RuntimeError`.
 
-    Raises:
-        RuntimeError: the server cannot be reached (unless `lazy`).
+    `keys` encrypt all payloads, and must be the same in all processes of a province. `rules` stores
+    the rules that payloads refer to by hash, and is needed to start or run cases; `run_query` runs
+    its database queries. `runtime` and `interceptors` are for metrics and tracing.
     """
     converter = with_payload_encryption(DATA_CONVERTER, keys) if keys else DATA_CONVERTER
     return await Client.connect(
@@ -78,12 +69,11 @@ async def connect_from_settings(
     runtime: Runtime | None = None,
     interceptors: Sequence[Interceptor] = (),
 ) -> Client:
-    """Connect to the Temporal server that the settings name; see `connect`."""
     return await connect(
         settings.temporal_address,
         settings.temporal_namespace,
         api_key=settings.temporal_api_key,
-        tls=_tls(settings),
+        tls=_build_tls_config(settings),
         lazy=lazy,
         keys=keys,
         rules=rules,
@@ -93,7 +83,7 @@ async def connect_from_settings(
     )
 
 
-def _tls(settings: Settings) -> bool | TLSConfig | None:
+def _build_tls_config(settings: Settings) -> bool | TLSConfig | None:
     files = (
         settings.temporal_ca_file,
         settings.temporal_certificate_file,
@@ -101,7 +91,7 @@ def _tls(settings: Settings) -> bool | TLSConfig | None:
     )
     if not any(files):
         return settings.temporal_tls or None
-    authority, certificate, key = (one.read_bytes() if one else None for one in files)
+    authority, certificate, key = (file.read_bytes() if file else None for file in files)
     return TLSConfig(server_root_ca_cert=authority, client_cert=certificate, client_private_key=key)
 
 
@@ -109,7 +99,6 @@ RPC_LIMIT = timedelta(seconds=10)
 """The timeout of one call to Temporal."""
 
 TEMPORAL_UNAVAILABLE_ERRORS = (RPCError, RuntimeError, TimeoutError)
-"""The exceptions that the client may raise when Temporal is unavailable."""
 
 WORKER_POLLS_WITHIN = timedelta(seconds=90)
 """A live worker polls again within this time: one long poll lasts a minute at most."""
@@ -121,10 +110,7 @@ async def list_temporal_workers(
     """Map each worker on our task queue (`process@machine`) to whether it gets tasks.
 
     Only workers of the current version get tasks. A killed worker stays listed for
-    `WORKER_POLLS_WITHIN`.
-
-    Raises:
-        AWAY: Temporal is unavailable.
+    `WORKER_POLLS_WITHIN`. Raises one of `TEMPORAL_UNAVAILABLE_ERRORS`.
     """
     request = DescribeTaskQueueRequest(
         namespace=client.namespace, task_queue=TaskQueue(name=TASK_QUEUE)
@@ -135,13 +121,13 @@ async def list_temporal_workers(
     since = datetime.now(UTC) - WORKER_POLLS_WITHIN
     current = response.versioning_info.current_deployment_version.build_id
     return {
-        one.identity: _version(one) == current
-        for one in response.pollers
-        if one.last_access_time.ToDatetime(UTC) > since
+        poller.identity: _get_build_id(poller) == current
+        for poller in response.pollers
+        if poller.last_access_time.ToDatetime(UTC) > since
     }
 
 
-def _version(poller: PollerInfo) -> str:
+def _get_build_id(poller: PollerInfo) -> str:
     """Return a worker's build id; empty if unversioned, like an unset current version."""
     options = poller.deployment_options
     is_versioned = (

@@ -27,34 +27,29 @@ from workflows.portal import PortalWorkflow
 from workflows.reminders import RemindersWorkflow
 from workflows.verification import VerificationWorkflow
 
+
+def _make_daily_spec(hour: ScheduleRange, minute: ScheduleRange) -> ScheduleSpec:
+    calendar = ScheduleCalendarSpec(hour=[hour], minute=[minute])
+    return ScheduleSpec(calendars=[calendar], time_zone_name="Asia/Ho_Chi_Minh")
+
+
 VERIFICATION_SCHEDULE = Schedule(
     action=ScheduleActionStartWorkflow(
         VerificationWorkflow.run, id=VERIFICATION, task_queue=TASK_QUEUE
     ),
-    spec=ScheduleSpec(
-        calendars=[ScheduleCalendarSpec(hour=[ScheduleRange(2)])],
-        time_zone_name="Asia/Ho_Chi_Minh",
-    ),
+    spec=_make_daily_spec(ScheduleRange(2), ScheduleRange(0)),
 )
 """Verifies the audit log at 02:00. Skipped while the previous run is still going."""
 
 REMINDERS_SCHEDULE = Schedule(
     action=ScheduleActionStartWorkflow(RemindersWorkflow.run, id=REMINDERS, task_queue=TASK_QUEUE),
-    spec=ScheduleSpec(
-        calendars=[ScheduleCalendarSpec(hour=[ScheduleRange(6)])],
-        time_zone_name="Asia/Ho_Chi_Minh",
-    ),
+    spec=_make_daily_spec(ScheduleRange(6), ScheduleRange(0)),
 )
 """Creates reminders at 06:00, in time for the morning e-mails."""
 
 MORNING_EMAIL_SCHEDULE = Schedule(
     action=ScheduleActionStartWorkflow(LettersWorkflow.run, id=LETTERS, task_queue=TASK_QUEUE),
-    spec=ScheduleSpec(
-        calendars=[
-            ScheduleCalendarSpec(hour=[ScheduleRange(6)], minute=[ScheduleRange(30)]),
-        ],
-        time_zone_name="Asia/Ho_Chi_Minh",
-    ),
+    spec=_make_daily_spec(ScheduleRange(6), ScheduleRange(30)),
 )
 """Sends e-mails at 06:30, before work. The mailer itself skips non-working days."""
 
@@ -62,21 +57,14 @@ IMMEDIATE_EMAIL_SCHEDULE = Schedule(
     action=ScheduleActionStartWorkflow(
         LettersWorkflow.run, True, id=LETTERS_AT_ONCE, task_queue=TASK_QUEUE
     ),
-    spec=ScheduleSpec(
-        calendars=[
-            ScheduleCalendarSpec(hour=[ScheduleRange(7, 18)], minute=[ScheduleRange(0, 59, 5)])
-        ],
-        time_zone_name="Asia/Ho_Chi_Minh",
-    ),
+    spec=_make_daily_spec(ScheduleRange(7, 18), ScheduleRange(0, 59, 5)),
 )
 """Sends immediate e-mails every five minutes during office hours."""
-
 
 PORTAL_SCHEDULE = Schedule(
     action=ScheduleActionStartWorkflow(PortalWorkflow.run, id=PORTAL, task_queue=TASK_QUEUE),
     spec=ScheduleSpec(intervals=[ScheduleIntervalSpec(every=timedelta(minutes=1))]),
 )
-"""Reports the progress of dossiers to the public-service portal."""
 
 
 async def prepare_namespace(client: Client, *, tells_portal: bool = False) -> None:
@@ -105,8 +93,8 @@ async def prepare_namespace(client: Client, *, tells_portal: bool = False) -> No
 async def _upsert_schedule(
     client: Client, name: str, schedule: Schedule, *, at_once: bool = False
 ) -> None:
-    def keep_state(found: ScheduleUpdateInput) -> ScheduleUpdate:
-        return ScheduleUpdate(replace(schedule, state=found.description.schedule.state))
+    def keep_state(current: ScheduleUpdateInput) -> ScheduleUpdate:
+        return ScheduleUpdate(replace(schedule, state=current.description.schedule.state))
 
     try:
         await client.create_schedule(name, schedule, trigger_immediately=at_once)

@@ -23,25 +23,27 @@ class HeldBallot:
 
     @workflow.run
     async def run(self, ballot: Ballot) -> Tally:
-        await self._watch.open(ballot)
+        await self._watch.open_box(ballot)
         await wait_until(lambda: self._watch.votes_cast >= len(ballot.roll), ballot.closes_at)
-        await self._watch.close(ballot.id)
-        tally = await self._watch.count(ballot, withdrawn=frozenset(), hindered=self._hindered)
+        await self._watch.close_box(ballot.id)
+        tally = await self._watch.count_votes(
+            ballot, withdrawn=frozenset(), on_failure=self._log_failure
+        )
         if tally is None:
             raise RuntimeError("the papers of a bench can be opened")
         return tally
 
-    async def _hindered(self, refusal: DomainError) -> None:
+    async def _log_failure(self, refusal: DomainError) -> None:
         workflow.logger.error("bench.papers_stay_shut", extra={"code": refusal.code})
 
     @workflow.update
     async def be_open(self) -> None:
         """Return once papers can be cast."""
-        await self._watch.opened(lambda: self._ballot.id)
+        await self._watch.wait_until_open(lambda: self._ballot.id)
 
     @workflow.signal
     def votes_cast(self, turnout: VotesCast) -> None:
-        self._watch.hear(turnout, self._ballot.id)
+        self._watch.update_turnout(turnout, self._ballot.id)
 
 
 class VoteActivities:

@@ -20,7 +20,7 @@ class HeldSignals:
         monkeypatch.setattr("workflows.base.outbox.SHORT_LIST", BATCH)
         monkeypatch.setattr("suyton.domain.placing.SHORT_LIST", BATCH)
         monkeypatch.setattr("workflows.base.outbox.SIGNALS_AT_ONCE", BATCH)
-        for name in ("tell_nominations", "tell_or_reopen"):
+        for name in ("signal_nominations", "signal_or_reopen"):
             monkeypatch.setattr(signals, name, self._held(getattr(signals, name)))
 
     def _held(self, send):
@@ -37,7 +37,7 @@ class HeldSignals:
         released = vars(workflow.instance()).setdefault("released", set())
         if body.key not in ways:
             ways[body.key] = way
-        elif ways[body.key] == way:  # reopening goes through tell_nominations too
+        elif ways[body.key] == way:  # reopening goes through signal_nominations too
             workflow.set_signal_handler(body.act.value, lambda: released.add(body.act))
             await workflow.wait_condition(lambda: body.act in released)
 

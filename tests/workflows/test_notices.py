@@ -65,9 +65,9 @@ from tests.domain.cases import (
 )
 from workflows.base import notices
 from workflows.base.notices import (
-    Acted,
     DecisionNotices,
     NominationNotices,
+    RecordedAct,
     RoundNotices,
     SittingNotices,
 )
@@ -103,7 +103,7 @@ def some(request: type[Request[Any]]) -> Request[Any]:
 
 def after(about, *causes, before=None, stage_to=""):
     """Send the notices of acts with these causes."""
-    return [about.send_after(Acted(cause, before, stage_to)) for cause in causes]
+    return [about.send_in_old_history(RecordedAct(cause, before, stage_to)) for cause in causes]
 
 
 def nomination_notices() -> list[Awaitable[None]]:
@@ -112,10 +112,10 @@ def nomination_notices() -> list[Awaitable[None]]:
     returned = replace(CASE, last_act=LastAct("return_for_supplement", Role.STANDING_OFFICER, ""))
     later = (*AFTER_THE_DECISION, NominationAct.NOTE_NUMBER, *UNDOING_AN_ENTRY)
     return [
-        *(NominationNotices(partial(replace, CASE, stage=at), rulebook()).outcome() for at in ends),
-        about.reminder(),
-        about.overdue(),
-        about.agency_silent(),
+        *(NominationNotices(partial(replace, CASE, stage=at), rulebook()).send_outcome() for at in ends),
+        about.send_reminder(),
+        about.send_overdue(),
+        about.send_agency_silent(),
         *after(about, *(BodyAct(act=act, key="k", source="d", facts={"number": "12/QĐ-UBND"}) for act in later)),
         *after(about, *map(some, ON_NOMINATIONS), before=returned),
         *after(about, replace(some(Consult), letter="")),
@@ -126,8 +126,8 @@ def decision_notices() -> list[Awaitable[None]]:
     about = DecisionNotices(decision)
     others = (some(request) for request in ON_DECISIONS if request is not StrikeRecipient)
     return [
-        *(about.signer(code) for code in ("decision_reminder", "decision_overdue")),
-        about.clerk(),
+        *(about.notify_signer(code) for code in ("decision_reminder", "decision_overdue")),
+        about.notify_clerk(),
         *after(about, replace(some(StrikeRecipient), nomination_id="n1"), *others),
     ]
 
@@ -149,15 +149,15 @@ def round_notices() -> list[Awaitable[None]]:
         *after(about, *map(some, plain), tally(LineResult.CARRIED), before=opened),
         *after(about, on_round.CrossCheckScore(leader, UNIT, OTHER_UNIT, Decimal(89), "Bổ sung")),
         *after(about, on_round.AdoptScores(leader, (FinalScore(UNIT, Decimal(88), "Bổ sung"),))),
-        about.registration_reminder(),
-        about.review_awaited(),
-        about.scores_reminder(),
-        about.scores_overdue(),
-        about.ballot_reminder(),
-        *(about.count_hindered(refusal) for refusal in REFUSALS),
-        about.tie_open(),
-        again.tie_open(),
-        about.reported(),
+        about.remind_unregistered_units(),
+        about.remind_leader_of_review(),
+        about.remind_unscored_units(),
+        about.send_scores_overdue(),
+        about.remind_missing_voters(),
+        *(about.send_count_failure(refusal) for refusal in REFUSALS),
+        about.send_tie(),
+        again.send_tie(),
+        about.send_round_reported(),
     ]
 
 
@@ -169,10 +169,10 @@ def sitting_notices() -> list[Awaitable[None]]:
     return [
         *after(about, *map(some, ON_SITTINGS), before=convened, stage_to="voting"),
         *after(about, replace(some(AddItems), nomination_ids=added)),
-        about.reminder(),
-        about.vote_reminder(),
-        *(about.count_hindered(refusal) for refusal in REFUSALS),
-        about.tie_open(),
+        about.send_reminder(),
+        about.remind_missing_voters(),
+        *(about.send_count_failure(refusal) for refusal in REFUSALS),
+        about.send_tie(),
     ]
 
 

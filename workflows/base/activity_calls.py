@@ -1,6 +1,7 @@
 """Workflow helpers that call database activities and wait for deadlines."""
 
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from datetime import datetime
 from typing import Any, TypeVar
 
@@ -16,7 +17,7 @@ from workflows.base import options
 R = TypeVar("R")
 
 
-async def call_activity(activity: Callable[[Any, Any], R], question: object) -> R:
+async def call_activity(activity: Callable[[Any, Any], R], argument: object) -> R:
     """Run a local activity, falling back to a regular one while the database is unavailable.
 
     A local activity takes milliseconds, but is retried only briefly. A refusal is raised as an
@@ -25,14 +26,14 @@ async def call_activity(activity: Callable[[Any, Any], R], question: object) -> 
     try:
         try:
             return await workflow.execute_local_activity_method(
-                activity, question, **options.LOCAL_ACTIVITY_OPTIONS, summary=_summary_of(question)
+                activity, argument, **options.LOCAL_ACTIVITY_OPTIONS, summary=_summarize(argument)
             )
         except (ActivityError, ApplicationError) as failure:
             if refusal_in(failure) is not None:
                 raise
             workflow.logger.warning("database.unavailable", extra={"activity": activity.__name__})
             return await workflow.execute_activity_method(
-                activity, question, **options.RETRY_FOREVER_OPTIONS, summary=_summary_of(question)
+                activity, argument, **options.RETRY_FOREVER_OPTIONS, summary=_summarize(argument)
             )
     except ActivityError as failure:
         refusal = refusal_in(failure)
@@ -41,7 +42,7 @@ async def call_activity(activity: Callable[[Any, Any], R], question: object) -> 
         raise to_failure(refusal) from failure
 
 
-def _summary_of(argument: object) -> str | None:
+def _summarize(argument: object) -> str | None:
     """Return the activity's summary for the Temporal Web UI: the act's tag or the notice's code."""
     match argument:
         case Step(entry=entry) | StepWithNotices(step=Step(entry=entry)):
@@ -51,25 +52,23 @@ def _summary_of(argument: object) -> str | None:
     return None
 
 
-async def wait_until(done: Callable[[], bool], at: datetime | None, until: str = "") -> bool:
-    """Wait for `done`, at most until `at` (None: forever); return whether it is done.
+async def wait_until(is_done: Callable[[], bool], at: datetime | None, label: str = "") -> bool:
+    """Wait for `is_done`, at most until `at` (None: forever); return whether it holds.
 
-    `until` labels the timer in the Temporal Web UI.
+    `label` names the timer in the Temporal Web UI.
     """
     if at is None:
-        await workflow.wait_condition(done)
+        await workflow.wait_condition(is_done)
         return True
-    left = at - workflow.now()
-    if left.total_seconds() > 0:
-        try:
-            await workflow.wait_condition(done, timeout=left, timeout_summary=until or None)
-        except TimeoutError:
-            return done()
-    return done()
+    remaining = at - workflow.now()
+    if remaining.total_seconds() > 0:
+        with suppress(TimeoutError):
+            await workflow.wait_condition(is_done, timeout=remaining, timeout_summary=label or None)
+    return is_done()
 
 
 DueAt = Callable[[], datetime | None]
-NotifyCallback = Callable[[], Awaitable[None]]
+Callback = Callable[[], Awaitable[None]]
 
 
 class Deadline:
@@ -79,19 +78,19 @@ class Deadline:
     reminder is sent.
     """
 
-    def __init__(self, due_at: DueAt, remind_at: DueAt, remind: NotifyCallback) -> None:
+    def __init__(self, due_at: DueAt, remind_at: DueAt, remind: Callback) -> None:
         self._due_at = due_at
         self._remind_at = remind_at
         self._remind = remind
         self._reminded_for: datetime | None = None
 
-    async def wait_for(self, done: Callable[[], bool]) -> bool:
-        """Wait for `done`, reminding once per due date; return False if the deadline passes."""
-        while not done():
+    async def wait_for(self, is_done: Callable[[], bool]) -> bool:
+        """Wait for `is_done`, reminding once per due date; return False if the deadline passes."""
+        while not is_done():
             due_at = self._due_at()
 
             def has_moved(due_at: datetime | None = due_at) -> bool:
-                return done() or self._due_at() != due_at
+                return is_done() or self._due_at() != due_at
 
             remind_at = self._remind_at()
             if due_at is not None and remind_at is not None and self._reminded_for != due_at:
@@ -100,6 +99,6 @@ class Deadline:
                 self._reminded_for = due_at
                 if workflow.now() < due_at:
                     await self._remind()
-            if not await wait_until(has_moved, due_at, "the limit"):
+            if not await wait_until(has_moved, due_at, "the deadline"):
                 return False
         return True

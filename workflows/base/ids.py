@@ -8,18 +8,9 @@ TASK_QUEUE = "suyton"
 DEPLOYMENT = "suyton"
 """The name of the Temporal worker deployment, which holds the versions of our workers."""
 
-VERIFICATION = "verification"
-"""The id of the schedule that verifies the audit log every night, and of its workflow."""
-
-
-PORTAL = "portal"
-"""The id of the schedule that reports to the public-service portal, and of its workflow."""
-
-REMINDERS = "reminders"
-"""The id of the schedule that reminds units every morning, and of its workflow."""
-
+# The ids of the schedules in `workflows/schedules.py`, and of the workflows that they start.
+VERIFICATION, PORTAL, REMINDERS = "verification", "portal", "reminders"
 LETTERS, LETTERS_AT_ONCE = "letters", "letters-at-once"
-"""The ids of the schedules, and their workflows, for morning e-mails and immediate e-mails."""
 
 
 def nomination_workflow_id(nomination_id: str) -> str:
@@ -48,19 +39,19 @@ def update_id(account_id: str, idempotency_key: str) -> str:
     return f"{account_id}:{idempotency_key}"
 
 
-_AGAIN = "\n"
+_ATTEMPT_SEPARATOR = "\n"
 """Separates an act's key from the attempt in an update id. No key contains a line break."""
 
 
-def retry_update_id(done_as: str, attempt: str) -> str:
+def retry_update_id(act_key: str, attempt: str) -> str:
     """Build a new update id to retry an act whose reason for refusal no longer holds.
 
     Within a run, Temporal answers a repeated update id with the first result. The act keeps its
     idempotency key (see `act_key_of_update`).
     """
-    return f"{done_as}{_AGAIN}{attempt}"
+    return f"{act_key}{_ATTEMPT_SEPARATOR}{attempt}"
 
 
 def act_key_of_update(update: str) -> str:
     """Return the act's idempotency key: the update id without the attempt."""
-    return update.partition(_AGAIN)[0]
+    return update.partition(_ATTEMPT_SEPARATOR)[0]

@@ -7,23 +7,17 @@ from temporalio.common import RetryPolicy
 
 
 class LocalActivityOptions(TypedDict):
-    """Options of a local activity."""
-
     start_to_close_timeout: timedelta
     schedule_to_close_timeout: timedelta
     retry_policy: RetryPolicy
 
 
 class RegularActivityOptions(TypedDict):
-    """Options of a regular activity."""
-
     start_to_close_timeout: timedelta
     retry_policy: RetryPolicy
 
 
 class HeartbeatActivityOptions(TypedDict):
-    """Options of a long-running activity that sends heartbeats."""
-
     schedule_to_close_timeout: timedelta
     heartbeat_timeout: timedelta
     retry_policy: RetryPolicy
@@ -82,17 +76,17 @@ START_WITHIN = timedelta(minutes=1)
 PLACED_WITHIN = timedelta(seconds=5)
 """A recipient normally handles its placing in a draft in milliseconds; after this it is stuck."""
 
-PLACED_PAUSE = timedelta(milliseconds=100)
+PLACED_POLL_INTERVAL = timedelta(milliseconds=100)
 """The polling interval while waiting for recipients to be placed in a draft."""
 
-PLACED_SOON = 50
+MAX_UNPLACED = 50
 """With more recipients than this still to be placed, an act is refused instead of waiting."""
 
 SIGNALS_AT_ONCE = 20
 """A long list signals this many nominations at a time, so that other cases get their turn."""
 
-COUNT_AGAIN_AFTER = timedelta(minutes=15)
-"""The retry interval of a count. Papers stay unreadable until someone restores the key folder."""
+COUNT_RETRY_INTERVAL = timedelta(minutes=15)
+"""The retry interval of a count. Votes stay unreadable until someone restores the key folder."""
 
 COUNT_WITHIN = timedelta(days=1)
 """After this the ballot's key counts as lost, and the body votes again."""

@@ -10,10 +10,7 @@ from suyton.domain.nomination.bodies import Done
 from suyton.domain.placing import SHORT_LIST
 from workflows.base.options import SIGNALS_AT_ONCE
 
-ANSWERS_FIRST = "answer-before-signalling-a-long-list"
-"""Patch id. Before it, an update returned only after every nomination had been signalled."""
-
-Send = Callable[[Sequence[Done]], Awaitable[None]]
+SendBatch = Callable[[Sequence[Done]], Awaitable[None]]
 
 
 class Outbox:
@@ -25,16 +22,16 @@ class Outbox:
 
     def __init__(self, *, answers_first: bool) -> None:
         self.answers_first = answers_first
-        self._queue: list[tuple[Done, Send]] = []
+        self._queue: list[tuple[Done, SendBatch]] = []
         self._sender: asyncio.Task[None] | None = None
 
-    async def send(self, acts: Iterable[Done], send: Send) -> None:
+    async def send_or_queue(self, acts: Iterable[Done], send_batch: SendBatch) -> None:
         """Send the acts now, or queue them if they are many or others are queued already."""
         acts = tuple(acts)
         if not (self.answers_first and (self.is_sending or len(acts) > SHORT_LIST)):
-            await send(acts)
+            await send_batch(acts)
             return
-        self._queue += [(one, send) for one in acts]
+        self._queue += [(act, send_batch) for act in acts]
         if not self.is_sending:
             self._sender = asyncio.create_task(self._send_queued())
 
@@ -63,10 +60,10 @@ class Outbox:
             send, batch = self._take_batch()
             await send(batch)
 
-    def _take_batch(self) -> tuple[Send, list[Done]]:
+    def _take_batch(self) -> tuple[SendBatch, list[Done]]:
         """Take the next signals of one act: those of two acts could overtake each other."""
         _, send = self._queue[0]
         same_act = takewhile(lambda queued: queued[1] is send, self._queue[:SIGNALS_AT_ONCE])
-        batch = [one for one, _ in same_act]
+        batch = [act for act, _ in same_act]
         del self._queue[: len(batch)]
         return send, batch

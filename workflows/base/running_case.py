@@ -6,9 +6,10 @@ continue-as-new before its history grows too long.
 
 import asyncio
 from abc import ABC, abstractmethod
-from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Coroutine, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from datetime import datetime
+from functools import wraps
 from typing import Any, Generic, NoReturn, Protocol, TypeVar
 
 from temporalio import workflow
@@ -26,39 +27,36 @@ from suyton.domain.request import Request, name_of
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.task import Task
 from suyton.ports import Notice
-from workflows.base import options, signals
-from workflows.base.activity_calls import Deadline, DueAt, NotifyCallback, wait_until
+from workflows.base import options, patches, signals
+from workflows.base.activity_calls import Callback, Deadline, DueAt, wait_until
 from workflows.base.ids import act_key_of_update
-from workflows.base.notices import Acted, Cause, Notices
-from workflows.base.outbox import ANSWERS_FIRST, Outbox
-from workflows.base.patches import WRITES_LESS, has_earlier_patch
+from workflows.base.notices import Cause, Notices, RecordedAct
+from workflows.base.outbox import Outbox
 from workflows.base.search_attributes import upsert_stage_attribute
 from workflows.messages import CaseStatus, NominationWithdrawn, Unheard, UnknownAct, WorkerProgress
 
 
 class ClosableCase(Case, Protocol):
-    """The state of a case, which says whether the case is closed."""
-
     @property
     def is_closed(self) -> bool: ...
 
 
 T = TypeVar("T", bound=ClosableCase)
 
-
-def no_limit() -> None:
-    """Return no deadline: the default for a stage without one."""
-
-
-async def nobody() -> None:
-    """Notify nobody: the default for a stage without a reminder or an overdue notice."""
-
-
-LOOKS_UP = "look-in-the-register-before-denying"
-"""Patch id. Before it, a case whose Temporal state was rolled back struck itself off its lists."""
-
-Take = Callable[[Act], Step[T]]
+Transition = Callable[[Act], Step[T]]
 """Computes an act's step from the current state; raises DomainError if the act is refused."""
+
+
+class MissingStation(Exception):
+    """`run` has no station for an open stage. Temporal retries the task until the code is fixed."""
+
+
+def no_deadline() -> None:
+    pass
+
+
+async def do_nothing() -> None:
+    pass
 
 
 class RunningCase(Generic[T]):
@@ -68,102 +66,123 @@ class RunningCase(Generic[T]):
         self,
         state: T,
         receipts: Mapping[str, Receipt],
-        noun: "CaseWorkflow[T]",
+        owner: "CaseWorkflow[T]",
         history_limit_events: int,
     ) -> None:
         self.state = state
         self._receipts = dict(receipts)
-        self._workflow = noun
+        self._workflow = owner
         self._state_before_catching_up: T | None = None
         self.history_limit_events = history_limit_events
-        self.limit_moved_at: datetime | None = None
-        """When an act of this run last moved the deadline."""
-        self.acts_under_way = 0
+        self.deadline_moved_at: datetime | None = None
+        self.pending_acts = 0
         """How many acts are being written or waiting for the lock."""
-        # Check patches when the run starts: a signal may reach a worker together with a query, as
-        # if replayed, and a patch first checked then returns False (docs/deploying-changes.md).
-        self.writes_less = workflow.patched(WRITES_LESS)
-        self._looks_up = has_earlier_patch(LOOKS_UP)
         self._act_lock = asyncio.Lock()
-        """Guards `state` from validating an act until it is written.
-
-        Otherwise another act could be validated against stale state, or `catch_up_with_database`
-        could replace it in between.
-        """
+        """Keeps `state` from changing between validating an act and writing it."""
         self._signal_lock = asyncio.Lock()
         """Keeps signals to nominations in the order of their acts."""
+        self.writes_less = workflow.patched(patches.WRITES_LESS)
+        self._reloads_before_refusing = patches.has_earlier_patch(patches.RELOADS_BEFORE_REFUSING)
         is_list = not state.chain.startswith("nomination:")
-        self.outbox = Outbox(answers_first=is_list and workflow.patched(ANSWERS_FIRST))
+        self.outbox = Outbox(answers_first=is_list and workflow.patched(patches.ANSWERS_FIRST))
+        if is_list:
+            workflow.patched(patches.NAMES_SIGNALS)  # the SDK remembers the answer for `signals`
 
-    def check(self, take: Callable[[Act], object], act: Act) -> None:
-        """Validate an act in an update validator, so that a refusal never enters history.
-
-        An act that already has a receipt passes, so that the handler can return that receipt.
-        """
+    def validate_act(self, check: Callable[[Act], object], act: Act) -> None:
+        """Run `check` in an update validator. A repeated act passes, so that it gets its receipt."""
         if act.key not in self._receipts:
             with refusals(self.state.revision):
-                take(act)
+                check(act)
 
-    def check_room(self, after: T) -> None:
+    def check_state_size(self, after: T) -> None:
         """Raise `CaseFull` if a long text is added to a case near Temporal's payload limit.
 
         Short acts still pass, so that one user cannot block the others by filling the case.
         """
-        size = payload_size(after)
-        if size > options.CASE_BYTES and size - payload_size(self.state) > options.SHORT_BYTES:
+        size = measure_payload(after)
+        if size > options.CASE_BYTES and size - measure_payload(self.state) > options.SHORT_BYTES:
             raise CaseFull()
 
-    async def do(
+    async def apply_act(
         self,
-        take: Take[T],
+        transition: Transition[T],
         act: Act,
         *,
-        first: Callable[[], Awaitable[None]] | None = None,
+        before_write: Callback = do_nothing,
         cause: Cause = None,
     ) -> Receipt:
         """Apply an act and write it to the database. A repeated act returns the same receipt.
 
-        `first` runs after the act is validated and before it is written. `cause` decides which
-        notices are written with it.
+        `before_write` runs once the act is validated. `cause` decides which notices are written.
         """
         try:
-            with self._under_way():
+            with self._count_as_pending():
                 async with self._act_lock:
                     if act.key not in self._receipts:
-                        self._receipts[act.key] = await self._write_act(take, act, first, cause)
+                        receipt = await self._write_act(transition, act, before_write, cause)
+                        self._receipts[act.key] = receipt
                         if not self.writes_less:
-                            self._workflow.show_status()
+                            self._workflow.publish_status()
                     return self._receipts[act.key]
         finally:
-            await self._announce_what_was_missed()
+            await self._resend_after_catching_up()
+
+    async def try_apply_act(
+        self,
+        transition: Transition[T],
+        act: Act,
+        *,
+        before_write: Callback = do_nothing,
+        cause: Cause = None,
+    ) -> bool:
+        """Apply an act from a signal or a timer; return False if it is refused.
+
+        A refusal based on a stale state, in the workflow or compared with the database, is retried.
+        """
+        while True:
+            revision = self.state.revision
+            try:
+                await self.apply_act(transition, act, before_write=before_write, cause=cause)
+            except Exception as failure:
+                refusal = refusal_in(failure)
+                if refusal is None:
+                    raise
+            else:
+                return True
+            if self._reloads_before_refusing:
+                await self.catch_up_with_database()
+            if not self._reloads_before_refusing or self.state.revision == revision:
+                break
+        workflow.logger.info(
+            "signal.ignored", extra={"chain": self.state.chain, "refusal": refusal.code}
+        )
+        return False
 
     @contextmanager
-    def _under_way(self) -> Iterator[None]:
-        """Count an act until it is written or refused, and then show the status."""
-        self.acts_under_way += 1
+    def _count_as_pending(self) -> Iterator[None]:
+        self.pending_acts += 1
         try:
             yield
         except Exception:
             # Not `finally`: the garbage collector may close this coroutine in another workflow.
-            self._end_act()
+            self._end_pending_act()
             raise
-        self._end_act()
+        self._end_pending_act()
 
-    def _end_act(self) -> None:
-        self.acts_under_way -= 1
+    def _end_pending_act(self) -> None:
+        self.pending_acts -= 1
         if self.writes_less:
-            self._workflow.show_status()
+            self._workflow.publish_status()
 
     async def _write_act(
-        self, take: Take[T], act: Act, first: Callable[[], Awaitable[None]] | None, cause: Cause
+        self, transition: Transition[T], act: Act, before_write: Callback, cause: Cause
     ) -> Receipt:
         while True:
             with refusals(self.state.revision):
-                step = take(act)
-            if first is not None:
-                await first()
+                step = transition(act)
+            await before_write()
             try:
-                receipt, after = await self._workflow.write_with_notices(step, cause)
+                receipt, after = await self._workflow.save_step_with_notices(step, cause)
             except ApplicationError as failure:
                 if failure.type != StaleRevision.code or not await self._load_newer_state():
                     raise
@@ -172,7 +191,7 @@ class RunningCase(Generic[T]):
                 due_at = self._workflow.find_due_at()
                 self.state = after
                 if self._workflow.find_due_at() != due_at:
-                    self.limit_moved_at = act.at
+                    self.deadline_moved_at = act.at
             else:
                 # An earlier run wrote this act, and others followed it: load the latest state.
                 await self._load_newer_state()
@@ -184,7 +203,7 @@ class RunningCase(Generic[T]):
         An act is written before Temporal records that its update was accepted. If the server or the
         worker dies in between, the act is in the audit log but not in this workflow's state.
         """
-        stored = await self._workflow.stored()
+        stored = await self._workflow.load_state()
         if stored is None or stored.revision <= self.state.revision:
             return False
         workflow.logger.warning("case.caught_up", extra={"chain": stored.chain})
@@ -192,56 +211,52 @@ class RunningCase(Generic[T]):
         self.state = stored
         return True
 
-    async def catch_up_with_database(self) -> bool:
-        """Load newer state from the database and send what was missed; return whether it was."""
+    async def catch_up_with_database(self) -> None:
+        """Load newer state from the database, and send the signals of the acts that were missed."""
         async with self._act_lock:
-            was_behind = await self._load_newer_state()
-        await self._announce_what_was_missed()
-        return was_behind
+            await self._load_newer_state()
+        await self._resend_after_catching_up()
 
-    async def _announce_what_was_missed(self) -> None:
+    async def _resend_after_catching_up(self) -> None:
         # Outside the lock: a signalled workflow may signal back, and that handler needs it.
         if self._state_before_catching_up is not None:
             before, self._state_before_catching_up = self._state_before_catching_up, None
-            await self._workflow.announce_since(before)
+            await self._workflow.resend_signals_since(before)
 
-    async def run_exclusively(self, body: Callable[[], Awaitable[bool]]) -> bool:
-        """Run `body` under the lock, while no act is being validated or written."""
+    async def run_between_acts(self, action: Callable[[], Awaitable[bool]]) -> bool:
         async with self._act_lock:
-            return await body()
+            return await action()
 
-    async def tell_nominations(
+    async def signal_nominations(
         self,
         acts: Iterable[Done],
         if_ended: Callable[[NominationWithdrawn], Awaitable[None]] | None = None,
     ) -> None:
         """Signal acts to nominations in order, and call `if_ended` for each that has ended.
 
-        For a long list this returns before the signals are sent (see `Outbox`).
-
-        Update handlers may interleave. If their signals did too, an award could reach a nomination
-        before the signal that places it in the draft, and be ignored.
+        Out of order, an award could reach a nomination before the signal that places it in the
+        draft, and be ignored. For a long list this returns before they are sent (see `Outbox`).
         """
 
-        async def send(batch: Sequence[Done]) -> None:
+        async def send_batch(batch: Sequence[Done]) -> None:
             async with self._signal_lock:
-                undelivered = await signals.tell_nominations(batch)
+                undelivered = await signals.signal_nominations(batch)
             if if_ended is not None:
-                for gone in await signals.find_ended(undelivered):
-                    await if_ended(gone)
+                for withdrawal in await signals.load_withdrawals(undelivered):
+                    await if_ended(withdrawal)
 
-        await self.outbox.send(acts, send)
+        await self.outbox.send_or_queue(acts, send_batch)
 
-    async def tell_or_reopen(self, acts: Iterable[Done], rulebook: Rulebook) -> None:
+    async def signal_or_reopen(self, acts: Iterable[Done], rulebook: Rulebook) -> None:
         """Signal nominations in order, and reopen those whose workflow has ended."""
 
-        async def send(batch: Sequence[Done]) -> None:
+        async def send_batch(batch: Sequence[Done]) -> None:
             async with self._signal_lock:
-                await signals.tell_or_reopen(batch, rulebook)
+                await signals.signal_or_reopen(batch, rulebook)
 
-        await self.outbox.send(acts, send)
+        await self.outbox.send_or_queue(acts, send_batch)
 
-    async def wait_for_placing(self, act: Act) -> None:
+    async def wait_for_earlier_signals(self, act: Act) -> None:
         """Let a new act wait until the signals of earlier acts are sent."""
         if act.key not in self._receipts:
             await self.outbox.wait_until_sent()
@@ -250,37 +265,6 @@ class RunningCase(Generic[T]):
         """Return whether no handler is running and no signal is queued, so that the run may end."""
         return workflow.all_handlers_finished() and not self.outbox.is_sending
 
-    async def do_unless_refused(
-        self,
-        take: Take[T],
-        act: Act,
-        *,
-        first: Callable[[], Awaitable[None]] | None = None,
-        cause: Cause = None,
-    ) -> bool:
-        """Apply an act from a signal or a timer; return False if it is refused.
-
-        A refusal based on a stale state, in the workflow or compared with the database, is retried.
-        """
-        while True:
-            judged = self.state.revision
-            try:
-                await self.do(take, act, first=first, cause=cause)
-            except Exception as failure:
-                refusal = refusal_in(failure)
-                if refusal is None:
-                    raise
-            else:
-                return True
-            if self._looks_up:
-                await self.catch_up_with_database()
-            if not self._looks_up or self.state.revision == judged:
-                break
-        workflow.logger.info(
-            "signal.ignored", extra={"chain": self.state.chain, "refusal": refusal.code}
-        )
-        return False
-
     @property
     def is_writing(self) -> bool:
         """Whether an act is being validated or written, including a timer's, which has no handler."""
@@ -288,18 +272,15 @@ class RunningCase(Generic[T]):
 
     @property
     def last_receipt(self) -> Receipt | None:
-        """The receipt of the latest act that this case knows of."""
-        return max(self._receipts.values(), key=lambda one: one.sequence, default=None)
+        return max(self._receipts.values(), key=lambda receipt: receipt.sequence, default=None)
 
     @property
-    def receipts(self) -> dict[str, Receipt]:
-        """The latest receipts, to be carried across continue-as-new."""
-        latest = list(self._receipts.items())[-options.RECEIPTS_KEPT :]
-        return dict(latest)
+    def recent_receipts(self) -> dict[str, Receipt]:
+        """The receipts to carry across continue-as-new."""
+        return dict(list(self._receipts.items())[-options.RECEIPTS_KEPT :])
 
     @property
-    def has_long_history(self) -> bool:
-        """Whether the history is long enough for continue-as-new."""
+    def should_continue_as_new(self) -> bool:
         run = workflow.info()
         return (
             run.is_continue_as_new_suggested()
@@ -307,20 +288,20 @@ class RunningCase(Generic[T]):
         )
 
 
-def payload_size(state: object) -> int:
+def measure_payload(state: object) -> int:
     """Return the size of the state as a Temporal payload, in bytes."""
     return len(workflow.payload_converter().to_payload(state).data)
 
 
-def act_of(request: Request[Any]) -> Act:
+def build_user_act(request: Request[Any]) -> Act:
     """Build the act of the current update, from the update id and the workflow's time."""
     update = workflow.current_update_info()
     if update is None:
-        raise RuntimeError("an act of a person comes by update")
+        raise RuntimeError("a user's act must arrive as an update")
     return request.to_act(act_key_of_update(update.id), workflow.now())
 
 
-def act_of_process(
+def build_system_act(
     key: str, reason: str = "", attachments: tuple[DocumentReference, ...] = ()
 ) -> Act:
     """Build an act that no user performs: a count, a timer, or another workflow's signal."""
@@ -330,36 +311,70 @@ def act_of_process(
 class CaseWorkflow(ABC, Generic[T]):
     """Base class of the case workflows: update handling, status queries and waiting.
 
-    A subclass lists its requests with `handles_updates`, describes its process in `run`, and
-    overrides `do` for acts that need extra steps.
+    A subclass leads through its stations in `run`, and writes an update method for each act that
+    needs more than to be recorded. `handles_updates` adds the other updates.
     """
 
     _case: RunningCase[T]
     _rulebook: Rulebook
     _notices: Notices[T]
     _waits_for = ""
-    """Who has to do what, in a sentence; set by :meth:`_wait_for`."""
-    _due_at: DueAt = staticmethod(no_limit)
+    """Who has to do what, in a sentence; set by the current station."""
+    _due_at: DueAt = staticmethod(no_deadline)
 
-    # --- database --------------------------------------------------------------------------------
+    @property
+    def _state(self) -> T:
+        return self._case.state
+
+    # --- updates ---------------------------------------------------------------------------------
+
+    def validate_request(self, request: Request[T]) -> None:
+        """Validate an update, so that a refused act never enters the workflow history."""
+
+        def check(act: Act) -> None:
+            after = self._compute_step(request, act).state
+            request.check_new(self._state, act.at)
+            self._case.check_state_size(after)
+
+        self._case.validate_act(check, build_user_act(request))
+
+    async def _record_act(
+        self, request: Request[T], before_write: Callback = do_nothing
+    ) -> Receipt:
+        """Check the request against the current state, and write the act to the database."""
+        return await self._case.apply_act(
+            lambda act: self._compute_step(request, act),
+            build_user_act(request),
+            before_write=before_write,
+            cause=request,
+        )
+
+    def _compute_step(self, request: Request[T], act: Act) -> Step[T]:
+        step = self._add_run_state(request).step(self._state, act, self._rulebook)
+        request.check_revision(self._state.revision)  # last, so only authorised users see it
+        return step
+
+    def _add_run_state(self, request: Request[T]) -> Request[T]:
+        """Add to the request what only this run knows, such as withdrawals since the count."""
+        return request
+
+    # --- database and recovery -------------------------------------------------------------------
 
     @abstractmethod
-    async def write(self, step: Step[T], notices: tuple[Notice, ...] = ()) -> tuple[Receipt, T]:
-        """Write a step to the database; return the receipt and the state as stored."""
+    async def save_step(self, step: Step[T], notices: tuple[Notice, ...]) -> tuple[Receipt, T]:
+        """Write a step and notices in one transaction; return the receipt and the stored state."""
 
-    async def write_with_notices(self, step: Step[T], cause: Cause) -> tuple[Receipt, T]:
-        """Record a step and its notices in one transaction."""
-        receipt, after = await self.write(step, self._notices.list_for(cause, step.state))
+    async def save_step_with_notices(self, step: Step[T], cause: Cause) -> tuple[Receipt, T]:
+        receipt, after = await self.save_step(step, self._notices.list_for_act(cause, step.state))
         if receipt.sequence == after.revision:
-            self._notices.note_written(after)
+            self._notices.mark_written(after)
         return receipt, after
 
     @abstractmethod
-    async def stored(self) -> T | None:
-        """Load the case from the database."""
+    async def load_state(self) -> T | None: ...
 
     @abstractmethod
-    async def announce_since(self, before: T) -> None:
+    async def resend_signals_since(self, before: T) -> None:
         """Send what follows from the acts since `before`, the last state that this run knew.
 
         Called after catching up with the database: an act that was written in a workflow task that
@@ -368,52 +383,20 @@ class CaseWorkflow(ABC, Generic[T]):
         """
 
     @abstractmethod
-    async def announce_all(self) -> None:
-        """Resend everything that follows from the current state, whatever was sent before.
-
-        Called on a case that is restarted from the database because Temporal lost it, and on the
-        lists that hold such a case.
-        """
-
-    # --- updates ---------------------------------------------------------------------------------
-
-    async def do(self, request: Request[T]) -> Receipt:
-        """Handle an update. Subclasses add the extra steps that some acts need."""
-        return await self._judge_and_write(request)
-
-    async def _judge_and_write(self, request: Request[T]) -> Receipt:
-        """Validate the request against the current state, and write the act."""
-
-        async def first() -> None:
-            await self._prepare_act(request)
-
-        take = self._judge_of(request)
-        return await self._case.do(take, act_of(request), first=first, cause=request)
-
-    async def _prepare_act(self, request: Request[T]) -> None:
-        """Do any work needed after the act is validated and before it is written."""
-
-    def check(self, request: Request[T]) -> None:
-        """Validate an update, so that a refused act never enters the workflow history."""
-
-        def take(act: Act) -> None:
-            after = self._judge_of(request)(act).state
-            request.check_new(self._state, act.at)
-            self._case.check_room(after)
-
-        self._case.check(take, act_of(request))
+    async def resend_all_signals(self) -> None:
+        """Resend everything that follows from the current state, whatever was sent before."""
 
     @workflow.signal
     async def look_up(self, unknown: UnknownAct) -> None:
         """Catch up with the database if this run has no receipt for the given act."""
-        if unknown.key not in self._case.receipts:
+        if unknown.key not in self._case.recent_receipts:
             await self._case.catch_up_with_database()
 
     @workflow.signal
-    async def say_again(self, unheard: Unheard) -> None:
+    async def say_again(self, restarted: Unheard) -> None:
         """Resend this case's signals, because it or a related case was restarted."""
-        workflow.logger.info("signals.resent", extra={"begun_anew": unheard.chain})
-        await self.announce_all()
+        workflow.logger.info("signals.resent", extra={"restarted": restarted.chain})
+        await self.resend_all_signals()
 
     # --- queries ---------------------------------------------------------------------------------
 
@@ -425,34 +408,12 @@ class CaseWorkflow(ABC, Generic[T]):
             stage=state.stage,
             since=state.stage_since,
             due_at=None if state.is_closed else self._due_at(),
-            waits_for="" if state.is_closed else self._say_whom_it_waits_for(),
-            awaited=self._tasks(),
-            lies_with=self._holder(),
+            waits_for="" if state.is_closed else self._describe_wait(),
+            awaited=self._list_tasks(),
+            lies_with=self._find_list_id(),
             last_act=self._case.last_receipt,
-            decision=self._decision(),
+            decision=self._find_decision_label(),
         )
-
-    def show_status(self) -> None:
-        """Update the status in the Temporal Web UI and the `Stage` search attribute."""
-        if self._case.acts_under_way and self._case.writes_less:
-            return  # the last queued act updates it
-        workflow.set_current_details(self.status().as_markdown())
-        upsert_stage_attribute(self._state.stage)
-
-    def _say_whom_it_waits_for(self) -> str:
-        return self._waits_for
-
-    @abstractmethod
-    def _tasks(self) -> tuple[Task, ...]:
-        """List who must act on this case, and how."""
-
-    def _holder(self) -> str:
-        """Return the workflow id of the list that holds the case, if any."""
-        return ""
-
-    def _decision(self) -> str:
-        """Return the number, or else the id, of the decision that the case has led to."""
-        return ""
 
     @workflow.query
     def known(self) -> WorkerProgress:
@@ -460,73 +421,71 @@ class CaseWorkflow(ABC, Generic[T]):
         run = workflow.info()
         return WorkerProgress(self._state.revision, run.run_id, run.get_current_history_length())
 
-    @property
-    def _state(self) -> T:
-        return self._case.state
+    def publish_status(self) -> None:
+        """Update the status in the Temporal Web UI and the `Stage` search attribute."""
+        if self._case.pending_acts and self._case.writes_less:
+            return  # the last queued act updates it
+        workflow.set_current_details(self.status().as_markdown())
+        upsert_stage_attribute(self._state.stage)
 
-    def _judge_of(self, request: Request[T]) -> Take[T]:
-        def take(act: Act) -> Step[T]:
-            step = self._fill_in_looked_up(request).step(self._state, act, self._rulebook)
-            request.check_revision(self._state.revision)  # last, so only authorised users see it
-            return step
+    def _describe_wait(self) -> str:
+        return self._waits_for
 
-        return take
+    @abstractmethod
+    def _list_tasks(self) -> tuple[Task, ...]: ...
 
-    def _fill_in_looked_up(self, request: Request[T]) -> Request[T]:
-        """Add to the request what only this run knows, such as withdrawals since the count."""
-        return request
+    def _find_list_id(self) -> str:
+        """Return the workflow id of the list that holds the case, if any."""
+        return ""
 
-    async def _wait_for_first_act(self) -> bool:
-        """Wait for the act that opens the case; return False if none is accepted in time."""
-        if await wait_until(
-            lambda: self._state.stage != "new", self._first_act_by, "the first act"
-        ):
-            return True
-        await workflow.wait_condition(workflow.all_handlers_finished)
-        await self._case.catch_up_with_database()
+    def _find_decision_label(self) -> str:
+        """Return the number, or else the id, of the decision that the case has led to."""
+        return ""
+
+    # --- waiting ---------------------------------------------------------------------------------
+
+    async def _wait_until_opened(self, *, reopened: bool = False) -> bool:
+        """Wait for the act that this run was started for; return False if none is accepted."""
+        until = workflow.now() + options.START_WITHIN
+        if reopened:
+            before = self._state.revision
+            await wait_until(lambda: self._state.revision > before, until, "the reopening act")
+            await workflow.wait_condition(self._case.is_idle)
+            return self._state.revision > before  # the act may have arrived as the time ran out
+        if not await wait_until(lambda: self._state.stage != "new", until, "the first act"):
+            await workflow.wait_condition(workflow.all_handlers_finished)
+            await self._case.catch_up_with_database()
         return self._state.stage != "new"
-
-    async def _wait_for_reopening(self) -> bool:
-        """Wait for the act that a closed case was reopened for; return False if none comes."""
-        before = self._state.revision
-        await wait_until(
-            lambda: self._state.revision > before, self._first_act_by, "the reopening act"
-        )
-        await workflow.wait_condition(self._case.is_idle)
-        return self._state.revision > before  # the act may have arrived as the time ran out
-
-    @property
-    def _first_act_by(self) -> datetime:
-        return workflow.now() + options.START_WITHIN
 
     async def _wait_for(
         self,
         whom: str,
-        due_at: DueAt = no_limit,
-        remind: NotifyCallback = nobody,
-        overdue: NotifyCallback = nobody,
+        *,
+        due_at: DueAt = no_deadline,
+        remind: Callback = do_nothing,
+        if_overdue: Callback = do_nothing,
     ) -> None:
         """Wait until an act changes the case's stage or deadline.
 
         `whom` says who has to do what, for the query `status` and the Temporal Web UI. `remind` is
-        called before the deadline and `overdue` after it. The deadline never changes the case.
+        called before the deadline and `if_overdue` after it. The deadline never changes the case.
         """
-        self._show_waiting(whom, due_at)
-        since = (self._state.stage, due_at())
+        self._publish_wait(whom, due_at)
+        at_start = (self._state.stage, due_at())
 
-        def moved() -> bool:
-            return (self._state.stage, due_at()) != since or self._case.has_long_history
+        def has_moved() -> bool:
+            return (self._state.stage, due_at()) != at_start or self._case.should_continue_as_new
 
-        if not await self._deadline(due_at, remind).wait_for(moved):
-            await overdue()
-        await self._wait_until(moved)
+        if not await self._make_deadline(due_at, remind).wait_for(has_moved):
+            await if_overdue()
+        await self._wait_or_continue_as_new(has_moved)
 
-    def _show_waiting(self, whom: str, due_at: DueAt = no_limit) -> None:
+    def _publish_wait(self, whom: str, due_at: DueAt = no_deadline) -> None:
         """Set who has to do what by when, for the query `status` and the Temporal Web UI."""
         self._waits_for, self._due_at = whom, due_at
-        self.show_status()
+        self.publish_status()
 
-    def _deadline(self, due_at: DueAt, remind: NotifyCallback) -> Deadline:
+    def _make_deadline(self, due_at: DueAt, remind: Callback) -> Deadline:
         return Deadline(due_at, lambda: self._find_reminder_time(due_at()), remind)
 
     def find_due_at(self) -> datetime | None:
@@ -540,54 +499,75 @@ class CaseWorkflow(ABC, Generic[T]):
         outage is still sent, also by a run that continues or repairs the case.
         """
         at, since = reminder_at(due_at, self._rulebook), self._state.stage_since
-        began = max(since, self._case.limit_moved_at or since)
+        began = max(since, self._case.deadline_moved_at or since)
         return None if at is not None and at <= began and self._case.writes_less else at
 
-    async def _wait_until(self, done: Callable[[], bool]) -> None:
-        """Wait for `done` without a deadline; continue-as-new if the history grows too long."""
-        await workflow.wait_condition(lambda: done() or self._case.has_long_history)
-        if self._case.has_long_history:
+    async def _wait_or_continue_as_new(self, is_done: Callable[[], bool]) -> None:
+        await workflow.wait_condition(lambda: is_done() or self._case.should_continue_as_new)
+        if self._case.should_continue_as_new:
             await self._continue_as_new()
 
     async def _continue_as_new(self) -> NoReturn:
         """Continue-as-new once no handler is running and nothing is being written or sent."""
         await workflow.wait_condition(lambda: self._case.is_idle() and not self._case.is_writing)
-        workflow.continue_as_new(self._next_run_input())
+        workflow.continue_as_new(self._build_next_run_input())
 
     @abstractmethod
-    def _next_run_input(self) -> object:
-        """Return the workflow input for continue-as-new."""
+    def _build_next_run_input(self) -> object: ...
+
+    # --- old histories ---------------------------------------------------------------------------
+
+    def _adapt_to_old_history(self, request: Request[T]) -> Request[T]:
+        """Return the request with the options under which an old history recorded it."""
+        return request
 
 
-W = TypeVar("W", bound=type[CaseWorkflow[Any]])
+W = TypeVar("W", bound=CaseWorkflow[Any])
+R = TypeVar("R", bound=Request[Any])
+UpdateHandler = Callable[[W, R], Coroutine[Any, Any, Receipt]]
 
 
-def handles_updates(*requests: type[Request[Any]]) -> Callable[[W], W]:
-    """Return a class decorator that adds an update and a validator for each request class."""
+def user_act(handler: UpdateHandler[W, R]) -> UpdateHandler[W, R]:
+    """Make an update handler wait for the signals of earlier acts, and follow old histories."""
 
-    def decorator(kind: W) -> W:
-        for request in requests:
-            setattr(kind, name_of(request), _update(request))
-        return kind
-
-    return decorator
-
-
-def _update(kind: type[Request[Any]]) -> object:
-    async def handle(self: Any, request: Any) -> Receipt:
-        await self._case.wait_for_placing(act_of(request))
+    @wraps(handler)
+    async def handle(self: Any, request: R) -> Receipt:
+        await self._case.wait_for_earlier_signals(build_user_act(request))
         before = self._state
-        receipt: Receipt = await self.do(request)
-        await self._notices.send_after(Acted(request, before, receipt.stage))
+        receipt = await handler(self, self._adapt_to_old_history(request))
+        await self._notices.send_in_old_history(RecordedAct(request, before, receipt.stage))
         return receipt
 
-    def check(self: Any, request: Any) -> None:
-        self.check(request)
+    return handle
+
+
+def handles_updates(*request_classes: type[Request[Any]]) -> Callable[[type[W]], type[W]]:
+    """Give a workflow class an update and a validator for each request class, unless it has them.
+
+    The added update records the act, and the added validator is `validate_request`.
+    """
+
+    def decorate(cls: type[W]) -> type[W]:
+        for request_class in request_classes:
+            _add_update(cls, request_class)
+        return cls
+
+    return decorate
+
+
+def _add_update(cls: type[CaseWorkflow[Any]], request_class: type[Request[Any]]) -> None:
+    async def record(self: Any, request: Any) -> Any:
+        return await self._record_act(request)
+
+    def validate(self: Any, request: Any) -> None:
+        self.validate_request(request)
 
     # Temporal decodes arguments by these annotations, and would take a typed `self` for one.
-    handle.__annotations__ = {"request": kind, "return": Receipt}
-    check.__annotations__ = {"request": kind, "return": None}
-    handle.__doc__ = kind.__doc__
-    handled = workflow.update(name=name_of(kind))(handle)
-    handled.validator(check)
-    return handled
+    record.__annotations__ = {"request": request_class, "return": Receipt}
+    validate.__annotations__ = {"request": request_class, "return": None}
+    record.__doc__ = request_class.__doc__
+    name = name_of(request_class)
+    if name not in vars(cls):
+        setattr(cls, name, workflow.update(name=name)(user_act(record)))
+    if not hasattr(cls, f"validate_{name}"):
+        getattr(cls, name).validator(validate)

@@ -23,26 +23,27 @@ STAGE = SearchAttributeKey.for_keyword("Stage")
 ALL = (ABOUT, AWARD, UNIT, YEAR, STAGE)
 
 
-def search_attributes_of(chain: str, case: AnyCase) -> TypedSearchAttributes:
-    """Return the search attributes that a case's workflow starts with."""
-    found: dict[SearchAttributeKey[Any], object] = {ABOUT: chain.partition(":")[2].split(".")}
+def build_search_attributes(workflow_id: str, case: AnyCase) -> TypedSearchAttributes:
+    values: dict[SearchAttributeKey[Any], object] = {
+        ABOUT: workflow_id.partition(":")[2].split(".")
+    }
     match case:
         case NominationCase(state):
-            found |= {AWARD: state.award_id, UNIT: state.unit_id, YEAR: state.year}
+            values |= {AWARD: state.award_id, UNIT: state.unit_id, YEAR: state.year}
         case RoundCase(state):
-            found |= {YEAR: state.year}
+            values |= {YEAR: state.year}
         case SittingCase(state):
             pass
         case DecisionCase(state):
-            found |= {AWARD: state.award_id}
-    found[STAGE] = state.stage.value
-    return TypedSearchAttributes([SearchAttributePair(key, one) for key, one in found.items()])
+            values |= {AWARD: state.award_id}
+    values[STAGE] = state.stage.value
+    return TypedSearchAttributes([SearchAttributePair(key, value) for key, value in values.items()])
 
 
-def search_attributes_of_child(chain: str, case: AnyCase) -> TypedSearchAttributes | None:
+def build_child_search_attributes(workflow_id: str, case: AnyCase) -> TypedSearchAttributes | None:
     """Return a child workflow's search attributes, or None if this workflow has none."""
-    is_known = workflow.info().typed_search_attributes.get(STAGE) is not None
-    return search_attributes_of(chain, case) if is_known else None
+    is_registered = workflow.info().typed_search_attributes.get(STAGE) is not None
+    return build_search_attributes(workflow_id, case) if is_registered else None
 
 
 def upsert_stage_attribute(stage: str) -> None:

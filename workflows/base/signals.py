@@ -6,6 +6,7 @@ nomination ignores signals from a list that it is not on.
 
 import asyncio
 from collections.abc import Iterable
+from typing import Any, TypeVar
 
 from temporalio import workflow
 from temporalio.common import WorkflowIDReusePolicy
@@ -15,20 +16,57 @@ from activities.register import RegisterActivities
 from suyton.domain.nomination import incidents
 from suyton.domain.nomination.bodies import BodyAct, Done
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.rules.rulebook import Rulebook
-from workflows.base import ids, options
+from workflows.base import ids, options, patches
 from workflows.base.activity_calls import call_activity
-from workflows.base.search_attributes import search_attributes_of_child
+from workflows.base.search_attributes import build_child_search_attributes
 from workflows.messages import NominationCase, NominationWithdrawn, Unheard
 
-READS_IN_PARTS = "read-long-lists-in-parts"
-"""Patch id. Before it, a list was one activity result, which Temporal rejected from about 790
-names.
-"""
+LIST_SIGNALS = {
+    NominationAct.PLACE_ON_SLATE: "placed_on_ballot",
+    NominationAct.PLACE_ON_FRESH_BALLOT: "placed_on_fresh_ballot",
+    NominationAct.TAKE_OFF_SLATE: "taken_off_ballot",
+    NominationAct.NOTE_TIE: "vote_tied",
+    NominationAct.ACCLAIM: "bloc_endorsed",
+    NominationAct.NOT_ACCLAIM: "bloc_declined",
+    NominationAct.REPORT: "bloc_reported",
+    NominationAct.PLACE_ON_AGENDA: "placed_on_agenda",
+    NominationAct.TAKE_OFF_AGENDA: "taken_off_agenda",
+    NominationAct.NOTE_PUT_OFF: "sitting_postponed",
+    NominationAct.HOLD_AT_COUNCIL: "council_put_on_hold",
+    NominationAct.SEND_TO_APPRAISAL: "council_sent_back",
+    NominationAct.RECOMMEND: "council_recommended",
+    NominationAct.NOT_RECOMMEND: "council_declined",
+    NominationAct.PLACE_ON_DECISION: "placed_in_draft",
+    NominationAct.SEND_BACK: "taken_out_of_draft",
+    NominationAct.AWARD: "awarded",
+    NominationAct.FORWARD: "forwarded",
+    NominationAct.NOTE_NUMBER: "decision_renumbered",
+    NominationAct.CORRECT: "award_corrected",
+    NominationAct.CANCEL: "award_cancelled",
+    NominationAct.UNDO_DECISION: "decision_annulled",
+    NominationAct.UNDO_CORRECTION: "correction_annulled",
+    NominationAct.UNDO_CANCELLATION: "cancellation_annulled",
+}
+"""The name of the signal that carries each act of a list to a nomination."""
+
+C = TypeVar("C", bound=type)
 
 
-async def _signal(workflow_id: str, name: str, argument: object) -> bool:
+def handles_list_signals(cls: C) -> C:
+    """Add a handler for each of `LIST_SIGNALS`, which calls the class's `apply_list_act`."""
+    for name in LIST_SIGNALS.values():
+
+        async def handle(self: Any, list_act: BodyAct) -> None:
+            await self.apply_list_act(list_act)
+
+        del handle.__annotations__["self"]  # Temporal would take a typed `self` for an argument
+        setattr(cls, name, workflow.signal(name=name)(handle))
+    return cls
+
+
+async def _send_signal(workflow_id: str, name: str, argument: object) -> bool:
     """Send a signal to a workflow. Return False if it could not be delivered."""
     try:
         await workflow.get_external_workflow_handle(workflow_id).signal(name, argument)
@@ -42,32 +80,36 @@ async def _signal(workflow_id: str, name: str, argument: object) -> bool:
 # --- from a list to the nominations on it --------------------------------------------------------
 
 
-async def tell_nominations(acts: Iterable[Done]) -> tuple[str, ...]:
+async def _signal_nomination(nomination_id: str, name: str, argument: object) -> bool:
+    if not workflow.patched(patches.NAMES_SIGNALS):
+        name = _OLD_NAMES.get(name, name)
+    return await _send_signal(ids.nomination_workflow_id(nomination_id), name, argument)
+
+
+async def signal_nominations(acts: Iterable[Done]) -> tuple[str, ...]:
     """Signal acts to nominations concurrently; return the ids of those that have ended."""
     acts = tuple(acts)
-    arrived = await asyncio.gather(
-        *(_signal(ids.nomination_workflow_id(one), "hear", act) for one, act in acts)
+    delivered = await asyncio.gather(
+        *(_signal_nomination(id_, LIST_SIGNALS[sent.act], sent) for id_, sent in acts)
     )
-    return tuple(
-        one for (one, _), has_arrived in zip(acts, arrived, strict=True) if not has_arrived
-    )
+    return tuple(id_ for (id_, _), arrived in zip(acts, delivered, strict=True) if not arrived)
 
 
-async def tell_or_reopen(acts: Iterable[Done], rulebook: Rulebook) -> None:
+async def signal_or_reopen(acts: Iterable[Done], rulebook: Rulebook) -> None:
     """Signal acts to nominations, and restart the workflows of those that have ended."""
-    await asyncio.gather(*(_signal_or_reopen_one(one, act, rulebook) for one, act in acts))
+    await asyncio.gather(*(_signal_or_reopen_one(id_, act, rulebook) for id_, act in acts))
 
 
 async def _signal_or_reopen_one(nomination_id: str, act: BodyAct, rulebook: Rulebook) -> None:
-    while await tell_nominations([(nomination_id, act)]):
-        (stored,) = await find_nominations((nomination_id,))
+    while await signal_nominations([(nomination_id, act)]):
+        (stored,) = await load_nominations((nomination_id,))
         case = NominationCase(stored, rulebook, woken=True)
         try:
             await workflow.start_child_workflow(
                 "NominationWorkflow",
                 case,
                 id=stored.chain,
-                search_attributes=search_attributes_of_child(stored.chain, case),
+                search_attributes=build_child_search_attributes(stored.chain, case),
                 id_reuse_policy=WorkflowIDReusePolicy.ALLOW_DUPLICATE,
                 parent_close_policy=workflow.ParentClosePolicy.ABANDON,
             )
@@ -75,16 +117,13 @@ async def _signal_or_reopen_one(nomination_id: str, act: BodyAct, rulebook: Rule
             workflow.logger.info("workflow.already_reopened", extra={"nomination": nomination_id})
 
 
-async def find_ended(nomination_ids: tuple[str, ...]) -> tuple[NominationWithdrawn, ...]:
+async def load_withdrawals(nomination_ids: tuple[str, ...]) -> tuple[NominationWithdrawn, ...]:
     """Return a withdrawal message for each of these nominations that is closed."""
-    return tuple(
-        withdrawal_message(case)
-        for case in await find_nominations(nomination_ids)
-        if case.is_closed
-    )
+    nominations = await load_nominations(nomination_ids)
+    return tuple(build_withdrawal(case) for case in nominations if case.is_closed)
 
 
-async def find_nominations(nomination_ids: tuple[str, ...]) -> tuple[Nomination, ...]:
+async def load_nominations(nomination_ids: tuple[str, ...]) -> tuple[Nomination, ...]:
     """Load nominations by id, in batches to stay within Temporal's payload limit."""
     found: list[Nomination] = []
     for start in range(0, len(nomination_ids), options.NOMINATIONS_PER_BATCH):
@@ -93,27 +132,32 @@ async def find_nominations(nomination_ids: tuple[str, ...]) -> tuple[Nomination,
     return tuple(found)
 
 
-async def request_resend(nominations: Iterable[str], by: str) -> None:
+async def request_resend(nomination_ids: Iterable[str], restarted_id: str) -> None:
     """Signal nominations to resend their requests to a list that was restarted."""
-    restarted = Unheard(by)
+    restarted = Unheard(restarted_id)
     await asyncio.gather(
-        *(_signal(ids.nomination_workflow_id(one), "say_again", restarted) for one in nominations)
+        *(_signal_nomination(id_, "say_again", restarted) for id_ in nomination_ids)
     )
+
+
+async def answer_struck_from_draft(withdrawal: NominationWithdrawn) -> None:
+    await _signal_nomination(withdrawal.nomination_id, "struck_from_draft", withdrawal)
+
+
+async def answer_already_signed(withdrawal: NominationWithdrawn) -> None:
+    await _signal_nomination(withdrawal.nomination_id, "already_signed", withdrawal)
 
 
 # --- from a nomination to the list it is on ------------------------------------------------------
 
 
-def withdrawal_message(nomination: Nomination, key: str = "") -> NominationWithdrawn:
-    """Build the signal that a nomination is no longer available, and why.
-
-    The default `key` is stable for a closed case.
-    """
+def build_withdrawal(nomination: Nomination, key: str = "") -> NominationWithdrawn:
+    """Build the signal that a nomination has left. The default key is stable for a closed case."""
     key = key or f"{nomination.chain}:{nomination.revision}"
     return NominationWithdrawn(nomination.id, nomination.reason or incidents.NO_LONGER_THERE, key)
 
 
-def holder(nomination: Nomination, stage: NominationStage) -> str | None:
+def find_list_id(nomination: Nomination, stage: NominationStage) -> str | None:
     """Return the workflow id of the list that holds a nomination at this stage, if any."""
     return {
         NominationStage.IN_BALLOT: ids.round_workflow_id(nomination.round_id),
@@ -122,29 +166,28 @@ def holder(nomination: Nomination, stage: NominationStage) -> str | None:
     }.get(stage)
 
 
-async def signal_withdrawal_to_list(after: Nomination, stage: NominationStage, key: str) -> None:
-    """Signal a withdrawal to the round or sitting. For a decision, use `ask_to_strike`."""
-    workflow_id = holder(after, stage)
-    if workflow_id is not None and stage is not NominationStage.IN_SIGNING:
-        await _signal(workflow_id, "nomination_withdrawn", withdrawal_message(after, key))
+async def signal_withdrawal(nomination: Nomination, left: NominationStage, key: str = "") -> None:
+    """Signal the round or sitting of the stage that was `left`. A decision must be asked first."""
+    list_id = find_list_id(nomination, left)
+    if list_id is not None and left is not NominationStage.IN_SIGNING:
+        await _send_signal(list_id, "nomination_withdrawn", build_withdrawal(nomination, key))
 
 
-async def decline(nomination: Nomination, act: BodyAct) -> None:
+async def decline_placing(nomination: Nomination, placing: BodyAct) -> None:
     """Signal a list that placed the nomination too late to leave it off."""
-    if holder(nomination, nomination.stage) != act.source:
-        await _signal(act.source, "nomination_withdrawn", withdrawal_message(nomination, act.key))
+    if find_list_id(nomination, nomination.stage) != placing.source:
+        withdrawal = build_withdrawal(nomination, placing.key)
+        await _send_signal(placing.source, "nomination_withdrawn", withdrawal)
 
 
-async def ask_to_strike(decision_id: str, wish: NominationWithdrawn) -> None:
-    """Ask a decision to strike a nomination; it replies by `answer_struck` or `answer_signed`."""
-    await _signal(ids.decision_workflow_id(decision_id), "nomination_withdrawn", wish)
+async def request_strike(decision_id: str, withdrawal: NominationWithdrawn) -> None:
+    """Ask a decision to strike a nomination; it answers `struck_from_draft` or `already_signed`."""
+    await _send_signal(ids.decision_workflow_id(decision_id), "nomination_withdrawn", withdrawal)
 
 
-async def answer_struck(wish: NominationWithdrawn) -> None:
-    """Signal a nomination that the decision no longer names it."""
-    await _signal(ids.nomination_workflow_id(wish.nomination_id), "hear_struck", wish)
+# --- old histories -------------------------------------------------------------------------------
 
-
-async def answer_signed(wish: NominationWithdrawn) -> None:
-    """Signal a nomination that it is too late to leave: the decision is signed."""
-    await _signal(ids.nomination_workflow_id(wish.nomination_id), "hear_signed", wish)
+_OLD_NAMES = dict.fromkeys(LIST_SIGNALS.values(), "hear") | {
+    "struck_from_draft": "hear_struck",
+    "already_signed": "hear_signed",
+}

@@ -23,7 +23,7 @@ from suyton.domain.sitting.state import Sitting
 from suyton.ports import Rulebooks
 from workflows.base.ids import TASK_QUEUE
 from workflows.base.search_attributes import ALL as SEARCH_ATTRIBUTES
-from workflows.base.search_attributes import search_attributes_of
+from workflows.base.search_attributes import build_search_attributes
 from workflows.connection import RPC_LIMIT
 from workflows.messages import (
     AnyCase,
@@ -31,7 +31,7 @@ from workflows.messages import (
     NominationCase,
     RoundCase,
     SittingCase,
-    title_of,
+    build_workflow_title,
 )
 
 UNKNOWN = {RPCStatusCode.INVALID_ARGUMENT, RPCStatusCode.UNIMPLEMENTED}
@@ -106,7 +106,7 @@ class Starts:
             id_conflict_policy=WorkflowIDConflictPolicy.USE_EXISTING,
             id_reuse_policy=WorkflowIDReusePolicy.ALLOW_DUPLICATE,
             search_attributes=await self._search_attributes(chain, case),
-            static_summary=title_of(case),
+            static_summary=build_workflow_title(case),
         )
 
     async def _search_attributes(self, chain: str, case: AnyCase) -> TypedSearchAttributes:
@@ -115,7 +115,7 @@ class Starts:
             if self._check is None or self._check.done():
                 self._check = asyncio.create_task(self._check_attributes())
             await asyncio.shield(self._check)  # concurrent starts share one check
-        pairs = search_attributes_of(chain, case)
+        pairs = build_search_attributes(chain, case)
         return TypedSearchAttributes([pair for pair in pairs if pair.key.name in self._known])
 
     async def _check_attributes(self) -> None:
