@@ -11,7 +11,7 @@ def test_try_adds_changed_tests_and_importers_and_ignores_similar_names():
         "suyton/adapters/ballot_encryption/key_folder.py",
         "tests/api/test_routing.py",
         "tests/api/test_deleted.py",
-        "api/routes/act_table.py",
+        "suyton/papers/money_table.py",
         "api/templates/unit/page.html",
     ]
     chosen = set(choose_tests(changed))
