@@ -128,9 +128,7 @@ def _ids_in(sent: Any, name: str = "") -> Iterator[tuple[str, str]]:
             yield from _ids_in(one, field)
 
 
-async def answer(
-    request: Request, code: str, facts: Facts, concerns: Collection[str] = ()
-) -> Response:
+async def answer(request: Request, code: str, facts: Facts, concerns: Collection[str] = ()) -> Response:
     """Build the error response in the caller's language, as JSON or as a page.
 
     ``concerns`` names the fields that may have caused it.
@@ -167,12 +165,8 @@ def _format_error_message(request: Request, key: str, facts: Facts) -> str:
     container, language = container_of(request), language_of(request)
     if actor := getattr(request.state, "actor", None):
         now = datetime.now(UTC)
-        facts = replace_ids_with_names(
-            container.database, container.wording, language, facts, actor, now
-        )
-    return container.wording.say(
-        language, key, **format_refusal_facts(container.wording, language, facts)
-    )
+        facts = replace_ids_with_names(container.database, container.wording, language, facts, actor, now)
+    return container.wording.say(language, key, **format_refusal_facts(container.wording, language, facts))
 
 
 def _fields(error: RequestValidationError) -> Facts:

@@ -61,13 +61,7 @@ def measure_whole() -> None:
     add("--against", metavar="VERSION", help="a commit, or the folder of a checkout")
     add("--blocs", type=at_least(1), default=whole.SHAPE.blocs, help="at once (%(default)s)")
     add("--units", type=at_least(3), default=whole.SHAPE.units, help="in a bloc (%(default)s)")
-    add(
-        "--sql",
-        type=at_least(0),
-        default=0,
-        metavar="N",
-        help="list the N most frequent statements",
-    )
+    add("--sql", type=at_least(0), default=0, metavar="N", help="list the N most frequent statements")
     asked = parser.parse_args()
     shape = replace(whole.SHAPE, blocs=asked.blocs, units=asked.units)
     if asked.against:
@@ -90,12 +84,7 @@ def main() -> None:
         case [name, *count] if name in OF_ANY_SIZE:
             OF_ANY_SIZE[name](*map(int, count[:1]))
         case _:
-            known = [
-                "--help",
-                "december [--help]",
-                *MEASURES,
-                *(f"{name} [COUNT]" for name in OF_ANY_SIZE),
-            ]
+            known = ["--help", "december [--help]", *MEASURES, *(f"{name} [COUNT]" for name in OF_ANY_SIZE)]
             sys.exit(f"python -m bench [{' | '.join(known)}]")
     end(0)
 

@@ -193,9 +193,7 @@ def begin_province(home: Path, cluster: Cluster, name: str) -> Database:
             unit = UnitRow(id=unit_id, name=name, short_name=f"Xã {number}")
             unit.province_id = province_id
             session.add(unit)
-            session.add(
-                AccountRow(id=unit_id, login=unit_id, name=name, active=True, password_hash="")
-            )
+            session.add(AccountRow(id=unit_id, login=unit_id, name=name, active=True, password_hash=""))
     return database
 
 
@@ -253,10 +251,7 @@ def _units_and_people(connection: Connection) -> None:
         ],
     )
     connection.execute(
-        text(
-            "CREATE TEMPORARY TABLE crowd_people (place_of_name int, name text, name_folded text, "
-            "sort_name text)"
-        )
+        text("CREATE TEMPORARY TABLE crowd_people (place_of_name int, name text, name_folded text, sort_name text)")
     )
     connection.execute(
         text("INSERT INTO crowd_people VALUES (:place, :name, :folded, :sort_name)"),
@@ -274,9 +269,7 @@ def _units_and_people(connection: Connection) -> None:
     connection.execute(text("ANALYZE crowd_units, crowd_people"))
 
 
-def without_indexes(
-    connection: Connection, table: str, statements: tuple[str, ...], facts: dict[str, int]
-) -> None:
+def without_indexes(connection: Connection, table: str, statements: tuple[str, ...], facts: dict[str, int]) -> None:
     """Run the statements with the table's indexes dropped, then recreate the indexes.
 
     Building an index at once is much faster than growing it row by row.

@@ -66,8 +66,7 @@ def report() -> None:
 def _record(chance: random.Random, number: int) -> SubjectRecord:
     years = range(YEAR - 7, YEAR + 1)
     initiatives = tuple(
-        Initiative(f"i{one}", f"Initiative {one}", "grassroots", date(YEAR - one % 3, 5, 1))
-        for one in range(4)
+        Initiative(f"i{one}", f"Initiative {one}", "grassroots", date(YEAR - one % 3, 5, 1)) for one in range(4)
     )
     return SubjectRecord(
         subject_id=f"p{number}",
@@ -86,9 +85,7 @@ def _record(chance: random.Random, number: int) -> SubjectRecord:
         disciplines=(Discipline("reprimand", date(YEAR - 5, 3, 1), date(YEAR - 4, 3, 1)),),
         holds=(
             RecordedHold("inspection", date(YEAR - 2, 3, 1), date(YEAR - 2, 6, 1)),
-            RecordedHold(
-                "complaint", date(YEAR, 6, 1), None if chance.random() < 0.1 else date(YEAR, 9, 1)
-            ),
+            RecordedHold("complaint", date(YEAR, 6, 1), None if chance.random() < 0.1 else date(YEAR, 9, 1)),
         ),
         attestations=tuple(
             Attestation(year, "movement_result", chance.random() < 0.6, "ab" * 32)
@@ -152,11 +149,6 @@ def _ground(ground_id: str, *conditions: Condition) -> Ground:
 
 
 def _condition(
-    condition_id: str,
-    measure: Measure,
-    *any_of: str,
-    years: int = 1,
-    count: int = 1,
-    at_least: Ratio | None = None,
+    condition_id: str, measure: Measure, *any_of: str, years: int = 1, count: int = 1, at_least: Ratio | None = None
 ) -> Condition:
     return Condition(condition_id, measure, SOURCE, any_of, years, count, at_least)

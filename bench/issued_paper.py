@@ -42,8 +42,7 @@ class PaperTools:
         make_demonstration(keys, trust, {SIGNER: "Lê Thị Hạnh", OFFICE_SEAL: "UBND tỉnh"})
         trusted, drawing = TrustFolder(trust), Appearances(system_fonts=False)
         self.prints = {
-            holder: (read_certificate(certificate_file(keys, holder)).fingerprint,)
-            for holder in (SIGNER, OFFICE_SEAL)
+            holder: (read_certificate(certificate_file(keys, holder)).fingerprint,) for holder in (SIGNER, OFFICE_SEAL)
         }
         self.renderer = TypstRenderer(system_fonts=False)
         self.fields = NumberFields(drawing)

@@ -123,17 +123,13 @@ def _play(watch: Stopwatch, ids: list[str]) -> None:
     meets_at = from_now(timedelta(minutes=5))
     body: Json = {"council_id": COUNCIL, "meets_at": meets_at, "nomination_ids": ids}
     sitting = watch.time("convene", "council:sitting:convened", SECRETARY, "/sittings", body)
-    seats = tuple(
-        one["account_id"] for one in player.read(SECRETARY, f"/sittings/{sitting}")["seats"]
-    )
+    seats = tuple(one["account_id"] for one in player.read(SECRETARY, f"/sittings/{sitting}")["seats"])
     player.sign_in(seats)
     council_story.open_vote(player, sitting, seats, timedelta(hours=1))
     council_story.vote(player, sitting, SittingScript(len(seats), seats, {}, (), {}))
     watch.wait_until_placed(f"sitting:{sitting}")
     body = {"award_id": MERIT, "title": "Bench", "nomination_ids": ids, "signer_id": signer}
-    decision = watch.time(
-        "draft", "standing:decision:drafted", STANDING_OFFICER, "/decisions", body
-    )
+    decision = watch.time("draft", "standing:decision:drafted", STANDING_OFFICER, "/decisions", body)
     path, secret = f"/decisions/{decision}", {"secret": council_story.KEY_PASSWORD}
     player.act(signer, f"{path}/signature", "sign", secret, "sign")
     watch.time("issue", "clerk:decision:issued", RECORDS_CLERK, f"{path}/issue", secret)

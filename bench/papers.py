@@ -105,7 +105,6 @@ def _drawn(renderer: TypstRenderer, recipients: int, nth: int) -> tuple[float, i
 def decision_for(recipients: int, nth: int) -> Decision:
     """Build a decision that awards certificates to this many schools; ``nth`` varies their names."""
     named = tuple(
-        Recipient(f"n-{one}", f"u-{one}", f"Trường Trung học cơ sở số {one} đợt {nth}")
-        for one in range(recipients)
+        Recipient(f"n-{one}", f"u-{one}", f"Trường Trung học cơ sở số {one} đợt {nth}") for one in range(recipients)
     )
     return replace(EMPTY, recipients=named)

@@ -90,9 +90,7 @@ ASKED: Mapping[str, Callable[[Database, date | None], object]] = {
     "what lay with the council": partial(_newest, stages=(NominationStage.IN_COUNCIL,)),
     "one unit": partial(_newest, unit_id="xa-007"),
     "one bloc and year": partial(_newest, bloc_id="vhxh", year=2020),
-    "statistics": lambda database, on: database.records.figures(
-        NominationFilter(on=on), end_of(on or LAST)
-    ),
+    "statistics": lambda database, on: database.records.figures(NominationFilter(on=on), end_of(on or LAST)),
     "decisions": lambda database, on: database.records.as_of(on).decision_lines(DecisionFilter()),
 }
 

@@ -88,10 +88,7 @@ class Cluster:
     def _run_initdb(self) -> None:
         access = ("-U", "suyton", "-A", "trust")
         subprocess.run(
-            [
-                *(self._folder / "initdb", "-D", self._data, *access),
-                *("-E", "UTF8", "--locale=C", "--no-sync"),
-            ],
+            [*(self._folder / "initdb", "-D", self._data, *access), *("-E", "UTF8", "--locale=C", "--no-sync")],
             check=True,
             capture_output=True,
             user=self._account,

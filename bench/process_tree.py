@@ -10,9 +10,7 @@ from pathlib import Path
 
 def children_of(parent: int) -> list[int]:
     """List the pids of a process's direct children, using ps."""
-    listed = subprocess.run(
-        ["ps", "-eo", "pid=,ppid="], capture_output=True, text=True, check=True
-    ).stdout
+    listed = subprocess.run(["ps", "-eo", "pid=,ppid="], capture_output=True, text=True, check=True).stdout
     pairs = (line.split() for line in listed.splitlines())
     return [int(pid) for pid, ppid in pairs if int(ppid) == parent]
 

@@ -67,12 +67,7 @@ def draft(officer: SiteUser, office: SiteUser, unit: str, signer: str) -> str:
     }
     nomination = case_of(officer.act("/nominations", f"{unit}:propose", wanted))
     office.act(f"/nominations/{nomination}/appraisal", f"{unit}:appraise", {"remark": "Bench"})
-    laid = {
-        "award_id": MERIT,
-        "title": f"Bench {unit}",
-        "nomination_ids": [nomination],
-        "signer_id": signer,
-    }
+    laid = {"award_id": MERIT, "title": f"Bench {unit}", "nomination_ids": [nomination], "signer_id": signer}
     return case_of(office.act("/decisions", f"{unit}:draft", laid))
 
 

@@ -126,9 +126,7 @@ class Service:
         """Measure all blocs of the shape at once."""
         self.player.acts.clear()
         arguments = self.player, self.shape, range(self.shape.blocs)
-        return await measure(
-            self.world, self.shape.nominations, lambda: asyncio.to_thread(play_blocs, *arguments)
-        )
+        return await measure(self.world, self.shape.nominations, lambda: asyncio.to_thread(play_blocs, *arguments))
 
 
 @asynccontextmanager
@@ -171,10 +169,7 @@ async def _report(shape: Workload, statements: int) -> None:
         *(row(f"  {name}", at_rest[name] / 1e6, afterwards[name] / 1e6) for name in at_rest),
         "",
         row("ms a page", "first", "second"),
-        *(
-            row(f"  {page}", first * 1000, second * 1000)
-            for page, first, second in zip(PAGES, *visits, strict=True)
-        ),
+        *(row(f"  {page}", first * 1000, second * 1000) for page, first, second in zip(PAGES, *visits, strict=True)),
         "",
         row("ms an act (median)", "alone", "loaded"),
         row("  on the bare engine", median(bare_alone.acts) * 1000, digits=1),
@@ -215,9 +210,7 @@ def count_rows(*runs: Run) -> Iterator[str]:
     for name in TEMPORAL_COUNTS:
         yield row(f"  {name}", *(run.count_in_temporal(name) for run in runs), digits=1)
     histories = [run.histories for run in runs]
-    yield row(
-        "longest workflow task, s (timeout 10)", *(h.longest_task for h in histories), digits=2
-    )
+    yield row("longest workflow task, s (timeout 10)", *(h.longest_task for h in histories), digits=2)
     yield row("  longest wait for the worker, s", *(h.longest_wait for h in histories), digits=2)
     yield row("  tasks that timed out", *(h.timeouts for h in histories))
     yield ""
@@ -231,11 +224,7 @@ def _time_rows(service: Run, bare: Run) -> Iterator[str]:
     yield row("ms of processor time for each", *totals)
     yield row("  ratio, bare engine to service", totals[1] / totals[0], digits=2)
     yield row("  Temporal", *(run.processor_ms("Temporal") for run in runs))
-    yield row(
-        "  worker (bare: with its client)",
-        service.processor_ms("worker"),
-        bare.processor_ms("players"),
-    )
+    yield row("  worker (bare: with its client)", service.processor_ms("worker"), bare.processor_ms("players"))
     yield row("  api", service.processor_ms("api"))
     yield row("  players, not in the sum", service.processor_ms("players"))
 

@@ -98,9 +98,7 @@ class World:
 
     @property
     def pids(self) -> dict[str, int]:
-        return {"Temporal": self.temporal.pid} | {
-            name: process.pid for name, process in self.processes.items()
-        }
+        return {"Temporal": self.temporal.pid} | {name: process.pid for name, process in self.processes.items()}
 
     def worked(self) -> Counter[str]:
         """Read the CPU seconds so far of each process, and of this one as ``players``."""
@@ -157,9 +155,7 @@ async def running_service(
 
 
 @contextlib.asynccontextmanager
-async def running_temporal(
-    home: Path, *, is_durable: bool = True
-) -> AsyncIterator[MeteredTemporal]:
+async def running_temporal(home: Path, *, is_durable: bool = True) -> AsyncIterator[MeteredTemporal]:
     """Run a Temporal server with its state in ``home`` until the block ends."""
     temporal = MeteredTemporal(home, is_durable=is_durable)
     try:
@@ -171,11 +167,7 @@ async def running_temporal(
 
 @contextlib.asynccontextmanager
 async def serving(
-    home: Path,
-    environ: Mapping[str, str],
-    commands: Sequence[str],
-    sign: str,
-    checkout: Path = HOME,
+    home: Path, environ: Mapping[str, str], commands: Sequence[str], sign: str, checkout: Path = HOME
 ) -> AsyncIterator[tuple[str, dict[str, Process]]]:
     """Run each command as a process, and yield the API's URL and the processes.
 
@@ -221,18 +213,14 @@ def settings(home: Path) -> dict[str, str]:
     }
 
 
-def prepare(
-    home: Path, shape: Workload, database_url: str, hasher: PasswordHasher | None = None
-) -> None:
+def prepare(home: Path, shape: Workload, database_url: str, hasher: PasswordHasher | None = None) -> None:
     """Migrate the database, and load a province of this size with keys for all signers."""
     file = home / "province.toml"
     file.write_text(province_toml(shape), "utf-8")
     office = home / "templates" / "offices" / f"{PROVINCE}.toml"
     office.parent.mkdir(parents=True)
     ours = (OFFICES / "bac-kan.toml").read_text("utf-8")
-    office.write_text(
-        ours.replace('province_id = "bac-kan"', f'province_id = "{PROVINCE}"'), "utf-8"
-    )
+    office.write_text(ours.replace('province_id = "bac-kan"', f'province_id = "{PROVINCE}"'), "utf-8")
     with Database.connect(database_url, hasher=hasher) as database:
         database.migrate()
         province.load(database, path=file)
@@ -245,9 +233,7 @@ def prepare(
         )
 
 
-async def _wait_until_ready(
-    address: str, log: Path, started: list["subprocess.Popen[bytes]"]
-) -> None:
+async def _wait_until_ready(address: str, log: Path, started: list["subprocess.Popen[bytes]"]) -> None:
     """Wait until the API is ready, or raise RuntimeError with the end of its log."""
     async with httpx.AsyncClient() as http:
         for _ in range(READY_WITHIN_SECONDS * 10):

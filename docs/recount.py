@@ -55,10 +55,7 @@ def within_quota(lines, rule, document):
     passed = [line for line in lines if line["result"] == "carried"]
     if quota is None or len(passed) <= quota:
         return
-    merits = {
-        line["nomination_id"]: (-line["yes"], places.get(line["nomination_id"], len(places)))
-        for line in passed
-    }
+    merits = {line["nomination_id"]: (-line["yes"], places.get(line["nomination_id"], len(places))) for line in passed}
     order = sorted(merits.values())
     tied = quota > 0 and order[quota - 1] == order[quota]
     for line in passed:

@@ -84,11 +84,7 @@ async def connect_from_settings(
 
 
 def _build_tls_config(settings: Settings) -> bool | TLSConfig | None:
-    files = (
-        settings.temporal_ca_file,
-        settings.temporal_certificate_file,
-        settings.temporal_certificate_key_file,
-    )
+    files = (settings.temporal_ca_file, settings.temporal_certificate_file, settings.temporal_certificate_key_file)
     if not any(files):
         return settings.temporal_tls or None
     authority, certificate, key = (file.read_bytes() if file else None for file in files)
@@ -104,17 +100,13 @@ WORKER_POLLS_WITHIN = timedelta(seconds=90)
 """A live worker polls again within this time: one long poll lasts a minute at most."""
 
 
-async def list_temporal_workers(
-    client: Client, *, within: timedelta = RPC_LIMIT
-) -> Mapping[str, bool]:
+async def list_temporal_workers(client: Client, *, within: timedelta = RPC_LIMIT) -> Mapping[str, bool]:
     """Map each worker on our task queue (`process@machine`) to whether it gets tasks.
 
     Only workers of the current version get tasks. A killed worker stays listed for
     `WORKER_POLLS_WITHIN`. Raises one of `TEMPORAL_UNAVAILABLE_ERRORS`.
     """
-    request = DescribeTaskQueueRequest(
-        namespace=client.namespace, task_queue=TaskQueue(name=TASK_QUEUE)
-    )
+    request = DescribeTaskQueueRequest(namespace=client.namespace, task_queue=TaskQueue(name=TASK_QUEUE))
     # The RPC timeout excludes connecting, which takes 30 s if the server does not respond.
     async with asyncio.timeout(within.total_seconds()):
         response = await client.workflow_service.describe_task_queue(request)
@@ -130,7 +122,5 @@ async def list_temporal_workers(
 def _get_build_id(poller: PollerInfo) -> str:
     """Return a worker's build id; empty if unversioned, like an unset current version."""
     options = poller.deployment_options
-    is_versioned = (
-        options.worker_versioning_mode == WorkerVersioningMode.WORKER_VERSIONING_MODE_VERSIONED
-    )
+    is_versioned = options.worker_versioning_mode == WorkerVersioningMode.WORKER_VERSIONING_MODE_VERSIONED
     return options.build_id if is_versioned else ""

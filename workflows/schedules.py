@@ -34,9 +34,7 @@ def _make_daily_spec(hour: ScheduleRange, minute: ScheduleRange) -> ScheduleSpec
 
 
 VERIFICATION_SCHEDULE = Schedule(
-    action=ScheduleActionStartWorkflow(
-        VerificationWorkflow.run, id=VERIFICATION, task_queue=TASK_QUEUE
-    ),
+    action=ScheduleActionStartWorkflow(VerificationWorkflow.run, id=VERIFICATION, task_queue=TASK_QUEUE),
     spec=_make_daily_spec(ScheduleRange(2), ScheduleRange(0)),
 )
 """Verifies the audit log at 02:00. Skipped while the previous run is still going."""
@@ -54,9 +52,7 @@ MORNING_EMAIL_SCHEDULE = Schedule(
 """Sends e-mails at 06:30, before work. The mailer itself skips non-working days."""
 
 IMMEDIATE_EMAIL_SCHEDULE = Schedule(
-    action=ScheduleActionStartWorkflow(
-        LettersWorkflow.run, True, id=LETTERS_AT_ONCE, task_queue=TASK_QUEUE
-    ),
+    action=ScheduleActionStartWorkflow(LettersWorkflow.run, True, id=LETTERS_AT_ONCE, task_queue=TASK_QUEUE),
     spec=_make_daily_spec(ScheduleRange(7, 18), ScheduleRange(0, 59, 5)),
 )
 """Sends immediate e-mails every five minutes during office hours."""
@@ -74,8 +70,7 @@ async def prepare_namespace(client: Client, *, tells_portal: bool = False) -> No
     """
     for key in SEARCH_ATTRIBUTES:
         request = AddSearchAttributesRequest(
-            namespace=client.namespace,
-            search_attributes={key.name: IndexedValueType.ValueType(key.indexed_value_type)},
+            namespace=client.namespace, search_attributes={key.name: IndexedValueType.ValueType(key.indexed_value_type)}
         )
         # A hosted Temporal may allow this only in its console. Cases also start without search
         # attributes.
@@ -90,9 +85,7 @@ async def prepare_namespace(client: Client, *, tells_portal: bool = False) -> No
     await _upsert_schedule(client, LETTERS_AT_ONCE, IMMEDIATE_EMAIL_SCHEDULE)
 
 
-async def _upsert_schedule(
-    client: Client, name: str, schedule: Schedule, *, at_once: bool = False
-) -> None:
+async def _upsert_schedule(client: Client, name: str, schedule: Schedule, *, at_once: bool = False) -> None:
     def keep_state(current: ScheduleUpdateInput) -> ScheduleUpdate:
         return ScheduleUpdate(replace(schedule, state=current.description.schedule.state))
 

@@ -29,10 +29,7 @@ def people(caller: SignedIn, container: AppContainer) -> Listed[Person]:
     "/{account_id}/link",
     **operation(
         "The link to choose a password",
-        {
-            "address": "https://thidua.example.vn/join/van-thu.3b1f…",
-            "works_until": "2023-12-30T07:30:00Z",
-        },
+        {"address": "https://thidua.example.vn/join/van-thu.3b1f…", "works_until": "2023-12-30T07:30:00Z"},
         "unknown",
         "token_reads_only",
         "key_needed",
@@ -53,11 +50,7 @@ def link(account_id: str, caller: SignedIn, container: AppContainer) -> LinkShow
 
 
 add_opening_route(
-    router,
-    AdmitPerson,
-    "NewPerson",
-    service=lambda acts: acts.accounts.create_account,
-    location="/{}/link",
+    router, AdmitPerson, "NewPerson", service=lambda acts: acts.accounts.create_account, location="/{}/link"
 )
 add_act_routes(router, REQUESTS)
 

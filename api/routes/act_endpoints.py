@@ -79,11 +79,7 @@ def _add_act_route(router: APIRouter, kind: AnyRequest) -> None:
     case_id = f"{kind.procedure.noun}_id"
 
     async def handle(
-        caller: SignedIn,
-        key: Key,
-        container: AppContainer,
-        expected_revision: ExpectedRevision = None,
-        **inputs: Any,
+        caller: SignedIn, key: Key, container: AppContainer, expected_revision: ExpectedRevision = None, **inputs: Any
     ) -> Receipt:
         values = read_fields(kind, inputs)
         request = kind(caller.actor, expected_revision=expected_revision, **values)
@@ -109,9 +105,7 @@ def add_opening_route(
     the router. ``name`` is the route's, by default that of the case's first act.
     """
 
-    async def handle(
-        response: Response, caller: SignedIn, key: Key, container: AppContainer, **inputs: Any
-    ) -> Receipt:
+    async def handle(response: Response, caller: SignedIn, key: Key, container: AppContainer, **inputs: Any) -> Receipt:
         values = read_fields(kind, inputs)
         request = kind(**values) if issubclass(kind, Opening) else kind(caller.actor, **values)
         receipt = await service(container.acts)(caller.actor, key, request)
@@ -124,9 +118,7 @@ def add_opening_route(
     router.post(kind.endpoint.path, name=name, **_describe(kind, status=201))(handle)
 
 
-def _declare_inputs(
-    handler: Callable[..., Any], kind: ActClass, path: str, schema_name: str = ""
-) -> None:
+def _declare_inputs(handler: Callable[..., Any], kind: ActClass, path: str, schema_name: str = "") -> None:
     """Replace ``**inputs`` by path parameters and body in the signature that FastAPI reads."""
     hints: dict[str, Any] = dict.fromkeys(_list_path_parameters(path), str)
     if body := build_body_model(kind, schema_name):
@@ -155,9 +147,7 @@ def _describe(kind: ActClass, *error_codes: str, status: int = 200) -> dict[str,
     if {"files", "file"} & {*kinds(request).values()}:
         codes.add("document_missing")
     stage = kind.endpoint.stage or rows[0].to or min(rows[0].at)
-    receipt = examples.example_receipt(
-        examples.CHAIN_IDS[request.procedure.noun], rows[0].tag, stage
-    )
+    receipt = examples.example_receipt(examples.CHAIN_IDS[request.procedure.noun], rows[0].tag, stage)
     return act(kind.endpoint.summary, receipt, *codes, *error_codes, status=status)
 
 
@@ -177,18 +167,13 @@ def build_body_model(kind: ActClass, schema_name: str = "") -> type[BaseModel] |
     return create_model(name, __config__=config, __doc__=kind.__doc__, **definitions)
 
 
-def _define_fields(
-    kind: type, hints: Mapping[str, Any], defaults: Mapping[str, object]
-) -> dict[str, Any]:
+def _define_fields(kind: type, hints: Mapping[str, Any], defaults: Mapping[str, object]) -> dict[str, Any]:
     """Return the type and default of each field, for ``create_model``."""
     definitions = {}
     for one in (one for one in fields(kind) if one.name in hints):
         own = one.default if one.default_factory is MISSING else one.default_factory()
         default = defaults.get(one.name, ... if own is MISSING else own)
-        definitions[one.name] = (
-            _to_json_type(hints[one.name], kind, is_required=default is ...),
-            default,
-        )
+        definitions[one.name] = (_to_json_type(hints[one.name], kind, is_required=default is ...), default)
     return definitions
 
 

@@ -6,13 +6,8 @@ from functools import partial
 from fastapi import Response
 
 from api.schemas import examples
-from api.schemas.answers import (
-    Listed,
-)
-from api.schemas.request_bodies import (
-    AssignmentRevocation,
-    NewAssignment,
-)
+from api.schemas.answers import Listed
+from api.schemas.request_bodies import AssignmentRevocation, NewAssignment
 from api.services.visibility import staffed_province
 from api.web.auth.identity import Key, SignedIn
 from api.web.container import AppContainer
@@ -32,9 +27,7 @@ _assignment_receipt = partial(examples.example_receipt, "assignment:a-1")
 @assignments_router.get("", **listing("Signing authorities", examples.ASSIGNMENT))
 def assignments(caller: SignedIn, container: AppContainer) -> Listed[Assignment]:
     """List the signing authorities of every province, including ended ones, newest first."""
-    every = (
-        container.database.accounts.assignments(one.id) for one in container.records.provinces()
-    )
+    every = (container.database.accounts.assignments(one.id) for one in container.records.provinces())
     return Listed(items=[assignment for found in every for assignment in found])
 
 
@@ -57,9 +50,7 @@ def assignments(caller: SignedIn, container: AppContainer) -> Listed[Assignment]
         status=201,
     ),
 )
-def assign(
-    wanted: NewAssignment, caller: SignedIn, key: Key, response: Response, container: AppContainer
-) -> Receipt:
+def assign(wanted: NewAssignment, caller: SignedIn, key: Key, response: Response, container: AppContainer) -> Receipt:
     """Assign authority as the Chairman, or as his office entering a hand-signed assignment."""
     # An empty province id makes the domain refuse the act.
     province_id = next(iter(caller.actor.scopes(Role.CHAIRMAN, caller.at)), "")
@@ -89,11 +80,7 @@ def assign(
     ),
 )
 def revoke(
-    assignment_id: str,
-    wanted: AssignmentRevocation,
-    caller: SignedIn,
-    key: Key,
-    container: AppContainer,
+    assignment_id: str, wanted: AssignmentRevocation, caller: SignedIn, key: Key, container: AppContainer
 ) -> Receipt:
     """Revoke an authority, as the Chairman, or as his office if it entered the authority.
 
@@ -101,9 +88,7 @@ def revoke(
     authorities, unless it is `from_start`.
     """
     act = Act(update_id(caller.account.id, key), caller.actor, caller.at, wanted.reason)
-    return container.database.accounts.revoke_assignment(
-        assignment_id, act, from_start=wanted.from_start
-    )
+    return container.database.accounts.revoke_assignment(assignment_id, act, from_start=wanted.from_start)
 
 
 @assignments_router.delete(
@@ -115,10 +100,6 @@ def revoke(
         "wrong_stage",
     ),
 )
-def end_authority(
-    assignment_id: str, caller: SignedIn, key: Key, container: AppContainer
-) -> Receipt:
+def end_authority(assignment_id: str, caller: SignedIn, key: Key, container: AppContainer) -> Receipt:
     """End an authority. Kept for older API clients; use the revocation operation instead."""
-    return revoke(
-        assignment_id, AssignmentRevocation(reason="Không nêu lý do"), caller, key, container
-    )
+    return revoke(assignment_id, AssignmentRevocation(reason="Không nêu lý do"), caller, key, container)

@@ -7,20 +7,9 @@ from starlette.concurrency import run_in_threadpool
 
 from api.routes.decisions import SIGNING_PROBLEMS
 from api.schemas import examples
-from api.schemas.answers import (
-    Listed,
-)
-from api.schemas.certificates import (
-    BindingReceipt,
-    CertificateProblem,
-    CertificateShown,
-    RevocationFetching,
-)
-from api.schemas.request_bodies import (
-    Explained,
-    NewCertificate,
-    Signature,
-)
+from api.schemas.answers import Listed
+from api.schemas.certificates import BindingReceipt, CertificateProblem, CertificateShown, RevocationFetching
+from api.schemas.request_bodies import Explained, NewCertificate, Signature
 from api.services.papers.sources import PDF
 from api.services.visibility import check_visible, own_certificate
 from api.web.auth.identity import Key, SignedIn, language_of
@@ -40,9 +29,7 @@ _CERTIFICATE = f"certificate:{examples.CERTIFICATE.certificate.fingerprint}"
 _certificate_receipt = partial(examples.example_receipt, _CERTIFICATE)
 
 
-def _describe_problem(
-    request: Request, container: Container, bound: BoundCertificate
-) -> CertificateProblem | None:
+def _describe_problem(request: Request, container: Container, bound: BoundCertificate) -> CertificateProblem | None:
     problem = container.health.find_problem(bound.certificate) if bound.unbound_at is None else None
     if problem is None:
         return None
@@ -51,9 +38,7 @@ def _describe_problem(
 
 
 @certificates_router.get("", **listing("Who signs with which certificate", examples.CERTIFICATE))
-def certificates(
-    request: Request, caller: SignedIn, container: AppContainer
-) -> Listed[CertificateShown]:
+def certificates(request: Request, caller: SignedIn, container: AppContainer) -> Listed[CertificateShown]:
     """List the province's certificates, including ended ones, for its administrator.
 
     `problem` says why one that is in use cannot sign now.
@@ -61,10 +46,7 @@ def certificates(
     found = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
     every = (bound for one in found for bound in container.database.certificates.all_bound(one))
     return Listed(
-        items=[
-            CertificateShown(**vars(one), problem=_describe_problem(request, container, one))
-            for one in every
-        ]
+        items=[CertificateShown(**vars(one), problem=_describe_problem(request, container, one)) for one in every]
     )
 
 
@@ -80,12 +62,7 @@ def certificates(
     ),
 )
 async def bind(
-    wanted: NewCertificate,
-    request: Request,
-    caller: SignedIn,
-    key: Key,
-    response: Response,
-    container: AppContainer,
+    wanted: NewCertificate, request: Request, caller: SignedIn, key: Key, response: Response, container: AppContainer
 ) -> BindingReceipt:
     """Link a certificate, as the province's administrator.
 
@@ -109,18 +86,12 @@ async def bind(
         "wrong_stage",
     ),
 )
-def unbind(
-    fingerprint: str, wanted: Explained, caller: SignedIn, key: Key, container: AppContainer
-) -> Receipt:
+def unbind(fingerprint: str, wanted: Explained, caller: SignedIn, key: Key, container: AppContainer) -> Receipt:
     """Unlink a certificate, as the administrator. Earlier signatures stay valid."""
-    return container.acts.certificates.unbind_certificate(
-        caller.actor, key, fingerprint, wanted.reason
-    )
+    return container.acts.certificates.unbind_certificate(caller.actor, key, fingerprint, wanted.reason)
 
 
-@certificates_router.get(
-    "/{fingerprint}/test-page", **fetching("The page on which a certificate is tried", "unknown")
-)
+@certificates_router.get("/{fingerprint}/test-page", **fetching("The page on which a certificate is tried", "unknown"))
 def test_page(fingerprint: str, caller: SignedIn, container: AppContainer) -> Response:
     """Download the test page, as the certificate's holder or, for the seal, the records clerk.
 
@@ -142,11 +113,7 @@ async def try_certificate(
     fingerprint: str, wanted: Signature, caller: SignedIn, key: Key, container: AppContainer
 ) -> Receipt:
     """Sign the test page like a decision, as the holder. The page is verified, not stored."""
-    signing, actor, certificates = (
-        container.acts.signing,
-        caller.actor,
-        container.database.certificates,
-    )
+    signing, actor, certificates = (container.acts.signing, caller.actor, container.database.certificates)
     own = await run_in_threadpool(own_certificate, certificates, actor, fingerprint, caller.at)
     if wanted.document is None:
         return await signing.try_signing(actor, key, own, wanted.plain_secret)
@@ -190,14 +157,11 @@ def revocation_fetching(caller: SignedIn, container: AppContainer) -> Revocation
     """List each source URL with its last attempt and last success. For administrators."""
     own, store = caller.actor.scopes(Role.ADMINISTRATOR, caller.at), container.database.revocations
     check_visible(bool(own), "certificate", "")
-    return RevocationFetching(
-        any(one in own for one in store.fetching_provinces()), store.sources()
-    )
+    return RevocationFetching(any(one in own for one in store.fetching_provinces()), store.sources())
 
 
 @certificates_router.get(
-    "/authorities",
-    **listing("Whose certificates are trusted, and until when", _AUTHORITY, "unknown"),
+    "/authorities", **listing("Whose certificates are trusted, and until when", _AUTHORITY, "unknown")
 )
 def authorities(caller: SignedIn, container: AppContainer) -> Listed[Authority]:
     """List the trusted authorities, uploaded or installed on the server. For administrators.
@@ -212,9 +176,7 @@ def authorities(caller: SignedIn, container: AppContainer) -> Listed[Authority]:
     "/authorities",
     **entering(
         "Trust an authority, or enter its list of revoked certificates",
-        examples.example_receipt(
-            f"province:{examples.PROVINCE.id}", "administrator:authority:entered", "standing"
-        ),
+        examples.example_receipt(f"province:{examples.PROVINCE.id}", "administrator:authority:entered", "standing"),
         "authority_unreadable",
         "revocations_older",
         "store_away",
@@ -233,8 +195,6 @@ async def enter_authority(
     async with request.form() as fields:
         file = require_form_file(fields)
         content = await file.read()
-    entered = await container.acts.certificates.add_authority(
-        caller.actor, key, content, file.filename or ""
-    )
+    entered = await container.acts.certificates.add_authority(caller.actor, key, content, file.filename or "")
     response.headers["Location"] = "/api/v1/certificates/authorities"
     return entered

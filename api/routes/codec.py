@@ -83,9 +83,7 @@ async def decode(request: Request, caller: Asking, container: AppContainer) -> R
     except (ParseError, ValueError) as error:
         raise ApiFault("request_invalid", payloads=str(error)) from error
     codec = container.client.data_converter.payload_codec
-    decrypted = Payloads(
-        payloads=[await _decrypt_payload(codec, one) for one in encrypted.payloads]
-    )
+    decrypted = Payloads(payloads=[await _decrypt_payload(codec, one) for one in encrypted.payloads])
     return Response(MessageToJson(decrypted), media_type="application/json")
 
 

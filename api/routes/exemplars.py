@@ -31,22 +31,15 @@ _UPTAKE = Uptake(AT.date(), AT.date(), Decimal(12), Decimal(5), AT)
 
 
 @router.get("/published", **describe_public_operation(listing, "Published models", _SHOWN))
-def list_published(
-    container: AppContainer, wanted: Annotated[ExemplarFilter, Depends()]
-) -> Listed[ShownExemplar]:
+def list_published(container: AppContainer, wanted: Annotated[ExemplarFilter, Depends()]) -> Listed[ShownExemplar]:
     """List all published models, the most widely applied first. `q` ignores diacritics."""
     return Listed(items=wanted.choose(reading.list_shown_exemplars(container)))
 
 
-@router.get(
-    "/published/{exemplar_id}",
-    **describe_public_operation(operation, "A published model", _SHOWN, "unknown"),
-)
+@router.get("/published/{exemplar_id}", **describe_public_operation(operation, "A published model", _SHOWN, "unknown"))
 def get_published(exemplar_id: str, container: AppContainer) -> ShownExemplar:
     """Get a published model. Refresh any copy at each of its events, and delete it on a 404."""
-    return show_exemplar(
-        reading.find_exemplar(container, exemplar_id), reading.name_units(container)
-    )
+    return show_exemplar(reading.find_exemplar(container, exemplar_id), reading.name_units(container))
 
 
 @router.get(
@@ -56,15 +49,11 @@ def get_published(exemplar_id: str, container: AppContainer) -> ShownExemplar:
 def download(exemplar_id: str, sha256: str, request: Request, container: AppContainer) -> Response:
     """Download a file. A picture is returned as a small JPEG without camera metadata."""
     container.public_limits.tiles.take(address_of(request))
-    return reading.send_method_file(
-        container, reading.find_exemplar(container, exemplar_id), sha256
-    )
+    return reading.send_method_file(container, reading.find_exemplar(container, exemplar_id), sha256)
 
 
 @router.get("/suggestions", **listing("Cases that could be models", _SUGGESTED))
-def suggestions(
-    year: Year, visibility: CallerVisibility, container: AppContainer
-) -> Listed[ExemplarSuggestion]:
+def suggestions(year: Year, visibility: CallerVisibility, container: AppContainer) -> Listed[ExemplarSuggestion]:
     """List those who lead a bloc by score or were praised by several bodies. For the centre."""
     return Listed(items=container.database.exemplars.suggestions(year, visibility))
 
@@ -83,13 +72,8 @@ def exemplar(exemplar_id: str, visibility: CallerVisibility, container: AppConta
     return reading.with_own_uptakes(model, visibility)
 
 
-@router.get(
-    "/{exemplar_id}/uptakes/{unit_id}",
-    **operation("How a unit applies a model", _UPTAKE, "unknown"),
-)
-def uptake(
-    exemplar_id: str, unit_id: str, visibility: CallerVisibility, container: AppContainer
-) -> Uptake:
+@router.get("/{exemplar_id}/uptakes/{unit_id}", **operation("How a unit applies a model", _UPTAKE, "unknown"))
+def uptake(exemplar_id: str, unit_id: str, visibility: CallerVisibility, container: AppContainer) -> Uptake:
     """Get a unit's uptake of a model. For that unit and the province's centre.
 
     Once confirmed, its `proof` serves as evidence on a score sheet.
@@ -98,7 +82,5 @@ def uptake(
     return reading.with_own_uptakes(model, visibility).uptake(unit_id)
 
 
-add_opening_route(
-    router, OpenExemplar, "NewExemplar", service=lambda acts: acts.exemplars.create_exemplar
-)
+add_opening_route(router, OpenExemplar, "NewExemplar", service=lambda acts: acts.exemplars.create_exemplar)
 add_act_routes(router, REQUESTS)

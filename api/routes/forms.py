@@ -42,9 +42,7 @@ router = json_router(route_class=FormRoute, include_in_schema=False)
 
 def read_form(model: type[ModelT], sent: FormData) -> ModelT:
     """Validate a form's text fields as ``model``; raise RequestValidationError like JSON."""
-    fields: dict[str, object] = {
-        name: given for name, given in sent.items() if isinstance(given, str)
-    }
+    fields: dict[str, object] = {name: given for name, given in sent.items() if isinstance(given, str)}
     if "initiatives" in fields:
         fields["initiatives"] = sent.getlist("initiatives")
     try:
@@ -55,9 +53,7 @@ def read_form(model: type[ModelT], sent: FormData) -> ModelT:
 
 
 @router.post("/tokens")
-async def token_alone(
-    request: Request, response: Response, container: AppContainer
-) -> PlainTextResponse:
+async def token_alone(request: Request, response: Response, container: AppContainer) -> PlainTextResponse:
     """Issue a token as plain text, for a shell variable."""
     async with request.form(max_files=0) as sent:
         body = read_form(ProgramSignIn, sent)
@@ -79,8 +75,6 @@ async def propose_with_papers(
                 check_file_label(kind)
         except ValueError as error:
             raise ApiFault("request_invalid", **{"body.dossier": str(error)}) from None
-        papers = [
-            await container.take_in(one, kind, caller.account.id, caller.at) for kind, one in files
-        ]
+        papers = [await container.take_in(one, kind, caller.account.id, caller.at) for kind, one in files]
     proposal = proposal.model_copy(update={"dossier": tuple(papers)})
     return await propose(proposal, caller, key, response, container)

@@ -20,10 +20,6 @@ def movements(caller: SignedIn, container: AppContainer, on: AsOf = None) -> Lis
 
 
 add_opening_route(
-    router,
-    LaunchMovement,
-    "LaunchedMovement",
-    service=lambda acts: acts.movements.launch_movement,
-    location="",
+    router, LaunchMovement, "LaunchedMovement", service=lambda acts: acts.movements.launch_movement, location=""
 )
 add_act_routes(router, REQUESTS)

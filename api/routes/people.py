@@ -10,15 +10,7 @@ from starlette.concurrency import run_in_threadpool
 from api.routes.query_params import CallerVisibility, WantedPage
 from api.schemas import examples
 from api.schemas.answers import Listed, TaskShown
-from api.schemas.people import (
-    Me,
-    ProgramJoining,
-    ProgramSignIn,
-    SessionOpened,
-    SignIn,
-    TokenIssued,
-    TokenWanted,
-)
+from api.schemas.people import Me, ProgramJoining, ProgramSignIn, SessionOpened, SignIn, TokenIssued, TokenWanted
 from api.services.queries.explanations import DeadlineSources
 from api.services.queries.recent_acts import RecentAct, find_recent_acts
 from api.web.auth.identity import SignedIn, admit_person, finish_session, start_session
@@ -42,9 +34,7 @@ BY_PASSWORD = ("sign_in_refused", "key_needed", "too_many_attempts")
 """Problems of signing in by password."""
 
 
-async def _by_password(
-    request: Request, credentials: SignIn | ProgramSignIn, now: datetime
-) -> Account:
+async def _by_password(request: Request, credentials: SignIn | ProgramSignIn, now: datetime) -> Account:
     """Authenticate by password; raise as :func:`admit_person` does.
 
     Raises KeyNeeded for an account with a passkey, which must sign in on the pages.
@@ -56,14 +46,9 @@ async def _by_password(
 
 
 @router.post(
-    "/session",
-    **operation(
-        "Sign in with a browser's session", _SESSION, *BY_PASSWORD, status=201, public=True
-    ),
+    "/session", **operation("Sign in with a browser's session", _SESSION, *BY_PASSWORD, status=201, public=True)
 )
-async def open_session(
-    wanted: SignIn, request: Request, response: Response, container: AppContainer
-) -> SessionOpened:
+async def open_session(wanted: SignIn, request: Request, response: Response, container: AppContainer) -> SessionOpened:
     """Set the session cookie, and return the token that acts must send in X-CSRF-Token."""
     now = datetime.now(UTC)
     account = await _by_password(request, wanted, now)
@@ -72,9 +57,7 @@ async def open_session(
     return SessionOpened(account=account, csrf=session.csrf, expires_at=session.expires_at)
 
 
-@router.delete(
-    "/session", **operation("Sign out of the browser's session", None, "csrf_missing", status=204)
-)
+@router.delete("/session", **operation("Sign out of the browser's session", None, "csrf_missing", status=204))
 def end_session(caller: SignedIn, request: Request, response: Response) -> None:
     """End the session and delete its cookie."""
     finish_session(request, response)
@@ -87,10 +70,7 @@ def me(caller: SignedIn) -> Me:
     return Me(account=caller.account, appointments=held)
 
 
-@router.post(
-    "/tokens",
-    **operation("Get a token for a program", _TOKEN, *BY_PASSWORD, status=201, public=True),
-)
+@router.post("/tokens", **operation("Get a token for a program", _TOKEN, *BY_PASSWORD, status=201, public=True))
 async def issue_token(
     wanted: ProgramSignIn, request: Request, response: Response, container: AppContainer
 ) -> TokenIssued:
@@ -116,17 +96,9 @@ def _issue_token(
 
 @router.post(
     "/tokens/of-programs",
-    **operation(
-        "Get the token of a program with its own account",
-        _TOKEN,
-        "link_used",
-        status=201,
-        public=True,
-    ),
+    **operation("Get the token of a program with its own account", _TOKEN, "link_used", status=201, public=True),
 )
-def join_program(
-    wanted: ProgramJoining, response: Response, container: AppContainer
-) -> TokenIssued:
+def join_program(wanted: ProgramJoining, response: Response, container: AppContainer) -> TokenIssued:
     """Redeem an account's single-use invitation link for an API token.
 
     The account can then no longer sign in with a password. A new link revokes the token.
@@ -142,9 +114,7 @@ def tokens(caller: SignedIn, container: AppContainer) -> Listed[TokenInfo]:
     return Listed(items=list(container.database.credentials.tokens(caller.account.id)))
 
 
-@router.delete(
-    "/tokens/{token_id}", **operation("End a token", None, "unknown", "csrf_missing", status=204)
-)
+@router.delete("/tokens/{token_id}", **operation("End a token", None, "unknown", "csrf_missing", status=204))
 def revoke_token(token_id: str, caller: SignedIn, container: AppContainer) -> None:
     """Revoke one of the caller's tokens immediately."""
     container.database.credentials.revoke_token(caller.account.id, token_id)
@@ -164,9 +134,7 @@ def tasks(caller: SignedIn, container: AppContainer) -> Listed[TaskShown]:
     return Listed(items=TaskShown.every(found, dues, caller.at))
 
 
-@work_router.get(
-    "/recent-acts", **operation("My recent acts", [RecentAct(examples.AUDIT_ENTRY, "take_back")])
-)
+@work_router.get("/recent-acts", **operation("My recent acts", [RecentAct(examples.AUDIT_ENTRY, "take_back")]))
 def recent_acts(caller: SignedIn, container: AppContainer) -> tuple[RecentAct, ...]:
     """List the last seven days' acts, newest first. `undone_by` names the act that undoes one."""
     return tuple(find_recent_acts(container.database, caller.account.id, caller.at))
@@ -212,9 +180,7 @@ def read_filter(
 
 @work_router.get("/history", **listing("Search the audit log", examples.AUDIT_ENTRY))
 def history(
-    wanted: Annotated[HistoryFilter, Depends(read_filter)],
-    container: AppContainer,
-    page: WantedPage,
+    wanted: Annotated[HistoryFilter, Depends(read_filter)], container: AppContainer, page: WantedPage
 ) -> Listed[SealedEntry]:
     """Search the audit log: newest first, or in order for a single chain.
 

@@ -38,10 +38,7 @@ async def day_over(
     caller: SignedIn,
     on: Annotated[
         date | None,
-        Query(
-            description="As it stood at the end of this day in Vietnam. "
-            "A day that is not over gives the present."
-        ),
+        Query(description="As it stood at the end of this day in Vietnam. A day that is not over gives the present."),
     ] = None,
 ) -> date | None:
     """Return the ``on`` query parameter if that day has ended, else None."""

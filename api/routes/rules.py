@@ -20,9 +20,7 @@ def editions(province_id: CallerProvince, container: AppContainer) -> Listed[Edi
 
 
 @router.get("/diff", **listing("How two rule packs differ", examples.DIFFERENCE, "unknown"))
-def diff(
-    a: str, b: str, province_id: CallerProvince, container: AppContainer
-) -> Listed[Difference]:
+def diff(a: str, b: str, province_id: CallerProvince, container: AppContainer) -> Listed[Difference]:
     """List the provisions that differ between packs `a` and `b`, or that only one has."""
     (before, _), (after, _) = (container.rulebooks.read(province_id, one) for one in (a, b))
     return Listed(items=list(differences(before, after)))
@@ -34,16 +32,9 @@ def edition(edition: str, province_id: CallerProvince, container: AppContainer) 
     return container.rulebooks.read(province_id, edition)[0]
 
 
-@router.get(
-    "/{edition}/awards/{award_id}",
-    **operation("An award in a rule pack", examples.AWARD, "unknown"),
-)
+@router.get("/{edition}/awards/{award_id}", **operation("An award in a rule pack", examples.AWARD, "unknown"))
 def award(
-    edition: str,
-    award_id: str,
-    caller: SignedIn,
-    province_id: CallerProvince,
-    container: AppContainer,
+    edition: str, award_id: str, caller: SignedIn, province_id: CallerProvince, container: AppContainer
 ) -> AwardShown:
     """Get an award's rule, its provisions with sources, and its prizes at today's base wage."""
     return AwardShown.of(*container.rulebooks.read(province_id, edition), award_id, caller.today)

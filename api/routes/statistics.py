@@ -56,11 +56,7 @@ def timeliness(year: Year, visibility: CallerVisibility, container: AppContainer
 _COUNTED = ExemplarCounts(2026, 6, 19, 11)
 
 
-@router.get(
-    "/exemplars", name="exemplar_counts", **operation("Exemplary models of a year", _COUNTED)
-)
-def count_models(
-    year: Year, province_id: CallerProvince, container: AppContainer, on: AsOf = None
-) -> ExemplarCounts:
+@router.get("/exemplars", name="exemplar_counts", **operation("Exemplary models of a year", _COUNTED))
+def count_models(year: Year, province_id: CallerProvince, container: AppContainer, on: AsOf = None) -> ExemplarCounts:
     """Count the models that the caller's province published, and uptakes begun and completed."""
     return count_exemplars(container, province_id, year, on)

@@ -26,13 +26,8 @@ def subscriptions(caller: SignedIn, container: AppContainer) -> Listed[Subscript
     return Listed(items=[SubscriptionShown.of(one, caller.at) for one in every])
 
 
-@router.get(
-    "/{subscription_id}",
-    **operation("A subscription with its keys", examples.SUBSCRIPTION_DETAILS, "unknown"),
-)
-def subscription(
-    subscription_id: str, caller: SignedIn, container: AppContainer
-) -> SubscriptionShown:
+@router.get("/{subscription_id}", **operation("A subscription with its keys", examples.SUBSCRIPTION_DETAILS, "unknown"))
+def subscription(subscription_id: str, caller: SignedIn, container: AppContainer) -> SubscriptionShown:
     """Get a subscription. Receivers verify messages with its id and keys, which are public."""
     found = own_subscription(container.database, caller.actor, subscription_id, caller.at)
     return SubscriptionShown.of(found, caller.at)
@@ -61,17 +56,9 @@ def secrets(subscription_id: str, caller: SignedIn, container: AppContainer) -> 
     return Listed(items=list(shared_secrets(receiver, container.secrets, caller.at)))
 
 
-@router.get(
-    "/{subscription_id}/unsent",
-    **listing("What has not arrived", examples.PENDING_DELIVERY, "unknown"),
-)
+@router.get("/{subscription_id}/unsent", **listing("What has not arrived", examples.PENDING_DELIVERY, "unknown"))
 def unsent(
-    subscription_id: str,
-    caller: SignedIn,
-    container: AppContainer,
-    page: WantedPage,
-    case: str = "",
-    tag: str = "",
+    subscription_id: str, caller: SignedIn, container: AppContainer, page: WantedPage, case: str = "", tag: str = ""
 ) -> Listed[Unsent]:
     """List undelivered events in order. Without `due_at` all retries failed; it can be resent."""
     found = own_subscription(container.database, caller.actor, subscription_id, caller.at)
@@ -79,10 +66,5 @@ def unsent(
     return Listed.of(list_unsent(found.id, case, tag, page.cursor, page.limit))
 
 
-add_opening_route(
-    router,
-    Subscribe,
-    "NewSubscription",
-    service=lambda acts: acts.subscriptions.create_subscription,
-)
+add_opening_route(router, Subscribe, "NewSubscription", service=lambda acts: acts.subscriptions.create_subscription)
 add_act_routes(router, REQUESTS)

@@ -66,9 +66,7 @@ _EXAMPLE = WorkflowShown(
         waits_for="the standing body to appraise the dossier",
         awaited=(Task(_CHAIN, "pass_appraisal", Role.STANDING_OFFICER, "so-noi-vu", examples.AT),),
         lies_with="",
-        last_act=Receipt(
-            _CHAIN, 3, "p:1", "bloc:nomination:reported", examples.AT, "in_appraisal", examples.HASH
-        ),
+        last_act=Receipt(_CHAIN, 3, "p:1", "bloc:nomination:reported", examples.AT, "in_appraisal", examples.HASH),
         decision="",
     ),
 )
@@ -78,9 +76,7 @@ def _add(noun: str, find: Callable[[RegisterQueries, Visibility, str], StoredCas
     """Add the workflow status route for one type of case."""
 
     async def workflow(
-        case_id: Annotated[str, Path(alias=f"{noun}_id")],
-        visibility: CallerVisibility,
-        container: AppContainer,
+        case_id: Annotated[str, Path(alias=f"{noun}_id")], visibility: CallerVisibility, container: AppContainer
     ) -> WorkflowShown:
         """Get the workflow's own view: its stage, deadline, pending tasks and last act."""
         case = await run_in_threadpool(find, container.records, visibility, case_id)

@@ -144,9 +144,7 @@ class TaskShown(Task):
     """Units whose opinion is needed before the task can be done."""
 
     @classmethod
-    def every(
-        cls, tasks: Mapping[Task, tuple[str, ...]], dues: DeadlineSources, now: datetime
-    ) -> list["TaskShown"]:
+    def every(cls, tasks: Mapping[Task, tuple[str, ...]], dues: DeadlineSources, now: datetime) -> list["TaskShown"]:
         """Build the responses from tasks mapped to the units that they wait for."""
         return [
             cls(
@@ -223,8 +221,7 @@ class AwardShown:
         provisions = edition.of_award(award_id)
         rule = book.award(award_id)
         prizes = tuple(
-            Money(one.subject, str(one.multiple), _amount(rule, one.subject, book, on), on)
-            for one in rule.prizes
+            Money(one.subject, str(one.multiple), _amount(rule, one.subject, book, on), on) for one in rule.prizes
         )
         return cls(edition.id, rule, provisions, prizes)
 
@@ -242,9 +239,7 @@ class BatchWanted(RequestBody):
     act: BatchAct
     decision_ids: Annotated[list[Id], Field(min_length=1, max_length=1000)]
     secret: SecretStr
-    publish: Annotated[
-        bool, Field(description="Whether what is issued is put on the public list.")
-    ] = False
+    publish: Annotated[bool, Field(description="Whether what is issued is put on the public list.")] = False
 
     model_config = example(act="issue", decision_ids=["d-1", "d-2"], secret="…", publish=True)  # noqa: S106 (an example)
 
@@ -286,10 +281,7 @@ class NewName(RequestBody):
     decision_number: Text
 
     model_config = example(
-        name="Sở Dân tộc và Tôn giáo",
-        short_name="Sở DT&TG",
-        valid_from="2025-03-01",
-        decision_number="12/NQ-HĐND",
+        name="Sở Dân tộc và Tôn giáo", short_name="Sở DT&TG", valid_from="2025-03-01", decision_number="12/NQ-HĐND"
     )
 
 
@@ -309,9 +301,7 @@ class Merger(RequestBody):
     ended_on: Day
     decision_number: Text
 
-    model_config = example(
-        successor_id="so-y-te", ended_on="2025-07-01", decision_number="1683/NQ-UBTVQH15"
-    )
+    model_config = example(successor_id="so-y-te", ended_on="2025-07-01", decision_number="1683/NQ-UBTVQH15")
 
 
 class Dissolution(RequestBody):
@@ -331,9 +321,7 @@ class NewUnit(RequestBody):
     decision_number: Text
     kind: UnitKind | None = None
 
-    model_config = example(
-        name="Sở Dân tộc và Tôn giáo", short_name="Sở DT&TG", decision_number="12/NQ-HĐND"
-    )
+    model_config = example(name="Sở Dân tộc và Tôn giáo", short_name="Sở DT&TG", decision_number="12/NQ-HĐND")
 
 
 class KindOfUnit(RequestBody):
@@ -400,9 +388,7 @@ class UnitShown:
     @classmethod
     def of(cls, units: UnitHistories, unit_id: str, today: date) -> "UnitShown":
         now = vars(UnitNow.of(units, unit_id, today))
-        return copy_fields(
-            cls, units.of(unit_id), **now, carried_on_by=units.successor_on(unit_id, today)
-        )
+        return copy_fields(cls, units.of(unit_id), **now, carried_on_by=units.successor_on(unit_id, today))
 
 
 @dataclass(frozen=True)

@@ -26,10 +26,7 @@ class TokenWanted(RequestBody):
     name: Name = "API"
     days: Annotated[int, Field(ge=1, le=3650)] | None = None
     reads_only: bool = False
-    only: Annotated[
-        Slug,
-        Field(description="The one part of the API it is for, such as `inbox`; empty: all."),
-    ] = ""
+    only: Annotated[Slug, Field(description="The one part of the API it is for, such as `inbox`; empty: all.")] = ""
 
 
 class ProgramSignIn(TokenWanted):

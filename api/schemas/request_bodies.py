@@ -5,20 +5,7 @@ from typing import Annotated, Self
 
 from pydantic import Field, SecretStr, model_validator
 
-from api.schemas.fields import (
-    Attachment,
-    Day,
-    Files,
-    Id,
-    Line,
-    Moment,
-    Plain,
-    Reason,
-    RequestBody,
-    Slug,
-    Text,
-    example,
-)
+from api.schemas.fields import Attachment, Day, Files, Id, Line, Moment, Plain, Reason, RequestBody, Slug, Text, example
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID
 from suyton.domain.nomination.candidature import Candidature
@@ -31,57 +18,35 @@ class Proposal(RequestBody):
 
     award_id: Annotated[Id, Field(description="One of `GET /awards`.")]
     unit_id: Annotated[
-        str,
-        Field(max_length=200, description="Left out: the unit that the caller speaks for."),
-        Plain,
+        str, Field(max_length=200, description="Left out: the unit that the caller speaks for."), Plain
     ] = ""
     round_id: Annotated[
-        str,
-        Field(
-            max_length=200, description="Left out: the bloc's round now, if the award needs one."
-        ),
-        Plain,
+        str, Field(max_length=200, description="Left out: the bloc's round now, if the award needs one."), Plain
     ] = ""
     year: Annotated[
-        int,
-        Field(ge=0, le=9000, description="The emulation year. Left out: the round's, or this one."),
+        int, Field(ge=0, le=9000, description="The emulation year. Left out: the round's, or this one.")
     ] = 0
-    kind: Annotated[
-        CommendationKind,
-        Field(description="Left out: merit, or the only one that the award is for."),
-    ] = CommendationKind.MERIT
+    kind: Annotated[CommendationKind, Field(description="Left out: merit, or the only one that the award is for.")] = (
+        CommendationKind.MERIT
+    )
     subject_kind: Annotated[
-        SubjectKind,
-        Field(description="Left out: a collective, or the only one that the award is for."),
+        SubjectKind, Field(description="Left out: a collective, or the only one that the award is for.")
     ] = SubjectKind.COLLECTIVE
     subject_id: Annotated[
-        Slug,
-        Field(description="Whose record it is. Left out: the one with the name, or a new one."),
+        Slug, Field(description="Whose record it is. Left out: the one with the name, or a new one.")
     ] = ""
-    subject_name: Annotated[
-        Line, Field(description="The nominee's name, as printed. Left out: the unit itself.")
-    ] = ""
-    honorific: Annotated[
-        Honorific | None, Field(description="Of a person, printed before the name.")
-    ] = None
+    subject_name: Annotated[Line, Field(description="The nominee's name, as printed. Left out: the unit itself.")] = ""
+    honorific: Annotated[Honorific | None, Field(description="Of a person, printed before the name.")] = None
     post: Annotated[Line, Field(description="Of a person, printed after the name.")] = ""
-    address: Annotated[
-        Line, Field(description="Where they work or live. Left out: with the unit.")
-    ] = ""
+    address: Annotated[Line, Field(description="Where they work or live. Left out: with the unit.")] = ""
     nationality: Annotated[Line, Field(description="Of a person. Left out: Vietnamese.")] = ""
     is_posthumous: bool = False
-    state_order: Annotated[
-        Line, Field(description="Which order or medal of the State, with its class.")
-    ] = ""
+    state_order: Annotated[Line, Field(description="Which order or medal of the State, with its class.")] = ""
     occupation: Occupation | None = None
     """A person's occupation, for the yearly statistics."""
     ground_id: Slug = ""
-    achievement_id: Annotated[
-        Slug, Field(description="An achievement that the unit has put forward before.")
-    ] = ""
-    achievement: Annotated[
-        Line, Field(description="What is rewarded, by name, where it is one achievement.")
-    ] = ""
+    achievement_id: Annotated[Slug, Field(description="An achievement that the unit has put forward before.")] = ""
+    achievement: Annotated[Line, Field(description="What is rewarded, by name, where it is one achievement.")] = ""
     initiatives: Annotated[tuple[Slug, ...], Field(max_length=20)] = ()
     achieved_from: Day | None = None
     achieved_to: Day | None = None
@@ -110,11 +75,7 @@ MULTIPART_PROPOSAL = {
                 "schema": {
                     "type": "object",
                     "required": ["award_id"],
-                    "properties": {
-                        name: {"type": "string"}
-                        for name in Proposal.model_fields
-                        if name != "dossier"
-                    },
+                    "properties": {name: {"type": "string"} for name in Proposal.model_fields if name != "dossier"},
                     "additionalProperties": {"type": "string", "format": "binary"},
                 }
             }
@@ -138,19 +99,15 @@ class PaperDecision(RequestBody):
 class NewAssignment(RequestBody):
     signer_id: Id
     valid_from: Annotated[
-        Moment | None,
-        Field(description="By default now; with `paper` its day, and not earlier."),
+        Moment | None, Field(description="By default now; with `paper` its day, and not earlier.")
     ] = None
     valid_to: Moment | None = None
     paper: Annotated[
-        PaperDecision | None,
-        Field(description="What the Chairman has signed by hand, where his office enters it."),
+        PaperDecision | None, Field(description="What the Chairman has signed by hand, where his office enters it.")
     ] = None
 
     model_config = example(
-        signer_id="pho-chu-tich",
-        valid_from="2024-01-01T00:00:00+07:00",
-        valid_to="2025-01-01T00:00:00+07:00",
+        signer_id="pho-chu-tich", valid_from="2024-01-01T00:00:00+07:00", valid_to="2025-01-01T00:00:00+07:00"
     )
 
 
@@ -161,8 +118,7 @@ class NewCertificate(RequestBody):
     certificate: Annotated[Text, Field(description="PEM (RFC 7468), without its key.")]
 
     model_config = example(
-        holder="pho-chu-tich",
-        certificate="-----BEGIN CERTIFICATE-----\nMIIB…\n-----END CERTIFICATE-----",
+        holder="pho-chu-tich", certificate="-----BEGIN CERTIFICATE-----\nMIIB…\n-----END CERTIFICATE-----"
     )
 
 
@@ -178,8 +134,7 @@ class AssignmentRevocation(Explained):
     """Why a signing authority ends, and from when."""
 
     from_start: Annotated[
-        bool,
-        Field(description="Void a wrong entry from paper for its whole period, even a past one."),
+        bool, Field(description="Void a wrong entry from paper for its whole period, even a past one.")
     ] = False
 
 

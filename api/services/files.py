@@ -33,13 +33,7 @@ from suyton.adapters.persistence.transactions import read_all
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor, Role
 from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.issue import (
-    PaperStage,
-    PaperStanding,
-    build_paper_standing,
-    papers_of,
-    parse_lookup_code,
-)
+from suyton.domain.decision.issue import PaperStage, PaperStanding, build_paper_standing, papers_of, parse_lookup_code
 from suyton.domain.decision.signing import Examination
 from suyton.domain.documents import UNUSED_DAYS, DocumentReference, clean_name
 from suyton.domain.errors import CheckerBusy, DocumentMissing, DocumentNotPrepared, FileTooLarge
@@ -109,9 +103,7 @@ class FileAccess:
             return False
         if noun == "nomination":
             case = find_visible_nomination(self._records, visibility, subject)
-            return _names_file(case, sha256) or _names_file(
-                self._records.chain(chain, visibility), sha256
-            )
+            return _names_file(case, sha256) or _names_file(self._records.chain(chain, visibility), sha256)
         return noun != "decision" or _names_file(self._records.chain(chain, visibility), sha256)
 
     def opened(self, actor: Actor, sha256: str, at: datetime) -> BinaryIO:
@@ -158,11 +150,7 @@ def _names_file(value: object, sha256: str) -> bool:
 
 
 def decision_file(
-    records: RegisterQueries,
-    store: DocumentStore,
-    visibility: Visibility,
-    decision_id: str,
-    stage: PaperStage,
+    records: RegisterQueries, store: DocumentStore, visibility: Visibility, decision_id: str, stage: PaperStage
 ) -> BinaryIO:
     """Open a decision's PDF as it was prepared, signed, numbered or issued.
 

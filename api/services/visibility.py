@@ -69,9 +69,7 @@ def staffed_province(provinces: Iterable[Province], actor: Actor, at: datetime) 
     return require_found(next(found, None), "province", "")
 
 
-def province_for(
-    records: RegisterQueries, actor: Actor, at: datetime, known: Iterable[Province] = ()
-) -> str:
+def province_for(records: RegisterQueries, actor: Actor, at: datetime, known: Iterable[Province] = ()) -> str:
     """Return the id of the province where the user works, whose rules apply to them.
 
     Pass ``known`` if the provinces are already loaded.
@@ -85,16 +83,12 @@ def province_for(
     return standing[0].id if standing else ""
 
 
-def check_centre(
-    provinces: Iterable[Province], actor: Actor, province_id: str, at: datetime
-) -> None:
+def check_centre(provinces: Iterable[Province], actor: Actor, province_id: str, at: datetime) -> None:
     """Raise Unknown unless the user works at this province's centre."""
     check_visible(staffed_province(provinces, actor, at) == province_id, "province", province_id)
 
 
-def check_staffed(
-    provinces: Iterable[Province], actor: Actor, person: Person, at: datetime
-) -> None:
+def check_staffed(provinces: Iterable[Province], actor: Actor, person: Person, at: datetime) -> None:
     """Raise Unknown unless the user may read this person's offices."""
     with suppress(Unknown):
         if staffed_province(provinces, actor, at) == person.province_id:
@@ -160,11 +154,7 @@ def may_read_nomination(visibility: Visibility, nomination: Nomination) -> bool:
     """Return whether the user is of its unit, its round, the centre or a consulted agency."""
     consulted = {one.agency_id for one in nomination.consultations}
     in_bloc = nomination.round_id in visibility.round_ids
-    return (
-        in_bloc
-        or bool(consulted & {*visibility.agency_ids})
-        or may_read(visibility, nomination.unit_id)
-    )
+    return in_bloc or bool(consulted & {*visibility.agency_ids}) or may_read(visibility, nomination.unit_id)
 
 
 def redact_nomination(visibility: Visibility, nomination: Nomination) -> Nomination:
@@ -192,9 +182,7 @@ def find_visible_nomination(
     return redact_nomination(visibility, records.nomination_on(nomination_id, on) if on else found)
 
 
-def own_nomination(
-    records: RegisterQueries, visibility: Visibility, nomination_id: str
-) -> Nomination:
+def own_nomination(records: RegisterQueries, visibility: Visibility, nomination_id: str) -> Nomination:
     """Load an unredacted nomination; raise Unknown unless the user may read its unit."""
     found = records.nomination(nomination_id)
     check_visible(may_read(visibility, found.unit_id), "nomination", nomination_id)
@@ -240,9 +228,7 @@ def may_read_ballot(records: RegisterQueries, visibility: Visibility, owner: str
     return may_read_sitting(visibility, records.sitting(subject))
 
 
-def find_visible_ballot(
-    records: RegisterQueries, visibility: Visibility, ballot_id: str
-) -> BallotView:
+def find_visible_ballot(records: RegisterQueries, visibility: Visibility, ballot_id: str) -> BallotView:
     """Load a visible ballot or raise Unknown; raise Unsettled while it is being created."""
     try:
         view = records.ballot(ballot_id)
@@ -292,9 +278,7 @@ def may_read_case(database: Database, visibility: Visibility, chain: str) -> boo
     return noun in {"unit", "bloc", "movement"} or records.is_of_centre(visibility, chain)
 
 
-RESTRICTED_CASE_TYPES = frozenset(
-    {"nomination", "round", "ballot", "sitting", "decision", "subject"}
-)
+RESTRICTED_CASE_TYPES = frozenset({"nomination", "round", "ballot", "sitting", "decision", "subject"})
 """The case types with restricted visibility, as URL parameters and fields name them."""
 
 
@@ -306,9 +290,7 @@ def refusal_as_told(
     ``named`` holds the request's fields, such as ``round_id``, with their ids.
     """
     cases = [(name.removesuffix("s").removesuffix("_id"), subject) for name, subject in named]
-    cases = [
-        (noun, subject) for noun, subject in cases if noun in RESTRICTED_CASE_TYPES and subject
-    ]
+    cases = [(noun, subject) for noun, subject in cases if noun in RESTRICTED_CASE_TYPES and subject]
     if not cases:
         return error
     visibility = visibility_of(database.records, actor, datetime.now(UTC))
@@ -319,9 +301,7 @@ def refusal_as_told(
             if noun == "ballot":
                 find_visible_ballot(database.records, visibility, subject)
             else:
-                check_visible(
-                    may_read_case(database, visibility, f"{noun}:{subject}"), noun, subject
-                )
+                check_visible(may_read_case(database, visibility, f"{noun}:{subject}"), noun, subject)
     except (Unknown, Unsettled) as absent:
         return absent
     return error
@@ -340,8 +320,7 @@ def select_units_to_search(
     found = [
         one
         for one in units.by_id
-        if may_read(visibility, one)
-        and (not named or one in named or units.successor_on(one, day) in named)
+        if may_read(visibility, one) and (not named or one in named or units.successor_on(one, day) in named)
     ]
     return found, bool(named)
 
@@ -352,9 +331,7 @@ def note_reader(database: Database, file: SubjectFile, actor: Actor, at: datetim
         note_discipline_read(database.personal, file.subject.id, file.subject.unit_id, actor, at)
 
 
-def note_discipline_read(
-    readers: Personal, subject_id: str, unit_id: str, actor: Actor, at: datetime
-) -> None:
+def note_discipline_read(readers: Personal, subject_id: str, unit_id: str, actor: Actor, at: datetime) -> None:
     """Note that somebody outside the subject's unit read of a disciplinary measure."""
     if not actor.holds(Role.UNIT_OFFICER, unit_id, at):
         readers.note_reader(subject_id, actor.account_id, at.astimezone(HANOI).date())
@@ -366,9 +343,7 @@ def check_visible(allowed: bool, noun: str, subject: str) -> None:
         raise Unknown(noun=noun, id=subject)
 
 
-def own_subscription(
-    database: Database, actor: Actor, subscription_id: str, at: datetime
-) -> Subscription:
+def own_subscription(database: Database, actor: Actor, subscription_id: str, at: datetime) -> Subscription:
     """Load a subscription; raise Unknown unless the user administers its province."""
     found = database.subscriptions.subscription(subscription_id)
     is_administrator = actor.holds(Role.ADMINISTRATOR, found.province_id, at)
@@ -383,9 +358,7 @@ def own_batch(batches: SigningBatches, actor: Actor, batch_id: str) -> SigningBa
     return batch
 
 
-def stored_record(
-    records: SubjectRecords, subject_id: str, visibility: Visibility
-) -> SubjectRecord:
+def stored_record(records: SubjectRecords, subject_id: str, visibility: Visibility) -> SubjectRecord:
     """Load the facts that count for a subject, for its unit or the centre; else raise Unknown."""
     check_visible(may_read(visibility, records.subject(subject_id).unit_id), "subject", subject_id)
     return redact_record(records.record(subject_id), visibility)
@@ -439,38 +412,27 @@ def stored_file(records: SubjectRecords, subject_id: str, visibility: Visibility
 
 def _redact_fact(fact: RecordedFact) -> RecordedFact:
     matter = fact.content
-    return (
-        replace(fact, content=redact_hold_for_unit(matter))
-        if isinstance(matter, RecordedHold)
-        else fact
-    )
+    return replace(fact, content=redact_hold_for_unit(matter)) if isinstance(matter, RecordedHold) else fact
 
 
 def receipts_for(records: RegisterQueries, actor: Actor, at: datetime) -> tuple[BallotReceipt, ...]:
     """List the vote receipts of the user and their units, newest first."""
     queries = [
         HistoryFilter(tag=CAST_TAG, account_id=actor.account_id),
-        *(
-            HistoryFilter(tag=CAST_TAG, unit_id=unit_id)
-            for unit_id in actor.scopes(Role.UNIT_OFFICER, at)
-        ),
+        *(HistoryFilter(tag=CAST_TAG, unit_id=unit_id) for unit_id in actor.scopes(Role.UNIT_OFFICER, at)),
     ]
     found = {cast.hash: cast for one in queries for cast in read_all(partial(records.history, one))}
     newest_first = sorted(found.values(), key=lambda cast: cast.entry.at, reverse=True)
     return own_receipts(newest_first, actor, at)
 
 
-def own_certificates(
-    certificates: Certificates, actor: Actor, at: datetime
-) -> tuple[BoundCertificate, ...]:
+def own_certificates(certificates: Certificates, actor: Actor, at: datetime) -> tuple[BoundCertificate, ...]:
     """List the user's current certificates, including the seal's for a records clerk."""
     seals = map(seal_holder_id, actor.scopes(Role.RECORDS_CLERK, at))
     return tuple(one for of in (actor.account_id, *seals) for one in certificates.bound_to(of, at))
 
 
-def own_certificate(
-    certificates: Certificates, actor: Actor, fingerprint: str, at: datetime
-) -> BoundCertificate:
+def own_certificate(certificates: Certificates, actor: Actor, fingerprint: str, at: datetime) -> BoundCertificate:
     """Return the user's certificate with this fingerprint, or raise Unknown."""
     every = own_certificates(certificates, actor, at)
     found = next((one for one in every if one.certificate.fingerprint == fingerprint), None)

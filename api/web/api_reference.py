@@ -115,14 +115,10 @@ def _read_operation(method: str, path: str, spec: Json, schemas: Json) -> Descri
     kind, body = _body(spec, schemas)
     parameters = [one for one in spec.get("parameters", ()) if one["in"] in {"path", "query"}]
     fields = [
-        _field(one["name"], one["schema"], one["required"], one.get("description", ""), schemas)
-        for one in parameters
+        _field(one["name"], one["schema"], one["required"], one.get("description", ""), schemas) for one in parameters
     ]
     needed = body.get("required", ())
-    fields += [
-        _field(name, one, name in needed, "", schemas)
-        for name, one in body.get("properties", {}).items()
-    ]
+    fields += [_field(name, one, name in needed, "", schemas) for name, one in body.get("properties", {}).items()]
     example = next(iter(body.get("examples", ())), None)
     return DescribedOperation(
         spec["operationId"],
@@ -151,19 +147,13 @@ def _resolve_schema(schema: Json, schemas: Json) -> Json:
     return found
 
 
-def _field(
-    name: str, schema: Json, is_required: bool, description: str, schemas: Json
-) -> DescribedField:
+def _field(name: str, schema: Json, is_required: bool, description: str, schemas: Json) -> DescribedField:
     found = _resolve_schema(schema, schemas)
     inner = _resolve_schema(found.get("items", found), schemas)
     kind = found.get("format") or found.get("type", "string")
     choices = tuple(map(str, inner.get("enum", ())))
-    description = (
-        description or schema.get("description", "") or found.get("description", "") * (not choices)
-    )
-    return DescribedField(
-        name, kind, is_required, " ".join(description.split()), choices[:CHOICES_SHOWN]
-    )
+    description = description or schema.get("description", "") or found.get("description", "") * (not choices)
+    return DescribedField(name, kind, is_required, " ".join(description.split()), choices[:CHOICES_SHOWN])
 
 
 def _build_curl_command(method: str, path: str, spec: Json, kind: str, example: object) -> str:
@@ -175,11 +165,7 @@ def _build_curl_command(method: str, path: str, spec: Json, kind: str, example: 
     if any(one["in"] == "header" and one["required"] for one in parameters):
         words.append("-H 'Idempotency-Key: 1'")
     url = re.sub(r"{(\w+)}", r"$\1", path).replace("/api/v1", "$api", 1)
-    query = "&".join(
-        f"{one['name']}=${one['name']}"
-        for one in parameters
-        if one["in"] == "query" and one["required"]
-    )
+    query = "&".join(f"{one['name']}=${one['name']}" for one in parameters if one["in"] == "query" and one["required"])
     words.append(f'"{url}?{query}"' if query else url)
     if kind == "multipart/form-data":
         words.append("-F file=@paper.pdf")

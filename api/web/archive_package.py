@@ -10,14 +10,7 @@ from typing import Any, BinaryIO
 from fastapi.responses import StreamingResponse
 
 from api.errors import ApiFault
-from api.services.queries.retention import (
-    Dossier,
-    list_awaiting_handover,
-    list_missing_papers,
-    since,
-    title,
-    until,
-)
+from api.services.queries.retention import Dossier, list_awaiting_handover, list_missing_papers, since, title, until
 from api.services.rate_limits import ExportSlots
 from api.web.case_files import case_file, file_name
 from api.web.container import Container
@@ -38,9 +31,7 @@ def pack_year(container: Container, province_id: str, year: int, at: datetime) -
         ApiFault: the service has no signed transparency log, or no export slot is free.
     """
     today = at.astimezone(HANOI).date()
-    dossiers = list_awaiting_handover(
-        container.database, container.rulebooks, province_id, year, today
-    )
+    dossiers = list_awaiting_handover(container.database, container.rulebooks, province_id, year, today)
     if not dossiers:
         raise NothingToHandOver(year=year)
     if container.database.log.key is None:
@@ -108,17 +99,9 @@ class Package:
         return list(found.values())
 
     def _line(
-        self,
-        number: int,
-        case: Dossier,
-        path: str,
-        papers: int,
-        missing: Sequence[DocumentReference],
+        self, number: int, case: Dossier, path: str, papers: int, missing: Sequence[DocumentReference]
     ) -> Sequence[Value]:
-        kinds = [
-            *list_missing_papers(case, self.container.rulebooks),
-            *(paper.kind for paper in missing),
-        ]
+        kinds = [*list_missing_papers(case, self.container.rulebooks), *(paper.kind for paper in missing)]
         lacking = ", ".join(self._term("paper", kind) for kind in dict.fromkeys(kinds))
         is_public = isinstance(case, Decision)
         return (

@@ -17,28 +17,19 @@ from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.decision.decision import Decision
-from suyton.domain.documents import (
-    MEDIA_TYPES,
-    DocumentKind,
-    DocumentReference,
-    make_safe_file_name,
-)
+from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference, make_safe_file_name
 from suyton.domain.nomination.nomination import Nomination
 from suyton.papers.case_history import case_history
 
 
-def stream_nomination_case_file(
-    container: Container, visibility: Visibility, nomination_id: str
-) -> StreamingResponse:
+def stream_nomination_case_file(container: Container, visibility: Visibility, nomination_id: str) -> StreamingResponse:
     """Stream a nomination's case file to a user who may read the whole province."""
     case = find_visible_nomination(container.records, visibility, nomination_id)
     check_visible(visibility.has_all_of(case.province_id), "nomination", nomination_id)
     return stream_file(case_file(container, case), f"{case.chain.replace(':', '-')}.zip")
 
 
-def stream_decision_case_file(
-    container: Container, visibility: Visibility, decision_id: str
-) -> StreamingResponse:
+def stream_decision_case_file(container: Container, visibility: Visibility, decision_id: str) -> StreamingResponse:
     """Stream a decision's case file, which excludes its nominations' case files."""
     case = container.records.decision(decision_id)
     check_visible(visibility.has_all_of(case.province_id), "decision", decision_id)
@@ -52,25 +43,19 @@ def case_file(container: Container, case: Nomination | Decision) -> BinaryIO:
     """
     if isinstance(case, Decision):
         return _pack_case(container, case)
-    owners = {
-        sealed.entry.facts.get("source", "") for sealed in container.records.chain(case.chain)
-    }
+    owners = {sealed.entry.facts.get("source", "") for sealed in container.records.chain(case.chain)}
     ballots = [
         found.ballot.id
         for owner in sorted(owners - {""})
         for found in container.records.ballots(owner)
-        if found.stage is BallotStage.COUNTED
-        and any(one.nomination_id == case.id for one in found.ballot.slate)
+        if found.stage is BallotStage.COUNTED and any(one.nomination_id == case.id for one in found.ballot.slate)
     ]
     also = [f"decision:{case.decision_id}"] if case.decision_id else []
     return _pack_case(container, case, ballots, also)
 
 
 def _pack_case(
-    container: Container,
-    case: Nomination | Decision,
-    ballots: Collection[str] = (),
-    also: Collection[str] = (),
+    container: Container, case: Nomination | Decision, ballots: Collection[str] = (), also: Collection[str] = ()
 ) -> BinaryIO:
     log, chain = container.database.log, case.chain
     key, proofs = log.key, log.proofs([chain, *(f"ballot:{one}" for one in ballots), *also])
@@ -79,10 +64,7 @@ def _pack_case(
     placed = log.placed([chain, *also])
     content = case_history(
         case.title,
-        [
-            (one.place, _format_entry_author(container, one.sealed), one.sealed.entry)
-            for one in placed
-        ],
+        [(one.place, _format_entry_author(container, one.sealed), one.sealed.entry) for one in placed],
         container.papers.office_of(case.province_id),
         container.papers.term,
     )

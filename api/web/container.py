@@ -93,12 +93,7 @@ class Container:
 
     @classmethod
     def build(
-        cls,
-        settings: Settings,
-        database: Database,
-        paperwork: Paperwork,
-        rulebooks: Rulebooks,
-        client: Client,
+        cls, settings: Settings, database: Database, paperwork: Paperwork, rulebooks: Rulebooks, client: Client
     ) -> Self:
         """Build and wire all services."""
         repairs = Repairs(client, database, rulebooks)
@@ -125,9 +120,7 @@ class Container:
         subscribed = SubscriptionStarter(database.subscriptions, client)
         nudges = relay.nudge, subscribed.nudge
         secrets = Secrets(read_payload_keys(settings))
-        uploaded_folder = MirroredFiles(
-            paperwork.store, database.centres.list_uploaded_files
-        ).folder
+        uploaded_folder = MirroredFiles(paperwork.store, database.centres.list_uploaded_files).folder
         trust = TrustFolder(settings.trust_dir, uploaded_folder, database.revocations)
         binder = CertificateBinder(trust, database.certificates, database.revocations)
         refresher = RevocationRefresher(trust, database)
@@ -151,9 +144,7 @@ class Container:
         changes = ChangeWatcher(database.watching)
         audit_log_watcher = AuditLogWatcher(database.order)
         portal_intake = PortalIntake(Access.of(settings), acts, database, uploads, wording)
-        health = ServiceHealth(
-            settings, database, client, lambda: portal_intake.waiting, uploaded_folder
-        )
+        health = ServiceHealth(settings, database, client, lambda: portal_intake.waiting, uploaded_folder)
         return cls(
             settings=settings,
             database=database,
@@ -174,16 +165,7 @@ class Container:
             audit_log_watcher=audit_log_watcher,
             health=health,
             background_tasks=(
-                *(
-                    relay,
-                    subscribed,
-                    forgotten,
-                    returner,
-                    departures,
-                    changes,
-                    audit_log_watcher,
-                    portal_intake,
-                ),
+                *(relay, subscribed, forgotten, returner, departures, changes, audit_log_watcher, portal_intake),
                 refresher,
                 health,
             ),
@@ -196,17 +178,10 @@ class Container:
     def records(self) -> RegisterQueries:
         return self.database.records
 
-    async def take_in(
-        self, file: UploadFile, kind: str, account_id: str, at: datetime
-    ) -> DocumentReference:
+    async def take_in(self, file: UploadFile, kind: str, account_id: str, at: datetime) -> DocumentReference:
         """Store an upload; raise as :func:`api.services.files.take_in` does."""
-        upload_log, given = (
-            self.database.handed_in,
-            (file.file, file.filename or "", file.size or 0),
-        )
-        return await run_in_threadpool(
-            take_in, self.uploads, upload_log, *given, kind, account_id, at
-        )
+        upload_log, given = (self.database.handed_in, (file.file, file.filename or "", file.size or 0))
+        return await run_in_threadpool(take_in, self.uploads, upload_log, *given, kind, account_id, at)
 
     def close_streams(self) -> None:
         """End event streams and long polls, so that the server can shut down."""

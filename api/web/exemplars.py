@@ -20,9 +20,7 @@ from suyton.domain.exemplar.showing import ShownExemplar, show_exemplar
 PUBLIC = Visibility(everything=False)
 
 
-def find_exemplar(
-    container: Container, exemplar_id: str, visibility: Visibility = PUBLIC
-) -> Exemplar:
+def find_exemplar(container: Container, exemplar_id: str, visibility: Visibility = PUBLIC) -> Exemplar:
     """Return a model that is published or the reader's own; else raise Unknown."""
     model = container.records.exemplar(exemplar_id)
     check_visible(model.is_public or may_read(visibility, model.unit_id), "exemplar", exemplar_id)
@@ -45,10 +43,7 @@ def with_own_uptakes(model: Exemplar, visibility: Visibility) -> Exemplar:
 def list_shown_exemplars(container: Container) -> list[ShownExemplar]:
     """List all published models."""
     name = name_units(container)
-    return [
-        show_exemplar(one, name)
-        for one in container.database.exemplars.every(ExemplarStage.ON_SHOW)
-    ]
+    return [show_exemplar(one, name) for one in container.database.exemplars.every(ExemplarStage.ON_SHOW)]
 
 
 def name_units(container: Container) -> Callable[[str], str]:
@@ -69,9 +64,7 @@ def send_method_file(container: Container, model: Exemplar, sha256: str) -> Resp
     return stream_file(container.store.open(sha256), make_download_name(paper.name or sha256))
 
 
-def list_earned_proofs(
-    container: Container, unit_id: str, round_chain: str
-) -> Iterator[tuple[str, DocumentReference]]:
+def list_earned_proofs(container: Container, unit_id: str, round_chain: str) -> Iterator[tuple[str, DocumentReference]]:
     """Yield title and proof of the unit's confirmed uptakes that no other round has used."""
     for model in container.database.exemplars.every():
         uptake = model.uptakes.get(unit_id)
@@ -81,9 +74,7 @@ def list_earned_proofs(
                 yield model.title, uptake.proof
 
 
-def count_exemplars(
-    container: Container, province_id: str, year: int, on: date | None
-) -> ExemplarCounts:
+def count_exemplars(container: Container, province_id: str, year: int, on: date | None) -> ExemplarCounts:
     """Count a province's models for its yearly report."""
     every = container.database.exemplars.every()
     return count_year((one for one in every if one.province_id == province_id), year, on)

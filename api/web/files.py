@@ -46,9 +46,7 @@ def file_form(**texts: dict[str, Any]) -> dict[str, Any]:
     file = {"type": "string", "format": "binary"}
     fields = {name: {"type": "string", **more} for name, more in texts.items()}
     schema = {"type": "object", "required": ["file"], "properties": {"file": file, **fields}}
-    return {
-        "requestBody": {"required": True, "content": {"multipart/form-data": {"schema": schema}}}
-    }
+    return {"requestBody": {"required": True, "content": {"multipart/form-data": {"schema": schema}}}}
 
 
 def as_file(content: bytes, media_type: str, name: str, *, is_download: bool = False) -> Response:
@@ -73,9 +71,7 @@ def as_picture(png: bytes | None, page: int) -> Response:
     return Response(png, media_type="image/png")
 
 
-def stream_file(
-    content: BinaryIO, name: str, media_type: str = "application/octet-stream"
-) -> StreamingResponse:
+def stream_file(content: BinaryIO, name: str, media_type: str = "application/octet-stream") -> StreamingResponse:
     """Stream a file as a download. Uploads get the generic media type."""
     return StreamingResponse(_chunks(content), media_type=media_type, headers=download_as(name))
 

@@ -22,10 +22,7 @@ PROBLEM = {
     "required": ["type", "title", "status", "detail", "code", "facts", "concerns"],
     "properties": {
         "type": {"type": "string", "description": "`urn:suyton:problem:` and the code."},
-        "title": {
-            "type": "string",
-            "description": "The kind of problem, in the caller's language.",
-        },
+        "title": {"type": "string", "description": "The kind of problem, in the caller's language."},
         "status": {"type": "integer", "description": "The HTTP status."},
         "detail": {"type": "string", "description": "What stands in the way and what to do."},
         "code": {"type": "string", "enum": sorted({*REFUSALS, *API_ERROR_STATUSES})},
@@ -66,9 +63,7 @@ _wording = Wording.load()
 _ANYTHING: TypeAdapter[Any] = TypeAdapter(Any)
 
 
-def operation(
-    summary: str, example: Any, *codes: str, status: int = 200, public: bool = False
-) -> dict[str, Any]:
+def operation(summary: str, example: Any, *codes: str, status: int = 200, public: bool = False) -> dict[str, Any]:
     """Return route decorator arguments: a summary, an example and problems by code.
 
     The example is a value that the route could return. ``public`` operations need no sign-in.
@@ -81,9 +76,7 @@ def operation(
         responses[status]["content"] = {"application/json": {"example": example}}
         _examples[summary, str(status)] = example
     if status == 201:
-        responses[status]["headers"] = {
-            "Location": {"description": "Where it is now.", "schema": {"type": "string"}}
-        }
+        responses[status]["headers"] = {"Location": {"description": "Where it is now.", "schema": {"type": "string"}}}
     return {"summary": summary, "status_code": status, "responses": responses}
 
 

@@ -58,10 +58,7 @@ def build_environment() -> Environment:
     )
     environment.filters.update(field_time=field_time, kept=serialize_paper_reference)
     environment.globals.update(
-        case_address=case_address,
-        gathered=gather_tasks,
-        task_address=task_address,
-        paper_address=paper_address,
+        case_address=case_address, gathered=gather_tasks, task_address=task_address, paper_address=paper_address
     )
     environment.globals["static"] = f"/static/{static_version()}"
     return environment
@@ -135,9 +132,7 @@ def task_address(task: Task) -> str:
     if task.act in _WHERE_DONE:
         scope, _, year = task.scope_id.partition("/")
         params = {"id": task.subject.partition(":")[2], "scope": scope, "year": year}
-        return _WHERE_DONE[task.act].format_map(
-            {name: quote(value) for name, value in params.items()}
-        )
+        return _WHERE_DONE[task.act].format_map({name: quote(value) for name, value in params.items()})
     return f"{case_address(task.subject)}#{task.act}"
 
 
@@ -252,10 +247,7 @@ def gather_tasks(tasks: Iterable[Task], names: Names, dues: DeadlineSources) -> 
         same = (task.act, task.role, task.since, task.until)
         groups.setdefault(same, []).append(who)
         sources.setdefault(same, source)
-    return [
-        Awaited(*same, tuple(dict.fromkeys(people)), sources[same])
-        for same, people in groups.items()
-    ]
+    return [Awaited(*same, tuple(dict.fromkeys(people)), sources[same]) for same, people in groups.items()]
 
 
 def serialize_paper_reference(paper: DocumentReference) -> str:

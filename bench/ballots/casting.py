@@ -43,10 +43,7 @@ def _databases(home: Path) -> Iterator[Database]:
     with migrated(home) as database:
         yield database
     if not lack_of_cluster():
-        with (
-            running_cluster(DURABLE) as cluster,
-            migrated(home, f"{cluster.url}/postgres") as database,
-        ):
+        with running_cluster(DURABLE) as cluster, migrated(home, f"{cluster.url}/postgres") as database:
             yield database
 
 

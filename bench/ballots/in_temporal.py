@@ -26,9 +26,7 @@ class HeldBallot:
         await self._watch.open_box(ballot)
         await wait_until(lambda: self._watch.votes_cast >= len(ballot.roll), ballot.closes_at)
         await self._watch.close_box(ballot.id)
-        tally = await self._watch.count_votes(
-            ballot, withdrawn=frozenset(), on_failure=self._log_failure
-        )
+        tally = await self._watch.count_votes(ballot, withdrawn=frozenset(), on_failure=self._log_failure)
         if tally is None:
             raise RuntimeError("the papers of a bench can be opened")
         return tally

@@ -34,8 +34,7 @@ async def report() -> None:
     sitting = replace(
         _sitting(ballot, now),
         opinions=tuple(
-            Opinion(voter.id, voter.name, said, now)
-            for voter, said in zip(ballot.roll, opinions, strict=False)
+            Opinion(voter.id, voter.name, said, now) for voter, said in zip(ballot.roll, opinions, strict=False)
         ),
         tally=tally,
     )

@@ -15,9 +15,7 @@ SOURCE = Citation("made for the measurement", confirmed=False)
 RULE = BallotRule(Ratio(1, 2), Ratio(1, 2), secret=True, quota=None, citation=SOURCE)
 
 
-def new_ballot(
-    voters: int, names: int, role: Role = Role.UNIT_OFFICER, voter_id: str = "u{}"
-) -> Ballot:
+def new_ballot(voters: int, names: int, role: Role = Role.UNIT_OFFICER, voter_id: str = "u{}") -> Ballot:
     """Build a secret ballot of ``voters`` over ``names`` nominations, open for an hour.
 
     ``voter_id`` is formatted with each voter's index. The ballot's id is also its workflow id.
@@ -29,8 +27,7 @@ def new_ballot(
         owner=f"bench:{ballot_id}",
         workflow_id=ballot_id,
         slate=tuple(
-            Candidate(f"2024.b1.u{place}.{AWARD}", f"u{place}", f"Đơn vị số {place}", AWARD)
-            for place in range(names)
+            Candidate(f"2024.b1.u{place}.{AWARD}", f"u{place}", f"Đơn vị số {place}", AWARD) for place in range(names)
         ),
         rules=(AwardBallotRule(AWARD, RULE),),
         voter_role=role,
@@ -46,8 +43,7 @@ def new_ballot(
 def paper(ballot: Ballot, place: int) -> Choices:
     """Return the choices of the voter at this index: mostly yes, varying by voter."""
     return {
-        line.nomination_id: Choice.NO if (place + at) % 7 == 0 else Choice.YES
-        for at, line in enumerate(ballot.slate)
+        line.nomination_id: Choice.NO if (place + at) % 7 == 0 else Choice.YES for at, line in enumerate(ballot.slate)
     }
 
 

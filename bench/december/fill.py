@@ -58,9 +58,7 @@ class Proposals:
         self._actors = {one.login: accounts.actor(one.id) for one in accounts.accounts()}
         self._province = database.records.province_of(UNITS[0])
         rulebooks = load_and_store_rulebooks(settings, database)
-        rulebook = choose_nomination_rulebook(
-            rulebooks, self._candidature(0), self._province, self._at.date()
-        )
+        rulebook = choose_nomination_rulebook(rulebooks, self._candidature(0), self._province, self._at.date())
         self._rulebook = rulebook.only([MERIT])
 
     def _candidature(self, number: int) -> Candidature:
@@ -105,9 +103,7 @@ async def fill(installation: Installation, count: int) -> None:
         settings = Settings.read(environ | {"SUYTON_TEMPORAL_ADDRESS": world.temporal.address})
         with Database.connect(settings.database_url) as database:
             proposals = Proposals(settings, database, _upload_dossier(world.base_url))
-            client = await connect_from_settings(
-                settings, read_payload_keys(settings), rules=database.rulebooks
-            )
+            client = await connect_from_settings(settings, read_payload_keys(settings), rules=database.rulebooks)
             starts = Starts(client)
             for first in range(len(filled_cases(home)), count, AT_ONCE):
                 numbers = range(first, min(first + AT_ONCE, count))

@@ -95,14 +95,10 @@ async def _fill_cache(installation: Installation, client: Client) -> int:
     return _read_cache(installation)["size"]
 
 
-async def _time_acts(
-    installation: Installation, world: World, client: Client, player: Player
-) -> dict[str, Acts]:
+async def _time_acts(installation: Installation, world: World, client: Client, player: Player) -> dict[str, Acts]:
     """Time acts on cold and warm cases alternately, so that both see the same machine load."""
     pids = world.pids | {"PostgreSQL": installation.cluster.pid}
-    kinds = {
-        f"{noun}, {state}": Acts() for noun in ("nomination", "round") for state in ("cold", "warm")
-    }
+    kinds = {f"{noun}, {state}": Acts() for noun in ("nomination", "round") for state in ("cold", "warm")}
 
     async def time_act(acts: Acts, case: str, act: Callable[[], object]) -> None:
         before = processor_seconds(pids)

@@ -82,11 +82,7 @@ class SmtpMailer:
     """Composes, sends and records e-mails. Without an SMTP server they only appear on users' pages."""
 
     def __init__(
-        self,
-        database: Database,
-        public_url: str = "",
-        mailbox: SmtpServer | None = None,
-        overlay: str = "",
+        self, database: Database, public_url: str = "", mailbox: SmtpServer | None = None, overlay: str = ""
     ) -> None:
         """Take as `overlay` the province's rules file, which may have its own calendar."""
         self._overlay = overlay
@@ -141,13 +137,9 @@ class SmtpMailer:
         own = self._database.rulebooks.own(self._database.records.province(province_id).id)
         days = self._packs.calendar.with_own(own.days)
         rulebook = self._packs.packs()[-1]
-        return is_working_day(
-            day, replace(rulebook, days_off=days.days_off, days_worked=days.days_worked)
-        )
+        return is_working_day(day, replace(rulebook, days_off=days.days_off, days_worked=days.days_worked))
 
-    def _compose_email(
-        self, wish: MailWish, rhythm: Rhythm, day: date, before: Sequence[Letter]
-    ) -> Letter | None:
+    def _compose_email(self, wish: MailWish, rhythm: Rhythm, day: date, before: Sequence[Letter]) -> Letter | None:
         """Compose a user's e-mail, or return None if there is nothing to report."""
         now = datetime.now(UTC)
         # An e-mail that was still deferred at the end of its day never arrived.
@@ -209,25 +201,17 @@ class SmtpMailer:
             since = max(wish.chosen_at, now - KEPT)
             notices = read_all(partial(records.notices, person, now, since=since))
             news = {
-                _short_hash(one.key): say(
-                    f"notice.{one.code}", **self._redact_free_text(wish, one.told)
-                )
+                _short_hash(one.key): say(f"notice.{one.code}", **self._redact_free_text(wish, one.told))
                 for one in notices
             }
             yield LetterTopic.NEWS, news
 
-    def _lines(
-        self, wish: MailWish, name: str, parts: Mapping[LetterTopic, Sequence[str]]
-    ) -> Iterator[str]:
+    def _lines(self, wish: MailWish, name: str, parts: Mapping[LetterTopic, Sequence[str]]) -> Iterator[str]:
         say = partial(self._wording.say, wish.language)
         yield say("mail.greeting", name=name)
         for part, lines in parts.items():
             if lines:
-                yield from (
-                    "",
-                    say(f"mail.{part}"),
-                    *(f"- {one}" for one in lines[:MAX_ITEMS_PER_TOPIC]),
-                )
+                yield from ("", say(f"mail.{part}"), *(f"- {one}" for one in lines[:MAX_ITEMS_PER_TOPIC]))
             if len(lines) > MAX_ITEMS_PER_TOPIC:
                 yield say("mail.more", count=len(lines) - MAX_ITEMS_PER_TOPIC)
         yield from ("", say("mail.open", address=f"{self._at}/tasks"))

@@ -69,8 +69,7 @@ class PublicSender:
             ):
                 # Headers may contain any byte (RFC 9110, 5.5).
                 response_headers = {
-                    name.decode("latin-1").lower(): value.decode("latin-1")
-                    for name, value in response.headers
+                    name.decode("latin-1").lower(): value.decode("latin-1") for name, value in response.headers
                 }
                 return DeliveryResult(str(response.status), response_headers)
         except TimeoutError:
@@ -102,8 +101,6 @@ class _PublicOnlyBackend(httpcore.AnyIOBackend):
 def is_public(address: str) -> bool:
     """Return whether an IP address is a public unicast address with no IPv4 address embedded."""
     ip = ip_address(address.partition("%")[0])
-    if isinstance(ip, IPv6Address) and (
-        ip.ipv4_mapped or ip.sixtofour or ip.teredo or ip in NAT64_PREFIX
-    ):
+    if isinstance(ip, IPv6Address) and (ip.ipv4_mapped or ip.sixtofour or ip.teredo or ip in NAT64_PREFIX):
         return False
     return ip.is_global and not ip.is_multicast

@@ -96,10 +96,7 @@ class Section:
         value = self.value(name, "one or more tables")
         if not isinstance(value, list) or not value or not all(isinstance(v, dict) for v in value):
             self.fault(name, f"is {value!r}", "one or more tables")
-        return tuple(
-            Section(self.file, f"{self.key(name)}[{place}]", table)
-            for place, table in enumerate(value, 1)
-        )
+        return tuple(Section(self.file, f"{self.key(name)}[{place}]", table) for place, table in enumerate(value, 1))
 
     def texts(self, name: str) -> tuple[str, ...]:
         """Return a list of distinct, non-empty strings."""

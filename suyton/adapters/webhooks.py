@@ -15,12 +15,7 @@ from datetime import UTC, datetime
 from typing import Self, TypeVar
 
 from pydantic import TypeAdapter
-from standardwebhooks import (
-    Webhook,
-    WebhookAsymmetric,
-    WebhookAsymmetricSigner,
-    WebhookVerificationError,
-)
+from standardwebhooks import Webhook, WebhookAsymmetric, WebhookAsymmetricSigner, WebhookVerificationError
 
 from suyton.adapters.outbound_http import DeliveryResult, PublicSender
 from suyton.adapters.payloads.cipher import PayloadUnreadable, Secrets
@@ -32,13 +27,7 @@ from suyton.adapters.persistence.subscriptions import MOST_UNSENT, Receiver
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.errors import Unknown
 from suyton.domain.event import Event
-from suyton.domain.subscription import (
-    ChangeKey,
-    Subscribe,
-    Subscription,
-    SubscriptionAct,
-    SubscriptionStage,
-)
+from suyton.domain.subscription import ChangeKey, Subscribe, Subscription, SubscriptionAct, SubscriptionStage
 from suyton.ports import SendResult
 from suyton.settings import Settings
 
@@ -89,9 +78,7 @@ def _shared_secret(signing_key: str) -> str:
     return f"whsec_{base64.b64encode(made).decode()}"
 
 
-def _decrypt_signing_keys(
-    receiver: Receiver, secret_cipher: Secrets, at: datetime
-) -> Iterator[str]:
+def _decrypt_signing_keys(receiver: Receiver, secret_cipher: Secrets, at: datetime) -> Iterator[str]:
     """Yield the decrypted signing keys, skipping those whose payload key is lost.
 
     The receiver then rejects the messages, and an administrator rotates the key.
@@ -105,11 +92,7 @@ class Webhooks:
     """Implements the `Courier` port: finds a subscription's new events and sends them."""
 
     def __init__(
-        self,
-        database: Database,
-        public_url: str,
-        outside: PublicSender,
-        closing: Secrets | None = None,
+        self, database: Database, public_url: str, outside: PublicSender, closing: Secrets | None = None
     ) -> None:
         self._order = database.order
         self._records = database.records
@@ -121,10 +104,7 @@ class Webhooks:
     @classmethod
     def of(cls, settings: Settings, database: Database) -> Self:
         """Build the webhook sender from the settings. Raises KeysFault."""
-        outside, closing = (
-            PublicSender(inside=settings.webhooks_inside),
-            Secrets(read_payload_keys(settings)),
-        )
+        outside, closing = (PublicSender(inside=settings.webhooks_inside), Secrets(read_payload_keys(settings)))
         return cls(database, settings.public_url, outside, closing)
 
     async def send(self, subscription_id: str) -> SendResult:
@@ -145,9 +125,7 @@ class Webhooks:
         for line in new.lines:
             if line.chain in held_up:
                 now = datetime.now(UTC)
-                await run_in_threadpool(
-                    self._subscriptions.queue_behind_earlier, subscription_id, line, now
-                )
+                await run_in_threadpool(self._subscriptions.queue_behind_earlier, subscription_id, line, now)
                 continue
             answer = await self._deliver(receiver, line)
             if ends := _find_reason_to_stop(answer):
@@ -172,9 +150,7 @@ class Webhooks:
         for name, stored in receiver.signing_keys.items():
             if not self._secret_cipher.uses_current_key(stored):
                 with suppress(PayloadUnreadable):
-                    reencrypted[name] = self._secret_cipher.encrypt(
-                        self._secret_cipher.decrypt(stored)
-                    )
+                    reencrypted[name] = self._secret_cipher.encrypt(self._secret_cipher.decrypt(stored))
         if reencrypted:
             self._subscriptions.store_reencrypted_keys(subscription_id, reencrypted)
         return replace(receiver, signing_keys={**receiver.signing_keys, **reencrypted})
@@ -194,9 +170,7 @@ class Webhooks:
     async def _deliver(self, receiver: Receiver, line: OrderedEntry) -> DeliveryResult:
         """Send one event, or the initial challenge, and record the result."""
         id_, is_proof, now = receiver.subscription.id, line.place == 0, datetime.now(UTC)
-        answer = await (
-            self._send_challenge(receiver, line) if is_proof else self._post_event(receiver, line)
-        )
+        answer = await (self._send_challenge(receiver, line) if is_proof else self._post_event(receiver, line))
         if answer.said == GONE:
             await run_in_threadpool(self._subscriptions.answer, id_, SubscriptionAct.LEAVE, now)
         elif not answer.is_taken:

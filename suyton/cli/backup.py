@@ -53,9 +53,7 @@ class Stores:
         """Find the stores in the settings, else those of the embedded service in ``home``."""
         if "SUYTON_DATABASE_URL" in environ:
             settings = Settings.read(environ)
-            temporal = {
-                f"engine-{n}": url for n, url in enumerate(settings.engine_database_urls, 1)
-            }
+            temporal = {f"engine-{n}": url for n, url in enumerate(settings.engine_database_urls, 1)}
             owner, service = settings.owner_database_url, settings.database_url
             database = {MAIN_DATABASE: owner or service}
             return cls(temporal | database, settings.store_dir, service=service if owner else "")
@@ -70,9 +68,7 @@ class Stores:
 @var_option
 @click.pass_obj
 @exit_on(SettingsFault, CannotStart)
-def backup(
-    environ: Mapping[str, str], folder: Path, keep_days: int, check: bool, home: Path
-) -> int:
+def backup(environ: Mapping[str, str], folder: Path, keep_days: int, check: bool, home: Path) -> int:
     stores = Stores.locate(environ, home)
     if check:
         return verify_newest_backup(stores, folder)
@@ -179,15 +175,11 @@ def restore_backup(
         )
         if not (is_confirmed or not sys.stdin.isatty() or input("Go on? [y/N] ").lower() == "y"):
             raise CannotStart("Nothing was changed.")
-        existing = {
-            name: url for name, url in stores.databases.items() if copying.database_exists(url)
-        }
+        existing = {name: url for name, url in stores.databases.items() if copying.database_exists(url)}
         previous_dir, last_event = backup_dir, None
         if MAIN_DATABASE in existing:
             last_event = _read_last_event_position(existing[MAIN_DATABASE])
-            previous_dir, _ = _copy_stores(
-                replace(stores, databases=existing), backup_dir.parent, "-before-restore"
-            )
+            previous_dir, _ = _copy_stores(replace(stores, databases=existing), backup_dir.parent, "-before-restore")
             sys.stdout.write(f"The previous data was saved in {previous_dir}.\n")
         damaged: tuple[str, ...] = ()
         if stores.documents is not None:
@@ -220,9 +212,7 @@ def _read_last_event_position(url: str) -> int | None:
             return None
 
 
-def _replace_databases(
-    stores: Stores, backup_dir: Path, previous_dir: Path, last_event: int | None
-) -> None:
+def _replace_databases(stores: Stores, backup_dir: Path, previous_dir: Path, last_event: int | None) -> None:
     replaced = []
     try:
         for name, url in stores.databases.items():

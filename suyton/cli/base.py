@@ -16,9 +16,7 @@ LOCAL_URL = "http://127.0.0.1:8080"
 LANGUAGES = click.Choice(("vi", "en"))
 
 language_option = click.option("--lang", "language", type=LANGUAGES, default="vi")
-var_option = click.option(
-    "--var", "home", type=Path, default="var", help="The data folder of `suyton serve`."
-)
+var_option = click.option("--var", "home", type=Path, default="var", help="The data folder of `suyton serve`.")
 reason_option = click.option("--reason", required=True, help="Recorded in the audit log.")
 
 
@@ -48,9 +46,7 @@ class CommandGroup(StrictCommand, click.Group):
 
     command_class = StrictCommand
 
-    def __init__(
-        self, *args: Any, lazy_commands: Mapping[str, tuple[str, str]] | None = None, **kwargs: Any
-    ) -> None:
+    def __init__(self, *args: Any, lazy_commands: Mapping[str, tuple[str, str]] | None = None, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self._lazy_commands = lazy_commands or {}
         for name, (_, summary) in self._lazy_commands.items():  # placeholders, for --help
@@ -81,9 +77,7 @@ def print_error(message: object, status: int = 2) -> int:
 
 
 @contextmanager
-def exit_on(
-    *errors: type[Exception], status: int = 2, describe: Callable[[Any], str] = str
-) -> Iterator[None]:
+def exit_on(*errors: type[Exception], status: int = 2, describe: Callable[[Any], str] = str) -> Iterator[None]:
     """Turn these errors into their message on standard error, and an exit status."""
     try:
         yield

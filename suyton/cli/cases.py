@@ -39,9 +39,7 @@ def verify_case(file: Path, log_keys: Sequence[str], language: Language) -> int:
     return int(bool(report.faults))
 
 
-def _format_audit_entries(
-    report: CaseFileReport, wording: Wording, language: Language
-) -> Iterator[str]:
+def _format_audit_entries(report: CaseFileReport, wording: Wording, language: Language) -> Iterator[str]:
     yield wording.say(language, "case_file.of", lines=len(report.lines), files=report.files)
     for position, entry in report.lines:
         fields = entry.said

@@ -39,9 +39,7 @@ def _connect_database(environ: Mapping[str, str]) -> Iterator[Database]:
 def _open_trust_store(database: Database, environ: Mapping[str, str]) -> TrustFolder:
     """Open the store of trusted authorities. Raises SettingsFault if it is not configured."""
     settings, folder = StoreSettings.read(environ), environ.get(name_of("trust_dir"))
-    uploaded = MirroredFiles(
-        build_document_store(settings), database.centres.list_uploaded_files
-    ).folder
+    uploaded = MirroredFiles(build_document_store(settings), database.centres.list_uploaded_files).folder
     return TrustFolder(Path(folder) if folder else None, uploaded, database.revocations)
 
 
@@ -51,9 +49,7 @@ def _open_trust_store(database: Database, environ: Mapping[str, str]) -> TrustFo
 @province_option
 @by_option
 @click.pass_obj
-def bind_certificate(
-    environ: Mapping[str, str], holder: str, file: Path, province_id: str, administrator: str
-) -> None:
+def bind_certificate(environ: Mapping[str, str], holder: str, file: Path, province_id: str, administrator: str) -> None:
     """Link a signing certificate to a person, or to the seal."""
     with _connect_database(environ) as database:
         found = read_certificate(file)
@@ -83,9 +79,7 @@ def bind_certificate(
 @reason_option
 @by_option
 @click.pass_obj
-def unbind_certificate(
-    environ: Mapping[str, str], fingerprint: str, reason: str, administrator: str
-) -> None:
+def unbind_certificate(environ: Mapping[str, str], fingerprint: str, reason: str, administrator: str) -> None:
     """Stop accepting a certificate's signatures."""
     with _connect_database(environ) as database:
         actor, key = _find_actor(database, administrator), f"command:{fingerprint}:unbound"

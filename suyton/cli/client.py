@@ -78,9 +78,7 @@ def client_command(action: Callable[..., int]) -> click.Command:
 def say_refusal(refusal: Refused) -> str:
     """Format a refusal, with a line for each invalid field."""
     field_errors = refusal.facts.items() if refusal.code == "request_invalid" else ()
-    return "\n".join(
-        [refusal.sentence or str(refusal), *(f"  {at}: {why}" for at, why in field_errors)]
-    )
+    return "\n".join([refusal.sentence or str(refusal), *(f"  {at}: {why}" for at, why in field_errors)])
 
 
 def _token_file_path(environ: Mapping[str, str]) -> Path:
@@ -135,12 +133,7 @@ def _read_secret(prompt: str) -> str:
 def list_tasks(ctx: ClientContext) -> int:
     terminal, found = ctx.terminal, list(ctx.connect().work.tasks())
     rows = (
-        (
-            terminal.format_time(one["until"]),
-            terminal.translate_term("act", one["act"]),
-            one["title"],
-            one["subject"],
-        )
+        (terminal.format_time(one["until"]), terminal.translate_term("act", one["act"]), one["title"], one["subject"])
         for one in found
     )
     terminal.print_results(found, "until", "act", "title", "case", rows=rows)
@@ -189,9 +182,7 @@ def submit_nominations(ctx: ClientContext, files: Sequence[Path], again: bool) -
         try:
             outcomes.append({"file": str(file), **_submit_proposal(suyton, proposal, again=again)})
         except Refused as refusal:
-            outcomes.append(
-                {"file": str(file), "refused": refusal.code, "why": say_refusal(refusal)}
-            )
+            outcomes.append({"file": str(file), "refused": refusal.code, "why": say_refusal(refusal)})
     rows = (
         (
             one["file"],
@@ -234,9 +225,7 @@ def _submit_proposal(suyton: Suyton, proposal: Json, *, again: bool) -> Json:
     try:
         receipt = suyton.nominations.propose(**fields, key=str(uuid4()) if again else content_hash)
     except TypeError as error:  # an unknown or missing field
-        raise Refused(
-            "/nominations", 0, {"code": "request_invalid", "detail": str(error)}
-        ) from error
+        raise Refused("/nominations", 0, {"code": "request_invalid", "detail": str(error)}) from error
     nomination_id = receipt["chain"].partition(":")[2]
     stage = suyton.nominations.get(nomination_id)["stage"]
     return {"nomination_id": nomination_id, "stage": stage, "receipt": receipt}
@@ -246,24 +235,18 @@ def _submit_proposal(suyton: Suyton, proposal: Json, *, again: bool) -> Json:
 @click.argument("decision_ids", nargs=-1, help="Default: all that wait for you.")
 @click.option("--papers", "folder", type=Path, default=".", help="Where to save the PDFs to read.")
 @click.option("--signed", "signed_file", type=Path, help="Upload a PDF that you signed elsewhere.")
-def sign_decisions(
-    ctx: ClientContext, decision_ids: Sequence[str], folder: Path, signed_file: Path | None
-) -> int:
+def sign_decisions(ctx: ClientContext, decision_ids: Sequence[str], folder: Path, signed_file: Path | None) -> int:
     suyton, terminal = ctx.connect(), ctx.terminal
     if signed_file:
         return _upload_signed_pdf(suyton, terminal, decision_ids, signed_file)
-    waiting = [
-        one["subject"].partition(":")[2] for one in suyton.work.tasks() if one["act"] == "sign"
-    ]
+    waiting = [one["subject"].partition(":")[2] for one in suyton.work.tasks() if one["act"] == "sign"]
     decisions = [suyton.decisions.get(one) for one in decision_ids or waiting]
     rows = []
     for decision in decisions:
         suyton.decisions.prepare(decision["id"])
         file = folder / f"{decision['id']}.pdf"
         file.write_bytes(suyton.decisions.paper(decision["id"], "prepared"))
-        rows.append(
-            (decision["id"], decision["title"], str(len(decision["recipients"])), str(file))
-        )
+        rows.append((decision["id"], decision["title"], str(len(decision["recipients"])), str(file)))
     terminal.print_results(decisions, "decision", "title", "recipients", "file", rows=rows)
     has_key = decisions and suyton.organisation.signing(decisions[0]["province_id"])["has_own_key"]
     secret = _read_secret(terminal.say("pin")) if has_key else ""
@@ -288,9 +271,7 @@ def _report_signing_results(terminal: Terminal, items: Sequence[Json]) -> int:
     return DONE if all(one["standing"] == "done" for one in items) else REFUSED
 
 
-def _upload_signed_pdf(
-    suyton: Suyton, terminal: Terminal, decision_ids: Sequence[str], file: Path
-) -> int:
+def _upload_signed_pdf(suyton: Suyton, terminal: Terminal, decision_ids: Sequence[str], file: Path) -> int:
     if len(decision_ids) != 1 or not file.is_file():
         raise UsageFault(terminal.say("signed_wrong", file=file))
     (decision,) = decision_ids

@@ -49,11 +49,7 @@ class CountPrinter:
             yield self.say("not_counted")
 
     def format_verdict(self, recount: CountExamination) -> str:
-        return (
-            self.say("not_all_holds", wrong=recount.wrong)
-            if recount.wrong
-            else self.say("all_holds")
-        )
+        return self.say("not_all_holds", wrong=recount.wrong) if recount.wrong else self.say("all_holds")
 
 
 @command
@@ -72,10 +68,7 @@ def verify_count(file: Path, receipt: str | None, language: Language) -> int:
         return print_error(make_printable(message))
     recount = examine(published)
     holds = not recount.wrong
-    lines = [
-        printer.say("sum", sum=sha256(content).hexdigest()),
-        *printer.format_report(published, recount),
-    ]
+    lines = [printer.say("sum", sum=sha256(content).hexdigest()), *printer.format_report(published, recount)]
     lines.append(printer.format_verdict(recount))
     if receipt is not None:
         stands = receipt_stands(published, receipt)

@@ -34,9 +34,7 @@ locale_option = click.option(
     default="bac-kan",
     help="The demo: Bắc Kạn in 2023, or the fictional Sơn Hà for `suyton demo`.",
 )
-@click.option(
-    "--metrics", "metrics_address", default="", metavar="HOST:PORT", help="Serve metrics there."
-)
+@click.option("--metrics", "metrics_address", default="", metavar="HOST:PORT", help="Serve metrics there.")
 @locale_option
 def serve(language: Language, **options: Any) -> int:
     # Before the import, which takes seconds after an installation.
@@ -65,9 +63,7 @@ def play_story(name: str, url: str) -> int:
 @click.option("--seed", default=1, help="The same seed gives the same dossiers.")
 @url_option
 @locale_option
-def play_demo_year(
-    stage: str, year: int, dossiers: int, seed: int, url: str, language: Language
-) -> int:
+def play_demo_year(stage: str, year: int, dossiers: int, seed: int, url: str, language: Language) -> int:
     from suyton.demo.season import SeasonOptions, play
 
     return play(url, SeasonOptions(year, Phase(stage), dossiers, seed), language=language)

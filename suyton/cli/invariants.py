@@ -19,9 +19,7 @@ from suyton.domain.invariants import Violation
 
 def verify_invariants(database: Database, *, at_once: bool = False) -> int:
     """List the violations; 1 if there are any. ``at_once`` includes cases that just changed."""
-    if report_violations(
-        database.consistency.find_violations(timedelta() if at_once else SETTLING)
-    ):
+    if report_violations(database.consistency.find_violations(timedelta() if at_once else SETTLING)):
         return 1
     _print_line("✓ All invariants hold.")
     return 0
@@ -66,13 +64,9 @@ def accept_violation(database: Database, code: str, reason: str) -> int:
     """Record that a violation was reviewed, so that it is no longer listed; 2 if it cannot be."""
     found = next((one for one in database.consistency.find_violations() if one.code == code), None)
     if found is None:
-        return _print_error(
-            f"No violation has the code {code}. `suyton verify invariants` lists them."
-        )
+        return _print_error(f"No violation has the code {code}. `suyton verify invariants` lists them.")
     if not reason.strip():
-        return _print_error(
-            "--reason is empty. Say who reviewed the violation, and with what result."
-        )
+        return _print_error("--reason is empty. Say who reviewed the violation, and with what result.")
     try:
         database.data_repairs.accept(found, reason.strip(), datetime.now(UTC))
     except (BrokenChain, DomainError) as refusal:

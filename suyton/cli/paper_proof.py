@@ -16,16 +16,10 @@ from suyton.wording import Language, Wording
 
 @command
 @click.argument("file", type=Path)
-@click.option(
-    "--log", "log_keys", multiple=True, required=True, metavar="KEY", help="The log's public key."
-)
-@click.option(
-    "--witness", "witness_keys", multiple=True, metavar="KEY", help="A trusted witness's key."
-)
+@click.option("--log", "log_keys", multiple=True, required=True, metavar="KEY", help="The log's public key.")
+@click.option("--witness", "witness_keys", multiple=True, metavar="KEY", help="A trusted witness's key.")
 @language_option
-def verify_paper(
-    file: Path, log_keys: Sequence[str], witness_keys: Sequence[str], language: Language
-) -> int:
+def verify_paper(file: Path, log_keys: Sequence[str], witness_keys: Sequence[str], language: Language) -> int:
     wording = Wording.load()
     try:
         logs, witnesses = (list(map(Verifier.read, keys)) for keys in (log_keys, witness_keys))

@@ -14,13 +14,7 @@ from temporalio.client import Client, WorkflowExecutionStatus
 
 from api.services.temporal.errors import NotRunning, missing_workflow
 from suyton.adapters.payloads.codec import KEY_ID
-from suyton.adapters.payloads.keys import (
-    KeysFault,
-    add_key,
-    create_key_file,
-    promote_key,
-    read_payload_keys,
-)
+from suyton.adapters.payloads.keys import KeysFault, add_key, create_key_file, promote_key, read_payload_keys
 from suyton.adapters.persistence.database import Database
 from suyton.cli.base import CommandGroup, exit_on, print_error
 from suyton.settings import Settings, SettingsFault
@@ -65,9 +59,7 @@ def check_older_keys(environ: Mapping[str, str]) -> int:
         return print_error(f"Temporal or the database did not answer. Keep every key ({error}).")
     for key_id, uses in usage.items():
         needs = ", ".join(f"{what}: {count}" for what, count in sorted(uses.items()))
-        verdict = (
-            f"is still needed ({needs})" if uses else "can be removed; keep a copy for backups"
-        )
+        verdict = f"is still needed ({needs})" if uses else "can be removed; keep a copy for backups"
         sys.stdout.write(f"Key {key_id} {verdict}.\n")
     if not usage:
         sys.stdout.write("The key file holds only the key in use.\n")
@@ -85,9 +77,7 @@ async def _count_uses_of_older_keys(settings: Settings) -> dict[str, Counter[str
         return await count_key_uses(await connect_from_settings(settings, keys), database, older)
 
 
-async def count_key_uses(
-    client: Client, database: Database, key_ids: Collection[str]
-) -> dict[str, Counter[str]]:
+async def count_key_uses(client: Client, database: Database, key_ids: Collection[str]) -> dict[str, Counter[str]]:
     """Count, for each key, the workflows, schedules and subscriptions with data that it encrypted."""
     usage = {key_id: Counter[str]() for key_id in key_ids}
     # A payload names its key in its metadata, which is the same bytes wherever it is nested.

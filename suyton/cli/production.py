@@ -72,9 +72,7 @@ def verify_service_data(
     return run_on_database(environ, home, check)
 
 
-def run_on_database(
-    environ: Mapping[str, str], home: Path, action: Callable[[Database], int]
-) -> int:
+def run_on_database(environ: Mapping[str, str], home: Path, action: Callable[[Database], int]) -> int:
     """Return the status of a command on the service's database, or 2 if it cannot be run."""
     try:
         with _open_ready_database(_locate_stores(environ, home)) as database:
@@ -95,9 +93,7 @@ def _locate_stores(environ: Mapping[str, str], home: Path) -> StoreSettings:
         return StoreSettings.read(environ)
     if (home / "suyton.db").exists():
         return StoreSettings(database_url=database_url(home), store_dir=home / "documents")
-    raise CannotStart(
-        f"There is no database in {home}. Name its folder with --var, or set SUYTON_DATABASE_URL."
-    )
+    raise CannotStart(f"There is no database in {home}. Name its folder with --var, or set SUYTON_DATABASE_URL.")
 
 
 @contextmanager
@@ -126,10 +122,7 @@ def reset_password(environ: Mapping[str, str], login: str, reason: str, home: Pa
 
 
 def verify_audit_log_and_documents(
-    database: Database,
-    documents: DocumentStore,
-    hash_file: Path | None = None,
-    checkpoints: Sequence[Checkpoint] = (),
+    database: Database, documents: DocumentStore, hash_file: Path | None = None, checkpoints: Sequence[Checkpoint] = ()
 ) -> int:
     """Verify the whole audit log and the documents. Return 1 if anything is broken."""
     chains = database.records.chains()
@@ -169,32 +162,18 @@ def load_province(environ: Mapping[str, str], file: Path) -> None:
         own = database.rulebooks.own(loaded.province.id)
         administrators = dict.fromkeys(one.id for one, _ in loaded.holders(Role.ADMINISTRATOR))
         links = [database.credentials.link(one) for one in administrators]
-    click.echo(
-        f"{loaded.province.name}: {len(loaded.units)} units, {len(loaded.officers)} accounts."
-    )
+    click.echo(f"{loaded.province.name}: {len(loaded.units)} units, {len(loaded.officers)} accounts.")
     if own.rules or own.days:
-        click.echo(
-            f"Its own {len(own.rules)} rules and {len(own.days)} days stay as they were set."
-        )
+        click.echo(f"Its own {len(own.rules)} rules and {len(own.days)} days stay as they were set.")
     for link in filter(None, links):
         click.echo(f"{link.account.login} chooses a password at SUYTON_PUBLIC_URL/join/{link.code}")
 
 
-def _check_names_printable(
-    settings: DatabaseSettings, province_file: ProvinceFile, file: Path
-) -> None:
+def _check_names_printable(settings: DatabaseSettings, province_file: ProvinceFile, file: Path) -> None:
     names = (
-        *(
-            province_file.province.name,
-            province_file.province.standing_body_name,
-            province_file.council.name,
-        ),
+        *(province_file.province.name, province_file.province.standing_body_name, province_file.council.name),
         *(name for one in province_file.units for name in (one.name, one.short_name)),
-        *(
-            name
-            for one in province_file.later_names
-            for name in (one.name.name, one.name.short_name)
-        ),
+        *(name for one in province_file.later_names for name in (one.name.name, one.name.short_name)),
         *(one.name for one in province_file.blocs),
         *(one.account.name for one in province_file.officers),
     )
@@ -255,9 +234,7 @@ def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> 
     try:
         rulebooks = archive_rulebooks(packs, database.rulebooks)
         for province in database.records.provinces():
-            for rule, why in (
-                rulebooks.in_force(province.id).left_out(datetime.now(HANOI).date()).items()
-            ):
+            for rule, why in rulebooks.in_force(province.id).left_out(datetime.now(HANOI).date()).items():
                 log.warning("rules.left_out %s %s: %s", province.id, rule.rule, why)
         return rulebooks
     except SQLAlchemyError as error:
@@ -324,9 +301,7 @@ async def _serve_api(settings: Settings, keys: PayloadKeys | None) -> None:
             access_log=False,  # the application logs each request itself
             forwarded_allow_ips=settings.trusted_proxies,
         )
-        await asyncio.gather(
-            ProductionServer(config, app.state.container.close_streams).serve(), warm_up(app)
-        )
+        await asyncio.gather(ProductionServer(config, app.state.container.close_streams).serve(), warm_up(app))
 
 
 class ProductionServer(uvicorn.Server):

@@ -42,8 +42,7 @@ WORKER_WITHIN_SECONDS = 30
     "--by-register",
     "trust_database",
     is_flag=True,
-    help="Also restart workflows that do not answer, or have acts that the database lacks. "
-    "Those acts are lost.",
+    help="Also restart workflows that do not answer, or have acts that the database lacks. Those acts are lost.",
 )
 @click.pass_context
 @exit_on(SettingsFault, CannotStart)
@@ -72,9 +71,7 @@ def repair_derived_data(environ: Mapping[str, str], home: Path) -> int:
 @reason_option
 @var_option
 @click.pass_obj
-def accept_reviewed_violation(
-    environ: Mapping[str, str], code: str, reason: str, home: Path
-) -> int:
+def accept_reviewed_violation(environ: Mapping[str, str], code: str, reason: str, home: Path) -> int:
     """Stop listing a violation that was reviewed."""
     return run_on_database(environ, home, partial(accept_violation, code=code, reason=reason))
 
@@ -82,23 +79,17 @@ def accept_reviewed_violation(
 async def _repair_workflows(settings: Settings, dry_run: bool, trust_database: bool) -> int:
     with Database.connect(settings.database_url) as database:
         try:
-            client = await connect_from_settings(
-                settings, read_payload_keys(settings), rules=database.rulebooks
-            )
+            client = await connect_from_settings(settings, read_payload_keys(settings), rules=database.rulebooks)
         except RuntimeError as error:
             address = settings.temporal_address
             raise CannotStart(f"Temporal does not answer at {address}.") from error
         await _wait_for_worker(client)
         repairs = Repairs(client, database, load_and_store_rulebooks(settings, database))
         found = await repairs.compare()
-        repaired = [
-            one for one in found if not dry_run and (trust_database or one.gap in REPAIRABLE_GAPS)
-        ]
+        repaired = [one for one in found if not dry_run and (trust_database or one.gap in REPAIRABLE_GAPS)]
         await repairs.mend(repaired)
         # After the urgent part: this reads every case.
-        missed = await asyncio.to_thread(
-            find_missed_signals, database, {one.chain for one in found}
-        )
+        missed = await asyncio.to_thread(find_missed_signals, database, {one.chain for one in found})
         found = (*found, *missed)
         if not dry_run:
             await repairs.mend(missed)
@@ -107,20 +98,14 @@ async def _repair_workflows(settings: Settings, dry_run: bool, trust_database: b
     return int(len(repaired) < len(found))
 
 
-def find_missed_signals(
-    database: Database, known: Collection[str], settling: timedelta = SETTLING
-) -> list[CaseGap]:
+def find_missed_signals(database: Database, known: Collection[str], settling: timedelta = SETTLING) -> list[CaseGap]:
     """List the rounds, sittings and decisions whose signal a nomination has missed."""
     senders = {one.sender for one in database.consistency.find_violations(settling) if one.sender}
     revisions = {one: database.registered.standing(one).revision for one in senders - {*known}}
-    return [
-        CaseGap(one, Gap.UNHEARD, last, last) for one, last in sorted(revisions.items()) if last
-    ]
+    return [CaseGap(one, Gap.UNHEARD, last, last) for one, last in sorted(revisions.items()) if last]
 
 
-def report_gaps(
-    found: Collection[CaseGap], repaired: Collection[CaseGap], *, dry_run: bool
-) -> Iterator[str]:
+def report_gaps(found: Collection[CaseGap], repaired: Collection[CaseGap], *, dry_run: bool) -> Iterator[str]:
     """Yield the summary and advice first, then each case, since there may be hundreds."""
     lost = sum(one.gap in REPAIRABLE_GAPS for one in found)
     if dry_run:
@@ -140,6 +125,4 @@ async def _wait_for_worker(client: Client) -> None:
         if any((await list_temporal_workers(client)).values()):
             return
         await asyncio.sleep(1)
-    raise CannotStart(
-        "No worker polls Temporal, so no workflow can be queried. Start one, then repair."
-    )
+    raise CannotStart("No worker polls Temporal, so no workflow can be queried. Start one, then repair.")

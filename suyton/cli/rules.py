@@ -165,12 +165,7 @@ def explain_award(
 @province_option
 @print_lines
 def diff_packs(
-    old_name: str,
-    new_name: str,
-    award_id: str | None,
-    language: Language,
-    overlay: str,
-    province_id: str,
+    old_name: str, new_name: str, award_id: str | None, language: Language, overlay: str, province_id: str
 ) -> Iterator[str]:
     """Show the differences between two packs."""
     old = _find_pack(old_name, RulePacks.load(overlay=overlay))
@@ -211,9 +206,7 @@ def _load_packs(overlay: str, province_id: str, directory: Path | None = None) -
     packs = RulePacks.load(directory, overlay)
     if not province_id:
         return packs
-    with Database.connect(
-        DatabaseSettings.read(click.get_current_context().obj).database_url
-    ) as database:
+    with Database.connect(DatabaseSettings.read(click.get_current_context().obj).database_url) as database:
         return packs.with_own(database.rulebooks.own(province_id))
 
 

@@ -89,9 +89,7 @@ async def _start_and_serve(options: ServeOptions, instance: Instance) -> int:
     async with contextlib.AsyncExitStack() as stack:
         keys_of_ballots = FolderKeys(instance.ballot_keys)
         database = Database.connect(
-            instance.database_url,
-            ballot_keys=keys_of_ballots,
-            log_keys=_load_log_keys(instance, options),
+            instance.database_url, ballot_keys=keys_of_ballots, log_keys=_load_log_keys(instance, options)
         )
         stack.callback(database.close)
         store = FolderStore(instance.store, limit_mb=50)
@@ -107,28 +105,18 @@ async def _start_and_serve(options: ServeOptions, instance: Instance) -> int:
         watching = asyncio.create_task(temporal.watch())
         stack.callback(watching.cancel)
         monitor = stack.enter_context(monitor_process(database, options.metrics_address))
-        client = await connect(
-            temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime
-        )
+        client = await connect(temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime)
         await prepare_namespace(client)
         settings = _build_settings(options, instance, temporal, _choose_demo_overlay(demonstration))
         paperwork = build_paperwork(
-            settings,
-            store,
-            database.centres.heading,
-            database.centres.list_uploaded_files,
-            database.revocations,
+            settings, store, database.centres.heading, database.centres.list_uploaded_files, database.revocations
         )
         mailer, webhooks = SmtpMailer.of(settings, database), Webhooks.of(settings, database)
         worker = build_worker(client, database, paperwork, mailer, webhooks)
         working = asyncio.create_task(worker.run())
         stack.push_async_callback(_stop_worker, working, worker.shutdown)
-        app = create_app(
-            settings, database=database, paperwork=paperwork, rulebooks=rulebooks, client=client
-        )
-        server = ApiServer(
-            uvicorn.Config(app, options.host, options.port, log_config=None, access_log=False)
-        )
+        app = create_app(settings, database=database, paperwork=paperwork, rulebooks=rulebooks, client=client)
+        server = ApiServer(uvicorn.Config(app, options.host, options.port, log_config=None, access_log=False))
         await server.start()
         stack.push_async_callback(server.stop)
         warming = asyncio.create_task(warm_up(app))
@@ -142,16 +130,11 @@ async def _start_and_serve(options: ServeOptions, instance: Instance) -> int:
             print_intro = partial(_play_demo, options, instance, pages, demonstration, stop.is_set)
         else:
             print_intro = partial(_print_first_run_help, options, pages, database)
-        return await _serve_until_stopped(
-            stop, options, print_intro, {"worker": working, "api": server.serving}
-        )
+        return await _serve_until_stopped(stop, options, print_intro, {"worker": working, "api": server.serving})
 
 
 async def _serve_until_stopped(
-    stop: asyncio.Event,
-    options: ServeOptions,
-    print_intro: Callable[[], None],
-    tasks: dict[str, "asyncio.Task[None]"],
+    stop: asyncio.Event, options: ServeOptions, print_intro: Callable[[], None], tasks: dict[str, "asyncio.Task[None]"]
 ) -> int:
     """Print how to begin, then serve until stopped or until the worker or API fails."""
     options.print_message("ready", address=options.base_url)
@@ -174,17 +157,13 @@ async def _restart_lost_workflows(repairs: Repairs) -> None:
         await repairs.mend(one for one in found if one.gap in REPAIRABLE_GAPS)
 
 
-def prepare_database(
-    database: Database, store: FolderStore, demo_id: str = "bac-kan"
-) -> KeptRulebooks:
+def prepare_database(database: Database, store: FolderStore, demo_id: str = "bac-kan") -> KeptRulebooks:
     """Migrate the embedded service's database and store the rule packs. Raises CannotStart.
 
     The ``demo_id`` demo, if any, is loaded unless the database already has another province.
     """
     database.migrate()
-    province_id = find_demo_province_id(database) or (
-        "" if database.records.provinces() else demo_id
-    )
+    province_id = find_demo_province_id(database) or ("" if database.records.provinces() else demo_id)
     if province_id:
         loaded = province.load(database, path=province.DEMONSTRATIONS[province_id])
         if province_id == "bac-kan":
@@ -247,9 +226,7 @@ def _load_log_keys(instance: Instance, options: ServeOptions) -> LogKeys:
         raise CannotStart(str(error)) from error
 
 
-def _build_settings(
-    options: ServeOptions, instance: Instance, temporal: TemporalServer, overlay: str
-) -> Settings:
+def _build_settings(options: ServeOptions, instance: Instance, temporal: TemporalServer, overlay: str) -> Settings:
     keys = instance.payload_keys
     return Settings(
         database_url=instance.database_url,
@@ -267,9 +244,7 @@ def _build_settings(
     )
 
 
-def _build_page_urls(
-    options: ServeOptions, temporal: TemporalServer, *, is_encrypted: bool
-) -> Mapping[str, str]:
+def _build_page_urls(options: ServeOptions, temporal: TemporalServer, *, is_encrypted: bool) -> Mapping[str, str]:
     """Return the URLs to open in a browser, by their key in ``console.page``."""
     note = f"  ({options.say('encrypted')})" if is_encrypted else ""
     return {
@@ -296,16 +271,9 @@ def _play_demo(
         tour.print_demo_guide(has_cases=demonstration == "bac-kan")
 
 
-def _print_first_run_help(
-    options: ServeOptions, pages: Mapping[str, str], database: Database
-) -> None:
+def _print_first_run_help(options: ServeOptions, pages: Mapping[str, str], database: Database) -> None:
     begin = build_first_run_message(database, options.base_url, options.language)
-    lines = (
-        *list_pages(pages, options.say),
-        *(("", begin) if begin else ()),
-        "",
-        options.say("to_end"),
-    )
+    lines = (*list_pages(pages, options.say), *(("", begin) if begin else ()), "", options.say("to_end"))
     click.echo("\n".join(lines))
 
 
@@ -316,9 +284,7 @@ def _stop_on_signals() -> asyncio.Event:
     return stop
 
 
-async def _stop_worker(
-    task: "asyncio.Task[None]", shutdown: Callable[[], Coroutine[None, None, None]]
-) -> None:
+async def _stop_worker(task: "asyncio.Task[None]", shutdown: Callable[[], Coroutine[None, None, None]]) -> None:
     """Shut the worker down, and cancel it if it does not stop in time."""
     stopping = asyncio.create_task(shutdown())
     await asyncio.wait({stopping, task}, timeout=WORKER_STOPS_WITHIN_SECONDS)

@@ -40,9 +40,7 @@ def _fetch_cli(target: Path) -> Path:
     try:
         with tempfile.TemporaryDirectory(dir=target.parent) as name:
             folder = Path(name)
-            (_install_with_micromamba(folder) or asyncio.run(_download_with_sdk(folder))).replace(
-                target
-            )
+            (_install_with_micromamba(folder) or asyncio.run(_download_with_sdk(folder))).replace(target)
     except (OSError, RuntimeError) as error:
         raise CannotStart(cause="no_engine", version=VERSION, fault=error) from error
     return target
@@ -141,11 +139,7 @@ class TemporalServer:
         return [
             *start,
             *("--ip", "127.0.0.1", "--port", str(self.port)),
-            *(
-                "--ui-port",
-                str(self.web_ui_port),
-                *([no_news] if no_news in options.stdout else []),
-            ),
+            *("--ui-port", str(self.web_ui_port), *([no_news] if no_news in options.stdout else [])),
             *("--db-filename", str(self._database)),
             *("--sqlite-pragma", "journal_mode=WAL", "--sqlite-pragma", "synchronous=FULL"),
             # Otherwise a single user waits 25 ms for each task that the server dispatches.

@@ -45,9 +45,7 @@ class Terminal:
             sys.stderr.write(f"\r\033[K{make_printable(message)}")
             sys.stderr.flush()
 
-    def print_results(
-        self, results: Sequence[Any], *columns: str, rows: Iterable[Sequence[str]]
-    ) -> None:
+    def print_results(self, results: Sequence[Any], *columns: str, rows: Iterable[Sequence[str]]) -> None:
         """Print the results as JSON, or as a table with these columns."""
         self.print_progress("")
         if self._as_json:

@@ -19,9 +19,7 @@ from suyton.cli.base import CommandGroup, var_option
     },
 )
 @var_option
-@click.option(
-    "--checkpoint", "checkpoint_files", type=Path, multiple=True, help="A saved log checkpoint."
-)
+@click.option("--checkpoint", "checkpoint_files", type=Path, multiple=True, help="A saved log checkpoint.")
 @click.option(
     "--sum-file",
     "hash_file",
@@ -29,9 +27,7 @@ from suyton.cli.base import CommandGroup, var_option
     help="Saves the audit log's hash for the next check. Store it outside the database.",
 )
 @click.pass_context
-def verify(
-    ctx: click.Context, home: Path, checkpoint_files: Sequence[Path], hash_file: Path | None
-) -> int:
+def verify(ctx: click.Context, home: Path, checkpoint_files: Sequence[Path], hash_file: Path | None) -> int:
     if ctx.invoked_subcommand:
         return 0
     from suyton.cli.production import verify_service_data

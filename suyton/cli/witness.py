@@ -38,9 +38,7 @@ def create_log_key(file: Path, name: str) -> None:
 @click.option("--look", "url", metavar="URL", help="Check a log once: https://example.vn/log.")
 @click.option("--host", default="127.0.0.1")
 @click.option("--port", type=int, help="Listen there for checkpoints to cosign.")
-def witness(
-    file: Path, name: str, log_keys: Sequence[str], url: str | None, host: str, port: int | None
-) -> int:
+def witness(file: Path, name: str, log_keys: Sequence[str], url: str | None, host: str, port: int | None) -> int:
     try:
         state = WitnessState.open(file, name, log_keys)
     except (ProofFault, OSError, ValueError, KeyError) as error:
@@ -73,9 +71,7 @@ def create_witness_app(state: WitnessState) -> Starlette:
             body += chunk
             if len(body) > MAX_CHECKPOINT_BYTES:
                 return Response(status_code=413)
-        return _make_response(
-            await run_in_threadpool(state.add_checkpoint, body.decode(errors="replace"))
-        )
+        return _make_response(await run_in_threadpool(state.add_checkpoint, body.decode(errors="replace")))
 
     async def get_last_checkpoint(request: Request) -> Response:
         return _make_response(state.shown(request.path_params["origin"]))

@@ -8,11 +8,7 @@ import click
 
 from suyton.cli.base import command, exit_on
 from suyton.settings import Settings, SettingsFault
-from workflows.connection import (
-    TEMPORAL_UNAVAILABLE_ERRORS,
-    connect_from_settings,
-    list_temporal_workers,
-)
+from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS, connect_from_settings, list_temporal_workers
 
 
 @command

@@ -32,12 +32,7 @@ class Suyton(ServiceConnection):
     """
 
     def __init__(
-        self,
-        address: str,
-        token: str,
-        *,
-        language: str = "vi",
-        transport: httpx.BaseTransport | None = None,
+        self, address: str, token: str, *, language: str = "vi", transport: httpx.BaseTransport | None = None
     ) -> None:
         """Connect with an API token; `language`, `vi` or `en`, is that of the messages."""
         super().__init__(address, transport=transport)
@@ -45,9 +40,7 @@ class Suyton(ServiceConnection):
         self._http.headers.update(bearer)
 
     @classmethod
-    def by_password(
-        cls, address: str, login: str, password: str, *, days: int = 1, language: str = "vi"
-    ) -> Self:
+    def by_password(cls, address: str, login: str, password: str, *, days: int = 1, language: str = "vi") -> Self:
         """Sign in with a password and return a client whose token expires after `days`.
 
         Raises `Refused` if the sign-in fails.
@@ -64,9 +57,7 @@ class Suyton(ServiceConnection):
         for path, methods in described["paths"].items():
             for method, spec in methods.items():
                 group, _, name = spec["operationId"].partition("-")
-                operation = _build_operation(
-                    self, method, path, spec, described["components"]["schemas"]
-                )
+                operation = _build_operation(self, method, path, spec, described["components"]["schemas"])
                 found.setdefault(group, {})[name] = operation
         return {group: SimpleNamespace(**operations) for group, operations in found.items()}
 
@@ -94,20 +85,14 @@ def _build_operation(
     kind, body = _body(spec, schemas)
     needed = body.get("required", ())
     takes = [Parameter(name, Parameter.POSITIONAL_OR_KEYWORD) for name in in_path]
-    takes += [
-        _keyword_parameter(name, is_needed=name in needed) for name in body.get("properties", ())
-    ]
-    takes += [
-        _keyword_parameter(name) for name in (*in_query, *(["key"] if KEY in parameters else ()))
-    ]
+    takes += [_keyword_parameter(name, is_needed=name in needed) for name in body.get("properties", ())]
+    takes += [_keyword_parameter(name) for name in (*in_query, *(["key"] if KEY in parameters else ()))]
     signature = Signature(takes)
 
     def call(*given: Any, **named: Any) -> Any:
         values = signature.bind(*given, **named).arguments
         place = path.format_map({name: quote(_id(values.pop(name)), "") for name in in_path})
-        query = {
-            name: _to_json_value(client, values.pop(name)) for name in in_query if name in values
-        }
+        query = {name: _to_json_value(client, values.pop(name)) for name in in_query if name in values}
         content: Json = {"params": query}
         if KEY in parameters:
             content["headers"] = {KEY: values.pop("key", None) or str(uuid4())}
@@ -115,9 +100,7 @@ def _build_operation(
             file: Path = values.pop("file")
             content |= {"files": {"file": (file.name, file.read_bytes())}, "data": values}
         elif kind:
-            content["json"] = {
-                name: _to_json_value(client, value) for name, value in values.items()
-            }
+            content["json"] = {name: _to_json_value(client, value) for name, value in values.items()}
         return _send_and_paginate(client, method, place.removeprefix(API), content)
 
     call.__name__ = spec["operationId"].partition("-")[2]
@@ -129,9 +112,7 @@ def _build_operation(
 def _body(spec: Json, schemas: Mapping[str, Json]) -> tuple[str, Json]:
     """Return the media type and schema of the request body; both are empty if there is none."""
     for kind, one in spec.get("requestBody", {}).get("content", {}).items():
-        first = one["schema"].get("oneOf", [one["schema"]])[
-            0
-        ]  # the variants differ only within their fields
+        first = one["schema"].get("oneOf", [one["schema"]])[0]  # the variants differ only within their fields
         name = first.get("$ref", "").rpartition("/")[2]
         return kind, schemas[name] if name else first
     return "", {}

@@ -18,9 +18,7 @@ BALLOT_TIME = timedelta(days=1)
 CHECK_REASON = "Chấm chéo theo minh chứng kèm theo."
 
 
-def play_year(
-    player: Player, script: RoundScript, score: Callable[[Player, RoundScript], None]
-) -> None:
+def play_year(player: Player, script: RoundScript, score: Callable[[Player, RoundScript], None]) -> None:
     """Play a round from opening to report; ``score`` plays its scoring."""
     open_round(player, script)
     propose_all(player, script)
@@ -97,9 +95,7 @@ def adopt(player: Player, script: RoundScript) -> None:
     """Adopt the cross-checked scores unchanged."""
     finals = [{"unit_id": c.unit_id, "score": str(c.checked_score)} for c in script.candidates]
     message = "Hội nghị thông qua bảng điểm"
-    act_on_round(
-        player, script, script.leader_login, "adoption", "adopt", {"finals": finals}, message
-    )
+    act_on_round(player, script, script.leader_login, "adoption", "adopt", {"finals": finals}, message)
 
 
 def vote(player: Player, script: RoundScript) -> Json:
@@ -138,9 +134,7 @@ def paper_of(script: RoundScript, voter: int) -> dict[str, str]:
     """
     voters = len(script.candidates)
     return {
-        nomination_id(script, candidate): "yes"
-        if (voter - place) % voters < candidate.votes
-        else "no"
+        nomination_id(script, candidate): "yes" if (voter - place) % voters < candidate.votes else "no"
         for place, candidate in enumerate(script.candidates)
     }
 

@@ -33,17 +33,11 @@ def appraise(player: Player, nomination: str) -> None:
     )
 
 
-def convene(
-    player: Player, step: str, nominations: Sequence[str], meets_in: timedelta = SITTING_IN
-) -> str:
+def convene(player: Player, step: str, nominations: Sequence[str], meets_in: timedelta = SITTING_IN) -> str:
     """Convene a sitting on these nominations, and return its id."""
     for nomination in nominations:
         player.wait_past(STANDING_OFFICER, f"/nominations/{nomination}", {"in_appraisal"})
-    body = {
-        "council_id": COUNCIL,
-        "meets_at": from_now(meets_in),
-        "nomination_ids": list(nominations),
-    }
+    body = {"council_id": COUNCIL, "meets_at": from_now(meets_in), "nomination_ids": list(nominations)}
     message = f"Triệu tập phiên họp Hội đồng về {len(nominations)} đề nghị"
     receipt = player.act(SECRETARY, "/sittings", f"{step}:convene", body, message)
     for nomination in nominations:
@@ -51,15 +45,9 @@ def convene(
     return case_of(receipt)
 
 
-def open_vote(
-    player: Player, sitting: str, present: Sequence[str], voting_time: timedelta = VOTING_TIME
-) -> None:
+def open_vote(player: Player, sitting: str, present: Sequence[str], voting_time: timedelta = VOTING_TIME) -> None:
     """Record attendance, which opens the vote."""
-    body = {
-        "present": list(present),
-        "closes_at": from_now(voting_time),
-        "postpone_to": from_now(LATER),
-    }
+    body = {"present": list(present), "closes_at": from_now(voting_time), "postpone_to": from_now(LATER)}
     message = f"Điểm danh {len(present)} thành viên có mặt, mở bỏ phiếu"
     player.act(SECRETARY, f"/sittings/{sitting}/presence", f"{sitting}:presence", body, message)
 
@@ -83,18 +71,12 @@ def vote(player: Player, sitting: str, script: SittingScript) -> Json:
     missing = len(case["seats"]) - len(script.present) - len(script.opinions)
     if missing and case["stage"] == "voting":
         closes_at = instant(player.read(SECRETARY, path)["closes_at"])
-        player.note(
-            f"Còn {missing} ý kiến chưa gửi: chờ hết hạn {closes_at.astimezone(HANOI):%H:%M:%S}"
-        )
+        player.note(f"Còn {missing} ý kiến chưa gửi: chờ hết hạn {closes_at.astimezone(HANOI):%H:%M:%S}")
     return player.wait_past(SECRETARY, path, {"voting"})
 
 
 def recommend_all(
-    player: Player,
-    step: str,
-    nominations: Sequence[str],
-    seats: tuple[str, ...],
-    voting_time: timedelta = VOTING_TIME,
+    player: Player, step: str, nominations: Sequence[str], seats: tuple[str, ...], voting_time: timedelta = VOTING_TIME
 ) -> None:
     """Play a sitting in which every member attends and votes for every nomination."""
     sitting = convene(player, step, nominations)
@@ -148,9 +130,7 @@ def sign(player: Player, decision: str, script: DecisionScript) -> Json:
     """Sign and issue a decision, and return it once its nominations have been updated."""
     path = f"/decisions/{decision}"
     opened = {"secret": KEY_PASSWORD}
-    player.act(
-        script.signer_login, f"{path}/signature", f"{decision}:sign", opened, "Ký quyết định"
-    )
+    player.act(script.signer_login, f"{path}/signature", f"{decision}:sign", opened, "Ký quyết định")
     sealed = opened | {"publish": True}
     message = "Cấp số, đóng dấu và ban hành"
     player.act(RECORDS_CLERK, f"{path}/issue", f"{decision}:issue", sealed, message)

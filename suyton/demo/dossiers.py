@@ -14,10 +14,7 @@ from suyton.client import Json
 from suyton.demo.subjects import Subjects, UnitSubjects
 
 SURNAMES = "Nguyễn Trần Lê Phạm Hoàng Huỳnh Phan Vũ Võ Đặng Bùi Đỗ Hồ Ngô Dương Lý Nông Triệu"
-MEN = (
-    "Văn Đức Hữu Quang Công Xuân Minh",
-    "An Bình Dũng Đạt Hùng Khánh Nam Phúc Quân Sơn Tâm Tuấn",
-)
+MEN = ("Văn Đức Hữu Quang Công Xuân Minh", "An Bình Dũng Đạt Hùng Khánh Nam Phúc Quân Sơn Tâm Tuấn")
 WOMEN = ("Thị Ngọc Thu Hồng Thanh", "An Chi Giang Hà Hạnh Lan Linh Mai Oanh Tâm Trang Yến")
 """Middle and given names."""
 OF_WOMEN = frozenset(WOMEN[0].split())
@@ -170,9 +167,7 @@ def _subjects(claim: PossibleClaim, unit: UnitSubjects, name: str) -> tuple[str,
     return ("",) if claim.units_alone else ("", *unit.parts)
 
 
-def _invent_achievement(
-    claim: PossibleClaim, unit: UnitSubjects, subject: str, seed: str, known: Subjects
-) -> str:
+def _invent_achievement(claim: PossibleClaim, unit: UnitSubjects, subject: str, seed: str, known: Subjects) -> str:
     if claim.kind == "sudden":
         return known.invent_achievement("sudden", seed)
     if claim.subject_kind != "collective":

@@ -50,12 +50,7 @@ def spread_exemplar(player: Player) -> None:
     if player.read(OFFICE, here)["stage"] == "forgotten":
         return
     do(UNIT, "write_exemplar", f"{here}/method", METHOD)
-    do(
-        UNIT,
-        "record_consent",
-        f"{here}/consents",
-        {"person": PERSON, "paper": upload(UNIT, "consent")},
-    )
+    do(UNIT, "record_consent", f"{here}/consents", {"person": PERSON, "paper": upload(UNIT, "consent")})
     read = {"revision": player.read(OFFICE, here)["revision"]}
     do(OFFICE, "publish_exemplar", f"{here}/publication", read)
     aims = {"before": "12", "aim": "5", "until": str(player.site.clock().date() + timedelta(90))}

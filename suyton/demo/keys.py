@@ -100,9 +100,7 @@ def _issue_certificate(authority: _Authority, name: str) -> bytes:
         _begin_certificate(_name(name), authority.certificate.subject, key.public_key())
         .add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
         .add_extension(_usage(issues=False), critical=True)
-        .add_extension(
-            x509.AuthorityKeyIdentifier.from_issuer_public_key(authority.key.public_key()), False
-        )
+        .add_extension(x509.AuthorityKeyIdentifier.from_issuer_public_key(authority.key.public_key()), False)
         .sign(authority.key, hashes.SHA256())
     )
     return pkcs12.serialize_key_and_certificates(
@@ -201,10 +199,7 @@ def demonstration_signature() -> bytes:
     picture, pen = _blank(SIGNATURE_MM)
     width, height = picture.size
     points = [
-        (
-            width * (0.08 + 0.84 * step / 240),
-            height * (0.42 + 0.28 * math.sin(step / 9) * math.cos(step / 31)),
-        )
+        (width * (0.08 + 0.84 * step / 240), height * (0.42 + 0.28 * math.sin(step / 9) * math.cos(step / 31)))
         for step in range(241)
     ]
     pen.line(points, fill=BLUE, width=PIXELS_PER_MM // 2, joint="curve")
@@ -239,12 +234,8 @@ def _blank(size_mm: tuple[int, int]) -> tuple[Image.Image, ImageDraw.ImageDraw]:
     return picture, ImageDraw.Draw(picture)
 
 
-def _write_text(
-    pen: ImageDraw.ImageDraw, at: tuple[float, float], height_mm: int, colour: tuple[int, ...]
-) -> None:
-    face = ImageFont.truetype(
-        str(BUNDLED_FONTS_DIR / "LiberationSerif-Bold.ttf"), height_mm * PIXELS_PER_MM
-    )
+def _write_text(pen: ImageDraw.ImageDraw, at: tuple[float, float], height_mm: int, colour: tuple[int, ...]) -> None:
+    face = ImageFont.truetype(str(BUNDLED_FONTS_DIR / "LiberationSerif-Bold.ttf"), height_mm * PIXELS_PER_MM)
     pen.text(at, PICTURE_MARK, font=face, fill=colour, anchor="mm")
 
 

@@ -58,9 +58,7 @@ def propose(staff: Staff, dossier: Dossier) -> str:
         "state_order": ORDER if award["decided_by"] == "president" else "",
         "summary": dossier.deed,
         "dossier": [
-            staff.hand_in_report(login, dossier)
-            if kind == "achievement_report"
-            else staff.paper(login, kind)
+            staff.hand_in_report(login, dossier) if kind == "achievement_report" else staff.paper(login, kind)
             for kind in _papers(award, way, claim.ground_id)
         ],
         **_subject(dossier, by_decision=way["stations"][-1] == "decision"),

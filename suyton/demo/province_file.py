@@ -11,16 +11,7 @@ from suyton.domain.authority import Appointment, Assignment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.centre import NEEDED
-from suyton.domain.units.organisation import (
-    POSTS,
-    Bloc,
-    BlocYear,
-    Council,
-    Province,
-    Seat,
-    Unit,
-    UnitName,
-)
+from suyton.domain.units.organisation import POSTS, Bloc, BlocYear, Council, Province, Seat, Unit, UnitName
 
 GIVEN_ROLES = tuple(role.value for role in Role if role is not Role.PROCESS)
 
@@ -130,10 +121,7 @@ def _unit(section: Section, province_id: str) -> Unit:
 def _later_name(section: Section, unit_ids: list[str], logins: list[str]) -> LaterName:
     unit_id = _one_of(section, "unit_id", unit_ids)
     name = UnitName(
-        section.text("name"),
-        section.day("from"),
-        section.text("decision_number"),
-        section.text("short_name", ""),
+        section.text("name"), section.day("from"), section.text("decision_number"), section.text("short_name", "")
     )
     entered_by = _one_of(section, "entered_by", logins)
     section.finish()
@@ -210,9 +198,7 @@ def _officer(section: Section) -> Officer:
 
 def _appointment(section: Section) -> Appointment:
     role = Role(_one_of(section, "role", GIVEN_ROLES))
-    appointment = Appointment(
-        role, section.text("scope"), _midnight(section, "from"), _end(section)
-    )
+    appointment = Appointment(role, section.text("scope"), _midnight(section, "from"), _end(section))
     section.finish()
     return appointment
 

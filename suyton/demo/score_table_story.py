@@ -13,13 +13,7 @@ from suyton.demo.story_file import CandidateScript, RoundScript
 
 ASSIGNED, CHECKED = "A", "C"
 """The criterion where a self-score loses most points, and the one that the checker reduces."""
-FULL = {
-    ASSIGNED: Decimal(50),
-    "B": Decimal(20),
-    CHECKED: Decimal(10),
-    "D": Decimal(15),
-    "E": Decimal(5),
-}
+FULL = {ASSIGNED: Decimal(50), "B": Decimal(20), CHECKED: Decimal(10), "D": Decimal(15), "E": Decimal(5)}
 CRITERIA: list[Json] = [
     {"code": ASSIGNED, "group": "I", "name": "Thực hiện nhiệm vụ chính trị, chuyên môn"},
     {"code": "B", "group": "II", "name": "Xây dựng Đảng, đoàn thể"},
@@ -36,13 +30,7 @@ EXTRA: list[Json] = [
         "kind": "bonus",
         "evidence": True,
     },
-    {
-        "code": "-",
-        "group": "V",
-        "name": "Báo cáo chậm, vi phạm",
-        "maximum": "10",
-        "kind": "deduction",
-    },
+    {"code": "-", "group": "V", "name": "Báo cáo chậm, vi phạm", "maximum": "10", "kind": "deduction"},
 ]
 TABLE: Json = {
     "criteria": [one | {"maximum": str(FULL[one["code"]])} for one in CRITERIA] + EXTRA,
@@ -67,16 +55,10 @@ def review_table(player: Player, script: RoundScript) -> Json:
 
     The new criterion rewards the uptake of exemplary models.
     """
-    weighed = player.read(
-        script.leader_login, f"/rounds/{script.year - 1}.{script.bloc_id}/criteria"
-    )
-    dropped = [
-        one["criterion"]["code"] for one in cast(list[Json], weighed) if one["advice"] == "drop"
-    ][-1:]
+    weighed = player.read(script.leader_login, f"/rounds/{script.year - 1}.{script.bloc_id}/criteria")
+    dropped = [one["criterion"]["code"] for one in cast(list[Json], weighed) if one["advice"] == "drop"][-1:]
     new = {"name": "Áp dụng, nhân rộng điển hình tiên tiến"}
-    return TABLE | {
-        "criteria": [one | new if one["code"] in dropped else one for one in TABLE["criteria"]]
-    }
+    return TABLE | {"criteria": [one | new if one["code"] in dropped else one for one in TABLE["criteria"]]}
 
 
 def score_by_table(player: Player, script: RoundScript) -> None:

@@ -56,9 +56,7 @@ class SeasonOptions:
     seed: int = 1
 
 
-def play(
-    base_url: str, wish: SeasonOptions, *, echo: Echo = print, language: Language = "vi"
-) -> int:
+def play(base_url: str, wish: SeasonOptions, *, echo: Echo = print, language: Language = "vi") -> int:
     """Simulate a year in the demo at ``base_url``. Return 1 if anything failed or got stuck.
 
     A second run resumes where the year stands, and repeats nothing.
@@ -66,12 +64,8 @@ def play(
     password = read_province(BAC_KAN).initial_password
     try:
         with Site(base_url, password) as site:
-            province_ids = {
-                one["id"] for one in site.person(STANDING_OFFICER).ask("/provinces")["items"]
-            }
-            province = read_province(
-                next(DEMONSTRATIONS[one] for one in DEMONSTRATIONS if one in province_ids)
-            )
+            province_ids = {one["id"] for one in site.person(STANDING_OFFICER).ask("/provinces")["items"]}
+            province = read_province(next(DEMONSTRATIONS[one] for one in DEMONSTRATIONS if one in province_ids))
             player = Player(site, f"season-{wish.year}-{wish.seed}", lambda line: None)
             season = Season(Staff(player, province, wish.year), wish, echo, language)
             season.play()
@@ -118,17 +112,10 @@ class Season:
             members = open_round(staff, bloc.id)
             staff.round_of |= dict.fromkeys(members, f"{options.year}.{bloc.id}")
         dossiers = generate_dossiers(
-            options.seed,
-            options.dossiers,
-            claims(staff.awards.values()),
-            sorted(staff.round_of),
-            read_subjects(),
+            options.seed, options.dossiers, claims(staff.awards.values()), sorted(staff.round_of), read_subjects()
         )
         sent = dossiers[: len(dossiers) // 2] if half else dossiers
-        existing = {
-            (case["award_id"], case["unit_id"], case["subject_id"]): str(case["id"])
-            for case in staff.cases()
-        }
+        existing = {(case["award_id"], case["unit_id"], case["subject_id"]): str(case["id"]) for case in staff.cases()}
         self._do({f"propose {one}": partial(self._propose, one, existing) for one in sent})
 
     def _propose(self, dossier: Dossier, there: Mapping[tuple[str, str, str], str]) -> None:
@@ -155,9 +142,7 @@ class Season:
             else:
                 time.sleep(PAUSE_SECONDS)
 
-    def _tasks(
-        self, phases: list[Phase], *, half: bool
-    ) -> Iterator[tuple[str, Callable[[], None]]]:
+    def _tasks(self, phases: list[Phase], *, half: bool) -> Iterator[tuple[str, Callable[[], None]]]:
         """Yield the name and the handler of each open task in these phases."""
         habits = {act: habit for phase in phases for act, habit in TASK_HANDLERS[phase].items()}
         for login, task in self._staff.tasks():
@@ -206,9 +191,7 @@ class Season:
         for case in cases:
             standing[case["award_id"]][self._stage(case)] += 1
         for award_id, stages in standing.items():
-            self._echo(
-                f"\n{self._staff.awards[award_id][f'name_{self._language}']}: {stages.total()}"
-            )
+            self._echo(f"\n{self._staff.awards[award_id][f'name_{self._language}']}: {stages.total()}")
             for stage, count in stages.most_common():
                 self._echo(f"  {count:4} {stage}")
         if self._wish.until is not Phase.CLOSING:
@@ -217,10 +200,6 @@ class Season:
         for case in stuck:
             self._say("stuck", case=case["id"], stage=self._stage(case))
         alike = Counter(one.code for one in self.refusals.values())
-        for name, refusal in {
-            one.code: (name, one) for name, one in self.refusals.items()
-        }.values():
-            self._say(
-                "refused", count=alike[refusal.code], code=refusal.code, name=name, fault=refusal
-            )
+        for name, refusal in {one.code: (name, one) for name, one in self.refusals.items()}.values():
+            self._say("refused", count=alike[refusal.code], code=refusal.code, name=name, fault=refusal)
         return 1 if stuck or self.refusals else 0

@@ -19,9 +19,7 @@ IN_A_WEEK = timedelta(days=7)
 # Everything below is invented: no source tells how this year went.
 
 
-def _candidate(
-    unit_id: str, award_id: str, score: str, votes: int, own: str = ""
-) -> CandidateScript:
+def _candidate(unit_id: str, award_id: str, score: str, votes: int, own: str = "") -> CandidateScript:
     """Build a candidate; ``own`` is the self-score, if it differs from the checked score."""
     return CandidateScript(unit_id, award_id, Decimal(own or score), Decimal(score), votes)
 

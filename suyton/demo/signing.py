@@ -13,12 +13,7 @@ from suyton.ports import Certificates
 
 
 def create_and_bind_demo_keys(
-    province: ProvinceFile,
-    accounts: Accounts,
-    certificates: Certificates,
-    *,
-    keys: Path,
-    trust: Path,
+    province: ProvinceFile, accounts: Accounts, certificates: Certificates, *, keys: Path, trust: Path
 ) -> None:
     """Create keys for each signer and the seal, and bind their certificates. Idempotent."""
     province_id = province.province.id

@@ -45,9 +45,7 @@ def read_records(file: Path = BAC_KAN_RECORDS) -> RecordsFile:
     return found
 
 
-def load(
-    database: Database, store: DocumentStore, province: ProvinceFile, at: datetime | None = None
-) -> None:
+def load(database: Database, store: DocumentStore, province: ProvinceFile, at: datetime | None = None) -> None:
     """Declare each unit's facts as its officer, and confirm them as the standing body."""
     now = at or datetime.now(UTC)
     records, accounts = database.subject_records, database.accounts
@@ -69,11 +67,7 @@ def load(
 
 def _unit(section: Section) -> UnitFacts:
     facts: tuple[Fact, ...] = (*_ratings(section), *_attestations(section))
-    unit = UnitFacts(
-        section.text("unit"),
-        facts,
-        not (section.has("unconfirmed") and section.flag("unconfirmed")),
-    )
+    unit = UnitFacts(section.text("unit"), facts, not (section.has("unconfirmed") and section.flag("unconfirmed")))
     section.finish()
     return unit
 

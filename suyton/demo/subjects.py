@@ -48,9 +48,7 @@ def read_subjects() -> Subjects:
     whole = Section.read(FILE)
     units = tuple(map(_unit, whole.sections("unit")))
     deeds = whole.section("deeds")
-    found = Subjects(
-        {one.unit_id: one for one in units}, {kind: deeds.texts(kind) for kind in deeds.names()}
-    )
+    found = Subjects({one.unit_id: one for one in units}, {kind: deeds.texts(kind) for kind in deeds.names()})
     whole.finish()
     return found
 
@@ -59,8 +57,6 @@ def _unit(section: Section) -> UnitSubjects:
     def texts(name: str) -> tuple[str, ...]:
         return section.texts(name) if section.has(name) else ()
 
-    unit = UnitSubjects(
-        section.text("id"), texts("parts"), texts("villages"), texts("enterprises"), texts("deeds")
-    )
+    unit = UnitSubjects(section.text("id"), texts("parts"), texts("villages"), texts("enterprises"), texts("deeds"))
     section.finish()
     return unit

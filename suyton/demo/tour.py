@@ -19,11 +19,7 @@ SUBMITS, SIGNS, AUDITS = "so-van-hoa", "pho-chu-tich", "kiem-toan"
 PEOPLE = (SUBMITS, "pho-khoi", "so-noi-vu", "thu-ky", "uy-vien-01", SIGNS, AUDITS)
 """Logins worth a look, in the order in which a case comes to them."""
 
-TO_TRY = {
-    "submit": {"unit": SUBMITS},
-    "sign": {"signer": SIGNS, "clerk": RECORDS_CLERK},
-    "audit": {"auditor": AUDITS},
-}
+TO_TRY = {"submit": {"unit": SUBMITS}, "sign": {"signer": SIGNS, "clerk": RECORDS_CLERK}, "audit": {"auditor": AUDITS}}
 
 
 class Stopped(Exception):
@@ -57,9 +53,7 @@ class Tour:
         Raises:
             Stopped: the service is shutting down.
         """
-        self._print_line(
-            self._say("early", login=SUBMITS, password=self._province.initial_password)
-        )
+        self._print_line(self._say("early", login=SUBMITS, password=self._province.initial_password))
         self._print_line(f"\n{self._say('playing')}")
         self._print_line(self._say("watch", address=self._pages["temporal"]))
         story = read_story(STORIES["bac-kan-2023"])
@@ -116,9 +110,7 @@ class Tour:
         names = {one["id"]: one[f"name_{self._language}"] for one in awards["awards"]}
         units = {one.id: one.name for one in self._province.units}
         yield f"\n✓ {self._say('as_told', source=story.article.source.partition(', ')[2])}"
-        yield from _table(
-            (names[one.award_id], units[one.unit_id]) for one in story.article.outcomes
-        )
+        yield from _table((names[one.award_id], units[one.unit_id]) for one in story.article.outcomes)
 
     def _people(self) -> Iterator[tuple[str, str, str]]:
         """Yield each login with its description and tasks, skipping users with a changed password."""

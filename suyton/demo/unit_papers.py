@@ -64,22 +64,13 @@ def render_unit_paper(province: ProvinceFile, unit: Unit, paper: UnitPaper) -> b
     office = read_office(province.province.id)
     body = unit_body(unit, office)
     on = min(date(paper.year, *HANDED_IN_ON), datetime.now(HANOI).date())
-    values = {
-        "unit": body.name,
-        "honoured": paper.honoured,
-        "year": paper.year,
-        "deed": paper.deed,
-    }
+    values = {"unit": body.name, "honoured": paper.honoured, "year": paper.year, "deed": paper.deed}
     content = {
         "title": f"{paper.title} năm {paper.year}: {unit.name}",
         "letterhead": office.letterhead(body, SYMBOLS.get(paper.kind, "BC"), on=on),
-        "heading": {
-            "kind": paper.title.upper(),
-            "subject": f"Đề nghị khen thưởng năm {paper.year}",
-        },
+        "heading": {"kind": paper.title.upper(), "subject": f"Đề nghị khen thưởng năm {paper.year}"},
         "parts": [
-            {"title": title, "text": text.format_map(values)}
-            for title, text in PARTS.get(paper.kind, OF_A_REPORT)
+            {"title": title, "text": text.format_map(values)} for title, text in PARTS.get(paper.kind, OF_A_REPORT)
         ],
         "note": "Tài liệu minh họa, không có giá trị thật.",
         "signatures": [{"post": [body.head.upper()], "name": "", "note": "(Đã ký, đóng dấu)"}],

@@ -69,9 +69,7 @@ class Appointment:
         """Return whether this grants the role at the scope. A bloc role without a year covers all."""
         if self.role is not role:
             return False
-        whole_bloc = (
-            role in BLOC_ROLES and self.scope_id != "" and self.scope_id == bloc_of(scope_id)
-        )
+        whole_bloc = role in BLOC_ROLES and self.scope_id != "" and self.scope_id == bloc_of(scope_id)
         return self.scope_id == scope_id or whole_bloc
 
 
@@ -96,9 +94,7 @@ class Actor:
         found = (one for one in self.appointments if one.covers(role, scope_id) and one.is_live(at))
         return min(found, key=lambda one: one.in_place_of != "", default=None)
 
-    def holds_during(
-        self, role: Role, scope_id: str, since: datetime, until: datetime | None
-    ) -> bool:
+    def holds_during(self, role: Role, scope_id: str, since: datetime, until: datetime | None) -> bool:
         """Return whether the actor holds the role at any time in [``since``, ``until``)."""
         starts = ((one, max(one.valid_from, since)) for one in self.appointments)
         return any(

@@ -89,9 +89,7 @@ _EXTENSION_ALIASES = {"jpeg": "jpg", "jpe": "jpg", "jfif": "jpg"}
 _MAX_EXTENSION_LENGTH = 5
 """A longer suffix after the last dot is part of the name, not an extension."""
 _NAMELESS = "tep"
-_DEVICES = frozenset(
-    {"con", "prn", "aux", "nul"} | {f"{port}{n}" for port in ("com", "lpt") for n in range(10)}
-)
+_DEVICES = frozenset({"con", "prn", "aux", "nul"} | {f"{port}{n}" for port in ("com", "lpt") for n in range(10)})
 """File names that Windows reserves, whatever the extension."""
 
 
@@ -162,11 +160,7 @@ def make_download_name(name: str) -> str:
     cleaned = clean_name(name)
     _, dot, ending = cleaned.rpartition(".")
     ending = ending.lower()
-    return (
-        cleaned
-        if not dot or _EXTENSION_ALIASES.get(ending, ending) in ALLOWED
-        else f"{cleaned}.txt"
-    )
+    return cleaned if not dot or _EXTENSION_ALIASES.get(ending, ending) in ALLOWED else f"{cleaned}.txt"
 
 
 def _without_folders(name: str) -> str:

@@ -34,31 +34,20 @@ class Invariant(StrEnum):
 
 
 _STATEMENTS = {
-    Invariant.ONE_VOICE: (
-        "A member has one voice on each item, so no count exceeds the electorate."
-    ),
+    Invariant.ONE_VOICE: ("A member has one voice on each item, so no count exceeds the electorate."),
     Invariant.TWO_ACCOUNTS: (
-        "No account gives itself a role, or signs or issues on paper what it drafted. "
-        "No administrator is a substitute."
+        "No account gives itself a role, or signs or issues on paper what it drafted. No administrator is a substitute."
     ),
-    Invariant.CONFIRM_WHAT_YOU_SAW: (
-        "An act that names the revision it was shown is refused if that has changed."
-    ),
+    Invariant.CONFIRM_WHAT_YOU_SAW: ("An act that names the revision it was shown is refused if that has changed."),
     Invariant.DATES_IN_ORDER: (
         "No decision is dated in the future, before its draft, or before what it rewards or changes."
     ),
     Invariant.MONEY_FOLLOWS_DATE: (
         "A prize is calculated from the base wage of its decision's day, as known at the signature."
     ),
-    Invariant.ONE_SOURCE: (
-        "Case, record and decisions agree on the standing, number, day and name of an award."
-    ),
-    Invariant.PAPER_MATCHES_PRINT: (
-        "A decision entered from paper says what the print that was signed said."
-    ),
-    Invariant.UNIQUE_NUMBERS: (
-        "No decision number and no golden-book number is given twice in a province and year."
-    ),
+    Invariant.ONE_SOURCE: ("Case, record and decisions agree on the standing, number, day and name of an award."),
+    Invariant.PAPER_MATCHES_PRINT: ("A decision entered from paper says what the print that was signed said."),
+    Invariant.UNIQUE_NUMBERS: ("No decision number and no golden-book number is given twice in a province and year."),
     Invariant.NO_DEAD_END: "Every open case awaits somebody, and every task can be done.",
     Invariant.OUTCOME_ANNOUNCED: "Every outcome and every cancelled sitting has its notice.",
     Invariant.VISIBILITY: "No view shows what its reader may not read at the source.",
@@ -82,9 +71,7 @@ class Violation:
     @property
     def code(self) -> str:
         """A short id by which an operator accepts this violation, and no other."""
-        return hashlib.sha256(
-            f"{self.invariant} {self.subject} {self.detail}".encode()
-        ).hexdigest()[:10]
+        return hashlib.sha256(f"{self.invariant} {self.subject} {self.detail}".encode()).hexdigest()[:10]
 
     def __str__(self) -> str:
         found = f"{self.subject}: {self.invariant}: {self.detail}"

@@ -7,16 +7,7 @@ from datetime import date, datetime, timedelta
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Appointment
 from suyton.domain.calendar import HANOI
-from suyton.domain.person import (
-    DismissPerson,
-    Office,
-    OnPerson,
-    Person,
-    ReadmitPerson,
-    Relieve,
-    Successor,
-    midnight,
-)
+from suyton.domain.person import DismissPerson, Office, OnPerson, Person, ReadmitPerson, Relieve, Successor, midnight
 
 _DAY = timedelta(days=1)
 

@@ -316,9 +316,7 @@ class EnterAbsence(OnPerson):
         begins, ends = self.period(act.at)
         check_future(ends, begins)
         passed = tuple(
-            Substitute(
-                self.substitute, replace(one, valid_from=first, valid_to=last, in_place_of=case.id)
-            )
+            Substitute(self.substitute, replace(one, valid_from=first, valid_to=last, in_place_of=case.id))
             for one in case.held(begins)
             if one.role in STAND_IN_ROLES and not one.in_place_of
             for first, last in [(max(one.valid_from, begins), min(one.valid_to or ends, ends))]
@@ -459,9 +457,7 @@ def was_entered(stand_in: Substitute, entries: Iterable[Entry]) -> bool:
     )
 
 
-def _add_office(
-    case: Person, written: str, first: date, last: date | None, at: datetime
-) -> Change[Person]:
+def _add_office(case: Person, written: str, first: date, last: date | None, at: datetime) -> Change[Person]:
     if last is not None and last < first:
         raise errors.PeriodReversed(first=first.isoformat(), last=last.isoformat())
     # Never backdate an office: that would contradict the audit log.
@@ -496,30 +492,18 @@ def _end_offices(case: Person, at: datetime, office: Office | None = None) -> Pe
     Appointments that have not begun by then are removed.
     """
     kept = (_cut(one, at) if office is None or office.matches(one) else one for one in case.offices)
-    return replace(
-        case,
-        offices=tuple(filter(None, kept)),
-        stand_ins=_end_stand_ins(case.stand_ins, at, office),
-    )
+    return replace(case, offices=tuple(filter(None, kept)), stand_ins=_end_stand_ins(case.stand_ins, at, office))
 
 
 def _end_stand_ins(
     stand_ins: Iterable[Substitute], at: datetime, office: Office | None = None
 ) -> tuple[Substitute, ...]:
     """Return the substitutes, with those for ``office`` (or all) ended at ``at``."""
-    cut = (
-        (
-            one,
-            _cut(one.held, at) if office is None or office.matches(one.held) else one.held,
-        )
-        for one in stand_ins
-    )
+    cut = ((one, _cut(one.held, at) if office is None or office.matches(one.held) else one.held) for one in stand_ins)
     return tuple(replace(one, held=held) for one, held in cut if held)
 
 
-def _make_room(
-    stand_ins: Iterable[Substitute], begins: datetime, ends: datetime, at: datetime
-) -> Iterator[Substitute]:
+def _make_room(stand_ins: Iterable[Substitute], begins: datetime, ends: datetime, at: datetime) -> Iterator[Substitute]:
     """Yield the substitutes that remain when a new absence is added.
 
     An overlapping one runs until the new absence begins, or is dropped if it has not begun at
@@ -544,6 +528,4 @@ def _is_over(one: Appointment, at: datetime) -> bool:
 
 
 def _overlap(one: Appointment, begins: datetime, ends: datetime | None) -> bool:
-    return (ends is None or one.valid_from < ends) and (
-        one.valid_to is None or begins < one.valid_to
-    )
+    return (ends is None or one.valid_from < ends) and (one.valid_to is None or begins < one.valid_to)

@@ -30,7 +30,5 @@ def may_follow_placing(request: Request[Any]) -> bool:
     """Return whether the request acts on a list that may still be signalling its nominations."""
     procedure = request.procedure
     if procedure.noun == "round":
-        return any(
-            row.at - BEFORE_PLACING for row in procedure.transitions if row.act is request.act
-        )
+        return any(row.at - BEFORE_PLACING for row in procedure.transitions if row.act is request.act)
     return procedure.noun != "nomination"

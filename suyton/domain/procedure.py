@@ -162,11 +162,7 @@ class Procedure(Generic[ActT, StageT]):
             ReasonMissing: the act needs a reason and has none.
         """
         rows = [row for row in self.transitions if row.act is act]
-        held = [
-            (row, capacity)
-            for row in rows
-            if (capacity := self._capacity(row, actor, scopes, at)) is not None
-        ]
+        held = [(row, capacity) for row in rows if (capacity := self._capacity(row, actor, scopes, at)) is not None]
         if not held:
             roles = sorted({role.value for row in rows for role in row.roles})
             raise errors.NotAuthorised(act=act.value, roles=", ".join(roles))
@@ -184,9 +180,7 @@ class Procedure(Generic[ActT, StageT]):
         if self.binds and actor.is_unproved:
             raise errors.KeyNeeded()
 
-    def open_acts(
-        self, stage: StageT, actor: Actor, scopes: Scopes, at: datetime
-    ) -> tuple[ActT, ...]:
+    def open_acts(self, stage: StageT, actor: Actor, scopes: Scopes, at: datetime) -> tuple[ActT, ...]:
         """List the acts that the actor may do at this stage, in table order."""
         found = (
             row.act
@@ -196,9 +190,7 @@ class Procedure(Generic[ActT, StageT]):
         return tuple(dict.fromkeys(found))
 
     @staticmethod
-    def _capacity(
-        row: Transition[ActT, StageT], actor: Actor, scopes: Scopes, at: datetime
-    ) -> Capacity | None:
+    def _capacity(row: Transition[ActT, StageT], actor: Actor, scopes: Scopes, at: datetime) -> Capacity | None:
         for role in row.roles:
             if role is Role.PROCESS:
                 if actor == PROCESS:
@@ -269,9 +261,7 @@ def make_step(
     Pass ``to`` if the act's code, not the table, chooses the next stage.
     """
     stage = to or permission.transition.to or before.stage
-    entry = make_entry(
-        permission, act, before.chain, before.stage, stage, facts, on_behalf_of=on_behalf_of
-    )
+    entry = make_entry(permission, act, before.chain, before.stage, stage, facts, on_behalf_of=on_behalf_of)
     since = after.stage_since if stage is before.stage else act.at
     if "last_act" in after.__dataclass_fields__:
         after = replace(after, last_act=find_last_act(permission))
@@ -284,9 +274,7 @@ def may_take_back(case: Undoable, actor: Actor, at: datetime) -> bool:
     return last is not None and actor.holds(last.role, last.scope_id, at)
 
 
-def step_back(
-    case: UndoableT, before: UndoableT | None, permission: Permit[ActT, StageT], act: Act
-) -> Step[UndoableT]:
+def step_back(case: UndoableT, before: UndoableT | None, permission: Permit[ActT, StageT], act: Act) -> Step[UndoableT]:
     """Build the step that undoes a case's last act.
 
     ``before`` is the state to restore, or None until it has been loaded.

@@ -146,9 +146,7 @@ class Subscribe(OnSubscription):
     def subscription(self, id_: str, province_id: str, at: datetime) -> Subscription:
         """Build the new subscription, before the act is applied."""
         stage = SubscriptionStage.NEW
-        return Subscription(
-            id_, province_id, self.name, self.address, "", stage, at, types=self.types
-        )
+        return Subscription(id_, province_id, self.name, self.address, "", stage, at, types=self.types)
 
 
 class ChangeKey(OnSubscription):

@@ -102,9 +102,7 @@ class TableLine:
         return {name: getattr(self, name) for name in named if getattr(self, name)}
 
     def counts(self, sort: Sort | MovementSort) -> bool:
-        return self.number != "" and all(
-            getattr(sort, name) in values for name, values in self.narrows.items()
-        )
+        return self.number != "" and all(getattr(sort, name) in values for name, values in self.narrows.items())
 
 
 @dataclass(frozen=True)
@@ -126,10 +124,7 @@ class YearlyTable:
     def figures(self, there: Counted, row: TableLine) -> tuple[int, ...]:
         """Return the count in each column of a row."""
         counted = {sort: count for sort, count in there.items() if row.counts(sort)}
-        return tuple(
-            sum(count for sort, count in counted.items() if column.counts(sort))
-            for column in self.columns
-        )
+        return tuple(sum(count for sort, count in counted.items() if column.counts(sort)) for column in self.columns)
 
 
 def period_of(year: int) -> tuple[date, date]:

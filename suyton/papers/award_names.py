@@ -69,18 +69,12 @@ def award_verb(recipients: Honoured) -> str:
     Source: Law 06/2022/QH15 Art. 12.1, 74.1.
     """
     words = {False: "tặng", True: "truy tặng"}
-    return ", ".join(
-        words[one] for one in sorted({one.particulars.is_posthumous for one in recipients})
-    )
+    return ", ".join(words[one] for one in sorted({one.particulars.is_posthumous for one in recipients}))
 
 
 def own_grant(one: Recipient, recipients: Honoured) -> str:
     """Return what is specific to one recipient's award: its order, or that it is posthumous."""
     particulars = one.particulars
-    is_apart = particulars.is_posthumous and not all(
-        each.particulars.is_posthumous for each in recipients
-    )
+    is_apart = particulars.is_posthumous and not all(each.particulars.is_posthumous for each in recipients)
     is_alike = {each.particulars.state_order for each in recipients} == {particulars.state_order}
-    return " ".join(
-        filter(None, ("truy tặng" * is_apart, "" if is_alike else particulars.state_order))
-    )
+    return " ".join(filter(None, ("truy tặng" * is_apart, "" if is_alike else particulars.state_order)))

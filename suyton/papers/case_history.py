@@ -9,10 +9,7 @@ from suyton.papers.phrases import Content
 
 
 def case_history(
-    title: str,
-    entries: Iterable[tuple[int, str, Entry]],
-    office: IssuingOffice,
-    term: Callable[[str, str], str],
+    title: str, entries: Iterable[tuple[int, str, Entry]], office: IssuingOffice, term: Callable[[str, str], str]
 ) -> Content:
     """Build the content: each audit entry with its position in the log and its actor."""
     return {

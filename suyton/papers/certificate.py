@@ -19,12 +19,7 @@ from suyton.papers.phrases import Content, posts, recipient_facts, verification_
 
 
 def certificates_of(
-    decision: Decision,
-    office: IssuingOffice,
-    rulebook: Rulebook,
-    on: date,
-    *,
-    address: str = "",
+    decision: Decision, office: IssuingOffice, rulebook: Rulebook, on: date, *, address: str = ""
 ) -> Content:
     """Build one certificate page per recipient of an issued decision, dated ``on``."""
     award = rulebook.award(decision.award_id)

@@ -52,9 +52,7 @@ def subject_of_correction(
     for one in corrections.values():
         changes = {"chức vụ": one.post, "đơn vị": one.unit, "thành tích": one.merit}
         corrected |= {what for what, new in changes.items() if new}
-    return (
-        f"Sửa đổi {corrected.pop() if len(corrected) == 1 else 'thông tin'} trong {_cite(issued)}"
-    )
+    return f"Sửa đổi {corrected.pop() if len(corrected) == 1 else 'thông tin'} trong {_cite(issued)}"
 
 
 def subject_of_cancellation(issued: Decision, award: AwardRule) -> str:
@@ -106,16 +104,11 @@ def _issued_by(decision: Decision, office: IssuingOffice, on: date) -> Content:
         "authority": office.authority,
         "committee": office.committee.name,
         "bases": office.bases_on(on),
-        "proposal": {
-            "by": office.standing.led_by,
-            "paper": decision.proposal,
-        },
+        "proposal": {"by": office.standing.led_by, "paper": decision.proposal},
         "effective": format_official_date(decision.effective_on) if decision.effective_on else "",
         "carried_out_by": list(office.carried_out_by),
         "copies_to": list(decision.copies_to or _usual_copies(decision, office)),
-        "signatures": [
-            {"post": posts(decision, office), "name": decision.signer_name, "open": True}
-        ],
+        "signatures": [{"post": posts(decision, office), "name": decision.signer_name, "open": True}],
     }
 
 
@@ -138,15 +131,8 @@ def _describe_award(decision: Decision, office: IssuingOffice, rulebook: Ruleboo
         "award": award_facts(award, standing),
         "granting": award_verb(standing),
         "counts": counts(standing),
-        "recipients": [
-            recipient_facts(one, own_grant(one, standing)) | correction_facts(one)
-            for one in standing
-        ],
-        **(
-            {"corrects": _name_what_is_corrected(standing)}
-            if decision.kind is DecisionKind.CORRECT
-            else {}
-        ),
+        "recipients": [recipient_facts(one, own_grant(one, standing)) | correction_facts(one) for one in standing],
+        **({"corrects": _name_what_is_corrected(standing)} if decision.kind is DecisionKind.CORRECT else {}),
         "listed": len(standing) <= office.listed_up_to,
         "money": _money(decision),
         "ground": decision.ground.value if decision.ground else "",
@@ -163,9 +149,7 @@ def _money(decision: Decision) -> dict[str, object] | None:
     """Format the prize per kind of recipient and the total, or return None if there is none."""
     if not decision.total_vnd:
         return None
-    prizes = (
-        (one.subject_kind.value, one.prize_vnd + one.paid_before_vnd) for one in decision.standing
-    )
+    prizes = ((one.subject_kind.value, one.prize_vnd + one.paid_before_vnd) for one in decision.standing)
     each = dict.fromkeys(one for one in prizes if one[1])
     return {
         "each": [{"subject": kind, "amount": in_figures(prize)} for kind, prize in each],

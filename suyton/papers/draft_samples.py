@@ -53,9 +53,7 @@ def build_sample_content(
     return certificates_of(decision, office, rulebook, on)
 
 
-def ruled_certificate(
-    office: IssuingOffice, rulebook: Rulebook, award_id: str, on: date
-) -> Content:
+def ruled_certificate(office: IssuingOffice, rulebook: Rulebook, award_id: str, on: date) -> Content:
     """Build a sample certificate with rulers, to align the printer with preprinted stock."""
     decision = sample_decision(rulebook)
     decision = replace(decision, award_id=award_id, recipients=decision.recipients[:1])

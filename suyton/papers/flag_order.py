@@ -9,9 +9,7 @@ from suyton.papers.office import IssuingOffice
 from suyton.papers.phrases import Content, decision_facts, recipient_facts
 
 
-def flag_order_of(
-    decision: Decision, office: IssuingOffice, rulebook: Rulebook, on: date
-) -> Content:
+def flag_order_of(decision: Decision, office: IssuingOffice, rulebook: Rulebook, on: date) -> Content:
     """Build the order sheet, with one row per recipient of a decision dated ``on``."""
     standing = decision.standing
     return {

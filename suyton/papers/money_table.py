@@ -8,19 +8,10 @@ from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import SubjectKind
 from suyton.papers.award_names import award_facts
 from suyton.papers.office import IssuingOffice
-from suyton.papers.phrases import (
-    Content,
-    decision_facts,
-    in_figures,
-    in_words,
-    number,
-    recipient_facts,
-)
+from suyton.papers.phrases import Content, decision_facts, in_figures, in_words, number, recipient_facts
 
 
-def money_table_of(
-    decision: Decision, office: IssuingOffice, rulebook: Rulebook, priced_on: date, on: date
-) -> Content:
+def money_table_of(decision: Decision, office: IssuingOffice, rulebook: Rulebook, priced_on: date, on: date) -> Content:
     """Build the table of each recipient's wage multiple and amount, for a decision dated ``on``.
 
     Amounts and base wage are those fixed at signing. Older decisions did not record the wage, so

@@ -76,13 +76,7 @@ class Body:
     def renamed(self, name: str) -> "Body":
         """Return the body renamed, with lines, symbol and head derived from the new name."""
         first_letters = "".join(word[0] for word in name.split() if word[0].isalpha())
-        return replace(
-            self,
-            name=name,
-            lines=(name.upper(),),
-            symbol=first_letters.upper(),
-            head=head_of_body(name),
-        )
+        return replace(self, name=name, lines=(name.upper(),), symbol=first_letters.upper(), head=head_of_body(name))
 
 
 @dataclass(frozen=True)
@@ -242,16 +236,10 @@ class IssuingOffice:
             head_name=own.standing_head_name,
             division=own.standing_division,
         )
-        new_names = {
-            f"{before.head} {before.name}": f"{standing.head} {standing.name}",
-            before.name: standing.name,
-        }
+        new_names = {f"{before.head} {before.name}": f"{standing.head} {standing.name}", before.name: standing.name}
         (address,) = _rename_lines((before.address,), new_names)
         committee = _with(
-            self.committee,
-            name=own.committee_name,
-            lines=own.committee_lines,
-            symbol=own.committee_symbol,
+            self.committee, name=own.committee_name, lines=own.committee_lines, symbol=own.committee_symbol
         )
         bases = [one for one in self.bases if one.text not in own.left_out]
         bases += map(_own_basis, own.bases)
@@ -261,9 +249,7 @@ class IssuingOffice:
             committee=committee,
             standing=replace(standing, address=own.standing_address or address),
             council=_with(self.council, lines=own.council_lines, symbol=own.council_symbol),
-            authority=f"CHỦ TỊCH {committee.name.upper()}"
-            if own.committee_name
-            else self.authority,
+            authority=f"CHỦ TỊCH {committee.name.upper()}" if own.committee_name else self.authority,
             carried_out_by=own.carried_out_by or _rename_lines(self.carried_out_by, new_names),
             copies_to=own.copies_to or _rename_lines(self.copies_to, new_names),
             bases=tuple(sorted(bases, key=_rank) if own.bases else bases),
@@ -322,9 +308,7 @@ def derive_office(province: Province, model: IssuingOffice) -> IssuingOffice:
         province_id=province.id,
         province=name,
         place=place,
-        committee=replace(
-            model.committee, name=committee, lines=(model.committee.lines[0], name.upper())
-        ),
+        committee=replace(model.committee, name=committee, lines=(model.committee.lines[0], name.upper())),
         standing=standing,
         council=replace(model.council, name=f"Hội đồng Thi đua - Khen thưởng {name}", parent=above),
         authority=f"CHỦ TỊCH {committee.upper()}",

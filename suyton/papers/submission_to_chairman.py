@@ -23,11 +23,7 @@ class SubmittedCase:
 
 
 def submission_to_chairman(
-    sitting: Sitting,
-    laid: Mapping[str, SubmittedCase],
-    office: IssuingOffice,
-    awards: Awards,
-    terms: TermLookup,
+    sitting: Sitting, laid: Mapping[str, SubmittedCase], office: IssuingOffice, awards: Awards, terms: TermLookup
 ) -> Content:
     """Build the letter with the nominees that a concluded sitting recommends, and their votes.
 

@@ -13,9 +13,7 @@ MOVEMENTS = {
 }
 
 
-def yearly_table_of(
-    table: YearlyTable, counted: Counted, year: int, office: IssuingOffice, on: date
-) -> Content:
+def yearly_table_of(table: YearlyTable, counted: Counted, year: int, office: IssuingOffice, on: date) -> Content:
     """Build a year's table. ``on`` is the day its honours or movements were counted."""
     first, last = period_of(year)
     return {

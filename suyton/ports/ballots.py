@@ -50,13 +50,7 @@ class BallotBox(Protocol):
         ...
 
     def cast(
-        self,
-        ballot_id: str,
-        actor: Actor,
-        choices: Choices,
-        key: str,
-        at: datetime,
-        rest: Choice | None = None,
+        self, ballot_id: str, actor: Actor, choices: Choices, key: str, at: datetime, rest: Choice | None = None
     ) -> BallotReceipt:
         """Cast a vote in one transaction; the same key returns the same receipt.
 

@@ -25,9 +25,7 @@ def read_key(file: Path) -> SigningKey:
     try:
         return SigningKey.read(file.read_text("utf-8"))
     except (OSError, ValueError, ProofFault) as error:
-        raise SettingsFault(
-            f"{file} is not a log key ({error}). Make one with: suyton log-key {file} NAME"
-        ) from error
+        raise SettingsFault(f"{file} is not a log key ({error}). Make one with: suyton log-key {file} NAME") from error
 
 
 def new_key(file: Path, name: str) -> Verifier:

@@ -153,12 +153,7 @@ class Note:
         text, _, signature_block = written.rpartition("\n\n")
         lines = signature_block.removesuffix("\n").split("\n")
         has_control_chars = any(char < " " and char != "\n" for char in written)
-        if (
-            not text
-            or has_control_chars
-            or not signature_block.endswith("\n")
-            or len(lines) > MOST_SIGNATURES
-        ):
+        if not text or has_control_chars or not signature_block.endswith("\n") or len(lines) > MOST_SIGNATURES:
             raise ProofFault("this is no signed note")
         return cls(f"{text}\n", tuple(map(NoteSignature.read, lines)))
 

@@ -7,9 +7,7 @@ from suyton.transparency.web import send_http_request
 
 HASH_BYTES = 32
 
-_PATH = re.compile(
-    r"([0-9]|[1-5][0-9]|6[0-3])/((?:x[0-9]{3}/){0,4}[0-9]{3})(?:\.p/([1-9][0-9]{0,2}))?"
-)
+_PATH = re.compile(r"([0-9]|[1-5][0-9]|6[0-3])/((?:x[0-9]{3}/){0,4}[0-9]{3})(?:\.p/([1-9][0-9]{0,2}))?")
 
 
 def path_of(level: int, index: int, width: int) -> str:

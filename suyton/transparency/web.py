@@ -20,9 +20,7 @@ def check_http_url(url: str) -> str:
     return url.rstrip("/")
 
 
-def send_http_request(
-    method: str, address: str, body: str = "", seconds: float = SECONDS
-) -> tuple[int, bytes]:
+def send_http_request(method: str, address: str, body: str = "", seconds: float = SECONDS) -> tuple[int, bytes]:
     """Send an HTTP request and return the status and body. Raises OSError on failure."""
     parts = urlsplit(address)
     kind = http.client.HTTPSConnection if parts.scheme == "https" else http.client.HTTPConnection

@@ -10,16 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Self
 
-from suyton.transparency.notes import (
-    LOG,
-    Checkpoint,
-    Note,
-    NoteSignature,
-    SigningKey,
-    Verifier,
-    hash_lines,
-    number,
-)
+from suyton.transparency.notes import LOG, Checkpoint, Note, NoteSignature, SigningKey, Verifier, hash_lines, number
 from suyton.transparency.tree import ProofFault, Tree
 from suyton.transparency.web import check_http_url, send_http_request
 
@@ -72,9 +63,7 @@ class Witness:
             raise ProofFault(f"it has seen {since} entries: this log was put back")
         path = hash_lines(tree.consistency(since))
         request_body = f"old {since}\n{path}\n{checkpoint}"
-        status, body = send_http_request(
-            "POST", f"{self.address}/add-checkpoint", request_body, SECONDS
-        )
+        status, body = send_http_request("POST", f"{self.address}/add-checkpoint", request_body, SECONDS)
         return status, body.decode()
 
 

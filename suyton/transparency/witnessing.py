@@ -13,16 +13,7 @@ from pathlib import Path
 from typing import Any, Self
 
 from suyton import secret_file
-from suyton.transparency.notes import (
-    LOG,
-    WITNESS,
-    Checkpoint,
-    SigningKey,
-    Verifier,
-    hash_lines,
-    number,
-    read_hashes,
-)
+from suyton.transparency.notes import LOG, WITNESS, Checkpoint, SigningKey, Verifier, hash_lines, number, read_hashes
 from suyton.transparency.tiles import fetch_url, tiles_at
 from suyton.transparency.tree import EMPTY_ROOT, Hashes, ProofFault, Tree, check_consistency
 

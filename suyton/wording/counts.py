@@ -12,9 +12,7 @@ def format_count_finding(wording: Wording, language: Language, found: CountFindi
     return wording.say(language, f"count.{outcome}.{found.code}", **found.facts)
 
 
-def format_vote_arithmetic(
-    wording: Wording, language: Language, ballot: Ballot, line: TallyLine
-) -> str:
+def format_vote_arithmetic(wording: Wording, language: Language, ballot: Ballot, line: TallyLine) -> str:
     """Format how a candidate's votes add up to the electorate, the threshold and the result."""
     facts: dict[str, object] = {
         "uncast": ballot.electorate - line.yes - line.no - line.abstain - line.recused,
@@ -28,9 +26,7 @@ def format_vote_arithmetic(
     return wording.say(language, "count.arithmetic_recused", **_figures(line), **facts)
 
 
-def format_counted_line(
-    wording: Wording, language: Language, ballot: Ballot, line: CountedLine
-) -> str:
+def format_counted_line(wording: Wording, language: Language, ballot: Ballot, line: CountedLine) -> str:
     """Format a candidate's votes, showing published and recounted totals if they differ."""
     named = {"name": line.counted.unit_name, "award": line.counted.award_id}
     if line.holds:
@@ -44,10 +40,4 @@ def format_counted_line(
 
 
 def _figures(line: TallyLine) -> dict[str, object]:
-    return {
-        "yes": line.yes,
-        "no": line.no,
-        "abstain": line.abstain,
-        "needed": line.needed,
-        "result": line.result,
-    }
+    return {"yes": line.yes, "no": line.no, "abstain": line.abstain, "needed": line.needed, "result": line.result}

@@ -11,6 +11,4 @@ def format_provision(wording: Wording, language: Language, one: Stated) -> str:
     papers = ", ".join(wording.term(language, "paper", kind) for kind in one.papers)
     name = one.name_vi if language == "vi" else one.name_en
     named = f"{name} ({words})" if name else words
-    return (
-        f"{named}; {wording.say(language, 'provision.papers', papers=papers)}" if papers else named
-    )
+    return f"{named}; {wording.say(language, 'provision.papers', papers=papers)}" if papers else named

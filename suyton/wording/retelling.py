@@ -26,10 +26,7 @@ def _compile_template(text: str) -> re.Pattern[str]:
     return re.compile("".join(parts), re.DOTALL)
 
 
-_FORMS = {
-    code: _compile_template(text)
-    for code, text in {**incidents.STORED_REASONS, **choice.STORED_REASONS}.items()
-}
+_FORMS = {code: _compile_template(text) for code, text in {**incidents.STORED_REASONS, **choice.STORED_REASONS}.items()}
 
 
 def match_service_text(written: str) -> tuple[str, Mapping[str, str]] | None:

@@ -22,14 +22,7 @@ from functools import cache, cached_property
 from importlib.resources import files
 from typing import Any
 
-from suyton.wording.figures import (
-    Language,
-    shown_clock,
-    shown_day,
-    shown_full_day,
-    shown_number,
-    shown_time,
-)
+from suyton.wording.figures import Language, shown_clock, shown_day, shown_full_day, shown_number, shown_time
 from suyton.wording.retelling import match_service_text
 
 LANGUAGES: tuple[Language, ...] = ("vi", "en")
@@ -54,10 +47,7 @@ class Wording:
     def with_terms(self, terms: Mapping[Language, Terms]) -> "Wording":
         """Return the wording with further terms, such as award names from the rule packs."""
         return Wording(
-            {
-                language: {**sentences, **terms.get(language, {})}
-                for language, sentences in self.sentences.items()
-            }
+            {language: {**sentences, **terms.get(language, {})} for language, sentences in self.sentences.items()}
         )
 
     def has(self, language: Language, key: str) -> bool:
@@ -165,9 +155,7 @@ _WRITTEN = frozenset({"time", "clock", "day", "full_day", "number", "amount"})
 _FIGURE = re.compile(r"-?\d{1,18}(\.\d{1,9})?(E\+\d)?")
 
 
-_SMALL_INSIDE = re.compile(
-    r"^(?:(?:Ông|Bà|Hộ gia đình|Thôn|Tổ dân phố) |(?:Xã|Phường|Đặc khu) (?!\d))"
-)
+_SMALL_INSIDE = re.compile(r"^(?:(?:Ông|Bà|Hộ gia đình|Thôn|Tổ dân phố) |(?:Xã|Phường|Đặc khu) (?!\d))")
 """Name prefixes that are lower case inside a sentence (Decree 30/2020/NĐ-CP, Annex II).
 
 `award_words.typ` applies the same rule on papers.

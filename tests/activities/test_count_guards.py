@@ -41,9 +41,7 @@ def test_too_few_papers_are_destroyed_unopened(database, ballot_keys):
 
 
 @pytest.mark.parametrize(
-    "authors",
-    [("u0",), tuple(f"x{n}" for n in range(BALLOT.electorate - 2))],
-    ids=["twice", "over"],
+    "authors", [("u0",), tuple(f"x{n}" for n in range(BALLOT.electorate - 2))], ids=["twice", "over"]
 )
 def test_nobody_is_counted_twice_and_no_count_exceeds_the_electorate(database, authors):
     activities = fill_box(database, "u0", "u1", "u2")

@@ -60,9 +60,7 @@ def test_a_count_cut_off_is_taken_up(closed, ballot_keys, monkeypatch, step, don
     assert not ballot_keys.file_of(BALLOT.id).exists()
 
 
-def test_a_second_delivery_that_finds_key_and_papers_gone_says_what_the_first_counted(
-    closed, monkeypatch
-):
+def test_a_second_delivery_that_finds_key_and_papers_gone_says_what_the_first_counted(closed, monkeypatch):
     """A worker that was slow, not dead, ends the count between two steps of the other's."""
     first = BallotActivities(closed.box)
     told = closed.box.tally(BALLOT.id)
@@ -97,8 +95,7 @@ def test_with_another_key_nothing_is_counted(closed, ballot_keys):
 def test_a_sealed_text_that_is_no_paper_stops_the_count(closed, ballot_keys, monkeypatch):
     public = ballot_keys.make(BALLOT.id)
     monkeypatch.setattr(
-        "suyton.adapters.persistence.ballot_box.papers_in",
-        lambda *_: {"ab" * 32: encrypt_paper(public, b"no paper")},
+        "suyton.adapters.persistence.ballot_box.papers_in", lambda *_: {"ab" * 32: encrypt_paper(public, b"no paper")}
     )
     with pytest.raises(PaperUnreadable):
         closed.box.papers(BALLOT.id)

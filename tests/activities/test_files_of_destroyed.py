@@ -58,9 +58,7 @@ def test_a_file_that_stays_keeps_no_other(database):
     first, *others = store.keep("1", "2", "3")
     case = refused(database, "so-y-te", first, *others)
     destroy(database, case)
-    activities = DocumentActivities(
-        plain_paperwork(store), database.certificates, database.register, database.log
-    )
+    activities = DocumentActivities(plain_paperwork(store), database.certificates, database.register, database.log)
     store.stays = first.sha256
     with pytest.raises(StoreAway):
         activities.destroy_documents(case.chain)

@@ -51,11 +51,7 @@ async def test_the_very_address_that_was_looked_at_is_connected_to(monkeypatch):
 
 @pytest.mark.parametrize(
     ("address", "said"),
-    [
-        ("http://vanthu.example.vn", "plain"),
-        ("https://127.0.0.1:1/", "inside"),
-        ("https://[::1]/", "inside"),
-    ],
+    [("http://vanthu.example.vn", "plain"), ("https://127.0.0.1:1/", "inside"), ("https://[::1]/", "inside")],
 )
 async def test_other_ways_in_are_closed(address, said):
     assert (await PublicSender().post(address, {}, b"")).said == said

@@ -50,8 +50,5 @@ async def test_one_deed_typed_otherwise_is_the_same_deed(caller):
     unknown = await unit.act("/nominations", {**proposal, "achievement_id": "chay-rung"})
     assert code(unknown) == (422, "achievement_unknown")
     await unit.do("/nominations", {**proposal, "achievement": deed}, 201)
-    for again in (
-        {"achievement": normalize("NFD", "CHỮA  cháy rừng ")},
-        {"achievement_id": "chua-chay-rung"},
-    ):
+    for again in ({"achievement": normalize("NFD", "CHỮA  cháy rừng ")}, {"achievement_id": "chua-chay-rung"}):
         assert code(await unit.act("/nominations", proposal | again)) == (409, "already_proposed")

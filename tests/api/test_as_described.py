@@ -39,9 +39,7 @@ NOT_THERE = {
     "/subscriptions/{subscription_id}/unsent",
 }
 """What the played year has none of; of drawn papers, the first kind is that of a draft."""
-IN_TEMPORAL = {
-    f"/{noun}s/{{{noun}_id}}/workflow" for noun in ("nomination", "round", "sitting", "decision")
-}
+IN_TEMPORAL = {f"/{noun}s/{{{noun}_id}}/workflow" for noun in ("nomination", "round", "sitting", "decision")}
 """What needs the engine."""
 
 
@@ -95,10 +93,7 @@ class Operation:
         sent = {name: self.ids.get(name, fresh_key()) for name in self.needed - {without}}
         headers = {KEY: sent.pop(KEY)} if KEY in sent else {}
         content: Json = {"json": body} if self.body else {}
-        if (
-            "multipart/form-data" in self.told.get("requestBody", {}).get("content", {})
-            and not body
-        ):
+        if "multipart/form-data" in self.told.get("requestBody", {}).get("content", {}) and not body:
             content = {"files": {"file": ("a.pdf", pdf())}}
         return await caller.client.request(
             self.method, self.address(), params=sent, headers=caller.headers | headers, **content
@@ -120,9 +115,7 @@ class Operation:
 
 
 @pytest.fixture(scope="module")
-async def caller(
-    played: Service, tmp_path_factory: pytest.TempPathFactory
-) -> AsyncIterator[Program]:
+async def caller(played: Service, tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Program]:
     """The standing body at a copy of the played year. Its engine is away, so that nothing that is done
     here is seen elsewhere."""
     file = tmp_path_factory.mktemp("described") / "suyton.db"
@@ -133,9 +126,7 @@ async def caller(
     ):
         source.backup(copy)
     settings = replace(there, database_url=f"sqlite:///{file}")
-    with Database.connect(
-        settings.database_url, hasher=QUICK_HASHER, log_keys=LOG_KEYS
-    ) as database:
+    with Database.connect(settings.database_url, hasher=QUICK_HASHER, log_keys=LOG_KEYS) as database:
         app = application(settings, database, await connect(NO_SERVER, lazy=True))
         transport = httpx.ASGITransport(app, raise_app_exceptions=False)
         async with httpx.AsyncClient(transport=transport, base_url="http://api.test") as client:

@@ -19,9 +19,7 @@ from tests.support.plain_papers import pdf
 WANTED = {"signer_id": "pho-chu-tich", "valid_from": in_days(-1), "valid_to": in_days(30)}
 
 
-async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(
-    without_engine, sqlite_database
-):
+async def test_only_the_chairman_gives_and_ends_an_assignment_each_once(without_engine, sqlite_database):
     for login in ("pho-chu-tich", "so-noi-vu", "quan-tri", "ban-dan-toc"):
         person = await program(without_engine, login)
         assert code(await person.act("/assignments", WANTED)) == (403, "not_authorised"), login
@@ -98,9 +96,7 @@ async def test_the_office_enters_what_the_chairman_has_signed_on_paper(without_e
     await standing.do(f"/assignments/{id_}/revocation", {"reason": "Ghi nhầm người"})
 
 
-async def test_an_entry_needs_its_scan_a_vice_chairman_and_a_start_not_before_the_paper(
-    clerk, sqlite_database
-):
+async def test_an_entry_needs_its_scan_a_vice_chairman_and_a_start_not_before_the_paper(clerk, sqlite_database):
     paper = await paper_of(clerk, -5)
     # Even a clerk who is a vice-chairman too may not name herself.
     signs = Appointment(Role.VICE_CHAIRMAN, "bac-kan", datetime(2020, 1, 1, tzinfo=UTC))
@@ -183,9 +179,7 @@ async def test_the_office_may_enter_again_what_it_ended_itself(clerk):
     await clerk.do("/assignments", wanted, 201)
 
 
-async def test_the_chairman_and_the_signer_are_notified_once_of_what_the_office_does(
-    without_engine, clerk
-):
+async def test_the_chairman_and_the_signer_are_notified_once_of_what_the_office_does(without_engine, clerk):
     given = await clerk.do_twice("/assignments", WANTED | {"paper": await paper_of(clerk, -5)}, 201)
     id_ = given["chain"].removeprefix("assignment:")
     await clerk.do_twice(f"/assignments/{id_}/revocation", {"reason": "Hết đợt công tác"})
@@ -199,11 +193,7 @@ async def test_the_chairman_and_the_signer_are_notified_once_of_what_the_office_
 
 
 async def test_the_chairman_voids_a_false_entry_whose_period_is_over(without_engine, clerk):
-    wanted = {
-        "signer_id": "pho-chu-tich",
-        "valid_to": in_days(-1),
-        "paper": await paper_of(clerk, -5),
-    }
+    wanted = {"signer_id": "pho-chu-tich", "valid_to": in_days(-1), "paper": await paper_of(clerk, -5)}
     id_ = await clerk.open_case("/assignments", wanted)
     page = await open_as(without_engine, "chu-tich", "/assignments")
     (form,) = [one for one in page.forms if id_ in one.action]

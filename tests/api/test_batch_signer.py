@@ -44,9 +44,7 @@ class Desk:
         self.calls.append((actor.account_id, key, decision_id, secret))
         await self.doing(decision_id)
 
-    async def issue(
-        self, actor: Actor, key: str, decision_id: str, secret: str, publish: bool
-    ) -> None:
+    async def issue(self, actor: Actor, key: str, decision_id: str, secret: str, publish: bool) -> None:
         await self.sign(actor, f"{key}:{publish}", decision_id, secret)
 
     @property
@@ -74,9 +72,7 @@ async def begun(signer: BatchSigner, act: BatchAct = BatchAct.SIGN, key: str = "
     return await signer.begin(Actor("chu-tich", ""), key, act, LIST, SecretStr(PIN))
 
 
-async def seen(
-    database: Database, batch: SigningBatch, wanted: Callable[[SigningBatch], bool]
-) -> SigningBatch:
+async def seen(database: Database, batch: SigningBatch, wanted: Callable[[SigningBatch], bool]) -> SigningBatch:
     """The batch as it is kept, once it is as wanted."""
     return await until(lambda: database.signing_batches.batch(batch.id), wanted)
 
@@ -93,9 +89,7 @@ def standings(batch: SigningBatch) -> list[ItemStanding]:
 async def test_all_are_done_in_order_each_under_a_key_of_its_own(signer, desk, sqlite_database):
     batch = await ended(sqlite_database, await begun(signer))
     assert batch.standing(datetime.now(UTC)) is BatchStanding.FINISHED
-    assert desk.calls == [
-        ("chu-tich", f"{batch.id}:{decision_id}", decision_id, PIN) for decision_id in LIST
-    ]
+    assert desk.calls == [("chu-tich", f"{batch.id}:{decision_id}", decision_id, PIN) for decision_id in LIST]
 
 
 async def test_issuing_says_whether_to_publish(signer, desk, sqlite_database):
@@ -126,9 +120,7 @@ async def test_a_wrong_secret_is_tried_once(signer, desk, sqlite_database):
     assert batch.standing(datetime.now(UTC)) is BatchStanding.STOPPED
 
 
-async def test_a_stop_lets_the_one_in_hand_be_finished_and_begins_no_other(
-    signer, desk, sqlite_database
-):
+async def test_a_stop_lets_the_one_in_hand_be_finished_and_begins_no_other(signer, desk, sqlite_database):
     in_hand, asked = asyncio.Event(), asyncio.Event()
 
     async def slow(_: str) -> None:
@@ -146,9 +138,7 @@ async def test_a_stop_lets_the_one_in_hand_be_finished_and_begins_no_other(
     assert (batch.done, batch.left) == (("d-1",), ("d-2", "d-3"))
 
 
-async def test_a_closing_service_finishes_the_one_in_hand_and_no_other(
-    signer, desk, sqlite_database
-):
+async def test_a_closing_service_finishes_the_one_in_hand_and_no_other(signer, desk, sqlite_database):
     in_hand, go_on = asyncio.Event(), asyncio.Event()
 
     async def slow(_: str) -> None:
@@ -187,13 +177,9 @@ async def test_an_engine_that_stays_away_ends_the_batch(signer, desk, sqlite_dat
     assert batch.items[0].error == "engine_away"
 
 
-async def test_a_defect_ends_the_batch_and_its_message_is_not_logged(
-    signer, desk, sqlite_database, monkeypatch
-):
+async def test_a_defect_ends_the_batch_and_its_message_is_not_logged(signer, desk, sqlite_database, monkeypatch):
     logged: list[str] = []
-    monkeypatch.setattr(
-        tasks.batches_log, "error", lambda text, *given: logged.append(text % given)
-    )
+    monkeypatch.setattr(tasks.batches_log, "error", lambda text, *given: logged.append(text % given))
 
     async def defect(_: str) -> None:
         raise RuntimeError(f"could not open with {PIN}")
@@ -220,9 +206,7 @@ async def test_the_secret_is_kept_nowhere(signer, sqlite_database):
     assert not [table for table, lines in kept.items() if any(PIN.encode() in one for one in lines)]
 
 
-async def test_a_long_decision_still_gives_signs_of_life(
-    signer, desk, sqlite_database, monkeypatch
-):
+async def test_a_long_decision_still_gives_signs_of_life(signer, desk, sqlite_database, monkeypatch):
     monkeypatch.setattr(tasks, "BEAT_SECONDS", 0.01)
     go_on = asyncio.Event()
 

@@ -71,9 +71,7 @@ def send_without_end(address: str, path: str, *headers: str) -> tuple[str, int]:
 async def test_a_file_without_end_is_answered_and_cut_off(address, tmp_path):
     async with httpx.AsyncClient(base_url=address, timeout=60) as client:
         token = (await program(client, "ban-dan-toc")).headers["Authorization"]
-    answer, sent = await asyncio.to_thread(
-        send_without_end, address, f"{API}/documents", f"Authorization: {token}"
-    )
+    answer, sent = await asyncio.to_thread(send_without_end, address, f"{API}/documents", f"Authorization: {token}")
     assert " 413 " in answer
     assert '"file_too_large"' in answer
     assert f'"limit":"{UPLOAD_LIMIT_MB}"' in answer
@@ -112,12 +110,7 @@ async def answer_to_a_part(address: str, path: str, kind: str, *pieces: bytes) -
     """Promise 100,000 bytes, send these a second apart, and wait until the service hangs up."""
     place = urlsplit(address)
     reader, writer = await asyncio.open_connection(place.hostname, place.port)
-    head = (
-        f"POST {path} HTTP/1.1",
-        f"Host: {place.netloc}",
-        f"Content-Type: {kind}",
-        "Content-Length: 100000",
-    )
+    head = (f"POST {path} HTTP/1.1", f"Host: {place.netloc}", f"Content-Type: {kind}", "Content-Length: 100000")
     writer.write("\r\n".join([*head, "", ""]).encode())
     for piece in pieces:
         writer.write(piece)
@@ -193,9 +186,7 @@ def a_form(letters: int, headers: str = "") -> bytes:
     )
 
 
-@pytest.mark.parametrize(
-    "charset", ["punycode", "unicode_escape", "idna", "undefined", "latin-1", '"PunyCode"']
-)
+@pytest.mark.parametrize("charset", ["punycode", "unicode_escape", "idna", "undefined", "latin-1", '"PunyCode"'])
 async def test_a_form_in_another_encoding_is_refused_before_it_is_read(without_engine, charset):
     """Read as punycode, these letters stopped the whole service for 38 seconds."""
     for language, words in {"vi": "bảng mã UTF-8", "en": "in UTF-8 only"}.items():
@@ -227,6 +218,4 @@ async def test_a_form_without_files_stays_small(without_engine, status, body):
     answer = await without_engine.post("/sign-in", content=body, headers=kind)
     assert answer.status_code == status
     assert "<html" in answer.text
-    assert (
-        await without_engine.post("/sign-in", content=a_form(10), headers=kind)
-    ).status_code == 401
+    assert (await without_engine.post("/sign-in", content=a_form(10), headers=kind)).status_code == 401

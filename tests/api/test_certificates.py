@@ -19,9 +19,7 @@ def _pem(issued: Issued) -> str:
     return issued.certificate.public_bytes(Encoding.PEM).decode()
 
 
-async def test_nobody_is_given_a_key_by_the_administrator_of_another_province(
-    without_engine, sqlite_database
-):
+async def test_nobody_is_given_a_key_by_the_administrator_of_another_province(without_engine, sqlite_database):
     province.load(sqlite_database, path=Path("tests/pages/cao_bang.toml"))
     issued = Authority.root("CA thử nghiệm").issue("Khóa của người khác")
     keeper = await program(without_engine, "quan-tri")
@@ -108,9 +106,7 @@ async def test_a_certificate_may_be_bound_before_it_is_valid_but_not_after(keepe
     assert code(refused) == (409, "certificate_expired")
 
 
-async def test_a_certificate_bound_without_its_file_gets_it_by_binding_again(
-    keeper, sqlite_database
-):
+async def test_a_certificate_bound_without_its_file_gets_it_by_binding_again(keeper, sqlite_database):
     issued, now = Authority.root("CA thử nghiệm").issue("Người ký cũ"), datetime.now(UTC)
     bound = BoundCertificate("chu-tich", "bac-kan", issued.described, now)
     first = sqlite_database.certificates.bind(bound, actor("quan-tri"), "earlier", now)
@@ -129,9 +125,7 @@ def refresher(without_engine):
     return next(one for one in running if isinstance(one, RevocationRefresher))
 
 
-async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(
-    keeper, office, refresher
-):
+async def test_revocations_are_fetched_only_while_the_administrator_has_it_on(keeper, office, refresher):
     switch, status = "/provinces/bac-kan/revocation-fetching", "/certificates/revocation-fetching"
     assert code(await office.act(switch, {"is_fetching": True})) == (403, "not_authorised")
     assert (await office.ask(status)).status_code == 404

@@ -77,9 +77,7 @@ CLOSED = [
 
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize(("login", "path", "body", "expected"), CLOSED)
-async def test_a_closed_case_refuses_by_role_first_and_by_stage_then(
-    played, caller, login, path, body, expected
-):
+async def test_a_closed_case_refuses_by_role_first_and_by_stage_then(played, caller, login, path, body, expected):
     person = await program(caller, login)
     answer = await person.act(path.format(**await ids(played)), body)
     assert code(answer) == (403 if expected == "not_authorised" else 409, expected)

@@ -61,9 +61,7 @@ def said(payload: Json) -> Any:
     return json.loads(base64.b64decode(payload["data"]))
 
 
-async def test_an_auditor_reads_what_is_encrypted_and_what_has_lost_its_key_stays_closed(
-    site, keys, tmp_path
-):
+async def test_an_auditor_reads_what_is_encrypted_and_what_has_lost_its_key_stays_closed(site, keys, tmp_path):
     (own,) = (await closed(keys))["payloads"]
     (foreign,) = (await closed(keys_in(tmp_path, "lost.keys")))["payloads"]
     headers = (await program(site, "kiem-toan")).headers
@@ -112,13 +110,9 @@ def test_every_field_of_a_request_that_holds_a_choice_is_marked():
     assert [one.name for one in holding if one.metadata != REVEALS_VOTE] == []
 
 
-@pytest.mark.parametrize(
-    "data", [b"", b"no", b"\xff", b'"\\ud800"', b"[" * 100_000], ids=lambda data: str(data[:9])
-)
+@pytest.mark.parametrize("data", [b"", b"no", b"\xff", b'"\\ud800"', b"[" * 100_000], ids=lambda data: str(data[:9]))
 async def test_a_plain_payload_that_is_no_json_comes_back_as_it_was(site, data):
-    asked = MessageToDict(
-        Payloads(payloads=[Payload(metadata={"encoding": b"json/plain"}, data=data)])
-    )
+    asked = MessageToDict(Payloads(payloads=[Payload(metadata={"encoding": b"json/plain"}, data=data)]))
     assert await decode(site, asked) == asked["payloads"][0]
 
 
@@ -134,10 +128,7 @@ async def test_nobody_else_reads_it(site, keys):
 async def test_a_browser_lets_only_temporals_page_ask_and_only_this(site, keys):
     wanted = {"login": "kiem-toan", "password": PASSWORD}
     assert (await site.post("/api/v1/session", json=wanted)).status_code == 201
-    asking = {
-        "Access-Control-Request-Method": "POST",
-        "Access-Control-Request-Headers": "content-type,x-namespace",
-    }
+    asking = {"Access-Control-Request-Method": "POST", "Access-Control-Request-Headers": "content-type,x-namespace"}
     for origin, path, may in (
         (UI, "/codec/decode", True),
         ("http://elsewhere.test", "/codec/decode", False),

@@ -49,12 +49,7 @@ async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(tmp_path, 
         async with running(server.client, tmp_path) as service:
             await until(lambda: is_worker_polling(settings))  # once it has asked for its first task
             answer = await readiness(settings, service.database, address)
-            assert answer.json() == {
-                "status": "ok",
-                "register": "ok",
-                "engine": "ok",
-                "troubles": [],
-            }
+            assert answer.json() == {"status": "ok", "register": "ok", "engine": "ok", "troubles": []}
     async with running_dev_server() as server:
         address = server.client.service_client.config.target_host
         with Database.connect(settings.database_url) as database:
@@ -72,9 +67,7 @@ async def test_a_silent_engine_keeps_nobody_from_asking(sqlite_database, tmp_pat
     assert time.monotonic() - began < 20
 
 
-async def test_workers_that_are_given_no_work_are_no_workers(
-    sqlite_database, tmp_path, monkeypatch
-):
+async def test_workers_that_are_given_no_work_are_no_workers(sqlite_database, tmp_path, monkeypatch):
     async def upgraded_too_early(*_: object, **__: object) -> dict[str, bool]:
         return {"7@new": False}
 
@@ -83,9 +76,7 @@ async def test_workers_that_are_given_no_work_are_no_workers(
     assert "set-current-version" in found["version_not_current"]
 
 
-async def test_each_trouble_is_named_while_questions_are_still_answered(
-    sqlite_database, tmp_path, monkeypatch
-):
+async def test_each_trouble_is_named_while_questions_are_still_answered(sqlite_database, tmp_path, monkeypatch):
     settle(sqlite_database)
     authority = Authority.root("Cơ quan chứng thực")
     trust = lay_trust(tmp_path / "trust", authority)
@@ -126,16 +117,12 @@ async def test_a_process_without_its_register_serves_nobody(tmp_path):
     assert "suyton migrate" in troubles(answer)["register_away"]
 
 
-async def test_dossiers_that_wait_for_the_public_service_portal_are_told_of(
-    sqlite_database, tmp_path
-):
+async def test_dossiers_that_wait_for_the_public_service_portal_are_told_of(sqlite_database, tmp_path):
     untold = PortalBacklogItem("nomination:x", 7, "DongBoHoSoMC: error_code 99", NOW)
     sqlite_database.untold.keep(untold)
     client = await connect(NO_SERVER, lazy=True)
     filed = {"H03-5": "unknown, noun: unit"}
-    looked_at = service_health.ServiceHealth(
-        settings_for(tmp_path), sqlite_database, client, lambda: filed
-    )
+    looked_at = service_health.ServiceHealth(settings_for(tmp_path), sqlite_database, client, lambda: filed)
     named = {one.code: one.named for one in await looked_at.troubles()}["portal_waits"]
     assert named == ("nomination:x: DongBoHoSoMC: error_code 99", "H03-5: unknown, noun: unit")
 

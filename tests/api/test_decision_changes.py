@@ -52,10 +52,7 @@ async def test_a_correction_is_a_draft_that_may_change_hands_and_be_sent_back(pl
     assert (draft["kind"], draft["refers_to_number"]) == ("correct", decision["number"])
     leave_out = {"nomination_id": named, "reason": "Chưa rõ"}
     to_chairman = {"signer_id": "chu-tich", "reason": "Đi công tác"}
-    for path, act, other in (
-        ("strikes", leave_out, "so-noi-vu"),
-        ("reassignment", to_chairman, "pho-chu-tich"),
-    ):
+    for path, act, other in (("strikes", leave_out, "so-noi-vu"), ("reassignment", to_chairman, "pho-chu-tich")):
         for login in (*STRANGERS, other):
             person = await program(caller, login)
             sees = (await person.ask(here)).is_success

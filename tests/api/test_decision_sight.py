@@ -11,25 +11,11 @@ from suyton.adapters.persistence.decision_queries import DecisionFilter
 from suyton.domain.authority import PROCESS
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import strike_nomination
-from suyton.domain.decision.requests import (
-    AnnulEntry,
-    CorrectEntry,
-    IssueOnPaper,
-    RequestAnnulment,
-    StrikeRecipient,
-)
+from suyton.domain.decision.requests import AnnulEntry, CorrectEntry, IssueOnPaper, RequestAnnulment, StrikeRecipient
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import (
-    ASSIGNMENT,
-    CHAIRMAN,
-    CLERK,
-    NOW,
-    PAPER,
-    SIGNER,
-    later,
-)
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, SIGNER, later
 from tests.api.callers import program
 from tests.fixtures.province import rule_packs
 from tests.pages.signing_in import sign_in
@@ -50,14 +36,8 @@ def database(without_engine, sqlite_database):
     rules = rule_packs().for_year(2023)
     pack = {"pack_id": rules.pack_id, "pack_sha256": rules.pack_sha256}
     own, held, struck = (
-        samples.store(
-            sqlite_database, NominationStage.AWAITING_DECISION, unit, unit_name=name, **pack
-        )
-        for unit, name in (
-            ("ban-dan-toc", "Ban Dân tộc"),
-            ("so-y-te", "Bí Mật"),
-            ("cao-dang", "Bí Mật"),
-        )
+        samples.store(sqlite_database, NominationStage.AWAITING_DECISION, unit, unit_name=name, **pack)
+        for unit, name in (("ban-dan-toc", "Ban Dân tộc"), ("so-y-te", "Bí Mật"), ("cao-dang", "Bí Mật"))
     )
     draft = register.record_decision(samples.drafted((own, held, struck))).decision
     hold = samples.act(f"{held.chain}:2", PROCESS, reason="SECRET hold")
@@ -65,9 +45,7 @@ def database(without_engine, sqlite_database):
 
     def do(request, days):
         state = register.decision("d-1")
-        register.record_decision(
-            samples.done(state, request, f"k{state.revision}", later(days=days))
-        )
+        register.record_decision(samples.done(state, request, f"k{state.revision}", later(days=days)))
 
     def enter(kind, scan, **more):
         return kind(CLERK, 7, DAY, "", scan, None, ASSIGNMENT, **more)
@@ -90,9 +68,7 @@ async def test_no_view_shows_struck_names_or_internal_reasons(without_engine):
     for login in ("ban-dan-toc", "kiem-toan"):
         reader = await program(without_engine, login)
         await sign_in(without_engine, login)
-        answers = [
-            await reader.ask(one) for one in ("/decisions", "/decisions/d-1", "/history", "/events")
-        ]
+        answers = [await reader.ask(one) for one in ("/decisions", "/decisions/d-1", "/history", "/events")]
         for address in (
             "/decisions/d-1/recipients",
             "/decisions/d-1/history",
@@ -106,9 +82,7 @@ async def test_no_view_shows_struck_names_or_internal_reasons(without_engine):
         case_file = await reader.ask("/decisions/d-1/case-file")
         assert (case_file.status_code == 404) is (login == "ban-dan-toc")
         without_engine.cookies.clear()
-    leaks = [
-        url for url, text in shown["ban-dan-toc"].items() if "SECRET" in text or "Bí Mật" in text
-    ]
+    leaks = [url for url, text in shown["ban-dan-toc"].items() if "SECRET" in text or "Bí Mật" in text]
     assert leaks == []
     assert all(secret in "".join(shown["kiem-toan"].values()) for secret in SECRETS)
 

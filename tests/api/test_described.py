@@ -82,9 +82,7 @@ def test_every_operation_has_a_summary_an_example_and_its_problems(described):
         problems = [
             code
             for answer in operation["responses"].values()
-            for code in answer.get("content", {})
-            .get("application/problem+json", {})
-            .get("examples", {})
+            for code in answer.get("content", {}).get("application/problem+json", {}).get("examples", {})
         ]
         assert problems, name
         assert set(problems) <= {*REFUSALS, *API_ERROR_STATUSES}, name

@@ -12,13 +12,7 @@ import pytest
 from pypdf.generic import DictionaryObject
 
 from api.services.papers import of_decisions, of_nominations
-from api.services.papers.of_decisions import (
-    DecisionPaper,
-    NoticePaper,
-    decision_papers,
-    notices,
-    papers_for,
-)
+from api.services.papers.of_decisions import DecisionPaper, NoticePaper, decision_papers, notices, papers_for
 from api.services.papers.of_nominations import NominationPaper
 from api.services.papers.sources import PaperSources, Reader, RenderedFile
 from suyton.adapters.documents.offices import no_province_settings
@@ -57,9 +51,7 @@ AWARDED = replace(
 )
 
 
-def sources_of(
-    decision: Decision = CODED, nomination: Nomination = AWARDED, **more: Any
-) -> PaperSources:
+def sources_of(decision: Decision = CODED, nomination: Nomination = AWARDED, **more: Any) -> PaperSources:
     """Papers over a register that holds these alone."""
     records = SimpleNamespace(
         decision=lambda *_: decision,
@@ -72,9 +64,7 @@ def sources_of(
     )
     register = SimpleNamespace(recipients_on=lambda decision, _: decision.recipients)
     centres = SimpleNamespace(heading=no_province_settings)
-    database = SimpleNamespace(
-        records=records, subject_records=None, accounts=None, register=register, centres=centres
-    )
+    database = SimpleNamespace(records=records, subject_records=None, accounts=None, register=register, centres=centres)
     return paper_sources(cast(Database, database), PACKS)
 
 
@@ -145,9 +135,7 @@ def issued_merit(played: Service) -> Decision:
     """The story's decision on certificates; other tests may have drafted corrections of it."""
     decisions = played.database.records.decisions().items
     merits = [one for one in decisions if one.award_id == MERIT]
-    return next(
-        one for one in merits if DecisionPaper.CERTIFICATE in decision_papers(sources_of(), one)
-    )
+    return next(one for one in merits if DecisionPaper.CERTIFICATE in decision_papers(sources_of(), one))
 
 
 @pytest.mark.parametrize("kind", ["certificate", "certificate_overprint"])
@@ -164,9 +152,7 @@ async def test_only_who_prints_them_gets_certificates_over_http(played, caller, 
 
 async def test_a_certificate_says_for_what_its_recipient_is_honoured(played, caller):
     merit = issued_merit(played)
-    answer = await (await program(caller, "van-thu")).ask(
-        f"/decisions/{merit.id}/drawn/certificate"
-    )
+    answer = await (await program(caller, "van-thu")).ask(f"/decisions/{merit.id}/drawn/certificate")
     pages = pypdf.PdfReader(io.BytesIO(answer.content)).pages
     # Another test corrects the merit of the first.
     *_, (page, last) = zip(pages, merit.standing, strict=True)
@@ -210,11 +196,7 @@ def test_no_notice_of_award_for_a_name_that_was_struck():
 
 @pytest.mark.parametrize(
     ("stage", "count"),
-    [
-        (NominationStage.NOT_RECOMMENDED, "2/5"),
-        (NominationStage.NOT_ACCLAIMED, "1/4"),
-        (NominationStage.REFUSED, ""),
-    ],
+    [(NominationStage.NOT_RECOMMENDED, "2/5"), (NominationStage.NOT_ACCLAIMED, "1/4"), (NominationStage.REFUSED, "")],
 )
 def test_a_notice_of_non_award_shows_the_count_that_ended_the_case(stage, count):
     case = replace(AWARDED, stage=stage, sitting_id="s-1", round_id="2023.vhxh")

@@ -64,9 +64,7 @@ FINDINGS = (
 def test_a_refusal_says_in_one_breath_what_fails(language):
     wording = Wording.load()
     said = wording.say(
-        language,
-        "error.not_eligible",
-        **format_refusal_facts(wording, language, {"findings": FINDINGS}),
+        language, "error.not_eligible", **format_refusal_facts(wording, language, {"findings": FINDINGS})
     )
     assert "2023" in said
     assert "{" not in said

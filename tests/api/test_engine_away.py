@@ -23,9 +23,7 @@ async def test_a_refusal_is_given_even_while_the_engine_is_away(without_engine):
     assert code(await stranger.act("/rounds", OPENING)) == (403, "not_authorised")
 
 
-async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(
-    service, caller, tmp_path
-):
+async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(service, caller, tmp_path):
     app = await build_app(service.database, tmp_path)
     opening = {"bloc_id": "kinh-te", "year": 2024, "scores_due_at": in_days(5)}
     key = fresh_key()
@@ -39,14 +37,10 @@ async def test_an_act_that_could_not_be_confirmed_is_done_once_when_sent_again(
     assert len(service.database.records.chain(f"round:{round_id('kinh-te', 2024)}")) == 1
 
 
-async def test_the_latest_act_is_answered_from_the_book_only_once_others_have_followed_it(
-    service, caller, tmp_path
-):
+async def test_the_latest_act_is_answered_from_the_book_only_once_others_have_followed_it(service, caller, tmp_path):
     # A year of this test's own, of people on whose desks no other test looks for its own work.
     units = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
-    service.database.organisation.save_bloc_year(
-        BlocYear("kinh-te", YEAR, units[0], units[1], units)
-    )
+    service.database.organisation.save_bloc_year(BlocYear("kinh-te", YEAR, units[0], units[1], units))
     app = await build_app(service.database, tmp_path)
     async with visit(app) as client:
         leader, back = await program(client, units[0]), await program(caller, units[0])

@@ -40,9 +40,7 @@ def repacked(content, change, **more):
     return out.getvalue()
 
 
-async def test_a_long_list_that_does_not_say_its_size_is_entered_to_its_end(
-    keeper, sqlite_database
-):
+async def test_a_long_list_that_does_not_say_its_size_is_entered_to_its_end(keeper, sqlite_database):
     names = [f"Trường Tiểu học số {nth}" for nth in range(1600)]
     whole = table(HEADS, *([one] for one in names))
     answer = await send(keeper, repacked(whole, lambda part: re.sub(b"<dimension.*?>", b"", part)))
@@ -54,9 +52,7 @@ async def test_a_long_list_that_does_not_say_its_size_is_entered_to_its_end(
     assert names_in(sqlite_database) >= {*names}
 
 
-async def test_a_workbook_with_macros_is_read_and_kept_without_them(
-    keeper, sqlite_database, tmp_path
-):
+async def test_a_workbook_with_macros_is_read_and_kept_without_them(keeper, sqlite_database, tmp_path):
     usual = b"openxmlformats-officedocument.spreadsheetml.sheet.main"
     content = repacked(
         table(HEADS, ["Sở Ngoại vụ"]),
@@ -131,13 +127,8 @@ async def test_a_name_in_doubt_is_asked_about_before_its_abbreviation_is_refused
 
 
 async def test_a_login_is_shown_as_the_spreadsheet_kept_it(keeper):
-    listed = table(
-        ["Họ và tên", "Tài khoản", "Vai trò"], ["Trần Văn Số", 912345678, "Cán bộ đơn vị, Sở Y tế"]
-    )
-    assert (
-        "Trần Văn Số (912345678)"
-        in (await send(keeper, listed, what="people", review="first")).text
-    )
+    listed = table(["Họ và tên", "Tài khoản", "Vai trò"], ["Trần Văn Số", 912345678, "Cán bộ đơn vị, Sở Y tế"])
+    assert "Trần Văn Số (912345678)" in (await send(keeper, listed, what="people", review="first")).text
 
 
 async def test_a_list_with_a_name_that_no_paper_can_show_enters_nothing(keeper, sqlite_database):
@@ -159,13 +150,9 @@ async def preview(keeper, *rows):
 
 
 async def test_a_known_login_under_another_name_is_a_fault_that_names_its_owner(keeper):
-    answer = await send(
-        keeper, table(PEOPLE, ["Sằm Văn Quý", "so-van-hoa", OFFICER]), what="people"
-    )
+    answer = await send(keeper, table(PEOPLE, ["Sằm Văn Quý", "so-van-hoa", OFFICER]), what="people")
     assert (answer.status_code, "là của Hoàng Thu Giang" in answer.text) == (422, True)
-    twice = table(
-        PEOPLE, ["Nông Thị Lan", "lan.nt", OFFICER], ["Nguyễn Thị Lan", "lan.nt", OFFICER]
-    )
+    twice = table(PEOPLE, ["Nông Thị Lan", "lan.nt", OFFICER], ["Nguyễn Thị Lan", "lan.nt", OFFICER])
     assert "là của Nông Thị Lan" in (await send(keeper, twice, what="people")).text
 
 

@@ -45,9 +45,7 @@ async def test_a_follower_from_nothing_has_all_that_the_register_has(auditor, sq
     assert code(await auditor.ask("/events", after=reached + 1)) == (404, "unknown")
 
 
-async def test_what_is_out_of_sight_is_passed_over_like_in_the_history(
-    without_engine, sqlite_database, monkeypatch
-):
+async def test_what_is_out_of_sight_is_passed_over_like_in_the_history(without_engine, sqlite_database, monkeypatch):
     monkeypatch.setattr(audit_order, "AT_ONCE", 1)
     for unit in UNITS:
         samples.propose(sqlite_database, unit)
@@ -102,10 +100,7 @@ async def follower(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[P
 
 async def test_many_wait_without_a_connection_and_hear_at_once(follower, sqlite_database):
     before = sqlite_database.order.last()
-    waiting = [
-        asyncio.create_task(follower.ask("/events", after=before, wait=30))
-        for _ in range(MOST_PAGES)
-    ]
+    waiting = [asyncio.create_task(follower.ask("/events", after=before, wait=30)) for _ in range(MOST_PAGES)]
     await asyncio.sleep(1)
     assert (await follower.ask("/me")).status_code == 200, "they hold no connection"
     assert not any(one.done() for one in waiting)
@@ -128,9 +123,7 @@ async def test_a_stream_that_broke_off_goes_on_where_it_was(follower, sqlite_dat
     samples.propose(sqlite_database, UNITS[2])
     more = await streamed(follower, 2, **{"Last-Event-ID": str(first["place"])})
     assert [event["place"] - before for event in (first, *more)] == [1, 2, 3]
-    lost = await follower.client.get(
-        f"{API}/events/stream", headers={**follower.headers, "Last-Event-ID": "99"}
-    )
+    lost = await follower.client.get(f"{API}/events/stream", headers={**follower.headers, "Last-Event-ID": "99"})
     assert code(lost) == (404, "unknown")
 
 

@@ -74,9 +74,7 @@ async def test_of_two_tabs_the_second_is_refused_and_finds_the_receipt_of_the_fi
     assert hall.check_agreement() == 1
 
 
-async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_its_receipt(
-    hall, monkeypatch
-):
+async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_its_receipt(hall, monkeypatch):
     committed, hung_up = asyncio.Event(), asyncio.Event()
     acts: Acts = hall.app.state.container.acts
     cast = acts.votes.cast_vote
@@ -155,9 +153,7 @@ async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(hall, clie
     assert hall.check_agreement() == 0
 
 
-async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_in_its_own_way(
-    service, caller
-):
+async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_in_its_own_way(service, caller):
     units = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
     year = BlocYear("noi-chinh", 2022, units[0], units[1], units)
     service.database.organisation.save_bloc_year(year)

@@ -101,9 +101,7 @@ async def test_the_review_of_a_grave_act_is_refused_after_a_change(caller, colle
     assert stage_of(service, case) == "in_appraisal"
 
 
-async def test_the_api_takes_a_revision_and_notifies_whose_act_is_undone(
-    caller, colleague, service
-):
+async def test_the_api_takes_a_revision_and_notifies_whose_act_is_undone(caller, colleague, service):
     case = await proposed(caller, UNITS[0], "Giữ rừng")
     office = await program(caller, "so-noi-vu")
     seen = (await office.do(f"/nominations/{case}/return", WHY))["sequence"]

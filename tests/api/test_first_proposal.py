@@ -67,9 +67,7 @@ async def test_an_award_and_its_papers_are_enough(caller):
     papers = {kind: (f"{kind}.pdf", pdf(kind)) for kind in KINDS}
     headers = unit.headers | {"Idempotency-Key": fresh_key()}
     first, again = [
-        await caller.post(
-            f"{API}/nominations", data={"award_id": LABOUR}, files=papers, headers=headers
-        )
+        await caller.post(f"{API}/nominations", data={"award_id": LABOUR}, files=papers, headers=headers)
         for _ in range(2)
     ]
     assert first.status_code == 201, first.text

@@ -70,14 +70,11 @@ async def test_an_answer_to_a_defect_is_as_guarded_as_any(over_https, monkeypatc
         await over_https.post("/sign-in", data=CHAIRMAN),
     ):
         assert answer.status_code == 500
-        assert {"cache-control", "content-security-policy", "strict-transport-security"} <= set(
-            answer.headers
-        )
+        assert {"cache-control", "content-security-policy", "strict-transport-security"} <= set(answer.headers)
 
 
 @pytest.mark.parametrize(
-    ("asked", "led_to"),
-    [("/tasks/?year=2024", "/tasks?year=2024"), (f"{API}/me/", f"{API}/me"), ("//evil.test/", "/")],
+    ("asked", "led_to"), [("/tasks/?year=2024", "/tasks?year=2024"), (f"{API}/me/", f"{API}/me"), ("//evil.test/", "/")]
 )
 async def test_the_host_that_a_request_names_decides_no_redirect(without_engine, asked, led_to):
     request = httpx.Request("GET", f"http://service.test{asked}", headers={"Host": "evil.test"})
@@ -114,8 +111,7 @@ async def test_another_method_is_told_which_the_address_takes(without_engine, pa
 
 
 @pytest.mark.parametrize(
-    ("form", "page"),
-    [("/nominations/x/acts/pass_appraisal", "/nominations/x"), ("/sign-out", "/")],
+    ("form", "page"), [("/nominations/x/acts/pass_appraisal", "/nominations/x"), ("/sign-out", "/")]
 )
 async def test_the_address_of_a_form_leads_to_its_page(without_engine, form, page):
     opened = await without_engine.get(form)

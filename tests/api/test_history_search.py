@@ -18,22 +18,9 @@ KNOWN = {
         ("cn", "Sở Khoa học Xã hội"),
     ],
     "bloc": [("vhxh", "Khối Văn hóa - Xã hội")],
-    "person": [
-        ("lan", "Hoàng Thị Lan"),
-        ("pct", "Phó Chủ tịch UBND tỉnh"),
-        ("ct", "Chủ tịch UBND tỉnh"),
-    ],
-    "award": [
-        ("merit", "Bằng khen"),
-        ("pm", "Bằng khen Thủ tướng"),
-        ("worker", "Lao động tiên tiến"),
-    ],
-    "act": [
-        ("signed", "ký"),
-        ("signed_for", "ký thay"),
-        ("returned", "trả lại"),
-        ("waived", "cho nhận muộn"),
-    ],
+    "person": [("lan", "Hoàng Thị Lan"), ("pct", "Phó Chủ tịch UBND tỉnh"), ("ct", "Chủ tịch UBND tỉnh")],
+    "award": [("merit", "Bằng khen"), ("pm", "Bằng khen Thủ tướng"), ("worker", "Lao động tiên tiến")],
+    "act": [("signed", "ký"), ("signed_for", "ký thay"), ("returned", "trả lại"), ("waived", "cho nhận muộn")],
 }
 
 
@@ -98,12 +85,7 @@ def test_days_without_a_year_are_the_latest_that_have_begun(question):
 
 
 @pytest.mark.parametrize(
-    "question",
-    [
-        "số 03/QĐ-UBND",
-        "Quyết định số 03/QĐ–UBND ngày 24/12/2026",
-        "ai ký 03 / QĐ-UBND?",
-    ],
+    "question", ["số 03/QĐ-UBND", "Quyết định số 03/QĐ–UBND ngày 24/12/2026", "ai ký 03 / QĐ-UBND?"]
 )
 def test_a_decision_is_asked_for_by_its_number_as_printed(question):
     assert parse_question(question, KNOWN, today=TODAY).number == "03/QĐ-UBND"

@@ -27,9 +27,7 @@ async def joined(client: httpx.AsyncClient, login: str, office: str, **wanted: s
     person = {"login": login, "name": "Phần mềm quản lý cán bộ", "office": office}
     await keeper.do("/people", person | {"begins_on": today}, 201)
     link = (await keeper.read(f"/people/{login}/link"))["address"]
-    given = await client.post(
-        f"{API}/tokens/of-programs", json={"link": link, "name": "máy chủ", **wanted}
-    )
+    given = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "máy chủ", **wanted})
     assert given.status_code == 201, given.text
     again = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "khác"})
     assert code(again) == (409, "link_used")

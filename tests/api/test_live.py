@@ -70,10 +70,7 @@ async def test_a_task_whose_number_was_given_early_and_came_late_is_told_once():
             told.extend(word.work)
 
     listening, running = asyncio.create_task(listen()), asyncio.create_task(changes.run())
-    tasks = [
-        Task(f"nomination:{one}", "pass_appraisal", Role.STANDING_OFFICER, "so-noi-vu", NOW)
-        for one in range(2)
-    ]
+    tasks = [Task(f"nomination:{one}", "pass_appraisal", Role.STANDING_OFFICER, "so-noi-vu", NOW) for one in range(2)]
     await asyncio.sleep(live_updates.PAUSE_SECONDS / 2)
     register.tasks[9] = tasks[1]
     await asyncio.sleep(live_updates.PAUSE_SECONDS)

@@ -42,15 +42,11 @@ def waits(monkeypatch):
 
 
 @pytest.mark.proof
-async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(
-    service, caller, waits, monkeypatch
-):
+async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(service, caller, waits, monkeypatch):
     held = HeldSignals({A.PLACE_ON_AGENDA, A.RECOMMEND, A.PLACE_ON_DECISION, A.AWARD, A.CANCEL})
     held.install(monkeypatch)
     container = service.app.state.container
-    ids = await enter_appraised(
-        service.database, container.rulebooks, container.repairs, [UNIT], NAMES
-    )
+    ids = await enter_appraised(service.database, container.rulebooks, container.repairs, [UNIT], NAMES)
     logins = ("thu-ky", "so-noi-vu", "pho-chu-tich", "van-thu", UNIT)
     secretary, office, signer, clerk, unit = [await program(caller, one) for one in logins]
 
@@ -85,9 +81,7 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(
     ballot = (await secretary.read(sitting))["ballot_id"]
     for seat in seats:
         member = await program(caller, seat)
-        paper = await member.act(
-            f"/ballots/{ballot}/papers", {"choices": dict.fromkeys(ids, "yes")}
-        )
+        paper = await member.act(f"/ballots/{ballot}/papers", {"choices": dict.fromkeys(ids, "yes")})
         assert paper.is_success, paper.text
     await until(lambda: secretary.read(sitting), lambda now: now["stage"] == "concluded")
 
@@ -118,9 +112,7 @@ async def check_page(service, path):
             assert progress in (await browser.get(path)).text
 
 
-@pytest.mark.parametrize(
-    ("counts", "is_placed"), [([3, 3, 2, 1, 0], True), ([3, 2] + [2] * 9, False)]
-)
+@pytest.mark.parametrize(("counts", "is_placed"), [([3, 3, 2, 1, 0], True), ([3, 2] + [2] * 9, False)])
 async def test_an_act_waits_only_while_the_placing_advances(monkeypatch, counts, is_placed):
     clock = iter(range(0, 1000, 4))
     monkeypatch.setattr(placing, "POLL_SECONDS", 0)
@@ -128,9 +120,7 @@ async def test_an_act_waits_only_while_the_placing_advances(monkeypatch, counts,
     assert await placing.wait_until_placed(iter(counts).__next__) is is_placed
 
 
-async def test_an_act_is_not_sent_if_its_caller_was_dismissed_while_it_waited(
-    service, caller, monkeypatch
-):
+async def test_an_act_is_not_sent_if_its_caller_was_dismissed_while_it_waited(service, caller, monkeypatch):
     container = service.app.state.container
     ids = await enter_appraised(service.database, container.rulebooks, container.repairs, [UNIT], 1)
     secretary, administrator = [await program(caller, one) for one in ("thu-ky", "quan-tri")]

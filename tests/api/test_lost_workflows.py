@@ -24,9 +24,7 @@ MORE_TIME = {"until": in_days(6), "reason": "Chờ hai đơn vị"}
 
 async def opened(service: Service, leader: Program, year: int) -> str:
     """A bloc's year of this test's own."""
-    service.database.organisation.save_bloc_year(
-        BlocYear("kinh-te", year, UNITS[0], UNITS[1], UNITS)
-    )
+    service.database.organisation.save_bloc_year(BlocYear("kinh-te", year, UNITS[0], UNITS[1], UNITS))
     opening = {"bloc_id": "kinh-te", "year": year, "scores_due_at": in_days(5)}
     await leader.do("/rounds", opening, 201)
     return round_id("kinh-te", year)
@@ -59,20 +57,14 @@ async def test_a_list_that_names_a_lost_case_is_told_to_come_back(service, calle
     nomination = f"{name}.{UNITS[2]}.{FLAG}"
     await service.client.get_workflow_handle(f"nomination:{nomination}").terminate("by mistake")
     secretary = await program(caller, "thu-ky")
-    sitting = {
-        "council_id": "hoi-dong-tdkt",
-        "meets_at": in_days(1),
-        "nomination_ids": [nomination],
-    }
+    sitting = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(1), "nomination_ids": [nomination]}
     lost = await secretary.act("/sittings", sitting)
     assert code(lost) == (503, "unsettled")
     assert int(lost.headers["retry-after"]) > 0
     assert code(await secretary.act("/sittings", sitting)) == (409, "nomination_not_ready")
 
 
-async def test_a_case_that_the_engine_has_put_back_does_not_deny_what_it_has_forgotten(
-    service, caller
-):
+async def test_a_case_that_the_engine_has_put_back_does_not_deny_what_it_has_forgotten(service, caller):
     leader = await program(caller, UNITS[0])
     path = f"/rounds/{await opened(service, leader, 2020)}"
     for unit in UNITS:

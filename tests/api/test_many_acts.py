@@ -79,10 +79,7 @@ async def test_papers_ticked_as_missing_are_what_the_unit_is_asked_to_bring(call
     answer = await unit.act(f"/nominations/{case}/resubmission", sent)
     assert answer.json()["facts"]["missing"] == tax
     form = (await open_as(caller, "so-khoa-hoc", f"/nominations/{case}")).form("resubmit")
-    files = {
-        f"paper:{kind}": ("x.pdf", pdf(f"mới {kind}"), "application/pdf")
-        for kind in returned.to_bring
-    }
+    files = {f"paper:{kind}": ("x.pdf", pdf(f"mới {kind}"), "application/pdf") for kind in returned.to_bring}
     await caller.post(form.action, data=form.fields, files=files)
     sent_again = service.database.records.nomination(case)
     assert (sent_again.stage, sent_again.to_bring) == ("in_appraisal", ())

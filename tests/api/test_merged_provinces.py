@@ -51,10 +51,7 @@ def appraised(database: Database, unit_id: str, province_id: str) -> Nomination:
 
 
 async def test_what_was_under_way_is_decided_by_the_province_that_carries_on(provinces, tmp_path):
-    cases = [
-        appraised(provinces, "so-y-te", "bac-kan").id,
-        appraised(provinces, "cb-y-te", "cao-bang").id,
-    ]
+    cases = [appraised(provinces, "so-y-te", "bac-kan").id, appraised(provinces, "cb-y-te", "cao-bang").id]
     engine, openings = caught(provinces)
     wanted = Granting(TITLE, EVERYTHING_THERE, samples.FLAG, tuple(cases))
     drafter = samples.someone("cb-soan-thao", (Role.STANDING_OFFICER, "cb-noi-vu"))
@@ -76,10 +73,7 @@ async def test_units_and_blocs_go_on_under_the_other_centre(provinces, tmp_path)
     engine, openings = caught(provinces)
     leader = provinces.accounts.actor("truong-khoi")
     await openings.open(leader, "k1", YearWithScores("vhxh", 2023, samples.later(days=9999)))
-    assert (engine.case.round.province_id, engine.case.round.standing_body_id) == (
-        "cao-bang",
-        "cb-noi-vu",
-    )
+    assert (engine.case.round.province_id, engine.case.round.standing_body_id) == ("cao-bang", "cb-noi-vu")
 
 
 def test_who_works_at_the_centre_works_for_the_merged_province_too(provinces, tmp_path):

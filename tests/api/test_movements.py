@@ -12,9 +12,7 @@ HERE = "/movements/chuyen-doi-so-2026-2030"
 AIMS = {"unit_id": "ban-dan-toc", "award_ids": [MERIT], "targets": "100% hồ sơ trực tuyến"}
 
 
-async def test_the_standing_body_launches_a_movement_and_units_join_it(
-    without_engine, unit, office, sqlite_database
-):
+async def test_the_standing_body_launches_a_movement_and_units_join_it(without_engine, unit, office, sqlite_database):
     assert code(await unit.act("/movements", LAUNCH)) == (403, "not_authorised")
     reversed_ = {**LAUNCH, "ends_on": "2025-12-31"}
     assert code(await office.act("/movements", reversed_)) == (422, "period_reversed")

@@ -83,9 +83,7 @@ async def test_a_key_used_for_another_act_on_the_case_is_refused(client):
     assert (await unit.read(where))["stage"] == "in_bloc"
 
 
-async def test_a_key_used_again_with_other_content_is_refused_and_nothing_is_dropped_in_silence(
-    client,
-):
+async def test_a_key_used_again_with_other_content_is_refused_and_nothing_is_dropped_in_silence(client):
     unit, key, withdrawing = await program(client, "so-thong-tin"), fresh_key(), fresh_key()
     body = await proposal(unit, "so-thong-tin")
     first = await unit.act("/nominations", body, key=key)

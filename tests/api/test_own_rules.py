@@ -24,12 +24,7 @@ DAY: Json = {
     "source": "Quyết định 40/QĐ-UBND",
     "is_checked": False,
 }
-ACTS = {
-    "/rules": QUORUM,
-    "/rules/end": {"rule": QUORUM["rule"]},
-    "/days": DAY,
-    "/days/end": {"day": DAY["day"]},
-}
+ACTS = {"/rules": QUORUM, "/rules/end": {"rule": QUORUM["rule"]}, "/days": DAY, "/days/end": {"day": DAY["day"]}}
 HELD = {
     one.role: officer.account.login
     for officer in read_province(province.BAC_KAN).officers
@@ -66,9 +61,7 @@ async def test_less_than_the_law_is_refused_with_the_clause_in_either_language(k
 
 
 @pytest.mark.parametrize("role", sorted({*HELD} - {Role.ADMINISTRATOR}))
-async def test_no_other_role_sets_rules_and_each_may_read_them(
-    without_engine, sqlite_database, role
-):
+async def test_no_other_role_sets_rules_and_each_may_read_them(without_engine, sqlite_database, role):
     someone = await program(without_engine, HELD[role])
     for path, body in ACTS.items():
         assert code(await someone.act(HERE + path, body)) == (403, "not_authorised"), path
@@ -76,9 +69,7 @@ async def test_no_other_role_sets_rules_and_each_may_read_them(
     assert not sqlite_database.records.chain("province:bac-kan")
 
 
-async def test_a_neighbours_administrator_sets_rules_for_the_neighbour_alone(
-    without_engine, sqlite_database
-):
+async def test_a_neighbours_administrator_sets_rules_for_the_neighbour_alone(without_engine, sqlite_database):
     province.load(sqlite_database, path=CAO_BANG)
     neighbour = await program(without_engine, "cb-moi-viec")
     assert code(await neighbour.act(f"{HERE}/rules", QUORUM)) == (403, "not_authorised")

@@ -122,9 +122,7 @@ def test_a_dossier_is_for_those_who_read_the_nomination(sqlite_database, reader,
     settle(sqlite_database)
     step = proposed()
     asked = Consultation("c-1", "bao-hiem", "Bảo hiểm xã hội", "Có nợ không?", NOW, later(days=5))
-    sqlite_database.register.record_nomination(
-        replace(step, state=replace(step.state, consultations=(asked,)))
-    )
+    sqlite_database.register.record_nomination(replace(step, state=replace(step.state, consultations=(asked,))))
     visibility = FileAccess(HeldFiles(), sqlite_database)
     assert visibility.may_fetch(reader, PAPER.sha256, NOW) is may
 
@@ -149,23 +147,14 @@ def test_the_paper_of_a_decision_is_for_everyone_with_an_account_once_it_is_issu
 
 @pytest.mark.parametrize(
     ("reader", "may"),
-    [
-        (officer("ban-dan-toc"), True),
-        (STANDING, True),
-        (officer("so-y-te"), False),
-        (LEADER, False),
-    ],
+    [(officer("ban-dan-toc"), True), (STANDING, True), (officer("so-y-te"), False), (LEADER, False)],
     ids=lambda given: given.account_id if isinstance(given, Actor) else None,
 )
-def test_evidence_on_a_record_is_for_its_unit_whoever_of_it_handed_it_in(
-    sqlite_database, reader, may
-):
+def test_evidence_on_a_record_is_for_its_unit_whoever_of_it_handed_it_in(sqlite_database, reader, may):
     settle(sqlite_database)
     colleague = someone("dong-nghiep", (Role.UNIT_OFFICER, "ban-dan-toc"))
     rating = Rating(2022, RatingLevel.EXCELLENT)
-    sqlite_database.subject_records.declare(
-        "ban-dan-toc", "f-1", rating, PAPER, colleague, "k-1", NOW
-    )
+    sqlite_database.subject_records.declare("ban-dan-toc", "f-1", rating, PAPER, colleague, "k-1", NOW)
     visibility = FileAccess(HeldFiles(), sqlite_database)
     assert visibility.may_fetch(reader, PAPER.sha256, NOW) is may
 
@@ -178,9 +167,4 @@ def test_a_file_on_a_hidden_entry_is_hidden_with_it(sqlite_database):
     move(sqlite_database, case, NominationAct.RETURN, returning)
     files = FileAccess(HeldFiles(), sqlite_database)
     readers = (STANDING, officer("ban-dan-toc"), officer("so-y-te"), LEADER)
-    assert [files.may_fetch(one, letter.sha256, NOW) for one in readers] == [
-        True,
-        True,
-        False,
-        False,
-    ]
+    assert [files.may_fetch(one, letter.sha256, NOW) for one in readers] == [True, True, False, False]

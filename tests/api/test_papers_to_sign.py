@@ -33,9 +33,7 @@ async def test_the_form_gives_the_letter_and_the_report_of_what_is_typed(caller)
     typed = {**form.fields, "achievement": "Chở đò", "summary": "Đưa 40 người qua lũ"}
     typed["subject_kind"] = "collective"
     (way,) = re.findall(r'formaction="(.+?report\.docx.+?)"', page)
-    given = await caller.post(
-        unescape(way), data={**typed, "review": "keep"}, follow_redirects=True
-    )
+    given = await caller.post(unescape(way), data={**typed, "review": "keep"}, follow_redirects=True)
     assert "Đưa 40 người qua lũ" in text_of(given.content)
 
 
@@ -83,16 +81,12 @@ async def test_a_form_names_no_kind_of_paper_that_json_could_not(without_engine,
     unit = await program(without_engine, "so-khoa-hoc")
     headers = unit.headers | {"Idempotency-Key": fresh_key()}
     files = {kind: ("a.pdf", pdf("A paper"))}
-    sent = await without_engine.post(
-        f"{API}/nominations", data=WANTED, files=files, headers=headers
-    )
+    sent = await without_engine.post(f"{API}/nominations", data=WANTED, files=files, headers=headers)
     assert code(sent) == (422, "request_invalid")
     assert "dossier" in sent.text
 
 
-async def test_reading_a_disciplinary_measure_by_a_verdict_is_noted(
-    without_engine, sqlite_database
-):
+async def test_reading_a_disciplinary_measure_by_a_verdict_is_noted(without_engine, sqlite_database):
     records, unit_id, now = sqlite_database.subject_records, "ban-dan-toc", datetime.now(UTC)
     body = sqlite_database.accounts.actor("so-noi-vu")
     measure = Discipline("warning", date(2019, 1, 1), date(2019, 7, 1))

@@ -40,9 +40,7 @@ async def link(keeper: Program) -> str:
     return (await keeper.read(f"{HERE}/link"))["address"]
 
 
-async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(
-    without_engine, keeper, sqlite_database
-):
+async def test_somebody_new_chooses_a_password_and_acts_in_the_office_given(without_engine, keeper, sqlite_database):
     await keeper.do_twice("/people", LAN, 201)
     assert code(await keeper.act("/people", LAN)) == (409, "login_taken")
     assert (await token(without_engine, "")).status_code == 401
@@ -169,9 +167,7 @@ async def test_one_changes_ones_own_password_with_the_present_one(without_engine
     await program(without_engine, "ban-dan-toc", PASSWORD)  # the new one opens
 
 
-async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(
-    unit, office, keeper, sqlite_database
-):
+async def test_a_new_bloc_of_new_units_opens_its_first_year_without_a_file(unit, office, keeper, sqlite_database):
     """Units, bloc, members, leaders and the leader's officer are all entered through the API."""
     communes = [f"Ủy ban nhân dân xã {name}" for name in ("Ba Bể", "Chợ Rã", "Nam Mẫu")]
     for name in communes:

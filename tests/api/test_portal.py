@@ -52,9 +52,7 @@ async def told(portal: PublicServicePortal, place: int = 0) -> int:
     return place
 
 
-async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(
-    service, caller, tmp_path, monkeypatch
-):
+async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(service, caller, tmp_path, monkeypatch):
     unit, office = await program(caller, UNIT), await program(caller, STANDING)
     filed = {
         "specversion": "1.0",
@@ -100,18 +98,10 @@ async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(
         await asyncio.to_thread(portal.tell, place)
 
 
-async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
-    service, caller, tmp_path
-):
-    small, container, office = (
-        SmallPortal(),
-        service.app.state.container,
-        await program(caller, STANDING),
-    )
+async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(service, caller, tmp_path):
+    small, container, office = (SmallPortal(), service.app.state.container, await program(caller, STANDING))
     # In no bloc, so that none takes its proposals, whatever other tests have begun.
-    service.database.organisation.save_unit(
-        Unit("ban-quan-ly", "Ban Quản lý dự án", province_id="bac-kan")
-    )
+    service.database.organisation.save_unit(Unit("ban-quan-ly", "Ban Quản lý dự án", province_id="bac-kan"))
     small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa")
     small.file("H03-2", "G22.2", "submission_letter", person="Trần Văn Nam")
     small.file("H03-3", "G22.2", *KINDS, person="Trần Văn Nam", content=b"MZ\0")
@@ -122,9 +112,7 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
     async with served(small.app) as address:
         portal = PublicServicePortal(service.database, access(tmp_path, address))
         # As the service has put it together, but for where the portal is.
-        desk = copy(
-            next(one for one in container.background_tasks if isinstance(one, PortalIntake))
-        )
+        desk = copy(next(one for one in container.background_tasks if isinstance(one, PortalIntake)))
         desk._access = access(tmp_path, address)
         place = service.database.order.last()
         for _ in range(2):

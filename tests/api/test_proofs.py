@@ -21,17 +21,8 @@ from tests.factories.act_samples import list_acts
 from tests.fixtures.province import PASSWORD
 
 KEEPER = {"login": "quan-tri", "password": PASSWORD}
-NEW = {
-    "login": "sap-den",
-    "name": "Người Sắp Đến",
-    "office": "chairman/bac-kan",
-    "begins_on": "2026-01-01",
-}
-HELD = {
-    Role.CHAIRMAN: "bac-kan",
-    Role.RECORDS_CLERK: "bac-kan",
-    Role.STANDING_OFFICER: "so-noi-vu",
-}
+NEW = {"login": "sap-den", "name": "Người Sắp Đến", "office": "chairman/bac-kan", "begins_on": "2026-01-01"}
+HELD = {Role.CHAIRMAN: "bac-kan", Role.RECORDS_CLERK: "bac-kan", Role.STANDING_OFFICER: "so-noi-vu"}
 
 
 class Visitor:
@@ -113,10 +104,7 @@ def page_of(request: type) -> str:
 def asks_for_key(answer: httpx.Response) -> bool:
     if answer.status_code == 303:
         return answer.headers["location"].startswith("/prove")
-    return "application/problem" in answer.headers["content-type"] and code(answer) == (
-        403,
-        "key_needed",
-    )
+    return "application/problem" in answer.headers["content-type"] and code(answer) == (403, "key_needed")
 
 
 @pytest.mark.parametrize("noun", PLACES)

@@ -66,16 +66,10 @@ async def test_posts_go_to_members_and_are_lost_with_the_seat(keeper):
     assert len(left) == len(seats) - 1
 
 
-OFFICE, TEMPLATES, NUMBERS = (
-    f"/provinces/bac-kan/{one}" for one in ("office", "templates", "numbers")
-)
+OFFICE, TEMPLATES, NUMBERS = (f"/provinces/bac-kan/{one}" for one in ("office", "templates", "numbers"))
 NAMED = {"standing_name": "Ban Thi đua - Khen thưởng"}
 CONTINUED = {"symbol": "QĐ-UBND", "number": 948, "reason": "Sổ giấy đã đến số 947"}
-ACTS: dict[str, Json] = {
-    OFFICE: NAMED,
-    f"{TEMPLATES}/end": {"draft": "decision"},
-    NUMBERS: CONTINUED,
-}
+ACTS: dict[str, Json] = {OFFICE: NAMED, f"{TEMPLATES}/end": {"draft": "decision"}, NUMBERS: CONTINUED}
 
 
 async def test_an_administrator_says_what_stands_on_papers(keeper, sqlite_database):
@@ -85,10 +79,7 @@ async def test_an_administrator_says_what_stands_on_papers(keeper, sqlite_databa
     after = await keeper.read(OFFICE)
     assert after["own"] == before["own"] | NAMED
     assert after["today"]["standing_symbol"] == "BTĐKT"
-    for wrong, why in (
-        ({"standing_symbol": "b t"}, "symbol_faulty"),
-        ({"standing_name": "Sở 漢"}, "sign_unprintable"),
-    ):
+    for wrong, why in (({"standing_symbol": "b t"}, "symbol_faulty"), ({"standing_name": "Sở 漢"}, "sign_unprintable")):
         assert code(await keeper.act(OFFICE, wrong)) == (422, why)
     assert await keeper.read(OFFICE) == after
     assert list(sqlite_database.records.broken_links()) == []

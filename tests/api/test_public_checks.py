@@ -13,9 +13,7 @@ from tests.api.test_sign_in import someone_at
 FILE = {"file": ("a.pdf", b"%PDF-1.7", "application/pdf")}
 
 
-async def test_of_fifty_files_at_once_few_are_examined_and_the_others_told_to_come_back(
-    without_engine, monkeypatch
-):
+async def test_of_fifty_files_at_once_few_are_examined_and_the_others_told_to_come_back(without_engine, monkeypatch):
     over, examined = threading.Event(), threading.Semaphore(0)
 
     def slowly(_: SandboxedExaminer, file: Path) -> Examination:

@@ -68,9 +68,7 @@ async def test_the_commonest_requests_cost_no_more_than_they_did(caller, cost):
     first_use = await office.ask("/me")
     # The first proposal stores the rules that it names.
     await unit.open_case("/nominations", await unit.sudden_proposal("so-y-te", "Giữ trạm xá"))
-    proposal = await unit.act(
-        "/nominations", await unit.sudden_proposal("so-y-te", "Giữ kho thuốc")
-    )
+    proposal = await unit.act("/nominations", await unit.sudden_proposal("so-y-te", "Giữ kho thuốc"))
     case = f"/nominations/{proposal.json()['chain'].partition(':')[2]}"
     answers = {
         "first use of a token": first_use,

@@ -116,12 +116,7 @@ async def the_unit_scores_itself(unit: Program, other: Program, proof: Json) -> 
     assert code(await unit.act(f"{ROUND}/self-sheets", bare)) == (422, "evidence_missing")
     high = await unit.act(f"{ROUND}/self-sheets", {**own, "lines": sheet(proof, "60.5")})
     assert code(high) == (422, "points_out_of_range")
-    assert high.json()["facts"] == {
-        "criterion": "I.1",
-        "maximum": "60",
-        "decimals": "1",
-        "given": "60.5",
-    }
+    assert high.json()["facts"] == {"criterion": "I.1", "maximum": "60", "decimals": "1", "given": "60.5"}
     assert code(await other.act(f"{ROUND}/self-sheets", own)) == (403, "not_authorised")
     lost = {**proof, "sha256": "0" * 64}
     gone = await unit.act(f"{ROUND}/self-sheets", {**own, "lines": sheet(lost)})
@@ -130,12 +125,7 @@ async def the_unit_scores_itself(unit: Program, other: Program, proof: Json) -> 
 
 
 async def another_unit_checks(other: Program) -> None:
-    check: Json = {
-        "unit_id": UNIT,
-        "by_unit_id": OTHER,
-        "table_version": 1,
-        "lines": sheet(None, "57"),
-    }
+    check: Json = {"unit_id": UNIT, "by_unit_id": OTHER, "table_version": 1, "lines": sheet(None, "57")}
     bare_check = await other.act(f"{ROUND}/sheet-checks", check)
     assert code(bare_check) == (422, "criterion_unexplained")
     assert "I.1" in bare_check.json()["detail"]

@@ -28,10 +28,7 @@ async def test_a_session_reads_by_its_cookie_and_acts_only_with_its_csrf_token(w
     bare = await without_engine.post(address, json=ASSIGNMENT, headers=headers)
     assert code(bare) == (403, "csrf_missing")
     wrong = headers | {"X-CSRF-Token": "guessed"}
-    assert code(await without_engine.post(address, json=ASSIGNMENT, headers=wrong)) == (
-        403,
-        "csrf_missing",
-    )
+    assert code(await without_engine.post(address, json=ASSIGNMENT, headers=wrong)) == (403, "csrf_missing")
     right = headers | {"X-CSRF-Token": opened.json()["csrf"]}
     done = await without_engine.post(address, json=ASSIGNMENT, headers=right)
     assert done.status_code == 201, done.text
@@ -121,9 +118,7 @@ async def test_right_passwords_are_not_counted(without_engine):
     assert {answer.status_code for answer in await asyncio.gather(*tries)} == {201}
 
 
-async def test_whoever_waits_for_a_password_to_be_checked_holds_up_nobody(
-    without_engine, monkeypatch
-):
+async def test_whoever_waits_for_a_password_to_be_checked_holds_up_nobody(without_engine, monkeypatch):
     """Forty at once took every thread of the service, and 2.4 GB."""
     over, checked = threading.Event(), []
 
@@ -167,9 +162,7 @@ async def test_guesses_from_everywhere_are_stopped_and_a_known_browser_is_let_in
     assert (await stranger.post("/sign-in", data=UNIT)).status_code == 429
     own.cookies.delete("suyton_session")
     assert (await own.post("/sign-in", data=UNIT)).status_code == 303
-    assert await guessed(own, HEARD + 1) == {401: HEARD, 429: 1}, (
-        "a stolen browser guesses as slowly"
-    )
+    assert await guessed(own, HEARD + 1) == {401: HEARD, 429: 1}, "a stolen browser guesses as slowly"
 
 
 async def test_a_browser_is_known_for_its_own_account_alone(without_engine):
@@ -196,9 +189,7 @@ async def test_another_site_cannot_use_up_a_browsers_guesses(without_engine):
     assert (await without_engine.post("/sign-in", data=UNIT)).status_code == 303
 
 
-async def test_a_refused_sign_in_is_logged_with_its_account_and_without_what_was_typed(
-    without_engine, caplog
-):
+async def test_a_refused_sign_in_is_logged_with_its_account_and_without_what_was_typed(without_engine, caplog):
     caplog.set_level("INFO")
     await guessed(without_engine)
     await without_engine.post("/sign-in", data={"login": "my-password", "password": "no"})

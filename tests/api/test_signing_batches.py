@@ -76,12 +76,7 @@ async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(played, c
     first, other, last = await drafted(caller, "chu-tich", "pho-chu-tich", "chu-tich")
     batch = await run(chairman, batch_of([first, other, "d-none", last]))
     assert batch["standing"] == "finished"
-    assert results(batch) == [
-        ("done", ""),
-        ("failed", "not_the_signer"),
-        ("failed", "unknown"),
-        ("done", ""),
-    ]
+    assert results(batch) == [("done", ""), ("failed", "not_the_signer"), ("failed", "unknown"), ("done", "")]
     assert (await chairman.read(f"/decisions/{other}"))["stage"] == "in_signing"
     batch = await run(clerk, batch_of([last, other, first], "issue", publish=True))
     assert results(batch) == [("done", ""), ("failed", "wrong_stage"), ("done", "")]
@@ -91,9 +86,7 @@ async def test_a_list_is_signed_and_issued_and_each_refusal_is_its_own(played, c
     assert all(one["published_at"] for one in stored)
 
 
-async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_else(
-    played, caller
-):
+async def test_a_confirmation_sent_twice_is_one_batch_and_its_key_means_nothing_else(played, caller):
     chairman, key = await program(caller, "chu-tich"), fresh_key()
     (draft,) = await drafted(caller, "chu-tich")
     answers = [await chairman.act("/signing-batches", batch_of([draft]), key=key) for _ in range(2)]

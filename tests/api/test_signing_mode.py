@@ -137,9 +137,7 @@ async def test_the_set_up_list_asks_for_the_mode_and_on_paper_for_no_certificate
     assert "Chọn cách ký quyết định" in history.text
 
 
-async def test_only_the_administrator_chooses_and_until_then_both_ways_work(
-    without_engine, keeper, unit
-):
+async def test_only_the_administrator_chooses_and_until_then_both_ways_work(without_engine, keeper, unit):
     clerk = await program(without_engine, CLERK)
     shown = await clerk.read(MODE)
     assert (shown["signing_mode"], shown["chosen_at"]) == ("both", None)
@@ -165,11 +163,7 @@ async def test_on_paper_the_clerk_prints_and_nobody_signs_digitally(province):
     assert notice["code"] == "decision_to_print"
 
     signed = await (await program(province.api, CERTIFIED)).hand_in("signed_paper")
-    for path, body in (
-        ("signature", {"secret": SECRET}),
-        ("signature", {"document": signed}),
-        ("preparation", {}),
-    ):
+    for path, body in (("signature", {"secret": SECRET}), ("signature", {"document": signed}), ("preparation", {})):
         refused = await province.act(CERTIFIED, f"{draft}/{path}", body)
         assert code(refused) == (409, "signs_on_paper")
     assert code(await province.act("so-y-te", f"{draft}/preparation", {}))[1] != "signs_on_paper"

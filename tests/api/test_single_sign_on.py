@@ -63,9 +63,7 @@ def issuer() -> Iterator[str]:
 
 
 @pytest.fixture
-async def visitor(
-    issuer: str, sqlite_database: Database, tmp_path: Path
-) -> AsyncIterator[httpx.AsyncClient]:
+async def visitor(issuer: str, sqlite_database: Database, tmp_path: Path) -> AsyncIterator[httpx.AsyncClient]:
     """Somebody's browser before a service that knows two providers."""
     settle(sqlite_database)
     secret, file = tmp_path / "secret", tmp_path / "providers.toml"
@@ -90,9 +88,7 @@ async def there(visitor: httpx.AsyncClient, subject: str, through: str = "so", *
     return str(consent.headers["location"])
 
 
-async def test_the_provinces_own_people_sign_in_and_hold_what_their_directory_says(
-    visitor, issuer, sqlite_database
-):
+async def test_the_provinces_own_people_sign_in_and_hold_what_their_directory_says(visitor, issuer, sqlite_database):
     known(issuer, "u1", preferred_username="so-y-te", groups=["van-thu"])
     answer = await visitor.get(await there(visitor, "u1", next="/decisions"))
     assert answer.headers["location"] == "/decisions", answer.text
@@ -179,9 +175,7 @@ async def test_a_key_that_nobody_here_can_read_refuses_nobody(visitor, issuer, m
     assert answer.status_code == 303, answer.text
 
 
-async def test_whoever_may_choose_their_name_there_is_nobody_here_until_they_tie_it(
-    visitor, issuer
-):
+async def test_whoever_may_choose_their_name_there_is_nobody_here_until_they_tie_it(visitor, issuer):
     known(issuer, "citizen", preferred_username="chu-tich", name="Ai đó")
     refused = await visitor.get(await there(visitor, "citizen", "vneid"))
     assert refused.status_code == 401
@@ -191,9 +185,7 @@ async def test_whoever_may_choose_their_name_there_is_nobody_here_until_they_tie
     await visitor.get(await there(visitor, "lan"))
     page = (await visitor.get("/account")).text
     ties = page.partition("ties=")[2].partition('"')[0]
-    assert (
-        await visitor.get(await there(visitor, "citizen", "vneid", ties=ties))
-    ).status_code == 303
+    assert (await visitor.get(await there(visitor, "citizen", "vneid", ties=ties))).status_code == 303
     visitor.cookies.clear()
     assert (await visitor.get(await there(visitor, "citizen", "vneid"))).status_code == 303
     assert "Triệu Thị Nga" in (await visitor.get("/account")).text

@@ -26,9 +26,7 @@ async def offices(person: Program) -> list[Json]:
     return (await person.read("/me"))["appointments"]
 
 
-async def test_a_substitute_acts_under_both_names_until_the_other_is_back(
-    without_engine, office, auditor, keeper
-):
+async def test_a_substitute_acts_under_both_names_until_the_other_is_back(without_engine, office, auditor, keeper):
     other = await program(without_engine, "so-y-te")
     assert code(await other.act("/movements", MOVEMENT)) == (403, "not_authorised")
     await office.do("/people/so-noi-vu/absences", AWAY)
@@ -92,9 +90,7 @@ async def test_nobody_names_the_administrator_as_their_substitute(office):
     assert code(refused) == (422, "substitute_unfit")
 
 
-async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts(
-    without_engine, keeper, office
-):
+async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts(without_engine, keeper, office):
     await keeper.do_twice("/people/so-noi-vu/absences", AWAY)
     other = await program(without_engine, "so-y-te")
     assert [one["code"] for one in await other.read_list("/notices")] == ["named_substitute"]
@@ -126,9 +122,7 @@ async def test_a_substitute_who_is_away_too_is_refused(keeper):
     await keeper.do("/people/van-thu/absences", AWAY | days(0, 1))
 
 
-async def test_roles_and_successors_follow_a_last_day_that_is_moved_or_called_off(
-    keeper, sqlite_database
-):
+async def test_roles_and_successors_follow_a_last_day_that_is_moved_or_called_off(keeper, sqlite_database):
     clerk, unit = "records_clerk/bac-kan", "unit_officer/ban-dan-toc"
     await keeper.do("/people", {"login": "lan", "name": "Lan", "office": clerk} | days(0, 30), 201)
     await keeper.do("/people/lan/offices", {"office": unit, "begins_on": f"{TODAY}"})
@@ -148,9 +142,7 @@ async def test_roles_and_successors_follow_a_last_day_that_is_moved_or_called_of
     assert list(sqlite_database.records.broken_links()) == []
 
 
-async def test_a_chairman_who_stays_does_not_regain_a_role_given_to_another(
-    keeper, sqlite_database
-):
+async def test_a_chairman_who_stays_does_not_regain_a_role_given_to_another(keeper, sqlite_database):
     why = {"reason": "Nghỉ hưu"}
     await keeper.do("/people/chu-tich/dismissal", why | {"last_day": f"{TODAY + timedelta(3)}"})
     await keeper.do("/people/pho-chu-tich/offices", {"office": "chairman/bac-kan"} | days(4, 90))

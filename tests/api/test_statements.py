@@ -55,9 +55,7 @@ def add_cases(database: Database, numbers: range) -> None:
 
 
 @pytest.mark.parametrize("login", LISTS)
-async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(
-    sqlite_database, tmp_path, login, monkeypatch
-):
+async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(sqlite_database, tmp_path, login, monkeypatch):
     # A province's own rules are read anew after some seconds, which a busy machine takes here.
     monkeypatch.setattr("suyton.adapters.rules.keeping.SECONDS", 3600)
     settle(sqlite_database)
@@ -72,9 +70,7 @@ async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(
                 with sent_to(sqlite_database.engine) as sent:
                     assert (await caller.get(path)).status_code == 200, path
                 if login != "so-y-te":  # a unit's bloc is looked up by itself
-                    asked = [
-                        one for one in sent if "FROM provinces" in one or "JOIN provinces" in one
-                    ]
+                    asked = [one for one in sent if "FROM provinces" in one or "JOIN provinces" in one]
                     # What one province says of its papers is read whenever a paper is drawn.
                     assert sum("own_papers" not in one for one in asked) == 1, path
                 counts.setdefault(path, []).append(len(sent))

@@ -45,16 +45,9 @@ IMPOSSIBLE: dict[str, Json] = {
     "colour": {"kind": "rating", "content": {"year": 2022, "level": "good", "colour": "red"}},
     "value": {
         "kind": "share",
-        "content": {
-            "year": 2022,
-            "what": "advanced_worker",
-            "value": {"numerator": 3, "denominator": 2},
-        },
+        "content": {"year": 2022, "what": "advanced_worker", "value": {"numerator": 3, "denominator": 2}},
     },
-    "to": {
-        "kind": "discipline",
-        "content": {"level": "warning", "since": "2022-02-01", "to": "2022-01-01"},
-    },
+    "to": {"kind": "discipline", "content": {"level": "warning", "since": "2022-02-01", "to": "2022-01-01"}},
 }
 
 

@@ -9,15 +9,9 @@ from tests.fixtures.province import PASSWORD
 WANTED = {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton"}
 
 
-async def test_administrators_alone_keep_subscriptions(
-    without_engine, auditor, keeper, sqlite_database
-):
+async def test_administrators_alone_keep_subscriptions(without_engine, auditor, keeper, sqlite_database):
     assert code(await auditor.act("/subscriptions", WANTED)) == (403, "not_authorised")
-    for address in (
-        "vanthu.example.vn",
-        "ftp://vanthu.example.vn",
-        "https://a:b@vanthu.example.vn",
-    ):
+    for address in ("vanthu.example.vn", "ftp://vanthu.example.vn", "https://a:b@vanthu.example.vn"):
         refused = await keeper.act("/subscriptions", {**WANTED, "address": address})
         assert code(refused) == (422, "address_unfit")
 
@@ -59,15 +53,10 @@ async def test_what_has_not_arrived_is_searched_and_sent_again(keeper, sqlite_da
     lost = OrderedEntry(7, "unit:nomination:proposed", now, "nomination:x")
     for _ in range(10):
         kept.record_failed_delivery(id_, lost, "500", now)
-    kept.queue_behind_earlier(
-        id_, OrderedEntry(8, "unit:nomination:withdrawn", now, "nomination:x"), now
-    )
+    kept.queue_behind_earlier(id_, OrderedEntry(8, "unit:nomination:withdrawn", now, "nomination:x"), now)
 
     found = await keeper.read_list(f"{here}/unsent", case="nomination:x")
-    assert [(one["place"], one["answer"], one["tries"]) for one in found] == [
-        (7, "500", 10),
-        (8, "", 0),
-    ]
+    assert [(one["place"], one["answer"], one["tries"]) for one in found] == [(7, "500", 10), (8, "", 0)]
     assert found[0]["due_at"] is None
     (task,) = await keeper.read_list("/tasks")
     assert (task["act"], task["subject"]) == ("send_again", begun["chain"])

@@ -75,11 +75,7 @@ async def counter(
     async with office_on(dev_server, sqlite_database, paperwork=paperwork) as office:
         decision = await laid_before_the_signer(office)
         app = create_app(
-            settings,
-            database=sqlite_database,
-            paperwork=paperwork,
-            rulebooks=rule_packs(),
-            client=office.client,
+            settings, database=sqlite_database, paperwork=paperwork, rulebooks=rule_packs(), client=office.client
         )
         async with visit(app) as client:
             yield Counter(client, sqlite_database, tokens, decision)

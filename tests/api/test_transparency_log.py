@@ -53,8 +53,7 @@ async def test_tiles_are_kept_for_good_and_the_checkpoint_for_seconds(caller):
 
 
 @pytest.mark.parametrize(
-    ("tile", "path"),
-    [((0, 0, 256), "0/000"), ((1, 5, 17), "1/005.p/17"), ((0, 1_234_067, 256), "0/x001/x234/067")],
+    ("tile", "path"), [((0, 0, 256), "0/000"), ((1, 5, 17), "1/005.p/17"), ((0, 1_234_067, 256), "0/x001/x234/067")]
 )
 def test_a_tile_has_one_path(tile, path):
     assert path_of(*tile) == path

@@ -11,12 +11,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.demo import province
 from tests.api.callers import Program, code, program
 
-NEW = {
-    "login": "sap-den",
-    "name": "Người Sắp Đến",
-    "office": "unit_officer/ban-dan-toc",
-    "begins_on": "2026-01-01",
-}
+NEW = {"login": "sap-den", "name": "Người Sắp Đến", "office": "unit_officer/ban-dan-toc", "begins_on": "2026-01-01"}
 NEIGHBOUR = "cb-moi-viec"
 
 
@@ -26,9 +21,7 @@ async def keeper(without_engine: httpx.AsyncClient, sqlite_database: Database) -
     return await program(without_engine, "quan-tri")
 
 
-async def test_a_centre_reads_who_was_given_which_office_and_nobody_elses(
-    without_engine, keeper, sqlite_database
-):
+async def test_a_centre_reads_who_was_given_which_office_and_nobody_elses(without_engine, keeper, sqlite_database):
     await keeper.do("/people", NEW, 201)
     seated = {"founding_decision": "12/QĐ-UBND", "chair": "uy-vien-03"}
     await keeper.do("/provinces/bac-kan/council", seated)
@@ -48,19 +41,13 @@ async def test_a_centre_reads_who_was_given_which_office_and_nobody_elses(
     assert not any("bac-kan" in one or "sap-den" in one for one in await told(NEIGHBOUR))
 
     async def found(login: str) -> bool:
-        visibility = visibility_of(
-            sqlite_database.records, sqlite_database.accounts.actor(login), datetime.now(UTC)
-        )
-        return any(
-            one.id == "sap-den" for one in sqlite_database.records.find("Sắp Đến", visibility)
-        )
+        visibility = visibility_of(sqlite_database.records, sqlite_database.accounts.actor(login), datetime.now(UTC))
+        return any(one.id == "sap-den" for one in sqlite_database.records.find("Sắp Đến", visibility))
 
     assert (await found("kiem-toan"), await found(NEIGHBOUR)) == (True, False)
 
 
-async def test_each_province_has_its_own_names_of_units_and_blocs(
-    without_engine, keeper, sqlite_database
-):
+async def test_each_province_has_its_own_names_of_units_and_blocs(without_engine, keeper, sqlite_database):
     neighbour = await program(without_engine, NEIGHBOUR)
     unit = {"name": "Sở Y tế", "short_name": "SYT", "decision_number": "1/QĐ"}
     ours = (one for one in sqlite_database.records.blocs() if one.province_id == "bac-kan")

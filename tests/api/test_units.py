@@ -21,15 +21,7 @@ NAME = {
 MERGER = {"successor_id": "so-y-te", "ended_on": YESTERDAY, "decision_number": "7/NQ-HĐND"}
 DISSOLUTION = {"ended_on": YESTERDAY, "decision_number": "9/QĐ-UBND"}
 LEADERS = {"leader_unit_id": "so-lao-dong", "deputy_unit_id": "so-van-hoa"}
-STRANGERS = {
-    "ban-dan-toc",
-    "truong-khoi",
-    "pho-khoi",
-    "thu-ky",
-    "chu-tich",
-    "pho-chu-tich",
-    "quan-tri",
-}
+STRANGERS = {"ban-dan-toc", "truong-khoi", "pho-khoi", "thu-ky", "chu-tich", "pho-chu-tich", "quan-tri"}
 
 
 async def proposal(person: Program, **changed: str) -> dict[str, object]:
@@ -51,9 +43,7 @@ async def test_a_mistyped_name_is_mended_without_a_decision(office, keeper, sqli
 
 
 @pytest.mark.parametrize("renamed_before", [False, True])
-async def test_mending_todays_name_leaves_one_that_is_to_come(
-    office, sqlite_database, renamed_before
-):
+async def test_mending_todays_name_leaves_one_that_is_to_come(office, sqlite_database, renamed_before):
     here, ahead = "/units/so-y-te", TODAY + timedelta(days=9)
     if renamed_before:
         await office.do(f"{here}/names", NAME, 201)
@@ -73,9 +63,7 @@ async def test_mending_todays_name_leaves_one_that_is_to_come(
         ("/blocs/vhxh/years/2025/leaders", LEADERS, STRANGERS - {"quan-tri"}),
     ],
 )
-async def test_only_the_standing_body_enters_a_change_and_each_once(
-    without_engine, office, address, body, strangers
-):
+async def test_only_the_standing_body_enters_a_change_and_each_once(without_engine, office, address, body, strangers):
     for login in sorted(strangers):
         person = await program(without_engine, login)
         assert code(await person.act(address, body)) == (403, "not_authorised"), login
@@ -115,9 +103,7 @@ async def test_changes_that_cannot_be_are_refused_by_name(office):
     assert code(await office.act("/units/cao-dang/merger", into_ended)) == (409, "unit_merged")
 
 
-async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(
-    without_engine, office
-):
+async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(without_engine, office):
     await office.act("/units/ban-dan-toc/merger", MERGER)
     await office.act("/units/cao-dang/dissolution", DISSOLUTION)
     merged = await program(without_engine, "ban-dan-toc")
@@ -159,9 +145,7 @@ async def test_the_next_year_takes_over_the_members_that_still_are(office):
     assert "cao-dang" in years[2024]["member_unit_ids"]
 
 
-async def test_a_round_opens_over_the_members_that_still_are_under_their_names_of_today(
-    sqlite_database,
-):
+async def test_a_round_opens_over_the_members_that_still_are_under_their_names_of_today(sqlite_database):
     settle(sqlite_database)
     office = sqlite_database.accounts.actor("so-noi-vu")
     now = datetime.now(UTC)

@@ -88,11 +88,7 @@ async def test_the_auditor_is_told_the_signer_and_who_entered_the_paper(caller, 
     issued, _ = await ask(caller, f"Ai ban hành {number}?")
     assert issued.startswith(f"{clerk} ban hành")
     assert CHAIRMAN not in issued
-    for address in (
-        "/history?act=signed",
-        "/history.csv?act=signed",
-        f"/decisions/{paper.id}/history",
-    ):
+    for address in ("/history?act=signed", "/history.csv?act=signed", f"/decisions/{paper.id}/history"):
         assert f"{SIGNER} ký thay Chủ tịch; người ghi: {clerk}" in (await caller.get(address)).text
     await sign_in(caller, "van-thu")
     assert f"{SIGNER} ký thay Chủ tịch; người ghi" in (await open_page(caller, "/recent")).text

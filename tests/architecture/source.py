@@ -34,9 +34,7 @@ class Source:
 def sources(*tops: str) -> tuple[Source, ...]:
     """All Python files under the given folders (or the files themselves)."""
     found = [
-        path
-        for top in tops
-        for path in ([ROOT / top] if top.endswith(".py") else sorted((ROOT / top).rglob("*.py")))
+        path for top in tops for path in ([ROOT / top] if top.endswith(".py") else sorted((ROOT / top).rglob("*.py")))
     ]
     return tuple(_read(path) for path in found if path.exists())
 

@@ -76,9 +76,7 @@ def evidence(tmp_path: Path) -> Evidence:
         "FROM nominations": [],
         "FROM decisions": numbered,
     }
-    return Evidence(
-        receipts, lambda sql: next(answers[told] for told in answers if told in sql), tmp_path
-    )
+    return Evidence(receipts, lambda sql: next(answers[told] for told in answers if told in sql), tmp_path)
 
 
 def _entry(chain: str) -> Entry:

@@ -18,9 +18,7 @@ ROWS = [
 @cache
 def _words_of_the_code() -> frozenset[str]:
     files = [*(ROOT / "suyton").rglob("*.py"), *(ROOT / "suyton").rglob("*.toml")]
-    return frozenset(
-        word for file in files for word in re.findall(r"[A-Za-z_]+", file.read_text("utf-8"))
-    )
+    return frozenset(word for file in files for word in re.findall(r"[A-Za-z_]+", file.read_text("utf-8")))
 
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: str(row[1]))

@@ -8,18 +8,7 @@ import pytest
 
 from tests.architecture.source import EVERYTHING, PRODUCT, Source, sources
 
-EMPTY_NAMES = {
-    "common",
-    "core",
-    "helper",
-    "helpers",
-    "manager",
-    "managers",
-    "misc",
-    "shared",
-    "util",
-    "utils",
-}
+EMPTY_NAMES = {"common", "core", "helper", "helpers", "manager", "managers", "misc", "shared", "util", "utils"}
 EMPTY_ENDINGS = ("Helper", "Helpers", "Manager", "Util", "Utils")
 
 

@@ -73,19 +73,11 @@ def iterates_over_a_set(node: ast.AST) -> bool:
     """A loop over a set display or call: its order differs between two runs of the program."""
     if not isinstance(node, ast.For | ast.comprehension):
         return False
-    return isinstance(node.iter, ast.Set | ast.SetComp) or called(node.iter) in {
-        "set",
-        "frozenset",
-    }
+    return isinstance(node.iter, ast.Set | ast.SetComp) or called(node.iter) in {"set", "frozenset"}
 
 
 def test_no_workflow_loops_over_a_set():
-    found = [
-        source.path
-        for source in sources("workflows")
-        for node in source.walk()
-        if iterates_over_a_set(node)
-    ]
+    found = [source.path for source in sources("workflows") for node in source.walk() if iterates_over_a_set(node)]
     assert not found
 
 

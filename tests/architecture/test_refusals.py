@@ -23,9 +23,7 @@ def test_no_refusal_is_declared_outside_the_table():
         if source.path != TABLE
         for node in source.walk()
         if isinstance(node, ast.ClassDef)
-        and any(
-            ast.unparse(base).split(".")[-1] in {"DomainError", *BY_NAME} for base in node.bases
-        )
+        and any(ast.unparse(base).split(".")[-1] in {"DomainError", *BY_NAME} for base in node.bases)
     ]
     assert not elsewhere
 

@@ -30,8 +30,6 @@ def test_no_page_skips_the_comparison_on_confirmation():
         source.place(node)
         for source in sources("api")
         for node in source.walk()
-        if isinstance(node, ast.If)
-        and "review" in ast.unparse(node.test)
-        and "check_reviewed(" in ast.unparse(node)
+        if isinstance(node, ast.If) and "review" in ast.unparse(node.test) and "check_reviewed(" in ast.unparse(node)
     ]
     assert skipping == []

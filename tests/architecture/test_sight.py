@@ -15,7 +15,6 @@ def test_no_page_or_route_reads_a_decision_without_a_sight():
         (source, node)
         for source in sources("api/pages", "api/routes")
         for node in source.walk()
-        if isinstance(node, ast.Call)
-        and ast.unparse(node.func).endswith(("records.decision", "records.changes_of"))
+        if isinstance(node, ast.Call) and ast.unparse(node.func).endswith(("records.decision", "records.changes_of"))
     ]
     assert {source.path for source, node in calls if len(node.args) < 2} == set(UNFILTERED_FOR)

@@ -23,18 +23,12 @@ postgres_cluster.postgresql_folder = lambda: None
 SIDE_BY_SIDE = ("-p", "xdist", "-n", "2", "--dist", "loadfile")
 
 
-def run_of(
-    folder: Path, body: str, *arguments: str, **environment: str
-) -> "subprocess.CompletedProcess[str]":
+def run_of(folder: Path, body: str, *arguments: str, **environment: str) -> "subprocess.CompletedProcess[str]":
     """A session of its own over one file, with these plugins and no others."""
     test = folder / "test_it.py"
     test.write_text(body, encoding="utf-8")
     (folder / "without_postgresql.py").write_text(WITHOUT_POSTGRESQL)
-    kept = {
-        name: value
-        for name, value in os.environ.items()
-        if not name.startswith(("SUYTON_", "PYTEST_"))
-    }
+    kept = {name: value for name, value in os.environ.items() if not name.startswith(("SUYTON_", "PYTEST_"))}
     own = {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", "PYTHONPATH": f"{HOME}{os.pathsep}{folder}"}
     return subprocess.run(
         [sys.executable, "-m", "pytest", "-q", *arguments, str(test)],
@@ -63,9 +57,7 @@ def test_the_session_ends_with_the_status_of_its_tests(tmp_path, body, status, t
     assert told in ended.stdout
 
 
-def run_without_postgresql(
-    folder: Path, *arguments: str, **environment: str
-) -> "subprocess.CompletedProcess[str]":
+def run_without_postgresql(folder: Path, *arguments: str, **environment: str) -> "subprocess.CompletedProcess[str]":
     plugins = ("-p", "without_postgresql", "-p", "tests.support.not_run")
     return run_of(folder, TWO_TESTS, *plugins, *arguments, **environment)
 

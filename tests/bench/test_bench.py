@@ -54,10 +54,7 @@ def test_a_task_is_timed_from_its_start_and_one_that_never_started_is_no_timeout
         *(("SCHEDULED", 110), ("STARTED", 111), ("TIMED_OUT", 121)),
     ]
     events = [
-        HistoryEvent(
-            event_type=EventType.Value(f"EVENT_TYPE_WORKFLOW_TASK_{kind}"),
-            event_time={"seconds": at},
-        )
+        HistoryEvent(event_type=EventType.Value(f"EVENT_TYPE_WORKFLOW_TASK_{kind}"), event_time={"seconds": at})
         for kind, at in seconds
     ]
     histories = Histories()

@@ -124,9 +124,7 @@ def test_a_repair_without_the_engine_says_which_one_is_away(home, monkeypatch, c
     assert "does not answer at 127.0.0.1:1" in capsys.readouterr().err
 
 
-def test_a_database_that_lacks_a_table_is_told_in_one_sentence(
-    sqlite_database, monkeypatch, capsys
-):
+def test_a_database_that_lacks_a_table_is_told_in_one_sentence(sqlite_database, monkeypatch, capsys):
     with sqlite_database.engine.begin() as connection:
         connection.execute(text("DROP TABLE tasks"))
         connection.execute(text("DROP TABLE nominations"))

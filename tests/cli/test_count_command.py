@@ -33,9 +33,7 @@ def _verify(folder: Path, count: PublishedCount, *options: str) -> int:
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_a_true_count_is_said_to_hold_with_the_arithmetic_of_each_candidate(
-    tmp_path, capsys, language
-):
+def test_a_true_count_is_said_to_hold_with_the_arithmetic_of_each_candidate(tmp_path, capsys, language):
     assert _verify(tmp_path, COUNT, "--lang", language) == 0
     lines = capsys.readouterr().out.splitlines()
     assert not [line for line in lines if line.startswith("✗")]
@@ -114,9 +112,7 @@ def _places(value: Any, *place: Any) -> Iterator[tuple[Any, ...]]:
 
 DOCUMENT = to_text(COUNT)
 PLACES = list(_places(json.loads(DOCUMENT)))
-ODD = st.one_of(
-    st.none(), st.booleans(), st.integers(-3, 20), st.text(max_size=3), st.just([]), st.just({})
-)
+ODD = st.one_of(st.none(), st.booleans(), st.integers(-3, 20), st.text(max_size=3), st.just([]), st.just({}))
 
 
 @settings(max_examples=150, deadline=None, suppress_health_check=[HealthCheck.too_slow])

@@ -36,9 +36,7 @@ def test_a_witness_is_begun_with_a_name_and_goes_on_without(tmp_path, capsys):
     assert run(["witness", file, "--look", "http://127.0.0.1:1/log"]) == 2
 
 
-def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(
-    tmp_path, sqlite_template, monkeypatch, capsys
-):
+def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(tmp_path, sqlite_template, monkeypatch, capsys):
     monkeypatch.delenv("SUYTON_DATABASE_URL", raising=False)
     shutil.copyfile(sqlite_template, tmp_path / "suyton.db")
     kept, asked = tmp_path / "kept", ["verify", "--var", str(tmp_path), "--checkpoint"]
@@ -53,10 +51,7 @@ def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(
     (tmp_path / "book-sum").unlink()
     assert run(["verify", "--var", str(tmp_path)]) == 0
     assert run([*asked, str(kept)]) == 1
-    assert (
-        "✗ log, entry 2: the audit log differs from the checkpoint at 2 entries"
-        in capsys.readouterr().out
-    )
+    assert "✗ log, entry 2: the audit log differs from the checkpoint at 2 entries" in capsys.readouterr().out
     kept.write_text("something else", "utf-8")
     assert run([*asked, str(kept)]) == 2
 

@@ -61,9 +61,7 @@ def test_list_gives_every_award_of_every_pack_with_its_routes(capsys):
         assert all(f"  {award.id}: {award.name_vi}; decided by" in told for award in book.awards)
     _, _, of_pack = told.partition("2024-01.5: ")
     _, _, certificate = of_pack.partition("  provincial_certificate_of_merit: ")
-    assert certificate.splitlines()[1] == (
-        "    merit: bloc → appraisal → standing_committee → decision"
-    )
+    assert certificate.splitlines()[1] == ("    merit: bloc → appraisal → standing_committee → decision")
 
 
 def test_explain_tells_an_award_with_votes_at_n_and_the_source_of_each_thing(capsys):
@@ -101,8 +99,7 @@ def test_acts_tells_who_may_do_what_at_which_stage(capsys):
     assert lines[0] == "nomination"
     place = lines.index("  refuse: standing_officer (with a reason)")
     assert lines[place + 1] == (
-        "      at awaiting_council, awaiting_decision, in_appraisal → refused"
-        " [standing:nomination:refused]"
+        "      at awaiting_council, awaiting_decision, in_appraisal → refused [standing:nomination:refused]"
     )
     everything = _told(capsys, "acts")
     assert {"round", "sitting", "decision", "account"} <= {*everything.splitlines()}
@@ -123,14 +120,8 @@ def test_diff_shows_what_a_province_changes_in_a_pack(capsys):
     told = _told(capsys, "diff", "2024-01", "2024-01+son-ha", "--award", FLAG)
     assert told.splitlines()[0] == f"+ award.{FLAG}.bloc_ballot.caps_yes"
     assert f"~ award.{FLAG}.bloc_ballot.threshold" in told
-    assert (
-        "    - ít nhất 1/2 tổng số thành viên (N = 10: 5; N = 15: 8; N = 17: 9) [Quy chế của khối"
-        in told
-    )
-    assert (
-        "    + ít nhất 4/5 tổng số thành viên (N = 10: 8; N = 15: 12; N = 17: 14) [Quy chế hoạt"
-        in told
-    )
+    assert "    - ít nhất 1/2 tổng số thành viên (N = 10: 5; N = 15: 8; N = 17: 9) [Quy chế của khối" in told
+    assert "    + ít nhất 4/5 tổng số thành viên (N = 10: 8; N = 15: 12; N = 17: 14) [Quy chế hoạt" in told
     assert f"+ award.{FLAG}.cut_off\n    + đến hết ngày 10/12" in told
     assert told.endswith("4 provisions differ between 2024-01 and 2024-01+son-ha.\n")
 
@@ -139,9 +130,7 @@ def test_diff_shows_what_was_removed_and_what_a_later_decree_took_over(capsys):
     backwards = _told(capsys, "diff", "2024-01+son-ha", "2024-01", "--award", FLAG)
     assert f"- award.{FLAG}.cut_off\n    - đến hết ngày 10/12" in backwards
     later = _told(capsys, "diff", "2024-01", "2025-07", "--award", "cultural_village")
-    assert later.startswith(
-        "~ award.cultural_village.decided_by\n    - Thủ trưởng cơ quan, đơn vị [Luật"
-    )
+    assert later.startswith("~ award.cultural_village.decided_by\n    - Thủ trưởng cơ quan, đơn vị [Luật")
     assert "    + Chủ tịch UBND cấp xã [Nghị định 129/2025/NĐ-CP Điều 59; chưa đối chiếu]" in later
     same = _told(capsys, "diff", "2024-01", "2024-01")
     assert same == "0 provisions differ between 2024-01 and 2024-01.\n"

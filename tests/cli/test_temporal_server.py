@@ -32,9 +32,7 @@ class Downloaded:
     """What the SDK does: it downloads the program, starts it, and ends it."""
 
     @classmethod
-    async def start_local(
-        cls, *, dev_server_download_version: str, download_dest_dir: str
-    ) -> "Downloaded":
+    async def start_local(cls, *, dev_server_download_version: str, download_dest_dir: str) -> "Downloaded":
         (Path(download_dest_dir) / f"temporal-{dev_server_download_version}").write_text("sdk")
         return cls()
 
@@ -68,7 +66,5 @@ def test_it_comes_from_its_makers_elsewhere(tmp_path, monkeypatch):
 
 
 def test_where_none_can_be_had_one_sentence_says_what_to_do():
-    with pytest.raises(
-        CannotStart, match=rf"no way out.*Install the `temporal` CLI.* {VERSION} or newer"
-    ):
+    with pytest.raises(CannotStart, match=rf"no way out.*Install the `temporal` CLI.* {VERSION} or newer"):
         find_temporal_cli()

@@ -78,15 +78,11 @@ def proposal(folder: Path, **more: str) -> Path:
     fields = {"unit_id": "so-y-te", "award_id": MERIT, "kind": "sudden", "achievement": "Dập dịch"}
     lines = [f'{name} = "{said}"' for name, said in (fields | more).items()]
     dossier = [f'{kind} = "papers/{kind}.pdf"' for kind in KINDS]
-    file.write_text(
-        "\n".join([*lines, f"year = {YEAR}", "[dossier]", *dossier]), "utf-8-sig"
-    )  # as Notepad
+    file.write_text("\n".join([*lines, f"year = {YEAR}", "[dossier]", *dossier]), "utf-8-sig")  # as Notepad
     return file
 
 
-async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(
-    desk, papers, capsys
-):
+async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(desk, papers, capsys):
     await desk.sign_in("so-y-te")
     assert desk.file.stat().st_mode & 0o777 == 0o600
     file = proposal(papers)
@@ -107,15 +103,9 @@ async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(
 
 @pytest.mark.parametrize(
     ("changed", "status", "said"),
-    [
-        ({"unit_id": "so-giao-duc"}, 1, "✗"),
-        ({"award": "nobel"}, 1, "award"),
-        ({"summary": 'a"b'}, 2, "Không đọc được"),
-    ],
+    [({"unit_id": "so-giao-duc"}, 1, "✗"), ({"award": "nobel"}, 1, "award"), ({"summary": 'a"b'}, 2, "Không đọc được")],
 )
-async def test_what_is_wrong_with_a_file_is_said_in_a_sentence(
-    desk, papers, capsys, changed, status, said
-):
+async def test_what_is_wrong_with_a_file_is_said_in_a_sentence(desk, papers, capsys, changed, status, said):
     await desk.sign_in("so-y-te")
     assert await desk.run("submit", proposal(papers, **changed)) == status
     told = capsys.readouterr()
@@ -160,10 +150,7 @@ async def test_a_service_that_is_not_there_is_told_by_its_address(desk, capsys):
 
 def drafted(address: str, papers: Path) -> str:
     """A decision that lies before its signer."""
-    with (
-        Suyton(address, token(address, "so-y-te")) as unit,
-        Suyton(address, token(address, "so-noi-vu")) as office,
-    ):
+    with Suyton(address, token(address, "so-y-te")) as unit, Suyton(address, token(address, "so-noi-vu")) as office:
         dossier = [unit.documents.store(file=papers / f"{kind}.pdf", kind=kind) for kind in KINDS]
         deed = {"kind": "sudden", "achievement": "Chống hạn", "year": YEAR, "dossier": dossier}
         proposed = unit.nominations.propose(unit_id="so-y-te", award_id=MERIT, **deed)
@@ -174,9 +161,7 @@ def drafted(address: str, papers: Path) -> str:
     return str(receipt["chain"].partition(":")[2])
 
 
-async def test_a_signer_gets_the_paper_and_then_signs_that_very_paper(
-    desk, papers, tmp_path, service, capsys
-):
+async def test_a_signer_gets_the_paper_and_then_signs_that_very_paper(desk, papers, tmp_path, service, capsys):
     decision = await asyncio.to_thread(drafted, service.base_url, papers)
     await desk.sign_in("pho-chu-tich")
     sign = ("sign", decision, "--papers", tmp_path)

@@ -8,22 +8,15 @@ import pytest
 from suyton.client import NoAnswer, Refused, Suyton
 
 DESCRIBED = {
-    "components": {
-        "schemas": {"Withdrawal": {"properties": {"reason": {}}, "required": ["reason"]}}
-    },
+    "components": {"schemas": {"Withdrawal": {"properties": {"reason": {}}, "required": ["reason"]}}},
     "paths": {
         "/api/v1/nominations/{nomination_id}/withdrawal": {
             "post": {
                 "operationId": "nominations-withdraw",
                 "summary": "Withdraw a nomination",
-                "parameters": [
-                    {"name": "nomination_id", "in": "path"},
-                    {"name": "Idempotency-Key", "in": "header"},
-                ],
+                "parameters": [{"name": "nomination_id", "in": "path"}, {"name": "Idempotency-Key", "in": "header"}],
                 "requestBody": {
-                    "content": {
-                        "application/json": {"schema": {"$ref": "#/components/schemas/Withdrawal"}}
-                    }
+                    "content": {"application/json": {"schema": {"$ref": "#/components/schemas/Withdrawal"}}}
                 },
             }
         },
@@ -75,10 +68,7 @@ def test_an_act_keeps_its_key_until_there_is_an_answer():
     assert len(answers.asked) == 4
     last = answers.asked[-1]
     assert last.url.raw_path == b"/api/v1/nominations/2024.vhxh%2Fa/withdrawal"
-    assert (json.loads(last.content), last.headers["authorization"]) == (
-        {"reason": "Nhầm"},
-        "Bearer st_1",
-    )
+    assert (json.loads(last.content), last.headers["authorization"]) == ({"reason": "Nhầm"}, "Bearer st_1")
 
 
 def test_two_acts_have_two_keys():
@@ -129,7 +119,4 @@ def test_a_list_is_gone_through_to_its_end():
     answers = Answers(*(httpx.Response(200, json=page) for page in pages))
     with answers.suyton() as suyton:
         assert list(suyton.nominations.list(year=2024)) == [1, 2, 3]
-    assert [dict(one.url.params) for one in answers.asked] == [
-        {"year": "2024"},
-        {"year": "2024", "cursor": "b"},
-    ]
+    assert [dict(one.url.params) for one in answers.asked] == [{"year": "2024"}, {"year": "2024", "cursor": "b"}]

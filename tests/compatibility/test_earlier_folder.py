@@ -98,11 +98,9 @@ def move_register(file: Path, url: str) -> None:
             filling = sql.SQL("INSERT INTO {} ({}) OVERRIDING SYSTEM VALUE VALUES ({})")
             server.execute(sql.SQL("DELETE FROM {}").format(place))
             server.cursor().executemany(filling.format(place, listed, marks), rows)
-            for name in (
-                one for one, is_counted in zip(names, are_counted, strict=True) if is_counted
-            ):
+            for name in (one for one, is_counted in zip(names, are_counted, strict=True) if is_counted):
                 server.execute(
-                    sql.SQL(
-                        "SELECT setval(pg_get_serial_sequence({}, {}), max({}) + 1, false) FROM {}"
-                    ).format(sql.Literal(table), sql.Literal(name), sql.Identifier(name), place)
+                    sql.SQL("SELECT setval(pg_get_serial_sequence({}, {}), max({}) + 1, false) FROM {}").format(
+                        sql.Literal(table), sql.Literal(name), sql.Identifier(name), place
+                    )
                 )

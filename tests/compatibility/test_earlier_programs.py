@@ -46,9 +46,7 @@ class Comparison:
                     yield f"{name} is gone"
                     continue
                 yield from self._questions(before, now, name)
-                yield from self._contents(
-                    before.get("requestBody", {}), now.get("requestBody", {}), name, sent=True
-                )
+                yield from self._contents(before.get("requestBody", {}), now.get("requestBody", {}), name, sent=True)
                 for status, answer in before["responses"].items():
                     if status.startswith("2"):
                         later = now["responses"].get(status, {})

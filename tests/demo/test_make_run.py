@@ -21,9 +21,7 @@ import pytest
 from suyton.process import free_port
 
 ROOT = Path(__file__).parents[2]
-MADE_HERE = shutil.ignore_patterns(
-    ".git", ".venv", "var", "*.egg-info", "__pycache__", ".hypothesis", ".*_cache"
-)
+MADE_HERE = shutil.ignore_patterns(".git", ".venv", "var", "*.egg-info", "__pycache__", ".hypothesis", ".*_cache")
 """What is no part of the sources, but made from them; some of it while this runs."""
 
 PLAYED_WITHIN_SECONDS = 300
@@ -86,9 +84,7 @@ def _wait_for(sign: Path, service: "subprocess.Popen[bytes]") -> None:
 def _look_at(address: str) -> None:
     """What anyone may see of it: the public list, and the signed paper of a decision on it."""
     page = _fetched(f"{address}/published", "text/html")
-    published: list[dict[str, Any]] = json.loads(
-        _fetched(f"{address}/api/v1/published", "application/json")
-    )["items"]
+    published: list[dict[str, Any]] = json.loads(_fetched(f"{address}/api/v1/published", "application/json"))["items"]
     if not published:
         raise Failed("nothing is on the public list")
     for one in published:

@@ -78,10 +78,7 @@ def test_loading_again_changes_nothing_that_people_changed(sqlite_database):
     load(sqlite_database)
     assert sqlite_database.records.provinces() == (asking,)
     assert not accounts.account("cao-dang").active
-    assert (
-        sqlite_database.credentials.check_password("so-y-te", "a password of my own", NOW)
-        is not None
-    )
+    assert sqlite_database.credentials.check_password("so-y-te", "a password of my own", NOW) is not None
     assert len(sqlite_database.records.chain("assignment:uy-quyen-ky")) == 1
 
 
@@ -95,9 +92,7 @@ def test_loading_again_leaves_whom_an_administrator_has_changed(sqlite_database)
     assert people.person("van-thu").held(NOW + timedelta(days=1)) == ()
 
 
-def test_loading_again_leaves_the_leaders_that_were_named_and_the_names_that_were_entered(
-    sqlite_database,
-):
+def test_loading_again_leaves_the_leaders_that_were_named_and_the_names_that_were_entered(sqlite_database):
     load(sqlite_database)
     office = sqlite_database.accounts.actor("so-noi-vu")
     sqlite_database.units.rotate("vhxh", 2024, ("so-y-te", "cao-dang"), office, "k1", NOW)
@@ -159,9 +154,7 @@ def test_a_wrong_province_file_is_refused_by_key(tmp_path, old, new, key, allowe
     assert allowed in refusal.value.allowed
 
 
-def test_loading_a_province_asks_for_the_database_alone(
-    database, database_url, capsys, monkeypatch
-):
+def test_loading_a_province_asks_for_the_database_alone(database, database_url, capsys, monkeypatch):
     monkeypatch.setattr(passwords, "PasswordHasher", lambda: QUICK_HASHER)
     assert run(["province", "load", str(BAC_KAN)], {"SUYTON_DATABASE_URL": database_url}) == 0
     assert "17 units" in capsys.readouterr().out
@@ -199,9 +192,7 @@ def test_a_province_is_loaded_only_with_an_office_that_papers_can_bear(
     assert not sqlite_database.records.provinces()
 
 
-def test_a_province_with_a_name_that_no_paper_can_show_is_not_loaded(
-    sqlite_database, tmp_path, capsys
-):
+def test_a_province_with_a_name_that_no_paper_can_show_is_not_loaded(sqlite_database, tmp_path, capsys):
     file = tmp_path / "province.toml"
     file.write_text(BAC_KAN.read_text("utf-8").replace('"Ban Dân tộc"', '"Ban 😀"'), "utf-8")
     environ = {"SUYTON_DATABASE_URL": str(sqlite_database.engine.url)}

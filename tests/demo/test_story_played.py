@@ -40,10 +40,7 @@ class Played:
 async def played(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Played]:
     """A service of its own, in which 2023 has been played and 2024 left open."""
     lines: list[str] = []
-    async with (
-        running_dev_server() as temporal,
-        running(temporal.client, tmp_path_factory.mktemp("story")) as service,
-    ):
+    async with running_dev_server() as temporal, running(temporal.client, tmp_path_factory.mktemp("story")) as service:
         assert await asyncio.to_thread(_led_through, service.base_url, lines), "\n".join(lines)
         yield Played(service.base_url, service.database, lines)
 
@@ -179,18 +176,9 @@ async def test_an_outcome_other_than_the_articles_is_noticed(reader, wrong, foun
 
 
 async def test_each_act_was_done_by_the_account_that_may_do_it(played):
-    chain = played.database.records.chain(
-        "nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag"
-    )
-    by_people = [
-        (sealed.entry.tag, sealed.entry.account_id)
-        for sealed in chain
-        if sealed.entry.role != "process"
-    ]
-    assert by_people == [
-        ("unit:nomination:proposed", "ban-dan-toc"),
-        ("standing:nomination:appraised", "so-noi-vu"),
-    ]
+    chain = played.database.records.chain("nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag")
+    by_people = [(sealed.entry.tag, sealed.entry.account_id) for sealed in chain if sealed.entry.role != "process"]
+    assert by_people == [("unit:nomination:proposed", "ban-dan-toc"), ("standing:nomination:appraised", "so-noi-vu")]
 
 
 async def test_no_line_of_the_book_says_what_a_paper_said(played):

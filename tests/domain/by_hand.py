@@ -52,11 +52,7 @@ def fault_of(paper: Paper, voter: str, slate: Slate, rules: Mapping[str, HandRul
 
 
 def results_of(
-    papers: Sequence[Paper],
-    units: Sequence[str],
-    slate: Slate,
-    rules: Mapping[str, HandRule],
-    rank: Mapping[str, int],
+    papers: Sequence[Paper], units: Sequence[str], slate: Slate, rules: Mapping[str, HandRule], rank: Mapping[str, int]
 ) -> dict[str, tuple[int, str]]:
     """Yes-votes and the outcome for each nomination; ``rank`` is 0 for the best by score."""
     votes = {name: sum(paper.get(name) == "yes" for paper in papers) for name in slate}
@@ -65,19 +61,12 @@ def results_of(
         return {name: (votes[name], "quorum_missed") for name in slate}
     passed = [name for name in slate if _passes(name, votes[name], units, slate, rules)]
     return {
-        name: (
-            votes[name],
-            _placed(name, votes, passed, slate, rules, rank)
-            if name in passed
-            else "below_threshold",
-        )
+        name: (votes[name], _placed(name, votes, passed, slate, rules, rank) if name in passed else "below_threshold")
         for name in slate
     }
 
 
-def _passes(
-    name: str, yes: int, units: Sequence[str], slate: Slate, rules: Mapping[str, HandRule]
-) -> bool:
+def _passes(name: str, yes: int, units: Sequence[str], slate: Slate, rules: Mapping[str, HandRule]) -> bool:
     unit, award = slate[name]
     rule = rules[award]
     counted_on = [one for one in units if not (rule.recusal == "drops" and one == unit)]

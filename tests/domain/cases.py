@@ -6,16 +6,7 @@ from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 
 from suyton.domain.authority import Actor, Appointment, Assignment, Role
-from suyton.domain.ballot.ballot import (
-    AwardBallotRule,
-    Ballot,
-    Candidate,
-    Choice,
-    Ranking,
-    Tally,
-    Voter,
-    count,
-)
+from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Ranking, Tally, Voter, count
 from suyton.domain.decision.certificates import BoundCertificate, Certificate
 from suyton.domain.decision.decision import Decision, DecisionStage, Recipient
 from suyton.domain.documents import DocumentReference
@@ -30,14 +21,7 @@ from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, R
 from suyton.domain.rules.terms import Citation, Limit, Ratio, SubjectKind, TieRule
 from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.domain.units.organisation import BlocYear, Council, Seat
-from tests.factories.blanks import (
-    FLAG,
-    MERIT,
-    blank_decision,
-    blank_nomination,
-    blank_round,
-    blank_sitting,
-)
+from tests.factories.blanks import FLAG, MERIT, blank_decision, blank_nomination, blank_round, blank_sitting
 from tests.support.acting import act_of
 
 NOW = datetime(2023, 12, 27, 7, 0, tzinfo=UTC)
@@ -46,12 +30,7 @@ NOW = datetime(2023, 12, 27, 7, 0, tzinfo=UTC)
 HOUR = timedelta(hours=1)
 DAY = timedelta(days=1)
 PROVINCE, BODY, COUNCIL, BLOC = "bac-kan", "so-noi-vu", "hoi-dong-tdkt", "vhxh"
-LEADER_UNIT, DEPUTY_UNIT, UNIT, OTHER_UNIT = (
-    "so-giao-duc",
-    "so-khoa-hoc",
-    "ban-dan-toc",
-    "so-y-te",
-)
+LEADER_UNIT, DEPUTY_UNIT, UNIT, OTHER_UNIT = ("so-giao-duc", "so-khoa-hoc", "ban-dan-toc", "so-y-te")
 AGENCY = "cong-an-tinh"
 UNITS = (LEADER_UNIT, DEPUTY_UNIT, UNIT, OTHER_UNIT)
 SCOPE_OF = {
@@ -85,9 +64,7 @@ def someone(
     """An account that holds one role, at its usual scope unless another is given."""
     scope = scope_id or SCOPE_OF[role]
     return Actor(
-        account_id or f"{role.value}@{scope}",
-        f"Holder of {role.value}",
-        (Appointment(role, scope, since, until),),
+        account_id or f"{role.value}@{scope}", f"Holder of {role.value}", (Appointment(role, scope, since, until),)
     )
 
 
@@ -95,9 +72,7 @@ def act(actor: Actor, reason: str = "", at: datetime = NOW, key: str = "k1") -> 
     return Act(key, actor, at, reason)
 
 
-def done(
-    case: CaseT, request: Request[CaseT], rules: Rulebook | None = None, at: datetime = NOW
-) -> Step[CaseT]:
+def done(case: CaseT, request: Request[CaseT], rules: Rulebook | None = None, at: datetime = NOW) -> Step[CaseT]:
     """What a person's request comes to."""
     return request.step(case, act_of(request, at), rules or rulebook())
 
@@ -166,11 +141,7 @@ def line(unit_id: str, self_score: str = "", cross: str = "", final: str = "") -
         return Decimal(text) if text else None
 
     return ScoreLine(
-        unit_id,
-        f"Unit {unit_id}",
-        self_score=number(self_score),
-        cross_score=number(cross),
-        final_score=number(final),
+        unit_id, f"Unit {unit_id}", self_score=number(self_score), cross_score=number(cross), final_score=number(final)
     )
 
 
@@ -212,10 +183,7 @@ def ballot(
 def tally_of(box: Ballot, cast: int, votes: Sequence[int], ranking: Ranking = ()) -> Tally:
     """The count of so many papers: of them this many say yes to each candidate, the others no."""
     papers = [
-        {
-            one.nomination_id: Choice.YES if voter < yes else Choice.NO
-            for one, yes in zip(box.slate, votes, strict=True)
-        }
+        {one.nomination_id: Choice.YES if voter < yes else Choice.NO for one, yes in zip(box.slate, votes, strict=True)}
         for voter in range(cast)
     ]
     return count(box, papers, ranking)
@@ -239,9 +207,7 @@ def sitting(stage: SittingStage = SittingStage.NEW, seats: int = 15) -> Sitting:
     )
 
 
-def decision(
-    stage: DecisionStage = DecisionStage.NEW, signer: Role = Role.VICE_CHAIRMAN
-) -> Decision:
+def decision(stage: DecisionStage = DecisionStage.NEW, signer: Role = Role.VICE_CHAIRMAN) -> Decision:
     return blank_decision(
         "d-1",
         FLAG,
@@ -261,15 +227,11 @@ def assignment(
     since: datetime = NOW - DAY,
     until: datetime | None = NOW + DAY,
 ) -> Assignment:
-    return Assignment(
-        "a-1", province_id, f"{Role.CHAIRMAN.value}@{PROVINCE}", signer_id, since, until
-    )
+    return Assignment("a-1", province_id, f"{Role.CHAIRMAN.value}@{PROVINCE}", signer_id, since, until)
 
 
 def certificate(digit: str = "c") -> Certificate:
-    return Certificate(
-        digit * 64, "CN=Lê Thị Hạnh", "CN=An authority", "01", NOW - DAY, NOW + 365 * DAY
-    )
+    return Certificate(digit * 64, "CN=Lê Thị Hạnh", "CN=An authority", "01", NOW - DAY, NOW + 365 * DAY)
 
 
 def bound_certificate(holder: str = f"{Role.VICE_CHAIRMAN.value}@{PROVINCE}") -> BoundCertificate:
@@ -278,6 +240,4 @@ def bound_certificate(holder: str = f"{Role.VICE_CHAIRMAN.value}@{PROVINCE}") ->
 
 def subject() -> Subject:
     """The unit's own record."""
-    return Subject(
-        UNIT, SubjectKind.COLLECTIVE, "Ban Dân tộc", UNIT, SCOPE_OF[Role.STANDING_OFFICER]
-    )
+    return Subject(UNIT, SubjectKind.COLLECTIVE, "Ban Dân tộc", UNIT, SCOPE_OF[Role.STANDING_OFFICER])

@@ -56,19 +56,13 @@ def ground(
     kinds: tuple[CommendationKind, ...] = (MERIT,),
     subjects: tuple[SubjectKind, ...] = (PERSON, COLLECTIVE),
 ) -> Ground:
-    return Ground(
-        ground_id, ground_id, ground_id, source(f"Art. {ground_id}"), kinds, subjects, conditions
-    )
+    return Ground(ground_id, ground_id, ground_id, source(f"Art. {ground_id}"), kinds, subjects, conditions)
 
 
 def badge(
-    *requirements: Condition,
-    grounds: tuple[Ground, ...] = (),
-    subjects: tuple[SubjectKind, ...] = (PERSON, COLLECTIVE),
+    *requirements: Condition, grounds: tuple[Ground, ...] = (), subjects: tuple[SubjectKind, ...] = (PERSON, COLLECTIVE)
 ) -> AwardRule:
-    return replace(
-        cases.award_rule(BADGE), subjects=subjects, requirements=requirements, grounds=grounds
-    )
+    return replace(cases.award_rule(BADGE), subjects=subjects, requirements=requirements, grounds=grounds)
 
 
 def rules(award: AwardRule, general: Iterable[GeneralRuleId] = ALL_GENERAL) -> Rulebook:
@@ -99,10 +93,7 @@ def claim(**terms: object) -> Claim:
 
 
 def verdict(
-    award: AwardRule,
-    given: SubjectRecord,
-    asked: Claim | None = None,
-    general: Iterable[GeneralRuleId] = ALL_GENERAL,
+    award: AwardRule, given: SubjectRecord, asked: Claim | None = None, general: Iterable[GeneralRuleId] = ALL_GENERAL
 ) -> Verdict:
     return judge(given, asked or claim(), rules(award, general))
 

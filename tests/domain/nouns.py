@@ -54,17 +54,13 @@ KEEPERS = unit_changes.scopes(cases.BODY, cases.PROVINCE)
 BODY_AND_UNIT = {Role.STANDING_OFFICER: cases.BODY, Role.UNIT_OFFICER: UNIT}
 
 NOUNS = {
-    "nomination": Noun(
-        nomination_procedure.PROCEDURE, NominationAct, NominationStage, AT_NOMINATION
-    ),
+    "nomination": Noun(nomination_procedure.PROCEDURE, NominationAct, NominationStage, AT_NOMINATION),
     "round": Noun(bloc_round.PROCEDURE, RoundAct, RoundStage, AT_ROUND),
     "sitting": Noun(PROCEDURE, SittingAct, SittingStage, scopes(cases.sitting())),
     "decision": Noun(decision.PROCEDURE, DecisionAct, DecisionStage, AT_DECISION),
     "assignment": Noun(assignment.PROCEDURE, AssignmentAct, AssignmentStage, AT_ASSIGNMENT),
     "certificate": Noun(certificates.PROCEDURE, CertificateAct, CertificateStage, AT_CERTIFICATE),
-    "subscription": Noun(
-        subscription.PROCEDURE, SubscriptionAct, SubscriptionStage, ADMINISTRATION
-    ),
+    "subscription": Noun(subscription.PROCEDURE, SubscriptionAct, SubscriptionStage, ADMINISTRATION),
     "province": Noun(centre.PROCEDURE, CentreAct, CentreStage, centre.scopes(cases.PROVINCE)),
     "account": Noun(OF_PEOPLE, PersonAct, PersonStage, SCOPE_OF),
     "fact": Noun(fact_keeping.PROCEDURE, FactAct, FactStanding, AT_RECORD),

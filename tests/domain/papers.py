@@ -26,10 +26,7 @@ def prepared(
 
 
 def signed(
-    ready: Decision,
-    by: Actor,
-    assignment: Assignment | None,
-    file: DocumentReference | None = SIGNED_FILE,
+    ready: Decision, by: Actor, assignment: Assignment | None, file: DocumentReference | None = SIGNED_FILE
 ) -> Step[Decision]:
     """Signed under the assignment that the register has."""
     return done(ready, Sign(by, file, assignment, is_looked_up=True))

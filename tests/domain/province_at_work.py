@@ -55,10 +55,7 @@ from suyton.domain.nomination.bodies import (
     is_released,
     note_silence,
 )
-from suyton.domain.nomination.incidents import (
-    AgencyAnswer,
-    CancellationGround,
-)
+from suyton.domain.nomination.incidents import AgencyAnswer, CancellationGround
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.tasks import awaited_tasks as case_tasks
@@ -102,9 +99,7 @@ class ProvinceAtWork:
     cases: dict[str, Nomination]
     rules: Rulebook = field(default_factory=rulebook)
     now: datetime = NOW
-    round: bloc_round.BlocRound = field(
-        default_factory=lambda: samples.bloc_round(RoundStage.ADOPTED)
-    )
+    round: bloc_round.BlocRound = field(default_factory=lambda: samples.bloc_round(RoundStage.ADOPTED))
     sittings: dict[str, Sitting] = field(default_factory=dict)
     decisions: dict[str, Decision] = field(default_factory=dict)
     taken: dict[tuple[str, str], str] = field(default_factory=dict)
@@ -170,9 +165,7 @@ class ProvinceAtWork:
         heard = {
             (noun, name)
             for (noun, name), chain in self.taken.items()
-            if after.is_closed
-            and chain == after.chain
-            and self.cases[name].stage is not LISTED[noun][0]
+            if after.is_closed and chain == after.chain and self.cases[name].stage is not LISTED[noun][0]
         }
         self.taken = {key: chain for key, chain in self.taken.items() if key not in heard}
         return after
@@ -263,13 +256,9 @@ class ProvinceAtWork:
     def count_bloc(self, said: Choice = Choice.YES, papers: int = 4) -> None:
         self.hear_all()  # a ballot lasts longer than a word is on its way
         box = round_ballot.ballot(self.round, self.rules)
-        slate = tuple(
-            one for one in box.slate if self.cases[one.nomination_id].stage is S.IN_BALLOT
-        )
+        slate = tuple(one for one in box.slate if self.cases[one.nomination_id].stage is S.IN_BALLOT)
         tally = _of(replace(box, slate=slate), said, papers)
-        self.round = bloc_round.enter_count(
-            self.round, tally, self.act(PROCESS, "Đã kiểm phiếu")
-        ).state
+        self.round = bloc_round.enter_count(self.round, tally, self.act(PROCESS, "Đã kiểm phiếu")).state
         self.tell(of_round.when_counted(self.round, self.round.tally or tally))
 
     def report(self) -> None:
@@ -317,9 +306,7 @@ class ProvinceAtWork:
         there = tuple(seat.account_id for seat in called.seats)
         held = self._sit(called, RecordPresence(SECRETARY, there, self.now + DAY))
         box = sitting_ballot.build_council_ballot(held, self.rules)
-        slate = tuple(
-            one for one in box.slate if self.cases[one.nomination_id].sitting_id == held.id
-        )
+        slate = tuple(one for one in box.slate if self.cases[one.nomination_id].sitting_id == held.id)
         tally = _of(replace(box, slate=slate), said, len(there))
         self._call(council.conclude_sitting(held, tally, self.act(PROCESS)).state)
         self.tell(of_sitting.when_counted(held, tally))
@@ -328,16 +315,12 @@ class ProvinceAtWork:
 
     def draft(self) -> None:
         listed = self.those_at(S.AWAITING_DECISION)
-        new = replace(
-            samples.decision(), id=f"d-{len(self.decisions)}", recipients=recipients_of(listed)
-        )
+        new = replace(samples.decision(), id=f"d-{len(self.decisions)}", recipients=recipients_of(listed))
         if listed:
             kind, award = drafting.decision_kind_for(listed), listed[0].award_id
             new = replace(new, kind=kind, award_id=award)
         self._take("decision", new.chain, listed)
-        self.tell(
-            of_decision.when_placed(self._decide(new, Draft(OFFICE, named=NamedCases(listed))))
-        )
+        self.tell(of_decision.when_placed(self._decide(new, Draft(OFFICE, named=NamedCases(listed)))))
 
     def draft_change(self, grant: Decision, kind: DecisionKind = DecisionKind.CORRECT) -> None:
         """Draft a correction or a cancellation for everyone whom a decision names."""
@@ -393,9 +376,7 @@ class ProvinceAtWork:
         laid, for_him = self._as_rendered(self.decisions[laid.id]), samples.assignment(until=None)
         self._check_change(laid)
         drawn = DrawnPaper(
-            issue.with_signing_capacity(laid, for_him, self.act(SIGNER)),
-            laid.recipients,
-            paper("decision"),
+            issue.with_signing_capacity(laid, for_him, self.act(SIGNER)), laid.recipients, paper("decision")
         )
         laid = self._decide(laid, Prepare(SIGNER, drawn))
         self._decide(laid, Sign(SIGNER, paper("decision"), for_him, is_looked_up=True))
@@ -414,9 +395,7 @@ class ProvinceAtWork:
         self._decide(numbered, ReleaseNumber(CLERK, "Chữ ký không hợp lệ"))
 
     def print_draft(self, draft: Decision) -> None:
-        self.printed[draft.id] = prints.Print(
-            1, prints.print_content(self._as_rendered(draft)), self.now
-        )
+        self.printed[draft.id] = prints.Print(1, prints.print_content(self._as_rendered(draft)), self.now)
 
     def enter_sheet(self, draft: Decision) -> None:
         """The clerk enters the last print as signed by hand."""

@@ -3,14 +3,7 @@
 from collections.abc import Iterable, Mapping
 from decimal import Decimal
 
-from suyton.domain.round.score_table import (
-    Criterion,
-    CriterionKind,
-    ScoreTable,
-    SheetLine,
-    complete_sheet,
-    total,
-)
+from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable, SheetLine, complete_sheet, total
 from tests.domain.cases import paper
 
 TABLE = ScoreTable(
@@ -29,20 +22,15 @@ TABLE = ScoreTable(
 FULL = {"I.1": "60", "I.2": "20.5", "II.1": "19.5"}
 
 
-def sheet(
-    points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = None
-) -> tuple[SheetLine, ...]:
+def sheet(points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = None) -> tuple[SheetLine, ...]:
     """These points by criterion, with a paper wherever one could be wanted."""
     told = reasons or {}
     return tuple(
-        SheetLine(code, Decimal(given), told.get(code, ""), (paper("evidence"),))
-        for code, given in points.items()
+        SheetLine(code, Decimal(given), told.get(code, ""), (paper("evidence"),)) for code, given in points.items()
     )
 
 
-def completed(
-    points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = None
-) -> tuple[SheetLine, ...]:
+def completed(points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = None) -> tuple[SheetLine, ...]:
     """The sheet with a line for every criterion of the table."""
     return complete_sheet(TABLE, sheet(points, reasons))
 

@@ -35,11 +35,7 @@ class AfterTheOutcome:
         self.random = Random(seed)
         route, is_person = ROUTES[seed % len(ROUTES)], self.random.random() < 0.5
         self.province = walk.begun(route, late=False, silence=Silence.CONSENT)
-        person = {
-            "subject_id": "p",
-            "subject_name": "Lý Tâm",
-            "subject_kind": SubjectKind.INDIVIDUAL,
-        }
+        person = {"subject_id": "p", "subject_name": "Lý Tâm", "subject_kind": SubjectKind.INDIVIDUAL}
         self.province.cases = {CASE: replace(self.case, **(person if is_person else {}))}
         self.complained_of = None
         self.everybody_works_until_the_case_is_closed()
@@ -87,11 +83,7 @@ class AfterTheOutcome:
             yield self.tries, "send_back", draft
         issued = self.decisions(DecisionStage.ISSUED)
         for grant in issued:
-            if (
-                grant.kind is DecisionKind.GRANT
-                and self.case.stage == "awarded"
-                and len(drafts) < 2
-            ):
+            if grant.kind is DecisionKind.GRANT and self.case.stage == "awarded" and len(drafts) < 2:
                 for kind in (DecisionKind.CORRECT, DecisionKind.CORRECT, DecisionKind.CANCEL):
                     yield self.tries, "draft_change", grant, kind
         for entered in (one for one in issued if one.is_on_paper):
@@ -159,9 +151,7 @@ class AfterTheOutcome:
         assert case.decision_number == grant.number
         changes = self.province.changes_of(grant.id)
         cancelling = [
-            one.number
-            for one in changes
-            if one.kind is DecisionKind.CANCEL and one.stage is DecisionStage.ISSUED
+            one.number for one in changes if one.kind is DecisionKind.CANCEL and one.stage is DecisionStage.ISSUED
         ]
         assert cancelling == ([case.recovery.cancelled_by] if case.recovery else [])
         assert (case.stage in CANCELLED_STAGES) == bool(cancelling)

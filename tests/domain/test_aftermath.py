@@ -12,13 +12,7 @@ from suyton.domain.nomination.incidents import CancellationGround, Outcome, Refu
 from suyton.domain.nomination.limits import complaint_due, exchange_due
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.nomination.requests import (
-    AnswerComplaint,
-    Complain,
-    RecordRecovery,
-    RecordUnitDecision,
-    Refuse,
-)
+from suyton.domain.nomination.requests import AnswerComplaint, Complain, RecordRecovery, RecordUnitDecision, Refuse
 from suyton.domain.procedure import Step
 from suyton.domain.rules.terms import Limit
 from tests.domain.cases import SOURCE, act, done, nomination, rulebook, someone
@@ -27,10 +21,7 @@ from tests.fixtures.province import rule_packs
 UNIT, OFFICE = someone(Role.UNIT_OFFICER), someone(Role.STANDING_OFFICER)
 RULES = replace(
     rulebook(),
-    limits={
-        "complaint_limit_working_days": Limit(10, SOURCE),
-        "recovery_limit_working_days": Limit(15, SOURCE),
-    },
+    limits={"complaint_limit_working_days": Limit(10, SOURCE), "recovery_limit_working_days": Limit(15, SOURCE)},
 )
 
 
@@ -38,9 +29,7 @@ def awarded() -> Nomination:
     return replace(nomination(NominationStage.AWARDED), decision_number="12/QĐ-UBND")
 
 
-def changed(
-    case: Nomination, what: NominationAct, number: str, facts: dict[str, str]
-) -> Step[Nomination]:
+def changed(case: Nomination, what: NominationAct, number: str, facts: dict[str, str]) -> Step[Nomination]:
     """A later decision corrects or cancels the award."""
     said = BodyAct(what, "decision:d-2", "k1", facts=facts, decision_number=number)
     return apply_body_act(case, said, act(PROCESS, "found out"), RULES)
@@ -94,11 +83,7 @@ def test_a_correction_changes_the_printed_name_and_nothing_else():
     step = corrected(awarded(), "Ban Dân tộc tỉnh")
     assert (step.state.stage, step.state.honoured_name) == ("awarded", "Ban Dân tộc tỉnh")
     assert step.state.decision_number == "12/QĐ-UBND"
-    assert step.entry.facts == {
-        "before": "Ban Dân tộc",
-        "after": "Ban Dân tộc tỉnh",
-        "number": "15/QĐ-UBND",
-    }
+    assert step.entry.facts == {"before": "Ban Dân tộc", "after": "Ban Dân tộc tỉnh", "number": "15/QĐ-UBND"}
 
 
 @pytest.mark.parametrize("ground", list(CancellationGround))
@@ -170,9 +155,7 @@ def test_a_corrected_entry_is_told_by_its_id_and_not_by_a_number_that_another_to
     assert (after.decision_number, after.recovery.cancelled_by) == ("13/QĐ-UBND", "21/QĐ-UBND")
 
 
-@pytest.mark.parametrize(
-    ("prize", "stage", "left"), [(7, "in_recovery", 2), (4, "award_cancelled", 0)]
-)
+@pytest.mark.parametrize(("prize", "stage", "left"), [(7, "in_recovery", 2), (4, "award_cancelled", 0)])
 def test_a_recovery_follows_the_prize_of_a_corrected_day(prize, stage, left):
     over = done(in_recovery("5"), RecordRecovery(OFFICE, True, 5, "minutes 3")).state
     after = entry_corrected(over, "d-1", "12/QĐ-UBND", "12/QĐ-UBND", money=str(prize))

@@ -19,14 +19,7 @@ from suyton.domain.nomination.appraisal import (
 )
 from suyton.domain.nomination.incidents import Outcome, RefusalGround
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.record.record import (
-    Answer,
-    Honour,
-    Initiative,
-    Rating,
-    RatingLevel,
-    SubjectRecord,
-)
+from suyton.domain.record.record import Answer, Honour, Initiative, Rating, RatingLevel, SubjectRecord
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, Measure, Unproven
 from tests.domain import cases
@@ -46,9 +39,7 @@ CLOSED = replace(EMPTY, known_years=frozenset({CASE.year}))
 STRICT = replace(RULES, unproven=Unproven.REFUSE)
 
 
-def judgement(
-    record: SubjectRecord, case: Nomination = CASE, rulebook: Rulebook = RULES
-) -> Judgement:
+def judgement(record: SubjectRecord, case: Nomination = CASE, rulebook: Rulebook = RULES) -> Judgement:
     return judge_nomination(case, Evidence(record), rulebook, NOW)
 
 
@@ -89,9 +80,7 @@ def test_a_claim_that_cannot_be_told_passes_with_a_reason_or_not_at_all():
 
 def test_only_the_nearest_ground_and_the_general_rules_are_spoken_of():
     case = replace(CASE, achievement_id="lu")
-    rewarded = replace(
-        CLOSED, honours=(Honour("title", CASE.year, achievement_id="lu", nomination_id="n-0"),)
-    )
+    rewarded = replace(CLOSED, honours=(Honour("title", CASE.year, achievement_id="lu", nomination_id="n-0"),))
     failing = decisive_findings(judgement(rewarded, case).verdict, Answer.NOT_ELIGIBLE)
     assert [one.ground_id for one in failing] == ["", "by_rating"]
 

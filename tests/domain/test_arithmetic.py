@@ -21,12 +21,8 @@ def worked_out(cast: int, *votes: int) -> Arithmetic:
 def test_each_line_names_its_share_its_base_and_what_both_come_to():
     shown = worked_out(12, 11, 8, 3, 3)
     flag, merit = SLATE[0], SLATE[1]
-    assert shown.lines[0] == LineSum(
-        flag.nomination_id, "Unit a", FLAG, "4/5", 15, 12, 11, LineResult.BELOW_THRESHOLD
-    )
-    assert shown.lines[1] == LineSum(
-        merit.nomination_id, "Unit b", MERIT, ">1/2", 15, 8, 8, LineResult.CARRIED
-    )
+    assert shown.lines[0] == LineSum(flag.nomination_id, "Unit a", FLAG, "4/5", 15, 12, 11, LineResult.BELOW_THRESHOLD)
+    assert shown.lines[1] == LineSum(merit.nomination_id, "Unit b", MERIT, ">1/2", 15, 8, 8, LineResult.CARRIED)
 
 
 def test_the_quorum_shown_is_the_strictest_on_the_slate():

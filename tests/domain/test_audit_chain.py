@@ -8,15 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.audit import (
-    DESTROYED,
-    GENESIS,
-    Entry,
-    SealedEntry,
-    first_broken_link,
-    seal,
-    with_personal_data_hash,
-)
+from suyton.domain.audit import DESTROYED, GENESIS, Entry, SealedEntry, first_broken_link, seal, with_personal_data_hash
 from tests.domain.cases import HOUR, NOW, paper
 
 CHAIN = "nomination:n1"
@@ -91,9 +83,7 @@ CHANGED: dict[str, Callable[[Entry], Entry]] = {
     "stage_to": lambda old: replace(old, stage_to="awarded"),
     "reason": lambda old: replace(old, reason=""),
     "on_behalf_of": lambda old: replace(old, on_behalf_of=""),
-    "attachments": lambda old: replace(
-        old, attachments=(replace(old.attachments[0], sha256="b" * 64),)
-    ),
+    "attachments": lambda old: replace(old, attachments=(replace(old.attachments[0], sha256="b" * 64),)),
     "facts": lambda old: replace(old, facts=old.facts | {"more": ""}),
     "state_sum": lambda old: replace(old, state_sum=""),
     "salt": lambda old: replace(old, salt="00"),
@@ -136,9 +126,7 @@ def test_an_entry_taken_out_shows_at_the_gap(length, data):
 @given(st.integers(2, 8), st.data())
 def test_two_entries_swapped_show_at_the_first_of_them(length, data):
     links = chain_of(length)
-    one, other = sorted(
-        data.draw(st.lists(st.integers(0, length - 1), min_size=2, max_size=2, unique=True))
-    )
+    one, other = sorted(data.draw(st.lists(st.integers(0, length - 1), min_size=2, max_size=2, unique=True)))
     links[one], links[other] = links[other], links[one]
     assert broken_at(links) == one + 1
 

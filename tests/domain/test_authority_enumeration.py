@@ -21,9 +21,7 @@ from tests.support.rows import each_of
 
 PEOPLE = tuple(role for role in Role if role is not Role.PROCESS)
 each_noun = each_of({noun: (noun,) for noun in NOUNS})
-each_role_at_each_noun = each_of(
-    {f"{noun}, {role}": (noun, role) for noun in NOUNS for role in Role}
-)
+each_role_at_each_noun = each_of({f"{noun}, {role}": (noun, role) for noun in NOUNS for role in Role})
 
 
 def holder(role: Role) -> Actor:
@@ -96,12 +94,7 @@ WITHOUT_POWER = {
 }
 
 
-@each_of(
-    {
-        f"{noun}, {kind}, {role}": (noun, kind, role)
-        for noun, kind, role in product(NOUNS, WITHOUT_POWER, PEOPLE)
-    }
-)
+@each_of({f"{noun}, {kind}, {role}": (noun, kind, role) for noun, kind, role in product(NOUNS, WITHOUT_POWER, PEOPLE)})
 def test_an_appointment_that_is_not_live_or_not_here_gives_no_power(noun, kind, role):
     procedure, _, stages, scopes = NOUNS[noun]
     actor = WITHOUT_POWER[kind](role)
@@ -134,9 +127,7 @@ def test_the_acts_shown_as_open_are_exactly_those_that_are_permitted(noun, role)
         shown = {act.value for act in procedure.open_acts(stage, holder(role), scopes, NOW)}
         table = TABLES[noun]
         wanted = {
-            act
-            for act, leaves in table.items()
-            if stage.value in leaves and role.value in leaves[stage.value].roles
+            act for act, leaves in table.items() if stage.value in leaves and role.value in leaves[stage.value].roles
         }
         assert shown == wanted, (stage, role)
 
@@ -155,9 +146,7 @@ def test_an_officer_with_several_roles_acts_in_the_one_that_fits_the_stage():
         (NominationStage.IN_BLOC, Role.BLOC_LEADER),
         (NominationStage.IN_APPRAISAL, Role.STANDING_OFFICER),
     ):
-        permit = nomination_procedure.PROCEDURE.permit(
-            NominationAct.RETURN, stage, both, scopes, NOW, "why"
-        )
+        permit = nomination_procedure.PROCEDURE.permit(NominationAct.RETURN, stage, both, scopes, NOW, "why")
         assert permit.capacity.role is role
 
 

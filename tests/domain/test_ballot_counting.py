@@ -8,15 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain.authority import Role
-from suyton.domain.ballot.ballot import (
-    Candidate,
-    Choice,
-    Choices,
-    LineResult,
-    Ranking,
-    Voter,
-    count,
-)
+from suyton.domain.ballot.ballot import Candidate, Choice, Choices, LineResult, Ranking, Voter, count
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Ratio
 from tests.domain.cases import FLAG, MERIT, ballot, ballot_rule, candidate, tally_of
@@ -95,9 +87,7 @@ def test_a_member_who_is_there_and_casts_no_paper_is_no_voter_for_the_quorum():
     slate = (candidate(),)
     rules = {FLAG: ballot_rule(threshold=Ratio(1, 2), quorum=Ratio(4, 5))}
     present = tuple(Voter(f"m{n}", f"m{n}") for n in range(8))
-    council = ballot(
-        slate, electorate=10, rules=rules, voter_role=Role.COUNCIL_MEMBER, roll=present
-    )
+    council = ballot(slate, electorate=10, rules=rules, voter_role=Role.COUNCIL_MEMBER, roll=present)
     by_papers = replace(council, quorum_by_votes=True)
     assert tally_of(by_papers, 8, [8]).lines[0].result is LineResult.CARRIED
     assert tally_of(by_papers, 7, [7]).lines[0].result is LineResult.QUORUM_MISSED
@@ -153,10 +143,7 @@ choices = st.sampled_from(Choice)
 def elections(draw: st.DrawFn) -> tuple[Candidate, ...]:
     flags = draw(st.integers(0, 3))
     merits = draw(st.integers(0 if flags else 1, 3))
-    return tuple(
-        [candidate(f"f{n}", FLAG) for n in range(flags)]
-        + [candidate(f"m{n}", MERIT) for n in range(merits)]
-    )
+    return tuple([candidate(f"f{n}", FLAG) for n in range(flags)] + [candidate(f"m{n}", MERIT) for n in range(merits)])
 
 
 @st.composite

@@ -5,31 +5,11 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.authority import Actor, Role
-from suyton.domain.ballot.ballot import (
-    AwardBallotRule,
-    Choice,
-    Choices,
-    Voter,
-    complete_paper,
-    parts,
-    voter_of,
-)
+from suyton.domain.ballot.ballot import AwardBallotRule, Choice, Choices, Voter, complete_paper, parts, voter_of
 from suyton.domain.errors import NotAMark, NotOnRoll, PaperForeign, PaperIncomplete, TooManyMarks
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import PaperForm
-from tests.domain.cases import (
-    COUNCIL,
-    DAY,
-    FLAG,
-    MERIT,
-    NOW,
-    OTHER_UNIT,
-    UNIT,
-    ballot,
-    ballot_rule,
-    candidate,
-    someone,
-)
+from tests.domain.cases import COUNCIL, DAY, FLAG, MERIT, NOW, OTHER_UNIT, UNIT, ballot, ballot_rule, candidate, someone
 
 SLATE = (candidate("a"), candidate("b"))
 A, B = (item.nomination_id for item in SLATE)
@@ -63,9 +43,7 @@ def test_nobody_votes_for_a_unit_that_is_not_theirs(stranger):
     ids=["on the roll", "no longer a member", "absent"],
 )
 def test_a_council_member_votes_in_person_while_appointed(until, account_id, may):
-    box = ballot(
-        SLATE, electorate=2, voter_role=Role.COUNCIL_MEMBER, roll=(Voter("m1", "Member 1"),)
-    )
+    box = ballot(SLATE, electorate=2, voter_role=Role.COUNCIL_MEMBER, roll=(Voter("m1", "Member 1"),))
     actor = someone(Role.COUNCIL_MEMBER, COUNCIL, account_id=account_id, until=until)
     if may:
         assert voter_of(box, actor, NOW) == Voter("m1", "Member 1")
@@ -131,9 +109,7 @@ def test_as_many_may_be_marked_as_the_pack_says_or_else_as_the_quota():
     with pytest.raises(TooManyMarks) as refused:
         paper(CHOSEN, a=YES, b=YES, c=YES)
     assert refused.value.facts["most"] == "2"
-    assert paper(replace(CHOSEN, choose_at_most=3), a=YES, b=YES, c=YES) == dict.fromkeys(
-        NAMES, YES
-    )
+    assert paper(replace(CHOSEN, choose_at_most=3), a=YES, b=YES, c=YES) == dict.fromkeys(NAMES, YES)
     with pytest.raises(TooManyMarks):
         paper(replace(CHOSEN, choose_at_most=1), a=YES, b=YES)
 
@@ -151,7 +127,4 @@ def test_each_award_of_a_slate_has_its_own_form_and_limit():
         complete_paper(slate, rules, {NAMES[0]: YES})
     whole = complete_paper(slate, rules, {slate[0].nomination_id: ABSTAIN, NAMES[0]: YES})
     assert list(whole.values()) == [ABSTAIN, YES, NO]
-    assert [(part.award_id, part.most) for part in parts(slate, rules)] == [
-        (FLAG, None),
-        (MERIT, None),
-    ]
+    assert [(part.award_id, part.most) for part in parts(slate, rules)] == [(FLAG, None), (MERIT, None)]

@@ -68,9 +68,7 @@ def test_a_unit_scores_itself_and_nobody_else():
         self_score(SCORING, "98", someone(Role.UNIT_OFFICER, "elsewhere"), "elsewhere")
 
 
-def check(
-    case: BlocRound, score: str, by: str, actor: Actor, reason: str = "", unit: str = UNIT
-) -> Step[BlocRound]:
+def check(case: BlocRound, score: str, by: str, actor: Actor, reason: str = "", unit: str = UNIT) -> Step[BlocRound]:
     return done(case, of_round.CrossCheckScore(actor, unit, by, Decimal(score), reason))
 
 
@@ -143,9 +141,7 @@ def test_at_first_each_unit_is_proposed_to_check_the_next():
 
 def test_an_assigned_unit_is_awaited_once_there_is_something_to_check():
     def awaited(case: BlocRound) -> list[str]:
-        return [
-            task.scope_id for task in year.awaited_tasks(case) if task.act == "cross_check_score"
-        ]
+        return [task.scope_id for task in year.awaited_tasks(case) if task.act == "cross_check_score"]
 
     case = assigned((UNIT, OTHER_UNIT))
     scored = self_score(case, "98.5")
@@ -160,8 +156,7 @@ def test_there_is_nothing_to_check_before_a_unit_has_scored_itself():
 
 def finals(*scores: str) -> tuple[FinalScore, ...]:
     return tuple(
-        FinalScore(unit, Decimal(score), "as the hall agreed")
-        for unit, score in zip(UNITS, scores, strict=False)
+        FinalScore(unit, Decimal(score), "as the hall agreed") for unit, score in zip(UNITS, scores, strict=False)
     )
 
 
@@ -195,9 +190,7 @@ def test_who_would_not_stand_is_known_with_the_reason_before_the_ballot_opens():
     flag, returned = replace(merit, award_id=FLAG), replace(merit, stage=NominationStage.RETURNED)
     found = [round_ballot.hindrance(RANKED, one, rulebook()) for one in (merit, flag, returned)]
     assert found == [None, Hindrance.NOT_TOP_SCORER, Hindrance.NOT_BEFORE_BLOC]
-    ballot, needed = round_ballot.preview_bloc_ballot(
-        RANKED, (merit, flag, returned), rulebook(), NOW
-    )
+    ballot, needed = round_ballot.preview_bloc_ballot(RANKED, (merit, flag, returned), rulebook(), NOW)
     assert [one.award_id for one in ballot.slate] == [MERIT]
     assert (needed.cast, needed.lines[0].needed) == (0, 1)
 
@@ -212,8 +205,7 @@ def test_a_ballot_needs_someone_to_vote_on_and_time_to_vote():
 
 
 extensions = pytest.mark.parametrize(
-    ("stage", "extend"),
-    [(RoundStage.SCORING, of_round.ExtendScoring), (RoundStage.BALLOTING, of_round.ExtendBallot)],
+    ("stage", "extend"), [(RoundStage.SCORING, of_round.ExtendScoring), (RoundStage.BALLOTING, of_round.ExtendBallot)]
 )
 
 
@@ -221,9 +213,7 @@ extensions = pytest.mark.parametrize(
 def test_an_extension_ends_later_than_before_and_in_the_future(stage, extend):
     due = NOW + 5 * DAY
     case = replace(bloc_round(stage), ballot_closes_at=due)
-    assert done(case, extend(LEADER, due + DAY, "snow")).entry.facts == {
-        "until": (due + DAY).isoformat()
-    }
+    assert done(case, extend(LEADER, due + DAY, "snow")).entry.facts == {"until": (due + DAY).isoformat()}
     with pytest.raises(errors.DeadlineNotLater):
         done(case, extend(LEADER, due, "snow"))
     overdue = replace(case, scores_due_at=NOW - 2 * DAY, ballot_closes_at=NOW - 2 * DAY)
@@ -278,10 +268,7 @@ def test_a_bloc_takes_nominations_until_its_ballot_opens(stage):
 
 def test_units_are_awaited_for_scores_and_the_leader_for_the_rest():
     awaited = [(task.act, task.scope_id) for task in year.awaited_tasks(SCORED)]
-    assert awaited == [
-        *(("submit_self_score", unit) for unit in UNITS if unit != UNIT),
-        ("adopt_scores", "vhxh/2023"),
-    ]
+    assert awaited == [*(("submit_self_score", unit) for unit in UNITS if unit != UNIT), ("adopt_scores", "vhxh/2023")]
     for stage, acts in {
         RoundStage.ADOPTED: ["open_ballot"],
         RoundStage.BALLOTING: [],

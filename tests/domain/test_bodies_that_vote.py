@@ -39,19 +39,14 @@ from tests.domain.cases import (
     tally_of,
 )
 
-SEATS = tuple(
-    Seat(f"uv-{place}", f"Member {place}", "member", on_committee=place <= 2) for place in (1, 2, 3)
-)
+SEATS = tuple(Seat(f"uv-{place}", f"Member {place}", "member", on_committee=place <= 2) for place in (1, 2, 3))
 WHOLE = Council("c", "Council", "bac-kan", "1/QĐ", SEATS)
 LEADER = someone(Role.BLOC_LEADER)
 
 
 def test_n_is_the_number_of_the_body_that_sits():
     assert len(WHOLE.seats_of(Station.COUNCIL)) == 3
-    assert [seat.account_id for seat in WHOLE.seats_of(Station.STANDING_COMMITTEE)] == [
-        "uv-1",
-        "uv-2",
-    ]
+    assert [seat.account_id for seat in WHOLE.seats_of(Station.STANDING_COMMITTEE)] == ["uv-1", "uv-2"]
 
 
 def test_a_body_in_which_nobody_sits_cannot_be_called():

@@ -7,12 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.calendar import (
-    HANOI,
-    is_working_day,
-    working_days_after,
-    working_days_before,
-)
+from suyton.domain.calendar import HANOI, is_working_day, working_days_after, working_days_before
 from tests.domain.cases import rulebook
 
 TET = tuple(date(2024, 2, 8) + timedelta(days=n) for n in range(7))

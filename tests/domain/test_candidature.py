@@ -88,10 +88,7 @@ def test_nobody_is_put_forward_for_whom_the_award_has_no_ground():
 def test_an_achievement_is_called_as_it_was_before():
     """However it is typed: two codes would make two rewards of one deed."""
     known = (Achievement("lu-2024", "Chống lũ tháng 9"), Achievement("bao-so-3", ""))
-    for typed in (
-        replace(PERSON, achievement_name=" chống  LŨ tháng 9"),
-        replace(PERSON, achievement_id="lu-2024"),
-    ):
+    for typed in (replace(PERSON, achievement_name=" chống  LŨ tháng 9"), replace(PERSON, achievement_id="lu-2024")):
         wanted = with_achievement(typed, known)
         assert (wanted.achievement_id, wanted.achievement_name) == ("lu-2024", "Chống lũ tháng 9")
     new = with_achievement(replace(PERSON, achievement_name="Cứu người"), known)

@@ -26,10 +26,7 @@ from tests.domain.cases import BLOC, BODY, NOW, act, someone
 
 WHERE = scopes(BODY)
 LONG_AGO = datetime(2020, 1, 1, tzinfo=UTC)
-YEARS = (
-    BlocYear(BLOC, 2023, "a", "b", ("a", "b", "c")),
-    BlocYear(BLOC, 2024, "b", "c", ("a", "b", "c")),
-)
+YEARS = (BlocYear(BLOC, 2023, "a", "b", ("a", "b", "c")), BlocYear(BLOC, 2024, "b", "c", ("a", "b", "c")))
 
 
 def ended(unit_id: str, day: date, into: str = "") -> UnitHistory:
@@ -60,9 +57,7 @@ def test_an_officer_of_the_successor_acts_for_the_merged_unit_from_midnight_of_t
 
 def test_a_chain_of_mergers_is_followed_from_its_last_day():
     units = histories(ended("a", date(2024, 1, 1), "b"), ended("b", date(2025, 1, 1), "c"))
-    since = {
-        one.scope_id: one.valid_from for one in derive_merged_unit_roles([officer("c")], units)
-    }
+    since = {one.scope_id: one.valid_from for one in derive_merged_unit_roles([officer("c")], units)}
     assert since == dict.fromkeys(("a", "b"), datetime(2024, 12, 31, 17, tzinfo=UTC))
 
 
@@ -111,9 +106,7 @@ def test_the_next_year_takes_over_the_members_and_suggests_the_deputy_as_leader(
     day = date(2025, 1, 2)
     assert plan_bloc_year(BLOC, 2025, YEARS, histories(), day) == wanted("c", "")
     without = histories(ended("c", date(2025, 1, 1), "a"))
-    assert plan_bloc_year(BLOC, 2025, YEARS, without, day) == BlocYear(
-        BLOC, 2025, "", "", ("a", "b")
-    )
+    assert plan_bloc_year(BLOC, 2025, YEARS, without, day) == BlocYear(BLOC, 2025, "", "", ("a", "b"))
     assert plan_bloc_year(BLOC, 2024, YEARS, without, day) == YEARS[1]
     assert plan_bloc_year(BLOC, 2022, YEARS, without, day).member_unit_ids == ()
     assert active_members(YEARS[0], without, date(2024, 12, 31)) == ("a", "b", "c")
@@ -122,12 +115,7 @@ def test_the_next_year_takes_over_the_members_and_suggests_the_deputy_as_leader(
 def test_leader_and_deputy_are_two_active_members_named_before_the_round():
     stage = BlocYearStage.PLANNED
     step = rotate_leaders(wanted("c", "a"), histories(), stage, WHERE, STANDING)
-    assert dict(step.entry.facts) == {
-        "year": "2025",
-        "leader": "c",
-        "deputy": "a",
-        "member_units": "a, b, c",
-    }
+    assert dict(step.entry.facts) == {"year": "2025", "leader": "c", "deputy": "a", "member_units": "a, b, c"}
     with pytest.raises(errors.LeadersAlike):
         rotate_leaders(wanted("c", "c"), histories(), stage, WHERE, STANDING)
     with pytest.raises(errors.NotAMember):

@@ -12,9 +12,7 @@ NOBODY_S_ACT = {"agency:consultation:silent", "bloc:nomination:unslated"}
 
 
 def test_somebody_can_be_named_for_all_that_another_body_does():
-    entered = {
-        row.tag for row in nomination_procedure.PROCEDURE.transitions if Role.PROCESS in row.roles
-    }
+    entered = {row.tag for row in nomination_procedure.PROCEDURE.transitions if Role.PROCESS in row.roles}
     assert {*CAUSING_TAGS} == entered - NOBODY_S_ACT
 
 

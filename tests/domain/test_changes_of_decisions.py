@@ -7,11 +7,7 @@ from suyton.domain.decision.decision import CorrectedDetails, DecisionKind, Deci
 from tests.domain.test_paper_standing import FIRST, ISSUED, SECOND, change
 
 DUTY = "Hoàn thành tốt nhiệm vụ"
-GRANTED = replace(
-    ISSUED,
-    recipients=(replace(FIRST, prize_vnd=7), replace(SECOND, prize_vnd=5)),
-    total_vnd=12,
-)
+GRANTED = replace(ISSUED, recipients=(replace(FIRST, prize_vnd=7), replace(SECOND, prize_vnd=5)), total_vnd=12)
 
 
 def test_who_is_cancelled_has_no_certificate_and_no_money_and_the_others_keep_their_place():

@@ -29,18 +29,11 @@ ENDED = [
 
 def ended(stage: NominationStage) -> Nomination:
     by_decision = stage in {S.AWARDED, S.FORWARDED, S.CANCELLED}
-    return replace(
-        nomination(stage),
-        decision_id="d-1" if by_decision else "",
-        outcome="as it ended",
-        reason="and why",
-    )
+    return replace(nomination(stage), decision_id="d-1" if by_decision else "", outcome="as it ended", reason="and why")
 
 
 @pytest.mark.parametrize(("stage", "decider", "back_at", "task"), ENDED)
-def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(
-    stage, decider, back_at, task
-):
+def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(stage, decider, back_at, task):
     made = done(ended(stage), of_nomination.Complain(UNIT, "we have enough")).state
     assert (made.outcome, made.reason) == ("as it ended", "and why")
     answering = {
@@ -67,9 +60,7 @@ def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(
 
 
 def test_a_case_taken_up_again_is_judged_anew_in_its_time():
-    held = done(
-        nomination(S.IN_APPRAISAL), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")
-    ).state
+    held = done(nomination(S.IN_APPRAISAL), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")).state
     found = done(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "a fault")).state
     refused = done(found, of_nomination.Refuse(OFFICE, "a fault", RefusalGround.VIOLATION)).state
     made = done(refused, of_nomination.Complain(UNIT, "it was somebody else")).state
@@ -90,9 +81,7 @@ def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it():
 
 def test_a_dossier_refused_for_its_papers_may_come_again_and_no_other():
     case, again = nomination(S.IN_APPRAISAL), of_nomination.Resubmit(UNIT, "", (paper("copy"),))
-    refused = done(
-        case, of_nomination.Refuse(OFFICE, "a paper is missing", RefusalGround.DOSSIER)
-    ).state
+    refused = done(case, of_nomination.Refuse(OFFICE, "a paper is missing", RefusalGround.DOSSIER)).state
     assert of_nomination.Resubmit in of_nomination.open_requests(refused, UNIT, NOW)
     assert done(refused, again).state.stage is S.IN_APPRAISAL
     other = done(case, of_nomination.Refuse(OFFICE, "too little", RefusalGround.STANDARDS)).state

@@ -61,9 +61,7 @@ def elections(draw: st.DrawFn) -> Election:
     """Up to 12 units, of whom up to 5 stand, for two awards; some do not vote, or wrongly."""
     units = [f"u{n:02}" for n in range(draw(st.integers(1, 12)))]
     standing = draw(st.integers(1, min(5, len(units))))
-    slate = tuple(
-        candidate(unit, draw(st.sampled_from([FLAG, MERIT]))) for unit in units[:standing]
-    )
+    slate = tuple(candidate(unit, draw(st.sampled_from([FLAG, MERIT]))) for unit in units[:standing])
     box = ballot(
         slate,
         electorate=len(units),
@@ -140,9 +138,7 @@ def outcome(tally: Tally) -> dict[str, tuple[int, str]]:
     return {line.nomination_id: (line.yes, line.result.value) for line in tally.lines}
 
 
-def hand_outcome(
-    election: Election, box: Ballot, papers: Sequence[Choices]
-) -> dict[str, tuple[int, str]]:
+def hand_outcome(election: Election, box: Ballot, papers: Sequence[Choices]) -> dict[str, tuple[int, str]]:
     units = [voter.id for voter in box.roll]
     return results_of(papers, units, standing(box.slate), copied(box), election.rank)
 
@@ -181,12 +177,7 @@ def tied_elections(draw: st.DrawFn) -> Election:
         second_ballots=draw(st.integers(1, 2)),
         recusal=draw(st.sampled_from(Recusal)),
     )
-    box = ballot(
-        slate,
-        electorate=len(units),
-        rules={MERIT: rule},
-        roll=tuple(Voter(unit, unit) for unit in units),
-    )
+    box = ballot(slate, electorate=len(units), rules={MERIT: rule}, roll=tuple(Voter(unit, unit) for unit in units))
     first_is_ahead = draw(st.booleans())
 
     def wish(place: int, voter: Voter) -> Choices:
@@ -239,9 +230,7 @@ def test_second_ballots_come_out_as_by_hand_until_no_more_are_left(election, dat
         assert again.rules[0].rule.second_ballots == allowed - held - 1
         papers = cast(anew, again)
         expected = outcome(tally) | {
-            name: found
-            if found[1] != "quorum_missed"
-            else (outcome(tally)[name][0], _left(again, name))
+            name: found if found[1] != "quorum_missed" else (outcome(tally)[name][0], _left(again, name))
             for name, found in hand_outcome(anew, again, papers).items()
         }
         tally = ties.merge_second_ballot(second, count(again, papers, order))

@@ -12,22 +12,9 @@ from suyton.domain import errors
 from suyton.domain.authority import PROCESS, Assignment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import requests as of_decision
-from suyton.domain.decision.decision import (
-    DecisionKind,
-    DecisionStage,
-    awaited_tasks,
-    strike_nomination,
-)
+from suyton.domain.decision.decision import DecisionKind, DecisionStage, awaited_tasks, strike_nomination
 from tests.domain.cases import DAY, NOW, PROVINCE, act, assignment, decision, done, someone
-from tests.domain.papers import (
-    NUMBERED_FILE,
-    PREPARED_FILE,
-    SEALED_FILE,
-    SIGNED_FILE,
-    numbered,
-    prepared,
-    signed,
-)
+from tests.domain.papers import NUMBERED_FILE, PREPARED_FILE, SEALED_FILE, SIGNED_FILE, numbered, prepared, signed
 
 CHAIRMAN, VICE = someone(Role.CHAIRMAN), someone(Role.VICE_CHAIRMAN)
 OFFICE, CLERK = someone(Role.STANDING_OFFICER), someone(Role.RECORDS_CLERK)
@@ -234,9 +221,7 @@ def test_the_clerk_is_awaited_once_it_is_signed_and_until_it_is_issued(state):
 def test_what_is_signed_before_new_year_is_issued_on_the_next_working_day():
     book, last_friday = RulePacks.load().for_year(2023), datetime(2023, 12, 29, 9, tzinfo=UTC)
     lasting = replace(assignment(), valid_to=None)
-    after = done(
-        PREPARED, of_decision.Sign(VICE, SIGNED_FILE, lasting, True), book, last_friday
-    ).state
+    after = done(PREPARED, of_decision.Sign(VICE, SIGNED_FILE, lasting, True), book, last_friday).state
     (task,) = awaited_tasks(after)
     assert task.until == datetime(2024, 1, 2, 17, tzinfo=HANOI)
 
@@ -255,6 +240,4 @@ def test_a_mistyped_number_is_put_right_until_the_seal():
     assert step.state.numbered_paper is None, "the paper says the new number only when filled anew"
     assert step.entry.facts["number_before"] == "3100/QĐ-UBND"
     with pytest.raises(errors.WrongStage):
-        done(
-            replace(typed, stage=DecisionStage.ISSUED), of_decision.Renumber(CLERK, 3128, "Gõ nhầm")
-        )
+        done(replace(typed, stage=DecisionStage.ISSUED), of_decision.Renumber(CLERK, 3128, "Gõ nhầm"))

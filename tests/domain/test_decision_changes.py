@@ -76,9 +76,7 @@ def test_the_standing_body_words_a_merit_within_the_room_of_the_certificate():
     assert {one.merit for one in all_of_them.standing} == {"Đã vượt mọi chỉ tiêu"}
     one = done(all_of_them, WordMerit(OFFICE, "Đã cứu người", ("n2",))).state
     assert [one.merit for one in one.standing] == ["Đã vượt mọi chỉ tiêu", "Đã cứu người"]
-    assert hash_decision_content(one) != hash_decision_content(all_of_them), (
-        "whoever read it reads it again"
-    )
+    assert hash_decision_content(one) != hash_decision_content(all_of_them), "whoever read it reads it again"
     with pytest.raises(errors.MeritTooLong):
         done(LAID, WordMerit(OFFICE, "Đ" * 251))
     with pytest.raises(errors.NotARecipient):
@@ -157,12 +155,7 @@ def test_an_issued_grant_may_be_changed_for_those_it_names(draft):
         (CANCELLING, ISSUED, awarded(stage=NominationStage.IN_SIGNING), errors.NominationNotReady),
         (replace(CANCELLING, ground=None), ISSUED, awarded(), errors.ReasonMissing),
         (replace(CANCELLING, explanation=" "), ISSUED, awarded(), errors.ReasonMissing),
-        (
-            changing(DecisionKind.CORRECT, "n1", names={"n1": "Ban Dân tộc"}),
-            ISSUED,
-            awarded(),
-            errors.NameUnchanged,
-        ),
+        (changing(DecisionKind.CORRECT, "n1", names={"n1": "Ban Dân tộc"}), ISSUED, awarded(), errors.NameUnchanged),
     ],
 )
 def test_what_may_not_be_changed_is_refused(draft, referred, listed, refusal):

@@ -8,14 +8,7 @@ import pytest
 from suyton.adapters.rules import RulePacks
 from suyton.domain.errors import AwardUnknown
 from suyton.domain.record.eligibility import GENERAL, judge
-from suyton.domain.record.record import (
-    Attestation,
-    Claim,
-    Discipline,
-    Finding,
-    Honour,
-    RecordedHold,
-)
+from suyton.domain.record.record import Attestation, Claim, Discipline, Finding, Honour, RecordedHold
 from suyton.domain.rules.terms import GeneralRuleId, Measure
 from tests.domain.eligibility_cases import (
     CANNOT_TELL,
@@ -120,9 +113,7 @@ def test_an_achievement_is_rewarded_once_unless_the_reward_was_cancelled():
 
 def test_a_deed_under_another_name_is_shown_to_whoever_judges():
     reward = Honour("letter", YEAR, SUDDEN, achievement_id="lu", achievement_name="Chống lũ")
-    found = one(
-        verdict(OPEN_TO_ALL, record(honours=(reward,)), claim(achievement_id="flood")), "one_reward"
-    )
+    found = one(verdict(OPEN_TO_ALL, record(honours=(reward,)), claim(achievement_id="flood")), "one_reward")
     assert (found.answer, found.code) == (ELIGIBLE, "one_reward.others")
     assert dict(found.facts)["others"] == "Chống lũ"
 
@@ -201,11 +192,7 @@ def test_a_year_that_was_counted_for_the_same_certificate_is_for_people_to_judge
     asks = Claim(CERTIFICATE, YEAR, ground_id="person_two_years")
     for year, expected in ((YEAR - 1, CANNOT_TELL), (YEAR - 2, ELIGIBLE)):
         given = record(known=DECADE, ratings=excellent, honours=(Honour(CERTIFICATE, year),))
-        found = [
-            finding.answer
-            for finding in judge(given, asks, PACK).findings
-            if finding.rule_id == "years_once"
-        ]
+        found = [finding.answer for finding in judge(given, asks, PACK).findings if finding.rule_id == "years_once"]
         assert found == ([CANNOT_TELL] if expected is CANNOT_TELL else [])
 
 
@@ -235,9 +222,7 @@ def test_a_cancelled_honour_counts_for_nothing():
 def test_an_initiative_is_used_once():
     spare = initiative("a")
     kept = record(known=DECADE, initiatives=(replace(spare, used_for="n1"),))
-    rewarded = record(
-        known=DECADE, initiatives=(spare,), honours=(Honour("letter", 2024, initiatives=("a",)),)
-    )
+    rewarded = record(known=DECADE, initiatives=(spare,), honours=(Honour("letter", 2024, initiatives=("a",)),))
     for given in (kept, rewarded):
         found = verdict(AN_INITIATIVE, given)
         assert found.answer is NOT_ELIGIBLE
@@ -294,12 +279,7 @@ GROUNDS = badge(
         (record(ratings=rated(y2024=GOOD)), claim(), CANNOT_TELL, "by_titles"),
         (record(known=DECADE), claim(), NOT_ELIGIBLE, "by_titles"),
         (record(COLLECTIVE, known=DECADE), claim(), ELIGIBLE, "collective_only"),
-        (
-            record(ratings=rated(y2024=EXCELLENT)),
-            claim(ground_id="by_titles"),
-            CANNOT_TELL,
-            "by_titles",
-        ),
+        (record(ratings=rated(y2024=EXCELLENT)), claim(ground_id="by_titles"), CANNOT_TELL, "by_titles"),
         (record(), claim(kind=SUDDEN), CANNOT_TELL, "sudden_act"),
         (record(), claim(ground_id="sudden_act"), NOT_ELIGIBLE, "sudden_act"),
         (record(), claim(ground_id="collective_only"), NOT_ELIGIBLE, "collective_only"),
@@ -315,11 +295,7 @@ def test_a_ground_that_may_still_hold_comes_before_one_that_fails():
     award = badge(
         grounds=(
             ground("failing", condition(Measure.RATING, "excellent")),
-            ground(
-                "open",
-                condition(Measure.HONOUR, TITLE),
-                condition(Measure.INITIATIVE, "grassroots"),
-            ),
+            ground("open", condition(Measure.HONOUR, TITLE), condition(Measure.INITIATIVE, "grassroots")),
         )
     )
     found = verdict(award, record(ratings=rated(y2024=GOOD)))
@@ -328,9 +304,7 @@ def test_a_ground_that_may_still_hold_comes_before_one_that_fails():
 
 def test_among_grounds_that_fail_the_one_that_misses_least_is_named():
     rating = condition(Measure.RATING, "excellent")
-    award = badge(
-        grounds=(ground("far", condition(Measure.HONOUR, TITLE), rating), ground("near", rating))
-    )
+    award = badge(grounds=(ground("far", condition(Measure.HONOUR, TITLE), rating), ground("near", rating)))
     found = verdict(award, record(known=DECADE))
     assert (found.answer, found.ground_id) == (NOT_ELIGIBLE, "near")
 

@@ -5,13 +5,7 @@ from datetime import date
 import pytest
 
 from suyton.domain.record.eligibility import GENERAL, MEASURES
-from suyton.domain.record.record import (
-    Attestation,
-    Discipline,
-    Honour,
-    MemberHonours,
-    Share,
-)
+from suyton.domain.record.record import Attestation, Discipline, Honour, MemberHonours, Share
 from suyton.domain.rules.terms import GeneralRuleId, Holding, Measure, Ratio
 from tests.domain.eligibility_cases import (
     CANNOT_TELL,
@@ -55,11 +49,7 @@ def warned(since: date, level: str = "warning") -> tuple[Discipline, ...]:
 
 TABLE = [
     (TWO_HELD, record(honours=titles(2010, 2024)), ELIGIBLE),
-    (
-        TWO_HELD,
-        record(honours=(*titles(2024), Honour(TITLE, 2024, decision_number="1"))),
-        CANNOT_TELL,
-    ),
+    (TWO_HELD, record(honours=(*titles(2024), Honour(TITLE, 2024, decision_number="1"))), CANNOT_TELL),
     (IN_A_ROW, record(honours=titles(2021, 2015, 2018)), ELIGIBLE),
     (IN_A_ROW, record(honours=titles(2010, 2014, 2018)), CANNOT_TELL),
     (BESIDES, record(honours=titles(2024), ratings=rated(y2023=GOOD)), ELIGIBLE),
@@ -76,26 +66,10 @@ TABLE = [
     (EITHER_TWICE, record(ratings=rated(y2023=EXCELLENT), honours=titles(2024)), ELIGIBLE),
     (EITHER_TWICE, record(ratings=rated(y2023=GOOD), honours=titles(2023, 2024)), ELIGIBLE),
     (EITHER_TWICE, record(ratings=rated(y2023=GOOD), honours=titles(2024)), CANNOT_TELL),
-    (
-        EITHER_TWICE,
-        record(known=KNOWN, ratings=rated(y2023=GOOD), honours=titles(2024)),
-        NOT_ELIGIBLE,
-    ),
-    (
-        TWO_INITIATIVES,
-        record(initiatives=(initiative("a"), initiative("b", "provincial", 2023))),
-        ELIGIBLE,
-    ),
-    (
-        TWO_INITIATIVES,
-        record(known=KNOWN, initiatives=(initiative("a"), initiative("b", year=2022))),
-        NOT_ELIGIBLE,
-    ),
-    (
-        TWO_INITIATIVES,
-        record(known=KNOWN, initiatives=(initiative("a"), initiative("b", "national"))),
-        NOT_ELIGIBLE,
-    ),
+    (EITHER_TWICE, record(known=KNOWN, ratings=rated(y2023=GOOD), honours=titles(2024)), NOT_ELIGIBLE),
+    (TWO_INITIATIVES, record(initiatives=(initiative("a"), initiative("b", "provincial", 2023))), ELIGIBLE),
+    (TWO_INITIATIVES, record(known=KNOWN, initiatives=(initiative("a"), initiative("b", year=2022))), NOT_ELIGIBLE),
+    (TWO_INITIATIVES, record(known=KNOWN, initiatives=(initiative("a"), initiative("b", "national"))), NOT_ELIGIBLE),
     (TWO_INITIATIVES, record(known=(YEAR,), initiatives=(initiative("a"),)), CANNOT_TELL),
     (MOST, record(shares=(Share(YEAR, "advanced_worker", Ratio(21, 30)),)), ELIGIBLE),
     (MOST, record(shares=(Share(YEAR, "advanced_worker", Ratio(20, 29)),)), NOT_ELIGIBLE),
@@ -108,10 +82,7 @@ TABLE = [
     (A_MEMBER, record(known=KNOWN), NOT_ELIGIBLE),
     (
         TWO_MEMBERS,
-        record(
-            known=KNOWN,
-            member_honours=(MemberHonours(YEAR, TITLE, 1), MemberHonours(YEAR, "other", 1)),
-        ),
+        record(known=KNOWN, member_honours=(MemberHonours(YEAR, TITLE, 1), MemberHonours(YEAR, "other", 1))),
         CANNOT_TELL,
     ),
     (CLEAN, record(COLLECTIVE, known=KNOWN), ELIGIBLE),
@@ -126,10 +97,7 @@ TABLE = [
     (
         PROVEN,
         record(
-            attestations=(
-                Attestation(YEAR, "movement_result", True, "ab"),
-                Attestation(YEAR, "movement_result", False),
-            )
+            attestations=(Attestation(YEAR, "movement_result", True, "ab"), Attestation(YEAR, "movement_result", False))
         ),
         CANNOT_TELL,
     ),
@@ -158,12 +126,8 @@ def test_a_requirement_is_answered_from_the_recorded_facts(required, given, expe
         (Measure.MOVEMENT_YEARS, {"count": 3}, claim(), CANNOT_TELL),
     ],
 )
-def test_what_the_claim_itself_says_is_judged_whatever_years_are_known(
-    measure, terms, asked, expected
-):
-    assert (
-        verdict(badge(condition(measure, **terms)), record(known=KNOWN), asked).answer is expected
-    )
+def test_what_the_claim_itself_says_is_judged_whatever_years_are_known(measure, terms, asked, expected):
+    assert verdict(badge(condition(measure, **terms)), record(known=KNOWN), asked).answer is expected
 
 
 def test_each_measure_and_each_general_rule_has_its_function():

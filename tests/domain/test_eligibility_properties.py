@@ -81,13 +81,7 @@ def few(strategy: st.SearchStrategy[object]) -> st.SearchStrategy[tuple[object, 
 
 
 honours = st.builds(
-    Honour,
-    awards,
-    years,
-    kinds,
-    achievements,
-    st.lists(names, max_size=1).map(tuple),
-    cancelled=st.booleans(),
+    Honour, awards, years, kinds, achievements, st.lists(names, max_size=1).map(tuple), cancelled=st.booleans()
 )
 initiatives = st.builds(
     Initiative,
@@ -107,15 +101,9 @@ records = st.builds(
     few(st.builds(Rating, years, st.sampled_from(RatingLevel))),
     few(honours),
     st.lists(initiatives, max_size=4, unique_by=lambda one: one.id).map(tuple),
-    few(
-        st.builds(
-            Discipline,
-            st.sampled_from(("warning", "reprimand")),
-            days,
-            ends,
-            of_member=st.booleans(),
-        )
-    ).filter(lambda found: len(found) < 2),
+    few(st.builds(Discipline, st.sampled_from(("warning", "reprimand")), days, ends, of_member=st.booleans())).filter(
+        lambda found: len(found) < 2
+    ),
     few(st.builds(RecordedHold, names, days, ends)).filter(lambda found: len(found) < 2),
     few(st.builds(Attestation, years, st.just("conduct"), evidence=st.sampled_from(("", "ab")))),
     few(st.builds(Share, years, st.just("advanced_worker"), st.just(Ratio(21, 30)))),

@@ -21,15 +21,7 @@ from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Hold,
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.tasks import awaited_tasks
-from suyton.domain.rules.terms import (
-    END_OF,
-    Citation,
-    CutOff,
-    GeneralRule,
-    GeneralRuleId,
-    Limit,
-    Station,
-)
+from suyton.domain.rules.terms import END_OF, Citation, CutOff, GeneralRule, GeneralRuleId, Limit, Station
 from suyton.wording import LANGUAGES, Wording
 from tests.domain.cases import DAY, NOW, UNIT, award_rule, nomination, rulebook
 from tests.domain.test_routes import routes
@@ -105,14 +97,10 @@ def test_a_returned_case_names_who_returned_it_and_that_their_clock_stands():
 
 def test_a_held_case_names_the_matter_its_rule_and_the_days_left():
     hold = Hold("h1", HoldCause.PRESS, NOW, "Báo nêu")
-    case = replace(
-        nomination(S.IN_APPRAISAL), holds=(hold,), clock_left=7, due_because="Art. of appraisal"
-    )
+    case = replace(nomination(S.IN_APPRAISAL), holds=(hold,), clock_left=7, due_because="Art. of appraisal")
     found = why(case)
     assert [(line.code, line.source) for line in found.stopped] == [("held", "Art. of holds")]
-    assert [(line.code, dict(line.facts)) for line in found.clocks] == [
-        ("clock_stopped", {"days": "7"})
-    ]
+    assert [(line.code, dict(line.facts)) for line in found.clocks] == [("clock_stopped", {"days": "7"})]
     assert found.awaited[0].act == "close_hold"
 
 
@@ -135,9 +123,7 @@ def test_a_late_case_names_the_last_day_and_who_may_let_it_in():
     assert why(replace(nomination(S.IN_APPRAISAL), lateness=waived)).stopped == ()
 
 
-@pytest.mark.parametrize(
-    ("stage", "expected"), [(S.IN_COUNCIL, "cast"), (S.IN_SIGNING, "sign"), (S.IN_BALLOT, "cast")]
-)
+@pytest.mark.parametrize(("stage", "expected"), [(S.IN_COUNCIL, "cast"), (S.IN_SIGNING, "sign"), (S.IN_BALLOT, "cast")])
 def test_before_a_body_the_body_is_awaited(stage, expected):
     assert [one.act for one in why(nomination(stage)).awaited] == [expected]
 
@@ -191,9 +177,7 @@ def spoken(found: Explanation) -> list[str]:
     held=st.booleans(),
     days=st.integers(-3, 3),
 )
-def test_every_stage_of_every_route_names_someone_awaited_or_an_outcome(
-    route, stage, returned_from, held, days
-):
+def test_every_stage_of_every_route_names_someone_awaited_or_an_outcome(route, stage, returned_from, held, days):
     case = replace(
         nomination(stage),
         route=route,

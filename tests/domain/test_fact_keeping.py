@@ -76,19 +76,13 @@ def test_a_fact_that_can_be_so_is_declared_and_counts_once_confirmed(content):
 IMPOSSIBLE: dict[str, tuple[Fact, str]] = {
     "a year to come": (Rating(2024, RatingLevel.GOOD), "year"),
     "a year before emulation": (Rating(1900, RatingLevel.GOOD), "year"),
-    "an end before its beginning": (
-        Discipline("warning", date(2022, 5, 1), date(2022, 4, 1)),
-        "to",
-    ),
+    "an end before its beginning": (Discipline("warning", date(2022, 5, 1), date(2022, 4, 1)), "to"),
     "a hold that begins tomorrow": (RecordedHold("press", date(2023, 12, 28)), "since"),
     "an unknown measure": (Discipline("scolding", date(2022, 5, 1)), "level"),
     "an unknown cause": (RecordedHold("gossip", date(2022, 5, 1)), "cause"),
     "an unknown scope": (Initiative("sk-1", "", "galactic", date(2022, 6, 1)), "scope"),
     "an initiative without a code": (Initiative(" ", "", "national", date(2022, 6, 1)), "id"),
-    "an initiative used already": (
-        Initiative("sk-1", "", "national", date(2022, 6, 1), used_for="n-1"),
-        "used_for",
-    ),
+    "an initiative used already": (Initiative("sk-1", "", "national", date(2022, 6, 1), used_for="n-1"), "used_for"),
     "an honour of no award": (Honour("", 2022), "award_id"),
     "an honour that a case gave": (Honour("title", 2022, nomination_id="n-1"), "nomination_id"),
     "an honour cancelled": (Honour("title", 2022, cancelled=True), "cancelled"),
@@ -106,16 +100,7 @@ def test_what_cannot_be_so_is_refused_by_its_field(name):
 
 
 def test_a_fact_without_a_year_belongs_to_the_year_it_began():
-    assert [year_of(content) for content in WHOLE] == [
-        2022,
-        2022,
-        2022,
-        2022,
-        2023,
-        2022,
-        2022,
-        2022,
-    ]
+    assert [year_of(content) for content in WHOLE] == [2022, 2022, 2022, 2022, 2023, 2022, 2022, 2022]
 
 
 def test_only_the_unit_itself_or_the_standing_body_declares():

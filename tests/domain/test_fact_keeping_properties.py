@@ -8,13 +8,7 @@ from hypothesis import strategies as st
 
 from suyton.domain.authority import Role
 from suyton.domain.errors import WrongStage
-from suyton.domain.record.keeping import (
-    FactStanding,
-    confirm_fact,
-    declare_fact,
-    record_of,
-    strike_fact,
-)
+from suyton.domain.record.keeping import FactStanding, confirm_fact, declare_fact, record_of, strike_fact
 from suyton.domain.record.record import Discipline, Initiative, Rating, RatingLevel
 from tests.domain.cases import act, someone, subject
 
@@ -24,9 +18,7 @@ STANDING = replace(act(someone(Role.STANDING_OFFICER)), reason="Nhầm")
 years = st.integers(2018, 2022)
 contents = st.one_of(
     st.builds(Rating, years, st.sampled_from(RatingLevel)),
-    st.builds(
-        Discipline, st.just("warning"), st.dates(date(2018, 1, 1), date(2022, 12, 31)), st.none()
-    ),
+    st.builds(Discipline, st.just("warning"), st.dates(date(2018, 1, 1), date(2022, 12, 31)), st.none()),
     st.builds(
         Initiative,
         st.sampled_from(("sk-1", "sk-2")),
@@ -35,9 +27,7 @@ contents = st.one_of(
         st.dates(date(2018, 1, 1), date(2022, 12, 31)),
     ),
 )
-moves = st.lists(
-    st.tuples(st.integers(0, 4), st.sampled_from((confirm_fact, strike_fact))), max_size=20
-)
+moves = st.lists(st.tuples(st.integers(0, 4), st.sampled_from((confirm_fact, strike_fact))), max_size=20)
 
 
 @given(st.lists(contents, min_size=5, max_size=5), moves)
@@ -58,6 +48,4 @@ def test_the_record_holds_exactly_what_was_confirmed_and_never_struck(given_cont
     record = record_of(SUBJECT, facts, (), {})
     kept = [*record.ratings, *record.disciplines, *record.initiatives]
     assert sorted(map(repr, kept)) == sorted(repr(given_contents[place]) for place in counted)
-    assert {one.id for one in facts if one.standing is FactStanding.CONFIRMED} == {
-        f"f{place}" for place in counted
-    }
+    assert {one.id for one in facts if one.standing is FactStanding.CONFIRMED} == {f"f{place}" for place in counted}

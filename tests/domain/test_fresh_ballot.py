@@ -48,10 +48,7 @@ def of(unit: str, stage: NominationStage = S.IN_BLOC) -> Nomination:
 def counted(round_: BlocRound, papers: int = 4, *, against: str = "") -> BlocRound:
     """The round once so many have voted, all for everybody but one."""
     box = round_ballot.ballot(round_, BOOK)
-    paper = {
-        one.nomination_id: Choice.NO if one.nomination_id == against else Choice.YES
-        for one in box.slate
-    }
+    paper = {one.nomination_id: Choice.NO if one.nomination_id == against else Choice.YES for one in box.slate}
     tally = count(box, [paper] * papers)
     return year.enter_count(round_, tally, act(PROCESS, "too few")).state
 

@@ -46,9 +46,7 @@ def appraised() -> Nomination:
 
 
 def asked() -> Nomination:
-    return done(
-        appraised(), of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")
-    ).state
+    return done(appraised(), of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")).state
 
 
 def passes(case: Nomination, rules: Rulebook = RULES) -> bool:
@@ -79,9 +77,7 @@ def test_after_a_fault_a_unit_that_has_its_case_withdraws_it(stage):
     case = nomination(NominationStage(stage))
     held = done(case, of_nomination.OpenHold(OFFICE, HoldCause.DISCIPLINE, "why")).state
     after = done(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "found")).state
-    assert [(task.act, task.role) for task in awaited_tasks(after)] == [
-        ("withdraw", Role.UNIT_OFFICER)
-    ]
+    assert [(task.act, task.role) for task in awaited_tasks(after)] == [("withdraw", Role.UNIT_OFFICER)]
 
 
 def test_one_of_two_holds_concluded_does_not_free_the_case():
@@ -137,9 +133,7 @@ def test_silence_is_consent_only_where_the_pack_says_so(policy, answer, outcome,
     assert (after.consultations[0].answer, after.consultations[0].is_open) == (answer, open_still)
     assert after.outcome == outcome
     if open_still:
-        assert ("close_consultation", Role.STANDING_OFFICER) in {
-            (task.act, task.role) for task in awaited_tasks(after)
-        }
+        assert ("close_consultation", Role.STANDING_OFFICER) in {(task.act, task.role) for task in awaited_tasks(after)}
         with pytest.raises(errors.ConsultationOpen):
             passes(after)
         assert passes(done(after, of_nomination.AnswerConsultation(AGENT, "c1", True)).state)

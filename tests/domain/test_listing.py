@@ -4,12 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.decision.decision import (
-    build_candidate,
-    check_one_award,
-    check_one_pack,
-    check_ready,
-)
+from suyton.domain.decision.decision import build_candidate, check_one_award, check_one_pack, check_ready
 from suyton.domain.errors import MixedAwards, MixedRules, NominationNotReady
 from suyton.domain.nomination.procedure import NominationStage
 from tests.domain.cases import FLAG, MERIT, nomination

@@ -28,10 +28,7 @@ def test_texts_are_trimmed_and_every_name_stands_once(place, tellers, kept):
 
 
 def test_the_book_says_what_was_said_and_nothing_else():
-    assert meeting_facts(MET) == {
-        "place": "Hội trường A",
-        "tellers": "Nguyễn Văn Đếm, Trần Thị Ghi",
-    }
+    assert meeting_facts(MET) == {"place": "Hội trường A", "tellers": "Nguyễn Văn Đếm, Trần Thị Ghi"}
     assert meeting_facts(Meeting("Hội trường A")) == {"place": "Hội trường A"}
     assert meeting_facts(None) == {}
 
@@ -50,9 +47,7 @@ def test_a_conference_keeps_what_its_leader_says_when_the_ballot_opens():
 @pytest.mark.parametrize(("there", "kept"), [(12, MET), (11, None)])
 def test_a_sitting_keeps_it_with_the_presence_unless_it_is_put_off(there, kept):
     present, until = members(there), NOW + 2 * DAY
-    presence = RecordPresence(
-        SECRETARY, present, until, NOW + 7 * DAY, place=MET.place, tellers=MET.tellers
-    )
+    presence = RecordPresence(SECRETARY, present, until, NOW + 7 * DAY, place=MET.place, tellers=MET.tellers)
     step = done(CONVENED, presence, RULES)
     assert step.state.meeting == kept
     assert ("place" in step.entry.facts) is (kept is not None)

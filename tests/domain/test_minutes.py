@@ -106,8 +106,7 @@ def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason():
     chair = Seat("chair-1", "The chair", "chair")
     case = replace(case, seats=(chair, *case.seats[1:]), present=("chair-1",))
     lines = tuple(
-        TallyLine(item.nomination_id, item.unit_name, FLAG, 9, 0, 0, 8, LineResult.TIE_OPEN)
-        for item in case.agenda
+        TallyLine(item.nomination_id, item.unit_name, FLAG, 9, 0, 0, 8, LineResult.TIE_OPEN) for item in case.agenda
     )
     tied = council.conclude_sitting(case, Tally("b", 15, 9, 10, True, lines), act(PROCESS)).state
     rules = rulebook(replace(rulebook().award(FLAG), council_ballot=ballot_rule(quota=1)))
@@ -146,9 +145,7 @@ def test_a_units_own_paper_is_silent_on_itself_and_was_returned_all_the_same():
     assert (one.returned, one.valid, one.silent, one.not_returned) == (4, 4, 1, 0)
 
 
-@pytest.mark.parametrize(
-    ("recusal", "share"), [(Recusal.STAYS, (4, 7500)), (Recusal.DROPS, (3, 10000))]
-)
+@pytest.mark.parametrize(("recusal", "share"), [(Recusal.STAYS, (4, 7500)), (Recusal.DROPS, (3, 10000))])
 def test_a_share_is_of_those_whom_the_count_went_by(recusal, share):
     line = TallyLine("n", "Unit", FLAG, 3, 0, 0, 2, LineResult.CARRIED, recused=1)
     counted = replace(bloc_round(RoundStage.COUNTED), tally=Tally("b", 4, 4, 3, True, (line,)))

@@ -19,10 +19,7 @@ MERIT = "provincial_certificate_of_merit"
 PERSON, HOUSEHOLD = SubjectKind.INDIVIDUAL, SubjectKind.HOUSEHOLD
 UNIT, FIRM = SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE
 PACK = rule_packs().for_year(2026)
-WAGES = (
-    BaseWage(date(2023, 7, 1), 1_800_000, SOURCE),
-    BaseWage(date(2024, 7, 1), 2_340_000, SOURCE),
-)
+WAGES = (BaseWage(date(2023, 7, 1), 1_800_000, SOURCE), BaseWage(date(2024, 7, 1), 2_340_000, SOURCE))
 PAID = replace(award_rule(), prizes=(Prize(UNIT, Decimal("8.0"), SOURCE),))
 BOOK = replace(rulebook(PAID), base_wages=WAGES, fund="Quỹ của tỉnh")
 DRAFT = decision(DecisionStage.IN_SIGNING)

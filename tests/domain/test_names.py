@@ -109,9 +109,7 @@ def test_whoever_is_known_keeps_their_code_and_nobody_else_gets_it():
     "typed", ["Sở GDĐT", "SỞ GD & ĐT", "Sở GD&ĐT", "Sở Giáo dục & Đào tạo", "Sở Giáo dục, Đào tạo"]
 )
 def test_a_name_of_the_same_letters_may_be_meant(typed):
-    known = KnownNames(
-        {"so-giao-duc": ["Sở Giáo dục và Đào tạo", "Sở GD&ĐT"], "so-y-te": ["Sở Y tế"]}
-    )
+    known = KnownNames({"so-giao-duc": ["Sở Giáo dục và Đào tạo", "Sở GD&ĐT"], "so-y-te": ["Sở Y tế"]})
     assert known.find_alike(typed) == "so-giao-duc"
     assert known.find_alike("Sở Y") == known.find_alike("") == ""
 

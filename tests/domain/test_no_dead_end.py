@@ -19,16 +19,7 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import MERIT_ROUTE, CommendationKind, CutOff, Route, Silence, Station
 from suyton.domain.sitting.requests import SetAsideItem
 from suyton.domain.sitting.state import Aside, SittingStage
-from tests.domain.cases import (
-    MERIT,
-    OTHER_UNIT,
-    SOURCE,
-    UNIT,
-    award_rule,
-    nomination,
-    rulebook,
-    someone,
-)
+from tests.domain.cases import MERIT, OTHER_UNIT, SOURCE, UNIT, award_rule, nomination, rulebook, someone
 from tests.domain.province_at_work import DOSSIER, SECRETARY, ProvinceAtWork, request_for
 
 ROUTES = (
@@ -39,16 +30,7 @@ ROUTES = (
 )
 AT_WORK = (Role.STANDING_OFFICER, Role.BLOC_LEADER, Role.CHAIRMAN, Role.AGENCY_OFFICER)
 TASKS_AT_MOST = 60
-ON_A_DRAFT = (
-    "leave_out",
-    "send_back",
-    "sign",
-    "number",
-    "release_number",
-    "issue",
-    "print_draft",
-    "enter_sheet",
-)
+ON_A_DRAFT = ("leave_out", "send_back", "sign", "number", "release_number", "issue", "print_draft", "enter_sheet")
 ON_AN_ISSUED_DECISION = ("request_annulment", "decline_annulment", "annul", "publish", "unpublish")
 
 
@@ -56,9 +38,7 @@ def begun(route: tuple[Station, ...], *, late: bool, silence: Silence) -> Provin
     """Two units have proposed for one award by one route."""
     cut_off = CutOff(12, 1, 0, SOURCE) if late else None
     routes = (Route(CommendationKind.MERIT, route, SOURCE),)
-    rules: Rulebook = replace(
-        rulebook(replace(award_rule(MERIT), cut_off=cut_off, routes=routes)), silence=silence
-    )
+    rules: Rulebook = replace(rulebook(replace(award_rule(MERIT), cut_off=cut_off, routes=routes)), silence=silence)
     in_bloc = route[0] is Station.BLOC
     cases = [
         replace(
@@ -115,11 +95,7 @@ class ACaseOnItsWay(RuleBasedStateMachine):
     def a_person_acts(self, which: str, data: st.DataObject) -> None:
         case = self.province.cases[f"n-{which}"]
         people = [someone(Role.UNIT_OFFICER, which), *map(someone, AT_WORK)]
-        may = [
-            (kind, who)
-            for who in people
-            for kind in on_case.open_requests(case, who, self.province.now)
-        ]
+        may = [(kind, who) for who in people for kind in on_case.open_requests(case, who, self.province.now)]
         if not may:
             return
         kind, who = data.draw(st.sampled_from(may))
@@ -150,9 +126,7 @@ class ACaseOnItsWay(RuleBasedStateMachine):
 
     @rule(data=st.data(), what=st.sampled_from(["set_aside", "postpone", "call_off", "meet"]))
     def the_council_acts(self, data: st.DataObject, what: str) -> None:
-        called = [
-            one for one in self.province.sittings.values() if one.stage is SittingStage.CONVENED
-        ]
+        called = [one for one in self.province.sittings.values() if one.stage is SittingStage.CONVENED]
         if not called:
             return
         one = data.draw(st.sampled_from(called))
@@ -190,9 +164,7 @@ class ACaseOnItsWay(RuleBasedStateMachine):
             self.tries("enter_sheet", self.province.decisions[draft_id])
 
     def issued(self):
-        return [
-            one for one in self.province.decisions.values() if one.stage is DecisionStage.ISSUED
-        ]
+        return [one for one in self.province.decisions.values() if one.stage is DecisionStage.ISSUED]
 
     @invariant()
     def an_entry_says_what_its_print_said(self) -> None:

@@ -84,10 +84,7 @@ def test_a_resubmission_adds_papers_and_keeps_the_same_file_once():
 def test_the_reason_of_an_old_return_does_not_stand_beside_the_award():
     case = replace(nomination(NominationStage.IN_SIGNING), reason="the report is unsigned")
     awarded = step(
-        case,
-        NominationAct.AWARD,
-        act(PROCESS),
-        brings=lambda case: Change(replace(case, decision_number="12/QĐ-UBND")),
+        case, NominationAct.AWARD, act(PROCESS), brings=lambda case: Change(replace(case, decision_number="12/QĐ-UBND"))
     ).state
     assert (awarded.stage, awarded.reason) == (NominationStage.AWARDED, "")
     assert awarded.decision_number == "12/QĐ-UBND"
@@ -103,9 +100,7 @@ def test_a_bloc_may_end_a_dossier_it_returned_but_not_one_that_appraisal_returne
 
 
 def test_a_withdrawn_nomination_may_be_proposed_again_and_starts_clean():
-    held = replace(
-        nomination(NominationStage.IN_SIGNING), sitting_id="s-1", decision_id="d-1", revision=9
-    )
+    held = replace(nomination(NominationStage.IN_SIGNING), sitting_id="s-1", decision_id="d-1", revision=9)
     withdrawn = do(held, NominationAct.WITHDRAW, UNIT_OFFICER, "an error in the report")
     assert (withdrawn.is_closed, withdrawn.reason) == (True, "an error in the report")
     assert (withdrawn.sitting_id, withdrawn.decision_id) == ("s-1", "d-1")
@@ -131,9 +126,7 @@ def test_the_dossier_must_hold_every_kind_the_award_asks_for():
 
 
 def test_a_claimed_ground_asks_for_its_own_papers_besides_the_dossier():
-    ground = Ground(
-        "by_initiative", "Có sáng kiến", "By an initiative", SOURCE, evidence=("proof",)
-    )
+    ground = Ground("by_initiative", "Có sáng kiến", "By an initiative", SOURCE, evidence=("proof",))
     rule = replace(award_rule(), grounds=(ground,))
     plain = (paper("submission_letter"), paper("achievement_report"))
     check_dossier(rule, plain)

@@ -37,14 +37,9 @@ class NominationLife(RuleBasedStateMachine):
     def attempt(self, act: NominationAct, who: str, reason: str) -> None:
         before = self.case
         leave = TABLE[act.value].get(before.stage.value)
-        expected = (
-            leave is not None and who in leave.roles and bool(reason or not leave.needs_reason)
-        )
+        expected = leave is not None and who in leave.roles and bool(reason or not leave.needs_reason)
         # A rule beside the table: a bloc does not end what appraisal returned.
-        if (
-            act is NominationAct.NOT_ACCLAIM
-            and before.returned_from is NominationStage.IN_APPRAISAL
-        ):
+        if act is NominationAct.NOT_ACCLAIM and before.returned_from is NominationStage.IN_APPRAISAL:
             expected = False
         # Another: of refused dossiers only one that lacked papers, which nobody says here, comes again.
         if act is NominationAct.RESUBMIT and before.stage is NominationStage.REFUSED:

@@ -11,12 +11,7 @@ from suyton.domain.nomination.bodies import register_arrival
 from suyton.domain.nomination.incidents import Publication
 from suyton.domain.nomination.outline import as_told
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.requests import (
-    AnswerObjection,
-    InviteObjections,
-    PassAppraisal,
-    RecordObjection,
-)
+from suyton.domain.nomination.requests import AnswerObjection, InviteObjections, PassAppraisal, RecordObjection
 from tests.domain.cases import NOW, done, nomination, rulebook, someone
 
 OFFICE = someone(Role.STANDING_OFFICER)

@@ -49,9 +49,7 @@ def entry(member_id: str, scan: str = "a") -> RecordOpinion:
 
 def asked(case: Sitting) -> dict[str, list[str]]:
     return {
-        task.account_id: [
-            one.nomination_id for one in voice.list_unanswered(case, case.seat_of(task.account_id))
-        ]
+        task.account_id: [one.nomination_id for one in voice.list_unanswered(case, case.seat_of(task.account_id))]
         for task in awaited_tasks(case)
     }
 
@@ -122,9 +120,7 @@ def test_a_sitting_corrected_by_an_earlier_release_awaits_the_same_members_and_c
 
 
 def notified(before: Sitting, request) -> list[tuple[str, str]]:
-    return [
-        (one.code, one.account_id) for one in list_member_notices(before, done(before, request))
-    ]
+    return [(one.code, one.account_id) for one in list_member_notices(before, done(before, request))]
 
 
 def test_a_members_own_answer_replaces_the_entered_one_and_is_final():

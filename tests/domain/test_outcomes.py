@@ -19,16 +19,7 @@ from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.sitting import outcomes as sitting_outcomes
 from suyton.domain.sitting.state import Aside, SetAside, SittingStage
 from suyton.wording import Wording
-from tests.domain.cases import (
-    NOW,
-    act,
-    award_rule,
-    bloc_round,
-    decision,
-    nomination,
-    rulebook,
-    sitting,
-)
+from tests.domain.cases import NOW, act, award_rule, bloc_round, decision, nomination, rulebook, sitting
 
 ROUND = bloc_round(RoundStage.COUNTED)
 SITTING = sitting(SittingStage.CONCLUDED)

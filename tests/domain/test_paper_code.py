@@ -4,34 +4,20 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.decision.issue import (
-    ALPHABET,
-    LENGTH,
-    build_verification_url,
-    format_lookup_code,
-    parse_lookup_code,
-)
+from suyton.domain.decision.issue import ALPHABET, LENGTH, build_verification_url, format_lookup_code, parse_lookup_code
 
 CODES = st.text(ALPHABET, min_size=LENGTH, max_size=LENGTH)
 
 
 @pytest.mark.parametrize(
-    "typed",
-    [
-        "7K3M-9QX1-20ND",
-        "7k3m9qx120nd",
-        " 7K3M 9QXl 2ond ",
-        "7K3M–9QXI–2OND",
-        "7-K-3-M-9-Q-X-L-2-O-N-D",
-    ],
+    "typed", ["7K3M-9QX1-20ND", "7k3m9qx120nd", " 7K3M 9QXl 2ond ", "7K3M–9QXI–2OND", "7-K-3-M-9-Q-X-L-2-O-N-D"]
 )
 def test_a_code_is_read_however_it_is_typed(typed):
     assert parse_lookup_code(typed) == "7K3M9QX120ND"
 
 
 @pytest.mark.parametrize(
-    "typed",
-    ["", "7K3M-9QX1-20N", "7K3M-9QX1-20NDD", "7K3M-9QX1-20NU", "7K3M-9QX1-20N'", "7K3M-9QX1-20NÐ"],
+    "typed", ["", "7K3M-9QX1-20N", "7K3M-9QX1-20NDD", "7K3M-9QX1-20NU", "7K3M-9QX1-20N'", "7K3M-9QX1-20NÐ"]
 )
 def test_what_cannot_be_a_code_is_none(typed):
     assert parse_lookup_code(typed) == ""
@@ -55,9 +41,6 @@ def test_whatever_is_typed_is_read_as_a_code_or_as_none(typed):
 
 
 def test_an_address_needs_a_site_and_a_code():
-    assert (
-        build_verification_url("https://tdkt.vn/", "7K3M9QX120ND")
-        == "https://tdkt.vn/verify/7K3M9QX120ND"
-    )
+    assert build_verification_url("https://tdkt.vn/", "7K3M9QX120ND") == "https://tdkt.vn/verify/7K3M9QX120ND"
     assert build_verification_url("", "7K3M9QX120ND") == ""
     assert build_verification_url("https://tdkt.vn", "") == ""

@@ -18,13 +18,9 @@ ISSUED = replace(
 FIRST, SECOND = ISSUED.recipients
 
 
-def change(
-    kind: DecisionKind, *names: str, stage: DecisionStage = DecisionStage.ISSUED
-) -> Decision:
+def change(kind: DecisionKind, *names: str, stage: DecisionStage = DecisionStage.ISSUED) -> Decision:
     named = tuple(one for one in ISSUED.recipients if one.nomination_id in names)
-    return replace(
-        ISSUED, id=f"d-{kind}", kind=kind, recipients=named, number="9/QĐ-UBND", stage=stage
-    )
+    return replace(ISSUED, id=f"d-{kind}", kind=kind, recipients=named, number="9/QĐ-UBND", stage=stage)
 
 
 def told(issued: Decision, changes: Sequence[Decision]) -> PaperStanding:

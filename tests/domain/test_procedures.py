@@ -11,12 +11,7 @@ from suyton.domain.decision.certificates import CertificateStage
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.exemplar.exemplar import ExemplarStage
 from suyton.domain.movement.movement import MovementStage
-from suyton.domain.nomination.procedure import (
-    ANSWERED_ABOVE,
-    CLOSED,
-    NominationAct,
-    NominationStage,
-)
+from suyton.domain.nomination.procedure import ANSWERED_ABOVE, CLOSED, NominationAct, NominationStage
 from suyton.domain.person import PersonStage
 from suyton.domain.procedure import Transition
 from suyton.domain.record.carrying import RecordStanding
@@ -103,10 +98,7 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
         *(("undo_decision", "awarded"), ("undo_decision", "forwarded")),
         ("undo_correction", "awarded"),
         *(("note_number", stage) for stage in ("awarded", "forwarded", "award_cancelled")),
-        *(
-            ("complain", stage.value)
-            for stage in CLOSED - {NominationStage.WITHDRAWN, NominationStage.NOT_GRANTED}
-        ),
+        *(("complain", stage.value) for stage in CLOSED - {NominationStage.WITHDRAWN, NominationStage.NOT_GRANTED}),
         *(
             (act, stage.value)
             for act in ("record_higher_decision", "record_higher_refusal")

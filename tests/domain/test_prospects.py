@@ -33,9 +33,7 @@ def due(given: SubjectRecord) -> dict[str, tuple[str, ...]]:
         ((), IN_PROVINCE, None),
     ],
 )
-def test_a_person_is_due_where_the_years_behind_hold_or_lack_one_paper(
-    honours, initiatives, lacking
-):
+def test_a_person_is_due_where_the_years_behind_hold_or_lack_one_paper(honours, initiatives, lacking):
     assert due(record(honours=honours, initiatives=initiatives)).get(FIGHTER) == lacking
 
 

@@ -23,15 +23,11 @@ def cast(voter: str, by: str, role: Role) -> SealedEntry:
 
 OF_UNIT = cast("so-y-te", "an", Role.UNIT_OFFICER)
 OF_MEMBER = cast("uv-1", "uv-1", Role.COUNCIL_MEMBER)
-FORMER = Actor(
-    "an", "An", (Appointment(Role.UNIT_OFFICER, "so-y-te", LONG_AGO, NOW - timedelta(days=1)),)
-)
+FORMER = Actor("an", "An", (Appointment(Role.UNIT_OFFICER, "so-y-te", LONG_AGO, NOW - timedelta(days=1)),))
 
 
 def test_a_receipt_says_which_ballot_whose_when_where_in_the_book_and_the_papers_sum():
-    assert receipt_of(OF_UNIT) == BallotReceipt(
-        "2023.vhxh.b1", "so-y-te", NOW, 4, "ef" * 32, "ab" * 32
-    )
+    assert receipt_of(OF_UNIT) == BallotReceipt("2023.vhxh.b1", "so-y-te", NOW, 4, "ef" * 32, "ab" * 32)
 
 
 @pytest.mark.parametrize(

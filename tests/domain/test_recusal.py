@@ -4,16 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.ballot.ballot import (
-    Ballot,
-    Choice,
-    Choices,
-    LineResult,
-    Voter,
-    complete_paper,
-    count,
-    own_lines,
-)
+from suyton.domain.ballot.ballot import Ballot, Choice, Choices, LineResult, Voter, complete_paper, count, own_lines
 from suyton.domain.ballot.published import (
     PublishedCount,
     PublishedLine,
@@ -41,11 +32,7 @@ def box(recusal: Recusal, threshold: Ratio = Ratio(4, 5)) -> Ballot:
 def papers(asked: Ballot, said: Choice = Choice.YES) -> list[Choices]:
     """Every unit says the same of everybody it answers for."""
     return [
-        {
-            name: said
-            for name in (OWN, OTHER)
-            if name not in own_lines(asked.slate, asked.rules, voter)
-        }
+        {name: said for name in (OWN, OTHER) if name not in own_lines(asked.slate, asked.rules, voter)}
         for voter in asked.roll
     ]
 

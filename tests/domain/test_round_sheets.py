@@ -11,25 +11,8 @@ from suyton.domain.authority import Role
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.round.requests import AdoptScores, CrossCheckScore, SubmitSelfScore
 from suyton.domain.round.score_table import FinalScore, FinalSheet, SheetKind
-from suyton.domain.round.sheets import (
-    AdoptSheets,
-    CrossCheckSheet,
-    OnSheets,
-    ScoredStep,
-    SubmitSelfSheet,
-)
-from tests.domain.cases import (
-    DAY,
-    DEPUTY_UNIT,
-    LEADER_UNIT,
-    NOW,
-    OTHER_UNIT,
-    UNIT,
-    bloc_round,
-    done,
-    rulebook,
-    someone,
-)
+from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, OnSheets, ScoredStep, SubmitSelfSheet
+from tests.domain.cases import DAY, DEPUTY_UNIT, LEADER_UNIT, NOW, OTHER_UNIT, UNIT, bloc_round, done, rulebook, someone
 from tests.domain.score_tables import FULL, TABLE, sheet
 from tests.support.acting import act_of, adopting
 
@@ -128,9 +111,7 @@ def test_a_self_sheet_needs_every_criterion_and_its_evidence():
 
 
 def test_another_self_sheet_voids_the_check_of_the_old_one():
-    assert self_scored(CHECKED).state.line(UNIT) == CHECKED.line(UNIT), (
-        "the same sheet changes nothing"
-    )
+    assert self_scored(CHECKED).state.line(UNIT) == CHECKED.line(UNIT), "the same sheet changes nothing"
     anew = self_scored(CHECKED, LOWER).state.line(UNIT)
     assert (anew.self_score, anew.cross_score, anew.cross_sheet) == (Decimal("98.5"), None, None)
 
@@ -162,9 +143,7 @@ def test_nobody_checks_their_own_sheet_nor_one_that_is_not_there():
 
 
 @pytest.mark.parametrize(
-    ("actor", "foreign"),
-    [(LEADER, DEPUTY_UNIT), (someone(Role.BLOC_DEPUTY), LEADER_UNIT)],
-    ids=["leader", "deputy"],
+    ("actor", "foreign"), [(LEADER, DEPUTY_UNIT), (someone(Role.BLOC_DEPUTY), LEADER_UNIT)], ids=["leader", "deputy"]
 )
 def test_whoever_leads_checks_in_the_name_of_the_leading_unit_alone(actor, foreign):
     with pytest.raises(errors.NotAuthorised):
@@ -182,11 +161,7 @@ def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points():
     final = FinalSheet(UNIT, sheet({"I.1": "59"}, {"I.1": "Đã bổ sung minh chứng"}))
     step = adopted(CHECKED, final)
     line = step.state.line(UNIT)
-    assert (line.self_score, line.cross_score, line.final_score) == (
-        Decimal("100.0"),
-        Decimal("98.5"),
-        Decimal("99.0"),
-    )
+    assert (line.self_score, line.cross_score, line.final_score) == (Decimal("100.0"), Decimal("98.5"), Decimal("99.0"))
     kept = {line.self_sheet, line.cross_sheet, line.final_sheet}
     assert len(kept) == 3
     assert step.state.stage is RoundStage.ADOPTED

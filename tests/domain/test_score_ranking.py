@@ -74,9 +74,7 @@ def test_the_places_decide_who_leads_and_who_may_stand_for_the_flag():
     assert [unit for unit in ("a", "b", "d") if may_stand(round_, FLAG, unit, BONUS)] == ["b"]
 
 
-points = st.fixed_dictionaries(
-    {one.code: st.decimals(0, one.maximum, places=0).map(str) for one in TABLE.criteria}
-)
+points = st.fixed_dictionaries({one.code: st.decimals(0, one.maximum, places=0).map(str) for one in TABLE.criteria})
 RULES = st.sampled_from([SHARED, BONUS, GROUP_II])
 
 

@@ -115,12 +115,7 @@ def test_each_change_has_its_reason_beside_its_criterion():
     lower = FULL | {"I.2": "19", "P.1": "1"}
     with pytest.raises(errors.CriterionUnexplained) as bare:
         score_table.changes(TABLE, before, completed(lower, {"I.2": "x"}), "Sở Y tế")
-    assert bare.value.facts == {
-        "unit": "Sở Y tế",
-        "criterion": "P.1",
-        "before": "0.0",
-        "after": "1.0",
-    }
+    assert bare.value.facts == {"unit": "Sở Y tế", "criterion": "P.1", "before": "0.0", "after": "1.0"}
     told = score_table.changes(TABLE, before, completed(lower, {"I.2": "a", "P.1": "b"}), "Sở Y tế")
     assert told == {"I.2": "20.5 → 19.0: a", "P.1": "0.0 → 1.0: b"}
 
@@ -141,9 +136,7 @@ def test_a_sheet_is_named_by_everything_it_says():
 
 
 def tables() -> st.SearchStrategy[ScoreTable]:
-    criterion = st.tuples(
-        st.sampled_from(CriterionKind), st.decimals("0.1", 50, places=1), st.booleans()
-    )
+    criterion = st.tuples(st.sampled_from(CriterionKind), st.decimals("0.1", 50, places=1), st.booleans())
     return st.builds(
         lambda rows, bonus: ScoreTable(
             tuple(
@@ -163,8 +156,7 @@ def tables() -> st.SearchStrategy[ScoreTable]:
 def filled(draw: st.DrawFn) -> tuple[ScoreTable, tuple[SheetLine, ...]]:
     table = draw(tables())
     lines = tuple(
-        SheetLine(one.code, draw(st.decimals(0, one.maximum, places=table.decimals)))
-        for one in table.criteria
+        SheetLine(one.code, draw(st.decimals(0, one.maximum, places=table.decimals))) for one in table.criteria
     )
     return table, lines
 

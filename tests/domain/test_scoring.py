@@ -10,12 +10,7 @@ from hypothesis import strategies as st
 from suyton.domain.authority import Role
 from suyton.domain.errors import DifferenceUnexplained, ScoreOutOfRange
 from suyton.domain.round import scores
-from suyton.domain.round.score_table import (
-    ScoreLine,
-    SheetKind,
-    rank_lines,
-    top_scorers,
-)
+from suyton.domain.round.score_table import ScoreLine, SheetKind, rank_lines, top_scorers
 from tests.domain import cases
 from tests.domain.cases import line
 
@@ -51,9 +46,7 @@ def test_another_self_score_voids_the_check_of_the_old_one():
     late = scores.fill_total("a", Decimal(94), "late report")
     checked = scores.cross_check(scored, SCALE, late, "b", Role.UNIT_OFFICER).state
     assert (checked.line("a").latest, checked.line("a").cross_reason) == (94, "late report")
-    assert (
-        scores.score_self(checked, SCALE, scores.fill_total("a", Decimal("95.0"))).state == checked
-    )
+    assert scores.score_self(checked, SCALE, scores.fill_total("a", Decimal("95.0"))).state == checked
     anew = scores.score_self(checked, SCALE, scores.fill_total("a", Decimal(99))).state.line("a")
     assert (anew.self_score, anew.cross_score, anew.cross_checked_by) == (Decimal(99), None, "")
 

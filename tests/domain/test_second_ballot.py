@@ -33,18 +33,7 @@ from tests.domain.cases import (
     someone,
     tally_of,
 )
-from tests.domain.tied_cases import (
-    ELECTORATE,
-    SLATE,
-    A,
-    B,
-    C,
-    D,
-    first,
-    results,
-    rule_of,
-    second_count,
-)
+from tests.domain.tied_cases import ELECTORATE, SLATE, A, B, C, D, first, results, rule_of, second_count
 
 LEADER = someone(Role.BLOC_LEADER)
 
@@ -54,9 +43,7 @@ def again(second: SecondBallot, votes: Sequence[int]) -> Tally:
     return ties.merge_second_ballot(second, second_count(second, "b2", votes))
 
 
-def call(
-    tally: Tally, rule: BallotRule, before: SecondBallot | None = None, gone: Sequence[str] = ()
-) -> SecondBallot:
+def call(tally: Tally, rule: BallotRule, before: SecondBallot | None = None, gone: Sequence[str] = ()) -> SecondBallot:
     return ties.next_second_ballot(tally, SLATE, {MERIT: rule}, before, gone)
 
 
@@ -78,12 +65,7 @@ def test_only_those_tied_stand_and_for_the_places_left():
 def test_what_the_second_ballot_says_is_put_into_the_first_count():
     whole = again(call(first(rule_of(1)), rule_of(1)), (3, 6))
     assert results(whole) == ["carried", "below_threshold", "carried", "below_threshold"]
-    assert [(line.yes, line.ballot_id) for line in whole.lines] == [
-        (9, ""),
-        (3, "b2"),
-        (6, "b2"),
-        (4, ""),
-    ]
+    assert [(line.yes, line.ballot_id) for line in whole.lines] == [(9, ""), (3, "b2"), (6, "b2"), (4, "")]
 
 
 def test_whoever_gets_fewer_votes_in_the_second_ballot_is_over_the_quota():
@@ -147,9 +129,7 @@ BOOK = rulebook(award_rule(MERIT, bloc=rule_of(1)))
 
 
 def tied_round() -> BlocRound:
-    opened = replace(
-        bloc_round(RoundStage.BALLOTING), slate=SLATE, ballot_id="r.b1", ballots_held=1
-    )
+    opened = replace(bloc_round(RoundStage.BALLOTING), slate=SLATE, ballot_id="r.b1", ballots_held=1)
     tally = first(BOOK.award(MERIT).bloc_ballot)
     return year.enter_count(opened, tally, act(PROCESS)).state
 

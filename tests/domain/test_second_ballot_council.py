@@ -13,17 +13,7 @@ from suyton.domain.sitting import sitting as council
 from suyton.domain.sitting.state import Aside, Sitting, SittingStage
 from tests.domain.cases import DAY, MERIT, NOW, act, award_rule, ballot, done, member, rulebook
 from tests.domain.sitting_cases import SECRETARY, VOTING
-from tests.domain.tied_cases import (
-    ELECTORATE,
-    SLATE,
-    A,
-    B,
-    C,
-    first,
-    results,
-    rule_of,
-    second_count,
-)
+from tests.domain.tied_cases import ELECTORATE, SLATE, A, B, C, first, results, rule_of, second_count
 
 COUNCIL_BOOK = rulebook(award_rule(MERIT, council=rule_of(1)))
 CHAIR = member(1)
@@ -84,9 +74,7 @@ def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before
 
 @pytest.mark.parametrize("is_opened", [True, False])
 def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened):
-    held = done(
-        hold_at(tied_sitting()), of_sitting.GiveOpinion(ABSENT, {B: Choice.YES, C: Choice.NO})
-    )
+    held = done(hold_at(tied_sitting()), of_sitting.GiveOpinion(ABSENT, {B: Choice.YES, C: Choice.NO}))
     assert held.state.second
     box = ballot(held.state.second.slate, electorate=ELECTORATE)
     missed = count(replace(box, id=held.state.ballot_id), ())

@@ -5,20 +5,12 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from suyton.domain.decision import signing as signing_batch
-from suyton.domain.decision.signing import (
-    BATCH_HEARTBEAT_TIMEOUT,
-    BatchAct,
-    BatchItem,
-    BatchStanding,
-    ItemStanding,
-)
+from suyton.domain.decision.signing import BATCH_HEARTBEAT_TIMEOUT, BatchAct, BatchItem, BatchStanding, ItemStanding
 from suyton.domain.errors import NotTheSigner, WrongSecret
 
 AT = datetime(2024, 1, 5, 3, tzinfo=UTC)
 LATER = AT + timedelta(seconds=5)
-BATCH = signing_batch.begin_batch(
-    "b-1", "chu-tich", BatchAct.SIGN, ("d-1", "d-2", "d-1", "d-3"), AT
-)
+BATCH = signing_batch.begin_batch("b-1", "chu-tich", BatchAct.SIGN, ("d-1", "d-2", "d-1", "d-3"), AT)
 
 
 def test_the_list_is_done_in_its_order_and_each_decision_once():
@@ -32,9 +24,7 @@ def test_the_list_is_done_in_its_order_and_each_decision_once():
 
 def test_a_refused_decision_keeps_its_own_error_and_the_next_is_tried():
     batch = signing_batch.mark_failed(BATCH, "d-1", NotTheSigner(signer="A"), LATER)
-    assert batch.items[0] == BatchItem(
-        "d-1", ItemStanding.FAILED, "not_the_signer", {"signer": "A"}
-    )
+    assert batch.items[0] == BatchItem("d-1", ItemStanding.FAILED, "not_the_signer", {"signer": "A"})
     assert signing_batch.next_item(batch) == "d-2"
     assert batch.standing(LATER) is BatchStanding.RUNNING
 

@@ -130,10 +130,7 @@ def opine(case: Sitting, number: int, choices: dict[str, Choice]) -> Sitting:
 def test_an_absent_member_answers_in_writing_once():
     after = opine(VOTING, 13, EVERY_YES)
     assert [opinion.account_id for opinion in after.opinions] == ["uy-vien-13"]
-    assert [task.account_id for task in council.awaited_tasks(after)] == [
-        "uy-vien-14",
-        "uy-vien-15",
-    ]
+    assert [task.account_id for task in council.awaited_tasks(after)] == ["uy-vien-14", "uy-vien-15"]
     with pytest.raises(errors.AlreadyVoted):
         opine(after, 13, EVERY_YES)
 
@@ -168,9 +165,7 @@ def test_an_opinion_at_the_closing_is_too_late():
 
 
 def test_the_vote_is_kept_open_longer_but_never_shortened():
-    later = done(
-        VOTING, of_sitting.ExtendSitting(SECRETARY, NOW + 3 * DAY, "the post is slow")
-    ).state
+    later = done(VOTING, of_sitting.ExtendSitting(SECRETARY, NOW + 3 * DAY, "the post is slow")).state
     assert later.closes_at == NOW + 3 * DAY
     with pytest.raises(errors.DeadlineNotLater):
         done(VOTING, of_sitting.ExtendSitting(SECRETARY, NOW + 2 * DAY, "shorter"))

@@ -146,10 +146,6 @@ def test_a_quota_holds_across_items_voted_on_one_by_one():
     rules = [AwardBallotRule(MERIT, ballot_rule(quota=2))]
     whole = merge_item_counts(BY_ITEM, [alone("a", 12), alone("b", 14), alone("c", 13)], rules, 15)
     results = {line.nomination_id: line.result for line in whole.lines}
-    assert results == {
-        "a": LineResult.OVER_QUOTA,
-        "b": LineResult.CARRIED,
-        "c": LineResult.CARRIED,
-    }
+    assert results == {"a": LineResult.OVER_QUOTA, "b": LineResult.CARRIED, "c": LineResult.CARRIED}
     assert (whole.cast, whole.electorate, whole.quorum_met) == (14, 15, True)
     assert merge_item_counts(BY_ITEM, [], rules, 15).lines == ()

@@ -17,13 +17,7 @@ from tests.domain.sitting_cases import CONVENED, EVERY_YES, SECRETARY, members
 
 ALLOWED = replace(rulebook(), stand_ins=StandIns.ALLOWED)
 SENT = of_sitting.RecordStandIn(
-    SECRETARY,
-    "uy-vien-15",
-    "pho-15",
-    "12/GUQ",
-    date(2023, 12, 20),
-    paper("stand_in_appointment"),
-    "Deputy 15",
+    SECRETARY, "uy-vien-15", "pho-15", "12/GUQ", date(2023, 12, 20), paper("stand_in_appointment"), "Deputy 15"
 )
 
 

@@ -90,14 +90,8 @@ def test_the_count_agrees_with_one_by_one_comparison(votes, quota, rule):
     assert results(counted(votes, quota, rule)) == [wanted(yes) for yes in votes]
 
 
-@given(
-    st.lists(st.integers(5, 8), min_size=2, max_size=7),
-    st.integers(1, 6),
-    st.data(),
-)
-def test_only_a_choice_of_as_many_of_the_tied_as_there_are_places_breaks_the_tie(
-    votes, quota, data
-):
+@given(st.lists(st.integers(5, 8), min_size=2, max_size=7), st.integers(1, 6), st.data())
+def test_only_a_choice_of_as_many_of_the_tied_as_there_are_places_breaks_the_tie(votes, quota, data):
     tally = counted(votes, quota, TieRule.CASTING)
     chosen = data.draw(st.sets(st.sampled_from([line.nomination_id for line in tally.lines])))
     tied = {line.nomination_id for line in ties.open_ties(tally)}
@@ -151,21 +145,14 @@ def test_a_bloc_waits_for_its_leader_to_break_the_tie_and_may_report_afterwards(
 def chaired(present: Sequence[int]) -> Sitting:
     """A sitting with a tie open; seats 1 to 3 are chair, vice-chair and member."""
     posts = ("chair", "vice_chair", "member")
-    seats = tuple(
-        Seat(f"uy-vien-{place:02}", f"Member {place}", post)
-        for place, post in enumerate(posts, start=1)
-    )
+    seats = tuple(Seat(f"uy-vien-{place:02}", f"Member {place}", post) for place, post in enumerate(posts, start=1))
     there = tuple(f"uy-vien-{place:02}" for place in present)
     voting = replace(sitting(SittingStage.VOTING), seats=seats, present=there)
     return council.conclude_sitting(voting, TIED, act(PROCESS)).state
 
 
-@pytest.mark.parametrize(
-    ("present", "chairing"), [((1, 2, 3), (1,)), ((2, 3), (2,)), ((3,), (1,)), ((1, 3), (1,))]
-)
-def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_absent(
-    present, chairing
-):
+@pytest.mark.parametrize(("present", "chairing"), [((1, 2, 3), (1,)), ((2, 3), (2,)), ((3,), (1,)), ((1, 3), (1,))])
+def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_absent(present, chairing):
     open_tie = chaired(present)
     assert open_tie.stage is SittingStage.TIED
     awaited = [task.account_id for task in council.awaited_tasks(open_tie)]

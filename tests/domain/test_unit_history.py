@@ -115,9 +115,7 @@ def test_changes_come_one_after_another_and_none_after_the_end():
     known = after(TWO, unit_changes.rename_unit(TWO, "ban-dan-toc", NEW_NAME, BODY, STANDING).state)
     for day in (RENAMED_ON, RENAMED_ON - timedelta(days=1)):
         with pytest.raises(errors.ChangeTooEarly):
-            unit_changes.rename_unit(
-                known, "ban-dan-toc", UnitName("X", day, "1/QĐ"), BODY, STANDING
-            )
+            unit_changes.rename_unit(known, "ban-dan-toc", UnitName("X", day, "1/QĐ"), BODY, STANDING)
     known = merge(known, "ban-dan-toc", "thai-nguyen", MERGED_ON)
     for change in (unit_changes.merge_unit, unit_changes.dissolve_unit):
         with pytest.raises(errors.WrongStage):

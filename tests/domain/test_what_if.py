@@ -6,24 +6,10 @@ from datetime import UTC, datetime
 import pytest
 
 from suyton.domain.errors import RouteUnknown
-from suyton.domain.nomination.explanation import (
-    list_relevant_facts,
-    preview_claim,
-    with_hypothetical_facts,
-)
+from suyton.domain.nomination.explanation import list_relevant_facts, preview_claim, with_hypothetical_facts
 from suyton.domain.record.record import Answer, Claim, Rating, RatingLevel
 from suyton.domain.rules.terms import CommendationKind, CutOff, Measure, Route, Station
-from tests.domain.eligibility_cases import (
-    BADGE,
-    COLLECTIVE,
-    YEAR,
-    badge,
-    condition,
-    ground,
-    record,
-    rules,
-    source,
-)
+from tests.domain.eligibility_cases import BADGE, COLLECTIVE, YEAR, badge, condition, ground, record, rules, source
 
 RATED = condition(Measure.RATING, RatingLevel.EXCELLENT, years=2)
 ON_SERVICE = ground("service", condition(Measure.ATTESTED, "service"))
@@ -74,9 +60,7 @@ def test_a_kind_of_commendation_without_a_route_is_refused():
 def test_facts_by_hand_are_supposed_on_top_of_the_stored_record():
     kept, supposed = Rating(YEAR - 1, RatingLevel.EXCELLENT), Rating(YEAR, RatingLevel.EXCELLENT)
     stored = record(COLLECTIVE, ratings=(kept,), known=frozenset({YEAR - 1}))
-    both = with_hypothetical_facts(
-        stored, record(COLLECTIVE, ratings=(supposed,), known=frozenset({YEAR}))
-    )
+    both = with_hypothetical_facts(stored, record(COLLECTIVE, ratings=(supposed,), known=frozenset({YEAR})))
     assert both.ratings == (kept, supposed)
     assert both.known_years == {YEAR - 1, YEAR}
     assert (both.subject_id, both.unit_id) == (stored.subject_id, stored.unit_id)

@@ -16,10 +16,7 @@ FEBRUARY, AUGUST = (datetime(2023, month, 6, 2, tzinfo=UTC) for month in (2, 8))
 LEADER = someone(Role.BLOC_LEADER, since=FEBRUARY)
 OFFICER = someone(Role.UNIT_OFFICER, since=FEBRUARY)
 LIMIT = Limit(10, Citation("Kế hoạch", confirmed=False))
-RULES = replace(
-    rulebook(),
-    limits={"registration_limit_working_days": LIMIT, "review_limit_working_days": LIMIT},
-)
+RULES = replace(rulebook(), limits={"registration_limit_working_days": LIMIT, "review_limit_working_days": LIMIT})
 
 
 def launched(at: datetime = FEBRUARY) -> BlocRound:
@@ -46,10 +43,6 @@ def test_a_unit_registers_for_itself_what_the_province_gives():
 def test_the_leader_reviews_a_year_begun_early_and_then_has_it_scored():
     registering = [("register", unit) for unit in UNITS]
     reviewed = done(launched(), ReviewYear(LEADER, "Đúng tiến độ"), RULES, AUGUST).state
-    for case, leaders in (
-        (launched(), "review_year"),
-        (launched(AUGUST), "open_scoring"),
-        (reviewed, "open_scoring"),
-    ):
+    for case, leaders in ((launched(), "review_year"), (launched(AUGUST), "open_scoring"), (reviewed, "open_scoring")):
         awaited = [(task.act, task.scope_id) for task in awaited_tasks(case)]
         assert awaited == [*registering, (leaders, "vhxh/2023")]

@@ -25,9 +25,7 @@ def first(rule: BallotRule, votes: Sequence[int] = (9, 7, 7, 4)) -> Tally:
     return tally_of(box, ELECTORATE, votes)
 
 
-def second_count(
-    second: SecondBallot | None, ballot_id: str, votes: Sequence[int], cast: int = ELECTORATE
-) -> Tally:
+def second_count(second: SecondBallot | None, ballot_id: str, votes: Sequence[int], cast: int = ELECTORATE) -> Tally:
     """The count of a second ballot by itself; one must be under way."""
     assert second
     box = replace(ballot(second.slate, electorate=ELECTORATE), rules=second.rules, id=ballot_id)

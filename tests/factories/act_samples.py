@@ -42,9 +42,7 @@ def _find_subclasses(base: type[Any]) -> Iterator[type[Request[Any]]]:
         yield from _find_subclasses(one)
 
 
-ALL_REQUESTS = tuple(
-    one for one in _find_subclasses(Request) if "act" in vars(one) or not one.__subclasses__()
-)
+ALL_REQUESTS = tuple(one for one in _find_subclasses(Request) if "act" in vars(one) or not one.__subclasses__())
 """Every request class but the base classes. Importing the API's routes has defined them all."""
 
 
@@ -109,14 +107,11 @@ _CONSULTED = Sample(
     _with(consultations=(Consultation("c1", "so-y-te", "Sở Y tế", "Thuế?", _NOW, _NOW),)),
     lambda case: {"consultation_id": case.open_consultations[0].id},
 )
-_PUBLISHED = Sample(
-    _with(publication=Publication(10, _NOW + timedelta(days=10), (Objection("o1", "Đơn", _NOW),)))
-)
+_PUBLISHED = Sample(_with(publication=Publication(10, _NOW + timedelta(days=10), (Objection("o1", "Đơn", _NOW),))))
 
 SAMPLES: Mapping[type[Request[Any]], Sample] = {
     on_nomination.CloseHold: Sample(
-        _with(holds=(Hold("h1", HoldCause.PRESS, _NOW, "Đơn"),)),
-        lambda case: {"hold_id": case.open_holds[0].id},
+        _with(holds=(Hold("h1", HoldCause.PRESS, _NOW, "Đơn"),)), lambda case: {"hold_id": case.open_holds[0].id}
     ),
     on_nomination.AnswerConsultation: _CONSULTED,
     on_nomination.CloseConsultation: _CONSULTED,
@@ -124,17 +119,14 @@ SAMPLES: Mapping[type[Request[Any]], Sample] = {
     on_nomination.RecordObjection: _PUBLISHED,
     on_nomination.AnswerObjection: _PUBLISHED,
     on_nomination.WaiveLateness: Sample(_with(lateness=Lateness(_NOW, _NOW))),
-    on_nomination.RecordUnitDecision: Sample(
-        values=lambda case: {"decided_on": case.stage_since.date()}
-    ),
+    on_nomination.RecordUnitDecision: Sample(values=lambda case: {"decided_on": case.stage_since.date()}),
     on_nomination.RecordHigherDecision: Sample(
         _with(route=(Station.APPRAISAL, Station.FORWARDING)),
         lambda case: {"number": "12/QĐ-TTg", "decided_on": case.stage_since.date()},
     ),
     on_nomination.AnswerComplaint: Sample(_with(complaint=Complaint("Sai", _NOW))),
     on_nomination.RecordRecovery: Sample(
-        _with(recovery=Recovery("d-0", CancellationGround.FORGED_EVIDENCE)),
-        lambda case: {"money_returned_vnd": 0},
+        _with(recovery=Recovery("d-0", CancellationGround.FORGED_EVIDENCE)), lambda case: {"money_returned_vnd": 0}
     ),
     on_nomination.KeepDossier: Sample(values=lambda case: {"until": case.stage_since.date()}),
     on_nomination.DestroyDossier: Sample(values=lambda case: {"keep_until": date.min}),

@@ -22,11 +22,7 @@ _NO_PACK: dict[str, Any] = {"pack_id": "", "pack_sha256": "", "pack_reason": ""}
 
 def pack_of(rules: Rulebook) -> dict[str, str]:
     """Return the fields by which a round or a nomination refers to its rule pack."""
-    return {
-        "pack_id": rules.pack_id,
-        "pack_sha256": rules.pack_sha256,
-        "pack_reason": rules.chosen_because,
-    }
+    return {"pack_id": rules.pack_id, "pack_sha256": rules.pack_sha256, "pack_reason": rules.chosen_because}
 
 
 def blank_round(of: BlocYear, at: datetime, /, **fields: Any) -> BlocRound:
@@ -47,9 +43,7 @@ def blank_round(of: BlocYear, at: datetime, /, **fields: Any) -> BlocRound:
     return replace(blank, **fields)
 
 
-def blank_nomination(
-    in_round: str, unit_id: str, award_id: str, at: datetime, /, **fields: Any
-) -> Nomination:
+def blank_nomination(in_round: str, unit_id: str, award_id: str, at: datetime, /, **fields: Any) -> Nomination:
     """Build a nomination of the unit itself; the unit's name is its id."""
     year, _, bloc_id = in_round.partition(".")
     blank = Nomination(
@@ -85,9 +79,7 @@ def blank_sitting(sitting_id: str, council: Council, at: datetime, /, **fields: 
     return replace(blank, **fields)
 
 
-def blank_decision(
-    decision_id: str, award_id: str, title: str, at: datetime, /, **fields: Any
-) -> Decision:
+def blank_decision(decision_id: str, award_id: str, title: str, at: datetime, /, **fields: Any) -> Decision:
     """Build a decision without recipients, for the first vice-chairman to sign."""
     blank = Decision(
         id=decision_id,

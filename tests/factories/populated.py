@@ -19,13 +19,7 @@ from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.decision import signing
 from suyton.domain.decision.signing import BatchAct, BatchItem, ItemStanding
 from suyton.domain.exemplar.exemplar import Gain, MethodStep, Sector, exemplar_id
-from suyton.domain.exemplar.requests import (
-    OpenExemplar,
-    PublishExemplar,
-    RecordConsent,
-    TakeUpExemplar,
-    WriteExemplar,
-)
+from suyton.domain.exemplar.requests import OpenExemplar, PublishExemplar, RecordConsent, TakeUpExemplar, WriteExemplar
 from suyton.domain.movement.movement import JoinMovement, LaunchMovement
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import list_notice_facts
@@ -98,10 +92,7 @@ def _batches(there: Registrar) -> None:
         # it.
         kept.mark(name, BatchItem("d-0", ItemStanding.DONE), there.now + timedelta(days=1))
     refused = BatchItem(
-        "d-1",
-        ItemStanding.FAILED,
-        "wrong_stage",
-        {"act": "sign", "stage": "issued", "allowed": "in_signing"},
+        "d-1", ItemStanding.FAILED, "wrong_stage", {"act": "sign", "stage": "issued", "allowed": "in_signing"}
     )
     kept.mark("ended", refused, there.now)
     kept.end("ended", there.now)
@@ -118,9 +109,7 @@ def _played(there: Registrar) -> None:
     first, second, third, fourth = map(there.appraise, reported[:-2])
     _recommended(there, (first, second))
     for number, one in enumerate((first, second)):
-        listed = there.process(
-            one, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s-0"
-        )
+        listed = there.process(one, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s-0")
         draft = there.decision(f"d-{number}", (listed,))
         laid = there.process(listed, NominationAct.PLACE_ON_DECISION, decision_id=draft.id)
         if number == 0:
@@ -145,10 +134,7 @@ def _recommended(there: Registrar, items: tuple[Nomination, ...]) -> None:
     there.box_opened(meeting)
     there.database.box.close(meeting.ballot_id, "close", there.now)
     here = len(meeting.roll)
-    lines = (
-        TallyLine(one.id, one.unit_name, one.award_id, here, 0, 0, 8, LineResult.CARRIED)
-        for one in items
-    )
+    lines = (TallyLine(one.id, one.unit_name, one.award_id, here, 0, 0, 8, LineResult.CARRIED) for one in items)
     tally = Tally(meeting.ballot_id, meeting.members, here, 10, True, tuple(lines))
     there.conclude(meeting, tally)
 
@@ -178,15 +164,10 @@ def _tied(there: Registrar) -> None:
     there.conclude(meeting, equal)
 
 
-def _equal_votes(
-    ballot_id: str, items: list[Nomination], electorate: int, answered: int | None = None
-) -> Tally:
+def _equal_votes(ballot_id: str, items: list[Nomination], electorate: int, answered: int | None = None) -> Tally:
     """Build a tally in which all items get every vote and tie for a single place."""
     cast = electorate if answered is None else answered
-    lines = (
-        TallyLine(one.id, one.unit_name, MERIT, cast, 0, 0, 1, result=LineResult.TIE_OPEN)
-        for one in items
-    )
+    lines = (TallyLine(one.id, one.unit_name, MERIT, cast, 0, 0, 1, result=LineResult.TIE_OPEN) for one in items)
     return Tally(ballot_id, electorate, cast, 1, True, tuple(lines))
 
 
@@ -202,8 +183,7 @@ def _scored_by_table(there: Registrar) -> None:
     there.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2023, LEADER, FILLED, members))
     round_ = there.round("noi-chinh", 2023, LEADER)
     round_ = there.done(
-        round_,
-        AdoptScoreTable(there.actor(LEADER), TABLE.criteria, TABLE.decimals, TABLE.bonus_maximum),
+        round_, AdoptScoreTable(there.actor(LEADER), TABLE.criteria, TABLE.decimals, TABLE.bonus_maximum)
     )
     for place, unit in enumerate((CHECKED, FILLED)):
         sheet = SubmitSelfSheet(there.actor(unit), unit, 1, lines(own(place)))
@@ -258,11 +238,7 @@ def _exemplar(there: Registrar) -> None:
 def _subscribed(there: Registrar) -> None:
     """Add a webhook subscription with some failed deliveries."""
     keeper, kept = there.actor("quan-tri"), there.database.subscriptions
-    wanted = (
-        "Phần mềm văn thư",
-        "https://vanthu.example.vn/suyton",
-        ("decision:nomination:awarded",),
-    )
+    wanted = ("Phần mềm văn thư", "https://vanthu.example.vn/suyton", ("decision:nomination:awarded",))
     asked = with_fresh_key(Subscribe(keeper, *wanted), Secrets())
     case = asked.subscription("s-vanthu", "bac-kan", there.now)
     kept.do(case, asked, "subscribe", there.now, there.rulebook)
@@ -270,9 +246,7 @@ def _subscribed(there: Registrar) -> None:
     change = with_fresh_key(ChangeKey(keeper), Secrets())
     kept.do(case, change, "change", there.now, there.rulebook)
     there.database.order.last()
-    for placed, answer in zip(
-        there.database.order.after(10, 3), ("503", "slow", "500"), strict=True
-    ):
+    for placed, answer in zip(there.database.order.after(10, 3), ("503", "slow", "500"), strict=True):
         entry = placed.sealed.entry
         line = OrderedEntry(placed.place, entry.tag, entry.at, entry.chain)
         for _ in range(10 if answer == "500" else 1):
@@ -313,9 +287,7 @@ def _voted_by_item(there: Registrar) -> None:
     box = there.database.box
     box.close(meeting.ballot_id, "close", there.now)
     opened = box.papers(meeting.ballot_id)
-    ballot = there.ballot(
-        meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER
-    )
+    ballot = there.ballot(meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER)
     counted = published.publish_count(ballot, opened.sealed, opened.papers, (), ())
     box.record_count(counted, "count", there.now)
     whole = items.merge_item_counts(meeting, [counted.tally], ballot.rules, meeting.members)

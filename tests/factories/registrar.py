@@ -33,14 +33,7 @@ from suyton.domain.procedure import Act, CaseT, Change, Step
 from suyton.domain.request import Request
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.round.requests import (
-    AdoptScores,
-    LaunchYear,
-    OpenBallot,
-    OpenRound,
-    ReportRound,
-    SubmitSelfScore,
-)
+from suyton.domain.round.requests import AdoptScores, LaunchYear, OpenBallot, OpenRound, ReportRound, SubmitSelfScore
 from suyton.domain.round.score_table import FinalScore, ScoreLine
 from suyton.domain.round.sheets import ScoredStep
 from suyton.domain.rules.rulebook import Rulebook
@@ -48,13 +41,7 @@ from suyton.domain.sitting.requests import Convene, GiveOpinion, RecordPresence
 from suyton.domain.sitting.sitting import conclude_sitting
 from suyton.domain.sitting.state import Sitting
 from suyton.ports import Notice
-from tests.factories.blanks import (
-    blank_decision,
-    blank_nomination,
-    blank_round,
-    blank_sitting,
-    pack_of,
-)
+from tests.factories.blanks import blank_decision, blank_nomination, blank_round, blank_sitting, pack_of
 
 PAPER = DocumentReference("ab" * 32, 123456, "application/pdf", "Tờ trình.pdf", "submission_letter")
 FILE = DocumentReference("f" * 64, 10, "application/pdf", "quyet-dinh.pdf", "prepared")
@@ -111,9 +98,7 @@ class Registrar:
         """Open a bloc's round: launched with ``plan`` if given, or else directly for scoring."""
         records = self.database.records
         bloc_year = records.bloc_year(bloc_id, year)
-        lines = tuple(
-            ScoreLine(unit, records.unit(unit).name) for unit in bloc_year.member_unit_ids
-        )
+        lines = tuple(ScoreLine(unit, records.unit(unit).name) for unit in bloc_year.member_unit_ids)
         blank = blank_round(
             bloc_year,
             self.now,
@@ -131,9 +116,7 @@ class Registrar:
             score = Decimal("97.5") - place
             own = SubmitSelfScore(self.actor(line.unit_id), line.unit_id, score)
             round_ = self.done(round_, own)
-        finals = tuple(
-            FinalScore(line.unit_id, line.latest or Decimal(0)) for line in round_.scores
-        )
+        finals = tuple(FinalScore(line.unit_id, line.latest or Decimal(0)) for line in round_.scores)
         return self.done(round_, AdoptScores(self.actor(leader), finals))
 
     def put_to_vote(
@@ -148,17 +131,13 @@ class Registrar:
         slated = [self.process(one, NominationAct.PLACE_ON_SLATE) for one in proposed]
         return self.ballot_opened(round_, leader, slated), slated
 
-    def report(
-        self, round_: BlocRound, leader: str, slated: Iterable[Nomination]
-    ) -> list[Nomination]:
+    def report(self, round_: BlocRound, leader: str, slated: Iterable[Nomination]) -> list[Nomination]:
         """Have every unit vote yes on all nominations, count, and report them as the leader."""
         self.voted(round_, [line.unit_id for line in round_.scores])
         self.done(self.counted(round_), ReportRound(self.actor(leader), (MINUTES,)))
         return [self.process(one, NominationAct.ACCLAIM, NominationAct.REPORT) for one in slated]
 
-    def ballot_opened(
-        self, round_: BlocRound, leader: str, nominations: Iterable[Nomination]
-    ) -> BlocRound:
+    def ballot_opened(self, round_: BlocRound, leader: str, nominations: Iterable[Nomination]) -> BlocRound:
         """Open a ballot on all these nominations, whether or not they rank first in the bloc."""
         proposed = tuple(replace(one, stage=NominationStage.IN_BLOC) for one in nominations)
         closes_at = self.now + timedelta(days=2)
@@ -168,18 +147,11 @@ class Registrar:
         round_ = self.kept(replace(step, state=replace(step.state, slate=slate)))
         roll = tuple(Voter(line.unit_id, line.unit_name) for line in round_.scores)
         box = self.ballot(round_.ballot_id, round_.chain, slate, roll, Role.UNIT_OFFICER)
-        self.database.box.open(
-            replace(box, title=round_.bloc_name), next(self._keys), round_.stage_since
-        )
+        self.database.box.open(replace(box, title=round_.bloc_name), next(self._keys), round_.stage_since)
         return round_
 
     def ballot(
-        self,
-        ballot_id: str,
-        owner: str,
-        slate: tuple[Candidate, ...],
-        roll: tuple[Voter, ...],
-        role: Role,
+        self, ballot_id: str, owner: str, slate: tuple[Candidate, ...], roll: tuple[Voter, ...], role: Role
     ) -> Ballot:
         return Ballot(
             id=ballot_id,
@@ -205,9 +177,7 @@ class Registrar:
         """Cast a paper for each voter, with a yes for every candidate."""
         choices = {line.nomination_id: Choice.YES for line in slate}
         for voter in voters:
-            self.database.box.cast(
-                ballot_id, self.actor(voter), choices, next(self._keys), self.now
-            )
+            self.database.box.cast(ballot_id, self.actor(voter), choices, next(self._keys), self.now)
 
     def counted(self, round_: BlocRound) -> BlocRound:
         tally = self.tally(round_.ballot_id)
@@ -241,9 +211,7 @@ class Registrar:
 
     def moved(self, one: Nomination, what: NominationAct, act: Act, **ids: Any) -> Nomination:
         clock = clock_after(one, what, act.at, self.rulebook)
-        step = nomination.step(
-            one, what, act, clock=clock, brings=lambda case: Change(replace(case, **ids))
-        )
+        step = nomination.step(one, what, act, clock=clock, brings=lambda case: Change(replace(case, **ids)))
         if act.actor == PROCESS:
             noun = BODIES[step.entry.tag.partition(":")[0]]
             source = f"{noun}:{getattr(step.state, f'{noun}_id')}"
@@ -262,9 +230,7 @@ class Registrar:
     def told(self, one: Nomination, code: str, **facts: str) -> None:
         given = {"unit": one.unit_name, "award": one.award_id, "until": self.now.isoformat()}
         key, officer = next(self._keys), Role.UNIT_OFFICER
-        self.database.register.tell(
-            Notice(key, officer, one.unit_id, one.chain, code, self.now, facts=given | facts)
-        )
+        self.database.register.tell(Notice(key, officer, one.unit_id, one.chain, code, self.now, facts=given | facts))
 
     # --- council and decisions -------------------------------------------------------------
 
@@ -280,9 +246,7 @@ class Registrar:
         )
         return self.done(replace(blank, **terms), Convene(self.actor("thu-ky")))
 
-    def convene(
-        self, sitting_id: str, items: Sequence[Nomination], **terms: Any
-    ) -> tuple[Sitting, list[Nomination]]:
+    def convene(self, sitting_id: str, items: Sequence[Nomination], **terms: Any) -> tuple[Sitting, list[Nomination]]:
         """Convene a sitting, and return it with the nominations placed on its agenda."""
         meeting = self.sitting(sitting_id, items, **terms)
         placing = NominationAct.PLACE_ON_AGENDA
@@ -307,9 +271,7 @@ class Registrar:
         return self.done(meeting, GiveOpinion(writer, choices, "Nhất trí"))
 
     def box_opened(self, meeting: Sitting) -> None:
-        box = self.ballot(
-            meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER
-        )
+        box = self.ballot(meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER)
         self.database.box.open(replace(box, title=meeting.council_name), next(self._keys), self.now)
 
     def decision(self, decision_id: str, items: tuple[Nomination, ...]) -> Decision:
@@ -324,22 +286,13 @@ class Registrar:
         )
         return self.done(blank, Draft(self.actor("so-noi-vu")))
 
-    def correcting(
-        self, decision_id: str, issued_id: str, items: tuple[Nomination, ...]
-    ) -> Decision:
+    def correcting(self, decision_id: str, issued_id: str, items: tuple[Nomination, ...]) -> Decision:
         """Draft a decision that corrects names; it removes no recipient."""
         names = {one.id: f"{one.unit_name} (đúng)" for one in items}
-        return self.changing(
-            decision_id, issued_id, items, names, kind=DecisionKind.CORRECT, explanation="Sai tên"
-        )
+        return self.changing(decision_id, issued_id, items, names, kind=DecisionKind.CORRECT, explanation="Sai tên")
 
     def changing(
-        self,
-        decision_id: str,
-        issued_id: str,
-        items: tuple[Nomination, ...],
-        names: Mapping[str, str],
-        **terms: Any,
+        self, decision_id: str, issued_id: str, items: tuple[Nomination, ...], names: Mapping[str, str], **terms: Any
     ) -> Decision:
         """Draft a decision that changes an issued one."""
         issued = self.database.records.decision(issued_id)

@@ -20,9 +20,7 @@ TABLE = ScoreTable(
 PROOF = DocumentReference("e" * 64, 1200, "application/pdf", "minh-chung.pdf", "evidence")
 
 
-def lines(
-    points: Mapping[str, str], reasons: Mapping[str, str] | None = None
-) -> tuple[SheetLine, ...]:
+def lines(points: Mapping[str, str], reasons: Mapping[str, str] | None = None) -> tuple[SheetLine, ...]:
     """Build sheet lines with these points, and attach evidence where the criterion requires it."""
     told = reasons or {}
     return tuple(

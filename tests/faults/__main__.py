@@ -50,8 +50,7 @@ def is_done(command: list[str]) -> bool:
 def strike(service: ServiceUnderFaults, faults: tuple[Fault, ...], seconds: float) -> None:
     """Carry out the plan; whatever ends by itself is started again, as it is in production."""
     events = sorted(
-        [(fault.at, 1, fault) for fault in faults]
-        + [(fault.at + fault.seconds, 0, fault) for fault in faults],
+        [(fault.at, 1, fault) for fault in faults] + [(fault.at + fault.seconds, 0, fault) for fault in faults],
         key=lambda event: event[:2],
     )
     start = time.monotonic()

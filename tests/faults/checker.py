@@ -78,9 +78,7 @@ def doubled(evidence: Evidence) -> Iterator[str]:
             yield f"{by} {key}: at {sorted(found)}"
     said = ("chain", "tag", "account_id", "on_behalf_of", "reason", "facts")
     again = Counter(json.dumps([row[name] for name in said]) for row in evidence.book)
-    yield from (
-        f"{times} times in the book: {words}" for words, times in again.items() if times > 1
-    )
+    yield from (f"{times} times in the book: {words}" for words, times in again.items() if times > 1)
 
 
 def misnumbered(evidence: Evidence) -> Iterator[str]:
@@ -91,9 +89,7 @@ def misnumbered(evidence: Evidence) -> Iterator[str]:
         series[symbol, row["dated_on"].year].append(int(number))
     for (symbol, year), numbers in series.items():
         times = Counter(numbers)
-        yield from (
-            f"{n}/{symbol} of {year}: given {times[n]} times" for n in times if times[n] > 1
-        )
+        yield from (f"{n}/{symbol} of {year}: given {times[n]} times" for n in times if times[n] > 1)
         missing = set(range(1, max(numbers) + 1)) - set(numbers)
         yield from (f"{n}/{symbol} of {year}: nobody has it" for n in sorted(missing))
 
@@ -104,9 +100,7 @@ def miscounted(evidence: Evidence) -> Iterator[str]:
     for line in evidence.receipts:
         if line["path"].endswith("/papers"):
             sent[line["told"]["ballot_id"]][line["by"]] = line
-    counted = evidence.ask(
-        "SELECT id, tally, published FROM ballots JOIN ballot_counts ON ballot_id = id"
-    )
+    counted = evidence.ask("SELECT id, tally, published FROM ballots JOIN ballot_counts ON ballot_id = id")
     for ballot in counted:
         papers = sent[ballot["id"]].values()
         if ballot["tally"]["cast"] != len(papers):
@@ -120,16 +114,7 @@ def miscounted(evidence: Evidence) -> Iterator[str]:
                 yield f"{ballot['id']}: the paper of {one['by']} is not in the published list"
 
 
-OUTSIDE_THE_SEAL = {
-    "id",
-    "sequence",
-    "previous_hash",
-    "hash",
-    "noun",
-    "unit_id",
-    "bloc_id",
-    "award_id",
-}
+OUTSIDE_THE_SEAL = {"id", "sequence", "previous_hash", "hash", "noun", "unit_id", "bloc_id", "award_id"}
 
 
 TOLD_OF_PEOPLE = ("account_name", "attachments", "facts", "reason")
@@ -271,9 +256,7 @@ def main(journal: str, database_url: str, folder: str) -> int:
     """Print what was found, in short; the exit status."""
     lines = [json.loads(line) for line in Path(journal).read_text("utf-8").splitlines()]
     with psycopg.connect(database_url, row_factory=dict_row, autocommit=True) as register:
-        evidence = Evidence(
-            lines, lambda question: register.execute(question.encode()).fetchall(), Path(folder)
-        )
+        evidence = Evidence(lines, lambda question: register.execute(question.encode()).fetchall(), Path(folder))
         findings = examine(evidence)
         acts = {(line["by"], line["key"]) for line in evidence.receipts}
         print(f"{len(acts)} acts acknowledged, {len(evidence.book)} entries in the book")

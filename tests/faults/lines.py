@@ -57,16 +57,12 @@ class Line:
             return
         self._open |= {writer, behind}
         try:
-            await asyncio.gather(
-                _pass_on(reader, behind, self._forth), _pass_on(there, writer, self._back)
-            )
+            await asyncio.gather(_pass_on(reader, behind, self._forth), _pass_on(there, writer, self._back))
         finally:
             self._open -= {writer, behind}
 
 
-async def _pass_on(
-    reader: asyncio.StreamReader, writer: asyncio.StreamWriter, passes: asyncio.Event
-) -> None:
+async def _pass_on(reader: asyncio.StreamReader, writer: asyncio.StreamWriter, passes: asyncio.Event) -> None:
     """Until either end hangs up; then the other one hears of it."""
     with suppress(OSError):
         while piece := await reader.read(PIECE_BYTES):

@@ -21,15 +21,7 @@ from tests.factories.registers import QUICK_HASHER
 from tests.faults.lines import Line, Lines
 from tests.faults.plan import PROCESSES, SERVICE, Fault
 from tests.support import binaries
-from tests.support.processes import (
-    Processes,
-    answers,
-    copy_in_use,
-    processes,
-    put_back,
-    suyton,
-    temporal_server,
-)
+from tests.support.processes import Processes, answers, copy_in_use, processes, put_back, suyton, temporal_server
 
 SMALL = (*DURABLE, "max_wal_size=96MB", "min_wal_size=32MB")
 """What it has acknowledged is on disk, and the disk is small."""
@@ -48,9 +40,7 @@ WORKERS = tuple(name for name in SERVICE if name.startswith("worker"))
 class ServiceUnderFaults:
     """Two APIs, two workers, Temporal and PostgreSQL, with a line between any two that speak."""
 
-    def __init__(
-        self, home: Path, started: Processes, cluster: Cluster, ports: dict[str, int]
-    ) -> None:
+    def __init__(self, home: Path, started: Processes, cluster: Cluster, ports: dict[str, int]) -> None:
         self._started = started
         self._cluster = cluster
         self._ports = ports

@@ -13,9 +13,7 @@ SEED = "1"
 
 @needs_postgresql
 @pytest.mark.timeout(900)
-def test_people_at_work_lose_nothing_and_do_nothing_twice_while_everything_fails(
-    tmp_path,
-):
+def test_people_at_work_lose_nothing_and_do_nothing_twice_while_everything_fails(tmp_path):
     command = [sys.executable, "-m", "tests.faults", SEED, "1", str(tmp_path / "faults")]
     ended = subprocess.run(command, capture_output=True, text=True)
     assert ended.returncode == 0, ended.stdout + ended.stderr

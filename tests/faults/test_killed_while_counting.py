@@ -13,9 +13,7 @@ pytestmark = pytest.mark.timeout(300)
 COMES_WITHIN_SECONDS = 40
 
 
-def test_workers_killed_during_the_count_leave_one_count_and_no_key(
-    sqlite_machine,
-):
+def test_workers_killed_during_the_count_leave_one_count_and_no_key(sqlite_machine):
     machine = sqlite_machine
     with open_ballot(machine) as ballot:
         machine.kill("worker")
@@ -30,9 +28,7 @@ def test_workers_killed_during_the_count_leave_one_count_and_no_key(
 
 
 @needs_postgresql
-def test_database_and_api_killed_during_the_count_leave_one_count_and_no_key(
-    postgres_machine, cluster
-):
+def test_database_and_api_killed_during_the_count_leave_one_count_and_no_key(postgres_machine, cluster):
     """The database dies inside the transaction that records the count."""
     machine = postgres_machine
     with open_ballot(machine) as ballot:

@@ -34,9 +34,7 @@ TAGS = [
 
 
 @pytest.mark.timeout(300)
-async def test_a_decision_is_issued_once_whatever_dies_on_the_way_of_its_paper(
-    sqlite_machine, monkeypatch
-):
+async def test_a_decision_is_issued_once_whatever_dies_on_the_way_of_its_paper(sqlite_machine, monkeypatch):
     monkeypatch.setattr("suyton.client.connection.PATIENCE_SECONDS", 2 * COMES_WITHIN_SECONDS)
     machine = sqlite_machine
     with machine.database() as database, Site(machine.base_url, PASSWORD) as service:
@@ -79,9 +77,7 @@ async def died_while(machine: Machine, points: tuple[str, ...], by: SiteUser, pa
     for place, point in enumerate(points):
         if place:
             machine.start_worker("die", point)
-        struck = asyncio.create_task(
-            asyncio.to_thread(machine.await_death, "worker", COMES_WITHIN_SECONDS)
-        )
+        struck = asyncio.create_task(asyncio.to_thread(machine.await_death, "worker", COMES_WITHIN_SECONDS))
         await asyncio.wait({sent, struck}, return_when=asyncio.FIRST_COMPLETED)
         if not struck.done():
             raise AssertionError(f"answered before a worker died at {point}: {await sent}")

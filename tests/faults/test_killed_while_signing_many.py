@@ -17,9 +17,7 @@ SIGNED = "signer:decision:signed"
 
 
 @pytest.mark.timeout(180)
-def test_a_killed_api_leaves_a_batch_that_is_seen_to_be_interrupted_and_can_be_done_again(
-    sqlite_machine,
-):
+def test_a_killed_api_leaves_a_batch_that_is_seen_to_be_interrupted_and_can_be_done_again(sqlite_machine):
     machine = sqlite_machine
     with machine.database() as database, Site(machine.base_url, PASSWORD) as service:
         office, signer = service.person(STANDING_OFFICER), service.person("chu-tich")

@@ -43,9 +43,7 @@ def temporals_page_is_encrypted(service, name, home):
     return is_encrypted
 
 
-def test_the_demonstration_survives_a_killed_engine_and_stops_without_leaving_a_child(
-    service, tmp_path
-):
+def test_the_demonstration_survives_a_killed_engine_and_stops_without_leaving_a_child(service, tmp_path):
     home, port = tmp_path / "var", free_port()
     process = start_serving(service, "serve", home, port)
     assert not temporals_page_is_encrypted(service, "serve", home)
@@ -76,9 +74,7 @@ def said(service: Processes, name: str, wanted: str) -> str:
     return found[1]
 
 
-def test_what_a_killed_service_of_a_province_left_running_is_ended_by_the_next(
-    service, tmp_path, monkeypatch
-):
+def test_what_a_killed_service_of_a_province_left_running_is_ended_by_the_next(service, tmp_path, monkeypatch):
     """Two servers would write one database. A narrow terminal hides none of them."""
     monkeypatch.setenv("COLUMNS", "80")
     home, port = tmp_path / "var", free_port()

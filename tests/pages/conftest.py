@@ -25,9 +25,7 @@ def kept_province(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, Regis
 
 
 @pytest.fixture(scope="module")
-def populated(
-    kept_province: tuple[Path, Registrar], tmp_path_factory: pytest.TempPathFactory
-) -> Iterator[Registrar]:
+def populated(kept_province: tuple[Path, Registrar], tmp_path_factory: pytest.TempPathFactory) -> Iterator[Registrar]:
     """A filled province for the tests of one file: what they change, no other file meets."""
     with copied(*kept_province, tmp_path_factory.mktemp("populated") / "province") as there:
         yield there

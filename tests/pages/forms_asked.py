@@ -8,31 +8,13 @@ from suyton.domain.authority import Actor
 from suyton.domain.decision.requests import Number, Prepare, Reassign, SendBack, WordMerit
 from suyton.domain.movement.movement import JoinMovement, ReviewMovement
 from suyton.domain.nomination.incidents import CancellationGround, HoldCause, RefusalGround
-from suyton.domain.nomination.requests import (
-    Complain,
-    Consult,
-    OpenHold,
-    PassAppraisal,
-    Refuse,
-    ReturnForSupplement,
-)
+from suyton.domain.nomination.requests import Complain, Consult, OpenHold, PassAppraisal, Refuse, ReturnForSupplement
 from suyton.domain.openings import Cancellation, Convening, Correction
 from suyton.domain.request import Request
 from suyton.domain.round import requests as of_round
-from suyton.domain.round.requests import (
-    AssignChecks,
-    CrossCheckScore,
-    ExtendBallot,
-    ExtendScoring,
-    SubmitSelfScore,
-)
+from suyton.domain.round.requests import AssignChecks, CrossCheckScore, ExtendBallot, ExtendScoring, SubmitSelfScore
 from suyton.domain.round.score_table import Check, Criterion, CriterionKind, FinalSheet, SheetLine
-from suyton.domain.round.sheets import (
-    AdoptScoreTable,
-    AdoptSheets,
-    CrossCheckSheet,
-    SubmitSelfSheet,
-)
+from suyton.domain.round.sheets import AdoptScoreTable, AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.rules.terms import Station, VoteBy
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting.requests import (

@@ -107,9 +107,7 @@ class Hand:
 
 
 @asynccontextmanager
-async def hand(
-    browser: Browser, site: str, login: str, *, script: bool = False
-) -> AsyncIterator[Hand]:
+async def hand(browser: Browser, site: str, login: str, *, script: bool = False) -> AsyncIterator[Hand]:
     """A person who has signed in through the form."""
     async with window(browser, site, script=script) as page:
         await page.goto("/sign-in")

@@ -74,9 +74,7 @@ def read_page(html: str) -> PageRead:
     return page
 
 
-async def open_page(
-    visitor: httpx.AsyncClient, address: str, params: Mapping[str, Any] | None = None
-) -> PageRead:
+async def open_page(visitor: httpx.AsyncClient, address: str, params: Mapping[str, Any] | None = None) -> PageRead:
     """The page at this address, which must be there for this visitor."""
     answer = await visitor.get(address, params=params)
     assert answer.status_code == 200, address

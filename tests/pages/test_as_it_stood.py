@@ -84,11 +84,7 @@ async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_wh
     longer = ExtendSitting(today.actor("thu-ky"), today.now + timedelta(days=9), "Vắng nhiều")
     today.done(records.sitting("s-1"), longer)
     today.done(records.decision("d-1"), SendBack(today.actor("pho-chu-tich"), "Sai tên"))
-    changed = {
-        "/rounds/2024.vhxh/scores": "88,5",
-        "/sittings/s-1/history": "Vắng nhiều",
-        "/decisions/d-1": "Sai tên",
-    }
+    changed = {"/rounds/2024.vhxh/scores": "88,5", "/sittings/s-1/history": "Vắng nhiều", "/decisions/d-1": "Sai tên"}
 
     await sign_in(visitor, "so-noi-vu")
     for address, since in changed.items():
@@ -100,30 +96,22 @@ async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_wh
         assert (await visitor.get(address, params={"on": before})).status_code == 404
     for noun in ("sittings", "decisions"):
         listed = await open_page(visitor, f"/{noun}?on={then}")
-        assert [
-            one for one in listed.links if one.startswith(f"/{noun}/") and then not in one
-        ] == []
+        assert [one for one in listed.links if one.startswith(f"/{noun}/") and then not in one] == []
     answer = await visitor.get("/api/v1/decisions/d-1", params={"on": then})
     assert answer.json()["stage"] == "in_signing"
 
 
-async def test_a_draft_of_then_is_the_centres_own_though_it_was_issued_since(
-    visitor, populated, then
-):
+async def test_a_draft_of_then_is_the_centres_own_though_it_was_issued_since(visitor, populated, then):
     await sign_in(visitor, "so-tai-chinh")
     every = (await visitor.get("/api/v1/decisions", params={"on": then})).json()["items"]
     assert {one["stage"] for one in every} == {"issued"}
     assert (await visitor.get(f"/decisions/d-1?on={then}")).status_code == 404
 
 
-async def test_units_bear_the_names_of_then_and_those_founded_since_are_left_out(
-    visitor, populated, then
-):
+async def test_units_bear_the_names_of_then_and_those_founded_since_are_left_out(visitor, populated, then):
     units, office, now = populated.database.units, populated.actor("so-noi-vu"), populated.now
     today = now.astimezone(HANOI).date()
-    units.rename(
-        "so-xay-dung", UnitName("Sở Xây dựng và Giao thông", today, "9/NQ"), office, "n", now
-    )
+    units.rename("so-xay-dung", UnitName("Sở Xây dựng và Giao thông", today, "9/NQ"), office, "n", now)
     units.found([Unit("so-moi", "Sở Mới")], "10/NQ", office, "f", now)
     await sign_in(visitor, "so-noi-vu")
     present, past = [(await visitor.get(f"/units?on={day}")).text for day in ("", then)]

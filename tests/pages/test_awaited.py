@@ -51,9 +51,7 @@ def _further(there: Registrar) -> list[Nomination]:
     """Those that the filled province has at no other place."""
     units = ("so-tai-chinh", "so-xay-dung", "so-nong-nghiep")
     there.database.organisation.save_bloc_year(BlocYear("kinh-te", 2023, *units[:2], units))
-    balloting, slated = there.put_to_vote(
-        "kinh-te", 2023, units[0], [(one, MERIT) for one in units]
-    )
+    balloting, slated = there.put_to_vote("kinh-te", 2023, units[0], [(one, MERIT) for one in units])
     there.voted(balloting, units)
     there.counted(balloting)
     acclaimed, another, third = (there.process(one, _A.ACCLAIM) for one in slated)

@@ -12,9 +12,7 @@ from tests.pages.forms_asked import SOON_UTC
 
 def of_a_bloc(there):
     round_ = replace(there.database.records.round("2024.kinh-te"), ballot_id="2024.kinh-te.b9")
-    return there.done(
-        round_, ExtendBallot(there.actor("so-tai-chinh"), SOON_UTC, "Họp muộn")
-    ), "so-tai-chinh"
+    return there.done(round_, ExtendBallot(there.actor("so-tai-chinh"), SOON_UTC, "Họp muộn")), "so-tai-chinh"
 
 
 def of_the_council(there):

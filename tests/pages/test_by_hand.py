@@ -52,8 +52,7 @@ async def propose(browser: Browser, site: str) -> None:
         await unit.follow("Đề nghị khen thưởng")
         await unit.follow("Cờ thi đua")
         papers = {
-            f"paper:{kind}": f"{kind}.pdf"
-            for kind in ("submission_letter", "achievement_report", "selection_minutes")
+            f"paper:{kind}": f"{kind}.pdf" for kind in ("submission_letter", "achievement_report", "selection_minutes")
         }
         form = unit.page.locator("main form")
         await unit.send(form, {"summary": "Dẫn đầu phong trào thi đua của khối."} | papers)

@@ -53,9 +53,7 @@ async def test_the_council_s_count_is_the_centre_s_to_read(visitor):
     assert "13/15" not in told
 
 
-async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone(
-    visitor, app, populated
-):
+async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone(visitor, app, populated):
     scan = io.BytesIO()
     Image.new("RGB", (300, 400), "white").save(scan, "JPEG")
     scan.seek(0)

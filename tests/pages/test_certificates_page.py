@@ -59,9 +59,7 @@ async def test_signing_is_tried_on_a_page_of_no_value(visitor, populated):
         assert "Tệp không có chữ ký hợp lệ" in refused.text
         if field == "Seal":
             signed = signed_by(blank, field, outside.action.rpartition("/")[2])
-            done = await visitor.post(
-                outside.action, data=outside.fields, files={"signed": ("a.pdf", signed)}
-            )
+            done = await visitor.post(outside.action, data=outside.fields, files={"signed": ("a.pdf", signed)})
         else:
             done = await visitor.post(here.action, data=here.fields | {"secret": SECRET})
         assert done.status_code == 303, done.text

@@ -45,10 +45,7 @@ def store_draft(there, decision_id, people):
     ]
     for case in cases:
         there.database.register.record_nomination(Step(case, replace(entry, chain=case.chain)))
-    recipients = tuple(
-        replace(one, merit=merit)
-        for one, (*_, merit) in zip(recipients_of(cases), people, strict=True)
-    )
+    recipients = tuple(replace(one, merit=merit) for one, (*_, merit) in zip(recipients_of(cases), people, strict=True))
     blank = blank_decision(
         decision_id, MERIT, "Tặng Bằng khen", there.now, recipients=recipients,
         signer_name="Lê Thị Hạnh", code=f"7K3M9QXT24{decision_id[-2:]}",
@@ -89,10 +86,7 @@ async def test_one_citation_is_changed_after_a_review(clerk, told, populated, dr
     back = await send(clerk, review.form("word_merit"), {"review": "change"})
     assert "Đã cứu ba người</textarea>" in back.text
     assert (await send(clerk, review.form("word_merit"), {})).status_code == 303
-    assert told.last == (
-        draft.id,
-        WordMerit(populated.actor("so-noi-vu"), typed["merit"], ("d-20-3",)),
-    )
+    assert told.last == (draft.id, WordMerit(populated.actor("so-noi-vu"), typed["merit"], ("d-20-3",)))
 
 
 async def test_names_with_the_same_citation_change_together_on_request(clerk, told, draft):
@@ -105,9 +99,7 @@ async def test_names_with_the_same_citation_change_together_on_request(clerk, to
     assert told.last[1].nomination_ids == ("d-20-2", "d-20-3")
 
 
-@pytest.mark.parametrize(
-    "wrong", [{"chosen": ""}, {"chosen": "nobody"}, {"merit": "Đ" * 251}, {"merit": " "}]
-)
+@pytest.mark.parametrize("wrong", [{"chosen": ""}, {"chosen": "nobody"}, {"merit": "Đ" * 251}, {"merit": " "}])
 async def test_a_wrong_citation_is_refused_before_the_review(clerk, told, draft, wrong):
     form = read_page((await open_citation(clerk, draft.id, 1)).text).form("word_merit")
     answer = await send(clerk, form, {"merit": "Đã cứu người", "review": "first"} | wrong)
@@ -165,9 +157,7 @@ def read_pdf(answer):
 
 
 @pytest.mark.parametrize("corrects", [True, False])
-async def test_the_changing_paper_and_the_public_check_say_which_namesake(
-    app, visitor, populated, corrects
-):
+async def test_the_changing_paper_and_the_public_check_say_which_namesake(app, visitor, populated, corrects):
     granted = populated.issued(store_draft(populated, f"d-3{corrects:d}", PEOPLE))
     named = f"{granted.id}-3"
     case = populated.database.records.nomination(named)
@@ -181,13 +171,9 @@ async def test_the_changing_paper_and_the_public_check_say_which_namesake(
     )
     request = wanted.to_request(populated.actor("so-noi-vu"))
     sending = SentAct(f"{granted.id}-change", request, "change")
-    change = populated.done(
-        app.state.container.acts.openings._change(sending, wanted).decision, request
-    )
+    change = populated.done(app.state.container.acts.openings._change(sending, wanted).decision, request)
     await sign_in(visitor, "so-noi-vu")
-    paper = read_pdf(
-        await visitor.get(f"/decisions/{change.id}/papers/drawn/draft", follow_redirects=True)
-    )
+    paper = read_pdf(await visitor.get(f"/decisions/{change.id}/papers/drawn/draft", follow_redirects=True))
     assert "Điềudưỡng,SởYtế,cánhânthứ3trongdanhsách" in paper
     change = populated.issued(change)
     visitor.cookies.clear()

@@ -13,12 +13,8 @@ OFFICER = Actor("a", "Lan", (Appointment(Role.UNIT_OFFICER, "so-y-te", AT),))
 SCORED = "unit:score:submitted"
 
 
-def entry(
-    tag: str, role: Role, scope: str, *, moves: bool = False, chain: str = "round:r"
-) -> Entry:
-    return Entry(
-        chain, "k", tag, AT, "b", "B", role, scope, "scoring", "new" if moves else "scoring"
-    )
+def entry(tag: str, role: Role, scope: str, *, moves: bool = False, chain: str = "round:r") -> Entry:
+    return Entry(chain, "k", tag, AT, "b", "B", role, scope, "scoring", "new" if moves else "scoring")
 
 
 ADOPTED = entry("bloc:score:adopted", Role.BLOC_LEADER, "vhxh", moves=True)
@@ -40,7 +36,5 @@ def test_an_act_waits_only_for_what_may_change_a_persons_mind(act, happened, is_
 
 def test_an_open_page_is_told_of_the_last_move_alone():
     last = entry("x", Role.PROCESS, "", moves=True)
-    assert (
-        find_last_stage_change([ADOPTED, last, entry(SCORED, Role.UNIT_OFFICER, "so-y-te")]) is last
-    )
+    assert find_last_stage_change([ADOPTED, last, entry(SCORED, Role.UNIT_OFFICER, "so-y-te")]) is last
     assert find_last_stage_change([entry(SCORED, Role.UNIT_OFFICER, "so-y-te")]) is None

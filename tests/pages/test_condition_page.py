@@ -43,9 +43,7 @@ async def test_a_violated_invariant_is_shown_with_its_repair(visitor, populated)
 
 
 def test_every_remedy_is_worded(app):
-    named = {
-        getattr(remedies, name) for name in dir(remedies) if name.isupper() and name != "CODES"
-    }
+    named = {getattr(remedies, name) for name in dir(remedies) if name.isupper() and name != "CODES"}
     assert named == set(remedies.CODES)
     for code in remedies.CODES.values():
         assert "{" not in app.state.container.wording.say("vi", f"remedy.{code}", code="3fa29c01d7")

@@ -23,9 +23,7 @@ def casts(populated: Registrar, ballot_id: str) -> list[SealedEntry]:
     return [sealed for sealed in entries if sealed.entry.tag == CAST_TAG]
 
 
-async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_again(
-    visitor, populated
-):
+async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_again(visitor, populated):
     page = (await open_as(visitor, "ban-dan-toc", COUNT)).words
     published = populated.database.box.published(BALLOT)
     voters = len(published.ballot.roll)

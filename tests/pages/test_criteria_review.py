@@ -7,12 +7,7 @@ import pytest
 from suyton.domain.errors import NothingToDispute
 from suyton.domain.round.requests import DisputeCheck
 from suyton.domain.round.score_table import Criterion, FinalSheet, SheetLine
-from suyton.domain.round.sheets import (
-    AdoptScoreTable,
-    AdoptSheets,
-    CrossCheckSheet,
-    SubmitSelfSheet,
-)
+from suyton.domain.round.sheets import AdoptScoreTable, AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from suyton.domain.units.organisation import BlocYear
 from tests.api.callers import code, program
 from tests.pages.page_reading import read_page
@@ -29,9 +24,7 @@ def lines(points, reason=""):
 @pytest.fixture(scope="module", autouse=True)
 def adopted(populated):
     there, (first, second, _) = populated, POINTS
-    there.database.organisation.save_bloc_year(
-        BlocYear("noi-chinh", 2022, first, second, (*POINTS,))
-    )
+    there.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2022, first, second, (*POINTS,)))
     leader, round_ = there.actor(first), there.round("noi-chinh", 2022, first)
     criteria = tuple(Criterion(one.code, one.code, "", one.points) for one in lines((60, 30, 10)))
     for act in (
@@ -58,9 +51,7 @@ async def test_each_criterion_is_weighed_by_what_it_did(visitor):
 
 async def test_the_next_table_begins_from_the_review(visitor):
     review = (await open_as(visitor, "van-phong", HERE)).form("review_criteria")
-    answer = await visitor.post(
-        HERE, data=review.untouched | {"name:B": "Đúng hạn", "maximum:B": "40"}
-    )
+    answer = await visitor.post(HERE, data=review.untouched | {"name:B": "Đúng hạn", "maximum:B": "40"})
     table = read_page(answer.text).form("adopt_score_table")
     assert table.action == "/rounds/2023.noi-chinh/score-table"
     rows = [(table.value(f"name:{nth}"), table.value(f"maximum:{nth}")) for nth in range(3)]

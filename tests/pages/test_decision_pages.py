@@ -52,9 +52,7 @@ async def test_a_draft_that_was_sent_back_is_read_with_its_reason_and_laid_again
     names = [f"2023.vhxh.{unit}.provincial_certificate_of_merit" for unit in UNITS]
     populated.correcting("d-10", "d-0", populated.database.register.nominations_named(names))
     draft = populated.database.records.decision("d-10")
-    granting = replace(
-        draft, kind=DecisionKind.GRANT, title="Tặng Bằng khen", proposal="Tờ trình 9"
-    )
+    granting = replace(draft, kind=DecisionKind.GRANT, title="Tặng Bằng khen", proposal="Tờ trình 9")
     populated.done(granting, SendBack(populated.actor("pho-chu-tich"), "Sai tên đơn vị"))
     page = await open_as(clerk, "so-noi-vu", "/decisions/d-10")
     assert "Sai tên đơn vị" in page.text

@@ -46,8 +46,7 @@ async def appraise(browser: Browser, site: str) -> None:
     async with hand(browser, site, "so-noi-vu") as officer:
         await officer.open("/nominations?year=" + str(YEAR))
         addresses = [
-            await link.get_attribute("href")
-            for link in await officer.page.locator('main a[href*="lu-quet-"]').all()
+            await link.get_attribute("href") for link in await officer.page.locator('main a[href*="lu-quet-"]').all()
         ]
         for address in filter(None, addresses):
             await officer.open(address)

@@ -59,9 +59,7 @@ FILES = {PDF: b"%PDF-", DOCX: b"PK"}
 async def test_a_page_leads_to_the_papers_that_there_are(visitor, page, papers):
     links = set((await open_as(visitor, "so-noi-vu", page)).links)
     for opened in [
-        one
-        for one in links
-        if one.startswith(f"{page}?paper=") or one in {f"{page}/papers", f"{page}/minutes"}
+        one for one in links if one.startswith(f"{page}?paper=") or one in {f"{page}/papers", f"{page}/minutes"}
     ]:
         links |= set((await open_page(visitor, opened)).links)
     kept = {f"{page}/papers/{stage}" for stage in ("prepared", "signed", "numbered", "issued")}
@@ -81,22 +79,10 @@ async def test_a_page_leads_to_the_papers_that_there_are(visitor, page, papers):
     ("page", "program"),
     [
         (f"/rounds/{ROUND}/papers/bloc_minutes", f"/rounds/{ROUND}/papers/bloc_minutes"),
-        (
-            f"/sittings/{CONCLUDED}/papers/council_minutes",
-            f"/sittings/{CONCLUDED}/papers/council_minutes",
-        ),
-        (
-            f"/nominations/{FLAG_OF}/papers/achievement_report",
-            f"/nominations/{FLAG_OF}/papers/achievement_report",
-        ),
-        (
-            f"/nominations/{FLAG_OF}/papers/notices/notice_of_award",
-            f"/nominations/{FLAG_OF}/notices/notice_of_award",
-        ),
-        (
-            f"/decisions/{ISSUED}/papers/drawn/flag_order_sheet",
-            f"/decisions/{ISSUED}/drawn/flag_order_sheet",
-        ),
+        (f"/sittings/{CONCLUDED}/papers/council_minutes", f"/sittings/{CONCLUDED}/papers/council_minutes"),
+        (f"/nominations/{FLAG_OF}/papers/achievement_report", f"/nominations/{FLAG_OF}/papers/achievement_report"),
+        (f"/nominations/{FLAG_OF}/papers/notices/notice_of_award", f"/nominations/{FLAG_OF}/notices/notice_of_award"),
+        (f"/decisions/{ISSUED}/papers/drawn/flag_order_sheet", f"/decisions/{ISSUED}/drawn/flag_order_sheet"),
     ],
 )
 async def test_page_and_program_get_the_same_bytes_each_time(visitor, page, program):
@@ -203,9 +189,7 @@ async def test_the_page_of_fields_tells_what_the_program_is_told(visitor, langua
     visitor.cookies.set("language", language)
     shown = (await open_page(visitor, "/drafts/fields")).text
     for draft in ("submission_letter", "decision"):
-        told = await visitor.get(
-            f"{API}/drafts/{draft}/fields", headers={"Accept-Language": language}
-        )
+        told = await visitor.get(f"{API}/drafts/{draft}/fields", headers={"Accept-Language": language})
         assert told.status_code == 200
         for field in told.json():
             assert field["meaning"] in shown
@@ -239,10 +223,7 @@ def test_what_a_sitting_recommends_is_laid_before_the_chairman(sqlite_database):
     round_ = there.scored(there.round("vhxh", 2023, "truong-khoi"), "truong-khoi")
     merit = "provincial_certificate_of_merit"
     ways = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
-    cases = [
-        there.process(there.proposed(round_, unit, merit), *ways)
-        for unit in ("ban-dan-toc", "so-y-te")
-    ]
+    cases = [there.process(there.proposed(round_, unit, merit), *ways) for unit in ("ban-dan-toc", "so-y-te")]
     officer = there.actor("so-noi-vu")
     passed = [there.moved(one, NominationAct.PASS_APPRAISAL, there.act(officer)) for one in cases]
     meeting = there.voting(there.sitting("s-1", passed))

@@ -16,16 +16,7 @@ from tests.pages.test_every_eye import PAGES
 
 VIETNAMESE = re.compile(r"[àáâãèéêìíòóôõùúýăđĩũơư\u1ea0-\u1ef9]", re.IGNORECASE)
 NAMES = {
-    *(
-        "Suy Tôn",
-        "Tiếng Việt",
-        "Bắc Kạn",
-        "Bắc Ninh",
-        "Hà Nội",
-        "Ninh Thuận",
-        "Sở Nội vụ",
-        "Sổ vàng",
-    ),
+    *("Suy Tôn", "Tiếng Việt", "Bắc Kạn", "Bắc Ninh", "Hà Nội", "Ninh Thuận", "Sở Nội vụ", "Sổ vàng"),
     "Quỹ thi đua, khen thưởng của tỉnh",
     "Quyết định 12/2026/QĐ-UBND Điều 5",
 }
@@ -58,12 +49,7 @@ def _kept(database: Database) -> re.Pattern[str]:
     tables = MetaData()
     with database.engine.connect() as connection:
         tables.reflect(connection)
-        cells = [
-            cell
-            for table in tables.sorted_tables
-            for row in connection.execute(select(table))
-            for cell in row
-        ]
+        cells = [cell for table in tables.sorted_tables for row in connection.execute(select(table)) for cell in row]
     texts = {one for cell in cells for one in _texts(cell) if VIETNAMESE.search(one)}
     known = {" ".join(one.split()) for one in texts if not match_service_text(one)} | NAMES
     return re.compile("|".join(map(re.escape, sorted(known, key=len, reverse=True))))

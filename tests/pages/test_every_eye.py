@@ -130,10 +130,7 @@ PAGES = {
 }
 LANGUAGES = ("vi", "en")
 WIDTHS = (1280, 360)
-THEMES: Mapping[Literal["light", "dark"], Mapping[str, object]] = {
-    "light": {},
-    "dark": {"runOnly": ["color-contrast"]},
-}
+THEMES: Mapping[Literal["light", "dark"], Mapping[str, object]] = {"light": {}, "dark": {"runOnly": ["color-contrast"]}}
 """With what axe is asked for in each."""
 VIOLATIONS = "only => axe.run({resultTypes: ['violations'], ...only}).then(seen => seen.violations)"
 
@@ -182,9 +179,7 @@ async def too_wide(page: Page) -> list[str]:
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-async def test_a_refused_form_and_the_last_look_are_whole_and_have_the_focus_where_it_helps(
-    browser, site, language
-):
+async def test_a_refused_form_and_the_last_look_are_whole_and_have_the_focus_where_it_helps(browser, site, language):
     async with window(browser, site, script=True) as page:
         await page.context.add_cookies([{"name": "language", "value": language, "url": site}])
         await enter(page, "so-noi-vu")

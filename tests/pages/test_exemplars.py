@@ -64,9 +64,7 @@ def awarded(there, **fields):
     """Another case of the flag's unit, which the unit decides itself."""
     flag, unit = there.database.records.nomination(AWARDED), there.actor("ban-dan-toc")
     blank = replace(flag, id="2026.other", year=2026, award_id=MERIT, round_id="", decision_id="")
-    new = replace(
-        blank, stage=NominationStage.NEW, revision=0, route=(Station.UNIT_DECISION,), **fields
-    )
+    new = replace(blank, stage=NominationStage.NEW, revision=0, route=(Station.UNIT_DECISION,), **fields)
     case = there.moved(new, NominationAct.PROPOSE, there.act(unit))
     return there.moved(case, NominationAct.RECORD_UNIT_DECISION, there.act(unit))
 
@@ -82,9 +80,7 @@ async def test_anybody_finds_a_model_by_field_year_unit_and_words(visitor, asked
     assert len(listed) == is_found
 
 
-async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(
-    visitor, there, office, unit
-):
+async def test_withdrawn_consent_hides_the_model_until_the_person_is_gone(visitor, there, office, unit):
     await unit.do(f"{HERE}/consents/end", {"person": "hà thị na"})
     assert [(await visitor.get(one)).status_code for one in (HERE, PUBLIC)] == [404, 404]
     assert awaited(there) == {("write_exemplar", "ban-dan-toc")}
@@ -140,9 +136,7 @@ async def test_a_photo_declared_as_a_pdf_loses_its_metadata_too(visitor, office)
     Image.new("RGB", (80, 60)).save(photo, "JPEG", exif=place)
     picture = (await office.upload("anh.jpg", "picture", photo.getvalue())).json()
     papers = [picture | {"media_type": "application/pdf"}]
-    await office.do(
-        f"{HERE}/correction", METHOD | {"people": [], "papers": papers, "reason": "Ảnh"}
-    )
+    await office.do(f"{HERE}/correction", METHOD | {"people": [], "papers": papers, "reason": "Ảnh"})
     shown = await visitor.get(f"{PUBLIC}/papers/{picture['sha256']}")
     assert (shown.status_code, b"was taken" in shown.content) == (200, False)
 
@@ -158,9 +152,7 @@ async def test_a_proof_is_for_the_unit_that_reported_it_and_the_centre(there, un
 
 
 async def test_an_honoured_person_is_asked_though_the_unit_names_nobody(there, office, unit, taker):
-    case = awarded(
-        there, subject_kind=SubjectKind.INDIVIDUAL, subject_id="mai", subject_name=PERSON
-    )
+    case = awarded(there, subject_kind=SubjectKind.INDIVIDUAL, subject_id="mai", subject_name=PERSON)
     opening = NAMED | {"nomination_id": case.id}
     assert code(await unit.act("/exemplars", opening)) == (403, "not_authorised")
     assert (await office.do_twice("/exemplars", opening, 201))["stage"] == "to_write"
@@ -180,17 +172,12 @@ async def test_a_model_is_corrected_and_withdrawn_with_its_award(visitor, there,
     there.process(case, NominationAct.CANCEL)
     assert ((await visitor.get(PUBLIC)).status_code, awaited(there)) == (404, set())
     events = await office.read_list("/events", case=f"exemplar:{MODEL}")
-    assert [one["type"] for one in events[-2:]] == [
-        "decision:exemplar:corrected",
-        "decision:exemplar:withdrawn",
-    ]
+    assert [one["type"] for one in events[-2:]] == ["decision:exemplar:corrected", "decision:exemplar:withdrawn"]
     refused = await office.act("/exemplars", NAMED | {"nomination_id": AWARDED})
     assert code(refused) == (409, "not_awarded")
 
 
-async def test_a_result_is_public_and_counts_once_it_is_confirmed(
-    visitor, there, office, unit, taker
-):
+async def test_a_result_is_public_and_counts_once_it_is_confirmed(visitor, there, office, unit, taker):
     async def public_and_counted():
         year = there.database.records.exemplar(MODEL).published_on.year
         counts = await office.read("/statistics/exemplars", year=year)
@@ -271,17 +258,13 @@ async def test_figures_are_typed_as_the_page_writes_them(visitor, there, languag
     visitor.cookies.set(LANGUAGE_COOKIE, language)
     for change in ({"gains.0.after": typed}, {}):
         form = (await open_page(visitor, f"{HERE}/edit")).form("correct_exemplar")
-        answer = await visitor.post(
-            form.action, data=form.untouched | change | {"reason": "Sai số"}
-        )
+        answer = await visitor.post(form.action, data=form.untouched | change | {"reason": "Sai số"})
         assert answer.status_code == 303, read_page(answer.text).text
     method = there.database.records.exemplar(MODEL).method
     assert ([one.after for one in method.gains], len(method.steps)) == ([Decimal("1240.125")], 1)
 
 
-async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(
-    visitor, there, unit
-):
+async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(visitor, there, unit):
     result = {"unit_id": "ban-dan-toc", "percent": 104, "achieved": "Đủ"}
     await unit.do(f"/movements/{MOVEMENT}/results", result)
     page = await open_as(visitor, "so-noi-vu", f"/movements/{MOVEMENT}")
@@ -292,9 +275,7 @@ async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(
     sent["honours"] = "ban-dan-toc"
     assert (await visitor.post(form.action, data=sent)).status_code == 303
     assert awaited(there, f"movement:{MOVEMENT}") == {("nominate_for_movement", "ban-dan-toc")}
-    summary = (
-        "Số hồ sơ trực tuyến tăng từ 310 hồ sơ lên 1.240 lượt; giảm chờ từ 4,5 xuống còn 2 ngày."
-    )
+    summary = "Số hồ sơ trực tuyến tăng từ 310 hồ sơ lên 1.240 lượt; giảm chờ từ 4,5 xuống còn 2 ngày."
     case = awarded(there, kind=CommendationKind.MOVEMENT, achievement_id=MOVEMENT, summary=summary)
     assert awaited(there, f"movement:{MOVEMENT}") == set()
     assert (await visitor.post(form.action, data=sent | {"key": "again"})).status_code == 303

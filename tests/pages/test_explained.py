@@ -66,13 +66,9 @@ async def test_a_case_names_whose_paper_or_opinion_it_waits_for(visitor, populat
         ("ban-dan-toc", FLAG, "awarded", "/votes"),
     ],
 )
-async def test_the_unit_and_the_office_read_an_outcome_each_in_its_own_words(
-    visitor, unit, award, outcome, tail
-):
+async def test_the_unit_and_the_office_read_an_outcome_each_in_its_own_words(visitor, unit, award, outcome, tail):
     words = Wording.load()
-    to_office, to_unit = (
-        words.term("vi", f"outcome.{reader}", outcome) for reader in ("office", "unit")
-    )
+    to_office, to_unit = (words.term("vi", f"outcome.{reader}", outcome) for reader in ("office", "unit"))
     assert to_office != to_unit
     for login, own, other in ((unit, to_unit, to_office), ("so-noi-vu", to_office, to_unit)):
         await sign_in(visitor, login)

@@ -10,16 +10,7 @@ from api.pages.base.context import PageContext
 from api.pages.nominations.subject_records import FIELDS, content_typed, fact_words
 from api.schemas.subject_records import fact_of
 from suyton.domain.errors import FactInvalid
-from suyton.domain.record.record import (
-    FACTS,
-    Attestation,
-    Fact,
-    FactKind,
-    Honour,
-    RatingLevel,
-    Share,
-    kind_of,
-)
+from suyton.domain.record.record import FACTS, Attestation, Fact, FactKind, Honour, RatingLevel, Share, kind_of
 from suyton.domain.rules.terms import Ratio
 from suyton.wording import LANGUAGES, Language, Wording
 from suyton.wording.figures import shown_day
@@ -53,10 +44,7 @@ def test_a_form_asks_for_fields_of_its_kind_and_for_all_that_must_be_said(kind):
 def test_every_kind_and_field_has_a_name(language):
     names = {f"fact_kind.{kind.value}" for kind in FactKind}
     names |= {
-        f"fact_field.{field.name}"
-        for shape in FACTS.values()
-        for field in fields(shape)
-        if field.name != "evidence"
+        f"fact_field.{field.name}" for shape in FACTS.values() for field in fields(shape) if field.name != "evidence"
     }
     assert {name for name in names if not WORDING.has(language, name)} == set()
 
@@ -65,11 +53,7 @@ UNIT = "so-y-te"
 TYPED: dict[FactKind, dict[str, str]] = {
     FactKind.RATING: {"year": "2022", "level": "good"},
     FactKind.HONOUR: {"year": "2022", "award_id": "title", "kind": "merit"},
-    FactKind.INITIATIVE: {
-        "name": "Số hóa",
-        "scope": "provincial",
-        "recognised_on": "2022-06-01",
-    },
+    FactKind.INITIATIVE: {"name": "Số hóa", "scope": "provincial", "recognised_on": "2022-06-01"},
     FactKind.DISCIPLINE: {"level": "warning", "since": "2022-06-01", "of_member": "yes"},
     FactKind.HOLD: {"cause": "press", "since": "2022-06-01", "to": "2022-07-01"},
     FactKind.ATTESTATION: {"year": "2022", "what": "conduct", "holds": "no"},

@@ -31,16 +31,13 @@ def form(**fields: str) -> Form:
 
 
 @pytest.mark.parametrize(
-    ("typed", "meant"),
-    [("96,5", "96.5"), ("96.5", "96.5"), (" 100 ", "100"), ("0", "0"), ("97,25", "97.25")],
+    ("typed", "meant"), [("96,5", "96.5"), ("96.5", "96.5"), (" 100 ", "100"), ("0", "0"), ("97,25", "97.25")]
 )
 def test_a_score_may_have_a_comma_or_a_point(typed, meant):
     assert form(score=typed).score("score") == Decimal(meant)
 
 
-@pytest.mark.parametrize(
-    "typed", ["", "chín", "9,5,1", "96.5.2", "--1", "NaN", "Infinity", "1e999999"]
-)
+@pytest.mark.parametrize("typed", ["", "chín", "9,5,1", "96.5.2", "--1", "NaN", "Infinity", "1e999999"])
 def test_what_is_no_score_is_said_so(typed):
     with pytest.raises(FormError) as fault:
         form(score=typed).score("score")
@@ -85,9 +82,7 @@ def test_all_that_cannot_be_read_is_named_at_once():
     assert [fault.field for fault in refused.value.faults] == ["score", "until"]
 
 
-@pytest.mark.parametrize(
-    "typed", ["", "mai", "2024-13-01T10:00", "9999-12-31T23:59", "0001-01-01T00:00"]
-)
+@pytest.mark.parametrize("typed", ["", "mai", "2024-13-01T10:00", "9999-12-31T23:59", "0001-01-01T00:00"])
 def test_what_is_no_time_is_said_so(typed):
     with pytest.raises(FormError) as fault:
         form(until=typed).time("until")
@@ -167,9 +162,7 @@ def test_signing_in_leads_back_to_the_page_that_was_asked_for():
 
 
 def test_a_receipt_comes_back_from_its_cookie():
-    receipt = Receipt(
-        "round:r", 7, "k", "bloc:score:adopted", datetime.now(UTC), "adopted", "0a" * 32
-    )
+    receipt = Receipt("round:r", 7, "k", "bloc:score:adopted", datetime.now(UTC), "adopted", "0a" * 32)
     shown = receipt_from_cookie(receipt_to_cookie(receipt))
     assert shown is not None
     assert (shown.tag, shown.sequence, shown.seal) == ("bloc:score:adopted", 7, "0a" * 6)
@@ -186,12 +179,7 @@ SENT = {"text": Text, "time": Moment, "day": Day, "score": Points, "whole": Coun
 
 
 @pytest.mark.parametrize("reader", SENT)
-@given(
-    typed=st.text()
-    | st.datetimes().map(datetime.isoformat)
-    | st.decimals().map(str)
-    | st.integers().map(str)
-)
+@given(typed=st.text() | st.datetimes().map(datetime.isoformat) | st.decimals().map(str) | st.integers().map(str))
 @example(typed="x" * 20_001)
 @example(typed="9" * 12 + "," + "9" * 8)
 def test_a_form_gives_nothing_that_programs_may_not_send(reader, typed):

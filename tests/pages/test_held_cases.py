@@ -10,9 +10,7 @@ PAGE, JSON = f"/nominations/{CASE}", f"/api/v1/nominations/{CASE}"
 WHY, NOTE = "Đang xác minh một số nội dung", "Đơn của bà Hoa"
 
 
-async def test_the_unit_reads_the_reason_of_a_hold_and_not_that_it_was_denounced(
-    populated, visitor
-):
+async def test_the_unit_reads_the_reason_of_a_hold_and_not_that_it_was_denounced(populated, visitor):
     case, office = populated.database.records.nomination(CASE), populated.actor("so-noi-vu")
     populated.done(case, OpenHold(office, HoldCause.COMPLAINT, WHY, NOTE))
     for login, is_centre in (("so-noi-vu", True), ("so-van-hoa", False)):

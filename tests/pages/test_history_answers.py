@@ -20,8 +20,7 @@ async def asked(visitor: httpx.AsyncClient, question: str) -> tuple[dict[str, li
 
 
 @pytest.mark.parametrize(
-    "question",
-    ["Ai đã ký cho Ban Dân tộc năm 2023, thay mặt ai?", "ai da ky cho ban dan toc nam 2023"],
+    "question", ["Ai đã ký cho Ban Dân tộc năm 2023, thay mặt ai?", "ai da ky cho ban dan toc nam 2023"]
 )
 async def test_who_signed_for_a_unit_and_on_whose_behalf(visitor, question):
     await sign_in(visitor, "kiem-toan")

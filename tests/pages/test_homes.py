@@ -86,9 +86,7 @@ async def test_a_file_holds_exactly_what_the_list_shows(visitor):
     rows = list(csv.reader(StringIO(as_text)))
     assert [row[0] for row in rows] == ["Tập thể, cá nhân", "Ban Dân tộc", "Ban Dân tộc"]
     book = load_workbook(BytesIO((await visitor.get(f"/nominations.xlsx?{asked}")).content))
-    assert [[str(cell or "") for cell in row][:5] for row in book.worksheets[0].values] == [
-        row[:5] for row in rows
-    ]
+    assert [[str(cell or "") for cell in row][:5] for row in book.worksheets[0].values] == [row[:5] for row in rows]
 
 
 async def test_a_unit_finds_nothing_beyond_its_sight(visitor):
@@ -123,9 +121,7 @@ async def test_a_page_is_kept_under_a_name_with_a_count_and_dropped_again(visito
     assert kept.headers["location"] == address
     page = await visitor.get("/decisions")
     assert re.search(r'Cờ đang xét<data value="1"', page.text)
-    elsewhere = await visitor.post(
-        "/links", data={**sent, "address": "https://elsewhere.test/", "name": "Nơi khác"}
-    )
+    elsewhere = await visitor.post("/links", data={**sent, "address": "https://elsewhere.test/", "name": "Nơi khác"})
     assert elsewhere.headers["location"] == "/"
     for drop in re.findall(r"/links/\d+/drop", (await visitor.get("/links")).text):
         await visitor.post(drop, data=sent)
@@ -136,9 +132,7 @@ async def test_notices_are_new_until_they_are_looked_at(visitor, populated):
     await sign_in(visitor, "ban-dan-toc")
     await visitor.get("/notices")
     case = populated.database.records.nomination(FLAG_OF_UNIT)
-    replace(populated, now=datetime.now(UTC)).told(
-        case, "nomination_returned", reason="Thiếu chữ ký"
-    )
+    replace(populated, now=datetime.now(UTC)).told(case, "nomination_returned", reason="Thiếu chữ ký")
     assert "Thông báo, 1 mới" in (await visitor.get("/tasks")).text
     assert 'class="new"' in (await visitor.get("/notices")).text
     assert "Thông báo, 1 mới" not in (await visitor.get("/tasks")).text

@@ -37,8 +37,7 @@ PAGES = {
         "/tasks",
         "/nominations",
         "/search?q=dan+toc",
-        "/many?act=return_for_supplement"
-        "&nomination_id=2023.vhxh.so-van-hoa.provincial_certificate_of_merit",
+        "/many?act=return_for_supplement&nomination_id=2023.vhxh.so-van-hoa.provincial_certificate_of_merit",
         "/decisions/new?award_id=provincial_certificate_of_merit",
         "/units/ban-dan-toc",
         "/blocs/vhxh",

@@ -18,11 +18,7 @@ SUDDEN, APPRAISAL = CommendationKind.SUDDEN, NominationStage.IN_APPRAISAL
 
 def test_a_stay_is_late_by_its_limit_unless_the_case_was_held(populated):
     came, soon, late = (datetime(2026, *day, 3, tzinfo=UTC) for day in ((6, 1), (6, 8), (7, 13)))
-    case = replace(
-        populated.database.records.nomination(AWARDED),
-        achieved_to=date(2026, 5, 30),
-        decided_at=None,
-    )
+    case = replace(populated.database.records.nomination(AWARDED), achieved_to=date(2026, 5, 30), decided_at=None)
     held = replace(case, holds=(Hold("h1", HoldCause.COMPLAINT, soon, "", late),))
     ends = (case, soon), (case, soon), (case, late), (held, late), (case, soon)
     ways = [(one, [(APPRAISAL, came), (NominationStage.AWARDED, end)]) for one, end in ends]
@@ -38,9 +34,7 @@ async def test_only_cases_within_sight_are_timed(visitor):
         assert any("vhxh" in one["id"] for one in told["longest"]) == bool(timed)
 
 
-async def test_a_sudden_deed_stands_first_though_it_is_due_last_and_not_the_newest(
-    populated, visitor, monkeypatch
-):
+async def test_a_sudden_deed_stands_first_though_it_is_due_last_and_not_the_newest(populated, visitor, monkeypatch):
     there, unit = populated, populated.actor("ban-dan-toc")
     blank = replace(
         there.database.records.nomination(AWARDED),
@@ -55,7 +49,5 @@ async def test_a_sudden_deed_stands_first_though_it_is_due_last_and_not_the_newe
     await sign_in(visitor, "so-noi-vu")
     for rows in (100, 3):
         monkeypatch.setattr(nomination_list, "ROWS", rows)
-        listed = re.findall(
-            r'<a href="/nominations/([^"]+)"', (await visitor.get("/nominations")).text
-        )
+        listed = re.findall(r'<a href="/nominations/([^"]+)"', (await visitor.get("/nominations")).text)
         assert (listed[0], listed.count("flood")) == ("flood", 1)

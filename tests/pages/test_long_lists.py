@@ -79,9 +79,7 @@ async def test_a_round_shows_all_that_was_proposed_in_it(there, visitor):
     assert {f"/nominations/{one}" for one in proposed} <= {*page.links}
 
 
-async def test_a_plan_shows_what_a_unit_reached_however_many_of_its_people_came_after(
-    there, visitor
-):
+async def test_a_plan_shows_what_a_unit_reached_however_many_of_its_people_came_after(there, visitor):
     own = there.proposed(there.database.records.round("2025.kinh-te"), "so-xay-dung", FLAG)
     add_people(there, NominationStage.IN_BLOC, 401, own.id, proposed_at=there.now)
     page = await open_as(visitor, "so-tai-chinh", "/rounds/2025.kinh-te/plan")

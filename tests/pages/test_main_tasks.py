@@ -27,12 +27,7 @@ pytestmark = [needs_chromium, pytest.mark.timeout(300)]
 
 YEAR = datetime.now(HANOI).year
 ROUND = "2022.kinh-te"
-LEADER, CHECKER, SCORED, PROPOSER = (
-    "so-tai-chinh",
-    "so-cong-thuong",
-    "so-nong-nghiep",
-    "so-xay-dung",
-)
+LEADER, CHECKER, SCORED, PROPOSER = ("so-tai-chinh", "so-cong-thuong", "so-nong-nghiep", "so-xay-dung")
 
 
 class Mouse:
@@ -174,10 +169,7 @@ async def test_attendance_with_two_absent_is_recorded_in_4_clicks(browser, site)
 
 
 async def test_a_council_member_agrees_to_all_but_two_in_5_taps(browser, site):
-    cases = [
-        await appraised(site, unit, "movement", "Ma Thị Sen")
-        for unit in ("so-y-te", "so-giao-duc", "so-van-hoa")
-    ]
+    cases = [await appraised(site, unit, "movement", "Ma Thị Sen") for unit in ("so-y-te", "so-giao-duc", "so-van-hoa")]
     everyone = [f"uy-vien-{number:02}" for number in range(1, 16)]
     convened = {"council_id": "hoi-dong-tdkt", "nomination_ids": cases}
     sitting = await done(site, "thu-ky", "/sittings", convened | {"meets_at": in_days(0.01)})
@@ -212,10 +204,7 @@ async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(brow
     wanted = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
     async with calling(site, "so-khoa-hoc") as unit:
         wanted |= {"dossier": await unit.dossier()}
-        cases = [
-            await unit.open_case("/nominations", wanted | {"subject_name": one})
-            for one in PEOPLE[:3]
-        ]
+        cases = [await unit.open_case("/nominations", wanted | {"subject_name": one}) for one in PEOPLE[:3]]
     async with hand(browser, site.base_url, "so-khoa-hoc") as officer:
         mouse = Mouse(officer)
         await mouse.click(officer.page.locator('main a[href*="act=record_unit_decision"]'))

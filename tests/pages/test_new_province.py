@@ -35,9 +35,7 @@ async def join(page: Page, address: str) -> Hand:
     return Hand(page)
 
 
-async def send_list(
-    keeper: Hand, what: str, rows: Callable[[list[str]], list[list[str]]], *seen: str
-) -> None:
+async def send_list(keeper: Hand, what: str, rows: Callable[[list[str]], list[list[str]]], *seen: str) -> None:
     """Download a list, fill it in, and send it; ``rows`` are made of what stands in its last column.
 
     Where it is right, what it comes to is ``seen`` before it is entered.
@@ -106,9 +104,7 @@ async def test_a_province_begins_and_opens_its_first_round(browser, tmp_path):
         assert "Chưa có ai" not in await keeper.text()
 
         await keeper.open("/provinces/tinh-son-ha")
-        await keeper.do(
-            "seat_council", {"founding_decision": "12/QĐ-UBND", "chair": "nguyen.van.4"}
-        )
+        await keeper.do("seat_council", {"founding_decision": "12/QĐ-UBND", "chair": "nguyen.van.4"})
         await keeper.sees("Theo 12/QĐ-UBND", "Chủ tịch Hội đồng")
 
         await keeper.open("/tasks")

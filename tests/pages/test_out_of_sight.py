@@ -168,10 +168,7 @@ async def test_no_act_tells_whether_there_is_what_is_out_of_sight(visitor, app, 
         if one == none:
             continue
         sent = {"json": example(app, route.path)} if one.startswith(PREFIX) else {"data": typed}
-        there, missing = [
-            answered(await visitor.post(where, headers=headers, **sent), where)
-            for where in (one, none)
-        ]
+        there, missing = [answered(await visitor.post(where, headers=headers, **sent), where) for where in (one, none)]
         # Who may not read a case is told so before its workflow is waited for.
         if there != missing or there[0] == 503:
             told.append(f"{one} answers {there[0]}, and {missing[0]} where nothing is")
@@ -190,15 +187,9 @@ def told_by(type_: str, **data: object) -> dict[str, object]:
         (
             "/inbox",
             "nomination",
-            lambda id_: told_by(
-                "standing:hold:opened", nomination_id=id_, cause="inspection", reason="x"
-            ),
+            lambda id_: told_by("standing:hold:opened", nomination_id=id_, cause="inspection", reason="x"),
         ),
-        (
-            "/inbox",
-            "subject",
-            lambda id_: told_by("unit:fact:declared", subject_id=id_, **RATED),
-        ),
+        ("/inbox", "subject", lambda id_: told_by("unit:fact:declared", subject_id=id_, **RATED)),
     ],
 )
 async def test_no_body_tells_whether_there_is_what_is_out_of_sight(visitor, path, noun, body):
@@ -206,8 +197,7 @@ async def test_no_body_tells_whether_there_is_what_is_out_of_sight(visitor, path
     csrf = (await visitor.post(f"{PREFIX}/session", json=session)).json()["csrf"]
     headers = {"X-CSRF-Token": csrf, "Idempotency-Key": "k"}
     there, missing = [
-        answered(await visitor.post(PREFIX + path, json=body(one), headers=headers), one)
-        for one in PAIRS[noun]
+        answered(await visitor.post(PREFIX + path, json=body(one), headers=headers), one) for one in PAIRS[noun]
     ]
     assert there == missing
     assert there[0] == 404, there
@@ -227,9 +217,7 @@ def example(app: FastAPI, path: str) -> Any:
 async def test_what_is_out_of_sight_is_followed_by_nobody(visitor, noun):
     await sign_in(visitor, STRANGER)
     for asked in (f"/events?case={noun}:{{}}", "/many?act=draft&nomination_id={}"):
-        there, missing = [
-            answered(await visitor.get(asked.format(one)), asked.format(one)) for one in PAIRS[noun]
-        ]
+        there, missing = [answered(await visitor.get(asked.format(one)), asked.format(one)) for one in PAIRS[noun]]
         assert there == missing, asked
 
 
@@ -239,9 +227,7 @@ async def test_a_unit_reads_its_bloc_in_the_years_in_which_it_belongs_to_it(visi
     populated.database.organisation.save_bloc_year(replace(year, member_unit_ids=rest))
     await sign_in(visitor, "so-y-te")
     for asked in ("/rounds/{}", "/rounds/{}/scores", f"{PREFIX}/rounds/{{}}"):
-        found = [
-            (await visitor.get(asked.format(f"{one}.vhxh"))).status_code for one in (2023, 2024)
-        ]
+        found = [(await visitor.get(asked.format(f"{one}.vhxh"))).status_code for one in (2023, 2024)]
         assert found == [200, 404], asked
     for asked in (f"{PREFIX}/nominations?limit=200", f"{PREFIX}/history?limit=200", "/nominations"):
         listed = (await visitor.get(asked)).text

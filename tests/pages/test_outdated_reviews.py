@@ -49,9 +49,7 @@ async def confirm_after_change(visitor, outdated):
 async def test_a_rule_that_a_colleague_has_set_meanwhile(visitor):
     rule = {"rule": "council_ballot.quorum", **SOURCE}
     address = "/rules/own/council_ballot.quorum"
-    shown = await review(
-        visitor, "quan-tri", address, "set_rule", value="3/4", is_checked="yes", **rule
-    )
+    shown = await review(visitor, "quan-tri", address, "set_rule", value="3/4", is_checked="yes", **rule)
     keeper = await program(visitor, "quan-tri")
     await keeper.do("/provinces/bac-kan/rules", rule | {"value": ["9/10"], "is_checked": True})
     assert "9/10" in await confirm_after_change(visitor, shown)
@@ -92,19 +90,14 @@ async def test_a_proposal_of_a_unit_that_has_another_name_now(clerk, populated):
     files = dict.fromkeys(papers, ("a.pdf", pdf(), "application/pdf"))
     shown = read_page((await submit(clerk, form, typed, files)).text).form("propose")
     office = populated.actor("so-noi-vu")
-    populated.database.units.respell(
-        "ban-dan-toc", "Ban Dân tộc tỉnh", "", office, "k", populated.now
-    )
+    populated.database.units.respell("ban-dan-toc", "Ban Dân tộc tỉnh", "", office, "k", populated.now)
     assert "Ban Dân tộc tỉnh" in await confirm_after_change(clerk, shown)
 
 
 async def test_changes_of_a_name_that_was_corrected_meanwhile(clerk, populated):
     typed = {"signer_id": "chu-tich", "reason": "Kết luận 12", "nomination_id": AWARDED}
     typed |= {"ground": "forged_evidence", f"name:{AWARDED}": "Ban Tôn giáo"}
-    forms = [
-        ("/decisions/d-0", "cancel_decision"),
-        ("/decisions/d-0/corrections", "correct_decision"),
-    ]
+    forms = [("/decisions/d-0", "cancel_decision"), ("/decisions/d-0/corrections", "correct_decision")]
     await sign_in(clerk, "so-noi-vu")
     shown = [await review(clerk, "", *form, **typed) for form in forms]
     populated.sealed(populated.database.records.decision("d-8"))
@@ -154,9 +147,7 @@ async def test_a_result_that_was_reported_again_is_not_confirmed(visitor, popula
         ),
     ],
 )
-async def test_the_api_takes_a_revision_of_cases_without_a_workflow(
-    visitor, populated, login, chain, path, body
-):
+async def test_the_api_takes_a_revision_of_cases_without_a_workflow(visitor, populated, login, chain, path, body):
     caller, revision = await program(visitor, login), len(populated.database.records.chain(chain))
     refused = await caller.act(f"{path}?expected_revision={revision + 1}", body)
     assert code(refused) == (409, "case_changed")

@@ -13,9 +13,7 @@ SOURCE = "Quyết định 12/2026/QĐ-UBND Điều 5"
 
 @needs_chromium
 @pytest.mark.timeout(300)
-async def test_the_next_nomination_goes_by_a_quorum_that_was_set_and_an_older_one_does_not(
-    browser, tmp_path
-):
+async def test_the_next_nomination_goes_by_a_quorum_that_was_set_and_an_older_one_does_not(browser, tmp_path):
     async with (
         running_dev_server() as server,
         running(server.client, tmp_path) as service,
@@ -27,9 +25,7 @@ async def test_the_next_nomination_goes_by_a_quorum_that_was_set_and_an_older_on
         await propose(browser, service.base_url, "so-khoa-hoc")
         async with hand(browser, service.base_url, "so-noi-vu") as office:
             for unit, share in (("so-y-te", "4/5"), ("so-khoa-hoc", "3/4")):
-                assert f"ít nhất {share} tổng số thành viên bỏ phiếu" in await rules_of(
-                    office, unit
-                )
+                assert f"ít nhất {share} tổng số thành viên bỏ phiếu" in await rules_of(office, unit)
 
 
 async def set_quorum(keeper: Hand) -> None:

@@ -28,9 +28,7 @@ def own(tmp_path: Path) -> Path:
     """The folder of a province that keeps templates of its own, all of them faulty."""
     own = tmp_path / "templates"
     (own / "offices").mkdir(parents=True)
-    (own / "bloc_minutes.typ").write_text(
-        '#import "minutes.typ": *\n#show: paper\n#facts.no-such-field', "utf-8"
-    )
+    (own / "bloc_minutes.typ").write_text('#import "minutes.typ": *\n#show: paper\n#facts.no-such-field', "utf-8")
     letter = docx.Document()
     letter.add_paragraph("Kính gửi {{ addresee }}")
     letter.save(str(own / "submission_letter.docx"))
@@ -38,9 +36,7 @@ def own(tmp_path: Path) -> Path:
 
 
 @pytest.fixture
-async def visitor(
-    populated: Registrar, own: Path, tmp_path: Path
-) -> AsyncIterator[httpx.AsyncClient]:
+async def visitor(populated: Registrar, own: Path, tmp_path: Path) -> AsyncIterator[httpx.AsyncClient]:
     """The standing body's browser at a service that draws by them."""
     settings = Settings.read(
         {
@@ -66,13 +62,7 @@ async def visitor(
 @pytest.mark.parametrize(
     ("address", "page", "template", "line", "problem"),
     [
-        (
-            f"{ROUND}/papers/bloc_minutes",
-            f"{ROUND}/papers/bloc_minutes",
-            "bloc_minutes.typ",
-            "3",
-            "no-such-field",
-        ),
+        (f"{ROUND}/papers/bloc_minutes", f"{ROUND}/papers/bloc_minutes", "bloc_minutes.typ", "3", "no-such-field"),
         (
             f"{CASE}/drafts/submission_letter",
             f"{CASE}/papers/drafts/submission_letter",
@@ -82,9 +72,7 @@ async def visitor(
         ),
     ],
 )
-async def test_a_template_that_fails_is_named_with_its_line_and_field(
-    visitor, address, page, template, line, problem
-):
+async def test_a_template_that_fails_is_named_with_its_line_and_field(visitor, address, page, template, line, problem):
     answer = await visitor.get(f"{API}/{address}")
     told = answer.json()
     assert (answer.status_code, told["code"]) == (409, "template_failed")

@@ -26,10 +26,7 @@ async def test_an_act_goes_on_to_the_case_and_shows_its_receipt_once(clerk, told
     answer = await send(clerk, page.form("withdraw"), {"reason": "Xin rút"})
     assert (answer.status_code, answer.headers["location"]) == (303, f"/nominations/{FLAG}")
     assert told.last == (FLAG, Withdraw(populated.actor("ban-dan-toc"), "Xin rút"))
-    assert (
-        "Mục số 9 trong sổ, mã kiểm tra abababababab"
-        in (await clerk.get(f"/nominations/{FLAG}")).text
-    )
+    assert "Mục số 9 trong sổ, mã kiểm tra abababababab" in (await clerk.get(f"/nominations/{FLAG}")).text
     assert "mã kiểm tra abababababab" not in (await clerk.get(f"/nominations/{FLAG}")).text
 
 
@@ -49,9 +46,7 @@ def door_of(answer: httpx.Response) -> FormRead:
     return door
 
 
-async def test_a_form_that_found_its_session_ended_comes_back_after_signing_in(
-    clerk, told, populated
-):
+async def test_a_form_that_found_its_session_ended_comes_back_after_signing_in(clerk, told, populated):
     address = f"/nominations/{FLAG}"
     page = await open_as(clerk, "ban-dan-toc", address)
     clerk.cookies.clear()
@@ -156,24 +151,17 @@ async def test_nobody_is_shown_a_paper_who_has_voted_or_may_not(clerk):
 
 async def test_scores_are_read_with_a_comma_and_blank_lines_left_out(clerk, told, populated):
     form = (await open_as(clerk, "pho-khoi", f"/rounds/{ROUND}/scores")).form("adopt_scores")
-    taken_up = await clerk.post(
-        f"/rounds/{ROUND}/places", data={"more": "so-y-te:", "act": "adopt_scores"}
-    )
+    taken_up = await clerk.post(f"/rounds/{ROUND}/places", data={"more": "so-y-te:", "act": "adopt_scores"})
     assert "pick:so-y-te:" in read_page(taken_up.text).form("adopt_scores").fields
     typed = {"pick:so-y-te:": "other", "points:so-y-te:": "96,5", "reason:so-y-te:": "Bổ sung"}
     await send(clerk, form, typed | {"remark": "Hội nghị"})
-    finals = (
-        FinalScore("so-van-hoa", Decimal(98)),
-        FinalScore("so-y-te", Decimal("96.5"), "Bổ sung"),
-    )
+    finals = (FinalScore("so-van-hoa", Decimal(98)), FinalScore("so-y-te", Decimal("96.5"), "Bổ sung"))
     assert told.last == (ROUND, AdoptScores(populated.actor("pho-khoi"), finals, "Hội nghị"))
 
 
 async def test_an_unreadable_score_is_said_and_nothing_is_done(clerk, told):
     page = await open_as(clerk, "ban-dan-toc", f"/rounds/{ROUND}")
-    answer = await send(
-        clerk, page.form("submit_self_score"), {"unit_id": "ban-dan-toc", "score": "chín"}
-    )
+    answer = await send(clerk, page.form("submit_self_score"), {"unit_id": "ban-dan-toc", "score": "chín"})
     assert answer.status_code == 422
     assert "Không đọc được điểm “chín”" in answer.text
     assert not told.last
@@ -230,9 +218,7 @@ async def test_each_form_asks_its_request(clerk, told, populated, login, page, t
 
 
 @pytest.mark.parametrize(("login", "page", "act", "typed", "asked"), OTHERS)
-async def test_each_form_of_another_act_asks_its_method(
-    clerk, told, login, page, act, typed, asked
-):
+async def test_each_form_of_another_act_asks_its_method(clerk, told, login, page, act, typed, asked):
     answer = await send(clerk, (await open_as(clerk, login, page)).form(act), typed)
     assert answer.status_code == 303, answer.text
     name, *given = asked
@@ -247,9 +233,7 @@ async def test_the_chairman_assigns_a_vice_chairman_and_takes_it_back(visitor, p
     for _ in range(2):
         answer = await send(visitor, form, typed)
         assert answer.status_code == 303
-    (given,) = [
-        one for one in populated.database.accounts.assignments("bac-kan") if one.id not in before
-    ]
+    (given,) = [one for one in populated.database.accounts.assignments("bac-kan") if one.id not in before]
     assert (given.signer_id, given.valid_from, given.valid_to) == ("pho-chu-tich", SOON_UTC, None)
 
     page = await open_page(visitor, "/assignments")
@@ -304,9 +288,7 @@ async def test_neither_a_secret_nor_a_vote_is_kept(clerk, told, populated):
     page = await open_as(clerk, "uy-vien-14", "/sittings/s-1/opinion")
     await send(clerk, page.form("give_opinion"), {"remark": "Không đồng ý", "review": "keep"})
     assert populated.database.form_drafts.of("uy-vien-14", datetime.now(UTC)) == ()
-    sent = re.search(
-        '<form id="give_opinion"[^>]*>', (await clerk.get("/sittings/s-1/opinion")).text
-    )
+    sent = re.search('<form id="give_opinion"[^>]*>', (await clerk.get("/sittings/s-1/opinion")).text)
     assert sent is not None
     assert "data-kept" not in sent[0]
 

@@ -111,9 +111,7 @@ def check(page: PageRead, address: str) -> None:
     assert not doubled, f"{address} uses ids twice: {doubled}"
     assert not page.unlabelled, f"{address} has fields without a name: {page.unlabelled}"
     assert not UNFILLED.search(page.text), f"{address}: {UNFILLED.findall(page.text)}"
-    assert address == FOR_AUTHORS or not CODE.search(page.text), (
-        f"{address}: {CODE.findall(page.text)}"
-    )
+    assert address == FOR_AUTHORS or not CODE.search(page.text), f"{address}: {CODE.findall(page.text)}"
     for form in page.forms:
         if form.method == "post" and form.action not in WITHOUT_KEY:
             assert form.value("csrf"), f"{address}: {form.action} lacks its token"

@@ -98,9 +98,7 @@ async def test_a_sheet_printed_before_the_draft_changed_is_refused_with_what_cha
 async def test_a_word_draft_counts_as_a_print_and_a_new_signer_as_a_change(office):
     draft, _ = await office.draft("Lý Văn Bốn")
     assert (await office.clerk.ask(f"{draft}/drafts/decision")).status_code == 200
-    await done(
-        office.standing, f"{draft}/reassignment", {"signer_id": "chu-tich", "reason": "Vắng"}
-    )
+    await done(office.standing, f"{draft}/reassignment", {"signer_id": "chu-tich", "reason": "Vắng"})
     refused = await office.enter(draft, scan=await office.upload(pdf("bốn"), "quet.pdf"))
     assert code(refused) == (409, "draft_changed")
     assert "the signer changed" in refused.text
@@ -173,10 +171,7 @@ async def test_the_public_check_calls_a_replaced_scan_replaced(office, browser):
 async def test_the_day_is_not_before_the_draft_and_prizes_follow_it(office, site):
     draft, _ = await office.draft("Lý Văn Tám", signer_id="chu-tich")
     scan = await office.upload(pdf("tám"), "quet.pdf")
-    assert code(await office.enter(draft, scan=scan, signed_on=day(-1))) == (
-        422,
-        "day_before_draft",
-    )
+    assert code(await office.enter(draft, scan=scan, signed_on=day(-1))) == (422, "day_before_draft")
     with site.database.engine.begin() as connection:
         earlier = update(DecisionRow).values(drafted_at=datetime.now(UTC) - timedelta(days=3))
         connection.execute(earlier.where(DecisionRow.id == draft.rpartition("/")[2]))
@@ -283,12 +278,9 @@ async def test_a_corrected_name_reaches_other_drafts_and_the_record_takes_nobody
     await office.reach("awarded", first)
     later, (second,) = await office.draft("Hà Thị Sáu")
     renaming = {"title": "Sửa", "signer_id": "pho-chu-tich", "names": {first: "Hà Thị Sáo"}, **WHY}
-    await office.issue(
-        f"/decisions/{await done(office.standing, f'{grant}/corrections', renaming)}"
-    )
+    await office.issue(f"/decisions/{await done(office.standing, f'{grant}/corrections', renaming)}")
     case = await until(
-        lambda: office.unit.read(f"/nominations/{first}"),
-        lambda found: found["subject_name"] == "Hà Thị Sáo",
+        lambda: office.unit.read(f"/nominations/{first}"), lambda found: found["subject_name"] == "Hà Thị Sáo"
     )
     assert [one["name"] for one in (await office.issue(later))["recipients"]] == ["Hà Thị Sáo"]
     await office.reach("awarded", second)
@@ -316,13 +308,9 @@ async def test_the_page_of_an_overtaken_draft_offers_only_to_send_it_back(site, 
     await office.issue(grant)
     await office.reach("awarded", case)
     by = {"title": "Sửa", "signer_id": "pho-chu-tich", **WHY}
-    late = await done(
-        office.standing, f"{grant}/corrections", by | {"names": {case: "Hà Văn Chính"}}
-    )
+    late = await done(office.standing, f"{grant}/corrections", by | {"names": {case: "Hà Văn Chính"}})
     ending = by | {"nomination_ids": [case], "ground": "false_declaration"}
-    await office.issue(
-        f"/decisions/{await done(office.standing, f'{grant}/cancellations', ending)}"
-    )
+    await office.issue(f"/decisions/{await done(office.standing, f'{grant}/cancellations', ending)}")
     async with httpx.AsyncClient(base_url=site.base_url, timeout=60) as browser:
         await open_as(browser, "pho-chu-tich", f"/decisions/{late}")
         page = (await browser.get(f"/decisions/{late}")).text
@@ -391,9 +379,7 @@ async def test_a_cancellation_cites_the_number_that_its_grant_has_now(office):
     await office.reach("awarded", case)
     terms = {"nomination_ids": [case], "ground": "later_finding"}
     title = "Hủy bỏ Quyết định số 209/QĐ-UBND"
-    on_paper, signed = [
-        await draft_change(office, grant, "cancellations", title=title, **terms) for _ in range(2)
-    ]
+    on_paper, signed = [await draft_change(office, grant, "cancellations", title=title, **terms) for _ in range(2)]
     old_sheet = await office.scan(await office.print_draft(on_paper))
     await done(office.signer, f"{signed}/signature", {"secret": SECRET})
     entry = {"number": 213, "signed_on": day(), **WHY}
@@ -408,10 +394,7 @@ async def test_a_cancellation_cites_the_number_that_its_grant_has_now(office):
     printed = text_of(await office.print_draft(on_paper))
     assert ("213/QĐ-UBND" in printed, "209/QĐ" in printed) == (True, False)
     issued = await office.issue(on_paper)
-    assert (issued["refers_to_number"], issued["title"]) == (
-        "213/QĐ-UBND",
-        title.replace("209", "213"),
-    )
+    assert (issued["refers_to_number"], issued["title"]) == ("213/QĐ-UBND", title.replace("209", "213"))
 
 
 async def test_corrections_count_in_the_order_of_issue_and_each_names_what_it_replaces(office):
@@ -428,9 +411,7 @@ async def test_corrections_count_in_the_order_of_issue_and_each_names_what_it_re
         assert name in text_of((await office.clerk.ask(f"{grant}/drawn/money_table")).content)
 
     last, first = [
-        await draft_change(
-            office, grant, "corrections", names={case: name}, corrections={case: {"post": post}}
-        )
+        await draft_change(office, grant, "corrections", names={case: name}, corrections={case: {"post": post}})
         for name, post in (("Ma Văn Cuối", "Trưởng khoa"), ("Ma Văn Giữa", "Phó khoa"))
     ]
     old_sheet = await office.scan(await office.print_draft(last))
@@ -467,11 +448,7 @@ async def test_publishing_is_undone_and_done_again_and_a_model_follows(office, s
     draft, (case,) = await office.draft("Ma Văn Năm")
     lookup_code = (await office.issue(draft, publish=True))["code"]
     await office.reach("awarded", case)
-    model = await done(
-        office.standing,
-        "/exemplars",
-        {"nomination_id": case, "title": "Cứu hộ", "sector": "health"},
-    )
+    model = await done(office.standing, "/exemplars", {"nomination_id": case, "title": "Cứu hộ", "sector": "health"})
 
     async def where_public():
         file = await office.client.get(f"{API}/published/{lookup_code}/paper")

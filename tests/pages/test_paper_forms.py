@@ -5,16 +5,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain.authority import PROCESS, Role
-from suyton.domain.ballot.ballot import (
-    AwardBallotRule,
-    Ballot,
-    Candidate,
-    Choice,
-    LineResult,
-    Tally,
-    TallyLine,
-    Voter,
-)
+from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, LineResult, Tally, TallyLine, Voter
 from suyton.domain.round import bloc_round
 from suyton.domain.round import requests as of_round
 from suyton.domain.rules.terms import PaperForm
@@ -44,9 +35,7 @@ def _ballot(there: Registrar) -> Ballot:
     capped = replace(rule, quota=1, caps_yes=True)
     chosen = replace(rule, quota=2, form=PaperForm.CHOOSE, secrecy_least=3)
     slate = tuple(
-        Candidate(f"{unit}.{award}", unit, f"Đơn vị {unit}", award)
-        for award in (FLAG, MERIT)
-        for unit in UNITS
+        Candidate(f"{unit}.{award}", unit, f"Đơn vị {unit}", award) for award in (FLAG, MERIT) for unit in UNITS
     )
     voters = (Voter("so-nong-nghiep", "Sở Nông nghiệp"),)
     return replace(
@@ -55,9 +44,7 @@ def _ballot(there: Registrar) -> Ballot:
     )
 
 
-async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled_in(
-    visitor, populated
-):
+async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled_in(visitor, populated):
     await sign_in(visitor, "so-nong-nghiep")
     text = (await visitor.get(f"/ballots/{BALLOT}")).text
     assert "Mỗi phiếu đồng ý nhiều nhất 1" in text
@@ -90,9 +77,7 @@ async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled
     assert marked == [Choice.YES, Choice.YES, Choice.NO]
 
 
-async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_filled_in(
-    visitor, populated
-):
+async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_filled_in(visitor, populated):
     """Enter in a field presses the form's first button, which is none that casts."""
     page = "/ballots/2024.kinh-te.b1"
     form = (await open_as(visitor, "so-cong-thuong", page)).form("cast")
@@ -126,9 +111,7 @@ async def test_a_counted_ballot_says_how_it_adds_up(visitor):
     assert "phiếu đồng ý; được" in text
 
 
-async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(
-    clerk, populated, told
-):
+async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(clerk, populated, told):
     round_ = populated.database.records.round("2024.kinh-te")
     again = _to_be_voted_on_again(round_.slate)
     populated.kept(bloc_round.enter_count(round_, again, populated.act(PROCESS)))
@@ -142,12 +125,8 @@ async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(
     assert told.last == (round_.id, of_round.HoldSecondBallot(leader, SOON_UTC))
 
 
-async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offered_it(
-    clerk, populated, told
-):
-    meeting = replace(
-        populated.database.records.sitting("s-2"), stage=SittingStage.VOTING, tally=None
-    )
+async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offered_it(clerk, populated, told):
+    meeting = replace(populated.database.records.sitting("s-2"), stage=SittingStage.VOTING, tally=None)
     again = _to_be_voted_on_again(meeting.agenda)
     populated.kept(sitting.conclude_sitting(meeting, again, populated.act(PROCESS)))
     for login, offered in (("uy-vien-06", False), ("uy-vien-01", True)):
@@ -161,8 +140,5 @@ async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offer
 
 
 def _to_be_voted_on_again(items: tuple[Candidate, ...]) -> Tally:
-    lines = (
-        TallyLine(one.nomination_id, one.unit_name, MERIT, 5, 0, 0, 1, LineResult.TIE_AGAIN)
-        for one in items
-    )
+    lines = (TallyLine(one.nomination_id, one.unit_name, MERIT, 5, 0, 0, 1, LineResult.TIE_AGAIN) for one in items)
     return Tally("b", 5, 5, 1, True, tuple(lines))

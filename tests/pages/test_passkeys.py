@@ -36,9 +36,7 @@ async def site(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[str]:
     settings = app.state.container.settings
     async with served(app) as address:
         named = address.replace("127.0.0.1", "localhost")
-        app.state.container = replace(
-            app.state.container, settings=replace(settings, public_url=named)
-        )
+        app.state.container = replace(app.state.container, settings=replace(settings, public_url=named))
         yield named
 
 
@@ -77,9 +75,7 @@ async def person(browser: Browser, site: str) -> AsyncIterator[Person]:
         yield person
 
 
-async def test_the_key_is_asked_for_after_the_password_and_before_an_act_that_binds(
-    person, sqlite_database
-):
+async def test_the_key_is_asked_for_after_the_password_and_before_an_act_that_binds(person, sqlite_database):
     page = person.page
     assert "Điện thoại" in await page.get_by_role("main").inner_text()
     await page.context.clear_cookies()
@@ -94,11 +90,7 @@ async def test_the_key_is_asked_for_after_the_password_and_before_an_act_that_bi
     with sqlite_database.engine.begin() as connection:
         connection.execute(text("UPDATE sessions SET proved_at = NULL"))
     await page.goto("/people/van-thu")
-    await (
-        page.locator("details.act", has=page.locator("form#rename_person"))
-        .locator("summary")
-        .click()
-    )
+    await page.locator("details.act", has=page.locator("form#rename_person")).locator("summary").click()
     await page.locator("form#rename_person [name=name]").fill("Triệu Văn Khánh")
     await page.locator("form#rename_person button.main").click()
     await page.get_by_role("heading", name="Xác nhận bằng khóa").wait_for()
@@ -123,9 +115,7 @@ async def test_a_copied_key_and_a_strange_device_are_refused(person, sqlite_data
     await page.get_by_text("Thiết bị chưa xác nhận").wait_for()
 
 
-async def test_whose_office_needs_a_key_is_led_to_it_and_binds_nobody_before(
-    person, sqlite_database
-):
+async def test_whose_office_needs_a_key_is_led_to_it_and_binds_nobody_before(person, sqlite_database):
     page = person.page
     await page.goto("/provinces/bac-kan#demand_keys")
     asking = page.locator("form#demand_keys")

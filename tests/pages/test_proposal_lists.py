@@ -80,13 +80,7 @@ async def looked_at(clerk: httpx.AsyncClient, content: bytes, *papers: str) -> P
 
 async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_once(clerk, told):
     await sign_in(clerk, UNIT)
-    papers = (
-        "submission_letter",
-        "achievement_report",
-        "selection_minutes",
-        "ballot_result",
-        "initiative_recognition",
-    )
+    papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result", "initiative_recognition")
     shown = await looked_at(clerk, await filled(clerk, forty), *papers)
     assert "Gửi 40 đề nghị" in shown.text
     assert not told.sent

@@ -25,9 +25,7 @@ async def form_for(clerk: httpx.AsyncClient, award_id: str, kind: str) -> FormRe
     return (await open_page(clerk, "/proposals", asked)).form("propose")
 
 
-async def submit(
-    clerk: httpx.AsyncClient, form: FormRead, typed: dict[str, Any], files: Any = None
-) -> httpx.Response:
+async def submit(clerk: httpx.AsyncClient, form: FormRead, typed: dict[str, Any], files: Any = None) -> httpx.Response:
     """Send a form with every value that its fields offer, but for what is typed."""
     return await clerk.post(form.action, data=without_papers(form.fields) | typed, files=files)
 
@@ -96,9 +94,7 @@ async def test_all_that_lacks_is_said_at_once_then_it_is_shown_before_it_is_sent
     assert not told.last
     assert (await clerk.post(form.action, data=shown.form("propose").fields)).status_code == 303
     assert len(told.last[4]) == len(papers)
-    assert told.last[2].particulars == Particulars(
-        Honorific.MS, "Y tá", "Trạm xá", is_posthumous=True
-    )
+    assert told.last[2].particulars == Particulars(Honorific.MS, "Y tá", "Trạm xá", is_posthumous=True)
 
 
 @pytest.mark.parametrize("typed", ["30/13/2024", "2024-02-31"])

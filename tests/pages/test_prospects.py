@@ -33,11 +33,7 @@ def history(populated: Registrar) -> None:
     with Transactions(database.engine).write() as session:
         session.add(
             SubjectRow(
-                id=PERSON,
-                kind=SubjectKind.INDIVIDUAL,
-                name="Bác sĩ Lan",
-                unit_id=UNIT,
-                standing_body_id="so-noi-vu",
+                id=PERSON, kind=SubjectKind.INDIVIDUAL, name="Bác sĩ Lan", unit_id=UNIT, standing_body_id="so-noi-vu"
             )
         )
     for number, (subject, fact) in enumerate(FACTS):
@@ -64,10 +60,7 @@ async def test_programs_are_told_the_same(visitor):
     found = asked.json()["items"]
     assert {one["unit_id"] for one in found} == {UNIT}
     lacking = {one["award_id"]: one["lacking"] for one in found if one["subject_id"] == PERSON}
-    assert lacking["provincial_emulation_fighter"] == [
-        "initiative:provincial",
-        "initiative:national",
-    ]
+    assert lacking["provincial_emulation_fighter"] == ["initiative:provincial", "initiative:national"]
     await sign_in(visitor, "so-cong-thuong")
     answer = await visitor.get("/api/v1/prospects", params={"unit_id": UNIT})
     assert answer.json()["items"] == []
@@ -104,11 +97,7 @@ async def test_honours_stay_listed_after_a_merger(there, tmp_path):
     with Transactions(there.database.engine).write() as session:
         session.add(
             SubjectRow(
-                id=PERSON,
-                kind=SubjectKind.INDIVIDUAL,
-                name="Bác sĩ Lan",
-                unit_id=UNIT,
-                standing_body_id="so-noi-vu",
+                id=PERSON, kind=SubjectKind.INDIVIDUAL, name="Bác sĩ Lan", unit_id=UNIT, standing_body_id="so-noi-vu"
             )
         )
     before = (UNIT, Honour(MERIT, YEAR - 5, decided_on=today - timedelta(days=1)))
@@ -120,9 +109,7 @@ async def test_honours_stay_listed_after_a_merger(there, tmp_path):
     async with visit(await build_app(there.database, tmp_path)) as client:
         office, successor = await program(client, "so-noi-vu"), "so-khoa-hoc"
         due = await office.read_list("/prospects", unit_id=UNIT)
-        await office.do(
-            f"/units/{UNIT}/merger", MERGER | {"successor_id": successor, "ended_on": f"{today}"}
-        )
+        await office.do(f"/units/{UNIT}/merger", MERGER | {"successor_id": successor, "ended_on": f"{today}"})
         assert PERSON in repr(await office.read_list("/honours", unit_id=UNIT))
         officer = await program(client, successor)
         awards = {one["subject_id"]: one["awards"] for one in await officer.read_list("/honours")}

@@ -21,9 +21,7 @@ PROPOSED = f"Theo đề nghị của Trưởng ban {NAME}."
 
 
 @pytest.fixture(scope="module")
-async def site(
-    populated: Registrar, tmp_path_factory: pytest.TempPathFactory
-) -> AsyncIterator[str]:
+async def site(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[str]:
     """The pages with decisions drawn as the register has them headed."""
     database = populated.database
     papers = drawn_papers(database.centres.heading)
@@ -35,10 +33,7 @@ async def site(
 @needs_chromium
 async def test_a_new_name_is_seen_on_papers_and_then_stands_on_the_next_decision(browser, site):
     draft = "/decisions/d-1"
-    async with (
-        hand(browser, site, "quan-tri") as keeper,
-        hand(browser, site, "pho-chu-tich") as signer,
-    ):
+    async with hand(browser, site, "quan-tri") as keeper, hand(browser, site, "pho-chu-tich") as signer:
         await keeper.open(f"{PAGE}/office")
         form = keeper.page.locator("form#enter_office")
         await form.locator("[name=standing_name]").fill(NAME)

@@ -63,9 +63,7 @@ async def phone(
     """A telephone that asks in one of the languages."""
     language: Language = request.param
     async with window(browser, counter.address, width=PHONE, height=844) as page:
-        await page.context.add_cookies(
-            [{"name": "language", "value": language, "url": counter.address}]
-        )
+        await page.context.add_cookies([{"name": "language", "value": language, "url": counter.address}])
         yield page, language
 
 
@@ -124,14 +122,8 @@ async def test_a_file_is_chosen_and_four_facts_are_told_of_each_signature(phone,
     ours = counter.desk.sealed
     assert await facts_of(page, language, ours) == ("same", [(True,) * 4, (True,) * 4])
     changed = flipped(ours)
-    assert await facts_of(page, language, changed) == (
-        "other",
-        [(False, True, True, True), (False, True, True, True)],
-    )
-    assert await facts_of(page, language, foreign) == (
-        "other",
-        [(True, True, False, True), (True, True, False, True)],
-    )
+    assert await facts_of(page, language, changed) == ("other", [(False, True, True, True), (False, True, True, True)])
+    assert await facts_of(page, language, foreign) == ("other", [(True, True, False, True), (True, True, False, True)])
 
 
 async def test_the_list_leads_to_each_paper(phone, counter):

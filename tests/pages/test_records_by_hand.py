@@ -15,8 +15,7 @@ async def test_a_unit_declares_a_rating_and_the_standing_body_confirms_it(browse
         folded = unit.page.locator("details.act", has=unit.page.locator("form#declare-rating"))
         await folded.locator("summary").click()
         await unit.send(
-            folded.locator("form"),
-            {"fact:year": "2021", "fact:level": "good", "paper:evidence": "xep-loai.pdf"},
+            folded.locator("form"), {"fact:year": "2021", "fact:level": "good", "paper:evidence": "xep-loai.pdf"}
         )
         await unit.sees("Chờ xác nhận", "hoàn thành tốt nhiệm vụ", "Giấy tờ chứng minh")
     async with hand(browser, site, "so-noi-vu") as body:

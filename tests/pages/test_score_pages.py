@@ -54,9 +54,7 @@ async def test_the_conference_finds_each_difference_with_its_reason_and_adopts_t
     assert "Một chỉ tiêu chậm" in page.text
     form = page.form("adopt_sheets")
     assert form.value("table_version") == "1"
-    assert form.value(f"pick:{CHECKED}:I.1") == "cross", (
-        "what stands unless the hall says otherwise"
-    )
+    assert form.value(f"pick:{CHECKED}:I.1") == "cross", "what stands unless the hall says otherwise"
 
 
 async def test_the_big_screen_shows_what_differs_and_offers_nothing(visitor):

@@ -26,9 +26,7 @@ XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
 @needs_chromium
 @pytest.mark.timeout(300)
-async def test_a_sheet_is_filled_from_a_file_checked_and_adopted_by_hand(
-    browser, service, tmp_path
-):
+async def test_a_sheet_is_filled_from_a_file_checked_and_adopted_by_hand(browser, service, tmp_path):
     year = BlocYear("noi-chinh", 2022, LEADER, CHECKER, (UNIT, CHECKER, LEADER))
     service.database.organisation.save_bloc_year(year)
     site = service.base_url

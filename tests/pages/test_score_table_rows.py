@@ -6,13 +6,7 @@ from io import BytesIO
 import pytest
 
 from api.pages.base.forms import FormError
-from api.pages.rounds.score_tables import (
-    check_codes,
-    kinds_by_name,
-    move_row,
-    read_criterion,
-    rows_of,
-)
+from api.pages.rounds.score_tables import check_codes, kinds_by_name, move_row, read_criterion, rows_of
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.criteria_lists import TypedCriterion, read_criteria, read_pasted
 from suyton.domain.round.score_table import Criterion, CriterionKind

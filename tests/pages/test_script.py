@@ -52,9 +52,7 @@ async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(page, 
 @needs_chromium
 async def test_new_work_is_counted_in_the_menu_of_an_open_page(page, there):
     case = there.database.records.nomination(CASE)
-    returned = there.moved(
-        case, NominationAct.RETURN, there.act(there.actor("so-noi-vu"), "Thiếu biên bản")
-    )
+    returned = there.moved(case, NominationAct.RETURN, there.act(there.actor("so-noi-vu"), "Thiếu biên bản"))
     await page.goto("/rules")
     waiting = page.locator("#menu").get_by_role("link", name="Việc của tôi")
     before = await waiting.inner_text()

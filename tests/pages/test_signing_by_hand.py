@@ -11,9 +11,7 @@ from tests.support.not_run import needs_chromium
 
 @needs_chromium
 @pytest.mark.timeout(120)
-async def test_papers_are_read_signed_in_part_and_issued_on_one_confirmation_each(
-    played, caller, browser
-):
+async def test_papers_are_read_signed_in_part_and_issued_on_one_confirmation_each(played, caller, browser):
     first, _, last = await drafted(caller, "chu-tich", "chu-tich", "chu-tich")
     async with hand(browser, played.base_url, "chu-tich") as chairman:
         for decision in (first, last):

@@ -136,9 +136,7 @@ async def test_the_administrator_reads_what_waits_for_a_signer_before_dismissing
     assert "Đang chờ chính người này: Ký quyết định (" in page.form("dismiss_person").text
 
 
-async def test_where_other_papers_share_the_register_the_clerk_enters_each_number_first(
-    clerk, monkeypatch
-):
+async def test_where_other_papers_share_the_register_the_clerk_enters_each_number_first(clerk, monkeypatch):
     monkeypatch.setattr(signing, "shares_register", lambda *_: True)
     page = await open_as(clerk, "van-thu", "/signing?act=issue&decision_id=d-8")
     assert "/decisions/d-8#number" in page.links

@@ -156,24 +156,17 @@ async def set_up(province: Province) -> None:
     )
     for login, (name, office) in PEOPLE.items():
         await enter("/people", login=login, name=name, office=office, begins_on=str(today()))
-        await province.join(
-            (await province.read(ADMINISTRATOR, f"/people/{login}/link"))["address"]
-        )
+        await province.join((await province.read(ADMINISTRATOR, f"/people/{login}/link"))["address"])
     await enter(f"/provinces/{PROVINCE}/council", founding_decision="12/QĐ-UBND", chair=MEMBERS[0])
     await province.do(CHAIRMAN, "/assignments", {"signer_id": SIGNER})
 
 
-async def enter_certificates(
-    province: Province, root: Authority, issuer: Authority
-) -> dict[str, Issued]:
+async def enter_certificates(province: Province, root: Authority, issuer: Authority) -> dict[str, Issued]:
     """Trust a chain, and bind a certificate each to the signer and the seal; return them by field."""
     for number, one in enumerate((root, issuer)):
         await enter_authority_file(province, f"ca-{number}.cer", one.own.der)
         await enter_authority_file(province, f"ca-{number}.crl", one.crl())
-    keys = {
-        SIGNATURE: issuer.issue(PEOPLE[SIGNER][0], "rsa"),
-        SEAL: issuer.issue("Ủy ban nhân dân tỉnh Sơn Hà", "rsa"),
-    }
+    keys = {SIGNATURE: issuer.issue(PEOPLE[SIGNER][0], "rsa"), SEAL: issuer.issue("Ủy ban nhân dân tỉnh Sơn Hà", "rsa")}
     for holder, key in zip((SIGNER, seal_holder_id(PROVINCE)), keys.values(), strict=True):
         bound = {"holder": holder, "certificate": key.pem.decode()}
         await province.do(ADMINISTRATOR, "/certificates", bound)
@@ -227,9 +220,7 @@ async def pass_council(province: Province, nominations: list[str]) -> None:
     await province.wait_for("awaiting_decision", *nominations)
 
 
-async def vote_yes(
-    province: Province, voters: tuple[str, ...], case: str, nominations: list[str]
-) -> None:
+async def vote_yes(province: Province, voters: tuple[str, ...], case: str, nominations: list[str]) -> None:
     ballot = (await province.read(voters[0], case))["ballot_id"]
     for voter in voters:
         choices = dict.fromkeys(nominations, "yes")
@@ -309,9 +300,7 @@ async def compare_public_check(province: Province, decision: str, paper: Paper) 
     by_file = (await verify_file(province, f"{API}/verify", paper.file)).json()
     assert by_file["stage"] == "issued"
     signatures = by_file["examination"]["signatures"]
-    assert [(one["fingerprint"], one["fault"]) for one in signatures] == [
-        (one, "") for one in paper.signatures
-    ]
+    assert [(one["fingerprint"], one["fault"]) for one in signatures] == [(one, "") for one in paper.signatures]
     for found in (await province.api.get(API + address)).json(), by_file["standing"]:
         assert (found["number"], found["dated_on"]) == (paper.number, str(paper.day))
         assert (found["signer_name"], found["recipients"]) == (paper.signer, paper.units)
@@ -395,9 +384,7 @@ async def keep_keys(province: Province) -> tuple[Authority, dict[str, Issued]]:
     root = Authority.root("CA gốc thử nghiệm")
     issuer = root.below("CA thử nghiệm")
     keys = await enter_certificates(province, root, issuer)
-    lay_keys(
-        province.keys_dir, {SIGNER: keys[SIGNATURE], seal_holder_id(PROVINCE): keys[SEAL]}, PIN
-    )
+    lay_keys(province.keys_dir, {SIGNER: keys[SIGNATURE], seal_holder_id(PROVINCE): keys[SEAL]}, PIN)
     return issuer, keys
 
 
@@ -418,9 +405,7 @@ async def test_signed_on_paper_with_a_withdrawal_between_print_and_entry(provinc
     clerk = await province.person(CLERK)
 
     async def sign_by_hand(printed: bytes) -> Json:
-        uploads = [
-            await clerk.upload("trang.jpg", "paper_original", one) for one in photograph(printed)
-        ]
+        uploads = [await clerk.upload("trang.jpg", "paper_original", one) for one in photograph(printed)]
         return {"number": 41, "signed_on": str(today()), "photos": [one.json() for one in uploads]}
 
     first_print = await province.download(CLERK, f"{decision}/drawn/printed_draft")
@@ -428,9 +413,7 @@ async def test_signed_on_paper_with_a_withdrawal_between_print_and_entry(provinc
     recipients = (await province.read(CLERK, decision))["recipients"]
     (leaving,) = (one["nomination_id"] for one in recipients if one["unit_id"] == "so-xay-dung")
     await province.do("so-xay-dung", f"/nominations/{leaving}/withdrawal", {"reason": "Xin rút."})
-    refusal = await province.act(
-        CLERK, f"{decision}/paper-original", await sign_by_hand(first_print)
-    )
+    refusal = await province.act(CLERK, f"{decision}/paper-original", await sign_by_hand(first_print))
     assert code(refusal) == (409, "draft_changed")
     assert "Sở Xây dựng is no longer named" in refusal.text
 

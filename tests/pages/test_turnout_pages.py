@@ -14,9 +14,7 @@ COUNTED = {"tied", "concluded", "reported"}
 AWAITED = r"Đang chờ 3/4 đơn vị đến \d\d:\d\d (thứ \S+|Chủ Nhật) \d\d/\d\d/\d{4}\."
 
 
-@pytest.mark.parametrize(
-    "address", [BLOC_BALLOT, f"{BLOC_BALLOT}/turnout", "/rounds/2024.kinh-te/ballots"]
-)
+@pytest.mark.parametrize("address", [BLOC_BALLOT, f"{BLOC_BALLOT}/turnout", "/rounds/2024.kinh-te/ballots"])
 async def test_the_bloc_reads_how_many_units_are_awaited_and_until_when(visitor, address):
     await sign_in(visitor, "so-xay-dung")  # has voted; whoever has not is shown the paper
     assert re.search(AWAITED, (await open_page(visitor, address)).words)
@@ -53,9 +51,7 @@ async def test_what_a_written_opinion_says_is_not_shown_while_the_box_is_open(vi
     page = (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
     assert "nội dung được công bố khi kiểm phiếu" in page
     assert not [said for said in ("Đồng ý", "Nhất trí") if said in page]
-    voting, counted = [
-        (await open_page(visitor, f"/history?chain=sitting:s-{nth}")).words for nth in (1, 2)
-    ]
+    voting, counted = [(await open_page(visitor, f"/history?chain=sitting:s-{nth}")).words for nth in (1, 2)]
     vote = re.compile("(?<!sự )đồng ý", re.IGNORECASE)  # “sự đồng ý” is consent, among the filters
     assert not vote.search(voting)
     assert vote.search(counted)

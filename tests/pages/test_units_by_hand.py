@@ -31,11 +31,7 @@ async def test_a_unit_takes_a_new_name_and_its_case_says_how_it_was_called(brows
         await officer.follow("Ban Dân tộc")
         await officer.do(
             "rename_unit",
-            {
-                "name": "Sở Dân tộc và Tôn giáo",
-                "effective_on": "2025-03-01",
-                "decision_number": "12/NQ-HĐND",
-            },
+            {"name": "Sở Dân tộc và Tôn giáo", "effective_on": "2025-03-01", "decision_number": "12/NQ-HĐND"},
         )
         await officer.sees("Sở Dân tộc và Tôn giáo", "01/03/2025", "12/NQ-HĐND", "Từ khi thành lập")
         await officer.open(CASE)
@@ -75,9 +71,7 @@ async def test_the_leaders_of_the_next_year_are_named_with_the_deputy_suggested(
         suggested = officer.page.locator("form#rotate_bloc [name=leader_unit_id]")
         assert await suggested.input_value() == "so-lao-dong"
         await officer.do("rotate_bloc", {"deputy_unit_id": "so-van-hoa"})
-        year = officer.page.get_by_role("row").filter(
-            has=officer.page.get_by_text("2025", exact=True)
-        )
+        year = officer.page.get_by_role("row").filter(has=officer.page.get_by_text("2025", exact=True))
         assert "Sở Lao động - Thương binh và Xã hội" in await year.inner_text()
     async with hand(browser, site, "so-lao-dong") as leader:
         await leader.open("/blocs/vhxh")

@@ -31,8 +31,7 @@ def merge(there, unit_id, successor_id, days_after_award):
 
 
 @pytest.mark.parametrize(
-    ("first", "second", "credited"),
-    [(1, 2, "ban-dan-toc"), (0, 1, "so-y-te"), (-2, -1, "so-van-hoa")],
+    ("first", "second", "credited"), [(1, 2, "ban-dan-toc"), (0, 1, "so-y-te"), (-2, -1, "so-van-hoa")]
 )
 def test_statistics_credit_the_unit_that_carried_on_at_the_decision(there, first, second, credited):
     merge(there, "ban-dan-toc", "so-y-te", first)

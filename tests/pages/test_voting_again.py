@@ -29,9 +29,7 @@ def voided(there: Registrar, round_: BlocRound) -> BlocRound:
     return there.kept(bloc_round.enter_count(round_, tally, act))
 
 
-async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_again(
-    clerk, populated, told
-):
+async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_again(clerk, populated, told):
     there, leader = populated, populated.actor("so-tai-chinh")
     round_ = there.database.records.round("2024.kinh-te")
     box = round_ballot.ballot(round_, there.rulebook)
@@ -58,9 +56,7 @@ async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_agai
     assert told.last == ("2024.kinh-te", of_round.HoldSecondBallot(leader, SOON_UTC))
 
 
-async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(
-    clerk, populated, told
-):
+async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(clerk, populated, told):
     there, leader = populated, populated.actor("so-giao-duc")
     assert "open_ballot" not in (await open_as(clerk, "so-giao-duc", REPORTED)).acts
     round_ = there.database.records.round("2023.vhxh")

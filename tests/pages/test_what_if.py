@@ -28,10 +28,7 @@ GOOD = {
 }
 FACTS: dict[str, list[dict[str, Any]]] = {
     "ratings": [{"year": 2023, "level": "excellent"}, {"year": 2024, "level": "excellent"}],
-    "attestations": [
-        {"year": 2024, "what": what, "evidence": "to come"}
-        for what in ("well_run", "conduct", "unity")
-    ],
+    "attestations": [{"year": 2024, "what": what, "evidence": "to come"} for what in ("well_run", "conduct", "unity")],
 }
 BODY: dict[str, Any] = {
     "award_id": MERIT,
@@ -50,9 +47,7 @@ async def asked(visitor: httpx.AsyncClient, body: Json) -> httpx.Response:
     return await visitor.post("/api/v1/what-if", json=body, headers=headers)
 
 
-async def test_a_claim_whose_facts_all_hold_is_eligible_with_its_pack_way_and_papers(
-    visitor, populated
-):
+async def test_a_claim_whose_facts_all_hold_is_eligible_with_its_pack_way_and_papers(visitor, populated):
     before = populated.database.records.chains()
     found = (await asked(visitor, BODY)).json()
     assert found["verdict"]["answer"] == "eligible"
@@ -85,16 +80,7 @@ async def test_a_fact_that_is_against_it_makes_it_not_eligible(visitor):
         ({"year": 12}, "body.year"),
         ({"facts": {"ratings": [{"year": 2023, "level": "superb"}]}}, "level"),
         ({"facts": {"ratings": [{"year": 2023, "levell": "good"}]}}, "level"),
-        (
-            {
-                "facts": {
-                    "shares": [
-                        {"year": 1, "what": "x", "value": {"numerator": 3, "denominator": 2}}
-                    ]
-                }
-            },
-            "shares",
-        ),
+        ({"facts": {"shares": [{"year": 1, "what": "x", "value": {"numerator": 3, "denominator": 2}}]}}, "shares"),
         ({"unknown_field": 1}, "unknown_field"),
     ],
 )
@@ -166,8 +152,7 @@ async def test_every_award_may_be_tried_on_the_page(visitor):
 
 
 @pytest.mark.parametrize(
-    ("field", "typed"),
-    [("rating:2023", "superb"), ("hold", "rain"), ("year", "hai nghìn"), ("award_id", "none")],
+    ("field", "typed"), [("rating:2023", "superb"), ("hold", "rain"), ("year", "hai nghìn"), ("award_id", "none")]
 )
 async def test_the_page_names_the_field_it_cannot_read_and_keeps_the_rest(visitor, field, typed):
     await sign_in(visitor, "ban-dan-toc")

@@ -32,10 +32,7 @@ async def test_programs_hear_who_signed_for_whom_and_under_which_number(visitor)
 
 @pytest.mark.parametrize(
     ("language", "said"),
-    [
-        ("vi", f"{SIGNER} ký thay Chủ tịch, 01/QĐ-UBND"),
-        ("en", f"Signed by {SIGNER} for the Chairman, 01/QĐ-UBND"),
-    ],
+    [("vi", f"{SIGNER} ký thay Chủ tịch, 01/QĐ-UBND"), ("en", f"Signed by {SIGNER} for the Chairman, 01/QĐ-UBND")],
 )
 async def test_the_page_says_so_in_one_line(visitor, language, said):
     await sign_in(visitor, "kiem-toan")

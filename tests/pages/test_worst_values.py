@@ -40,15 +40,7 @@ from tests.pages.signing_in import open_as
 from tests.support.not_run import needs_postgresql
 from tests.support.people import STANDING, Anyone
 
-TEXTS = (
-    "\0",
-    "\ud800",
-    "\uffff\u202e\U0010ffff",
-    "e\u0302\u0301",
-    " ",
-    "😀" * 20_000,
-    "x" * 20_001,
-)
+TEXTS = ("\0", "\ud800", "\uffff\u202e\U0010ffff", "e\u0302\u0301", " ", "😀" * 20_000, "x" * 20_001)
 TIMES = (
     "9999-12-31T23:59:59-12:00",
     "0001-01-01T00:00:00+12:00",
@@ -80,12 +72,8 @@ def spoilt(value: Any) -> Iterator[Any]:
             yield other
 
 
-@pytest.fixture(
-    scope="module", params=["sqlite", pytest.param("postgresql", marks=needs_postgresql)]
-)
-def populated(
-    request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
-) -> Iterator[Registrar]:
+@pytest.fixture(scope="module", params=["sqlite", pytest.param("postgresql", marks=needs_postgresql)])
+def populated(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Registrar]:
     """A filled province on each of the two databases."""
     if request.param == "sqlite":
         database = nullcontext("")
@@ -99,9 +87,7 @@ def put(there: Registrar, case: Any) -> Any:
     """Write a case as it is given here, whatever it has become meanwhile."""
     now = getattr(there.database.records, case.chain.partition(":")[0])(case.id)
     process = (PROCESS.account_id, PROCESS.name, Role.PROCESS.value, "")
-    line = Entry(
-        case.chain, fresh_key(), "test:case:put", there.now, *process, now.stage, case.stage
-    )
+    line = Entry(case.chain, fresh_key(), "test:case:put", there.now, *process, now.stage, case.stage)
     return there.kept(Step(replace(case, revision=now.revision + 1), line))
 
 
@@ -118,9 +104,7 @@ def at_once(populated: Registrar, monkeypatch: pytest.MonkeyPatch) -> None:
         doing = request.to_act(sending.id, populated.now)
         populated.kept(request.step(case, doing, populated.rulebook))
         with monkeypatch.context() as putting_back:  # an item that was set aside is still held
-            putting_back.setattr(
-                "suyton.adapters.persistence.register.reserve_nominations", lambda *_: None
-            )
+            putting_back.setattr("suyton.adapters.persistence.register.reserve_nominations", lambda *_: None)
             put(populated, case)
         receipt = populated.database.records.receipt(sending.chain, sending.id)
         assert receipt is not None
@@ -215,9 +199,7 @@ async def test_an_act_of_a_program_is_refused_or_done(kind, visitor, populated, 
         monkeypatch.setattr("api.web.auth.identity._identify_with_csrf_check", lambda *_: caller)
         path = kind.endpoint.path.format_map(PATH_VALUES | fitting(case))
         headers = {"Idempotency-Key": fresh_key(), "Content-Type": "application/json"}
-        answer = await visitor.post(
-            f"{API}/{noun}s/{case.id}{path}", content=json.dumps(body), headers=headers
-        )
+        answer = await visitor.post(f"{API}/{noun}s/{case.id}{path}", content=json.dumps(body), headers=headers)
         assert answer.status_code < 500, (body, answer.text)
         code: str = answer.json().get("code", "")
         return code

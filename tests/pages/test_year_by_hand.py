@@ -14,16 +14,10 @@ UNITS = ("thanh-tra", "so-tu-phap", "van-phong")
 @pytest.mark.timeout(300)
 async def test_a_unit_registers_in_february_and_sees_in_december_what_it_reached(browser, service):
     site = service.base_url
-    service.database.organisation.save_bloc_year(
-        BlocYear("noi-chinh", 2025, "van-phong", "thanh-tra", UNITS)
-    )
+    service.database.organisation.save_bloc_year(BlocYear("noi-chinh", 2025, "van-phong", "thanh-tra", UNITS))
     async with hand(browser, site, "van-phong") as leader:
         await leader.open("/blocs/noi-chinh")
-        plan = {
-            "year": "2025",
-            "plan": "Dẫn đầu về chuyển đổi số.",
-            "paper:year_plan": "ke-hoach.pdf",
-        }
+        plan = {"year": "2025", "plan": "Dẫn đầu về chuyển đổi số.", "paper:year_plan": "ke-hoach.pdf"}
         await leader.do("launch_year", plan)
         await leader.sees("Dẫn đầu về chuyển đổi số.", "ke-hoach.pdf", "chưa đăng ký")
     async with hand(browser, site, "thanh-tra") as unit:
@@ -41,8 +35,7 @@ async def test_a_unit_registers_in_february_and_sees_in_december_what_it_reached
     async with hand(browser, site, "thanh-tra") as unit:
         await unit.open(f"{ROUND}/proposal?unit_id=thanh-tra&award_id=provincial_emulation_flag")
         papers = {
-            f"paper:{kind}": f"{kind}.pdf"
-            for kind in ("submission_letter", "achievement_report", "selection_minutes")
+            f"paper:{kind}": f"{kind}.pdf" for kind in ("submission_letter", "achievement_report", "selection_minutes")
         }
         await unit.send(unit.page.locator("main form"), {"summary": "Đạt mọi chỉ tiêu."} | papers)
         await unit.open(f"{ROUND}/plan")

@@ -36,9 +36,7 @@ async def test_movements_are_counted_with_the_years_that_blocs_launched(visitor)
         figures = re.findall(r'<a href="(/movements\?counted=[^"]+)"[^>]*>(\d+)</a>', page)
         assert f"/movements?counted={year}.0601.{row}.3" in dict(figures)
         for address, count in figures:
-            rows = (
-                (await visitor.get(address)).text.partition("<tbody>")[2].partition("</tbody>")[0]
-            )
+            rows = (await visitor.get(address)).text.partition("<tbody>")[2].partition("</tbody>")[0]
             assert rows.count("<tr>") == int(count), address
             assert name in rows
         paper = await visitor.get(f"/statistics/tables/0601.pdf?year={year}")

@@ -54,7 +54,5 @@ def telling(app: FastAPI, told: Told) -> FastAPI:
     other, container = FastAPI(), app.state.container
     other.router.routes.extend(page_routers.ROUTES)
     page_routers.install(other)
-    other.state.container = replace(
-        container, acts=told, many_acts=ManyActsRunner(container.database.personal)
-    )
+    other.state.container = replace(container, acts=told, many_acts=ManyActsRunner(container.database.personal))
     return other

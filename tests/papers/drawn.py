@@ -66,9 +66,7 @@ COUNT = LineMinutes(
 )
 HONOURS = {
     Sort(CERTIFICATE_RULE.id, CommendationKind.MERIT, SubjectKind.COLLECTIVE, None): 112,
-    Sort(
-        CERTIFICATE_RULE.id, CommendationKind.SUDDEN, SubjectKind.INDIVIDUAL, Occupation.WORKER
-    ): 45,
+    Sort(CERTIFICATE_RULE.id, CommendationKind.SUDDEN, SubjectKind.INDIVIDUAL, Occupation.WORKER): 45,
     Sort(FLAG_RULE.id, CommendationKind.MERIT, SubjectKind.ENTERPRISE, None): 9,
 }
 CERTIFICATES = certificates_of(ISSUED, OFFICE, RULES, ON, address=ADDRESS)
@@ -99,19 +97,14 @@ DRAWN: dict[str, tuple[Kind, Content]] = {
     "flag_order_sheet": (Kind.FLAG_ORDER_SHEET, flag_order_of(FLAG, OFFICE, RULES, ON)),
     "case_history": (Kind.CASE_HISTORY, HISTORY),
     "money_table": (Kind.MONEY_TABLE, money_table_of(ISSUED, OFFICE, RULES, ON, ON)),
-    "yearly_table": (
-        Kind.YEARLY_TABLE,
-        yearly_table_of(yearly_tables()["0603"], HONOURS, 2023, OFFICE, ON),
-    ),
+    "yearly_table": (Kind.YEARLY_TABLE, yearly_table_of(yearly_tables()["0603"], HONOURS, 2023, OFFICE, ON)),
     "notice_of_award": (
         Kind.NOTICE_OF_AWARD,
         notice_of_award(ISSUED, ISSUED.recipients[1], OFFICE, CERTIFICATE_RULE, ON),
     ),
     "notice_of_non_award": (
         Kind.NOTICE_OF_NON_AWARD,
-        notice_of_non_award(
-            NOT_AWARDED, OFFICE, FLAG_RULE, "Hội đồng chưa đủ số phiếu tán thành", COUNT
-        ),
+        notice_of_non_award(NOT_AWARDED, OFFICE, FLAG_RULE, "Hội đồng chưa đủ số phiếu tán thành", COUNT),
     ),
     "signing_test": (Kind.SIGNING_TEST, {"title": "Trang thử ký số", "name": "Vi Thị Hoài An"}),
 }

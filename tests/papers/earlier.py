@@ -58,26 +58,11 @@ def _letter(case: Nomination, unit: Unit, award_id: str) -> tuple[Kind, Content]
 
 
 EARLIER: dict[str, tuple[Kind, Content]] = {
-    "bloc_minutes": (
-        Kind.BLOC_MINUTES,
-        bloc_minutes(ROUND, AT, ("Trường Cao đẳng Bắc Kạn",), OFFICE, AWARDS, RULES),
-    ),
-    "vote_count_record": (
-        Kind.VOTE_COUNT_RECORD,
-        vote_count_of_round(ROUND, AT, OFFICE, AWARDS, RULES),
-    ),
-    "vote_count_of_sitting": (
-        Kind.VOTE_COUNT_RECORD,
-        vote_count_of_sitting(SITTING, AT, OFFICE, AWARDS, Course()),
-    ),
-    "council_minutes": (
-        Kind.COUNCIL_MINUTES,
-        council_minutes(SITTING, OFFICE, AWARDS, Course(), {}),
-    ),
-    "council_minutes_of_a_tie": (
-        Kind.COUNCIL_MINUTES,
-        council_minutes(TIE_SETTLED, OFFICE, AWARDS, Course(), {}),
-    ),
+    "bloc_minutes": (Kind.BLOC_MINUTES, bloc_minutes(ROUND, AT, ("Trường Cao đẳng Bắc Kạn",), OFFICE, AWARDS, RULES)),
+    "vote_count_record": (Kind.VOTE_COUNT_RECORD, vote_count_of_round(ROUND, AT, OFFICE, AWARDS, RULES)),
+    "vote_count_of_sitting": (Kind.VOTE_COUNT_RECORD, vote_count_of_sitting(SITTING, AT, OFFICE, AWARDS, Course())),
+    "council_minutes": (Kind.COUNCIL_MINUTES, council_minutes(SITTING, OFFICE, AWARDS, Course(), {})),
+    "council_minutes_of_a_tie": (Kind.COUNCIL_MINUTES, council_minutes(TIE_SETTLED, OFFICE, AWARDS, Course(), {})),
     "bloc_minutes_of_a_team": (
         Kind.BLOC_MINUTES,
         bloc_minutes(replace(ROUND, meeting=MET), AT, (), OFFICE, AWARDS, RULES),

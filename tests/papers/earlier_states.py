@@ -18,13 +18,7 @@ from suyton.domain.record.record import (
     SubjectRecord,
 )
 from suyton.domain.round.bloc_round import RoundStage
-from suyton.domain.round.score_table import (
-    Criterion,
-    CriterionKind,
-    KeptSheet,
-    ScoreLine,
-    ScoreTable,
-)
+from suyton.domain.round.score_table import Criterion, CriterionKind, KeptSheet, ScoreLine, ScoreTable
 from suyton.domain.rules.terms import Ratio, SubjectKind
 from suyton.domain.sitting.state import (
     Aside,
@@ -101,10 +95,7 @@ ROUND = replace(
         cast=3,
         quorum_needed=3,
         quorum_met=True,
-        lines=(
-            _voted(CULTURE, 3, 0, 3, LineResult.CARRIED),
-            _voted(HEALTH, 1, 2, 3, LineResult.BELOW_THRESHOLD),
-        ),
+        lines=(_voted(CULTURE, 3, 0, 3, LineResult.CARRIED), _voted(HEALTH, 1, 2, 3, LineResult.BELOW_THRESHOLD)),
     ),
     table=_TABLE,
 )
@@ -157,15 +148,11 @@ SITTING = Sitting(
     ),
     guests=(Guest("Diễm Kiều", "Phó Chánh Văn phòng"),),
     stand_ins=(StandIn("a-4", "a-7", "Bích Ngọ", "12/GUQ", date(2023, 12, 20), came=True),),
-    differing=(
-        DifferingOpinion("a-3", "Trần Ngọc Ẩn", "Nên tổ chức thẩm định thực tế.", AT, "n-2"),
-    ),
+    differing=(DifferingOpinion("a-3", "Trần Ngọc Ẩn", "Nên tổ chức thẩm định thực tế.", AT, "n-2"),),
     set_aside=(SetAside(LATE, Aside.PUT_OFF, "Chờ kết luận kiểm tra", AT),),
 )
 TIE_SETTLED = replace(
-    SITTING,
-    tied=("n-1", "n-3"),
-    tie_break=TieBreak("a-1", "Đỗ Quốc Khánh", "chair", "Thành tích nổi trội hơn", AT),
+    SITTING, tied=("n-1", "n-3"), tie_break=TieBreak("a-1", "Đỗ Quốc Khánh", "chair", "Thành tích nổi trội hơn", AT)
 )
 
 LETTER_OF_A_UNIT = replace(
@@ -202,13 +189,8 @@ RECORD = SubjectRecord(
         Honour(MERIT, 2021, decision_number="2051/QĐ-UBND", decided_on=date(2021, 12, 30)),
         Honour(FLAG, 2020, decision_number="0009/QĐ-UBND", cancelled=True),
     ),
-    initiatives=(
-        Initiative("i-1", "Số hóa hồ sơ bệnh án", "provincial", date(2023, 5, 4), "77/QĐ-SKHCN"),
-    ),
+    initiatives=(Initiative("i-1", "Số hóa hồ sơ bệnh án", "provincial", date(2023, 5, 4), "77/QĐ-SKHCN"),),
     disciplines=(Discipline("warning", date(2019, 3, 1), date(2020, 3, 1)),),
-    attestations=(
-        Attestation(2023, "targets_exceeded"),
-        Attestation(2023, "unity", holds=False),
-    ),
+    attestations=(Attestation(2023, "targets_exceeded"), Attestation(2023, "unity", holds=False)),
     shares=(Share(2023, "advanced_worker", Ratio(21, 30)),),
 )

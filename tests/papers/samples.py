@@ -27,13 +27,7 @@ GRANT = Decision(
     province_id="bac-kan",
     standing_body_id="so-noi-vu",
     recipients=(
-        Recipient(
-            "n-1",
-            "so-van-hoa",
-            "Sở Văn hóa, Thể thao và Du lịch",
-            prize_vnd=5_400_000,
-            merit=MERIT,
-        ),
+        Recipient("n-1", "so-van-hoa", "Sở Văn hóa, Thể thao và Du lịch", prize_vnd=5_400_000, merit=MERIT),
         Recipient(
             "n-2",
             "so-y-te",
@@ -87,8 +81,7 @@ def long_grant(recipients: int) -> Decision:
     """A certificate for many schools."""
     names = (f"Trường Trung học phổ thông số {nth}" for nth in range(1, recipients + 1))
     listed = tuple(
-        Recipient(f"n-{nth}", f"u-{nth}", name, prize_vnd=5_400_000, merit=MERIT)
-        for nth, name in enumerate(names, 1)
+        Recipient(f"n-{nth}", f"u-{nth}", name, prize_vnd=5_400_000, merit=MERIT) for nth, name in enumerate(names, 1)
     )
     return replace(GRANT, recipients=listed, total_vnd=5_400_000 * recipients)
 
@@ -107,9 +100,7 @@ CERTIFICATE_RULE, FLAG_RULE = RULES.award(GRANT.award_id), RULES.award(FLAG.awar
 def mixed_grant(recipients: int) -> Decision:
     """As many schools, and after each third of them a person."""
     listed = [
-        one
-        if nth % 4
-        else replace(one, name=f"Ông Trần Văn {nth}", subject_kind=SubjectKind.INDIVIDUAL)
+        one if nth % 4 else replace(one, name=f"Ông Trần Văn {nth}", subject_kind=SubjectKind.INDIVIDUAL)
         for nth, one in enumerate(long_grant(recipients).recipients, 1)
     ]
     return replace(long_grant(recipients), recipients=tuple(listed))
@@ -117,6 +108,4 @@ def mixed_grant(recipients: int) -> Decision:
 
 def said(decision: Decision) -> Content:
     """What its paper says on the fifth of January 2024."""
-    return build_decision_content(
-        decision, OFFICE, RULES, ON, address=ADDRESS, refers_on=date(2023, 12, 29)
-    )[1]
+    return build_decision_content(decision, OFFICE, RULES, ON, address=ADDRESS, refers_on=date(2023, 12, 29))[1]

@@ -19,11 +19,7 @@ from suyton.papers.phrases import in_figures, in_words
         (7_020_000, "7.020.000", "Bảy triệu không trăm hai mươi nghìn đồng"),
         (18_720_000, "18.720.000", "Mười tám triệu bảy trăm hai mươi nghìn đồng"),
         (2_000_000_000, "2.000.000.000", "Hai tỷ đồng"),
-        (
-            1_000_000_005_000,
-            "1.000.000.005.000",
-            "Một nghìn tỷ không trăm linh năm nghìn đồng",
-        ),
+        (1_000_000_005_000, "1.000.000.005.000", "Một nghìn tỷ không trăm linh năm nghìn đồng"),
     ],
 )
 def test_a_sum_is_given_in_figures_and_in_words(vnd, figures, words):

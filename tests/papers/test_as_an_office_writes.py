@@ -98,9 +98,7 @@ def test_a_report_does_not_tell_of_the_award_that_it_asks_for():
 
 
 def test_letters_are_kept_by_the_division_that_drafts_them_where_it_is_known():
-    other = derive_office(
-        Province("lang-son", "Tỉnh Lạng Sơn", "so-noi-vu", "Sở Nội vụ", "hd"), OFFICE
-    )
+    other = derive_office(Province("lang-son", "Tỉnh Lạng Sơn", "so-noi-vu", "Sở Nội vụ", "hd"), OFFICE)
     assert (OFFICE.standing.kept_by, other.standing.kept_by) == ("Lưu: VT, TĐKT", "Lưu: VT")
 
 
@@ -147,9 +145,7 @@ def test_a_count_keeps_its_day_when_the_bloc_reports_later():
 def test_a_certificate_bears_the_name_alone_and_the_decision_tells_namesakes_apart():
     person = SubjectKind.INDIVIDUAL
     lan = replace(ISSUED.recipients[1], name="Nguyễn Thị Lan (1985)", subject_kind=person)
-    (printed,) = certificates_of(replace(ISSUED, recipients=(lan,)), OFFICE, RULES, ON)[
-        "recipients"
-    ]
+    (printed,) = certificates_of(replace(ISSUED, recipients=(lan,)), OFFICE, RULES, ON)["recipients"]
     assert printed["name"] == "Nguyễn Thị Lan"
     assert recipient_facts(lan)["name"] == "Nguyễn Thị Lan (1985)"
 

@@ -9,13 +9,7 @@ import pytest
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import DecisionKind
 from suyton.domain.decision.requests import Reassign, StrikeRecipient
-from suyton.domain.errors import (
-    AlreadyCancelled,
-    LastRecipient,
-    NoLiveAssignment,
-    NotTheSigner,
-    RecoveryTooMuch,
-)
+from suyton.domain.errors import AlreadyCancelled, LastRecipient, NoLiveAssignment, NotTheSigner, RecoveryTooMuch
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.requests import Complain, RecordHigherDecision, RecordRecovery
 from suyton.domain.rules.terms import Limit, Prize, Station, SubjectKind
@@ -144,9 +138,7 @@ async def reassigned(office: Office) -> None:
     office.revoke_assignment(await office.now() - timedelta(seconds=1))
     with pytest.raises(NoLiveAssignment):
         await office.sign(draft)
-    to_him = Reassign(
-        office.standing, CHAIRMAN.account_id, "Hết phân công", CHAIRMAN.name, Role.CHAIRMAN
-    )
+    to_him = Reassign(office.standing, CHAIRMAN.account_id, "Hết phân công", CHAIRMAN.name, Role.CHAIRMAN)
     await office.act(f"decision:{draft}", to_him)
     (task,) = office.database.records.awaited(f"decision:{draft}")
     assert (task.account_id, task.role) == (CHAIRMAN.account_id, Role.CHAIRMAN)

@@ -25,11 +25,7 @@ async def long_list(office: Office) -> None:
     sitting = await office.put_on_agenda(*names)
     await office.recommend(*names)
     decision = await office.award(*names)
-    for chain, acts in {
-        office.round_chain: 3,
-        f"sitting:{sitting}": 2,
-        f"decision:{decision}": 2,
-    }.items():
+    for chain, acts in {office.round_chain: 3, f"sitting:{sitting}": 2, f"decision:{decision}": 2}.items():
         handle = office.client.get_workflow_handle(chain)
         await handle.result()
         kinds = [one.event_type for one in (await handle.fetch_history()).events]

@@ -19,13 +19,7 @@ from suyton.domain.decision.requests import (
     StrikeRecipient,
 )
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import (
-    AlreadySigned,
-    DocumentAltered,
-    DocumentNotPrepared,
-    WrongCertificate,
-    WrongStage,
-)
+from suyton.domain.errors import AlreadySigned, DocumentAltered, DocumentNotPrepared, WrongCertificate, WrongStage
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.support.desk import FIRST, SECOND
 from tests.support.office import Office
@@ -72,9 +66,7 @@ async def put_entry_right(office: Office, decision_id: str, number: int) -> None
     """The decision is woken for it, as its nominations are."""
     issued = office.decision(decision_id)
     leave = office.database.register.assignment_on(issued, issued.dated_on)
-    correcting = CorrectEntry(
-        office.clerk, number, issued.dated_on, assignment=leave, reason="Gõ nhầm số"
-    )
+    correcting = CorrectEntry(office.clerk, number, issued.dated_on, assignment=leave, reason="Gõ nhầm số")
     case = DecisionCase(issued, office.rulebook, woken=True)
     await office.start("DecisionWorkflow", issued.chain, case, correcting)
 
@@ -233,9 +225,7 @@ async def withdrawn_after_it_was_signed(office: Office) -> None:
 async def forget_signature(office: Office, draft: str, signed: DocumentReference) -> None:
     """Write the signature into the book alone."""
     signer = office.signer
-    leave = office.database.register.assignment_for(
-        signer.account_id, "bac-kan", await office.now()
-    )
+    leave = office.database.register.assignment_for(signer.account_id, "bac-kan", await office.now())
     await office.forget(office.decision(draft), Sign(signer, signed, leave, is_looked_up=True))
 
 

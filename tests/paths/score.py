@@ -31,9 +31,7 @@ async def fill_all(office: Office, version: int) -> None:
         await fill(office, unit, own(place), version)
 
 
-async def check(
-    office: Office, unit: str, by: str, checked: tuple[SheetLine, ...], version: int
-) -> None:
+async def check(office: Office, unit: str, by: str, checked: tuple[SheetLine, ...], version: int) -> None:
     request = CrossCheckSheet(office.officer(by), unit, by, version, checked)
     await office.act(office.round_chain, request)
 
@@ -93,11 +91,7 @@ async def checked_as_assigned(office: Office) -> None:
     def told(unit: str, code: str) -> list[tuple[str, ...]]:
         every = office.database.records.notices(office.officer(unit), now).items
         wanted = ("unit", "before", "after", "reason")
-        return [
-            tuple(one.facts[name] for name in wanted if name in one.facts)
-            for one in every
-            if one.code == code
-        ]
+        return [tuple(one.facts[name] for name in wanted if name in one.facts) for one in every if one.code == code]
 
     assert told(checker[FIRST], "check_assigned") == [(FIRST,)]
     assert told(FIRST, "score_checked") == [("99.0", "98.5", "I.1: Một chỉ tiêu chậm")]

@@ -5,20 +5,9 @@ import pytest
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.decision.requests import TakeBackDraft
 from suyton.domain.errors import ActedOnSince
-from suyton.domain.nomination.requests import (
-    PassAppraisal,
-    Refuse,
-    Resubmit,
-    ReturnForSupplement,
-    TakeBack,
-)
+from suyton.domain.nomination.requests import PassAppraisal, Refuse, Resubmit, ReturnForSupplement, TakeBack
 from suyton.domain.round.requests import TakeBackRoundAct
-from suyton.domain.sitting.requests import (
-    AddItems,
-    CorrectPresence,
-    RecordOpinion,
-    TakeBackSittingAct,
-)
+from suyton.domain.sitting.requests import AddItems, CorrectPresence, RecordOpinion, TakeBackSittingAct
 from tests.support.desk import DOSSIER, FIRST
 from tests.support.office import Office
 

@@ -6,13 +6,7 @@ from suyton.domain.ballot.ballot import Choice
 from suyton.domain.errors import ScanOfAnotherMember
 from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting.minutes import minutes_of
-from suyton.domain.sitting.requests import (
-    CloseItem,
-    CorrectPresence,
-    RecordOpinion,
-    RemoveOpinion,
-    TakeBackSittingAct,
-)
+from suyton.domain.sitting.requests import CloseItem, CorrectPresence, RecordOpinion, RemoveOpinion, TakeBackSittingAct
 from tests.support.office import Office
 
 
@@ -48,9 +42,7 @@ async def entered_opinions_are_put_right(office: Office) -> None:
 
     async def enter(member_id: str, signed: bytes) -> None:
         scan = office.keep(b"%PDF-1.7 " + signed)
-        await office.act(
-            chain, RecordOpinion(office.secretary, member_id, {}, scan, rest=Choice.YES)
-        )
+        await office.act(chain, RecordOpinion(office.secretary, member_id, {}, scan, rest=Choice.YES))
 
     await enter(wronged.account_id, b"right")
     with pytest.raises(ScanOfAnotherMember):

@@ -24,10 +24,7 @@ async def begun_with_a_plan(office: Office) -> None:
         aims = Register(office.officer(unit), unit, (FLAG, MERIT), "100% hồ sơ đúng hạn")
         await office.act(office.round_chain, aims)
     await office.environment.sleep(timedelta(days=45))
-    told = [
-        (await office.notices(office.officer(unit)))["registration_awaited"]
-        for unit in office.units
-    ]
+    told = [(await office.notices(office.officer(unit)))["registration_awaited"] for unit in office.units]
     assert told == [2, 1, 1, 1, 1]
     late = Register(office.officer(FIRST), FIRST, (MERIT,), "Không có hồ sơ quá hạn")
     with pytest.raises(ReasonMissing):

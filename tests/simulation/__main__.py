@@ -64,9 +64,7 @@ async def play_seeds(options: argparse.Namespace, postgres_server: str) -> Async
 async def simulate(options: argparse.Namespace, server: str) -> int:
     """Play and report; return the exit status."""
     played, taken, has_failed = 0, set(), False
-    async for report in (
-        take_every_row(server) if options.every_row else play_seeds(options, server)
-    ):
+    async for report in take_every_row(server) if options.every_row else play_seeds(options, server):
         played += len(report.steps)
         taken |= report.taken
         done = list(report.answers.values()).count("done")

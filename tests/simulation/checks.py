@@ -100,9 +100,7 @@ class Checks:
         voting = self._view.list_states("round", "balloting")
         voting += self._view.list_states("sitting", "voting")
         return any(
-            ballot.ballot.id in self._world.lost_keys
-            for case in voting
-            for ballot in self._records.ballots(case.chain)
+            ballot.ballot.id in self._world.lost_keys for case in voting for ballot in self._records.ballots(case.chain)
         )
 
     def _check_overtaken(self, change, code: str) -> Findings:
@@ -248,9 +246,7 @@ class Checks:
         notes, grant = self._ledger.notes[case.id], award.grant
         pairs = {}
         if award.cancellation is None:
-            papers = with_later_changes(
-                self._world.container.papers, self._records.decision(grant.id)
-            )
+            papers = with_later_changes(self._world.container.papers, self._records.decision(grant.id))
             printed = [one for one in papers.standing if one.nomination_id == case.id]
             shown = [(one.honoured_name, one.particulars.post) for one in printed]
             pairs["the standing of a granted award"] = case.stage, "awarded"
@@ -273,9 +269,7 @@ class Checks:
                 numbers = case.recovery.cancelled_by, award.cancellation.number
                 pairs["the number of the cancellation"] = numbers
         if honours and (award.cancellation is None or not notes.is_reopened):
-            latest = min(
-                honours, key=lambda one: (one.cancelled, one.decision_number != grant.number)
-            )
+            latest = min(honours, key=lambda one: (one.cancelled, one.decision_number != grant.number))
             pairs["the number on the record"] = latest.decision_number, grant.number
             pairs["the day on the record"] = latest.decided_on, grant.day
         for what, pair in pairs.items():
@@ -335,8 +329,7 @@ class Checks:
             box = sitting.ballot_id if is_one_paper else boxes.get(item.nomination_id, "")
             sent = (one.account_id for one in sitting.stand_ins if one.member_id == member)
             voices = len(ledger.papers[box] & {member, *sent}) + sum(
-                one.account_id == member and item.nomination_id in one.choices
-                for one in sitting.opinions
+                one.account_id == member and item.nomination_id in one.choices for one in sitting.opinions
             )
             where = f"{sitting.chain}: {member} on {item.nomination_id}"
             if voices > 1:

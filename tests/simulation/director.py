@@ -102,9 +102,7 @@ class Director:
 
     async def convene(self, *nominations: str, vote_by: str | None = None) -> str:
         named = list(map(id_of, nominations))
-        return await self.do(
-            "sitting.convene", nominations[0], nomination_ids=named, vote_by=vote_by
-        )
+        return await self.do("sitting.convene", nominations[0], nomination_ids=named, vote_by=vote_by)
 
     async def vote(self, voters) -> None:
         """Let these people say yes to everything in the one ballot that is open."""

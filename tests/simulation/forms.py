@@ -37,12 +37,7 @@ CLAIMS = {
 }
 """Awards and kinds of commendation outside a bloc, with their weights: one for each route."""
 BLOC_AWARDS = ("provincial_emulation_flag", "provincial_certificate_of_merit")
-OFFICES = (
-    "records_clerk/bac-kan",
-    "standing_officer/so-noi-vu",
-    "unit_officer/so-y-te",
-    f"council_member/{COUNCIL}",
-)
+OFFICES = ("records_clerk/bac-kan", "standing_officer/so-noi-vu", "unit_officer/so-y-te", f"council_member/{COUNCIL}")
 WORD = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
 LEFT_OUT = object()
 
@@ -95,11 +90,7 @@ class Form:
             kind = get_args(kind)[0]
         if isinstance(kind, EnumType):
             return self.pick(kind).value
-        by_type = {
-            bool: lambda: self.chance(0.65),
-            date: lambda: self.day(0),
-            AwareDatetime: self.deadline,
-        }
+        by_type = {bool: lambda: self.chance(0.65), date: lambda: self.day(0), AwareDatetime: self.deadline}
         return by_type.get(kind, lambda: self._with_files(example))()
 
     def _with_files(self, example: Any) -> Any:
@@ -217,8 +208,7 @@ def _pick_award(form: Form) -> tuple[str, str]:
         (grant.id, one.nomination_id)
         for grant in form.view.list_states("decision", "issued")
         for one in grant.standing
-        if grant.kind == "grant"
-        and (form.view.states[f"nomination:{one.nomination_id}"].stage == "awarded")
+        if grant.kind == "grant" and (form.view.states[f"nomination:{one.nomination_id}"].stage == "awarded")
     ]
     wanted = [one for one in named if form.case and one[1] == form.case.id]
     return form.pick(wanted or named)
@@ -474,9 +464,7 @@ BY_NAME = {
     "member_id": lambda f: f.pick(list_unreturned(f.state) or f.state.seats).account_id,
     "sitting.account_id": _stand_in,
     "sitting.nomination_id": lambda f: f.pick(f.state.agenda).nomination_id,
-    "sitting.ballot_id": lambda f: f.pick(
-        one.ballot_id for one in f.state.item_votes if not one.is_closed
-    ),
+    "sitting.ballot_id": lambda f: f.pick(one.ballot_id for one in f.state.item_votes if not one.is_closed),
     "sitting.add_items.nomination_ids": lambda f: [f.nomination("awaiting_council").id],
     "sitting.open_item.nomination_id": _unvoted,
     "sitting.break_tie.nomination_ids": _tied,
@@ -500,9 +488,7 @@ BY_NAME = {
     "decision.number.number": lambda f: f.pick((LEFT_OUT, LEFT_OUT, 1000 + f.number)),
     "decision.nomination_id": lambda f: f.pick(f.state.standing[1:]).nomination_id,
     "decision.nomination_ids": lambda f: [f.pick(f.state.standing).nomination_id],
-    "decision.correct_entry.signer_id": lambda f: f.pick(
-        [f.state.signer_id] if f.state.is_on_paper else []
-    ),
+    "decision.correct_entry.signer_id": lambda f: f.pick([f.state.signer_id] if f.state.is_on_paper else []),
     "decision.issue_on_paper.signer_id": lambda f: f.state.signer_id,
     # certificates
     "certificate.certificate": lambda f: _make_certificates()[1].decode(),
@@ -510,9 +496,7 @@ BY_NAME = {
     # people
     "login": lambda f: f"nguoi-{f.number}",
     "office": lambda f: f.pick(OFFICES),
-    "account.relieve.office": lambda f: f.pick(
-        f"{one.role}/{one.scope_id}" for one in f.state.offices
-    ),
+    "account.relieve.office": lambda f: f.pick(f"{one.role}/{one.scope_id}" for one in f.state.offices),
     "account.relieve.account_id": _spare_account,
     "account.dismiss_person.account_id": _spare_account,
     "account.renew_access.account_id": _spare_account,

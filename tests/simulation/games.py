@@ -40,9 +40,7 @@ class Game:
         return cls(seed, opening, min(rng.randint(10, 55), steps), steps=steps)
 
 
-async def explore(
-    game: Game, postgres_server: str = "", *, ends_at: float = math.inf, go_on: bool = False
-) -> Report:
+async def explore(game: Game, postgres_server: str = "", *, ends_at: float = math.inf, go_on: bool = False) -> Report:
     """Play a game in a new province; stop at the first finding unless told to go on."""
     async with running(postgres_server) as run:
         report = run.report

@@ -23,9 +23,7 @@ UNIT = UNITS[0]
 
 async def drafter_issues(d: Director) -> None:
     await d.do("account.appoint", "account:so-noi-vu", office=f"records_clerk/{PROVINCE}")
-    await d.attempt(
-        "decision.issue_on_paper", await d.draft(await d.appraise(UNIT)), by="so-noi-vu"
-    )
+    await d.attempt("decision.issue_on_paper", await d.draft(await d.appraise(UNIT)), by="so-noi-vu")
 
 
 async def undo_after_a_colleague(d: Director) -> None:
@@ -94,18 +92,10 @@ class Guard:
 
 GUARDS = {
     Invariant.ONE_VOICE: Guard("suyton.domain.sitting.voice._find_items_cast", changing_attendance),
-    Invariant.TWO_ACCOUNTS: Guard(
-        "suyton.adapters.persistence.paper_entries._check_not_drafter", drafter_issues
-    ),
-    Invariant.CONFIRM_WHAT_YOU_SAW: Guard(
-        "suyton.domain.request.Request.check_revision", undo_after_a_colleague
-    ),
-    Invariant.DATES_IN_ORDER: Guard(
-        "suyton.domain.decision.prints.check_signing_day", signed_before_the_draft
-    ),
-    Invariant.MONEY_FOLLOWS_DATE: Guard(
-        "suyton.domain.decision.issue.check_wage", wage_rises_after_the_signature
-    ),
+    Invariant.TWO_ACCOUNTS: Guard("suyton.adapters.persistence.paper_entries._check_not_drafter", drafter_issues),
+    Invariant.CONFIRM_WHAT_YOU_SAW: Guard("suyton.domain.request.Request.check_revision", undo_after_a_colleague),
+    Invariant.DATES_IN_ORDER: Guard("suyton.domain.decision.prints.check_signing_day", signed_before_the_draft),
+    Invariant.MONEY_FOLLOWS_DATE: Guard("suyton.domain.decision.issue.check_wage", wage_rises_after_the_signature),
     Invariant.ONE_SOURCE: Guard(
         "suyton.domain.decision.citing.check_follows_grant", grant_changes_under_its_correction
     ),
@@ -113,19 +103,13 @@ GUARDS = {
         "suyton.domain.decision.prints.check_unchanged", draft_changes_after_the_print
     ),
     Invariant.UNIQUE_NUMBERS: Guard(
-        "suyton.adapters.persistence.signing.give_number",
-        one_number_twice,
-        lambda *given: given[-1],
+        "suyton.adapters.persistence.signing.give_number", one_number_twice, lambda *given: given[-1]
     ),
-    Invariant.NO_DEAD_END: Guard(
-        "suyton.domain.nomination.tasks._answer", complaint_about_a_refusal
-    ),
+    Invariant.NO_DEAD_END: Guard("suyton.domain.nomination.tasks._answer", complaint_about_a_refusal),
     Invariant.OUTCOME_ANNOUNCED: Guard(
         "suyton.adapters.persistence.member_notices._list_recipients", sitting_is_cancelled
     ),
-    Invariant.VISIBILITY: Guard(
-        "api.services.visibility.may_read", outsider_reads_a_refusal, lambda *_: True
-    ),
+    Invariant.VISIBILITY: Guard("api.services.visibility.may_read", outsider_reads_a_refusal, lambda *_: True),
 }
 
 

@@ -82,9 +82,7 @@ class Ledger:
         if noun == "nomination":
             self._enter_on_nomination(case_id, move, step.body, receipt["stage"])
         elif move == "word_merit":
-            self.merits |= {
-                (case_id, one): step.body["merit"] for one in step.body["nomination_ids"]
-            }
+            self.merits |= {(case_id, one): step.body["merit"] for one in step.body["nomination_ids"]}
         elif noun == "decision":
             self._enter_on_decision(view.states[receipt["chain"]], move, step)
         elif noun == "ballot":
@@ -134,10 +132,7 @@ class Ledger:
         if move in {"draft", "correct", "cancel"}:
             self.drafts[decision.id] = step
         elif move in {"issue", "issue_on_paper"}:
-            printed = {
-                one.nomination_id: (one.honoured_name, one.particulars.post)
-                for one in decision.standing
-            }
+            printed = {one.nomination_id: (one.honoured_name, one.particulars.post) for one in decision.standing}
             facts = decision.kind, decision.refers_to, decision.number, step.at.date(), printed
             self.issued[decision.id] = Issued(decision.id, *facts)
             if move == "issue":

@@ -78,9 +78,7 @@ async def tied_bloc(d: Director) -> None:
     await d.do("round.cross_check_score", year, by=UNITS[1], unit_id=UNITS[0], score="90")
     await d.do("round.dispute_check", year, by=UNITS[0])
     await d.do("round.adopt_scores", year)
-    wins, loses, leaves = [
-        await d.propose(unit, MERIT, "merit", round_id=id_of(year)) for unit in UNITS[:3]
-    ]
+    wins, loses, leaves = [await d.propose(unit, MERIT, "merit", round_id=id_of(year)) for unit in UNITS[:3]]
     await d.do_all(wins, "return_for_supplement", "resubmit")
     await d.do_all(year, "open_ballot", "extend_ballot")
     await d.do("nomination.withdraw", leaves)

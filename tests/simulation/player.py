@@ -78,8 +78,7 @@ class Player:
         self._number, self._now = 0, START
         # Each seed has favourites of its own, which reaches further than one mix for all.
         self._bias = {
-            name: self._rng.choice((0.4, 1, 1, 2))
-            for name in sorted({*MOVES, *(move.noun for move in MOVES.values())})
+            name: self._rng.choice((0.4, 1, 1, 2)) for name in sorted({*MOVES, *(move.noun for move in MOVES.values())})
         }
 
     def hear(self, step: Step, is_done: bool) -> None:
@@ -175,9 +174,7 @@ class Player:
         elif (move.noun != noun and not move.opens) or task.act not in move.acts | {"cast"}:
             return self._start(move, case if move.opens or move.noun == noun else None)
         holders = (
-            login
-            for login, actor in self._view.actors.items()
-            if actor.holds(task.role, task.scope_id, self._now)
+            login for login, actor in self._view.actors.items() if actor.holds(task.role, task.scope_id, self._now)
         )
         return self._fill(move, case, task.account_id or self._pick(holders))
 
@@ -229,21 +226,15 @@ class Player:
 
     def _fill(self, move: Move, case: Case | None, login: str) -> Step:
         chain = case.chain if case and not move.opens else ""
-        if self._rng.random() > max(
-            0.25 ** self._refused[move.name, chain], 0.01 if chain else 0.3
-        ):
+        if self._rng.random() > max(0.25 ** self._refused[move.name, chain], 0.01 if chain else 0.3):
             raise NothingFits
         form = Form(self._rng, self._view, move, case, login, next(self._forms), self._now)
         path, body = form.fill()
         if body and form.number % 3 == 0:
             body.pop("remark", None)  # it is optional, and people leave it out
-        step = Step(
-            self._number, self._now, login, move.name, path, body, chain, filled_in=form.number
-        )
+        step = Step(self._number, self._now, login, move.name, path, body, chain, filled_in=form.number)
         step = replace(step, files=tuple(form.files), is_sent_twice=self._rng.random() < 0.04)
-        if chain in self._view.states and self._rng.random() < (
-            0.3 if move.name in UNDOS else 0.04
-        ):
+        if chain in self._view.states and self._rng.random() < (0.3 if move.name in UNDOS else 0.04):
             revision = self._view.states[chain].revision
             path += f"?{REVISION}={revision}" if move.takes_revision else ""
             self._left_open.append(replace(step, revision=revision, path=path))
@@ -279,9 +270,7 @@ class Player:
         return Step.wait(self._number, self._now, days)
 
 
-def list_holders(
-    view: View, now: datetime, move: Move, roles: tuple[Role, ...], case: Case | None
-) -> list[str]:
+def list_holders(view: View, now: datetime, move: Move, roles: tuple[Role, ...], case: Case | None) -> list[str]:
     """List who holds one of the roles where the move needs it, the likeliest first."""
     state = case.state if case else None
     if move.name in UNDOS and (last := getattr(state, "last_act", None)):
@@ -305,7 +294,5 @@ def list_holders(
         login
         for login, actor in view.actors.items()
         for held in actor.appointments
-        if held.role in roles
-        and held.is_live(now)
-        and held.scope_id in places.get(held.role, {held.scope_id})
+        if held.role in roles and held.is_live(now) and held.scope_id in places.get(held.role, {held.scope_id})
     ]

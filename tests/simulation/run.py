@@ -81,9 +81,7 @@ class Run:
             await self._world.advance_to(self.now - BETWEEN_STEPS / 4)
             again = await self._world.send(step)
             if again.json() != answer and again.status_code != 401:
-                self.note(
-                    [Finding("idempotency", f"{step.move} differs when repeated", again.text)]
-                )
+                self.note([Finding("idempotency", f"{step.move} differs when repeated", again.text)])
         await self._settle()
         self.note(checks.check_answer(turn))
         for repair in self._world.repairs.buffer:

@@ -11,9 +11,7 @@ from tests.simulation.world import Step
 T = TypeVar("T")
 
 
-async def minimise(
-    items: Sequence[T], fails: Callable[[list[T]], Awaitable[bool]], seconds: float
-) -> list[T]:
+async def minimise(items: Sequence[T], fails: Callable[[list[T]], Awaitable[bool]], seconds: float) -> list[T]:
     """Leave out ever smaller runs of items while the rest fails, until the time is over."""
     items, give_up_at = list(items), time.monotonic() + seconds
     size = max(len(items) // 2, 1)
@@ -41,9 +39,7 @@ def _find_related(report: Report, finding: Finding, steps: list[Step]) -> list[S
     return kept
 
 
-async def shrink(
-    report: Report, kind: str, seconds: float, postgres_server: str = ""
-) -> list[Step]:
+async def shrink(report: Report, kind: str, seconds: float, postgres_server: str = "") -> list[Step]:
     """Return a short sequence that still leads to the report's finding of this kind."""
 
     async def fails(steps: list[Step]) -> bool:

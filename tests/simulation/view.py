@@ -82,9 +82,7 @@ class View:
         stored = {
             "movement": database.movements.every,
             "exemplar": database.exemplars.every,
-            "account": lambda: [
-                one for one in database.people.every(PROVINCE) if one.id != OUTSIDER
-            ],
+            "account": lambda: [one for one in database.people.every(PROVINCE) if one.id != OUTSIDER],
             "subscription": lambda: database.subscriptions.of_provinces([PROVINCE]),
         }
         stageless = {

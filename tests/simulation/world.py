@@ -76,9 +76,7 @@ class Step:
         return cls(number, now + timedelta(days=days), "", "wait", f"{days} days later")
 
     def __str__(self) -> str:
-        body = (
-            "" if self.body is None else json.dumps(_without_files(self.body), ensure_ascii=False)
-        )
+        body = "" if self.body is None else json.dumps(_without_files(self.body), ensure_ascii=False)
         stale = "" if self.revision is None else f" (filled in at revision {self.revision})"
         return f"{self.number:5} {self.at:%Y-%m-%d %H:%M} {self.login}: {self.path} {body}{stale}"
 
@@ -120,9 +118,7 @@ class World:
         self.lost_keys: set[str] = set()
         """By the ids of their ballots."""
         self._tokens: dict[str, str] = {}
-        self._relay = next(
-            one for one in self.container.background_tasks if isinstance(one, TurnoutRelay)
-        )
+        self._relay = next(one for one in self.container.background_tasks if isinstance(one, TurnoutRelay))
 
     async def advance_to(self, moment: datetime) -> None:
         """Let the workflows finish, then let time pass and fire the deadlines on the way.
@@ -154,9 +150,7 @@ class World:
         if step.move in MOVES and MOVES[step.move].takes_upload:
             return await self.request(step.login, step.path, {}, key, {"file": step.files[0]})
         for content in step.files:
-            stored = self.container.store.put(
-                io.BytesIO(content), "application/pdf", "file", "other"
-            )
+            stored = self.container.store.put(io.BytesIO(content), "application/pdf", "file", "other")
             self.database.handed_in.note(stored, step.login, stored.name, datetime.now(UTC))
         return await self.request(step.login, step.path, step.body, key)
 
@@ -194,16 +188,12 @@ async def new_world(postgres_server: str = "") -> AsyncIterator[World]:
             bind_plain(database)
             database.rulebooks.keep(rule_packs().packs(), START)
             converter = with_rules_by_hash(DATA_CONVERTER, database.rulebooks)
-            client = Client(
-                **server.client.config() | {"data_converter": converter, "interceptors": [traffic]}
-            )
+            client = Client(**server.client.config() | {"data_converter": converter, "interceptors": [traffic]})
             app = application(settings, database, client)
             transport = httpx.ASGITransport(app, raise_app_exceptions=False)
             async with (
                 build_worker(client, database, plain_paperwork(build_document_store(settings))),
-                httpx.AsyncClient(
-                    transport=transport, base_url="http://service.test/api/v1"
-                ) as http,
+                httpx.AsyncClient(transport=transport, base_url="http://service.test/api/v1") as http,
             ):
                 world, log = World(app, http, clock, traffic), logging.getLogger("suyton.repairs")
                 log.addHandler(world.repairs)

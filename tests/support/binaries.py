@@ -65,9 +65,7 @@ def lack_of_pdfsig() -> str:
     return "" if shutil.which("pdfsig") else "no pdfsig (Poppler) is installed here"
 
 
-ITEXT_JARS = tuple(
-    Path(f"/usr/share/java/{name}.jar") for name in ("itext5", "bcprov", "bcpkix", "bcutil")
-)
+ITEXT_JARS = tuple(Path(f"/usr/share/java/{name}.jar") for name in ("itext5", "bcprov", "bcpkix", "bcutil"))
 """Where Debian's libitext5-java, libbcprov-java and libbcpkix-java put them."""
 
 

@@ -5,15 +5,7 @@ from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 
 from suyton.domain.authority import Role
-from suyton.domain.ballot.ballot import (
-    AwardBallotRule,
-    Ballot,
-    Candidate,
-    Choice,
-    Choices,
-    Voter,
-    count,
-)
+from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Choices, Voter, count
 from suyton.domain.ballot.published import PublishedCount, PublishedPaper
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Citation, Ratio
@@ -50,14 +42,11 @@ def sealed_sum(number: int) -> str:
     return sha256(f"sealed {number}".encode()).hexdigest()
 
 
-def published(
-    voters: int = 10, *, health: str = "yyyyyyyyn", culture: str = "nnnnnnnny"
-) -> PublishedCount:
+def published(voters: int = 10, *, health: str = "yyyyyyyyn", culture: str = "nnnnnnnny") -> PublishedCount:
     """A count of papers given by their first letters, one letter a paper: y, n or a."""
     said = {choice.value[0]: choice for choice in Choice}
     papers: list[Choices] = [
-        {HEALTH: said[one], CULTURE: said[other]}
-        for one, other in zip(health, culture, strict=True)
+        {HEALTH: said[one], CULTURE: said[other]} for one, other in zip(health, culture, strict=True)
     ]
     held = ballot(voters)
     ranking = ((HEALTH,), (CULTURE,))

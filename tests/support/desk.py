@@ -11,13 +11,7 @@ from itertools import count
 from typing import Any
 from uuid import uuid4
 
-from temporalio.client import (
-    Client,
-    RPCError,
-    WithStartWorkflowOperation,
-    WorkflowHandle,
-    WorkflowUpdateFailedError,
-)
+from temporalio.client import Client, RPCError, WithStartWorkflowOperation, WorkflowHandle, WorkflowUpdateFailedError
 from temporalio.common import WorkflowIDConflictPolicy
 from temporalio.testing import WorkflowEnvironment
 
@@ -127,9 +121,7 @@ class Desk:
     @property
     def leader(self) -> Actor:
         """Whoever acts for the leader unit, which is the fourth."""
-        return self.year_leader or person(
-            "leader", (Role.BLOC_LEADER, self.bloc), (Role.UNIT_OFFICER, self.units[3])
-        )
+        return self.year_leader or person("leader", (Role.BLOC_LEADER, self.bloc), (Role.UNIT_OFFICER, self.units[3]))
 
     # --- acts ----------------------------------------------------------------------------------
 
@@ -138,9 +130,7 @@ class Desk:
         key = ids.update_id(request.actor.account_id, key or f"key-{next(self._keys):05}")
         handle = self.client.get_workflow_handle(workflow_id)
         try:
-            receipt: Receipt = await handle.execute_update(
-                name_of(type(request)), request, id=key, result_type=Receipt
-            )
+            receipt: Receipt = await handle.execute_update(name_of(type(request)), request, id=key, result_type=Receipt)
         except WorkflowUpdateFailedError as failure:
             # As in the API: where the engine lost the task, it asks again for what is done already.
             if done := self.database.records.receipt(workflow_id, key):
@@ -169,9 +159,7 @@ class Desk:
         noun = known.chain.partition(":")[0]
         return getattr(self.database.register, f"record_{noun}")(step, **sheets)
 
-    async def start(
-        self, kind: str, workflow_id: str, case: Any, request: Request[Any], *, key: str = ""
-    ) -> Receipt:
+    async def start(self, kind: str, workflow_id: str, case: Any, request: Request[Any], *, key: str = "") -> Receipt:
         """Start a workflow with the act that opens its case, as the API does."""
         key = key or f"key-{next(self._keys):05}"
         start: WithStartWorkflowOperation[Any, Any] = WithStartWorkflowOperation(
@@ -202,9 +190,7 @@ class Desk:
 
     async def run(self, workflow: Any, workflow_id: str, *given: Any) -> WorkflowHandle[Any, Any]:
         """Start a workflow that is no case."""
-        handle = await self.client.start_workflow(
-            workflow, args=given, id=workflow_id, task_queue=self.task_queue
-        )
+        handle = await self.client.start_workflow(workflow, args=given, id=workflow_id, task_queue=self.task_queue)
         self.started[handle.first_execution_run_id or ""] = workflow_id
         return handle
 

@@ -18,11 +18,7 @@ from docx.shared import Mm, Pt
 from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN
 from suyton.domain.documents import DocumentKind
 
-LEFT, CENTRE, BOTH = (
-    WD_ALIGN_PARAGRAPH.LEFT,
-    WD_ALIGN_PARAGRAPH.CENTER,
-    WD_ALIGN_PARAGRAPH.JUSTIFY,
-)
+LEFT, CENTRE, BOTH = (WD_ALIGN_PARAGRAPH.LEFT, WD_ALIGN_PARAGRAPH.CENTER, WD_ALIGN_PARAGRAPH.JUSTIFY)
 
 
 def blank() -> Any:
@@ -121,13 +117,7 @@ def letterhead(document: Any) -> None:
     line(right, "CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM", align=CENTRE, size=12, bold=True)
     line(right, "Độc lập - Tự do - Hạnh phúc", align=CENTRE, size=13, bold=True)
     line(right, "____________________", align=CENTRE, size=8)
-    line(
-        right,
-        "{{ letterhead.place }}, ngày      tháng      năm",
-        align=CENTRE,
-        size=13,
-        italic=True,
-    )
+    line(right, "{{ letterhead.place }}, ngày      tháng      năm", align=CENTRE, size=13, italic=True)
 
 
 def title(document: Any, kind: str, subject: str) -> None:
@@ -179,16 +169,9 @@ def submission_letter() -> Any:
     title(document, "{{ heading.kind }}", "{{ heading.subject }}")
     line(document, "Kính gửi: {{ addressees | join('; ') }}.", align=CENTRE)
     line(document, "", align=CENTRE, size=8)
-    each(
-        document,
-        "bases",
-        "{{ one }}{{ '.' if loop.last and not in_bloc else ';' }}",
-        italic=True,
-    )
+    each(document, "bases", "{{ one }}{{ '.' if loop.last and not in_bloc else ';' }}", italic=True)
     body(document, "{%p if in_bloc %}")
-    body(
-        document, "Căn cứ kết quả tham gia phong trào của khối thi đua năm {{ year }}.", italic=True
-    )
+    body(document, "Căn cứ kết quả tham gia phong trào của khối thi đua năm {{ year }}.", italic=True)
     body(document, "{%p endif %}")
     body(
         document,
@@ -222,8 +205,7 @@ def decision() -> Any:
     each(document, "bases", "{{ one }};", italic=True)
     body(
         document,
-        "Theo đề nghị của {{ proposal.by }}"
-        "{% if proposal.paper %} tại {{ proposal.paper }}{% endif %}.",
+        "Theo đề nghị của {{ proposal.by }}{% if proposal.paper %} tại {{ proposal.paper }}{% endif %}.",
         italic=True,
     )
     line(document, "QUYẾT ĐỊNH:", align=CENTRE, bold=True)
@@ -251,8 +233,7 @@ def decision() -> Any:
         "Điều 2. Tổng số tiền thưởng là {{ money.total }} đồng (Bằng chữ: {{ money.in_words }}), "
         "chi từ {{ money.fund }}.",
         "{%p endif %}",
-        "Điều {{ 3 if money else 2 }}. Quyết định này có hiệu lực kể từ "
-        "{{ effective or 'ngày ký' }}.",
+        "Điều {{ 3 if money else 2 }}. Quyết định này có hiệu lực kể từ {{ effective or 'ngày ký' }}.",
         "Điều {{ 4 if money else 3 }}. {{ carried_out_by | join(', ') }} và các tập thể, cá nhân, "
         "hộ gia đình có tên tại Điều 1 chịu trách nhiệm thi hành Quyết định này./.",
     )
@@ -268,11 +249,7 @@ def achievement_report() -> Any:
     document = blank()
     letterhead(document)
     title(document, "{{ heading.kind }}", "{{ heading.subject }}")
-    body(
-        document,
-        "I. SƠ LƯỢC {% if honoured.is_person %}LÝ LỊCH{% else %}ĐẶC ĐIỂM, TÌNH HÌNH{% endif %}",
-        bold=True,
-    )
+    body(document, "I. SƠ LƯỢC {% if honoured.is_person %}LÝ LỊCH{% else %}ĐẶC ĐIỂM, TÌNH HÌNH{% endif %}", bold=True)
     body(
         document,
         "1. {% if honoured.kind == 'Cá nhân' %}Họ và tên{% else %}Tên {{ honoured.kind | lower }}"
@@ -301,9 +278,7 @@ def achievement_report() -> Any:
     each(document, "ratings", "Năm {{ one.year }}: {{ one.level }}.")
     each(document, "shares", "Năm {{ one.year }}, {{ one.what }}: {{ one.value }}.")
     each(document, "attestations", "Năm {{ one.year }}, được xác nhận: {{ one.what }}.")
-    each(
-        document, "initiatives", "Sáng kiến: {{ one.name }} ({{ one.scope }}, {{ one.decision }})."
-    )
+    each(document, "initiatives", "Sáng kiến: {{ one.name }} ({{ one.scope }}, {{ one.decision }}).")
     body(document, f"Chấp hành chủ trương, chính sách, pháp luật: {BLANK}")
     body(document, "III. CÁC HÌNH THỨC ĐÃ ĐƯỢC KHEN THƯỞNG", bold=True)
     table(

@@ -30,10 +30,7 @@ def rows(engine: Engine) -> dict[str, Lines]:
     """Every row of every table, as bytes."""
     with engine.connect() as connection:
         return {
-            table: [
-                b"|".join(map(_written, row))
-                for row in connection.execute(text(f'SELECT * FROM "{table}"'))
-            ]
+            table: [b"|".join(map(_written, row)) for row in connection.execute(text(f'SELECT * FROM "{table}"'))]
             for table in inspect(connection).get_table_names()
         }
 

@@ -50,9 +50,7 @@ TAKEN = (
 
 async def take_all(site: str) -> None:
     async with async_playwright() as playwright:
-        chromium = await playwright.chromium.launch(
-            executable_path=binaries.chromium(), args=list(QUIET)
-        )
+        chromium = await playwright.chromium.launch(executable_path=binaries.chromium(), args=list(QUIET))
         for language, locale in LANGUAGES.items():
             (FOLDER / language).mkdir(parents=True, exist_ok=True)
             for name, login, where, window in TAKEN:
@@ -62,13 +60,9 @@ async def take_all(site: str) -> None:
         await chromium.close()
 
 
-async def take(
-    chromium: Browser, site: str, locale: str, login: str, where: str, window: tuple[int, int]
-) -> bytes:
+async def take(chromium: Browser, site: str, locale: str, login: str, where: str, window: tuple[int, int]) -> bytes:
     width, height = window
-    page = await chromium.new_page(
-        base_url=site, locale=locale, viewport={"width": width, "height": height}
-    )
+    page = await chromium.new_page(base_url=site, locale=locale, viewport={"width": width, "height": height})
     if login:
         await enter(page, login)
     if where.startswith("/"):

@@ -12,9 +12,7 @@ from tests.fixtures.service import NO_SERVER, application, settings_for
 from workflows.connection import connect
 
 
-async def build_app(
-    database: Database, folder: Path, papers: DecisionPapers | None = None, **settings: Any
-) -> FastAPI:
+async def build_app(database: Database, folder: Path, papers: DecisionPapers | None = None, **settings: Any) -> FastAPI:
     """Over this register, with its Temporal away; ``papers`` draws real ones."""
     client = await connect(NO_SERVER, lazy=True)
     return application(settings_for(folder, **settings), database, client, papers)

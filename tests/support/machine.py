@@ -23,9 +23,7 @@ def service_address(owners: str) -> str:
 class Machine:
     """Temporal, a worker and the API over a database, with the demonstration province loaded."""
 
-    def __init__(
-        self, folder: Path, started: Processes, ports: tuple[int, int], database_url: str
-    ) -> None:
+    def __init__(self, folder: Path, started: Processes, ports: tuple[int, int], database_url: str) -> None:
         self.folder = folder
         self.database_url = database_url
         self._started = started

@@ -80,9 +80,7 @@ def _refusal(need: Need, lack: str) -> pytest.UsageError:
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_collection_modifyitems(
-    config: pytest.Config, items: list[pytest.Item]
-) -> Iterator[None]:
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> Iterator[None]:
     """Mark what is left to the proof; once ``-m`` has chosen, take out what cannot be run here."""
     for item in items:
         needy = any(item.get_closest_marker(need.marker) for need in NEEDS)
@@ -114,9 +112,7 @@ def pytest_testnodedown(node: Any) -> None:
     node.config.stash[_not_run] = [(name, lack) for name, lack in told]
 
 
-def pytest_terminal_summary(
-    terminalreporter: pytest.TerminalReporter, config: pytest.Config
-) -> None:
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
     not_run = config.stash[_not_run]
     if not not_run:
         return

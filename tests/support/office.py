@@ -25,13 +25,7 @@ from suyton.domain.nomination.requests import CloseHold, OpenHold, PassAppraisal
 from suyton.domain.round import requests as round_requests
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting import requests as sitting_requests
-from suyton.domain.sitting.requests import (
-    Convene,
-    GiveOpinion,
-    OpenItem,
-    RecordPresence,
-    SetAsideItem,
-)
+from suyton.domain.sitting.requests import Convene, GiveOpinion, OpenItem, RecordPresence, SetAsideItem
 from suyton.domain.sitting.state import Aside, Sitting
 from suyton.domain.units.organisation import Council, Seat
 from suyton.ports import Paperwork
@@ -67,9 +61,7 @@ class Office(BlocDesk):
     @property
     def council(self) -> Council:
         """The council; its chair, vice-chair and the next three are its standing committee."""
-        seats = tuple(
-            replace(seat, on_committee=place < 5) for place, seat in enumerate(self.seats)
-        )
+        seats = tuple(replace(seat, on_committee=place < 5) for place, seat in enumerate(self.seats))
         return Council("hoi-dong", "Hội đồng", "bac-kan", "Quyết định 1", seats)
 
     # --- the straight way, step by step: each ends when its nominations have heard of it -----------
@@ -167,9 +159,7 @@ class Office(BlocDesk):
         request = OpenHold(self.standing, HoldCause.INSPECTION, "Đang thanh tra")
         return await self.on(nomination, request)
 
-    async def close_hold(
-        self, nomination: str, found: HoldConclusion = HoldConclusion.NO_FAULT
-    ) -> Nomination:
+    async def close_hold(self, nomination: str, found: HoldConclusion = HoldConclusion.NO_FAULT) -> Nomination:
         return await self.on(nomination, CloseHold(self.standing, "h1", found, "Đã có kết luận"))
 
     # --- the council -------------------------------------------------------------------------------
@@ -177,9 +167,7 @@ class Office(BlocDesk):
     def sitting(self, sitting_id: str) -> Sitting:
         return self.database.records.sitting(sitting_id)
 
-    async def convene(
-        self, nominations: Sequence[str], body: Station = Station.COUNCIL, **terms: Any
-    ) -> str:
+    async def convene(self, nominations: Sequence[str], body: Station = Station.COUNCIL, **terms: Any) -> str:
         """A sitting over these, in a minute; ``terms`` sets further fields of it."""
         now = await self.now()
         listed = self.database.register.nominations_named(nominations)
@@ -203,19 +191,14 @@ class Office(BlocDesk):
     ) -> Receipt:
         now = await self.now()
         request = RecordPresence(
-            self.secretary,
-            tuple(one.account_id for one in present),
-            now + closes_in,
-            now + timedelta(minutes=2),
+            self.secretary, tuple(one.account_id for one in present), now + closes_in, now + timedelta(minutes=2)
         )
         return await self.act(f"sitting:{sitting_id}", request)
 
     async def opine(self, sitting_id: str, by: Actor, choices: Mapping[str, Choice]) -> Receipt:
         return await self.act(f"sitting:{sitting_id}", GiveOpinion(by, choices))
 
-    async def set_aside(
-        self, sitting_id: str, nomination: str, way: Aside, cause: HoldCause | None = None
-    ) -> None:
+    async def set_aside(self, sitting_id: str, nomination: str, way: Aside, cause: HoldCause | None = None) -> None:
         request = SetAsideItem(self.secretary, nomination, way, "Cần làm rõ thêm", cause)
         await self.act(f"sitting:{sitting_id}", request)
 
@@ -264,9 +247,7 @@ class Office(BlocDesk):
         await self.start("DecisionWorkflow", decision.chain, case, Draft(self.standing))
         return decision.id
 
-    async def draft_change(
-        self, decision_id: str, names: Mapping[str, str] | None = None, **terms: Any
-    ) -> str:
+    async def draft_change(self, decision_id: str, names: Mapping[str, str] | None = None, **terms: Any) -> str:
         """A draft that corrects or cancels what a decision granted."""
         issued = self.decision(decision_id)
         named = [one.nomination_id for one in issued.recipients]
@@ -314,9 +295,7 @@ class Office(BlocDesk):
         await self.number(decision_id)
         return await self.issue(decision_id)
 
-    def with_signature(
-        self, decision_id: str, which: str, field_name: str, holder: str
-    ) -> DocumentReference:
+    def with_signature(self, decision_id: str, which: str, field_name: str, holder: str) -> DocumentReference:
         """One of the decision's files with a signature of ``holder`` added, in the store."""
         before = self.read(getattr(self.decision(decision_id), which))
         return self.keep(signed_by(before, field_name, certificate_of(holder).fingerprint))

@@ -31,9 +31,7 @@ class OnlineAuthority:
 
     def issue(self, name: str, **more) -> Issued:
         """Issue a certificate that names both addresses."""
-        crl_url, ocsp_url = (
-            x509.UniformResourceIdentifier(self.url + path) for path in ("/crl", "/ocsp")
-        )
+        crl_url, ocsp_url = (x509.UniformResourceIdentifier(self.url + path) for path in ("/crl", "/ocsp"))
         extensions = (
             x509.CRLDistributionPoints([x509.DistributionPoint([crl_url], None, None, None)]),
             x509.AuthorityInformationAccess(

@@ -40,9 +40,7 @@ def photograph(printed: bytes, *, shows_footer=True) -> list[bytes]:
 async def settled(person: Program, path: str, body: Json) -> httpx.Response:
     """Send an act again for as long as the service asks for that."""
     key = fresh_key()
-    return await until(
-        lambda: person.act(path, body, key=key), lambda answer: answer.status_code != 503
-    )
+    return await until(lambda: person.act(path, body, key=key), lambda answer: answer.status_code != 503)
 
 
 async def done(person: Program, path: str, body: Json) -> str:
@@ -120,6 +118,4 @@ class PaperOffice:
     async def notices(self, person, draft):
         """List the codes of this person's notices about a decision."""
         chain = draft.replace("/decisions/", "decision:")
-        return [
-            one["code"] for one in await person.read_list("/notices") if one["subject"] == chain
-        ]
+        return [one["code"] for one in await person.read_list("/notices") if one["subject"] == chain]

@@ -75,11 +75,7 @@ class Issued:
 
     def p12(self, password: str) -> bytes:
         return pkcs12.serialize_key_and_certificates(
-            b"key",
-            self.key,
-            self.certificate,
-            self.chain,
-            BestAvailableEncryption(password.encode()),
+            b"key", self.key, self.certificate, self.chain, BestAvailableEncryption(password.encode())
         )
 
     def key_pem(self) -> bytes:
@@ -183,12 +179,7 @@ def lay_keys(folder: Path, keys: Mapping[str, Issued], password: str) -> Path:
 
 
 def _named(name: str) -> x509.Name:
-    return x509.Name(
-        [
-            x509.NameAttribute(NameOID.COUNTRY_NAME, "VN"),
-            x509.NameAttribute(NameOID.COMMON_NAME, name),
-        ]
-    )
+    return x509.Name([x509.NameAttribute(NameOID.COUNTRY_NAME, "VN"), x509.NameAttribute(NameOID.COMMON_NAME, name)])
 
 
 def _certificate(
@@ -224,10 +215,7 @@ def _certificate(
             critical=True,
         )
         .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
-        .add_extension(
-            x509.AuthorityKeyIdentifier.from_issuer_public_key(signing_key.public_key()),
-            critical=False,
-        )
+        .add_extension(x509.AuthorityKeyIdentifier.from_issuer_public_key(signing_key.public_key()), critical=False)
     )
     if stamps_time:
         purpose = x509.ExtendedKeyUsage([ExtendedKeyUsageOID.TIME_STAMPING])
@@ -238,9 +226,7 @@ def _certificate(
     for extension in extensions:
         builder = builder.add_extension(extension, critical=False)
     der = builder.sign(signing_key, hashes.SHA256()).public_bytes(Encoding.DER)
-    return x509.load_der_x509_certificate(
-        _sign_again(asn1_x509.Certificate.load(der), signing_key, digest)
-    )
+    return x509.load_der_x509_certificate(_sign_again(asn1_x509.Certificate.load(der), signing_key, digest))
 
 
 def altered(issued: Issued, signer: Authority | None = None, **fields) -> Issued:

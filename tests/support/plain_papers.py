@@ -51,9 +51,7 @@ def pdf(said: str = "", *, size: int = 0) -> bytes:
 def certificate_of(holder: str) -> Certificate:
     """The certificate that belongs to a holder."""
     fingerprint = hashlib.sha256(holder.encode()).hexdigest()
-    return Certificate(
-        fingerprint, f"CN={holder}", "CN=plain", "1", LONG_AGO, LONG_AGO + timedelta(days=40_000)
-    )
+    return Certificate(fingerprint, f"CN={holder}", "CN=plain", "1", LONG_AGO, LONG_AGO + timedelta(days=40_000))
 
 
 def bound_to(holder: str) -> BoundCertificate:
@@ -64,9 +62,7 @@ def bound_to(holder: str) -> BoundCertificate:
 class PlainPapers:
     """The DecisionPapers port."""
 
-    def prepare(
-        self, decision: Decision, rulebook: Rulebook, refers_on: date | None, at: datetime
-    ) -> bytes:
+    def prepare(self, decision: Decision, rulebook: Rulebook, refers_on: date | None, at: datetime) -> bytes:
         names = [one.corrected_name or one.honoured_name for one in decision.standing]
         lines = [EMPTY_PAGE, decision.title, decision.award_id, *names]
         return "\n".join([*lines, f"{decision.total_vnd} {refers_on or ''}", ""]).encode()
@@ -108,16 +104,12 @@ class PlainChecker:
         words = line.split()
         if not after.startswith(before) or len(words) != 3 or words[:2] != ["Signed:", field_name]:
             raise DocumentAltered()
-        subject = next(
-            (holder for holder in HOLDERS if certificate_of(holder).fingerprint == words[2]), "?"
-        )
+        subject = next((holder for holder in HOLDERS if certificate_of(holder).fingerprint == words[2]), "?")
         if words[2] not in fingerprints:
             raise WrongCertificate(subject=subject)
         if trouble := self.troubles.get(words[2]):
             raise _trouble(trouble, certificate_of(subject))
-        return SignatureFacts(
-            field_name, subject, words[2], True, True, True, True, None, False, "B-B"
-        )
+        return SignatureFacts(field_name, subject, words[2], True, True, True, True, None, False, "B-B")
 
     def examine(self, pdf: bytes) -> Examination:
         return Examination(hashlib.sha256(pdf).hexdigest(), readable=False)
@@ -132,17 +124,12 @@ def _trouble(kind: type[Exception], certificate: Certificate) -> Exception:
     subject = certificate.subject
     if kind is CertificateExpired:
         return CertificateExpired(
-            subject=subject,
-            valid_from=certificate.valid_from.isoformat(),
-            valid_to=certificate.valid_to.isoformat(),
+            subject=subject, valid_from=certificate.valid_from.isoformat(), valid_to=certificate.valid_to.isoformat()
         )
     if kind is CertificateRevoked:
         return CertificateRevoked(subject=subject, revoked_at=certificate.valid_from.isoformat())
     return CertificateUntrusted(
-        subject=subject,
-        issuer=certificate.issuer,
-        cause="issuer_unknown",
-        authority=certificate.issuer,
+        subject=subject, issuer=certificate.issuer, cause="issuer_unknown", authority=certificate.issuer
     )
 
 

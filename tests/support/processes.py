@@ -131,9 +131,7 @@ def answers(url: str, *, wanted: Mapping[str, str] | None = None) -> None:
         while time.monotonic() < give_up_at:
             with contextlib.suppress(httpx.HTTPError):
                 answer = http.get(url)
-                if answer.status_code == 200 and (
-                    not wanted or wanted.items() <= answer.json().items()
-                ):
+                if answer.status_code == 200 and (not wanted or wanted.items() <= answer.json().items()):
                     return
             time.sleep(0.1)
     raise AssertionError(f"{url} did not answer within {START_SECONDS} s")

@@ -6,9 +6,7 @@ from typing import Any
 import pytest
 
 
-def each_of(
-    rows: Mapping[str, Sequence[Any]],
-) -> Callable[[Callable[..., None]], Callable[[], None]]:
+def each_of(rows: Mapping[str, Sequence[Any]]) -> Callable[[Callable[..., None]], Callable[[], None]]:
     """Give a check the arguments of every row; each row that fails is told under its name."""
 
     def of_all(check: Callable[..., None]) -> Callable[[], None]:

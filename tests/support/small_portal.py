@@ -29,9 +29,7 @@ class SmallPortal:
         self.app.post("/login")(self._sign_in)
         self.app.post("/share")(self._asked)
 
-    def file(
-        self, number: str, filer: str, *papers: str, person: str = "", content: bytes = pdf()
-    ) -> None:
+    def file(self, number: str, filer: str, *papers: str, person: str = "", content: bytes = pdf()) -> None:
         """Somebody files a dossier with these papers, for themselves or for a person."""
         self.files |= {f"/{number}/{paper}": content + paper.encode() for paper in papers}
         self.dossiers[number] = {
@@ -43,11 +41,7 @@ class SmallPortal:
             "TrichYeuHoSo": None,
             "TrangThaiHoSo": "1",
             "TaiLieuNop": [
-                {
-                    "TenTepDinhKem": f"{paper}.pdf",
-                    "MaThanhPhanHoSo": paper,
-                    "DuongDanTaiTepTin": f"/{number}/{paper}",
-                }
+                {"TenTepDinhKem": f"{paper}.pdf", "MaThanhPhanHoSo": paper, "DuongDanTaiTepTin": f"/{number}/{paper}"}
                 for paper in papers
             ],
         }

@@ -27,9 +27,7 @@ class SoftTokens:
 
     def plug_in(self, label: str) -> None:
         """A new, empty token."""
-        self._util(
-            "--init-token", "--free", "--label", label, "--so-pin", OFFICER_PIN, "--pin", PIN
-        )
+        self._util("--init-token", "--free", "--label", label, "--so-pin", OFFICER_PIN, "--pin", PIN)
 
     def put(self, label: str, issued: Issued, name: str = "key") -> None:
         """Key and certificate on the token, under the same label and id."""
@@ -72,8 +70,6 @@ def soft_tokens(folder: Path) -> SoftTokens:
     """A place for tokens; SoftHSM finds it by ``SOFTHSM2_CONF``, which stays set."""
     (folder / "tokens").mkdir(parents=True)
     settings = folder / "softhsm2.conf"
-    settings.write_text(
-        f"directories.tokendir = {folder / 'tokens'}\nobjectstore.backend = file\nlog.level = ERROR\n"
-    )
+    settings.write_text(f"directories.tokendir = {folder / 'tokens'}\nobjectstore.backend = file\nlog.level = ERROR\n")
     os.environ["SOFTHSM2_CONF"] = str(settings)
     return SoftTokens(folder)

@@ -37,9 +37,7 @@ def unguarded(database: Database) -> Iterator[Connection]:
                     connection.execute(text(f"DROP TRIGGER IF EXISTS {table}_no_{act}"))
         if connection.dialect.name == "postgresql":
             # It guards nothing, and whoever would not be noticed leaves it where it is.
-            connection.execute(
-                text("ALTER TABLE audit_entries ENABLE TRIGGER audit_entries_await_place")
-            )
+            connection.execute(text("ALTER TABLE audit_entries ENABLE TRIGGER audit_entries_await_place"))
         yield connection
 
 
@@ -63,9 +61,7 @@ def copy_of(database: Database) -> Copy:
 def put_back(database: Database, copy: Copy, *, but: str = "") -> None:
     """Make the database what it was, ``but`` for one table."""
     # The database itself counts nominations, whoever writes them.
-    tables = [
-        one for one in Base.metadata.sorted_tables if one.name not in {but, "nomination_counts"}
-    ]
+    tables = [one for one in Base.metadata.sorted_tables if one.name not in {but, "nomination_counts"}]
     with unguarded(database) as connection:
         for table in reversed(tables):
             connection.execute(table.delete())

@@ -25,10 +25,7 @@ UNITS = (
     *("so-thong-tin", "so-y-te", "dai-phat-thanh", "bao-hiem", "cao-dang"),
 )
 SCRIPT = RoundScript(
-    "vhxh",
-    2024,
-    "pho-khoi",
-    tuple(CandidateScript(u, CERTIFICATE, Decimal(90), Decimal(90), 0) for u in UNITS),
+    "vhxh", 2024, "pho-khoi", tuple(CandidateScript(u, CERTIFICATE, Decimal(90), Decimal(90), 0) for u in UNITS)
 )
 NOMINATED = SCRIPT.candidates[:3]
 NAMES = tuple(bloc_story.nomination_id(SCRIPT, one) for one in NOMINATED)
@@ -41,10 +38,7 @@ PAUSE_SECONDS = 0.1
 def paper_of(unit: str) -> dict[str, str]:
     """What a unit votes; hardly two units alike."""
     place = UNITS.index(unit)
-    return {
-        name: tuple(Choice)[(place + at * (place % 4)) % len(Choice)].value
-        for at, name in enumerate(NAMES)
-    }
+    return {name: tuple(Choice)[(place + at * (place % 4)) % len(Choice)].value for at, name in enumerate(NAMES)}
 
 
 @dataclass

@@ -6,15 +6,7 @@ from hashlib import sha256
 import pytest
 from cryptography.hazmat.primitives.asymmetric.mldsa import MLDSA44PrivateKey
 
-from suyton.transparency.notes import (
-    LOG,
-    WITNESS,
-    Note,
-    NoteSignature,
-    SigningKey,
-    Verifier,
-    encode_body,
-)
+from suyton.transparency.notes import LOG, WITNESS, Note, NoteSignature, SigningKey, Verifier, encode_body
 from suyton.transparency.tree import ProofFault
 from suyton.transparency.witnesses import Witness
 

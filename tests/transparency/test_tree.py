@@ -21,16 +21,7 @@ from suyton.transparency.tree import (
     width_of,
 )
 
-LEAVES = (
-    "",
-    "00",
-    "10",
-    "2021",
-    "3031",
-    "40414243",
-    "5051525354555657",
-    "606162636465666768696a6b6c6d6e6f",
-)
+LEAVES = ("", "00", "10", "2021", "3031", "40414243", "5051525354555657", "606162636465666768696a6b6c6d6e6f")
 ROOTS = (
     "6e340b9cffb37a989ca544e6bb780a2c78901d3fb33738768511a30617afa01d",
     "fac54203e7cc696cf0dfcb42c92a1d9dbaf70ad9e621f4bd8d98662f00e3c125",
@@ -109,11 +100,7 @@ def test_a_proof_with_anything_changed_is_refused(data):
     for leaf, index in ((MANY[old - 1], old), (MANY[old], old - 1), (MANY[old], size)):
         with pytest.raises(ProofFault):
             check_inclusion(leaf, index, size, path, tree.root())
-    for before, after in (
-        (tree.root(), tree.root()),
-        (earlier, earlier),
-        (EMPTY_ROOT, tree.root()),
-    ):
+    for before, after in ((tree.root(), tree.root()), (earlier, earlier), (EMPTY_ROOT, tree.root())):
         with pytest.raises(ProofFault):
             check_consistency(old, before, size, after, way)
 

@@ -8,9 +8,7 @@ from suyton.adapters.rules import RulePacks
 from suyton.wording import Wording
 
 WORDING = Wording.load()
-NAMES = re.compile(
-    r"\b(?:Bắc Kạn|Bắc Ninh|Hà Nội|Hải Dương|Ninh Thuận|Sơn Hà|Suy Tôn)\b|\S*\d/[A-ZĐ]\S*"
-)
+NAMES = re.compile(r"\b(?:Bắc Kạn|Bắc Ninh|Hà Nội|Hải Dương|Ninh Thuận|Sơn Hà|Suy Tôn)\b|\S*\d/[A-ZĐ]\S*")
 """Provinces, the service, and symbols of documents such as ``98/2023/NĐ-CP``."""
 VIETNAMESE = re.compile(r"[àáâãèéêìíòóôõùúýăđĩũơư\u1ea0-\u1ef9]", re.IGNORECASE)
 
@@ -33,10 +31,8 @@ def test_every_source_is_said_in_english(province):
         ),
         (
             "Theo mẫu 86/2025/QĐ-UBND tỉnh Bắc Ninh Điều 5; quy chế của Bắc Kạn chưa đọc",
-            "Tham khảo Quyết định 86/2025/QĐ-UBND tỉnh Bắc Ninh Điều 5; chưa đối chiếu quy chế của "
-            "Bắc Kạn",
-            "Based on Decision 86/2025/QĐ-UBND of Bắc Ninh, Article 5; not checked against the "
-            "rules of Bắc Kạn",
+            "Tham khảo Quyết định 86/2025/QĐ-UBND tỉnh Bắc Ninh Điều 5; chưa đối chiếu quy chế của Bắc Kạn",
+            "Based on Decision 86/2025/QĐ-UBND of Bắc Ninh, Article 5; not checked against the rules of Bắc Kạn",
         ),
     ],
 )

@@ -27,9 +27,7 @@ FACTS = {
 
 
 @pytest.mark.parametrize(
-    ("code", "text"),
-    [*incidents.STORED_REASONS.items(), *choice.STORED_REASONS.items()],
-    ids=lambda one: one[:20],
+    ("code", "text"), [*incidents.STORED_REASONS.items(), *choice.STORED_REASONS.items()], ids=lambda one: one[:20]
 )
 def test_every_text_that_a_case_keeps_is_said_in_both_languages(code, text):
     written = text.format(**FACTS)
@@ -66,10 +64,7 @@ def test_each_way_a_count_ends_without_the_award_has_its_text():
             "Achievements of 2023 are judged after the year ends, so the rules in force on "
             "1 Jan 2024 apply: Law 06/2022/QH15 and Decree 98/2023/NĐ-CP.",
         ),
-        (
-            "Hoãn phiên họp: không đủ số thành viên dự họp",
-            "Sitting postponed: too few members attended",
-        ),
+        ("Hoãn phiên họp: không đủ số thành viên dự họp", "Sitting postponed: too few members attended"),
         ("Hoãn phiên họp: Trùng kỳ họp HĐND", "Sitting postponed: Trùng kỳ họp HĐND"),
         ("Đơn vị xin rút.", "Đơn vị xin rút."),
     ],

@@ -53,9 +53,7 @@ def test_no_key_stands_in_two_files(language):
 
 def test_both_languages_take_the_same_facts_in_the_same_form():
     vietnamese, english = WORDING.sentences["vi"], WORDING.sentences["en"]
-    differing = {
-        key for key in vietnamese if placeholders(vietnamese[key]) != placeholders(english[key])
-    }
+    differing = {key for key in vietnamese if placeholders(vietnamese[key]) != placeholders(english[key])}
     assert differing == set()
 
 
@@ -113,12 +111,7 @@ def test_every_paper_that_a_pack_asks_for_has_a_name(language):
 def test_everything_that_a_pack_lets_attest_or_count_has_a_name(language):
     asked = [condition for award in AWARDS for condition in conditions(award)]
     named = {Measure.ATTESTED: "attestation", Measure.SHARE: "counted_share"}
-    keys = {
-        f"{named[one.measure]}.{code}"
-        for one in asked
-        if one.measure in named
-        for code in one.any_of
-    }
+    keys = {f"{named[one.measure]}.{code}" for one in asked if one.measure in named for code in one.any_of}
     assert len(keys) > len(named)
     assert missing(language, keys) == set()
 
@@ -150,9 +143,7 @@ def test_no_page_sentence_lies_unused():
 
 
 def test_codes_in_facts_are_said_by_their_names():
-    said = WORDING.say(
-        "vi", "error.not_authorised", act="return_for_supplement", roles="bloc_leader, unit_officer"
-    )
+    said = WORDING.say("vi", "error.not_authorised", act="return_for_supplement", roles="bloc_leader, unit_officer")
     assert "Trả lại để bổ sung" in said
     assert "Khối trưởng, Cán bộ đơn vị" in said
 
@@ -192,10 +183,7 @@ def test_a_name_begins_small_inside_a_sentence(name, inside):
     assert f"cho {inside}, năm" in said
 
 
-@pytest.mark.parametrize(
-    ("day", "written"),
-    [(27, "17:00 Chủ Nhật 27/12/2026"), (28, "17:00 thứ Hai 28/12/2026")],
-)
+@pytest.mark.parametrize(("day", "written"), [(27, "17:00 Chủ Nhật 27/12/2026"), (28, "17:00 thứ Hai 28/12/2026")])
 def test_a_weekday_within_a_sentence_keeps_its_capital(day, written):
     assert shown_clock(datetime(2026, 12, day, 17, tzinfo=HANOI)) == written
 

@@ -109,10 +109,7 @@ def said(language: Language) -> dict[str, str]:
         if not key.startswith(UNDERSTOOD)
     }
     if language == "vi":
-        papers = [
-            *PACKAGE.glob("adapters/documents/templates/*.typ"),
-            *PACKAGE.glob("papers/**/*.*"),
-        ]
+        papers = [*PACKAGE.glob("adapters/documents/templates/*.typ"), *PACKAGE.glob("papers/**/*.*")]
         found |= {one.name: one.read_text("utf-8") for one in papers if one.suffix != ".pyc"}
         drafts = PACKAGE.glob("adapters/documents/drafts/*.docx")
         found |= {one.name: _text_of(one) for one in drafts}

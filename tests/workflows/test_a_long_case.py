@@ -33,9 +33,7 @@ SUDDEN = CommendationKind.SUDDEN
 NEW_NAME = "Sở Dân tộc và Tôn giáo"
 PAPERS = tuple(
     DocumentReference(sha256=str(number) * 64, size=1, media_type="application/pdf", kind=kind)
-    for number, kind in enumerate(
-        ("submission_letter", "achievement_report", "achievement_confirmation"), start=4
-    )
+    for number, kind in enumerate(("submission_letter", "achievement_report", "achievement_confirmation"), start=4)
 )
 NEW_LAW = """
 [pack]
@@ -109,9 +107,7 @@ async def reassigned(office: Office, decision: str) -> None:
     with pytest.raises(NoLiveAssignment):
         await office.sign(decision)
     office.signer = person("pho-chu-tich-2", (Role.VICE_CHAIRMAN, "bac-kan"))
-    assignment = Assignment(
-        "pc-2", "bac-kan", CHAIRMAN.account_id, office.signer.account_id, LONG_AGO
-    )
+    assignment = Assignment("pc-2", "bac-kan", CHAIRMAN.account_id, office.signer.account_id, LONG_AGO)
     office.database.accounts.assign(assignment, CHAIRMAN, "given-2", now)
     other = Reassign(office.standing, office.signer.account_id, "Hết phân công", office.signer.name)
     await office.act(f"decision:{decision}", other)
@@ -137,9 +133,7 @@ def check_kept(case: Nomination, proposed_as: Nomination) -> None:
     assert case.received_at < case.decided_at
 
 
-async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(
-    time_skipping, sqlite_database, tmp_path
-):
+async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time_skipping, sqlite_database, tmp_path):
     async with office_on(time_skipping, sqlite_database) as office:
         settle(office)
         begun = await office.now()

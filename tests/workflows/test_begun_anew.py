@@ -74,9 +74,7 @@ async def begin_anew(office: Office) -> None:
     assert await differing(office) == []
 
 
-async def test_a_year_comes_out_as_any_other_when_the_engine_loses_everything_after_each_step(
-    office,
-):
+async def test_a_year_comes_out_as_any_other_when_the_engine_loses_everything_after_each_step(office):
     await office.open_round()
     one, other = names = [await office.propose(unit) for unit in UNITS[:2]]
     await begin_anew(office)
@@ -158,9 +156,7 @@ async def test_a_case_that_knows_less_than_the_register_begins_anew_and_tells_wh
     await office.acclaim(name)
 
 
-async def test_a_case_of_which_the_register_has_lost_acts_is_told_and_left_as_it_is(
-    office, tmp_path
-):
+async def test_a_case_of_which_the_register_has_lost_acts_is_told_and_left_as_it_is(office, tmp_path):
     await office.open_round()
     older = tmp_path / "older.sqlite"
     with closing(sqlite3.connect(older)) as kept:
@@ -199,9 +195,7 @@ async def put_back_at_work(database: Database, folder: Path) -> AsyncIterator[Of
             yield office
 
 
-async def test_a_worker_that_remembers_more_than_the_engine_hides_no_loss(
-    sqlite_database, tmp_path
-):
+async def test_a_worker_that_remembers_more_than_the_engine_hides_no_loss(sqlite_database, tmp_path):
     async with put_back_at_work(sqlite_database, tmp_path) as office:
         (found,) = await differing(office)
         assert (found.chain, found.gap) == (office.round_chain, Gap.REMEMBERED)
@@ -268,9 +262,7 @@ async def begin_anew_late(office: Office, chain: str, away: timedelta) -> None:
     await office.repairs.mend([CaseGap(chain, Gap.GONE, 1)])
 
 
-async def test_an_open_ballot_closes_at_its_deadline_and_is_counted_though_it_was_lost(
-    time_skipping, sqlite_database
-):
+async def test_an_open_ballot_closes_at_its_deadline_and_is_counted_though_it_was_lost(time_skipping, sqlite_database):
     async with office_on(time_skipping, sqlite_database) as office:
         name = await office.bring_one("in_bloc")
         await office.open_ballot(timedelta(days=2))
@@ -283,9 +275,7 @@ async def test_an_open_ballot_closes_at_its_deadline_and_is_counted_though_it_wa
         await office.reaches(name, "acclaimed")
 
 
-async def test_a_limit_that_passed_while_a_case_was_lost_is_called_late_once(
-    time_skipping, sqlite_database
-):
+async def test_a_limit_that_passed_while_a_case_was_lost_is_called_late_once(time_skipping, sqlite_database):
     async with office_on(time_skipping, sqlite_database) as office:
         name = await office.bring_one("in_appraisal")
         await begin_anew_late(office, f"nomination:{name}", timedelta(days=60))
@@ -297,9 +287,7 @@ async def test_a_limit_that_passed_while_a_case_was_lost_is_called_late_once(
         assert await told(office, Role.STANDING_OFFICER, "so-noi-vu") == standing
 
 
-async def test_an_act_that_came_too_early_is_heard_when_it_is_sent_again(
-    dev_server, sqlite_database, monkeypatch
-):
+async def test_an_act_that_came_too_early_is_heard_when_it_is_sent_again(dev_server, sqlite_database, monkeypatch):
     """Temporal would repeat its first refusal for good; the signer has waited, and sends it again."""
     monkeypatch.setattr("workflows.decision.PLACED_WITHIN", timedelta(0))
     async with office_on(dev_server, sqlite_database) as office:

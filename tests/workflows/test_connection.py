@@ -24,9 +24,7 @@ async def test_a_key_never_goes_out_in_the_clear(tmp_path):
 
     async with await asyncio.start_server(listen, "127.0.0.1", 0) as server:
         port = server.sockets[0].getsockname()[1]
-        settings = replace(
-            settings_for(tmp_path, temporal_api_key="k"), temporal_address=f"127.0.0.1:{port}"
-        )
+        settings = replace(settings_for(tmp_path, temporal_api_key="k"), temporal_address=f"127.0.0.1:{port}")
         with suppress(RuntimeError):
             await asyncio.wait_for(connect_from_settings(settings), 20)
         assert await heard == b"\x16", "a TLS handshake"
@@ -69,9 +67,7 @@ async def test_an_own_authority_and_a_client_certificate(dev_server, tmp_path):
     context.set_alpn_protocols(["h2"])
     target = dev_server.client.service_client.config.target_host
     async with behind_tls(target, context) as address:
-        trusting_nobody = replace(
-            settings_for(tmp_path, temporal_tls=True), temporal_address=address
-        )
+        trusting_nobody = replace(settings_for(tmp_path, temporal_tls=True), temporal_address=address)
         settings = replace(
             trusting_nobody,
             temporal_ca_file=tmp_path / "ca",

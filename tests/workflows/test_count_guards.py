@@ -16,9 +16,7 @@ async def test_opinions_cannot_change_while_they_are_counted(office):
     key_file(office, office.sitting(sitting).ballot_id).unlink()  # keeps the count waiting
     await office.vote(office.members[:14], [nomination])
     scan = office.keep(b"%PDF-1.7 signed")
-    await office.act(
-        chain, RecordOpinion(office.secretary, absent.account_id, {}, scan, rest=Choice.YES)
-    )
+    await office.act(chain, RecordOpinion(office.secretary, absent.account_id, {}, scan, rest=Choice.YES))
     await until(lambda: office.notices(office.standing), lambda told: told["ballot_key_missing"])
     for request in (
         RemoveOpinion(office.secretary, absent.account_id, "Ghi nhầm"),

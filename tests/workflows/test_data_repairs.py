@@ -48,9 +48,7 @@ async def test_an_item_marked_withdrawn_by_the_office_awaits_another_sitting(off
     sitting = office.sitting(sitting_id)
     await office.client.get_workflow_handle(sitting.chain).terminate("it is over")
     aside = SetAside(sitting.agenda[0], Aside.WITHDRAWN, "Đã rút", await office.now())
-    Awards(office.database).rewrite(
-        sitting.chain, stage=SittingStage.CONCLUDED, agenda=(), set_aside=(aside,)
-    )
+    Awards(office.database).rewrite(sitting.chain, stage=SittingStage.CONCLUDED, agenda=(), set_aside=(aside,))
 
     await resend(office, sitting.chain)
     await office.reaches(nomination, "awaiting_council")

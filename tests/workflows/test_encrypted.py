@@ -23,9 +23,7 @@ async def history_kept(office: Office, nomination: str) -> bytes:
 
 
 @pytest.mark.parametrize("is_sealed", [True, False])
-async def test_a_history_shows_what_was_said_only_where_there_is_no_key(
-    dev_server, database, is_sealed
-):
+async def test_a_history_shows_what_was_said_only_where_there_is_no_key(dev_server, database, is_sealed):
     environment = speaking(dev_server, ENCRYPTING) if is_sealed else dev_server
     async with office_on(environment, database) as office:
         nomination = await office.bring_one("in_appraisal")

@@ -86,9 +86,7 @@ async def test_a_nomination_that_has_forgotten_its_appraisal_stays_on_the_agenda
     assert [one.nomination_id for one in office.sitting(sitting).agenda] == [name]
 
 
-async def test_a_case_that_was_asked_while_no_worker_was_there_still_looks_in_the_book(
-    dev_server, sqlite_database
-):
+async def test_a_case_that_was_asked_while_no_worker_was_there_still_looks_in_the_book(dev_server, sqlite_database):
     """Temporal may then hand over the signal with the question, as if it had been heard before."""
     office = office_of(dev_server, sqlite_database)
     async with at_work(office):
@@ -98,9 +96,7 @@ async def test_a_case_that_was_asked_while_no_worker_was_there_still_looks_in_th
     case = office.client.get_workflow_handle(known.chain)
     questions = [asyncio.create_task(case.query("known")) for _ in range(9)]
     await asyncio.sleep(0.5)
-    await case.signal(
-        "hear", BodyAct(NominationAct.PLACE_ON_AGENDA, "sitting:s-1", "sitting:s-1:placed")
-    )
+    await case.signal("hear", BodyAct(NominationAct.PLACE_ON_AGENDA, "sitting:s-1", "sitting:s-1:placed"))
     async with at_work(office):
         await asyncio.gather(*questions)
         await office.reaches(name, "in_council")

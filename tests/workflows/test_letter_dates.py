@@ -29,9 +29,7 @@ async def test_a_letter_cannot_be_corrected_to_a_day_after_its_answer(office, is
         return office.database.paper_entries.preview(request.step(letter, act, office.rulebook))
 
     assert correct(1).dated_on > letter.dated_on
-    answer = RecordHigherDecision(
-        office.standing, is_granted, "12/TTg", letter.dated_on, remark="Đã xét"
-    )
+    answer = RecordHigherDecision(office.standing, is_granted, "12/TTg", letter.dated_on, remark="Đã xét")
     await office.wake(nomination, answer)
     with pytest.raises(DayAfterAnswer):
         correct(1)

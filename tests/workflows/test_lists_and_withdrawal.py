@@ -7,13 +7,7 @@ import pytest
 from temporalio.service import RPCError
 
 from suyton.domain.decision.decision import DecisionStage
-from suyton.domain.errors import (
-    AlreadySigned,
-    DocumentNotPrepared,
-    DomainError,
-    NominationNotReady,
-    WrongStage,
-)
+from suyton.domain.errors import AlreadySigned, DocumentNotPrepared, DomainError, NominationNotReady, WrongStage
 from suyton.domain.round.requests import ReportRound
 from tests.fixtures.offices import office_on
 from tests.support.desk import UNITS
@@ -47,9 +41,7 @@ async def test_a_sitting_and_a_withdrawal_at_once_agree_on_the_agenda(office, he
         await asyncio.sleep(head_start)
         return await withdraw(office, second)
 
-    convened, outcome = await asyncio.gather(
-        office.convene(nominations), later(), return_exceptions=True
-    )
+    convened, outcome = await asyncio.gather(office.convene(nominations), later(), return_exceptions=True)
     assert outcome == "withdrawn"
     if isinstance(convened, NominationNotReady):
         await office.reaches(first, "awaiting_council")
@@ -96,9 +88,7 @@ async def test_a_draft_a_withdrawal_and_a_signature_at_once_agree_on_the_names(o
     assert list(office.database.records.broken_links()) == []
 
 
-async def test_one_that_withdrew_from_a_failed_ballot_may_stand_in_the_next(
-    time_skipping, sqlite_database
-):
+async def test_one_that_withdrew_from_a_failed_ballot_may_stand_in_the_next(time_skipping, sqlite_database):
     async with office_on(time_skipping, sqlite_database) as office:
         nomination, other = await office.bring(2, "in_ballot")
         assert await withdraw(office, nomination) == "withdrawn"
@@ -110,9 +100,7 @@ async def test_one_that_withdrew_from_a_failed_ballot_may_stand_in_the_next(
 
 
 @pytest.mark.parametrize("head_start", [0.0, 0.005, 0.01, 0.015, 0.02])
-async def test_a_proposal_while_the_round_reports_is_refused_or_told_its_outcome(
-    office, head_start
-):
+async def test_a_proposal_while_the_round_reports_is_refused_or_told_its_outcome(office, head_start):
     await office.open_round()
     await office.score()
     report = ReportRound(office.leader, remark="Không có đơn vị đề nghị")
@@ -121,9 +109,7 @@ async def test_a_proposal_while_the_round_reports_is_refused_or_told_its_outcome
         await asyncio.sleep(head_start)
         return await office.propose(UNITS[0])
 
-    _, proposed = await asyncio.gather(
-        office.act(office.round_chain, report), later(), return_exceptions=True
-    )
+    _, proposed = await asyncio.gather(office.act(office.round_chain, report), later(), return_exceptions=True)
     if isinstance(proposed, str):
         await office.reaches(proposed, "not_acclaimed")
         assert office.case(proposed).reason

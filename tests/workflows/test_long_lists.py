@@ -49,9 +49,7 @@ async def accepted(office, chain, count):
 
     async def look():
         events = (await office.client.get_workflow_handle(chain).fetch_history()).events
-        return sum(
-            one.HasField("workflow_execution_update_accepted_event_attributes") for one in events
-        )
+        return sum(one.HasField("workflow_execution_update_accepted_event_attributes") for one in events)
 
     await until(look, lambda found: found == count)
 
@@ -79,16 +77,11 @@ async def test_the_next_act_waits_and_each_name_hears_both_in_order(office, held
     await office.client.get_workflow_handle(chain).result()
     await shows(office, chain, NAMES)
     for one in names:
-        assert tags(office, one)[2:] == [
-            "decision:nomination:listed",
-            "decision:nomination:sent_back",
-        ]
+        assert tags(office, one)[2:] == ["decision:nomination:listed", "decision:nomination:sent_back"]
     await assert_invariants_hold(office.database)
 
 
-async def test_a_new_worker_goes_on_and_the_run_continues_only_then(
-    dev_server, sqlite_database, held
-):
+async def test_a_new_worker_goes_on_and_the_run_continues_only_then(dev_server, sqlite_database, held):
     office = office_of(dev_server, sqlite_database)
     held.acts = {A.PLACE_ON_AGENDA}
     async with at_work(office):

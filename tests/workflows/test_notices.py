@@ -19,10 +19,7 @@ from suyton.adapters.persistence.member_notices import list_member_notices
 from suyton.adapters.persistence.movements import invitations
 from suyton.adapters.persistence.signer_notices import list_signer_notices
 from suyton.adapters.persistence.stalled_drafts import make_print_notice, make_return_notice
-from suyton.adapters.persistence.substitute_notices import (
-    list_absence_notices,
-    make_acted_for_notice,
-)
+from suyton.adapters.persistence.substitute_notices import list_absence_notices, make_acted_for_notice
 from suyton.adapters.persistence.undo_notices import make_undo_notice
 from suyton.domain.authority import PROCESS, PaperAssignment, Role
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, Voter
@@ -64,13 +61,7 @@ from tests.domain.cases import (
     someone,
 )
 from workflows.base import notices
-from workflows.base.notices import (
-    DecisionNotices,
-    NominationNotices,
-    RecordedAct,
-    RoundNotices,
-    SittingNotices,
-)
+from workflows.base.notices import DecisionNotices, NominationNotices, RecordedAct, RoundNotices, SittingNotices
 from workflows.base.patches import WRITES_LESS
 
 WORDING = Wording.load()
@@ -199,11 +190,7 @@ def exemplar_notices():
     yield from list_reminders(model, NOW)
     step = step_by_process(model, ExemplarAct.FOLLOW_AWARD, Act("k", PROCESS, NOW))
     yield from list_notices(step_by_process(model, ExemplarAct.LOSE_AWARD, Act("k", PROCESS, NOW)))
-    for told in (
-        {"stage_from": "to_publish"},
-        {"tag": "unit:uptake:begun"},
-        {"facts": {"unit": "b"}},
-    ):
+    for told in ({"stage_from": "to_publish"}, {"tag": "unit:uptake:begun"}, {"facts": {"unit": "b"}}):
         yield from list_notices(replace(step, entry=replace(step.entry, **told)))
 
 

@@ -49,8 +49,6 @@ async def test_a_renumbered_correction_is_announced_with_its_own_number_and_not_
     for number in (21, 22):
         await office.client.get_workflow_handle(f"decision:{correction}").result()
         await put_entry_right(office, correction, number)
-    numbers = await until(
-        lambda: told(office, "decision_renumbered", "number"), lambda found: len(found) >= 2
-    )
+    numbers = await until(lambda: told(office, "decision_renumbered", "number"), lambda found: len(found) >= 2)
     assert numbers == ["21/QĐ-UBND", "22/QĐ-UBND"]
     await office.is_told(FIRST, "award_corrected")

@@ -57,9 +57,7 @@ async def test_a_number_is_filled_in_by_itself_once_there_is_room(desk, monkeypa
     assert tags.count("decision:decision:filled") == 1
 
 
-async def test_a_ballot_opens_once_the_folder_of_keys_is_back(
-    dev_server, sqlite_database, monkeypatch
-):
+async def test_a_ballot_opens_once_the_folder_of_keys_is_back(dev_server, sqlite_database, monkeypatch):
     make, asked = FolderKeys.make, count()
 
     def make_at_second_asking(keys: FolderKeys, ballot_id: str) -> bytes:

@@ -31,9 +31,7 @@ async def test_a_case_can_go_this_way(path, dev_server, database):
         assert list(database.records.broken_links()) == []
 
 
-@pytest.mark.parametrize(
-    ("path", "database_url"), list(played(PATHS_OVER_TIME)), indirect=["database_url"]
-)
+@pytest.mark.parametrize(("path", "database_url"), list(played(PATHS_OVER_TIME)), indirect=["database_url"])
 async def test_a_case_can_go_this_way_over_time(path, time_skipping, database):
     async with office_on(time_skipping, database) as office:
         await path(office)

@@ -18,9 +18,7 @@ from workflows.portal import PortalWorkflow
 
 async def test_each_run_goes_on_where_the_last_one_ended(dev_server, sqlite_database):
     client, portal = dev_server.client, PlainPortal(sqlite_database.order)
-    telling = ScheduleActionStartWorkflow(
-        PortalWorkflow.run, id="portal-by-turns", task_queue="portal"
-    )
+    telling = ScheduleActionStartWorkflow(PortalWorkflow.run, id="portal-by-turns", task_queue="portal")
     schedule = await client.create_schedule("portal-by-turns", Schedule(telling, ScheduleSpec()))
 
     async def told() -> None:
@@ -31,9 +29,7 @@ async def test_each_run_goes_on_where_the_last_one_ended(dev_server, sqlite_data
         begun = await until(schedule.describe, lambda now: now.info.num_actions > before)
         run = begun.info.recent_actions[-1].action
         assert isinstance(run, ScheduleActionExecutionStartWorkflow)
-        handle = client.get_workflow_handle(
-            run.workflow_id, run_id=run.first_execution_run_id, result_type=int
-        )
+        handle = client.get_workflow_handle(run.workflow_id, run_id=run.first_execution_run_id, result_type=int)
         assert await handle.result() == sqlite_database.order.last()
 
     paperwork = plain_paperwork()

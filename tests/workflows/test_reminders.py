@@ -13,9 +13,7 @@ from workflows.messages import RoundCase
 pytestmark = pytest.mark.proof
 
 
-async def test_a_ballot_or_sitting_at_short_notice_brings_no_reminder(
-    time_skipping, sqlite_database
-):
+async def test_a_ballot_or_sitting_at_short_notice_brings_no_reminder(time_skipping, sqlite_database):
     async with office_on(time_skipping, sqlite_database) as office:
         sitting, _ = await office.bring_to_council()
         await office.attend(sitting, office.members[:-1], closes_in=timedelta(days=1))
@@ -41,9 +39,7 @@ async def test_a_moved_deadline_begins_a_new_wait(time_skipping, sqlite_database
         assert await postpone_and_wait(by=30, wait=31) == 2
 
 
-async def test_a_reminder_that_fell_due_while_the_case_was_lost_is_sent(
-    time_skipping, sqlite_database
-):
+async def test_a_reminder_that_fell_due_while_the_case_was_lost_is_sent(time_skipping, sqlite_database):
     office = office_of(time_skipping, sqlite_database)
     async with at_work(office):
         await office.open_round(timedelta(days=30))

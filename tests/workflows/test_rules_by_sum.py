@@ -39,9 +39,7 @@ def count_kept(database: Database) -> int:
 
 
 @pytest.mark.parametrize("under", [DATA_CONVERTER, ENCRYPTING], ids=["plain", "encrypted"])
-async def test_cases_leave_their_rules_in_the_register_once_and_share_them_in_memory(
-    database, under
-):
+async def test_cases_leave_their_rules_in_the_register_once_and_share_them_in_memory(database, under):
     cases = [CASE, replace(CASE, woken=True)]
     whole = await under.encode(cases)
     named = await with_rules_by_hash(under, database.rulebooks).encode(cases)
@@ -59,9 +57,7 @@ async def test_what_only_looks_like_rules_travels_as_it_is(sqlite_database):
     assert named == await DATA_CONVERTER.encode(typed)
 
 
-@pytest.mark.parametrize(
-    "loss", [delete(CarriedRulesRow), update(CarriedRulesRow).values(content="{}")]
-)
+@pytest.mark.parametrize("loss", [delete(CarriedRulesRow), update(CarriedRulesRow).values(content="{}")])
 async def test_no_case_goes_on_by_rules_that_were_lost_or_changed(sqlite_database, loss):
     named = await with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks).encode([CASE])
     with sqlite_database.engine.begin() as connection:
@@ -79,9 +75,7 @@ async def test_a_register_that_was_put_back_is_given_the_rules_again(sqlite_data
     assert count_kept(sqlite_database) == 1
 
 
-async def test_a_history_that_names_its_rules_replays_in_another_process(
-    dev_server, sqlite_database
-):
+async def test_a_history_that_names_its_rules_replays_in_another_process(dev_server, sqlite_database):
     naming = with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks)
     async with office_on(speaking(dev_server, naming), sqlite_database) as office:
         nomination = await office.bring_one("in_appraisal")

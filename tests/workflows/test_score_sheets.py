@@ -55,9 +55,7 @@ async def test_sixty_criteria_of_twelve_units_keep_the_state_small(office):
     assert sum(map(size_of, sheets.values())) > 4 * STATE_AT_MOST_BYTES
 
 
-async def test_a_round_that_goes_on_as_new_still_knows_its_table_and_sheets(
-    dev_server, sqlite_database
-):
+async def test_a_round_that_goes_on_as_new_still_knows_its_table_and_sheets(dev_server, sqlite_database):
     async with office_on(dev_server, sqlite_database, history_limit_events=12) as office:
         await office.open_round()
         await adopt_table(office)

@@ -119,9 +119,7 @@ async def polling(
     keys = tmp_path / "ballot-keys"
     spans = InMemorySpanExporter()
     with (
-        Database.connect(
-            database_url, hasher=QUICK_HASHER, ballot_keys=FolderKeys(keys)
-        ) as database,
+        Database.connect(database_url, hasher=QUICK_HASHER, ballot_keys=FolderKeys(keys)) as database,
         closing(Traces(spans)) as traces,
     ):
         settle(database)
@@ -158,10 +156,7 @@ def papers_of(office: Office) -> dict[str, Choices]:
     """Each voter's own paper: no two alike, and none that a total would be taken for."""
     slate = [office.of(unit) for unit in office.units]
     patterns = islice(product(Choice, repeat=len(slate)), 11, None, 23)
-    return {
-        unit: dict(zip(slate, pattern, strict=True))
-        for unit, pattern in zip(office.units, patterns, strict=False)
-    }
+    return {unit: dict(zip(slate, pattern, strict=True)) for unit, pattern in zip(office.units, patterns, strict=False)}
 
 
 def givers_away(papers: dict[str, Choices], size: int) -> set[bytes]:
@@ -281,10 +276,7 @@ def test_over_many_ballots_a_voters_paper_comes_out_at_every_place(sqlite_databa
         opened = box.papers(ballot.id)
         places = [[one.choices for one in opened.papers].index(choices) for choices in said]
         met |= set(enumerate(places))
-        beside |= {
-            (opened.sealed.index(receipt.paper), place)
-            for receipt, place in zip(receipts, places, strict=True)
-        }
+        beside |= {(opened.sealed.index(receipt.paper), place) for receipt, place in zip(receipts, places, strict=True)}
     every = set(product(range(VOTERS), repeat=2))
     assert met == every
     assert beside == every

@@ -42,9 +42,7 @@ async def test_a_case_and_what_it_lies_with_tell_who_is_awaited(dev_server, data
         await office.appraise(flag)
         sitting = await office.convene([flag])
         await office.attend(sitting, office.members)
-        assert (await status(office, f"sitting:{sitting}")).waits_for == (
-            "every member to vote or answer"
-        )
+        assert (await status(office, f"sitting:{sitting}")).waits_for == ("every member to vote or answer")
         await office.vote(office.members, [flag])
         await office.reaches(flag, "awaiting_decision")
         concluded = await status(office, f"sitting:{sitting}")

@@ -8,13 +8,7 @@ from temporalio.client import WorkflowExecutionStatus
 
 from suyton.domain.authority import Role
 from suyton.domain.errors import ConsultationOpen, NotAuthorised, WrongStage
-from suyton.domain.nomination.requests import (
-    Consult,
-    PassAppraisal,
-    Resubmit,
-    ReturnForSupplement,
-    Withdraw,
-)
+from suyton.domain.nomination.requests import Consult, PassAppraisal, Resubmit, ReturnForSupplement, Withdraw
 from suyton.domain.round.requests import ExtendBallot
 from tests.fixtures.offices import office_on
 from tests.support.desk import FIRST, UNITS
@@ -28,9 +22,7 @@ async def told(office: Office, role: Role, scope_id: str) -> Counter[str]:
     return await office.notices(person("reader", (role, scope_id)))
 
 
-async def test_a_forgotten_dossier_is_reminded_of_once_and_never_passes_by_silence(
-    time_skipping, sqlite_database
-):
+async def test_a_forgotten_dossier_is_reminded_of_once_and_never_passes_by_silence(time_skipping, sqlite_database):
     async with office_on(time_skipping, sqlite_database) as office:
         nomination = await office.bring_one("in_appraisal")
         await time_skipping.sleep(timedelta(days=120))
@@ -41,9 +33,7 @@ async def test_a_forgotten_dossier_is_reminded_of_once_and_never_passes_by_silen
         await office.pass_to_council(nomination)
 
 
-async def test_an_agency_that_stays_silent_is_noted_once_and_its_silence_is_no_consent(
-    time_skipping, sqlite_database
-):
+async def test_an_agency_that_stays_silent_is_noted_once_and_its_silence_is_no_consent(time_skipping, sqlite_database):
     async with office_on(time_skipping, sqlite_database) as office:
         nomination = await office.bring_one("in_appraisal")
         asked = Consult(office.standing, "so-tai-chinh", "Thuế?", "Sở Tài chính")
@@ -73,9 +63,7 @@ async def test_a_draft_waits_for_its_signer_for_months(time_skipping, sqlite_dat
         await office.reaches(nomination, "awarded")
 
 
-async def test_a_unit_without_a_score_is_reminded_and_the_leader_told(
-    time_skipping, sqlite_database
-):
+async def test_a_unit_without_a_score_is_reminded_and_the_leader_told(time_skipping, sqlite_database):
     async with office_on(time_skipping, sqlite_database) as office:
         await office.open_round(timedelta(days=20))
         await time_skipping.sleep(timedelta(days=30))

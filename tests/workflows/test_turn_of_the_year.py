@@ -40,21 +40,15 @@ async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlit
         assert found == [set(), {decision_id}]
 
         certificate = certificates_of(decision, OFFICE, office.rulebook, decision_date(decision))
-        money = money_table_of(
-            decision, OFFICE, office.rulebook, signed_on(decision), decision_date(decision)
-        )
-        assert certificate["decision"] == {
-            "number": decision.number,
-            "dated": format_official_date(new_year),
-        }
+        money = money_table_of(decision, OFFICE, office.rulebook, signed_on(decision), decision_date(decision))
+        assert certificate["decision"] == {"number": decision.number, "dated": format_official_date(new_year)}
         assert certificate["dated"] == OFFICE.dated(new_year)
         assert money["decision"]["dated"] == format_official_date(new_year)
 
         [honour] = sqlite_database.subject_records.record(case.honoured_id).honours
         assert (honour.year, honour.decided_on) == (case.year, new_year)
         counted = [
-            records.sorts(NominationFilter(decided=period_of(year)))
-            for year in (new_years_eve.year, new_year.year)
+            records.sorts(NominationFilter(decided=period_of(year))) for year in (new_years_eve.year, new_year.year)
         ]
         assert [sum(one.values()) for one in counted] == [0, 1]
         assert records.figures(NominationFilter(), datetime.now(UTC)).years == {case.year: 1}
@@ -64,9 +58,7 @@ async def _sleep_until(office: Office, at: datetime) -> None:
     await office.environment.sleep(max(at - await office.now(), timedelta()))
 
 
-async def test_a_decision_numbered_in_the_old_year_stays_there_though_sealed_in_the_new(
-    time_skipping, sqlite_database
-):
+async def test_a_decision_numbered_in_the_old_year_stays_there_though_sealed_in_the_new(time_skipping, sqlite_database):
     async with office_on(time_skipping, sqlite_database) as office:
         nomination = await office.bring_one("awaiting_decision")
         last_day = (await office.now()).astimezone(HANOI).date().replace(month=12, day=31)

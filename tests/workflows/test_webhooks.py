@@ -70,23 +70,15 @@ def happens(database: Database, unit_id: str) -> str:
 
 
 @pytest.fixture
-async def subscribed(
-    dev_server: WorkflowEnvironment, sqlite_database: Database
-) -> AsyncIterator[Subscribed]:
+async def subscribed(dev_server: WorkflowEnvironment, sqlite_database: Database) -> AsyncIterator[Subscribed]:
     settle(sqlite_database)
     client, queue, receiver = dev_server.client, f"webhooks-{uuid4().hex}", Receiver()
-    courier = Webhooks(
-        sqlite_database, "https://thidua.example.vn", PublicSender(inside=True), CLOSING
-    )
-    worker = build_worker(
-        client, sqlite_database, plain_paperwork(), courier=courier, task_queue=queue
-    )
+    courier = Webhooks(sqlite_database, "https://thidua.example.vn", PublicSender(inside=True), CLOSING)
+    worker = build_worker(client, sqlite_database, plain_paperwork(), courier=courier, task_queue=queue)
     async with served(receiver.app) as address, worker:
         asked = with_fresh_key(Subscribe(ADMINISTRATOR, "Văn thư", address), CLOSING)
         case = asked.subscription(f"s-{uuid4().hex[:10]}", "bac-kan", datetime.now(UTC))
-        running = await client.start_workflow(
-            SubscriptionWorkflow.run, case.id, id=case.chain, task_queue=queue
-        )
+        running = await client.start_workflow(SubscriptionWorkflow.run, case.id, id=case.chain, task_queue=queue)
         province = Subscribed(sqlite_database, receiver, case, running)
         province.do(asked)
         yield province
@@ -172,9 +164,7 @@ async def test_a_receiver_that_wants_no_more_is_left_alone(subscribed):
     assert list(subscribed.database.records.broken_links()) == []
 
 
-async def test_a_receiver_hears_what_it_chose_when_it_wants_to_by_a_key_that_nobody_reads(
-    sqlite_database,
-):
+async def test_a_receiver_hears_what_it_chose_when_it_wants_to_by_a_key_that_nobody_reads(sqlite_database):
     settle(sqlite_database)
     kept, receiver = sqlite_database.subscriptions, Receiver()
     rulebook, now = rule_packs().packs()[-1], datetime.now(UTC)

@@ -13,9 +13,7 @@ from worker import WORKFLOW_TASKS
 
 
 @pytest.mark.proof
-async def test_32_cases_at_once_take_turns_and_are_all_answered(
-    dev_server, sqlite_database, monkeypatch
-):
+async def test_32_cases_at_once_take_turns_and_are_all_answered(dev_server, sqlite_database, monkeypatch):
     assert sqlite_database.connections > WORKFLOW_TASKS, "else the threads would be the limit"
     units, route = [f"u{number}" for number in range(32)], (Station.APPRAISAL, Station.DECISION)
     waiting, released, record = set(), threading.Event(), SqlRegister.record_nomination

@@ -23,9 +23,7 @@ from workflows.connection import list_temporal_workers
 async def worker_of(server: WorkflowEnvironment, database: Database, version: str) -> Worker:
     """A worker of its own process, as far as Temporal can see."""
     client = await Client.connect(
-        server.client.service_client.config.target_host,
-        data_converter=server.client.data_converter,
-        identity=version,
+        server.client.service_client.config.target_host, data_converter=server.client.data_converter, identity=version
     )
     return build_worker(client, database, plain_paperwork(), version=version)
 

@@ -59,9 +59,7 @@ class BallotWatch:
 
     async def move_closing_time(self, ballot_id: str, until: datetime, key: str) -> None:
         """Move the box's closing time. Refused once the box is closed."""
-        await call_activity(
-            BallotActivities.extend_box, BoxAct(ballot_id, key, workflow.now(), until)
-        )
+        await call_activity(BallotActivities.extend_box, BoxAct(ballot_id, key, workflow.now(), until))
 
     async def change_roll(self, ballot: Ballot, key: str) -> None:
         """Replace the box's voter roll. Refused if it drops someone who has voted."""
@@ -70,9 +68,7 @@ class BallotWatch:
     async def cancel_box(self, ballot_id: str) -> None:
         """Cancel a box that was opened by mistake. Refused once someone has voted."""
         await self.wait_until_open(lambda: ballot_id)
-        await call_activity(
-            BallotActivities.call_off_box, BoxAct(ballot_id, "call_off", workflow.now())
-        )
+        await call_activity(BallotActivities.call_off_box, BoxAct(ballot_id, "call_off", workflow.now()))
 
     async def close_box(self, ballot_id: str) -> None:
         closing = BoxAct(ballot_id, "close", workflow.now())
@@ -123,6 +119,4 @@ class BallotWatch:
 
         Return the tally if a timed-out attempt to count finished after all; that tally stands.
         """
-        return await call_activity(
-            BallotActivities.void_box, BoxAct(ballot_id, "void", workflow.now())
-        )
+        return await call_activity(BallotActivities.void_box, BoxAct(ballot_id, "void", workflow.now()))

@@ -149,10 +149,7 @@ class Notices(ABC, Generic[CaseT]):
 
 class NominationNotices(Notices[Nomination]):
     def __init__(
-        self,
-        get_state: Callable[[], Nomination],
-        rulebook: Rulebook,
-        announced: Nomination | None = None,
+        self, get_state: Callable[[], Nomination], rulebook: Rulebook, announced: Nomination | None = None
     ) -> None:
         """Take as `announced` the closed state that a reopened run starts from."""
         super().__init__(get_state)
@@ -172,10 +169,7 @@ class NominationNotices(Notices[Nomination]):
     async def send_overdue(self) -> None:
         """Notify whoever must act, the unit and the escalation role that the deadline has passed."""
         code = "nomination_overdue"
-        await self._send(
-            self._build_for_task_owners(code),
-            [self._build_for_unit(code), self._build_escalation(code)],
-        )
+        await self._send(self._build_for_task_owners(code), [self._build_for_unit(code), self._build_escalation(code)])
 
     async def send_agency_silent(self) -> None:
         """Notify the standing body and the escalation role that an agency missed its deadline."""
@@ -220,9 +214,7 @@ class NominationNotices(Notices[Nomination]):
         for task in awaited_tasks(self._case):
             yield self._build(code, task.role, task.scope_id)
 
-    def _build_for_unit(
-        self, code: str, facts: Mapping[str, str] = NO_FACTS, occasion: str = ""
-    ) -> Notice:
+    def _build_for_unit(self, code: str, facts: Mapping[str, str] = NO_FACTS, occasion: str = "") -> Notice:
         return self._build(code, Role.UNIT_OFFICER, self._case.unit_id, facts, occasion=occasion)
 
     def _build_escalation(self, code: str) -> Notice:
@@ -271,9 +263,7 @@ class DecisionNotices(Notices[Decision]):
 
     def _build_for_signer(self, code: str, variant: str = "") -> Notice:
         case = self._case
-        return self._build(
-            code, case.signer_role, case.province_id, account_id=case.signer_id, variant=variant
-        )
+        return self._build(code, case.signer_role, case.province_id, account_id=case.signer_id, variant=variant)
 
     def _build_for_clerk(self) -> Notice:
         return self._build("decision_to_issue", Role.RECORDS_CLERK, self._case.province_id)
@@ -285,11 +275,7 @@ class DecisionNotices(Notices[Decision]):
     @property
     def _common_facts(self) -> Mapping[str, str]:
         until = self._case.due_at
-        return {
-            "title": self._case.title,
-            "until": until.isoformat() if until else "",
-            "reason": self._case.reason,
-        }
+        return {"title": self._case.title, "until": until.isoformat() if until else "", "reason": self._case.reason}
 
 
 class RoundNotices(Notices[BlocRound]):
@@ -304,15 +290,11 @@ class RoundNotices(Notices[BlocRound]):
 
     async def send_scores_overdue(self) -> None:
         """Notify each unit whose score is missing, and the leader, who may now adopt without it."""
-        await self._send(
-            self._build_for_unscored("scores_overdue"), [self._build_for_leader("scores_overdue")]
-        )
+        await self._send(self._build_for_unscored("scores_overdue"), [self._build_for_leader("scores_overdue")])
 
     async def remind_missing_voters(self) -> None:
         turnout = await call_activity(BallotActivities.turnout, self._case.ballot_id)
-        await self._send(
-            self._build("ballot_reminder", Role.UNIT_OFFICER, voter.id) for voter in turnout.awaited
-        )
+        await self._send(self._build("ballot_reminder", Role.UNIT_OFFICER, voter.id) for voter in turnout.awaited)
 
     async def send_count_failure(self, refusal: DomainError) -> None:
         await self._send([self._build_for_office(refusal.code, refusal.facts)])
@@ -344,9 +326,7 @@ class RoundNotices(Notices[BlocRound]):
                 yield self._build_for_leader("ballot_closed", facts)
             case on_round.TakeBackRoundAct() if before.last_act is not None:
                 facts = {"act": before.last_act.act}
-                yield from self._build_for_units(
-                    "round_act_taken_back", facts, str(before.revision)
-                )
+                yield from self._build_for_units("round_act_taken_back", facts, str(before.revision))
             case Request() as request:
                 yield from self._build_for_scoring_act(request)
         yield from super()._build_for_act(act)
@@ -355,9 +335,7 @@ class RoundNotices(Notices[BlocRound]):
         match request:
             case sheets.AdoptScoreTable() if self._case.table is not None:
                 version = str(self._case.table.version)
-                yield from self._build_for_units(
-                    "score_table_adopted", {"version": version}, version
-                )
+                yield from self._build_for_units("score_table_adopted", {"version": version}, version)
             case on_round.AssignChecks():
                 yield from self._build_checks_assigned()
             case on_round.CrossCheckScore() | sheets.CrossCheckSheet():
@@ -373,9 +351,7 @@ class RoundNotices(Notices[BlocRound]):
             if line.checker:
                 variant = f"{self._case.revision}:{line.unit_id}"
                 facts = {"unit": line.unit_name}
-                yield self._build(
-                    "check_assigned", Role.UNIT_OFFICER, line.checker, facts, variant=variant
-                )
+                yield self._build("check_assigned", Role.UNIT_OFFICER, line.checker, facts, variant=variant)
 
     def _build_score_checked(self, unit_id: str, reason: str) -> Iterator[Notice]:
         line = self._case.line(unit_id)
@@ -390,13 +366,9 @@ class RoundNotices(Notices[BlocRound]):
             facts = {"before": str(line.latest), "after": str(line.final_score)}
             yield self._build_score_change("score_adopted", unit_id, facts, reason)
 
-    def _build_score_change(
-        self, code: str, unit_id: str, facts: Mapping[str, str], reason: str
-    ) -> Notice:
+    def _build_score_change(self, code: str, unit_id: str, facts: Mapping[str, str], reason: str) -> Notice:
         variant = str(self._case.revision)
-        return self._build(
-            code, Role.UNIT_OFFICER, unit_id, {**facts, "reason": reason}, variant=variant
-        )
+        return self._build(code, Role.UNIT_OFFICER, unit_id, {**facts, "reason": reason}, variant=variant)
 
     def _build_for_unregistered(self, variant: str = "") -> Iterator[Notice]:
         """Notify each unregistered unit of the deadline to register under the bloc's plan."""
@@ -404,18 +376,14 @@ class RoundNotices(Notices[BlocRound]):
         facts = {"until": until.isoformat() if until else ""}
         for line in self._case.scores:
             if line.registration is None:
-                yield self._build(
-                    "registration_awaited", Role.UNIT_OFFICER, line.unit_id, facts, variant=variant
-                )
+                yield self._build("registration_awaited", Role.UNIT_OFFICER, line.unit_id, facts, variant=variant)
 
     def _build_for_unscored(self, code: str) -> Iterator[Notice]:
         for line in self._case.scores:
             if line.self_score is None:
                 yield self._build(code, Role.UNIT_OFFICER, line.unit_id, {"units": line.unit_name})
 
-    def _build_for_units(
-        self, code: str, facts: Mapping[str, str] = NO_FACTS, variant: str = ""
-    ) -> Iterator[Notice]:
+    def _build_for_units(self, code: str, facts: Mapping[str, str] = NO_FACTS, variant: str = "") -> Iterator[Notice]:
         for line in self._case.scores:
             yield self._build(code, Role.UNIT_OFFICER, line.unit_id, facts, variant=variant)
 
@@ -457,15 +425,11 @@ class SittingNotices(Notices[Sitting]):
         if not self._case.ballot_id:
             return  # the list is voted on item by item, and none is open yet
         turnout = await call_activity(BallotActivities.turnout, self._case.ballot_id)
-        await self._send(
-            self._build_for_member("ballot_reminder", voter.id) for voter in turnout.awaited
-        )
+        await self._send(self._build_for_member("ballot_reminder", voter.id) for voter in turnout.awaited)
 
     async def send_count_failure(self, refusal: DomainError) -> None:
         office, ballot = self._case.standing_body_id, self._case.ballot_id
-        notice = self._build(
-            refusal.code, Role.STANDING_OFFICER, office, refusal.facts, variant=ballot
-        )
+        notice = self._build(refusal.code, Role.STANDING_OFFICER, office, refusal.facts, variant=ballot)
         await self._send([notice])
 
     async def send_tie(self) -> None:
@@ -486,11 +450,7 @@ class SittingNotices(Notices[Sitting]):
                 yield from self._build_for_members("sitting_postponed", {"reason": reason})
             case on_sitting.RecordPresence() if act.stage_to != SittingStage.VOTING:
                 yield from self._build_for_members("sitting_postponed")
-            case (
-                on_sitting.RecordPresence()
-                | on_sitting.CorrectPresence()
-                | on_sitting.HoldSecondBallot()
-            ):
+            case on_sitting.RecordPresence() | on_sitting.CorrectPresence() | on_sitting.HoldSecondBallot():
                 # The variant makes this a new notice if the vote is reopened after a postponement.
                 yield from self._build_opinion_requests(str(self._case.times_postponed or ""))
             case on_sitting.TakeBackSittingAct():
@@ -524,9 +484,7 @@ class SittingNotices(Notices[Sitting]):
             code, facts = _describe_tie(self._case.tally)
             yield self._build_for_member(code, seat.account_id, facts)
 
-    def _build_for_members(
-        self, code: str, facts: Mapping[str, str] = NO_FACTS, variant: str = ""
-    ) -> Iterator[Notice]:
+    def _build_for_members(self, code: str, facts: Mapping[str, str] = NO_FACTS, variant: str = "") -> Iterator[Notice]:
         for seat in self._case.seats:
             yield self._build_for_member(code, seat.account_id, facts, variant)
 
@@ -534,9 +492,7 @@ class SittingNotices(Notices[Sitting]):
         self, code: str, account_id: str, facts: Mapping[str, str] = NO_FACTS, variant: str = ""
     ) -> Notice:
         council = self._case.council_id
-        return self._build(
-            code, Role.COUNCIL_MEMBER, council, facts, account_id=account_id, variant=variant
-        )
+        return self._build(code, Role.COUNCIL_MEMBER, council, facts, account_id=account_id, variant=variant)
 
     @property
     def _occasion_key(self) -> str:

@@ -36,9 +36,7 @@ LOCAL_ACTIVITY_OPTIONS = LocalActivityOptions(
 RETRY_FOREVER_OPTIONS = RegularActivityOptions(
     start_to_close_timeout=timedelta(seconds=30),
     # The act was accepted and must be written eventually; only a refusal stops the retries.
-    retry_policy=RetryPolicy(
-        initial_interval=timedelta(seconds=1), maximum_interval=timedelta(minutes=1)
-    ),
+    retry_policy=RetryPolicy(initial_interval=timedelta(seconds=1), maximum_interval=timedelta(minutes=1)),
 )
 """For the same reads and writes during a database outage."""
 
@@ -54,9 +52,7 @@ LONG_ACTIVITY_OPTIONS = HeartbeatActivityOptions(
     schedule_to_close_timeout=timedelta(hours=20),
     # A killed worker is noticed after this long, and another one starts over.
     heartbeat_timeout=timedelta(minutes=1),
-    retry_policy=RetryPolicy(
-        initial_interval=timedelta(seconds=10), maximum_interval=timedelta(minutes=10)
-    ),
+    retry_policy=RetryPolicy(initial_interval=timedelta(seconds=10), maximum_interval=timedelta(minutes=10)),
 )
 """For verifying the audit log, and for sending e-mails and reminders."""
 
@@ -64,9 +60,7 @@ WEBHOOK_ACTIVITY_OPTIONS = HeartbeatActivityOptions(
     # One run takes ten minutes, but must not expire while no worker is available.
     schedule_to_close_timeout=timedelta(days=365),
     heartbeat_timeout=timedelta(minutes=1),
-    retry_policy=RetryPolicy(
-        initial_interval=timedelta(seconds=1), maximum_interval=timedelta(minutes=1)
-    ),
+    retry_policy=RetryPolicy(initial_interval=timedelta(seconds=1), maximum_interval=timedelta(minutes=1)),
 )
 """For sending webhooks."""
 

@@ -63,11 +63,7 @@ class RunningCase(Generic[T]):
     """Holds one case's state, and applies acts from updates, signals and timers one at a time."""
 
     def __init__(
-        self,
-        state: T,
-        receipts: Mapping[str, Receipt],
-        owner: "CaseWorkflow[T]",
-        history_limit_events: int,
+        self, state: T, receipts: Mapping[str, Receipt], owner: "CaseWorkflow[T]", history_limit_events: int
     ) -> None:
         self.state = state
         self._receipts = dict(receipts)
@@ -104,12 +100,7 @@ class RunningCase(Generic[T]):
             raise CaseFull()
 
     async def apply_act(
-        self,
-        transition: Transition[T],
-        act: Act,
-        *,
-        before_write: Callback = do_nothing,
-        cause: Cause = None,
+        self, transition: Transition[T], act: Act, *, before_write: Callback = do_nothing, cause: Cause = None
     ) -> Receipt:
         """Apply an act and write it to the database. A repeated act returns the same receipt.
 
@@ -128,12 +119,7 @@ class RunningCase(Generic[T]):
             await self._resend_after_catching_up()
 
     async def try_apply_act(
-        self,
-        transition: Transition[T],
-        act: Act,
-        *,
-        before_write: Callback = do_nothing,
-        cause: Cause = None,
+        self, transition: Transition[T], act: Act, *, before_write: Callback = do_nothing, cause: Cause = None
     ) -> bool:
         """Apply an act from a signal or a timer; return False if it is refused.
 
@@ -153,9 +139,7 @@ class RunningCase(Generic[T]):
                 await self.catch_up_with_database()
             if not self._reloads_before_refusing or self.state.revision == revision:
                 break
-        workflow.logger.info(
-            "signal.ignored", extra={"chain": self.state.chain, "refusal": refusal.code}
-        )
+        workflow.logger.info("signal.ignored", extra={"chain": self.state.chain, "refusal": refusal.code})
         return False
 
     @contextmanager
@@ -174,9 +158,7 @@ class RunningCase(Generic[T]):
         if self.writes_less:
             self._workflow.publish_status()
 
-    async def _write_act(
-        self, transition: Transition[T], act: Act, before_write: Callback, cause: Cause
-    ) -> Receipt:
+    async def _write_act(self, transition: Transition[T], act: Act, before_write: Callback, cause: Cause) -> Receipt:
         while True:
             with refusals(self.state.revision):
                 step = transition(act)
@@ -228,9 +210,7 @@ class RunningCase(Generic[T]):
             return await action()
 
     async def signal_nominations(
-        self,
-        acts: Iterable[Done],
-        if_ended: Callable[[NominationWithdrawn], Awaitable[None]] | None = None,
+        self, acts: Iterable[Done], if_ended: Callable[[NominationWithdrawn], Awaitable[None]] | None = None
     ) -> None:
         """Signal acts to nominations in order, and call `if_ended` for each that has ended.
 
@@ -282,10 +262,7 @@ class RunningCase(Generic[T]):
     @property
     def should_continue_as_new(self) -> bool:
         run = workflow.info()
-        return (
-            run.is_continue_as_new_suggested()
-            or run.get_current_history_length() > self.history_limit_events
-        )
+        return run.is_continue_as_new_suggested() or run.get_current_history_length() > self.history_limit_events
 
 
 def measure_payload(state: object) -> int:
@@ -301,9 +278,7 @@ def build_user_act(request: Request[Any]) -> Act:
     return request.to_act(act_key_of_update(update.id), workflow.now())
 
 
-def build_system_act(
-    key: str, reason: str = "", attachments: tuple[DocumentReference, ...] = ()
-) -> Act:
+def build_system_act(key: str, reason: str = "", attachments: tuple[DocumentReference, ...] = ()) -> Act:
     """Build an act that no user performs: a count, a timer, or another workflow's signal."""
     return Act(key, PROCESS, workflow.now(), reason, attachments)
 
@@ -338,9 +313,7 @@ class CaseWorkflow(ABC, Generic[T]):
 
         self._case.validate_act(check, build_user_act(request))
 
-    async def _record_act(
-        self, request: Request[T], before_write: Callback = do_nothing
-    ) -> Receipt:
+    async def _record_act(self, request: Request[T], before_write: Callback = do_nothing) -> Receipt:
         """Check the request against the current state, and write the act to the database."""
         return await self._case.apply_act(
             lambda act: self._compute_step(request, act),

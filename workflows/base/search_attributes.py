@@ -24,9 +24,7 @@ ALL = (ABOUT, AWARD, UNIT, YEAR, STAGE)
 
 
 def build_search_attributes(workflow_id: str, case: AnyCase) -> TypedSearchAttributes:
-    values: dict[SearchAttributeKey[Any], object] = {
-        ABOUT: workflow_id.partition(":")[2].split(".")
-    }
+    values: dict[SearchAttributeKey[Any], object] = {ABOUT: workflow_id.partition(":")[2].split(".")}
     match case:
         case NominationCase(state):
             values |= {AWARD: state.award_id, UNIT: state.unit_id, YEAR: state.year}

@@ -89,9 +89,7 @@ async def _signal_nomination(nomination_id: str, name: str, argument: object) ->
 async def signal_nominations(acts: Iterable[Done]) -> tuple[str, ...]:
     """Signal acts to nominations concurrently; return the ids of those that have ended."""
     acts = tuple(acts)
-    delivered = await asyncio.gather(
-        *(_signal_nomination(id_, LIST_SIGNALS[sent.act], sent) for id_, sent in acts)
-    )
+    delivered = await asyncio.gather(*(_signal_nomination(id_, LIST_SIGNALS[sent.act], sent) for id_, sent in acts))
     return tuple(id_ for (id_, _), arrived in zip(acts, delivered, strict=True) if not arrived)
 
 
@@ -135,9 +133,7 @@ async def load_nominations(nomination_ids: tuple[str, ...]) -> tuple[Nomination,
 async def request_resend(nomination_ids: Iterable[str], restarted_id: str) -> None:
     """Signal nominations to resend their requests to a list that was restarted."""
     restarted = Unheard(restarted_id)
-    await asyncio.gather(
-        *(_signal_nomination(id_, "say_again", restarted) for id_ in nomination_ids)
-    )
+    await asyncio.gather(*(_signal_nomination(id_, "say_again", restarted) for id_ in nomination_ids))
 
 
 async def answer_struck_from_draft(withdrawal: NominationWithdrawn) -> None:

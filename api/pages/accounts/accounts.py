@@ -107,9 +107,7 @@ def list_people(ctx: SignedIn) -> Response:
     matching = filter(STAFF_FILTERS.get(only, STAFF_FILTERS[""]), lines)
     admits = ctx.actor.holds(Role.ADMINISTRATOR, province_id, ctx.now)
     waiting = [one.person.id for one in lines if STAFF_FILTERS["waiting"](one)]
-    links = (
-        ctx.container.database.credentials.links(waiting) if admits and only == "waiting" else {}
-    )
+    links = ctx.container.database.credentials.links(waiting) if admits and only == "waiting" else {}
     return ctx.page(
         "people/list.html",
         people=[one for one in matching if says(f"{one.person.name} {one.person.login}", q)],
@@ -135,9 +133,7 @@ def _build_person_row(person: Person, at: datetime) -> PersonRow:
 def list_offices(ctx: PageContext) -> list[Office]:
     """List the offices that can be assigned in the user's province, units sorted by name."""
     province = ctx.names.provinces[ctx.find_staffed_province()]
-    units = sort_options_by_name(
-        ctx.names.to_choose(ctx.container.records.list_administered_units(province.id))
-    )
+    units = sort_options_by_name(ctx.names.to_choose(ctx.container.records.list_administered_units(province.id)))
     return list(offices(province, (one for one, _ in units if ctx.names.is_active(one))))
 
 
@@ -155,9 +151,7 @@ async def admit_person(ctx: SignedIn, form: Form) -> AnyReceipt:
     return await ctx.container.acts.accounts.create_account(ctx.actor, form.key, request)
 
 
-async def _confirm_replacement(
-    ctx: PageContext, form: Form, request: GivenT, account_id: str
-) -> GivenT:
+async def _confirm_replacement(ctx: PageContext, form: Form, request: GivenT, account_id: str) -> GivenT:
     """Ask the user to confirm whom an appointment to a single-holder office replaces.
 
     Raises `ConfirmationNeeded` until confirmed, then returns the request with `replaces` set.
@@ -174,16 +168,10 @@ async def _confirm_replacement(
     return replace(request, replaces=holder.id)
 
 
-def _find_replaced(
-    ctx: PageContext, request: AdmitPerson | Appoint, account_id: str
-) -> Person | None:
+def _find_replaced(ctx: PageContext, request: AdmitPerson | Appoint, account_id: str) -> Person | None:
     office, begins = parse_office(request.office), midnight(request.begins_on)
     province_id = ctx.find_staffed_province()
-    people = (
-        ctx.container.database.people.every(province_id)
-        if office.role in SINGLE_HOLDER_ROLES
-        else ()
-    )
+    people = ctx.container.database.people.every(province_id) if office.role in SINGLE_HOLDER_ROLES else ()
     holders = (one for one in people if any(map(office.matches, one.held(begins))))
     return next((one for one in holders if one.id != account_id), None)
 
@@ -256,9 +244,7 @@ def show_leaving(account_id: str, ctx: SignedIn) -> Response:
     person, acts = _find_person(ctx, account_id)
     check_visible(PersonAct.DISMISS in acts, "account", account_id)
     held = [one for one in person.held(ctx.now) if not one.in_place_of]
-    waiting = ctx.container.records.tasks(
-        ctx.container.database.accounts.actor(account_id), ctx.now
-    )
+    waiting = ctx.container.records.tasks(ctx.container.database.accounts.actor(account_id), ctx.now)
     own = {one.role: one for one in held}
     # Counts only: a task's title names a nominee, whom the administrator may not read.
     tasks: defaultdict[Appointment | None, Counter[str]] = defaultdict(Counter)
@@ -316,9 +302,7 @@ def show_own_account(ctx: SignedIn) -> Response:
         ),
         tokens=credentials.tokens(account_id),
         away=person.away(ctx.now),
-        forms=build_forms(ctx, [EnterAbsence, *own], offers)
-        if _can_delegate_office(person, ctx)
-        else [],
+        forms=build_forms(ctx, [EnterAbsence, *own], offers) if _can_delegate_office(person, ctx) else [],
         keys=ctx.container.database.passkeys.of(account_id),
         wish=ctx.container.database.letters.wish(account_id),
         letter=next(iter(ctx.container.database.letters.written(account_id)), None),
@@ -340,13 +324,9 @@ def _read_own_data(ctx: PageContext) -> dict[str, object]:
     own_acts = partial(database.records.history, HistoryFilter(account_id=account_id))
     return {
         "person": database.people.person(account_id),
-        "sessions": database.credentials.sessions(
-            account_id, read_session_secret(ctx.request), ctx.now
-        ),
+        "sessions": database.credentials.sessions(account_id, read_session_secret(ctx.request), ctx.now),
         "tokens": database.credentials.tokens(account_id),
-        "passkeys": [
-            (one.name, one.created_at, one.used_at) for one in database.passkeys.of(account_id)
-        ],
+        "passkeys": [(one.name, one.created_at, one.used_at) for one in database.passkeys.of(account_id)],
         "letters_to": database.letters.wish(account_id),
         "letters": database.letters.written(account_id),
         "kept_pages": ctx.beside.links,
@@ -382,9 +362,7 @@ async def change_own_password(ctx: SignedIn, form: Form) -> None:
 @form_route(show_own_account, "/account")
 def end_sessions(ctx: SignedIn, form: Form) -> None:
     """End all of the user's sessions except the current one."""
-    ctx.container.database.credentials.end_sessions(
-        ctx.actor.account_id, read_session_secret(ctx.request)
-    )
+    ctx.container.database.credentials.end_sessions(ctx.actor.account_id, read_session_secret(ctx.request))
 
 
 @own_router.post("/account/mail")

@@ -47,9 +47,7 @@ def _next(ctx: PageContext) -> str:
 
 
 def _ask_for_key(ctx: PageContext) -> Response:
-    return render_passkey_prompt(
-        ctx, read_session_secret(ctx.request), _account(ctx), _next(ctx), to="/prove"
-    )
+    return render_passkey_prompt(ctx, read_session_secret(ctx.request), _account(ctx), _next(ctx), to="/prove")
 
 
 @router.post("/prove")
@@ -67,9 +65,7 @@ def prove_key(ctx: SignedIn, form: Form) -> str:
 @router.get("/account/keys/new")
 def show_new_key(ctx: ChangingKeys) -> Response:
     """Show the page that registers a new passkey on the user's device."""
-    options = passkeys.registration_options(
-        ctx.container, read_session_secret(ctx.request), _account(ctx)
-    )
+    options = passkeys.registration_options(ctx.container, read_session_secret(ctx.request), _account(ctx))
     next_url = ctx.given("next")
     return ctx.page(
         "people/new_key.html",
@@ -105,11 +101,7 @@ def _is_first_passkey(ctx: PageContext) -> bool:
 
 
 def _add_key(ctx: PageContext, form: Form) -> None:
-    name, secret, credential = (
-        form.needed("name"),
-        read_session_secret(ctx.request),
-        form.text("credential"),
-    )
+    name, secret, credential = (form.needed("name"), read_session_secret(ctx.request), form.text("credential"))
     try:
         passkeys.add(ctx.container, secret, _account(ctx), name, credential, ctx.now)
     except ApiFault:

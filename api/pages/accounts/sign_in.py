@@ -11,14 +11,7 @@ from starlette.responses import FileResponse, RedirectResponse, Response
 
 from api.errors import ApiFault, SignInRefused
 from api.pages.base.context import AnyContext, PageContext, PasskeyNeeded, SignInNeeded
-from api.pages.base.forms import (
-    OWN_FIELDS,
-    FormError,
-    Refusal,
-    local_path,
-    parse_count,
-    read_posted_form,
-)
+from api.pages.base.forms import OWN_FIELDS, FormError, Refusal, local_path, parse_count, read_posted_form
 from api.web.auth import passkeys
 from api.web.auth.identity import (
     LANGUAGE_COOKIE,
@@ -68,9 +61,7 @@ def install(app: FastAPI) -> None:
     @app.exception_handler(SignInNeeded)
     async def ask(request: Request, needed: SignInNeeded) -> Response:
         if unsent := await _capture_interrupted_form(request):
-            return await run_in_threadpool(
-                needed.ctx.page, "sign_in.html", next=needed.back, unsent=unsent
-            )
+            return await run_in_threadpool(needed.ctx.page, "sign_in.html", next=needed.back, unsent=unsent)
         return RedirectResponse(f"/sign-in?next={quote(needed.back)}", 303)
 
     @app.exception_handler(PasskeyNeeded)
@@ -133,9 +124,7 @@ async def sign_in(ctx: AnyContext) -> Response:
     return await run_in_threadpool(complete_sign_in, ctx, account, where, unsent)
 
 
-def complete_sign_in(
-    ctx: PageContext, account: Account, where: str, unsent: InterruptedForm | None = None
-) -> Response:
+def complete_sign_in(ctx: PageContext, account: Account, where: str, unsent: InterruptedForm | None = None) -> Response:
     """Start a session, and continue to ``where`` or to the interrupted form.
 
     A user who has a passkey is asked for it first.
@@ -175,12 +164,7 @@ def render_passkey_prompt(
     """Render the passkey prompt; ``secret`` is the session's secret."""
     options = passkeys.authentication_options(ctx.container, secret, account)
     return ctx.page(
-        "people/key.html",
-        asked=options,
-        next=where,
-        unsent=unsent,
-        to=to,
-        works_at=passkeys.address(ctx.container),
+        "people/key.html", asked=options, next=where, unsent=unsent, to=to, works_at=passkeys.address(ctx.container)
     )
 
 
@@ -193,9 +177,7 @@ async def prove_by_key(ctx: AnyContext) -> Response:
         return RedirectResponse("/sign-in", 303)
     where = local_path(form.text("next"))
     unsent = InterruptedForm.read(form.text("unsent")) if _is_same_origin(ctx.request) else None
-    verify = partial(
-        passkeys.prove, ctx.container, secret, session.account, form.text("credential")
-    )
+    verify = partial(passkeys.prove, ctx.container, secret, session.account, form.text("credential"))
     try:
         await run_in_threadpool(verify, ctx.now)
     except ApiFault:

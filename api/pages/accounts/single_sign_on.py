@@ -36,9 +36,7 @@ async def redirect_to_provider(
     from api.web.auth import openid
 
     provider = _provider(ctx, provider_id)
-    is_linking = (
-        bool(ties) and ctx.is_signed_in and compare_digest(ties.encode(), ctx.csrf.encode())
-    )
+    is_linking = bool(ties) and ctx.is_signed_in and compare_digest(ties.encode(), ctx.csrf.encode())
     try:
         url, attempt = await run_in_threadpool(
             openid.begin, provider, _callback_url(ctx, provider), local_path(next), ties=is_linking
@@ -62,19 +60,14 @@ async def return_from_provider(provider_id: str, ctx: AnyContext) -> Response:
     """Handle the provider's callback: sign the user in, or link their account."""
     from api.web.auth import openid
 
-    provider, name = (
-        _provider(ctx, provider_id),
-        cookie_name(ATTEMPT_COOKIE, ctx.container.settings),
-    )
+    provider, name = (_provider(ctx, provider_id), cookie_name(ATTEMPT_COOKIE, ctx.container.settings))
     attempt = Attempt.read(ctx.request.cookies.get(name, ""))
     if attempt is None or attempt.provider != provider.id:
         return await _show_refusal(ctx, "fault.provider_refused", provider)
     # Behind a proxy, the request's URL differs from the redirect URI given to the provider.
     sent = f"{_callback_url(ctx, provider)}?{ctx.request.url.query}"
     try:
-        claims = await run_in_threadpool(
-            openid.claims_of, provider, _callback_url(ctx, provider), sent, attempt
-        )
+        claims = await run_in_threadpool(openid.claims_of, provider, _callback_url(ctx, provider), sent, attempt)
     except openid.ProviderRefused:
         return await _show_refusal(ctx, "fault.provider_refused", provider)
     account = await run_in_threadpool(_find_or_link_account, ctx, provider, attempt, claims)
@@ -110,9 +103,7 @@ def _find_or_link_account(
     return credentials.tie(named, provider.id, subject) if named else None
 
 
-async def _sync_offices(
-    ctx: PageContext, provider: Provider, account: Account, claims: Mapping[str, Any]
-) -> None:
+async def _sync_offices(ctx: PageContext, provider: Provider, account: Account, claims: Mapping[str, Any]) -> None:
     """Grant and revoke the offices that the provider manages, according to its claims.
 
     Other offices stay unchanged, as do those whose claim the provider withheld.

@@ -33,11 +33,7 @@ def list_certificates(ctx: SignedIn) -> Response:
         "province/certificates.html",
         certificates=sorted(bound, key=lambda one: (one.unbound_at is not None, one.bound_at)),
         holders=holders,
-        without=[
-            name
-            for holder, name in holders.items()
-            if not _has_lasting_certificate(ctx, holder, bound)
-        ],
+        without=[name for holder, name in holders.items() if not _has_lasting_certificate(ctx, holder, bound)],
         untrusted={
             one.certificate.fingerprint: ctx.why_not(problem.code, problem.facts)
             for one in bound
@@ -46,8 +42,7 @@ def list_certificates(ctx: SignedIn) -> Response:
         without_file={
             one.certificate.fingerprint
             for one in bound
-            if is_fetching
-            and not ctx.container.database.certificates.file(one.certificate.fingerprint)
+            if is_fetching and not ctx.container.database.certificates.file(one.certificate.fingerprint)
         },
         authorities=f"/provinces/{province_id}/authorities",
         ends_soon=ctx.now + ENDS_SOON,
@@ -57,22 +52,15 @@ def list_certificates(ctx: SignedIn) -> Response:
 
 def list_certificate_holders(ctx: PageContext, province_id: str) -> dict[str, str]:
     """Return the names of the province's current signers and of its seal, by holder id."""
-    signers = ctx.container.database.accounts.holders(
-        {Role.CHAIRMAN, Role.VICE_CHAIRMAN}, province_id, ctx.now
-    )
+    signers = ctx.container.database.accounts.holders({Role.CHAIRMAN, Role.VICE_CHAIRMAN}, province_id, ctx.now)
     seal = {seal_holder_id(province_id): ctx.say("page.certificates.seal")}
     return {account.id: account.name for account, _ in signers} | seal
 
 
-def _has_lasting_certificate(
-    ctx: PageContext, holder: str, bound: Sequence[BoundCertificate]
-) -> bool:
+def _has_lasting_certificate(ctx: PageContext, holder: str, bound: Sequence[BoundCertificate]) -> bool:
     """Return whether the holder has a certificate that stays valid beyond `ENDS_SOON`."""
     until = ctx.now + ENDS_SOON
-    return any(
-        one.holder == holder and one.is_live(ctx.now) and one.certificate.valid_to > until
-        for one in bound
-    )
+    return any(one.holder == holder and one.is_live(ctx.now) and one.certificate.valid_to > until for one in bound)
 
 
 @router.post("")
@@ -91,6 +79,4 @@ async def bind_certificate(ctx: SignedIn, form: Form) -> AnyReceipt:
 @form_route(list_certificates, "/certificates")
 def end_certificate(fingerprint: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """End a certificate's binding; its earlier signatures stay valid."""
-    return ctx.container.acts.certificates.unbind_certificate(
-        ctx.actor, form.key, fingerprint, form.text("reason")
-    )
+    return ctx.container.acts.certificates.unbind_certificate(ctx.actor, form.key, fingerprint, form.text("reason"))

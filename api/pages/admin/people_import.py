@@ -23,11 +23,7 @@ SEATS = 9
 
 def list_people_columns(ctx: PageContext, *languages: Language) -> list[Column]:
     """List the columns of the spreadsheet of people."""
-    given = {
-        _name_office(ctx, one, language): str(one)
-        for language in languages
-        for one in list_offices(ctx)
-    }
+    given = {_name_office(ctx, one, language): str(one) for language in languages for one in list_offices(ctx)}
     return [
         Column("name", ctx.say("page.people.name"), 36, is_needed=True, also_headed=NAMES),
         Column("login", ctx.say("field.login"), 24, also_headed=("Tài khoản", "Tên tài khoản")),
@@ -58,9 +54,7 @@ def _make_login(name: str) -> str:
 def plan_people_import(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
     """Plan the import: admit new people from today, and appoint existing ones to the office."""
     outcome, acts = ListOutcome(), ctx.container.acts
-    known = {
-        one.login: one for one in ctx.container.database.people.every(ctx.find_staffed_province())
-    }
+    known = {one.login: one for one in ctx.container.database.people.every(ctx.find_staffed_province())}
     owners = {login: one.name for login, one in known.items()}
     roles = {str(one): _name_office(ctx, one, ctx.language) for one in list_offices(ctx)}
     for row in rows:

@@ -8,12 +8,7 @@ from functools import partial
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.admin.provinces import (
-    check_archive,
-    check_province_staff,
-    open_acts,
-    render_province_tab,
-)
+from api.pages.admin.provinces import check_archive, check_province_staff, open_acts, render_province_tab
 from api.pages.base.act_forms import (
     FileField,
     Offer,
@@ -31,13 +26,7 @@ from api.pages.base.reviews import check_reviewed
 from api.schemas.fields import Year
 from api.services.papers.previews import PaperShown, build_inline_preview
 from api.services.papers.samples import sample_draft, sample_paper, samples, template_of
-from api.services.queries.retention import (
-    list_awaiting_handover,
-    list_missing_papers,
-    since,
-    title,
-    until,
-)
+from api.services.queries.retention import list_awaiting_handover, list_missing_papers, since, title, until
 from api.web.archive_package import pack_year
 from api.web.files import send_paper
 from api.web.routing import page_router
@@ -99,11 +88,7 @@ def show_office(province_id: str, ctx: SignedIn) -> Response:
         groups=GROUPS,
         shown_now=_find_own_office(ctx, province_id),
         along=along.said,
-        laws=[
-            (one.text, _describe_legal_basis(ctx, one))
-            for one in along.bases
-            if one.is_needed(ctx.today)
-        ],
+        laws=[(one.text, _describe_legal_basis(ctx, one)) for one in along.bases if one.is_needed(ctx.today)],
         looks=_render_previews(ctx, province_id, ctx.refusal) if ctx.refusal else {},
     )
 
@@ -175,13 +160,7 @@ def show_archive(province_id: str, ctx: SignedIn) -> Response:
     taken = container.database.centres.handovers(province_id)
     known = container.records.years(container.records.visibility_of_centre(province_id))
     years = range(known.start, ctx.register_year) if known else range(0)
-    of_year = partial(
-        list_awaiting_handover,
-        container.database,
-        container.rulebooks,
-        province_id,
-        today=ctx.today,
-    )
+    of_year = partial(list_awaiting_handover, container.database, container.rulebooks, province_id, today=ctx.today)
     # Default to the oldest year that has dossiers to hand over, and no handover yet.
     untouched = (one for one in years if one not in {of.year for of in taken} and of_year(one))
     year = parse_year(asked) or next(untouched, ctx.register_year - 1)
@@ -215,9 +194,7 @@ def download_archive(province_id: str, year: Year, ctx: SignedIn) -> Response:
 
 
 @router.get("/{province_id}/papers/{kind}")
-def show_sample_paper(
-    province_id: str, kind: DocumentKind, ctx: SignedIn, page: int = 0
-) -> Response:
+def show_sample_paper(province_id: str, kind: DocumentKind, ctx: SignedIn, page: int = 0) -> Response:
     """Render a sample paper with the province's current settings."""
     check_province_staff(ctx, province_id)
     paper = sample_paper(ctx.container.papers, province_id, kind, ctx.now)
@@ -245,17 +222,8 @@ async def do_papers_act(province_id: str, part: PapersPart, name: str, ctx: Sign
     here = f"/provinces/{province_id}/{part}"
     again = partial(_PAGES[part], province_id, ctx)
     if name == name_of(EnterOffice):
-        return await handle_submitted_form(
-            ctx, partial(_enter, ctx, province_id), then=here, again=again
-        )
-    allowed = (
-        UseTemplate,
-        DropTemplate,
-        ContinueNumbers,
-        ShareRegister,
-        ChooseSigningMode,
-        HandOver,
-    )
+        return await handle_submitted_form(ctx, partial(_enter, ctx, province_id), then=here, again=again)
+    allowed = (UseTemplate, DropTemplate, ContinueNumbers, ShareRegister, ChooseSigningMode, HandOver)
     return await do_act(ctx, f"province:{province_id}", allowed, name, again, then=here)
 
 
@@ -280,9 +248,7 @@ def _read_own_office(ctx: PageContext, province_id: str, form: Form) -> EnterOff
     offices = ctx.container.papers.office_of
     typed = read_act(form, EnterOffice, ctx.actor).with_content_sum()
     own = typed.beyond(
-        offices.along(province_id).said,
-        _find_own_office(ctx, province_id),
-        offices.own(province_id).office,
+        offices.along(province_id).said, _find_own_office(ctx, province_id), offices.own(province_id).office
     )
     return EnterOffice(ctx.actor, **vars(own), asked=typed.asked)
 
@@ -302,16 +268,13 @@ def _review_office_changes(ctx: PageContext, province_id: str, request: EnterOff
     proposed = replace(after.said, left_out=request.left_out, bases=request.bases)
     before = _find_own_office(ctx, province_id)
     changed = proposed.changes(before)
-    rows = [
-        (ctx.field(name_of(EnterOffice), name), format_office_field(one))
-        for name, one in changed.items()
-    ] or [(ctx.say("page.office.changes"), ctx.say("page.office.no_changes"))]
+    rows = [(ctx.field(name_of(EnterOffice), name), format_office_field(one)) for name, one in changed.items()] or [
+        (ctx.say("page.office.changes"), ctx.say("page.office.no_changes"))
+    ]
     return Review(rows, details=before)
 
 
-def _render_previews(
-    ctx: PageContext, province_id: str, refusal: Refusal
-) -> Mapping[DocumentKind, PaperShown]:
+def _render_previews(ctx: PageContext, province_id: str, refusal: Refusal) -> Mapping[DocumentKind, PaperShown]:
     """Render sample papers with the typed details, to show beside the review."""
     if refusal.review is None or not refusal.review.said:
         return {}

@@ -25,14 +25,7 @@ from api.services.papers.samples import print_test
 from api.web.files import send_paper
 from api.web.routing import page_router
 from suyton.domain.request import name_of
-from suyton.domain.units.centre import (
-    DropFile,
-    EnterAuthority,
-    FetchRevocations,
-    OnCentre,
-    ShiftPrint,
-    UsePicture,
-)
+from suyton.domain.units.centre import DropFile, EnterAuthority, FetchRevocations, OnCentre, ShiftPrint, UsePicture
 from suyton.domain.units.own_papers import PrintShift, signature_picture_path
 
 router = page_router("/provinces")
@@ -59,9 +52,7 @@ def list_authorities(province_id: str, ctx: SignedIn) -> Response:
     ]
     offers: Offers = {
         FetchRevocations: Offer(defaults={"is_fetching": own.fetches_revocations}),
-        UsePicture: Offer(
-            {"holder": list(holders.items())}, papers=[FileField("signature_picture", needed=True)]
-        ),
+        UsePicture: Offer({"holder": list(holders.items())}, papers=[FileField("signature_picture", needed=True)]),
         DropFile: Offer({"place": named}),
     }
     offered: list[type[OnCentre]] = [one for one in _ACTS if one.act in acts]
@@ -72,9 +63,7 @@ def list_authorities(province_id: str, ctx: SignedIn) -> Response:
         authorities=ctx.container.health.authorities(),
         files=named,
         is_fetching=own.fetches_revocations,
-        sources=ctx.container.database.revocations.sources()
-        if FetchRevocations.act in acts
-        else (),
+        sources=ctx.container.database.revocations.sources() if FetchRevocations.act in acts else (),
         enters=EnterAuthority.act in acts,
         forms=build_forms(ctx, offered, offers),
     )
@@ -125,9 +114,7 @@ def show_print(province_id: str, ctx: SignedIn) -> Response:
         award_id=award_id,
         shifts=office.shifts,
         standard=PrintShift(),
-        forms=[build_form(ctx, ShiftPrint, offer)]
-        if ShiftPrint.act in open_acts(ctx, province_id)
-        else [],
+        forms=[build_form(ctx, ShiftPrint, offer)] if ShiftPrint.act in open_acts(ctx, province_id) else [],
     )
 
 

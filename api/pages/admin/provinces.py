@@ -90,14 +90,10 @@ def set_up(ctx: PageContext) -> Response:
     return ctx.page("province/set_up.html", province=province, parts=parts, done=done, todos=todos)
 
 
-def _list_setup_items(
-    ctx: PageContext, province: Province, people: Iterable[Person]
-) -> Iterator[SetupChecklistItem]:
+def _list_setup_items(ctx: PageContext, province: Province, people: Iterable[Person]) -> Iterator[SetupChecklistItem]:
     """Yield the checklist items with their current status."""
     say, records, year = ctx.say, ctx.container.records, year_to_plan(ctx)
-    yield SetupChecklistItem(
-        "province", True, province.standing_body_name, f"/provinces/{province.id}"
-    )
+    yield SetupChecklistItem("province", True, province.standing_body_name, f"/provinces/{province.id}")
 
     units = {one for one in records.units_of([province.id]) if ctx.names.is_active(one)}
     text = say("page.set_up.units", count=len(units)) if units else say("page.set_up.no_units")
@@ -157,9 +153,7 @@ def _signing(ctx: PageContext, province: Province) -> Iterator[SetupChecklistIte
 def _is_tried(ctx: PageContext, bound: BoundCertificate) -> bool:
     """Return whether the certificate has signed a test page or a decision."""
     signed = HistoryFilter(
-        account_id="" if bound.is_seal else bound.holder,
-        tag=ISSUED if bound.is_seal else SIGNED,
-        since=bound.bound_at,
+        account_id="" if bound.is_seal else bound.holder, tag=ISSUED if bound.is_seal else SIGNED, since=bound.bound_at
     )
     return bound.tried_at is not None or bool(ctx.container.records.history(signed, "", 1).items)
 
@@ -237,33 +231,21 @@ def _rounds(ctx: PageContext, bloc_ids: set[str], people: Iterable[Person]) -> S
     text = ctx.say("page.set_up.begins", name=name, bloc=ctx.names.bloc(bloc), year=year)
     if len(idle) > 1:
         text += " " + ctx.say("page.set_up.others_begin", count=len(idle) - 1)
-    return SetupChecklistItem(
-        "rounds", False, text, f"/people/{who.id}" if who else f"/blocs/{bloc}"
-    )
+    return SetupChecklistItem("rounds", False, text, f"/people/{who.id}" if who else f"/blocs/{bloc}")
 
 
-def _offices(
-    ctx: PageContext, province: Province, units: set[str], people: Iterable[Person]
-) -> SetupChecklistItem:
+def _offices(ctx: PageContext, province: Province, units: set[str], people: Iterable[Person]) -> SetupChecklistItem:
     """Build the item on who holds the required offices, and which units have no officer."""
     names: dict[tuple[Role, str], list[str]] = defaultdict(list)
     for person in people:
         for one in person.held(ctx.now):
             if one.is_live(ctx.now):
                 names[one.role, one.scope_id].append(person.name)
-    held = {
-        role: [name for scope in province.centre for name in names[role, scope]] for role in NEEDED
-    }
+    held = {role: [name for scope in province.centre for name in names[role, scope]] for role in NEEDED}
     unstaffed = [ctx.names.unit(one) for one in units if not names[Role.UNIT_OFFICER, one]]
-    text = (
-        ctx.say("page.set_up.alone", names=_abbreviate_unit_names(ctx, unstaffed))
-        if unstaffed
-        else ""
-    )
+    text = ctx.say("page.set_up.alone", names=_abbreviate_unit_names(ctx, unstaffed)) if unstaffed else ""
     listed = tuple((role, _abbreviate_holder_names(ctx, every)) for role, every in held.items())
-    return SetupChecklistItem(
-        "people", all(held.values()) and not unstaffed, text, "/people", listed
-    )
+    return SetupChecklistItem("people", all(held.values()) and not unstaffed, text, "/people", listed)
 
 
 def _chair(ctx: PageContext, province: Province) -> SetupChecklistItem:
@@ -314,10 +296,7 @@ def show_province(province_id: str, ctx: SignedIn) -> Response:
     province = ctx.names.provinces[province_id]
     council = ctx.container.database.accounts.council(province.council_id, ctx.now)
     members = [(seat.account_id, seat.name) for seat in council.seats]
-    posts = {
-        post: [one.account_id for one in council.seats if one.post == post]
-        for post in ("chair", "vice_chair")
-    }
+    posts = {post: [one.account_id for one in council.seats if one.post == post] for post in ("chair", "vice_chair")}
     offer = Offer(
         {"chair": members, "vice_chairs": members, "committee": members},
         {
@@ -327,9 +306,7 @@ def show_province(province_id: str, ctx: SignedIn) -> Response:
             "committee": [one.account_id for one in council.seats if one.on_committee],
         },
     )
-    keys = Offer(
-        {"keyed_roles": ctx.worded("role", PASSKEY_ROLES)}, {"keyed_roles": province.keyed_roles}
-    )
+    keys = Offer({"keyed_roles": ctx.worded("role", PASSKEY_ROLES)}, {"keyed_roles": province.keyed_roles})
     acts = open_acts(ctx, province_id)
     offered = [one for one in ACTS if one.act in acts]
     return render_province_tab(
@@ -368,8 +345,7 @@ def render_province_tab(ctx: PageContext, province_id: str, part: str, **facts: 
         check_province_staff(ctx, province_id)
         parts = {"council": whole}
         parts |= {
-            one: f"{whole}/{one}"
-            for one in ("office", "templates", "print", "numbers", "signing", "authorities")
+            one: f"{whole}/{one}" for one in ("office", "templates", "print", "numbers", "signing", "authorities")
         }
     with suppress(Unknown):
         check_archive(ctx, province_id)

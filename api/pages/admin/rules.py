@@ -35,14 +35,7 @@ from suyton.domain.calendar import is_working_day
 from suyton.domain.request import name_of
 from suyton.domain.rules.edition import Edition, Origin, Stated, differences, find_edition_in_force
 from suyton.domain.rules.own import WAGE
-from suyton.domain.units.centre import (
-    ON_RULES,
-    OnOwnRules,
-    SetDay,
-    SetRule,
-    TakeBackDay,
-    TakeBackRule,
-)
+from suyton.domain.units.centre import ON_RULES, OnOwnRules, SetDay, SetRule, TakeBackDay, TakeBackRule
 
 router = page_router("/rules")
 
@@ -97,10 +90,7 @@ def show_pack_diff(ctx: SignedIn, a: str = "", b: str = "") -> Response:
         "rules/diff.html",
         packs=[
             *((one.id, ctx.pack_said("title", one)) for one in every),
-            *(
-                (one.id, ctx.say("page.rulebook.earlier", title=ctx.pack_said("title", one)))
-                for one in earlier
-            ),
+            *((one.id, ctx.say("page.rulebook.earlier", title=ctx.pack_said("title", one))) for one in earlier),
         ],
         before=before,
         after=after,
@@ -126,10 +116,7 @@ def list_settable_rules(ctx: SignedIn) -> Response:
     groups = groupby(offered, lambda one: one.group)
     return ctx.page(
         "rules/choice.html",
-        groups=[
-            (name, [(one.rule, now.get(path_of(one.rule))) for one in rules])
-            for name, rules in groups
-        ],
+        groups=[(name, [(one.rule, now.get(path_of(one.rule))) for one in rules]) for name, rules in groups],
     )
 
 
@@ -144,9 +131,7 @@ def show_rule_form(rule: str, ctx: SignedIn, award_id: str = "") -> Response:
         raise HTTPException(404)
     if award_id not in awards and not (known.is_for_all and not award_id):
         award_id = awards[0]
-    by_award = {
-        one: by_path.get(path_of(rule, one)) or by_path.get(path_of(rule)) for one in awards
-    }
+    by_award = {one: by_path.get(path_of(rule, one)) or by_path.get(path_of(rule)) for one in awards}
     now = by_award.get(award_id, by_path.get(path_of(rule)))
     # The next base wage stands beside the present one, and does not replace it.
     chosen = write_as_typed(known, now) if now and rule != WAGE else ()

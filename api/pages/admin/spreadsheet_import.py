@@ -12,23 +12,12 @@ from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.admin.people_import import (
-    list_empty_offices,
-    list_people_columns,
-    plan_people_import,
-)
+from api.pages.admin.people_import import list_empty_offices, list_people_columns, plan_people_import
 from api.pages.admin.unit_import import list_known_units, list_unit_columns, plan_units_import
 from api.pages.base.bulk_acts import REFRESH_SECONDS, derive_bulk_act_id
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form, store_files
-from api.pages.base.forms import (
-    PAPER_FIELD,
-    AnyReceipt,
-    ConfirmationNeeded,
-    Form,
-    FormError,
-    Review,
-)
+from api.pages.base.forms import PAPER_FIELD, AnyReceipt, ConfirmationNeeded, Form, FormError, Review
 from api.pages.base.import_steps import (
     AmbiguousName,
     ListOutcome,
@@ -71,13 +60,9 @@ class ImportKind:
 
 
 IMPORT_KINDS = {
-    "units": ImportKind(
-        list_unit_columns, list_known_units, plan_units_import, UNIT_MANAGER_ROLES, "/blocs"
-    ),
+    "units": ImportKind(list_unit_columns, list_known_units, plan_units_import, UNIT_MANAGER_ROLES, "/blocs"),
     "people": ImportKind(
-        *(list_people_columns, list_empty_offices, plan_people_import),
-        (Role.ADMINISTRATOR,),
-        "/people?only=waiting",
+        *(list_people_columns, list_empty_offices, plan_people_import), (Role.ADMINISTRATOR,), "/people?only=waiting"
     ),
 }
 
@@ -109,10 +94,7 @@ def show_list_upload(what: str, ctx: SignedIn) -> Response:
 
 
 def _page(
-    ctx: PageContext,
-    what: str,
-    faults: Sequence[CellError] = (),
-    doubts: Sequence[AmbiguousName] = (),
+    ctx: PageContext, what: str, faults: Sequence[CellError] = (), doubts: Sequence[AmbiguousName] = ()
 ) -> Response:
     messages = group_cell_errors(ctx, faults)
     back = _require_import_kind(ctx, what).then
@@ -143,10 +125,7 @@ async def enter_list(what: str, ctx: SignedIn) -> Response:
             hashes = [step.content_hash for step in outcome.steps]
             is_unseen = form.asks_for_review or not form.confirms(hashes)
             if outcome.doubts or (is_unseen and not outcome.faults):
-                summary = (
-                    *describe_import_steps(ctx, outcome),
-                    *describe_skipped_rows(ctx, filled.passed),
-                )
+                summary = (*describe_import_steps(ctx, outcome), *describe_skipped_rows(ctx, filled.passed))
                 raise ConfirmationNeeded(Review(summary, "province/list_review.html", hashes))
         if outcome.faults:
             raise FormError("list_faulty", count=str(len(outcome.faults)))
@@ -160,10 +139,7 @@ async def enter_list(what: str, ctx: SignedIn) -> Response:
         return f"/lists/{what}/{done.id}" if isinstance(done, ManyActs) else _next_page(ctx, what)
 
     return await handle_submitted_form(
-        ctx,
-        submit,
-        then=then,
-        again=lambda: _page(ctx, what, outcome.faults, outcome.doubts),
+        ctx, submit, then=then, again=lambda: _page(ctx, what, outcome.faults, outcome.doubts)
     )
 
 
@@ -174,11 +150,7 @@ def _next_page(ctx: PageContext, what: str) -> str:
 
 
 async def _run_import_steps(
-    ctx: PageContext,
-    what: str,
-    key: str,
-    steps: Sequence[ListStep],
-    papers: tuple[DocumentReference, ...],
+    ctx: PageContext, what: str, key: str, steps: Sequence[ListStep], papers: tuple[DocumentReference, ...]
 ) -> AnyReceipt | ManyActs | None:
     """Run the import steps in order, in the background if there are many."""
     if sum(len(step.whom) for step in steps) <= MAX_FOREGROUND_IMPORT:

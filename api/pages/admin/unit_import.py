@@ -8,13 +8,7 @@ from functools import partial
 from api.pages.base.context import PageContext
 from api.pages.base.formatting import sort_options_by_name
 from api.pages.base.forms import Form
-from api.pages.base.import_steps import (
-    ImportNameMatcher,
-    ListOutcome,
-    ListStep,
-    find_capitals,
-    find_unprintable,
-)
+from api.pages.base.import_steps import ImportNameMatcher, ListOutcome, ListStep, find_capitals, find_unprintable
 from api.pages.rounds.blocs import year_to_plan
 from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
@@ -37,11 +31,7 @@ FOUNDED_AT_ONCE = 200
 def list_unit_columns(ctx: PageContext, *languages: Language) -> list[Column]:
     """List the columns of the spreadsheet of units."""
     say = ctx.container.wording.say
-    places = {
-        say(language, f"page.bloc_page.{place}"): place
-        for language in languages
-        for place in (LEADER, DEPUTY)
-    }
+    places = {say(language, f"page.bloc_page.{place}"): place for language in languages for place in (LEADER, DEPUTY)}
     kinds = {say(language, f"unit_kind.{one}"): one for language in languages for one in UnitKind}
     return [
         Column("name", ctx.say("page.unit"), 50, is_needed=True, also_headed=UNIT_HEADINGS),
@@ -82,9 +72,7 @@ def plan_units_import(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -
     outcome = ListOutcome()
     own, bloc_ids = _own_units(ctx), ctx.container.records.list_administered_blocs(ctx.province_id)
     named = {one: (*it.every_name, it.short_name_on(ctx.today)) for one, it in own.items()}
-    units = ImportNameMatcher(
-        named, ctx.names.histories.by_id, ctx.province_id, form, outcome.doubts
-    )
+    units = ImportNameMatcher(named, ctx.names.histories.by_id, ctx.province_id, form, outcome.doubts)
     named = {one: (ctx.names.blocs[one].name,) for one in bloc_ids}
     blocs = ImportNameMatcher(named, ctx.names.blocs, ctx.province_id, form, outcome.doubts)
 
@@ -103,9 +91,7 @@ def plan_units_import(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -
             row = next(iter(joined.values()))
             outcome.faults += find_capitals(row, "bloc")
             outcome.faults += find_unprintable(ctx, row, "bloc")
-            found = partial(
-                ctx.container.acts.units.create_bloc, ctx.actor, name=row.values["bloc"]
-            )
+            found = partial(ctx.container.acts.units.create_bloc, ctx.actor, name=row.values["bloc"])
             outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
     known = set(map(_sort_members, ctx.container.database.units.bloc_years()))
     years = [_plan_year(ctx, bloc_id, joined, known) for bloc_id, joined in members.items()]
@@ -137,8 +123,7 @@ def _plan_year(
     """Plan a bloc's members and leaders for the year; return None if they are unchanged."""
     row = next(iter(joined.values()))
     leaders, deputies = (
-        [unit_id for unit_id, one in joined.items() if one.values["place"] == place]
-        for place in (LEADER, DEPUTY)
+        [unit_id for unit_id, one in joined.items() if one.values["place"] == place] for place in (LEADER, DEPUTY)
     )
     if len(leaders) != 1 or len(deputies) != 1:
         return row.fault("bloc", "cell_fault.leaders")
@@ -146,14 +131,10 @@ def _plan_year(
     if _sort_members(year) in known:
         return None
     wanted = {"leaders": (leaders[0], deputies[0]), "members": tuple(joined)}
-    rotate = partial(
-        ctx.container.acts.units.plan_bloc_year, ctx.actor, bloc_id=bloc_id, year=year.year
-    )
+    rotate = partial(ctx.container.acts.units.plan_bloc_year, ctx.actor, bloc_id=bloc_id, year=year.year)
     named = row.values["bloc"]
     before = (one for one in known if (one.bloc_id, one.year) == (bloc_id, year.year))
-    if left := [
-        ctx.names.unit(id_) for one in before for id_ in one.member_unit_ids if id_ not in joined
-    ]:
+    if left := [ctx.names.unit(id_) for one in before for id_ in one.member_unit_ids if id_ not in joined]:
         named = ctx.say("page.entry_list.leaving", bloc=named, units="; ".join(left))
     return ListStep("bloc_year", (named,), partial(rotate, **wanted))
 

@@ -24,14 +24,7 @@ from suyton.domain.decision import assignment as assigning
 from suyton.domain.decision.decision import SIGNER_TASKS
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import UnitKind
-from suyton.domain.units.changes import (
-    PROCEDURE,
-    UnitStage,
-    chain_of,
-    own_scopes,
-    scopes,
-    stage_of,
-)
+from suyton.domain.units.changes import PROCEDURE, UnitStage, chain_of, own_scopes, scopes, stage_of
 from suyton.domain.units.kinds import guess_kind
 from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistory, UnitName
 from workflows.base.ids import update_id
@@ -45,13 +38,9 @@ def list_assignments(ctx: SignedIn) -> Response:
     accounts = ctx.container.database.accounts
     chairing = ctx.actor.scopes(Role.CHAIRMAN, ctx.now)
     entering = _entering(ctx)
-    assignments = [
-        one for province in ctx.names.provinces for one in accounts.assignments(province)
-    ]
+    assignments = [one for province in ctx.names.provinces for one in accounts.assignments(province)]
     ending = {
-        one.id
-        for one in assignments
-        if one.province_id in chairing or (one.paper and one.province_id in entering)
+        one.id for one in assignments if one.province_id in chairing or (one.paper and one.province_id in entering)
     }
     return ctx.page(
         "unit/assignments.html",
@@ -105,17 +94,10 @@ async def assign_signer(ctx: SignedIn, form: Form) -> AnyReceipt:
     scans = await store_files(ctx, form) if is_on_paper else ()
     paper = None
     if is_on_paper:
-        values = read_all(
-            {
-                "number": partial(form.needed, "number"),
-                "decided_on": partial(form.day, "decided_on"),
-            }
-        )
+        values = read_all({"number": partial(form.needed, "number"), "decided_on": partial(form.day, "decided_on")})
         paper = PaperAssignment(**values)
     assign = ctx.container.acts.assignments.create_assignment
-    return await run_in_threadpool(
-        assign, ctx.actor, form.key, province_id, signer_id, period, paper, scans
-    )
+    return await run_in_threadpool(assign, ctx.actor, form.key, province_id, signer_id, period, paper, scans)
 
 
 @assignments_router.post("/{assignment_id}/revocation")
@@ -124,9 +106,7 @@ def revoke_assignment(assignment_id: str, ctx: SignedIn, form: Form) -> AnyRecei
     """Revoke an assignment, as the Chairman or as the office that entered it."""
     act = Act(update_id(ctx.actor.account_id, form.key), ctx.actor, ctx.now, form.text("reason"))
     from_start = bool(form.text("from_start"))
-    return ctx.container.database.accounts.revoke_assignment(
-        assignment_id, act, from_start=from_start
-    )
+    return ctx.container.database.accounts.revoke_assignment(assignment_id, act, from_start=from_start)
 
 
 router = page_router("/units")
@@ -225,21 +205,11 @@ def show_unit(unit_id: str, ctx: SignedIn) -> Response:
         "unit/page.html",
         unit=unit,
         may_read=may_read(ctx.visibility, unit_id),
-        blocs=[
-            year
-            for year in ctx.container.database.units.bloc_years()
-            if unit_id in year.member_unit_ids
-        ],
-        cases=ctx.container.records.nominations(
-            NominationFilter(unit_id=unit_id, visible_to=ctx.visibility)
-        ),
+        blocs=[year for year in ctx.container.database.units.bloc_years() if unit_id in year.member_unit_ids],
+        cases=ctx.container.records.nominations(NominationFilter(unit_id=unit_id, visible_to=ctx.visibility)),
         joined=[one.unit_id for one in units.merged_into(unit_id)],
         acts=PROCEDURE.open_acts(stage_of(unit), ctx.actor, where, ctx.now),
-        others=[
-            one.unit_id
-            for one in units.by_id.values()
-            if one.unit_id != unit_id and one.is_active_on(ctx.today)
-        ],
+        others=[one.unit_id for one in units.by_id.values() if one.unit_id != unit_id and one.is_active_on(ctx.today)],
         entries=ctx.container.records.chain(chain_of(unit_id)),
         kinds=kinds_to_choose(ctx),
         kind=unit.kind or guess_kind(unit.name_on(ctx.today)) or "",
@@ -258,12 +228,7 @@ async def classify_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 @form_route(show_unit, "/units/{unit_id}")
 async def rename_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Record a unit's new name, as the standing body."""
-    name = UnitName(
-        form.name("name"),
-        form.day("effective_on"),
-        form.text("decision_number"),
-        form.text("short_name"),
-    )
+    name = UnitName(form.name("name"), form.day("effective_on"), form.text("decision_number"), form.text("short_name"))
     return await ctx.container.acts.units.rename_unit(ctx.actor, form.key, unit_id, name)
 
 
@@ -272,18 +237,14 @@ async def rename_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 async def respell_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Correct a typing error in a unit's name, which needs no decision."""
     name, short_name = form.name("name"), form.text("short_name")
-    return await ctx.container.acts.units.correct_unit_name(
-        ctx.actor, form.key, unit_id, name, short_name
-    )
+    return await ctx.container.acts.units.correct_unit_name(ctx.actor, form.key, unit_id, name, short_name)
 
 
 @router.post("/{unit_id}/ending")
 @form_route(show_unit, "/units/{unit_id}")
 async def end_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Record a unit's merger, or its dissolution if the form names no successor."""
-    ending = UnitEnding(
-        form.day("effective_on"), form.text("decision_number"), form.text("successor_id")
-    )
+    ending = UnitEnding(form.day("effective_on"), form.text("decision_number"), form.text("successor_id"))
     await check_reviewed(ctx, form, lambda: _describe_ending(ctx, unit_id, ending))
     return await ctx.container.acts.units.end_unit(ctx.actor, form.key, unit_id, ending)
 

@@ -21,15 +21,7 @@ from api.pages.base.concurrent_changes import skip_timer_entries
 from api.pages.base.context import PageContext
 from api.pages.base.form_handling import ShowPage, handle_submitted_form, store_files
 from api.pages.base.formatting import Options
-from api.pages.base.forms import (
-    CHOICE_FIELD,
-    AnyReceipt,
-    Form,
-    FormError,
-    Review,
-    parse_count,
-    read_all,
-)
+from api.pages.base.forms import CHOICE_FIELD, AnyReceipt, Form, FormError, Review, parse_count, read_all
 from api.pages.base.reviews import check_reviewed
 from api.web.middleware.body_limit import Endpoint, takes_files_with
 from api.web.templating import case_address
@@ -114,10 +106,7 @@ class ActForm:
     @property
     def can_be_filled_in(self) -> bool:
         """Return whether every choice field has an option or accepts free text."""
-        return all(
-            one.options or one.takes_more or one.control not in {"choice", "ticks"}
-            for one in self.fields
-        )
+        return all(one.options or one.takes_more or one.control not in {"choice", "ticks"} for one in self.fields)
 
 
 @dataclass(frozen=True)
@@ -187,25 +176,19 @@ def _next_case_url(ctx: PageContext, kind: type[Request[Any]]) -> str:
     return queue.after if queue else ""
 
 
-def build_forms(
-    ctx: PageContext, requests: Iterable[type[Request[Any]]], offers: Offers
-) -> list[ActForm]:
+def build_forms(ctx: PageContext, requests: Iterable[type[Request[Any]]], offers: Offers) -> list[ActForm]:
     """Build the forms of these requests, omitting those with nothing to choose from."""
     forms = (build_form(ctx, one, offers.get(one, EMPTY_OFFER)) for one in requests)
     return [form for form in forms if form.can_be_filled_in]
 
 
-def _build_field(
-    ctx: PageContext, name: str, hint: Any, offer: Offer, *, is_required: bool
-) -> Field:
+def _build_field(ctx: PageContext, name: str, hint: Any, offer: Offer, *, is_required: bool) -> Field:
     control, options, kind = "", offer.options.get(name, ()), _unwrap_hint(hint)
     if name in offer.hidden:
         control = "hidden"
     elif isinstance(kind, type) and issubclass(kind, StrEnum):
         control = "choice"
-        options = options or [
-            (one.value, ctx.term(_enum_wording_prefix(kind), one)) for one in kind
-        ]
+        options = options or [(one.value, ctx.term(_enum_wording_prefix(kind), one)) for one in kind]
     elif kind is bool:
         control = "yes_no"
         options = options or [(one, ctx.say(f"page.{one}")) for one in ("yes", "no")]
@@ -286,9 +269,7 @@ async def do_act(
         await check_reviewed(ctx, form, lambda: Review(_describe_act_effects(ctx, case, request)))
         is_strict = kind.act in UNDOING or kind in _CONFIRMING_THE_PAGE or form.is_confirmation
         seen = parse_count(form.text("seen")) if is_strict else None
-        return await do_each(
-            ctx, case.partition(":")[2], form.key, split_by_agency(form, request), seen
-        )
+        return await do_each(ctx, case.partition(":")[2], form.key, split_by_agency(form, request), seen)
 
     return await handle_submitted_form(ctx, submit, then=then or case_address(case), again=again)
 
@@ -312,11 +293,7 @@ def split_by_agency(form: Form, request: Request[Any]) -> tuple[Request[Any], ..
 
 
 async def do_each(
-    ctx: PageContext,
-    case_id: str,
-    key: str,
-    requests: Sequence[Request[Any]],
-    seen: int | None = None,
+    ctx: PageContext, case_id: str, key: str, requests: Sequence[Request[Any]], seen: int | None = None
 ) -> AnyReceipt:
     """Submit several acts on one case in order and return the last receipt.
 
@@ -363,9 +340,7 @@ def _describe_act_effects(ctx: PageContext, case: str, request: Request[Any]) ->
 # --- parsing --------------------------------------------------------------------------------------
 
 
-def read_act(
-    form: Form, kind: type[RequestT], actor: Actor, papers: Sequence[DocumentReference] = ()
-) -> RequestT:
+def read_act(form: Form, kind: type[RequestT], actor: Actor, papers: Sequence[DocumentReference] = ()) -> RequestT:
     """Parse a form into an act's request, or raise `FormErrors`."""
     return kind(actor, **_read_fields(form, kind, papers, {}))
 
@@ -382,11 +357,7 @@ def _read_fields(
 ) -> dict[str, Any]:
     handed_in = {"files": lambda: tuple(papers), "file": lambda: next(iter(papers), None)}
     optional = {one.name for one in fields(kind) if one.default is not MISSING}
-    optional |= {
-        blank
-        for blank, instead in _OPTIONAL_IF_FILLED.get(kind, {}).items()
-        if any(form.many(instead))
-    }
+    optional |= {blank for blank, instead in _OPTIONAL_IF_FILLED.get(kind, {}).items() if any(form.many(instead))}
     readers = {
         name: handed_in.get(kinds(kind).get(name, ""))
         or partial(_read_field, form, name, hint, is_required=name not in optional)
@@ -398,17 +369,12 @@ def _read_fields(
     return {**read_all(readers), **known}
 
 
-_OPTIONAL_IF_FILLED: Mapping[type[Request[Any]], Mapping[str, str]] = {
-    ReturnForSupplement: {"reason": "to_bring"}
-}
+_OPTIONAL_IF_FILLED: Mapping[type[Request[Any]], Mapping[str, str]] = {ReturnForSupplement: {"reason": "to_bring"}}
 """Required fields that may be blank if another field, the value here, is filled in."""
 _NAMES: Mapping[type[Request[Any]], Mapping[str, bool]] = {
     AdmitPerson: {"name": True},
     RenamePerson: {"name": True},
-    FoundProvince: {
-        **dict.fromkeys(("name", "standing_body_name", "council_name"), False),
-        "keeper_name": True,
-    },
+    FoundProvince: {**dict.fromkeys(("name", "standing_body_name", "council_name"), False), "keeper_name": True},
 }
 """The name fields of each request, and whether each is a person's name."""
 
@@ -429,9 +395,7 @@ def _read_field(form: Form, name: str, hint: Any, *, is_required: bool) -> Any:
     if get_origin(kind) is Literal:
         return form.one_of(name, get_args(kind))
     if get_origin(kind) is tuple and _unwrap_hint(get_args(kind)[0]) is str:
-        return tuple(
-            line.strip() for one in form.many(name) for line in one.splitlines() if line.strip()
-        )
+        return tuple(line.strip() for one in form.many(name) for line in one.splitlines() if line.strip())
     return _READERS.get(hint, _READERS[kind])(form, name)
 
 
@@ -461,9 +425,7 @@ def _basis(form: Form, row: str) -> OwnBasis:
 def parse_successors(form: Form, _: str = "") -> tuple[Successor, ...]:
     """Parse the successor chosen for each office of a leaver, skipping blank ones."""
     chosen = form.starting("successor:")
-    return tuple(
-        Successor(office, account_id) for office, account_id in chosen.items() if account_id
-    )
+    return tuple(Successor(office, account_id) for office, account_id in chosen.items() if account_id)
 
 
 def parse_gains(form: Form, name: str) -> tuple[Gain, ...]:
@@ -482,9 +444,7 @@ def parse_gains(form: Form, name: str) -> tuple[Gain, ...]:
 def parse_method_steps(form: Form, name: str) -> tuple[MethodStep, ...]:
     """Parse the steps of a method; a step without days is open-ended."""
     return tuple(
-        MethodStep(
-            form.needed(f"{row}.what"), form.whole(f"{row}.days") if form.text(f"{row}.days") else 0
-        )
+        MethodStep(form.needed(f"{row}.what"), form.whole(f"{row}.days") if form.text(f"{row}.days") else 0)
         for row in form.rows(name, "what")
     )
 

@@ -107,9 +107,7 @@ def _list_waiting(ctx: PageContext, act: str, scope_id: str) -> list[str]:
 def _encode_cases(ctx: PageContext, act: str, ids: list[str]) -> str:
     """Encode cases as a query string; for a draft decision, add their award if they share one."""
     params = [("nomination_id", one) for one in ids]
-    awards = {
-        one.award_id for one in ctx.container.records.lines_by_id(ids, ctx.visibility).values()
-    }
+    awards = {one.award_id for one in ctx.container.records.lines_by_id(ids, ctx.visibility).values()}
     if act == "draft" and len(awards) == 1:
         params = [("award_id", awards.pop()), *params]
     return urlencode(params)
@@ -137,10 +135,7 @@ def _review(ctx: PageContext, act: str, ids: list[str], back: str, of: str = "")
     is_undo = act == of_nomination.TakeBack.act
     changed = _find_overtaken(ctx, cases, of) if of and is_undo else _find_changed(ctx, cases)
     chosen = [
-        ChosenCase(one, refusal=changed[one.id])
-        if one.id in changed
-        else _dry_run_act(ctx, act, one)
-        for one in cases
+        ChosenCase(one, refusal=changed[one.id]) if one.id in changed else _dry_run_act(ctx, act, one) for one in cases
     ]
     fit = [one for one in chosen if not one.refusal]
     unclear = [one for one in fit if one.open]
@@ -196,10 +191,7 @@ def _offer(ctx: PageContext, act: str, agency_id: str, *, is_explained: bool) ->
     hidden = {"record_unit_decision": "remark", "answer_consultation": "consultation_id"}
     return Offer(
         options={
-            "agrees": [
-                ("yes", ctx.term("agency_answer", "positive")),
-                ("no", ctx.term("agency_answer", "negative")),
-            ],
+            "agrees": [("yes", ctx.term("agency_answer", "positive")), ("no", ctx.term("agency_answer", "negative"))],
             "to_bring": ctx.worded("paper", DOSSIER),
             "agency_id": list_agencies(ctx) if act == "consult" else [],
         },
@@ -214,11 +206,7 @@ def _offer(ctx: PageContext, act: str, agency_id: str, *, is_explained: bool) ->
 
 DOSSIER = ("submission_letter", "achievement_report", "selection_minutes", "confirmation")
 """The kinds of paper that nearly every dossier has."""
-_REASONS = {
-    "pass_appraisal": ("remark",),
-    "return_for_supplement": ("reason",),
-    "consult": ("question",),
-}
+_REASONS = {"pass_appraisal": ("remark",), "return_for_supplement": ("reason",), "consult": ("question",)}
 """The fields in which the user's recent entries are suggested, by act."""
 
 

@@ -33,9 +33,7 @@ class CandidateProfile:
     """How many in the bloc were entitled to vote on it; 0 if the bloc has not voted."""
 
 
-def find_profiles(
-    records: RegisterQueries, candidates: Iterable[Candidate]
-) -> dict[str, CandidateProfile]:
+def find_profiles(records: RegisterQueries, candidates: Iterable[Candidate]) -> dict[str, CandidateProfile]:
     """Load the candidates' profiles, by nomination id.
 
     Visibility is not checked: whoever votes on a round may read it.
@@ -44,9 +42,7 @@ def find_profiles(
     return build_candidate_profiles(records, cases.values())
 
 
-def build_candidate_profiles(
-    records: RegisterQueries, cases: Collection[Nomination]
-) -> dict[str, CandidateProfile]:
+def build_candidate_profiles(records: RegisterQueries, cases: Collection[Nomination]) -> dict[str, CandidateProfile]:
     """Build the profiles of nominations that are already loaded, by nomination id."""
     rounds = records.rounds_by_id({one.round_id for one in cases})
     return {one.id: _make_profile(one, rounds.get(one.round_id)) for one in cases}
@@ -96,9 +92,7 @@ def group_candidates(
         profile = profiles.get(one.nomination_id)
         return one.award_id, profile.bloc_name if profile else ""
 
-    return tuple(
-        CandidateGroup(*same, tuple(items)) for same, items in groupby(candidates, group_of)
-    )
+    return tuple(CandidateGroup(*same, tuple(items)) for same, items in groupby(candidates, group_of))
 
 
 @dataclass(frozen=True)
@@ -116,19 +110,14 @@ class CandidateResult:
         return self.line.yes - self.in_writing
 
 
-def build_candidate_results(
-    tally: Tally | None, opinions: Sequence[Opinion] = ()
-) -> dict[str, CandidateResult]:
+def build_candidate_results(tally: Tally | None, opinions: Sequence[Opinion] = ()) -> dict[str, CandidateResult]:
     """Return each candidate's result by nomination id; empty before the count.
 
     `opinions` must be those included in this count: a second ballot has its own.
     """
     if tally is None:
         return {}
-    yes = Counter(
-        id_ for one in opinions for id_, choice in one.choices.items() if choice is Choice.YES
-    )
+    yes = Counter(id_ for one in opinions for id_, choice in one.choices.items() if choice is Choice.YES)
     return {
-        line.nomination_id: CandidateResult(line, tally.electorate, yes[line.nomination_id])
-        for line in tally.lines
+        line.nomination_id: CandidateResult(line, tally.electorate, yes[line.nomination_id]) for line in tally.lines
     }

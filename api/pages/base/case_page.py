@@ -29,9 +29,7 @@ class ProgressStep:
     is_late: bool = False
 
 
-def mark_steps(
-    way: Iterable[tuple[str, str, str]], now: int, *, is_late: bool
-) -> Iterator[ProgressStep]:
+def mark_steps(way: Iterable[tuple[str, str, str]], now: int, *, is_late: bool) -> Iterator[ProgressStep]:
     """Yield progress steps, of which the one at index `now` is the current one.
 
     Each item of `way` is (name, text when done, text while awaited).

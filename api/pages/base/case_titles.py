@@ -34,9 +34,7 @@ class CaseTitles:
         self._words = words
         self._visibility = visibility
         every = set(chains)
-        self._found = words.container.records.called(
-            {*every, *map(_ballot_owner_chain, every)}, visibility
-        )
+        self._found = words.container.records.called({*every, *map(_ballot_owner_chain, every)}, visibility)
 
     def name(self, chain: str) -> str:
         """Return the title of a case, or the name of its type if nothing more is known."""

@@ -39,9 +39,7 @@ def skip_timer_entries(seen: int, entries: Iterable[Entry]) -> int:
     return seen
 
 
-def find_conflicting_entry(
-    act: str, entries: Iterable[Entry], actor: Actor, at: datetime
-) -> Entry | None:
+def find_conflicting_entry(act: str, entries: Iterable[Entry], actor: Actor, at: datetime) -> Entry | None:
     """Return the last entry that the user must see before doing `act`, if any.
 
     That is an entry in which a person changed the stage, or did the same act in a role and scope

@@ -169,9 +169,7 @@ class PageContext(Words):
             for name, value in self.asked.multi_items()
             if value and name not in changes and name not in POSITION_PARAMS
         ]
-        query = urlencode(
-            [*unchanged, *((name, value) for name, value in changes.items() if value)]
-        )
+        query = urlencode([*unchanged, *((name, value) for name, value in changes.items() if value)])
         path = path or self.request.url.path
         return f"{path}?{query}" if query else path
 
@@ -193,9 +191,7 @@ class PageContext(Words):
         """Return the province in whose central offices the user works, or raise `Unknown`."""
         return staffed_province(self.names.provinces.values(), self.actor, self.now)
 
-    def list_provinces_for(
-        self, procedure: Procedure[Any, Any], act: StrEnum, stage: StrEnum
-    ) -> tuple[Province, ...]:
+    def list_provinces_for(self, procedure: Procedure[Any, Any], act: StrEnum, stage: StrEnum) -> tuple[Province, ...]:
         """List the provinces in which the user may do an act that opens a case."""
 
         def may_act(one: Province) -> bool:
@@ -273,9 +269,7 @@ class PageContext(Words):
         if path != "/nominations" or not params.get("only"):
             return CountedBookmark(link, None, is_late=False)
         found = self.container.records.stages(self.cases(params), self.now).values()
-        return CountedBookmark(
-            link, sum(one.cases for one in found), is_late=params["only"] == "late"
-        )
+        return CountedBookmark(link, sum(one.cases for one in found), is_late=params["only"] == "late")
 
     @property
     def appointments(self) -> list[Appointment]:

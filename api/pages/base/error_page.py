@@ -17,9 +17,7 @@ FIRST_UNAVAILABLE_STATUS = 429
 """From this HTTP status on, the service is busy or unavailable: the page makes no queries."""
 
 
-def render_error_page(
-    request: Request, status: int, title: str, sentence: str, seconds: str = ""
-) -> Response:
+def render_error_page(request: Request, status: int, title: str, sentence: str, seconds: str = "") -> Response:
     """Render an error page with the given status, title and message."""
     ctx = PageContext(request, container_of(request), language_of(request), datetime.now(UTC))
     if status >= FIRST_UNAVAILABLE_STATUS:
@@ -29,11 +27,7 @@ def render_error_page(
         # The user may not be allowed to read the case in the URL, so reveal nothing about it.
         ctx.case = ""
         response = ctx.page(
-            "error.html",
-            title=title,
-            sentence=sentence,
-            status=status,
-            meant=suggest_pages(ctx, status),
+            "error.html", title=title, sentence=sentence, status=status, meant=suggest_pages(ctx, status)
         )
     response.status_code = status
     return response

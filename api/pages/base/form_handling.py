@@ -79,11 +79,7 @@ def form_route(
 
 
 async def handle_submitted_form(
-    ctx: PageContext,
-    doing: Callable[[Form], Awaitable[Done]],
-    *,
-    then: str | Callable[[Done], str],
-    again: ShowPage,
+    ctx: PageContext, doing: Callable[[Form], Awaitable[Done]], *, then: str | Callable[[Done], str], again: ShowPage
 ) -> Response:
     """Handle the submitted form with ``doing``, and redirect to ``then``.
 
@@ -101,10 +97,7 @@ async def handle_submitted_form(
 
 
 async def _answer(
-    ctx: PageContext,
-    form: Form,
-    doing: Callable[[Form], Awaitable[Done]],
-    then: str | Callable[[Done], str],
+    ctx: PageContext, form: Form, doing: Callable[[Form], Awaitable[Done]], then: str | Callable[[Done], str]
 ) -> Response | Refusal:
     try:
         form.check(ctx.csrf)
@@ -201,9 +194,7 @@ def _find_concurrent_change(ctx: PageContext, form: Form) -> Entry | None:
     return find_conflicting_entry(form.act, entries, ctx.actor, ctx.now)
 
 
-def _format_refusal(
-    ctx: PageContext, error: DomainError, form: Form
-) -> tuple[str, tuple[FieldError, ...]]:
+def _format_refusal(ctx: PageContext, error: DomainError, form: Form) -> tuple[str, tuple[FieldError, ...]]:
     """Return a refusal's message, and the field errors to show in the form."""
     sentence = ctx.refused(error)
     if isinstance(error, DossierIncomplete):

@@ -9,23 +9,12 @@ from functools import cached_property, partial
 
 from api.pages.base.forms import PAPER_FIELD, FieldError, FormError
 from api.services.queries.case_names import replace_ids_with_names
-from api.services.queries.finding_text import (
-    format_entry_actor,
-    format_needed_change,
-    format_refusal_facts,
-)
+from api.services.queries.finding_text import format_entry_actor, format_needed_change, format_refusal_facts
 from api.web.container import Container
 from api.web.templating import Names
 from suyton.adapters.persistence.decision_queries import DecisionLine
 from suyton.domain.alphabet import vietnamese_sort_key
-from suyton.domain.audit import (
-    IN_PLACE_OF,
-    INPUT_HASH_FACT,
-    Cause,
-    Entry,
-    SealedEntry,
-    SignatureStatus,
-)
+from suyton.domain.audit import IN_PLACE_OF, INPUT_HASH_FACT, Cause, Entry, SealedEntry, SignatureStatus
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.calendar import HANOI, end_of
 from suyton.domain.decision.decision import Decision, DecisionKind
@@ -51,14 +40,10 @@ def sort_options_by_name(named: Iterable[tuple[str, str]], *, are_people: bool =
     return sorted(named, key=lambda one: vietnamese_sort_key(one[1], is_person=are_people))
 
 
-TIMESTAMP_FACTS = frozenset(
-    {"closes_at", "meets_at", "until", "scores_due_at", "valid_from", "valid_to"}
-)
+TIMESTAMP_FACTS = frozenset({"closes_at", "meets_at", "until", "scores_due_at", "valid_from", "valid_to"})
 """The names of facts whose values are ISO timestamps."""
 
-DAYS = frozenset(
-    {"effective_on", "begins_on", "ends_on", "day_off", "day_worked", "day_taken_back"}
-)
+DAYS = frozenset({"effective_on", "begins_on", "ends_on", "day_off", "day_worked", "day_taken_back"})
 
 OUR_VALUE = "giá trị mặc định của phần mềm"
 """The source that rule packs cite where no legal text sets a value."""
@@ -157,9 +142,7 @@ class Words:
     def fault(self, act: str, wrong: FieldError) -> str:
         """Format a field error for the summary above the form: field label, then message."""
         own, every = f"field_of.{act}.{wrong.field}", f"field.{wrong.field}"
-        known = next(
-            (key for key in (own, every) if self.container.wording.has(self.language, key)), ""
-        )
+        known = next((key for key in (own, every) if self.container.wording.has(self.language, key)), "")
         kind = wrong.field.removeprefix(PAPER_FIELD)
         where = self.say(known) if known else self.term("paper", kind)
         is_unnamed = where == wrong.field
@@ -295,9 +278,7 @@ class Words:
     def why_not(self, code: str, facts: Mapping[str, str]) -> str:
         """Return the message for a refusal, given its stored code and facts."""
         container, language = self.container, self.language
-        named = replace_ids_with_names(
-            container.database, container.wording, language, facts, self.actor, self.now
-        )
+        named = replace_ids_with_names(container.database, container.wording, language, facts, self.actor, self.now)
         return self.say(f"error.{code}", **format_refusal_facts(container.wording, language, named))
 
     def clause(self, source: str) -> str:
@@ -395,9 +376,7 @@ class Words:
         return {
             INPUT_HASH_FACT: lambda value: value[:12],
             **dict.fromkeys(DAYS, lambda value: self.day(date.fromisoformat(value))),
-            **dict.fromkeys(
-                TIMESTAMP_FACTS, lambda value: self.time(datetime.fromisoformat(value))
-            ),
+            **dict.fromkeys(TIMESTAMP_FACTS, lambda value: self.time(datetime.fromisoformat(value))),
             "aims": each(partial(self.term, "award_short")),
             "draft": partial(self.term, "draft"),
             "signing_mode": partial(self.term, "signing_mode"),
@@ -407,9 +386,7 @@ class Words:
             "keyed_roles": each(partial(self.term, "role")),
             "office": lambda value: self.office(parse_office(value)),
             **dict.fromkeys(("vice_chairs", "committee"), each(self.named)),
-            "open_questions": each(
-                partial(format_needed_change, self.container.wording, self.language)
-            ),
+            "open_questions": each(partial(format_needed_change, self.container.wording, self.language)),
             "published": self._say_published,
             "own_rule": self.rule_name,
             "own_value": each(self._own_value),

@@ -179,11 +179,7 @@ class Form:
         return self.text(name)
 
     def many(self, name: str) -> tuple[str, ...]:
-        return tuple(
-            _mark_unprintable(value)
-            for value in self.fields.getlist(name)
-            if isinstance(value, str)
-        )
+        return tuple(_mark_unprintable(value) for value in self.fields.getlist(name) if isinstance(value, str))
 
     @property
     def typed(self) -> Iterator[tuple[str, str]]:
@@ -200,11 +196,7 @@ class Form:
 
     def starting(self, prefix: str) -> dict[str, str]:
         """Return the text fields whose name starts with `prefix`, keyed by the rest of the name."""
-        return {
-            name.removeprefix(prefix): self.text(name)
-            for name in self.fields
-            if name.startswith(prefix)
-        }
+        return {name.removeprefix(prefix): self.text(name) for name in self.fields if name.startswith(prefix)}
 
     def time(self, name: str, alone: time = DAY_ENDS) -> datetime:
         """Parse a date and time in Vietnam time into UTC, or raise `FormError`.
@@ -264,9 +256,7 @@ class Form:
 
     def rows(self, name: str, first: str) -> Iterator[str]:
         """Yield the prefixes `name.0`, `name.1`, … of non-blank rows; each has a field `first`."""
-        present = takewhile(
-            lambda row: f"{row}.{first}" in self.fields, (f"{name}.{at}" for at in count())
-        )
+        present = takewhile(lambda row: f"{row}.{first}" in self.fields, (f"{name}.{at}" for at in count()))
         return (row for row in present if any(self.starting(f"{row}.").values()))
 
     def whole(self, name: str) -> int:

@@ -146,9 +146,7 @@ def describe_import_steps(ctx: PageContext, outcome: ListOutcome) -> Iterator[tu
         yield ctx.say("list_step.known"), str(outcome.known)
 
 
-def describe_skipped_rows(
-    ctx: PageContext, passed: Sequence[SkippedRow]
-) -> Iterator[tuple[str, str]]:
+def describe_skipped_rows(ctx: PageContext, passed: Sequence[SkippedRow]) -> Iterator[tuple[str, str]]:
     """Yield preview rows for the skipped spreadsheet rows, grouped by reason."""
     for why, alike in group_by(passed, lambda one: one.why).items():
         rows = [f"{one.place} “{one.text[:MAX_ROW_CHARS_SHOWN]}”" for one in alike]
@@ -169,12 +167,8 @@ def group_cell_errors(ctx: PageContext, faults: Iterable[CellError]) -> list[str
     places: dict[str, list[str]] = {}
     for one in faults:
         places.setdefault(ctx.say(one.sentence, **one.facts), []).append(one.place)
-    cells_by_message = {
-        message: _shorten(ctx, cells, MAX_CELLS_SHOWN) for message, cells in places.items()
-    }
-    return [
-        ": ".join(filter(None, (cells, message))) for message, cells in cells_by_message.items()
-    ]
+    cells_by_message = {message: _shorten(ctx, cells, MAX_CELLS_SHOWN) for message, cells in places.items()}
+    return [": ".join(filter(None, (cells, message))) for message, cells in cells_by_message.items()]
 
 
 MAX_CELLS_SHOWN = 5

@@ -35,13 +35,7 @@ _WORK: tuple[tuple[str, str, str, frozenset[Role], tuple[str, ...]], ...] = (
     ("/assignments", "page.assignments.title", "key", ASSIGNING, ()),
     ("/people", "page.people.title", "bloc", OPERATOR_ROLES, ()),
     ("/certificates", "page.certificates.title", "pen", frozenset({Role.ADMINISTRATOR}), ()),
-    (
-        "/subscriptions",
-        "page.subscriptions.title",
-        "bell",
-        frozenset({Role.ADMINISTRATOR}),
-        ("subscription",),
-    ),
+    ("/subscriptions", "page.subscriptions.title", "bell", frozenset({Role.ADMINISTRATOR}), ("subscription",)),
     ("/condition", "page.condition.title", "gear", OPERATOR_ROLES, ()),
 )
 """Each entry: URL, label, icon, the roles that see it, and the case types it counts."""

@@ -10,12 +10,7 @@ from starlette.datastructures import QueryParams
 from api.pages.base.forms import find_choice, parse_year
 from api.schemas.fields import MAX_SEARCH_LENGTH, MOST_NAMES
 from api.web.templating import Names
-from suyton.adapters.persistence.nomination_queries import (
-    CaseListRow,
-    CaseOrder,
-    NominationFilter,
-    Visibility,
-)
+from suyton.adapters.persistence.nomination_queries import CaseListRow, CaseOrder, NominationFilter, Visibility
 from suyton.adapters.persistence.transactions import Page
 from suyton.adapters.rules.yearly_tables import yearly_tables
 from suyton.domain.authority import Actor
@@ -28,14 +23,7 @@ from suyton.domain.yearly_table import MovementSort, TableLine, YearlyTable, per
 _S = NominationStage
 
 STATIONS: Mapping[str, tuple[NominationStage, ...]] = {
-    "bloc": (
-        _S.IN_BLOC,
-        _S.IN_BALLOT,
-        _S.AWAITING_FRESH_BALLOT,
-        _S.ACCLAIMED,
-        _S.AWAITING_UNIT_DECISION,
-        _S.RETURNED,
-    ),
+    "bloc": (_S.IN_BLOC, _S.IN_BALLOT, _S.AWAITING_FRESH_BALLOT, _S.ACCLAIMED, _S.AWAITING_UNIT_DECISION, _S.RETURNED),
     "appraisal": (_S.IN_APPRAISAL,),
     "to_council": (_S.AWAITING_COUNCIL,),
     "council": (_S.IN_COUNCIL,),
@@ -63,8 +51,7 @@ def read_filter(
         unit_id=given.get("unit_id", ""),
         award_id=given.get("award_id", ""),
         year=parse_year(given.get("year", "")),
-        stages=STATIONS.get("honoured" if counted else stage)
-        or tuple(one for one in NominationStage if one == stage),
+        stages=STATIONS.get("honoured" if counted else stage) or tuple(one for one in NominationStage if one == stage),
         kind=find_choice(CommendationKind, given.get("kind")),
         subject_kind=find_choice(SubjectKind, given.get("subject_kind")),
         occupation=find_choice(Occupation, given.get("occupation")),

@@ -39,6 +39,4 @@ def _compare(ctx: PageContext, form: Form, describe: Callable[[], Review]) -> No
 def is_repeated(ctx: PageContext, form: Form) -> bool:
     """Tell whether the form is a confirmation whose act is already recorded."""
     account_id = ctx.actor.account_id
-    return form.is_confirmation and ctx.container.records.has_act(
-        account_id, update_id(account_id, form.key)
-    )
+    return form.is_confirmation and ctx.container.records.has_act(account_id, update_id(account_id, form.key))

@@ -65,9 +65,7 @@ def _list_cited_alike(decision: Decision, nomination_id: str) -> tuple[str, ...]
     return tuple(one for one, merit in merits.items() if merit == merits.get(nomination_id))
 
 
-def _describe_change(
-    ctx: PageContext, decision_id: str, request: WordMerit
-) -> list[tuple[str, str]]:
+def _describe_change(ctx: PageContext, decision_id: str, request: WordMerit) -> list[tuple[str, str]]:
     """Say whose citation changes from what to what; raise DomainError if it would be refused."""
     decision = ctx.find_decision(decision_id)
     request.permit(decision, ctx.now)

@@ -40,13 +40,7 @@ from api.pages.base.grouping import group_by
 from api.pages.base.nomination_filter import list_with_chosen
 from api.pages.base.reviews import check_reviewed
 from api.pages.decisions.higher_decisions import find_forwarded_nominations, higher_answer_url
-from api.pages.decisions.paper_entries import (
-    ENTRY_FORMS,
-    closed_acts,
-    enter_sheet,
-    paper_offers,
-    show_scan,
-)
+from api.pages.decisions.paper_entries import ENTRY_FORMS, closed_acts, enter_sheet, paper_offers, show_scan
 from api.pages.decisions.recipient_labels import label_recipients
 from api.pages.decisions.signing_options import SigningOptions, find_signing_options
 from api.services.files import decision_file
@@ -70,12 +64,7 @@ from api.web.routing import page_router
 from suyton.adapters.documents.page_pictures import render_page_png
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
 from suyton.adapters.persistence.decision_queries import DecisionFilter
-from suyton.adapters.persistence.nomination_queries import (
-    CaseListRow,
-    CaseOrder,
-    NominationFilter,
-    urgent_first,
-)
+from suyton.adapters.persistence.nomination_queries import CaseListRow, CaseOrder, NominationFilter, urgent_first
 from suyton.adapters.persistence.transactions import read_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.authority import Role
@@ -98,11 +87,7 @@ from suyton.domain.openings import Cancellation, Correction, Granting
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NEVER_THE_UNIT
 from suyton.domain.units.organisation import Province
-from suyton.papers.decision import (
-    subject_of_cancellation,
-    subject_of_correction,
-    subject_of_grant,
-)
+from suyton.papers.decision import subject_of_cancellation, subject_of_correction, subject_of_grant
 
 router = page_router("/decisions")
 NAME_FIELD = "name:"
@@ -119,9 +104,7 @@ def choose_corrected(decision_id: str, ctx: SignedIn) -> Response:
     given, q = {*ctx.sent.many("picked"), ctx.sent.text(ALSO)}, ctx.sent.text("q")
     current = with_later_changes(ctx.container.papers, decision) if may_change else decision
     labels = label_recipients(ctx, decision)
-    found = [
-        one for one in current.standing if says(f"{labels[one.nomination_id]} {one.unit_name}", q)
-    ]
+    found = [one for one in current.standing if says(f"{labels[one.nomination_id]} {one.unit_name}", q)]
     return ctx.page(
         "decision/correction.html",
         decision=decision,
@@ -143,9 +126,7 @@ async def draft_correction(decision_id: str, ctx: SignedIn, form: Form) -> AnyRe
     names, more = await run_in_threadpool(_read_corrections, ctx, form, decision_id)
     issued = await run_in_threadpool(ctx.find_decision, decision_id)
     title = read_subject(form) or subject_of_correction(issued, names, more)
-    change = read_opening(
-        form, Correction, title=title, decision_id=decision_id, names=names, corrections=more
-    )
+    change = read_opening(form, Correction, title=title, decision_id=decision_id, names=names, corrections=more)
     return await _draft_change(ctx, form, change)
 
 
@@ -169,26 +150,19 @@ def _read_corrections(
     return names, more
 
 
-async def _draft_change(
-    ctx: PageContext, form: Form, change: Correction | Cancellation
-) -> AnyReceipt:
+async def _draft_change(ctx: PageContext, form: Form, change: Correction | Cancellation) -> AnyReceipt:
     """Draft a correction or cancellation once the user has confirmed its review."""
     if change.nomination_ids:
         await check_reviewed(ctx, form, lambda: Review(_build_change_review(ctx, change)))
     return await ctx.container.acts.openings.open(ctx.actor, form.key, change)
 
 
-def _build_change_review(
-    ctx: PageContext, change: Correction | Cancellation
-) -> list[tuple[str, str]]:
+def _build_change_review(ctx: PageContext, change: Correction | Cancellation) -> list[tuple[str, str]]:
     """Build the review rows of a cancellation (recipients, refund) or correction (changes)."""
     decision = ctx.find_decision(change.decision_id)
     concerned = [one for one in decision.standing if one.nomination_id in change.nomination_ids]
     labels = label_recipients(ctx, decision)
-    rows = [
-        (ctx.say("page.decision.refers_to"), decision.number),
-        (ctx.say("page.decisions.subject"), change.title),
-    ]
+    rows = [(ctx.say("page.decision.refers_to"), decision.number), (ctx.say("page.decisions.subject"), change.title)]
     if change.kind is DecisionKind.CANCEL:
         names = "; ".join(labels[one.nomination_id] for one in concerned)
         rows.append((ctx.say("page.decision.right_ends"), names))
@@ -206,11 +180,7 @@ def _build_change_review(
             new = "; ".join(filter(None, (name, more.post, more.unit, more.merit)))
             rows.append((ctx.say("page.decisions.for"), f"{labels[one.nomination_id]} → {new}"))
     signer = ctx.names.people.get(change.signer_id, "")
-    return [
-        *rows,
-        (ctx.say("page.reason"), change.reason),
-        (ctx.say("page.decisions.signer"), signer),
-    ]
+    return [*rows, (ctx.say("page.reason"), change.reason), (ctx.say("page.decisions.signer"), signer)]
 
 
 @router.get("/{decision_id}/papers/{stage}")
@@ -248,16 +218,11 @@ def list_decisions(ctx: AnyDay, cursor: str = "") -> Response:
     """List the decisions that match the filters, newest first."""
     given, records = ctx.asked, ctx.records
     page = records.decision_lines(_read_filter(ctx), cursor)
-    drafts = records.decisions_by_id(
-        one.id for one in page.items if one.stage is DecisionStage.IN_SIGNING
-    )
+    drafts = records.decisions_by_id(one.id for one in page.items if one.stage is DecisionStage.IN_SIGNING)
     return ctx.page(
         "decision/list.html",
         decisions=page.items,
-        foreseen={
-            one.id: one
-            for one in with_expected_prizes(ctx.container.papers, drafts.values(), ctx.moment)
-        },
+        foreseen={one.id: one for one in with_expected_prizes(ctx.container.papers, drafts.values(), ctx.moment)},
         next_cursor=page.next_cursor,
         asked={name: given[name] for name in ("stage", "year", "award_id") if given.get(name)},
         years=[str(ctx.register_year - back) for back in range(YEARS_BACK)],
@@ -284,11 +249,7 @@ def export_decisions(kind: FileKind, ctx: AnyDay) -> Response:
     columns = ("honoured", "unit", "award", "number", "dated", "stage", "signer", "prize")
     filters = _read_filter(ctx)
     pages = read_pages(lambda cursor: ctx.records.decisions(cursor, 200, filters))
-    every = (
-        one
-        for page in pages
-        for one in with_expected_prizes(ctx.container.papers, page, ctx.moment)
-    )
+    every = (one for page in pages for one in with_expected_prizes(ctx.container.papers, page, ctx.moment))
     rows = (row for one in every for row in _rows(ctx, one))
     return export_rows(ctx, kind, f"quyet-dinh-{ctx.on or ctx.today:%Y-%m-%d}", columns, rows)
 
@@ -336,9 +297,7 @@ def build_decision_preview(ctx: PageContext, decision: Decision) -> dict[str, An
                 raise NotAScan(name=decision.scan.name)
             return found | {
                 "paper": show_scan(
-                    ctx,
-                    decision.scan,
-                    f"/papers/{decision.scan.sha256}" if ctx.on else f"{here}/issued",
+                    ctx, decision.scan, f"/papers/{decision.scan.sha256}" if ctx.on else f"{here}/issued"
                 )
             }
         if stages:
@@ -367,10 +326,7 @@ def _wage_changed(ctx: PageContext, decision: Decision) -> tuple[int, int] | Non
 
 @router.get("/new")
 def show_draft_form(
-    ctx: SignedIn,
-    award_id: str = "",
-    nomination_id: Annotated[tuple[str, ...], Query()] = (),
-    sent_back: str = "",
+    ctx: SignedIn, award_id: str = "", nomination_id: Annotated[tuple[str, ...], Query()] = (), sent_back: str = ""
 ) -> Response:
     """Show the nominations awaiting a decision by award, and the draft form for one award.
 
@@ -391,9 +347,7 @@ def show_draft_form(
         sent_back=before,
         subject=before.title
         if before
-        else _default_subject(
-            ctx, [one.id for one in nominations if one.id in chosen or not chosen]
-        ),
+        else _default_subject(ctx, [one.id for one in nominations if one.id in chosen or not chosen]),
         may_draft=bool(provinces),
         award_id=award_id,
         awards=awards,
@@ -524,15 +478,9 @@ def _render_decision_page(ctx: PageContext, decision_id: str, part: str = "text"
             if one.stage is DecisionStage.ISSUED
             for recipient in one.standing
         },
-        readable={
-            one.nomination_id
-            for one in decision.recipients
-            if may_read(ctx.visibility, one.unit_id)
-        },
+        readable={one.nomination_id for one in decision.recipients if may_read(ctx.visibility, one.unit_id)},
         # The clerk's task for a paper signature has the signer's deadline; show that only once.
-        awaited=[
-            one for one in records.awaited(decision.chain) if one.act != DecisionAct.ISSUE_ON_PAPER
-        ],
+        awaited=[one for one in records.awaited(decision.chain) if one.act != DecisionAct.ISSUE_ON_PAPER],
         asked_above=find_forwarded_nominations(ctx, decision),
         shows_placing=ctx.visibility.has_all_of(decision.province_id),
         to_answer=higher_answer_url(ctx, decision),
@@ -575,27 +523,18 @@ def _tabs(ctx: PageContext, decision: Decision, entries: int) -> tuple[Tab, ...]
     here = f"/decisions/{quote(decision.id)}"
     return (
         Tab(here, ctx.say("page.decision.text")),
-        Tab(
-            f"{here}/recipients", ctx.say("page.decisions.recipients"), str(len(decision.standing))
-        ),
+        Tab(f"{here}/recipients", ctx.say("page.decisions.recipients"), str(len(decision.standing))),
         Tab(f"{here}/history", ctx.say("page.history.of_case"), str(entries)),
     )
 
 
 _ENDED = {DecisionStage.SENT_BACK, DecisionStage.LAPSED}
-_PROGRESS_STAGES = (
-    DecisionStage.IN_SIGNING,
-    DecisionStage.SIGNED,
-    DecisionStage.NUMBERED,
-    DecisionStage.ISSUED,
-)
+_PROGRESS_STAGES = (DecisionStage.IN_SIGNING, DecisionStage.SIGNED, DecisionStage.NUMBERED, DecisionStage.ISSUED)
 
 
 def _steps(ctx: PageContext, decision: Decision, drafted_at: datetime) -> tuple[ProgressStep, ...]:
     """Return the progress steps: drafted, signed, numbered, issued, or where it ended early."""
-    drafted = ProgressStep(
-        ctx.term("decision_step", "drafted"), StepStanding.DONE, ctx.due(drafted_at).day
-    )
+    drafted = ProgressStep(ctx.term("decision_step", "drafted"), StepStanding.DONE, ctx.due(drafted_at).day)
     since = ctx.due(decision.stage_since).day
     if decision.stage in _ENDED:
         ended = "taken_back" if decision.is_taken_back else decision.stage
@@ -604,10 +543,7 @@ def _steps(ctx: PageContext, decision: Decision, drafted_at: datetime) -> tuple[
     reached_at = {"signed": decision.signed_at, "numbered": dated, "issued": decision.issued_at}
     until = decision.due_at
     awaited = ctx.distance(until) if until else ctx.term("decision_step", "waiting")
-    way = (
-        (ctx.term("decision_step", name), ctx.due(at).day if at else "", awaited)
-        for name, at in reached_at.items()
-    )
+    way = ((ctx.term("decision_step", name), ctx.due(at).day if at else "", awaited) for name, at in reached_at.items())
     is_late = until is not None and until < ctx.moment
     return drafted, *mark_steps(way, _PROGRESS_STAGES.index(decision.stage), is_late=is_late)
 
@@ -630,16 +566,13 @@ def _forms(ctx: PageContext, decision: Decision, acts: list[DecisionAct]) -> lis
     is_shared = shares_register(ctx, decision.province_id)
     offers: Offers = {
         of_decision.StrikeRecipient: Offer({"nomination_id": names}, is_grave=True),
-        of_decision.Reassign: Offer(
-            {"signer_id": signers.ready}, barred={"signer_id": signers.barred}
-        ),
+        of_decision.Reassign: Offer({"signer_id": signers.ready}, barred={"signer_id": signers.barred}),
         of_decision.SendBack: Offer(is_grave=True),
         of_decision.Renumber: Offer(is_grave=True),
         of_decision.ReleaseNumber: Offer(is_grave=True),
         **paper_offers(ctx, decision),
         of_decision.HandInSigned: Offer(
-            lead=[ctx.say("page.decision_paper.signed_hint")],
-            papers=[FileField("signed_paper", needed=True)],
+            lead=[ctx.say("page.decision_paper.signed_hint")], papers=[FileField("signed_paper", needed=True)]
         ),
         of_decision.Prepare: Offer(lead=[ctx.say("page.decision_paper.prepare_lead")]),
         of_decision.Number: Offer(
@@ -706,9 +639,7 @@ async def do_decision_act(decision_id: str, name: str, ctx: SignedIn) -> Respons
 async def draft_cancellation(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Draft a cancellation for the names that were ticked."""
     title, ticked = read_subject(form), form.many("nomination_id")
-    change = read_opening(
-        form, Cancellation, title=title, decision_id=decision_id, nomination_ids=ticked
-    )
+    change = read_opening(form, Cancellation, title=title, decision_id=decision_id, nomination_ids=ticked)
     return await _draft_change(ctx, form, change)
 
 

@@ -18,13 +18,7 @@ from suyton.domain.audit import sum_of
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import Decision, DecisionAct, DecisionKind
 from suyton.domain.decision.prints import Print, PrintContent, print_content
-from suyton.domain.decision.requests import (
-    PAPER_ORIGINAL,
-    AnnulEntry,
-    CorrectEntry,
-    IssueOnPaper,
-    RequestAnnulment,
-)
+from suyton.domain.decision.requests import PAPER_ORIGINAL, AnnulEntry, CorrectEntry, IssueOnPaper, RequestAnnulment
 from suyton.domain.documents import DocumentReference
 from suyton.domain.request import name_of
 from workflows.base.ids import update_id
@@ -119,9 +113,7 @@ class EntryReview:
     """Whether the draft changed while the clerk was reading an earlier review."""
 
 
-async def enter_sheet(
-    ctx: PageContext, decision_id: str, form_name: str, again: Callable[[], Response]
-) -> Response:
+async def enter_sheet(ctx: PageContext, decision_id: str, form_name: str, again: Callable[[], Response]) -> Response:
     """Handle the form that enters a decision signed on paper, or corrects its entry."""
 
     async def enter(form: Form) -> AnyReceipt:
@@ -131,14 +123,10 @@ async def enter_sheet(
             await run_in_threadpool(_review, ctx, form, decision_id, request)
         return await ctx.container.acts.do(decision_id, form.key, request)
 
-    return await handle_submitted_form(
-        ctx, enter, then=case_address(f"decision:{decision_id}"), again=again
-    )
+    return await handle_submitted_form(ctx, enter, then=case_address(f"decision:{decision_id}"), again=again)
 
 
-def _review(
-    ctx: PageContext, form: Form, decision_id: str, request: IssueOnPaper | CorrectEntry
-) -> None:
+def _review(ctx: PageContext, form: Form, decision_id: str, request: IssueOnPaper | CorrectEntry) -> None:
     """Raise ConfirmationNeeded unless the clerk has reviewed exactly what would be recorded."""
     before = ctx.find_decision(decision_id)
     if ctx.container.records.receipt(before.chain, update_id(ctx.actor.account_id, form.key)):

@@ -41,9 +41,7 @@ def download_file(sha256: str, ctx: SignedIn, name: str = "", page: int = 0) -> 
     """
     container = ctx.container
     if page:
-        check_visible(
-            container.file_access.may_fetch(ctx.actor, sha256, ctx.now), "document", sha256[:64]
-        )
+        check_visible(container.file_access.may_fetch(ctx.actor, sha256, ctx.now), "document", sha256[:64])
         return as_picture(container.previews.picture(sha256, page), page)
     content = container.file_access.opened(ctx.actor, sha256, ctx.now)
     return stream_file(content, make_download_name(name or sha256))
@@ -55,10 +53,7 @@ router = page_router()
 @router.get("/drafts/fields")
 def list_draft_fields(ctx: SignedIn) -> Response:
     """List the fields of each Word draft with examples, and the legal bases of papers."""
-    drafts = {
-        one: samples.list_draft_fields(ctx.container.papers, one, ctx.language)
-        for one in DraftPaper
-    }
+    drafts = {one: samples.list_draft_fields(ctx.container.papers, one, ctx.language) for one in DraftPaper}
     bases = samples.list_legal_bases(ctx.container.papers)
     return ctx.page("draft_fields.html", drafts=drafts, bases=bases)
 
@@ -73,44 +68,32 @@ def download_template(draft: DraftPaper, ctx: SignedIn) -> Response:
 def download_unit_draft(nomination_id: str, paper: NominationPaper, ctx: SignedIn) -> Response:
     """Download a nomination's submission letter or report as an editable draft."""
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
-    return send_paper(
-        of_nominations.nomination_draft(ctx.container.papers, nomination_id, reader, paper)
-    )
+    return send_paper(of_nominations.nomination_draft(ctx.container.papers, nomination_id, reader, paper))
 
 
 @router.get("/decisions/{decision_id}/papers/drafts/decision")
 def download_decision_draft(decision_id: str, ctx: SignedIn) -> Response:
     """Download a decision as an editable draft."""
-    return send_paper(
-        of_decisions.decision_draft(ctx.container.papers, decision_id, ctx.visibility)
-    )
+    return send_paper(of_decisions.decision_draft(ctx.container.papers, decision_id, ctx.visibility))
 
 
 @router.get("/rounds/{round_id}/papers/{kind}")
 def round_paper(round_id: str, kind: RoundPaper, ctx: SignedIn, page: int = 0) -> Response:
     """Render the minutes or the vote count record of a round."""
-    return send_paper(
-        of_meetings.round_paper(ctx.container.papers, round_id, kind, ctx.visibility), page
-    )
+    return send_paper(of_meetings.round_paper(ctx.container.papers, round_id, kind, ctx.visibility), page)
 
 
 @router.get("/sittings/{sitting_id}/papers/{kind}")
 def sitting_paper(sitting_id: str, kind: SittingPaper, ctx: SignedIn, page: int = 0) -> Response:
     """Render a sitting's minutes, its vote count record or the submission after it."""
-    return send_paper(
-        of_meetings.sitting_paper(ctx.container.papers, sitting_id, kind, ctx.visibility), page
-    )
+    return send_paper(of_meetings.sitting_paper(ctx.container.papers, sitting_id, kind, ctx.visibility), page)
 
 
 @router.get("/nominations/{nomination_id}/papers/{kind}")
-def nomination_paper(
-    nomination_id: str, kind: NominationPaper, ctx: SignedIn, page: int = 0
-) -> Response:
+def nomination_paper(nomination_id: str, kind: NominationPaper, ctx: SignedIn, page: int = 0) -> Response:
     """Render the submission letter or the report of a nomination."""
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
-    return send_paper(
-        of_nominations.nomination_paper(ctx.container.papers, nomination_id, kind, reader), page
-    )
+    return send_paper(of_nominations.nomination_paper(ctx.container.papers, nomination_id, kind, reader), page)
 
 
 @router.get("/decisions/{decision_id}/papers/drawn/{kind}")
@@ -123,13 +106,9 @@ def decision_paper(decision_id: str, kind: DecisionPaper, ctx: AnyDay, page: int
 
 
 @router.get("/nominations/{nomination_id}/papers/notices/{kind}")
-def show_notice_paper(
-    nomination_id: str, kind: NoticePaper, ctx: SignedIn, page: int = 0
-) -> Response:
+def show_notice_paper(nomination_id: str, kind: NoticePaper, ctx: SignedIn, page: int = 0) -> Response:
     """Render a notice to the nominating unit."""
-    return send_paper(
-        of_decisions.render_notice(ctx.container.papers, nomination_id, kind, ctx.visibility), page
-    )
+    return send_paper(of_decisions.render_notice(ctx.container.papers, nomination_id, kind, ctx.visibility), page)
 
 
 @router.get("/verify")
@@ -146,9 +125,7 @@ def verify_by_code(code: str, ctx: AnyContext) -> Response:
     ctx.container.public_limits.questions.take(ctx.actor.account_id or address_of(ctx.request))
     standing = standing_by_code(ctx.container.records, code)
     read = parse_lookup_code(code)
-    answer = _render_verification(
-        ctx, standing, typed=format_lookup_code(read) if read else code[:64]
-    )
+    answer = _render_verification(ctx, standing, typed=format_lookup_code(read) if read else code[:64])
     answer.status_code = 200 if standing else 404
     return answer
 
@@ -171,9 +148,7 @@ async def verify_by_file(ctx: AnyContext) -> Response:
             sentence = ctx.say(f"error.{error.code}", **facts)
             ctx.refusal = Refusal(sentence, Form(fields), status_of(error))
             return await run_in_threadpool(_render_verification, ctx)
-        return await run_in_threadpool(
-            _render_verification, ctx, checked.standing, checked=checked, name=file.filename
-        )
+        return await run_in_threadpool(_render_verification, ctx, checked.standing, checked=checked, name=file.filename)
 
 
 @router.get("/published")

@@ -29,13 +29,7 @@ from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.decision.requests import SendBack
-from suyton.domain.decision.signing import (
-    UNDER_WAY,
-    BatchAct,
-    OpenedPaper,
-    SigningBatch,
-    hash_decision_content,
-)
+from suyton.domain.decision.signing import UNDER_WAY, BatchAct, OpenedPaper, SigningBatch, hash_decision_content
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.task import Task
 
@@ -87,18 +81,14 @@ def show_signing_desk(ctx: Proved, act: str = "", decision_id: str = "") -> Resp
     batch_act = BatchAct(act if act in waiting else next(iter(waiting), BatchAct.SIGN))
     pending = _list_papers(ctx, batch_act)
     current = next((one for one in pending if one.decision.id == decision_id), None)
-    current = current or next(
-        (one for one in pending if not one.is_read), next(iter(pending), None)
-    )
+    current = current or next((one for one in pending if not one.is_read), next(iter(pending), None))
     signing = find_signing_options(ctx, current.decision) if current else None
     return ctx.page(
         "signing/desk.html",
         act=batch_act,
         waiting=waiting,
         laid=pending,
-        place=next(
-            (at for at, one in enumerate(pending) if current and one.task == current.task), 0
-        ),
+        place=next((at for at, one in enumerate(pending) if current and one.task == current.task), 0),
         assignment=_assignment(ctx, current.decision) if current else None,
         next_number=ctx.container.records.next_number(current.decision, ctx.register_year)
         if current and current.decision.stage is DecisionStage.SIGNED
@@ -143,17 +133,13 @@ def _list_papers(ctx: PageContext, act: BatchAct) -> tuple[DecisionToSign, ...]:
     ids = list(tasks)[:LISTED_AT_ONCE]
     found = ctx.container.records.decisions_by_id(ids)
     read_ = ctx.container.database.read_papers.of(ctx.actor.account_id, ids)
-    priced = with_expected_prizes(
-        ctx.container.papers, (found[one] for one in ids if one in found), ctx.now
-    )
+    priced = with_expected_prizes(ctx.container.papers, (found[one] for one in ids if one in found), ctx.now)
     is_shared = cache(partial(shares_register, ctx))
 
     def lacks_number(one: Decision) -> bool:
         return one.stage is DecisionStage.SIGNED and is_shared(one.province_id)
 
-    return tuple(
-        DecisionToSign(tasks[one.id], one, read_.get(one.id), lacks_number(one)) for one in priced
-    )
+    return tuple(DecisionToSign(tasks[one.id], one, read_.get(one.id), lacks_number(one)) for one in priced)
 
 
 def _assignment(ctx: PageContext, decision: Decision) -> Assignment | None:
@@ -170,9 +156,7 @@ def _assignment(ctx: PageContext, decision: Decision) -> Assignment | None:
 def count_honoured(ctx: PageContext, decisions: Iterable[Decision]) -> str:
     """Count the recipients by kind of subject, as in “36 tập thể, 2 cá nhân”."""
     counted = Counter(one.subject_kind for decision in decisions for one in decision.standing)
-    return ", ".join(
-        f"{count} {ctx.term('subject_kind', kind).lower()}" for kind, count in counted.items()
-    )
+    return ", ".join(f"{count} {ctx.term('subject_kind', kind).lower()}" for kind, count in counted.items())
 
 
 def _show_again(ctx: PageContext) -> Response:
@@ -198,12 +182,7 @@ async def begin_signing(ctx: Proved, form: Form) -> SigningBatch:
     person = ctx.actor.account_id
     await ctx.container.acts.signing.check_ready(person, holder, secret, ctx.now)
     return await ctx.container.batch_signer.begin(
-        ctx.actor,
-        form.key,
-        act,
-        decision_ids,
-        SecretStr(secret),
-        publish=form.text("publish") == "yes",
+        ctx.actor, form.key, act, decision_ids, SecretStr(secret), publish=form.text("publish") == "yes"
     )
 
 
@@ -227,9 +206,7 @@ def _holder(ctx: PageContext, act: BatchAct, read_ids: list[str]) -> str:
     Raises FormError if a paper has changed since it was read.
     """
     pending = {one.decision.id: one for one in _list_papers(ctx, act)}
-    changed = [
-        pending[one].decision for one in read_ids if one in pending and not pending[one].is_read
-    ]
+    changed = [pending[one].decision for one in read_ids if one in pending and not pending[one].is_read]
     if changed:
         raise FormError("changed_since_read", names="; ".join(map(ctx.decision_name, changed)))
     if act is BatchAct.ISSUE and pending:

@@ -42,11 +42,7 @@ def find_signing_options(ctx: PageContext, decision: Decision) -> SigningOptions
         has_key = ctx.container.has_key(seal_holder_id(decision.province_id))
         ways = replace(ways, digital=True, on_paper=False)
         return SigningOptions(ways, has_key, ways.seal_has_certificate, print_url="")
-    if (
-        decision.refers_to
-        and not ctx.on
-        and ctx.container.database.laid_drafts.is_overtaken(decision)
-    ):
+    if decision.refers_to and not ctx.on and ctx.container.database.laid_drafts.is_overtaken(decision):
         ways = replace(ways, digital=False, on_paper=False)
         return SigningOptions(ways, False, False, print_url="", is_overtaken=True)
     has_key, url = ctx.container.has_key(decision.signer_id), print_url(decision)

@@ -8,13 +8,7 @@ from markupsafe import Markup, escape
 from starlette.responses import Response
 
 from api.pages.base.context import AnyContext, PageContext
-from api.web.api_reference import (
-    GROUPS,
-    DescribedOperation,
-    group_of,
-    operations,
-    position_in_group,
-)
+from api.web.api_reference import GROUPS, DescribedOperation, group_of, operations, position_in_group
 from api.web.routing import page_router
 
 router = page_router("/api/v1/docs")
@@ -28,9 +22,7 @@ def overview(ctx: AnyContext, q: str = "") -> Response:
     return ctx.page(
         "manual/overview.html",
         groups=[(group, many[group]) for group in GROUPS],
-        found=[
-            (group_of(one.id), one) for one in every if one.says(words, _title_operation(ctx, one))
-        ]
+        found=[(group_of(one.id), one) for one in every if one.says(words, _title_operation(ctx, one))]
         if words
         else None,
         q=q,

@@ -39,13 +39,7 @@ from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import BLOC_ROLES, Role, bloc_of, bloc_year_scope
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import (
-    SIGN_ON_PAPER,
-    SIGNER_TASKS,
-    Decision,
-    DecisionAct,
-    DecisionStage,
-)
+from suyton.domain.decision.decision import SIGN_ON_PAPER, SIGNER_TASKS, Decision, DecisionAct, DecisionStage
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.record.record import Answer
 from suyton.domain.round.bloc_round import BlocRound, round_id
@@ -97,8 +91,7 @@ def _render_office_home(ctx: PageContext) -> Response:
         left=left,
         urgent=next((one for one in urgent or tasks if not one.agencies), None),
         stages=stages,
-        may_convene=any(one.name == "to_council" and one.cases for one in stages)
-        and bool(convening(ctx)),
+        may_convene=any(one.name == "to_council" and one.cases for one in stages) and bool(convening(ctx)),
         order=parse_sort_order(params, CaseOrder.DUE),
         ticked=params.getlist("nomination_id"),
         acts=list_bulk_acts(ctx),
@@ -122,11 +115,7 @@ def _list_letters(ctx: PageContext, tasks: Sequence[Todo]) -> Mapping[str, tuple
     }
 
 
-_ONLY = {
-    "late": TodoSort(is_late=True),
-    "named": TodoSort(is_named=True),
-    "asked": TodoSort(is_asked=True),
-}
+_ONLY = {"late": TodoSort(is_late=True), "named": TodoSort(is_named=True), "asked": TodoSort(is_asked=True)}
 """The queue's filters other than award and act."""
 
 
@@ -141,13 +130,7 @@ def _queue(ctx: PageContext, first: int = 0, most: int | None = None) -> tuple[T
     given = ctx.asked
     order = parse_sort_order(given, CaseOrder.DUE)
     return ctx.container.records.todos(
-        ctx.actor,
-        ctx.now,
-        _read_queue_filter(given),
-        order.by,
-        turned=order.turned,
-        start=first,
-        limit=most,
+        ctx.actor, ctx.now, _read_queue_filter(given), order.by, turned=order.turned, start=first, limit=most
     )
 
 
@@ -175,9 +158,7 @@ def _group_tasks(ctx: PageContext, tasks: Sequence[Todo]) -> Iterator[TodoGroup]
         return
     week = ctx.now.astimezone(HANOI) + timedelta(days=7 - ctx.today.weekday())
     monday = week.replace(hour=0, minute=0, second=0, microsecond=0)
-    found: dict[str, list[Todo]] = {
-        name: [] for name in ("sudden", "late", "week", "later", "asked")
-    }
+    found: dict[str, list[Todo]] = {name: [] for name in ("sudden", "late", "week", "later", "asked")}
     for one in tasks:
         until = one.task.until
         soon = "week" if until and until < monday else "later"
@@ -205,20 +186,14 @@ def _count_stations(ctx: PageContext) -> list[StationCount]:
     """
     records = ctx.container.records
     years_with_cases = records.years(ctx.visibility)
-    year = next(
-        (one for one in (*ctx.years, *reversed(years_with_cases)) if one in years_with_cases),
-        ctx.year,
-    )
+    year = next((one for one in (*ctx.years, *reversed(years_with_cases)) if one in years_with_cases), ctx.year)
     ended = (*STATIONS["forwarded"], *STATIONS["honoured"])
     of_year = NominationFilter(year=year, stages=ended, visible_to=ctx.visibility)
     found = {
         **records.stages(NominationFilter(is_open=True, visible_to=ctx.visibility), ctx.now),
         **records.stages(of_year, ctx.now),
     }
-    return [
-        _station(name, [found[s] for s in stages if s in found], year)
-        for name, stages in STATIONS.items()
-    ]
+    return [_station(name, [found[s] for s in stages if s in found], year) for name, stages in STATIONS.items()]
 
 
 def _station(name: str, counts: Sequence[StageCount], year: int) -> StationCount:
@@ -270,13 +245,9 @@ def _count_conditions(ctx: PageContext, case: Nomination) -> Mapping[Answer, int
     rulebook = rulebook_of(ctx, case)
     if rulebook is None:
         return None
-    judged = judge_for_reader(
-        ctx.container.database.subject_records, case, rulebook, ctx.now, ctx.visibility
-    )
+    judged = judge_for_reader(ctx.container.database.subject_records, case, rulebook, ctx.now, ctx.visibility)
     verdict = judged.verdict
-    return Counter(
-        one.answer for one in verdict.findings if one.ground_id in ("", verdict.ground_id)
-    )
+    return Counter(one.answer for one in verdict.findings if one.ground_id in ("", verdict.ground_id))
 
 
 COLUMNS = ("about", "award", "what", "since", "until")
@@ -312,9 +283,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
     units = ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)
     records = ctx.container.records
     under_way = NominationFilter(unit_ids=units, is_open=True, visible_to=ctx.visibility)
-    honoured = NominationFilter(
-        unit_ids=units, stages=STATIONS["honoured"], visible_to=ctx.visibility
-    )
+    honoured = NominationFilter(unit_ids=units, stages=STATIONS["honoured"], visible_to=ctx.visibility)
     rounds = _rounds(ctx)
     cases = records.lines(under_way, limit=MOST_READ).items if units else ()
     led = [(one, _next_step(ctx, one)) for one in rounds if _leads(ctx, one)]
@@ -340,9 +309,7 @@ def _render_unit_home(ctx: PageContext) -> Response:
 
 def _collapse_similar_cases(cases: Sequence[CaseListRow]) -> list[tuple[CaseListRow, int]]:
     """Return (case, count) rows, collapsing many cases of one award and stage into one row."""
-    found = group_by(
-        urgent_first(cases), lambda one: (one.award_id, one.stage, one.subject_kind, one.is_urgent)
-    )
+    found = group_by(urgent_first(cases), lambda one: (one.award_id, one.stage, one.subject_kind, one.is_urgent))
     return [
         row
         for ones in found.values()
@@ -359,12 +326,7 @@ def _rounds(ctx: PageContext) -> list[BlocRound]:
 def _list_unopened(ctx: PageContext) -> list[tuple[str, int]]:
     """List the (bloc id, working year) pairs that the user leads and that have no round yet."""
     led = {scope for role in BLOC_ROLES for scope in ctx.actor.scopes(role, ctx.now)}
-    years = [
-        (bloc_of(one), year)
-        for year in ctx.years
-        for one in sorted(led)
-        if one.endswith(f"/{year}")
-    ]
+    years = [(bloc_of(one), year) for year in ctx.years for one in sorted(led) if one.endswith(f"/{year}")]
     begun = ctx.container.records.rounds_by_id(round_id(*one) for one in years) if years else {}
     return [one for one in years if round_id(*one) not in begun]
 
@@ -440,9 +402,7 @@ def _render_council_home(ctx: PageContext) -> Response:
         "home/council.html",
         todos=todos(ctx),
         sittings=sittings,
-        about={
-            subject: one for one in sittings for subject in (one.chain, f"ballot:{one.ballot_id}")
-        },
+        about={subject: one for one in sittings for subject in (one.chain, f"ballot:{one.ballot_id}")},
     )
 
 
@@ -452,13 +412,7 @@ def _render_auditor_home(ctx: PageContext) -> Response:
     return ctx.page("home/auditor.html", todos=todos(ctx), questions=links)
 
 
-QUESTIONS = (
-    ("signed", "pen"),
-    ("returned", "back"),
-    ("refused", "no"),
-    ("waived", "clock"),
-    ("cancelled", "alert"),
-)
+QUESTIONS = (("signed", "pen"), ("returned", "back"), ("refused", "no"), ("waived", "clock"), ("cancelled", "alert"))
 """The searches that inspectors use most: a key of `history.TAGS_BY_ACTION` and an icon."""
 
 

@@ -26,22 +26,12 @@ from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.domain.authority import Role
 from suyton.domain.errors import ConsentWithdrawn
 from suyton.domain.exemplar import requests as of_exemplar
-from suyton.domain.exemplar.exemplar import (
-    PROCEDURE,
-    Exemplar,
-    ExemplarAct,
-    ExemplarStage,
-    UptakeStanding,
-)
+from suyton.domain.exemplar.exemplar import PROCEDURE, Exemplar, ExemplarAct, ExemplarStage, UptakeStanding
 from suyton.domain.exemplar.showing import show_exemplar
 
 router = page_router("/exemplars")
 
-ADOPTER_REQUESTS = (
-    of_exemplar.ReportUptake,
-    of_exemplar.TakeUpExemplar,
-    of_exemplar.GiveUpExemplar,
-)
+ADOPTER_REQUESTS = (of_exemplar.ReportUptake, of_exemplar.TakeUpExemplar, of_exemplar.GiveUpExemplar)
 AUTHOR_REQUESTS = tuple(one for one in of_exemplar.REQUESTS if one not in ADOPTER_REQUESTS)
 NEW_FILES = 3
 """How many files can be added each time that an exemplar is saved."""
@@ -54,20 +44,13 @@ NEW_FILES = 3
 def list_exemplar_work(ctx: SignedIn) -> Response:
     """List the user's exemplars and suggestions; with a nomination, show the form to create one."""
     nomination_id = ctx.given("nomination_id")
-    own, years = (
-        list_own_exemplars(ctx.container, ctx.visibility),
-        ctx.records.years(ctx.visibility),
-    )
+    own, years = (list_own_exemplars(ctx.container, ctx.visibility), ctx.records.years(ctx.visibility))
     for one in own:
         if one.nomination_id == nomination_id and one.stage is not ExemplarStage.AWARD_LOST:
             return ctx.go_on(f"/exemplars/{one.id}/edit")
     year = parse_year(ctx.asked.get("year", "")) or min(ctx.year, max(years, default=ctx.year))
     may_open = bool(ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now))
-    case = (
-        find_visible_nomination(ctx.records, ctx.visibility, nomination_id)
-        if nomination_id
-        else None
-    )
+    case = find_visible_nomination(ctx.records, ctx.visibility, nomination_id) if nomination_id else None
     offer = Offer(defaults={"nomination_id": nomination_id}, hidden=["nomination_id"])
     return ctx.page(
         "exemplar/work.html",
@@ -98,9 +81,7 @@ def edit_exemplar(exemplar_id: str, ctx: SignedIn) -> Response:
     whole = ctx.records.exemplar(exemplar_id)
     check_visible(may_read(ctx.visibility, whole.unit_id), "exemplar", exemplar_id)
     model = with_own_uptakes(whole, ctx.visibility)
-    acts = PROCEDURE.open_acts(
-        model.stage, ctx.actor, of_exemplar.scopes(model, model.unit_id), ctx.now
-    )
+    acts = PROCEDURE.open_acts(model.stage, ctx.actor, of_exemplar.scopes(model, model.unit_id), ctx.now)
     writing = next((one for one in acts if one in {ExemplarAct.WRITE, ExemplarAct.CORRECT}), "")
     refusal = ctx.refusal
     papers = refusal.papers if refusal and refusal.form.act == writing else model.method.papers
@@ -121,9 +102,7 @@ def edit_exemplar(exemplar_id: str, ctx: SignedIn) -> Response:
     )
 
 
-def _build_author_forms(
-    ctx: PageContext, model: Exemplar, acts: tuple[ExemplarAct, ...]
-) -> list[ActForm]:
+def _build_author_forms(ctx: PageContext, model: Exemplar, acts: tuple[ExemplarAct, ...]) -> list[ActForm]:
     """Build the editor's forms, except the one for the text, which has its own."""
     reported = (unit_id for unit_id, one in model.uptakes.items() if one.reached is not None)
     consenting = [(one.name, one.name) for one in model.people if one.consents]
@@ -137,9 +116,7 @@ def _build_author_forms(
             required={"remark": bool(model.withdrawn)},
             lead=[ctx.refused(warning)] if model.withdrawn else (),
         ),
-        of_exemplar.RecordConsent: Offer(
-            {"person": lacking}, papers=[FileField("consent", needed=True)]
-        ),
+        of_exemplar.RecordConsent: Offer({"person": lacking}, papers=[FileField("consent", needed=True)]),
         of_exemplar.WithdrawConsent: Offer({"person": [*consenting, *withdrawn]}),
         of_exemplar.ConfirmUptake: Offer({"unit_id": ctx.names.to_choose(reported)}),
         of_exemplar.ForgetExemplar: Offer(is_grave=True),
@@ -149,9 +126,7 @@ def _build_author_forms(
         of_exemplar.CorrectExemplar,
         *([of_exemplar.PublishExemplar] if lacking else []),
     }
-    return build_forms(
-        ctx, [one for one in AUTHOR_REQUESTS if one.act in acts and one not in without], offers
-    )
+    return build_forms(ctx, [one for one in AUTHOR_REQUESTS if one.act in acts and one not in without], offers)
 
 
 @router.post("/{exemplar_id}/edit/acts/{name}")
@@ -159,9 +134,7 @@ def _build_author_forms(
 async def do_exemplar_act(exemplar_id: str, name: str, ctx: SignedIn) -> Response:
     """Submit an act from the exemplar's editor."""
     again, ctx.place = partial(edit_exemplar, exemplar_id, ctx), f"/exemplars/{exemplar_id}/edit"
-    return await do_act(
-        ctx, f"exemplar:{exemplar_id}", AUTHOR_REQUESTS, name, again, then=ctx.place
-    )
+    return await do_act(ctx, f"exemplar:{exemplar_id}", AUTHOR_REQUESTS, name, again, then=ctx.place)
 
 
 # --- adopting -------------------------------------------------------------------------------------
@@ -212,9 +185,7 @@ def _build_adopter_forms(ctx: PageContext, model: Exemplar, unit_id: str) -> lis
     proof = FileField("uptake_proof", needed=True, have=uptake.proof.name if uptake.proof else "")
     offers: Offers = dict.fromkeys(ADOPTER_REQUESTS, offer(defaults=defaults))
     return build_forms(
-        ctx,
-        ADOPTER_REQUESTS,
-        {**offers, of_exemplar.ReportUptake: offer(defaults=defaults, papers=[proof])},
+        ctx, ADOPTER_REQUESTS, {**offers, of_exemplar.ReportUptake: offer(defaults=defaults, papers=[proof])}
     )
 
 
@@ -223,6 +194,4 @@ def _build_adopter_forms(ctx: PageContext, model: Exemplar, unit_id: str) -> lis
 async def do_uptake_act(exemplar_id: str, name: str, ctx: SignedIn) -> Response:
     """Submit an act of an adopting unit."""
     again, ctx.place = partial(show_uptake, exemplar_id, ctx), f"/exemplars/{exemplar_id}/uptake"
-    return await do_act(
-        ctx, f"exemplar:{exemplar_id}", ADOPTER_REQUESTS, name, again, then=ctx.place
-    )
+    return await do_act(ctx, f"exemplar:{exemplar_id}", ADOPTER_REQUESTS, name, again, then=ctx.place)

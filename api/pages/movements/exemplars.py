@@ -80,6 +80,4 @@ def show_exemplar_page(exemplar_id: str, ctx: AnyContext) -> Response:
 def download_method_file(exemplar_id: str, sha256: str, ctx: AnyContext) -> Response:
     """Download an image or document attached to an exemplar."""
     ctx.container.public_limits.tiles.take(ctx.actor.account_id or address_of(ctx.request))
-    return send_method_file(
-        ctx.container, find_exemplar(ctx.container, exemplar_id, ctx.visibility), sha256
-    )
+    return send_method_file(ctx.container, find_exemplar(ctx.container, exemplar_id, ctx.visibility), sha256)

@@ -75,24 +75,17 @@ def show_movement(movement_id: str, ctx: AnyDay) -> Response:
     """Show a movement's plan and each unit's registration and nominations."""
     movement = ctx.container.database.movements.movement(movement_id, ctx.on)
     filters = NominationFilter(
-        kind=CommendationKind.MOVEMENT,
-        achievement_id=movement.id,
-        visible_to=ctx.visibility,
-        on=ctx.on,
+        kind=CommendationKind.MOVEMENT, achievement_id=movement.id, visible_to=ctx.visibility, on=ctx.on
     )
     cases = read_all(partial(ctx.container.records.lines, filters))
-    awards = list_movement_awards(
-        ctx.rules.for_case(CommendationKind.MOVEMENT, ctx.year, ctx.today)
-    )
+    awards = list_movement_awards(ctx.rules.for_case(CommendationKind.MOVEMENT, ctx.year, ctx.today))
     return ctx.page(
         "movement/page.html",
         movement=movement,
         aims=list_unit_aims(movement.registrations, cases),
         forms=_forms(ctx, movement, awards),
         awards=awards,
-        may_review=ctx.acting_person.holds(
-            Role.STANDING_OFFICER, movement.standing_body_id, ctx.now
-        ),
+        may_review=ctx.acting_person.holds(Role.STANDING_OFFICER, movement.standing_body_id, ctx.now),
     )
 
 

@@ -8,21 +8,9 @@ from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.exports import FileKind, export_rows, truncate_export
-from api.pages.base.nomination_filter import (
-    STATIONS,
-    SortOrder,
-    TableFigure,
-    parse_sort_order,
-    parse_table_cell,
-)
+from api.pages.base.nomination_filter import STATIONS, SortOrder, TableFigure, parse_sort_order, parse_table_cell
 from api.web.routing import page_router
-from suyton.adapters.persistence.nomination_queries import (
-    CaseListRow,
-    CaseOrder,
-    Facet,
-    NominationFilter,
-    urgent_first,
-)
+from suyton.adapters.persistence.nomination_queries import CaseListRow, CaseOrder, Facet, NominationFilter, urgent_first
 from suyton.adapters.persistence.transactions import Page, read_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.authority import Role

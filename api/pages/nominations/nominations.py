@@ -64,13 +64,7 @@ from suyton.domain.round.bloc_round import BlocRound, RoundAct, RoundStage
 from suyton.domain.round.score_table import ScoreLine, ranks
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import Station, SubjectKind, Unproven
-from suyton.domain.sitting.minutes import (
-    LineMinutes,
-    MinutesData,
-    RoundMinutes,
-    minutes_of,
-    minutes_of_round,
-)
+from suyton.domain.sitting.minutes import LineMinutes, MinutesData, RoundMinutes, minutes_of, minutes_of_round
 from suyton.domain.sitting.sitting import COUNTED
 from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.domain.task import Task
@@ -95,9 +89,7 @@ class NominationView:
         """Load the nomination, or raise `Unknown` if the user may not read it."""
         self._ctx = ctx
         self._records = ctx.container.records
-        self.nomination = find_visible_nomination(
-            self._records, ctx.visibility, nomination_id, ctx.on
-        )
+        self.nomination = find_visible_nomination(self._records, ctx.visibility, nomination_id, ctx.on)
         self.address = case_address(self.nomination.chain)
         self.is_own = ctx.actor.holds(Role.UNIT_OFFICER, self.nomination.unit_id, ctx.now)
         # A record may hold a disciplinary measure, so the unit and central offices read it, not the
@@ -137,8 +129,7 @@ class NominationView:
         return [
             task
             for task in self._ctx.tasks_near(*dict.fromkeys(one.subject for one in self.tasks))
-            if task in self.tasks
-            and (not task.subject.startswith("round:") or (self.is_own and self._is_units(task)))
+            if task in self.tasks and (not task.subject.startswith("round:") or (self.is_own and self._is_units(task)))
         ]
 
     @cached_property
@@ -170,12 +161,8 @@ class NominationView:
             return None
         ctx = self._ctx
         subject_records = ctx.container.database.subject_records
-        judgement = judge_for_reader(
-            subject_records, self.nomination, self.rulebook, ctx.now, ctx.visibility
-        )
-        return build_eligibility_response(
-            self.nomination, judgement, ctx.container.wording, ctx.language
-        )
+        judgement = judge_for_reader(subject_records, self.nomination, self.rulebook, ctx.now, ctx.visibility)
+        return build_eligibility_response(self.nomination, judgement, ctx.container.wording, ctx.language)
 
     @cached_property
     def conditions(self) -> Mapping[Answer, list[FindingShown]]:
@@ -196,9 +183,7 @@ class NominationView:
         """The dossier's status in the historical archive; only for the central offices."""
         if not self.is_central:
             return None
-        return find_archived(
-            self._ctx.container.database, self._ctx.container.rulebooks, self.nomination
-        )
+        return find_archived(self._ctx.container.database, self._ctx.container.rulebooks, self.nomination)
 
     @property
     def missing(self) -> list[str]:
@@ -209,17 +194,13 @@ class NominationView:
     @property
     def latest(self) -> str:
         """The code of an open case's latest outcome, unless the page shows it elsewhere."""
-        is_shown_elsewhere = (
-            self.nomination.is_closed or self.nomination.outcome in OUTCOMES_SHOWN_ELSEWHERE
-        )
+        is_shown_elsewhere = self.nomination.is_closed or self.nomination.outcome in OUTCOMES_SHOWN_ELSEWHERE
         return "" if is_shown_elsewhere else self.nomination.outcome
 
     @cached_property
     def may_resubmit(self) -> bool:
         """Whether the user may resubmit the dossier."""
-        return of_nomination.Resubmit in of_nomination.open_requests(
-            self.nomination, self._ctx.actor, self._ctx.now
-        )
+        return of_nomination.Resubmit in of_nomination.open_requests(self.nomination, self._ctx.actor, self._ctx.now)
 
     @property
     def is_late(self) -> bool:
@@ -431,10 +412,7 @@ def papers_of(case: NominationView, ctx: PageContext) -> Iterator[CasePaper]:
     nomination, folder = case.nomination, f"{case.address}/papers"
     report = DocumentKind.ACHIEVEMENT_REPORT
     for paper in sorted(nomination.dossier, key=lambda one: one.kind != report):
-        name, look = (
-            _label_uploaded_paper(case, ctx, paper),
-            partial(_preview_uploaded_paper, ctx, paper),
-        )
+        name, look = (_label_uploaded_paper(case, ctx, paper), partial(_preview_uploaded_paper, ctx, paper))
         key, file = paper.sha256[:12], paper_address(paper)
         yield CasePaper(key, name, file, look, size=paper.size)
     kinds = {paper.kind for paper in nomination.dossier}
@@ -446,9 +424,7 @@ def papers_of(case: NominationView, ctx: PageContext) -> Iterator[CasePaper]:
             name = ctx.say("page.nomination.by_template", name=name)
         word = f"{folder}/drafts/{kind}"
         render = partial(of_nominations.nomination_paper, *of_case, kind, reader)
-        yield CasePaper(
-            kind, name, file, partial(_preview_rendered_paper, ctx, render, file), word=word
-        )
+        yield CasePaper(kind, name, file, partial(_preview_rendered_paper, ctx, render, file), word=word)
     for notice in of_decisions.notices(ctx.visibility, nomination):
         name, file = ctx.term("drawn", notice), f"{folder}/notices/{notice}"
         render = partial(of_decisions.render_notice, *of_case, notice, ctx.visibility)
@@ -466,9 +442,7 @@ def _label_uploaded_paper(case: NominationView, ctx: PageContext, paper: Documen
     return ctx.say(key, name=name, day=ctx.due(sent.at).day)
 
 
-def _preview_rendered_paper(
-    ctx: PageContext, render: Callable[[], sources.RenderedFile], file: str
-) -> PaperPreview:
+def _preview_rendered_paper(ctx: PageContext, render: Callable[[], sources.RenderedFile], file: str) -> PaperPreview:
     try:
         return PaperPreview(previews.build_paper_preview(render().content, file))
     except DomainError as refusal:  # such as a character in no font; still show the case
@@ -531,9 +505,7 @@ def show_papers(nomination_id: str, ctx: AnyDay, paper: str = "") -> Response:
         return _render_nomination_tab(ctx, case, "to_bring", done_here="resubmit")
     papers = list(papers_of(case, ctx))
     chosen = next((one for one in papers if one.key == paper), papers[0])
-    return _render_nomination_tab(
-        ctx, case, "papers", papers=papers, chosen=chosen, look=chosen.look()
-    )
+    return _render_nomination_tab(ctx, case, "papers", papers=papers, chosen=chosen, look=chosen.look())
 
 
 def render_past_nomination(ctx: PageContext, nomination_id: str) -> Response:
@@ -639,14 +611,10 @@ def _offer_appraisal(ctx: PageContext, case: NominationView, phrases: tuple[str,
     may_pass = case.rulebook.unproven is Unproven.NOTE
     unclear = len(case.conditions[Answer.CANNOT_TELL])
     lead = [ctx.say("page.eligibility.open", count=unclear)] if may_pass else []
-    return Offer(
-        papers=papers, lead=lead, required={"remark": may_pass}, phrases={"remark": phrases}
-    )
+    return Offer(papers=papers, lead=lead, required={"remark": may_pass}, phrases={"remark": phrases})
 
 
-def _offers(
-    ctx: PageContext, case: NominationView, offered: Collection[type[Request[Nomination]]]
-) -> Offers:
+def _offers(ctx: PageContext, case: NominationView, offered: Collection[type[Request[Nomination]]]) -> Offers:
     """Build the case-specific options, defaults and file fields of each act's form."""
     say, term, nomination = ctx.say, ctx.term, case.nomination
     have = {paper.kind: paper.name for paper in nomination.dossier}
@@ -660,18 +628,12 @@ def _offers(
     }
     answers = ("yes", term("agency_answer", "positive")), ("no", term("agency_answer", "negative"))
     causes = [one for one in HoldCause if one not in {HoldCause.CONSULTATION, HoldCause.UNSAID}]
-    holds = [
-        (one.id, f"{term('hold_cause', one.cause)}: {one.note or one.reason}")
-        for one in nomination.open_holds
-    ]
+    holds = [(one.id, f"{term('hold_cause', one.cause)}: {one.note or one.reason}") for one in nomination.open_holds]
     agencies = list_agencies(ctx, nomination.unit_id) if of_nomination.Consult in offered else ()
     due = nomination.recovery.money_left_vnd if nomination.recovery else None
     asked_for = nomination.to_bring
     needed = case.rule.papers(nomination.kind, nomination.ground_id)
-    particulars, is_person = (
-        nomination.particulars,
-        nomination.subject_kind is SubjectKind.INDIVIDUAL,
-    )
+    particulars, is_person = (nomination.particulars, nomination.subject_kind is SubjectKind.INDIVIDUAL)
     publication = nomination.publication
     objections = [(one.id, one.text) for one in publication.open_objections] if publication else []
 
@@ -679,9 +641,7 @@ def _offers(
         return list_recent_reasons(ctx, kind) if kind in offered else ()
 
     return {
-        of_nomination.PassAppraisal: _offer_appraisal(
-            ctx, case, recent_reasons(of_nomination.PassAppraisal)
-        ),
+        of_nomination.PassAppraisal: _offer_appraisal(ctx, case, recent_reasons(of_nomination.PassAppraisal)),
         of_nomination.Resubmit: Offer(
             defaults={
                 "summary": nomination.summary,
@@ -713,9 +673,7 @@ def _offers(
         ),
         of_nomination.CloseConsultation: Offer({"consultation_id": consultations}),
         of_nomination.AnswerObjection: Offer({"objection_id": objections}),
-        of_nomination.RecordRecovery: Offer(
-            lead=[] if due is None else [say("page.incident.money_due", due=due)]
-        ),
+        of_nomination.RecordRecovery: Offer(lead=[] if due is None else [say("page.incident.money_due", due=due)]),
     }
 
 

@@ -40,12 +40,7 @@ from suyton.domain.many import ManyActs
 from suyton.domain.names import canonicalize_name
 from suyton.domain.nomination.appraisal import decisive_findings
 from suyton.domain.nomination.candidature import Candidature
-from suyton.domain.nomination.particulars import (
-    OF_PEOPLE,
-    Honorific,
-    Particulars,
-    asks_for_order,
-)
+from suyton.domain.nomination.particulars import OF_PEOPLE, Honorific, Particulars, asks_for_order
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.record.keeping import Subject
 from suyton.domain.record.record import Answer
@@ -96,9 +91,7 @@ def list_offers(ctx: PageContext) -> tuple[BulkProposalOffer, ...]:
     return tuple(BulkProposalOffer(*key, every) for key, every in found.items())
 
 
-def _find_bulk_offer(
-    ctx: PageContext, unit_id: str, year: str, kind: str
-) -> BulkProposalOffer | None:
+def _find_bulk_offer(ctx: PageContext, unit_id: str, year: str, kind: str) -> BulkProposalOffer | None:
     """Return the first offer that matches the arguments; an empty one matches any."""
     fit = (
         one
@@ -127,14 +120,7 @@ AWARDS = (
     "Danh hiệu",
 )
 DEEDS = ("Tóm tắt thành tích", "Thành tích", "Thành tích đạt được", "Nội dung thành tích")
-POSTS = (
-    "Chức vụ",
-    "Chức vụ, đơn vị công tác",
-    "Chức vụ, nơi công tác",
-    "Chức danh",
-    "Công việc",
-    "Công việc, chức vụ",
-)
+POSTS = ("Chức vụ", "Chức vụ, đơn vị công tác", "Chức vụ, nơi công tác", "Chức danh", "Công việc", "Công việc, chức vụ")
 """Alternative column headings that offices use in their own lists."""
 
 
@@ -155,13 +141,7 @@ def _columns(ctx: PageContext, offer: BulkProposalOffer, *languages: Language) -
         if offer.kind in one.kinds
     }
     columns = [
-        Column(
-            "subject_name",
-            ctx.say("list.subject_name"),
-            30,
-            is_needed=True,
-            also_headed=(*NAMES, *NAMES_OF_ALL),
-        ),
+        Column("subject_name", ctx.say("list.subject_name"), 30, is_needed=True, also_headed=(*NAMES, *NAMES_OF_ALL)),
         Column(
             "subject_kind",
             ctx.say("list.subject_kind"),
@@ -196,9 +176,7 @@ def _columns(ctx: PageContext, offer: BulkProposalOffer, *languages: Language) -
 
 
 def _particulars(
-    ctx: PageContext,
-    rules: Iterable[AwardRule],
-    choices: Callable[[str, Iterable[str]], Mapping[str, str]],
+    ctx: PageContext, rules: Iterable[AwardRule], choices: Callable[[str, Iterable[str]], Mapping[str, str]]
 ) -> list[Column]:
     """List the columns of particulars (honorific, post…) that any of these awards uses."""
     offered = {
@@ -226,9 +204,7 @@ def _particulars(
 
 
 @router.get(".xlsx")
-def download_proposal_template(
-    ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = ""
-) -> Response:
+def download_proposal_template(ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = "") -> Response:
     """Download the spreadsheet, prefilled with the unit's subjects that have a record."""
     offer = _find_bulk_offer(ctx, unit_id, year, kind)
     if offer is None:
@@ -242,9 +218,7 @@ def download_proposal_template(
         columns,
         [_fill_known_row(ctx, one) for one in people if one.id != offer.unit_id],
     )
-    return as_file(
-        written, MEDIA_TYPE, f"danh-sach-de-nghi-{offer.year}-{offer.unit_id}-{offer.kind}.xlsx"
-    )
+    return as_file(written, MEDIA_TYPE, f"danh-sach-de-nghi-{offer.year}-{offer.unit_id}-{offer.kind}.xlsx")
 
 
 def _fill_known_row(ctx: PageContext, one: Subject) -> dict[str, str]:
@@ -331,10 +305,7 @@ def read_list(
             listed[one.wanted.nomination_id] = one
         except (FormError, DomainError) as error:
             faults += _to_cell_errors(ctx, row, error)
-    required = (
-        offer.awards[one.wanted.award_id].papers(offer.kind, one.wanted.ground_id)
-        for one in listed.values()
-    )
+    required = (offer.awards[one.wanted.award_id].papers(offer.kind, one.wanted.ground_id) for one in listed.values())
     kinds = tuple(dict.fromkeys(chain.from_iterable(required))) or of_all
     uploaded = {one.kind for one in papers}
     lacking = tuple(kind for kind in kinds if kind not in uploaded)
@@ -352,9 +323,7 @@ def _read_proposing_rows(
         raise FileUnusable("deed_missing")
     with ctx.container.file_access.opened(ctx.actor, sheet.sha256, ctx.now) as content:
         filled = choice_lists.read_list(content, _columns(ctx, offer, *LANGUAGES))
-    proposing = [
-        row for row in filled.rows if row.faults or row.values["award_id"] or row.values["summary"]
-    ]
+    proposing = [row for row in filled.rows if row.faults or row.values["award_id"] or row.values["summary"]]
     if not proposing:
         raise FileUnusable("nobody")
     if len(proposing) > MOST:
@@ -362,9 +331,7 @@ def _read_proposing_rows(
     return proposing, len(filled.rows) - len(proposing), filled.passed
 
 
-def _read_row(
-    ctx: PageContext, offer: BulkProposalOffer, form: Form, row: ListEntry
-) -> ListedProposal:
+def _read_row(ctx: PageContext, offer: BulkProposalOffer, form: Form, row: ListEntry) -> ListedProposal:
     """Parse a row as the form of one proposal. Raises FormError or DomainError."""
     values = dict(row.values)
     for column, text in values.items():
@@ -395,20 +362,13 @@ def _read_row(
 def _judge_row(ctx: PageContext, candidature: Candidature, summary: str) -> ListedProposal:
     """Evaluate a row's eligibility. Raises the DomainError that proposing it would."""
     try:
-        case = ctx.container.acts.openings.build_nomination_case(
-            Propose(ctx.actor, summary), candidature
-        )
+        case = ctx.container.acts.openings.build_nomination_case(Propose(ctx.actor, summary), candidature)
     except AlreadyProposed:
         return ListedProposal(candidature, summary)
     records = ctx.container.database.subject_records
-    verdict = judge_for_reader(
-        records, case.nomination, case.rulebook, ctx.now, ctx.visibility
-    ).verdict
+    verdict = judge_for_reader(records, case.nomination, case.rulebook, ctx.now, ctx.visibility).verdict
     why = () if verdict.answer is Answer.ELIGIBLE else decisive_findings(verdict, verdict.answer)
-    findings = (
-        format_finding(ctx.container.wording, ctx.language, one.code, dict(one.facts))
-        for one in why
-    )
+    findings = (format_finding(ctx.container.wording, ctx.language, one.code, dict(one.facts)) for one in why)
     return ListedProposal(candidature, summary, verdict.answer, tuple(findings))
 
 
@@ -455,9 +415,7 @@ def _resolve_initiatives(ctx: PageContext, candidature: Candidature, text: str) 
     return tuple(by_name[canonicalize_name(one)] for one in text.splitlines())
 
 
-def _to_cell_errors(
-    ctx: PageContext, row: ListEntry, error: FormError | DomainError
-) -> Iterator[CellError]:
+def _to_cell_errors(ctx: PageContext, row: ListEntry, error: FormError | DomainError) -> Iterator[CellError]:
     """Convert an error into cell errors, placed at the name if it concerns no single cell."""
     if isinstance(error, FormError):
         for one in error.faults:
@@ -473,9 +431,7 @@ def _to_cell_errors(
 
 
 @router.get("")
-def show_proposal_upload(
-    ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = "", again: str = ""
-) -> Response:
+def show_proposal_upload(ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = "", again: str = "") -> Response:
     """Show the upload page; ``again`` reuses the files of an earlier bulk proposal."""
     offer = _find_bulk_offer(ctx, unit_id, year, kind)
     if offer is None:
@@ -488,9 +444,7 @@ def show_proposal_upload(
     return _render_upload_page(ctx, offer)
 
 
-def _render_upload_page(
-    ctx: PageContext, offer: BulkProposalOffer, read: ParsedProposalList | None = None
-) -> Response:
+def _render_upload_page(ctx: PageContext, offer: BulkProposalOffer, read: ParsedProposalList | None = None) -> Response:
     if read is None:
         read = read_list(ctx, offer, ctx.sent, ctx.refusal.papers if ctx.refusal else ())
     return ctx.page(
@@ -533,10 +487,7 @@ async def send_proposal_list(ctx: SignedIn) -> Response:
         return await _begin_many(ctx, offer, many_id, read, papers)
 
     return await handle_submitted_form(
-        ctx,
-        doing,
-        then=lambda many: f"/many/{many.id}",
-        again=lambda: _render_upload_page(ctx, offer, read),
+        ctx, doing, then=lambda many: f"/many/{many.id}", again=lambda: _render_upload_page(ctx, offer, read)
     )
 
 
@@ -557,10 +508,7 @@ async def _begin_many(
         case_ids=tuple(new),
         back=offer.address,
         beat_at=datetime.now(UTC),
-        names={
-            id_: one.wanted.subject_name or ctx.names.unit(offer.unit_id)
-            for id_, one in new.items()
-        },
+        names={id_: one.wanted.subject_name or ctx.names.unit(offer.unit_id) for id_, one in new.items()},
         papers=papers,
     )
 

@@ -35,11 +35,7 @@ from api.services.acts.printable_text import check_printable
 from api.services.acts.proposal_defaults import whom
 from api.services.papers.of_nominations import NominationPaper, render_unsent_paper
 from api.services.papers.sources import Ending, Reader
-from api.services.queries.explanations import (
-    EligibilityShown,
-    build_eligibility_response,
-    judge_for_reader,
-)
+from api.services.queries.explanations import EligibilityShown, build_eligibility_response, judge_for_reader
 from api.services.visibility import check_visible, may_read
 from api.web.files import send_paper
 from api.web.middleware.body_limit import takes_files
@@ -58,24 +54,13 @@ from suyton.domain.nomination.candidature import (
     with_achievement,
 )
 from suyton.domain.nomination.nomination import check_dossier, nomination_id
-from suyton.domain.nomination.particulars import (
-    Honorific,
-    Particulars,
-    asks_for_order,
-)
+from suyton.domain.nomination.particulars import Honorific, Particulars, asks_for_order
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.record.keeping import Subject
 from suyton.domain.record.record import Initiative
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import (
-    NEVER_THE_UNIT,
-    CommendationKind,
-    Ground,
-    Occupation,
-    Station,
-    SubjectKind,
-)
+from suyton.domain.rules.terms import NEVER_THE_UNIT, CommendationKind, Ground, Occupation, Station, SubjectKind
 from suyton.domain.units.kinds import is_for
 from suyton.domain.units.organisation import Province
 
@@ -100,9 +85,7 @@ class OpenAwards:
 
     def address(self, award_id: str) -> str:
         """Return the URL of the proposal form for one of the awards."""
-        return proposal_form_url(
-            self.round, Candidature(self.unit_id, award_id, self.year, kind=self.kind)
-        )
+        return proposal_form_url(self.round, Candidature(self.unit_id, award_id, self.year, kind=self.kind))
 
 
 def proposal_form_url(round_: BlocRound | None, wanted: Candidature) -> str:
@@ -146,8 +129,7 @@ def _awards(
     return tuple(
         rule
         for rule in rulebook.awards
-        if is_for(rule, unit_kind)
-        and any((way[0] is Station.BLOC) is in_bloc for way in rule.ways(kind).values())
+        if is_for(rule, unit_kind) and any((way[0] is Station.BLOC) is in_bloc for way in rule.ways(kind).values())
     )
 
 
@@ -178,9 +160,7 @@ class AwardRequirements:
     prize_vnd: int
 
 
-def _gather_requirements(
-    ctx: PageContext, round_: BlocRound | None, wanted: Candidature
-) -> AwardRequirements:
+def _gather_requirements(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> AwardRequirements:
     """Collect the data for the proposal form. Raises AwardUnknown or RouteUnknown."""
     where, rulebook = _find_venue_and_rulebook(ctx, round_, wanted)
     rule = rulebook.award(wanted.award_id)
@@ -189,11 +169,7 @@ def _gather_requirements(
         subjects = tuple(one for one in subjects if one not in NEVER_THE_UNIT)
     if wanted.subject_kind not in subjects:
         wanted = replace(wanted, subject_kind=subjects[0])
-    fitting = tuple(
-        one
-        for one in rule.grounds
-        if wanted.kind in one.kinds and wanted.subject_kind in one.subjects
-    )
+    fitting = tuple(one for one in rule.grounds if wanted.kind in one.kinds and wanted.subject_kind in one.subjects)
     if wanted.ground_id not in {one.id for one in fitting}:
         wanted = replace(wanted, ground_id=fitting[0].id if fitting else "")
     records = ctx.container.database.subject_records
@@ -212,9 +188,7 @@ def _gather_requirements(
         people,
         any(_are_namesakes(one.name, wanted.subject_name) for one in people),
         records.record(known.id).initiatives if known else (),
-        ()
-        if wanted.kind is CommendationKind.MERIT
-        else ctx.container.records.achievements_of(wanted.unit_id),
+        () if wanted.kind is CommendationKind.MERIT else ctx.container.records.achievements_of(wanted.unit_id),
         build_eligibility_response(case, judgement, ctx.container.wording, ctx.language),
         _prize(ctx, rule, rulebook, wanted),
     )
@@ -251,9 +225,7 @@ def _prize(ctx: PageContext, rule: AwardRule, rulebook: Rulebook, wanted: Candid
 
 
 @router.get("/proposals")
-def list_open_awards(
-    ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", kind: str = ""
-) -> Response:
+def list_open_awards(ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", kind: str = "") -> Response:
     """List the open awards, or with unit and award show the form for a proposal outside a bloc.
 
     Query parameters prefill the form.
@@ -265,9 +237,7 @@ def list_open_awards(
 
 
 @router.get("/rounds/{round_id}/proposal")
-def show_bloc_proposal(
-    round_id: str, ctx: SignedIn, unit_id: str = "", award_id: str = ""
-) -> Response:
+def show_bloc_proposal(round_id: str, ctx: SignedIn, unit_id: str = "", award_id: str = "") -> Response:
     """List the awards open in a round, or with unit and award show the proposal form."""
     round_ = ctx.find_round(round_id)
     if not award_id or not _is_unit_officer(ctx, unit_id) or not may_propose(round_, unit_id):
@@ -287,9 +257,7 @@ def _first_unproposed_award(ctx: PageContext, opening: OpenAwards) -> str:
     return next(left, opening.awards[0].id)
 
 
-def _open_form(
-    ctx: PageContext, round_: BlocRound | None, typed: Form, unit_id: str, award_id: str
-) -> Response:
+def _open_form(ctx: PageContext, round_: BlocRound | None, typed: Form, unit_id: str, award_id: str) -> Response:
     """Render the proposal form, restoring a saved draft if there is one."""
     wanted = read_candidature(ctx, typed, round_, unit_id, award_id)
     _set_draft_location(ctx, round_, wanted)
@@ -303,9 +271,7 @@ def _is_unit_officer(ctx: PageContext, unit_id: str) -> bool:
     return ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now) and ctx.names.is_active(unit_id)
 
 
-def _render_proposal_form(
-    ctx: PageContext, round_: BlocRound | None, wanted: Candidature
-) -> Response:
+def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> Response:
     requirements = _gather_requirements(ctx, round_, wanted)
     cut_off = requirements.rule.cut_off_for(wanted.kind)
     return ctx.page(
@@ -337,9 +303,7 @@ def _within(rule: AwardRule, wanted: Candidature) -> str:
     """Return the form's URL for a subject within the unit, whom the bloc does not rank."""
     if True not in rule.ways(wanted.kind):
         return ""
-    return proposal_form_url(
-        None, Candidature(wanted.unit_id, rule.id, wanted.year, kind=wanted.kind)
-    )
+    return proposal_form_url(None, Candidature(wanted.unit_id, rule.id, wanted.year, kind=wanted.kind))
 
 
 # --- papers generated before submission ---
@@ -385,10 +349,7 @@ def papers_to_sign(round_: BlocRound | None, wanted: Candidature) -> Mapping[str
         address = f"/proposals/papers/{paper}.{ending}?{urlencode({**params, **place})}"
         return f"{here}?{urlencode({'then': address})}"
 
-    return {
-        paper.value: [(way(paper, "docx"), "Word"), (way(paper, "pdf"), "PDF")]
-        for paper in NominationPaper
-    }
+    return {paper.value: [(way(paper, "docx"), "Word"), (way(paper, "pdf"), "PDF")] for paper in NominationPaper}
 
 
 # --- submission ---
@@ -434,13 +395,9 @@ async def _send_proposal(ctx: PageContext, round_: BlocRound | None) -> Response
         if form.asks_for_review:
             readers["papers"] = lambda: _check_papers(ctx, round_, papers, candidature)
         read = await run_in_threadpool(read_all, readers)
-        dated = replace(
-            candidature, achieved_from=read["achieved_from"], achieved_to=read["achieved_to"]
-        )
+        dated = replace(candidature, achieved_from=read["achieved_from"], achieved_to=read["achieved_to"])
         await check_reviewed(ctx, form, partial(_review, ctx, round_, dated, read["summary"]))
-        return await ctx.container.acts.openings.propose(
-            ctx.actor, form.key, dated, read["summary"], papers
-        )
+        return await ctx.container.acts.openings.propose(ctx.actor, form.key, dated, read["summary"], papers)
 
     return await handle_submitted_form(
         ctx,
@@ -450,13 +407,9 @@ async def _send_proposal(ctx: PageContext, round_: BlocRound | None) -> Response
     )
 
 
-def _review(
-    ctx: PageContext, round_: BlocRound | None, wanted: Candidature, summary: str
-) -> Review:
+def _review(ctx: PageContext, round_: BlocRound | None, wanted: Candidature, summary: str) -> Review:
     """Describe the proposal; raise the DomainError that sending it would meet."""
-    check_printable(
-        ctx.container.papers.renderer.check_printable, Propose(ctx.actor, summary), wanted
-    )
+    check_printable(ctx.container.papers.renderer.check_printable, Propose(ctx.actor, summary), wanted)
     requirements = _gather_requirements(ctx, round_, wanted)
     check_dated(wanted, ctx.today)
     resolve_candidature_route(wanted, requirements.rule)
@@ -464,10 +417,7 @@ def _review(
 
 
 def _check_papers(
-    ctx: PageContext,
-    round_: BlocRound | None,
-    papers: tuple[DocumentReference, ...],
-    wanted: Candidature,
+    ctx: PageContext, round_: BlocRound | None, papers: tuple[DocumentReference, ...], wanted: Candidature
 ) -> None:
     """Raise FormErrors with one error for each missing paper."""
     rule = _rule(ctx, round_, wanted)
@@ -492,11 +442,7 @@ def _set_draft_location(ctx: PageContext, round_: BlocRound | None, wanted: Cand
 
 
 def _list_review_rows(
-    ctx: PageContext,
-    round_: BlocRound | None,
-    wanted: Candidature,
-    asked: AwardRequirements,
-    summary: str,
+    ctx: PageContext, round_: BlocRound | None, wanted: Candidature, asked: AwardRequirements, summary: str
 ) -> Iterator[tuple[str, str]]:
     """Yield the label and value of each row of the review."""
     ground = next((one for one in asked.grounds if one.id == wanted.ground_id), None)
@@ -514,9 +460,7 @@ def _list_review_rows(
     yield ctx.say("page.proposal.goes_to"), goes_to(ctx, round_, asked)
 
 
-def _list_typed(
-    ctx: PageContext, wanted: Candidature, asked: AwardRequirements
-) -> Iterator[tuple[str, str]]:
+def _list_typed(ctx: PageContext, wanted: Candidature, asked: AwardRequirements) -> Iterator[tuple[str, str]]:
     """Yield the review rows of the optional fields that are filled in."""
     if wanted.occupation:
         yield ctx.say("page.proposal.occupation"), ctx.term("occupation", wanted.occupation)
@@ -549,9 +493,7 @@ def _rule(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> Aw
     return _find_venue_and_rulebook(ctx, round_, wanted)[1].award(wanted.award_id)
 
 
-def _check_named(
-    ctx: PageContext, round_: BlocRound | None, wanted: Candidature, form: Form
-) -> None:
+def _check_named(ctx: PageContext, round_: BlocRound | None, wanted: Candidature, form: Form) -> None:
     check_subject_capitals(wanted, form)
     if not wanted.subject_name and _is_named(_rule(ctx, round_, wanted), wanted):
         raise FormError("missing", "subject_name")
@@ -604,9 +546,7 @@ def read_candidature(
         initiatives=typed.many("initiatives"),
     )
     is_deed = bool(candidature.achievement_name)
-    return with_achievement(
-        candidature, ctx.container.records.achievements_of(unit_id) if is_deed else ()
-    )
+    return with_achievement(candidature, ctx.container.records.achievements_of(unit_id) if is_deed else ())
 
 
 def _particulars_of(typed: Form, kind: SubjectKind, name: str) -> Particulars:

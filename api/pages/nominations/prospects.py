@@ -42,9 +42,7 @@ def list_prospects(ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: st
     Otherwise list those of every unit that the user may read.
     """
     year = year or ctx.year
-    units, with_people = select_units_to_search(
-        ctx.visibility, ctx.actor, ctx.names.histories, unit_id, ctx.now
-    )
+    units, with_people = select_units_to_search(ctx.visibility, ctx.actor, ctx.names.histories, unit_id, ctx.now)
     records = find_prospect_records(
         ctx.container.database, ctx.names.histories, units, ctx.today, with_people=with_people
     )
@@ -56,15 +54,11 @@ def list_prospects(ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: st
         years=(*ctx.years, ctx.years[-1] + 1),
         year=year,
         unit_id=unit_id,
-        units=()
-        if with_people
-        else sort_options_by_name(ctx.names.to_choose(filter(ctx.names.is_active, units))),
+        units=() if with_people else sort_options_by_name(ctx.names.to_choose(filter(ctx.names.is_active, units))),
     )
 
 
-def _list_due_awards(
-    ctx: PageContext, year: int, records: tuple[SubjectRecord, ...]
-) -> Iterator[DueAward]:
+def _list_due_awards(ctx: PageContext, year: int, records: tuple[SubjectRecord, ...]) -> Iterator[DueAward]:
     rulebook, open_now = ctx.rules.for_year(year), openings(ctx)
     wording, language = ctx.container.wording, ctx.language
     for record in records:
@@ -72,9 +66,7 @@ def _list_due_awards(
             yield DueAward(
                 record,
                 one.award_id,
-                tuple(
-                    format_used_fact(wording, language, fact.partition(" ")[2]) for fact in one.used
-                ),
+                tuple(format_used_fact(wording, language, fact.partition(" ")[2]) for fact in one.used),
                 tuple(format_needed_change(wording, language, name) for name in one.lacking),
                 _what_if_url(year, record, one),
                 _proposal_url(open_now, year, record, rulebook.award(one.award_id)),
@@ -92,9 +84,7 @@ def _what_if_url(year: int, record: SubjectRecord, one: Prospect) -> str:
     return f"/what-if?{urlencode(params)}"
 
 
-def _proposal_url(
-    open_now: list[OpenAwards], year: int, record: SubjectRecord, rule: AwardRule
-) -> str:
+def _proposal_url(open_now: list[OpenAwards], year: int, record: SubjectRecord, rule: AwardRule) -> str:
     ways = rule.ways(CommendationKind.MERIT)
     within = record.subject_id != record.unit_id
     way = ways.get(within, ways.get(False, ()))

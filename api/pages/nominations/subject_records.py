@@ -23,26 +23,12 @@ from api.web.routing import page_router
 from suyton.domain.authority import Actor, Role
 from suyton.domain.errors import DomainError
 from suyton.domain.names import slugify_name
-from suyton.domain.nomination.explanation import (
-    Foresight,
-    list_relevant_facts,
-    preview_claim,
-    with_hypothetical_facts,
-)
+from suyton.domain.nomination.explanation import Foresight, list_relevant_facts, preview_claim, with_hypothetical_facts
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.record import carrying
 from suyton.domain.record.carrying import RecordAct, RecordStanding
 from suyton.domain.record.eligibility import parse_would_change
-from suyton.domain.record.keeping import (
-    PROCEDURE,
-    YEARS,
-    FactAct,
-    FactStanding,
-    Subject,
-    YearAct,
-    YearStanding,
-    scopes,
-)
+from suyton.domain.record.keeping import PROCEDURE, YEARS, FactAct, FactStanding, Subject, YearAct, YearStanding, scopes
 from suyton.domain.record.record import (
     DISCIPLINE_LEVELS,
     HOLD_CAUSES,
@@ -83,10 +69,7 @@ _YEAR = FactField("year", "number")
 _AWARD = FactField("award_id", "award", "award")
 
 FIELDS: Mapping[FactKind, tuple[FactField, ...]] = {
-    FactKind.RATING: (
-        _YEAR,
-        FactField("level", "code", "rating_level", tuple(RatingLevel)),
-    ),
+    FactKind.RATING: (_YEAR, FactField("level", "code", "rating_level", tuple(RatingLevel))),
     FactKind.HONOUR: (
         _YEAR,
         _AWARD,
@@ -116,11 +99,7 @@ FIELDS: Mapping[FactKind, tuple[FactField, ...]] = {
         FactField("what", "code", "attestation"),
         FactField("holds", "code", "page", ("yes", "no")),
     ),
-    FactKind.SHARE: (
-        _YEAR,
-        FactField("what", "code", "counted_share"),
-        FactField("value"),
-    ),
+    FactKind.SHARE: (_YEAR, FactField("what", "code", "counted_share"), FactField("value")),
     FactKind.MEMBER_HONOURS: (_YEAR, _AWARD, FactField("count", "number")),
 }
 """The form of each kind of fact. A test checks that no kind is missing."""
@@ -132,9 +111,7 @@ def content_typed(kind: FactKind, typed: Mapping[str, str], unit_id: str) -> dic
     An initiative's id derives from its name and unit: it counts once whoever its authors are, but
     two units may use the same name.
     """
-    content: dict[str, Any] = {
-        field.name: typed[field.name] for field in FIELDS[kind] if typed.get(field.name)
-    }
+    content: dict[str, Any] = {field.name: typed[field.name] for field in FIELDS[kind] if typed.get(field.name)}
     if kind is FactKind.INITIATIVE:
         content["id"] = slugify_name(f"{typed.get('name', '')} {unit_id}")
     if kind is FactKind.SHARE and "value" in content:
@@ -154,9 +131,7 @@ def _say_fact(ctx: PageContext, kind: FactKind, content: Fact) -> Iterator[str]:
         value = getattr(content, field.name)
         form_field = form_fields.get(field.name)
         # False is shown only for fields that the form asks about; elsewhere it is the default.
-        is_empty = (
-            value is None or value == "" or value == () or (value is False and form_field is None)
-        )
+        is_empty = value is None or value == "" or value == () or (value is False and form_field is None)
         if is_empty or field.name in {"id", "achievement_id", "year", "evidence", "nomination_id"}:
             continue
         words = _value(ctx, form_field.vocabulary if form_field else "", value)
@@ -179,9 +154,7 @@ SUPPOSED = "supposed"
 """A placeholder for the evidence of a hypothetical fact."""
 
 
-def read_facts(
-    given: Mapping[str, str], subject: SubjectKind, claim: Claim
-) -> tuple[SubjectRecord, Claim]:
+def read_facts(given: Mapping[str, str], subject: SubjectKind, claim: Claim) -> tuple[SubjectRecord, Claim]:
     """Build a hypothetical record and complete the claim from the what-if form.
 
     Raises FormError, naming the invalid field.
@@ -300,9 +273,7 @@ def show_what_if(ctx: SignedIn) -> Response:
     )
 
 
-def _try_claim(
-    ctx: PageContext, given: dict[str, str], *, without_facts: bool = False
-) -> WhatIfTrial:
+def _try_claim(ctx: PageContext, given: dict[str, str], *, without_facts: bool = False) -> WhatIfTrial:
     if not given.get("award_id"):
         return WhatIfTrial()
     kind = find_choice(CommendationKind, given.get("kind")) or CommendationKind.MERIT
@@ -326,9 +297,7 @@ def _try_claim(
     facts = {name: given.get(name, "") for name in (*asked, "hold", "discipline", "complete")}
     record, whole = read_facts(facts, subject, claim)
     if stored:
-        read = read_record_to_judge(
-            ctx.container.database, subject_id, ctx.visibility, ctx.actor, ctx.now
-        )
+        read = read_record_to_judge(ctx.container.database, subject_id, ctx.visibility, ctx.actor, ctx.now)
         record = with_hypothetical_facts(read, record)
     return WhatIfTrial(rule, claim, asked, preview_claim(record, whole, rulebook, ctx.now))
 
@@ -387,11 +356,7 @@ def show_subject(subject_id: str, ctx: SignedIn) -> Response:
         may=partial(_may, ctx, subject),
         may_close=_may_close(ctx, subject),
         may_carry=_may_carry(ctx, subject),
-        units=[
-            one
-            for one in ctx.unit_choices
-            if one[0] != subject.unit_id and ctx.names.is_active(one[0])
-        ],
+        units=[one for one in ctx.unit_choices if one[0] != subject.unit_id and ctx.names.is_active(one[0])],
         earlier=records.subject(subject.earlier_id) if subject.earlier_id else None,
         fields=FIELDS,
         words=partial(fact_words, ctx),
@@ -413,9 +378,7 @@ def _may_close(ctx: PageContext, subject: Subject) -> bool:
 
 def _may_carry(ctx: PageContext, subject: Subject) -> bool:
     """Return whether the user may move the record to another unit. A unit's own cannot move."""
-    open_acts = carrying.PROCEDURE.open_acts(
-        RecordStanding.ALONE, ctx.actor, scopes(subject), ctx.now
-    )
+    open_acts = carrying.PROCEDURE.open_acts(RecordStanding.ALONE, ctx.actor, scopes(subject), ctx.now)
     return subject.id != subject.unit_id and RecordAct.CARRY in open_acts
 
 
@@ -447,36 +410,28 @@ def confirm_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> An
 @form_route(show_subject, "/subjects/{subject_id}")
 def strike_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Strike a fact, as the standing body."""
-    return ctx.container.database.subject_records.strike(
-        subject_id, fact_id, form.text("reason"), *_done_by(ctx, form)
-    )
+    return ctx.container.database.subject_records.strike(subject_id, fact_id, form.text("reason"), *_done_by(ctx, form))
 
 
 @router.post("/{subject_id}/closed-years")
 @form_route(show_subject, "/subjects/{subject_id}")
 def close_year(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Close a year of the record, as the standing body."""
-    return ctx.container.database.subject_records.close_year(
-        subject_id, form.whole("year"), *_done_by(ctx, form)
-    )
+    return ctx.container.database.subject_records.close_year(subject_id, form.whole("year"), *_done_by(ctx, form))
 
 
 @router.post("/{subject_id}/unit")
 @form_route(show_subject)
 def carry_record(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Carry the record over to the person's new unit, as the standing body."""
-    return ctx.container.database.subject_records.carry(
-        subject_id, form.needed("unit_id"), *_done_by(ctx, form)
-    )
+    return ctx.container.database.subject_records.carry(subject_id, form.needed("unit_id"), *_done_by(ctx, form))
 
 
 @router.post("/{subject_id}/parting")
 @form_route(show_subject, "/subjects/{subject_id}")
 def part_records(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Separate the records of two different people, as the standing body."""
-    return ctx.container.database.subject_records.part(
-        subject_id, form.text("reason"), *_done_by(ctx, form)
-    )
+    return ctx.container.database.subject_records.part(subject_id, form.text("reason"), *_done_by(ctx, form))
 
 
 def _done_by(ctx: PageContext, form: Form) -> tuple[Actor, str, datetime]:

@@ -41,19 +41,11 @@ TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
         "council:nomination:sent_back",
         "signer:decision:sent_back",
     ),
-    "refused": (
-        "standing:nomination:refused",
-        "bloc:nomination:not_acclaimed",
-        "council:nomination:not_recommended",
-    ),
+    "refused": ("standing:nomination:refused", "bloc:nomination:not_acclaimed", "council:nomination:not_recommended"),
     "waived": ("standing:lateness:waived",),
     "cancelled": ("decision:nomination:cancelled", "council:sitting:cancelled"),
     "awarded": ("decision:nomination:awarded",),
-    "issued": (
-        "clerk:decision:issued",
-        "clerk:decision:issued_on_paper",
-        "clerk:decision:numbered",
-    ),
+    "issued": ("clerk:decision:issued", "clerk:decision:issued_on_paper", "clerk:decision:numbered"),
     "proposed": ("unit:nomination:proposed", "unit:nomination:resubmitted"),
     "withdrawn": ("unit:nomination:withdrawn",),
     "appraised": ("standing:nomination:appraised",),
@@ -70,40 +62,16 @@ OFFERED = ("signed", "signed_for", "returned", "refused", "waived", "cancelled")
 BY_UNITS = frozenset({"voted"})
 """Actions for which a unit filter means “done by the unit”, not “done on the unit's cases”."""
 
-FIELDS = (
-    "chain",
-    "unit_id",
-    "honoured",
-    "bloc_id",
-    "award_id",
-    "year",
-    "account_id",
-    "noun",
-    "tag",
-    "stage",
-)
+FIELDS = ("chain", "unit_id", "honoured", "bloc_id", "award_id", "year", "account_id", "noun", "tag", "stage")
 DAYS = ("since", "until", "before")
-NOUNS = (
-    "nomination",
-    "round",
-    "ballot",
-    "sitting",
-    "decision",
-    "assignment",
-    "certificate",
-    "subject",
-    "unit",
-    "bloc",
-)
+NOUNS = ("nomination", "round", "ballot", "sitting", "decision", "assignment", "certificate", "subject", "unit", "bloc")
 
 
 @router.get("/history")
 def show_history(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     """Show the filtered audit log, newest first; a question `q` redirects to its filters."""
     if question := " ".join(q.split())[:MAX_SEARCH_LENGTH]:
-        return RedirectResponse(
-            history_question_url(question, question_to_params(ctx, question)), 303
-        )
+        return RedirectResponse(history_question_url(question, question_to_params(ctx, question)), 303)
     params = ctx.asked
     question = params.get("question", "")[:MAX_SEARCH_LENGTH]
     filters = _read_filter(ctx)
@@ -137,17 +105,13 @@ COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book")
 def export_history(kind: FileKind, ctx: SignedIn) -> Response:
     """Export the filtered audit log as a file."""
     title = f"lich-su-{ctx.today:%Y-%m-%d}"
-    return export_rows(
-        ctx, kind, title, COLUMNS, truncate_export(ctx, _rows(ctx, kind)), "history_column"
-    )
+    return export_rows(ctx, kind, title, COLUMNS, truncate_export(ctx, _rows(ctx, kind)), "history_column")
 
 
 def _rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple[Value, ...]]:
     """Yield the export rows; a workbook gets real datetimes, so that they sort and filter."""
     filters, oldest_first = _read_filter(ctx), ctx.asked.get("order") == "oldest"
-    read = partial(
-        ctx.container.records.history, filters, limit=ROWS_AT_ONCE, oldest_first=oldest_first
-    )
+    read = partial(ctx.container.records.history, filters, limit=ROWS_AT_ONCE, oldest_first=oldest_first)
     for page in read_pages(read):
         titles = CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in page})
         for one in page:
@@ -179,9 +143,7 @@ def question_to_params(ctx: PageContext, question: str) -> dict[str, str]:
 def _parse_question(ctx: PageContext, question: str) -> ParsedQuestion:
     """Parse a question; a number that matches no single decision counts as an unknown word."""
     stop_words = ctx.say("page.history.passed_over").split(", ")
-    read = partial(
-        parse_question, question, shortened=("unit_id",), passed_over=stop_words, today=ctx.today
-    )
+    read = partial(parse_question, question, shortened=("unit_id",), passed_over=stop_words, today=ctx.today)
     known = dict(_list_names(ctx))
     found = read(known)
     if found.unknown and found.meant.get("act") in SIGNING:
@@ -266,11 +228,7 @@ def _list_names(ctx: PageContext) -> Mapping[str, Names]:
             for award_id, full in ctx.award_choices
             for name in (full, ctx.term("award_short", award_id), *ALSO_CALLED.get(award_id, ()))
         ],
-        "act": [
-            (deed, word)
-            for deed in TAGS_BY_ACTION
-            for word in ctx.term("deed_asked", deed).split(", ")
-        ],
+        "act": [(deed, word) for deed in TAGS_BY_ACTION for word in ctx.term("deed_asked", deed).split(", ")],
     }
 
 
@@ -281,10 +239,7 @@ def _read_filter(ctx: PageContext, deed: str = "") -> HistoryFilter:
     by_unit = params.get("act") in BY_UNITS
     person, honoured = params.get("account_id", ""), params.get("honoured", "")
     year = parse_year(params.get("year", ""))
-    since, before = (
-        _parse_filter_time(params.get("since", "")),
-        _parse_filter_time(params.get("before", "")),
-    )
+    since, before = (_parse_filter_time(params.get("since", "")), _parse_filter_time(params.get("before", "")))
     if until := _parse_filter_time(params.get("until", "")):
         before = until + timedelta(days=1)
     if year and not (unit_id or honoured):
@@ -370,10 +325,7 @@ def _offer_filters(ctx: PageContext, given: QueryParams) -> tuple[Chip, ...]:
     """Suggest further filters, with counts where the query is cheap."""
     if given.get("act") == "returned" and not given.get("to_bring"):
         papers = ctx.container.records.papers_to_bring(_read_filter(ctx)).most_common()
-        return tuple(
-            Chip(ctx.term("paper", one), ctx.address_with(to_bring=one), count)
-            for one, count in papers
-        )
+        return tuple(Chip(ctx.term("paper", one), ctx.address_with(to_bring=one), count) for one, count in papers)
     if given.get("act") or given.get("tag"):
         return ()
     is_narrow = any(given.get(name) for name in NARROW)
@@ -451,9 +403,7 @@ def _doer(ctx: PageContext, deed: str, one: SealedEntry) -> Doer:
     """Return who did the action: the signer for a signature, but the clerk for issuing."""
     entry, cause, signature = one.entry, one.caused_by, one.signature
     if signature and deed == "issued":
-        return Doer(
-            entry.account_id, entry.account_name, ctx.names.scope(entry.role, entry.scope_id)
-        )
+        return Doer(entry.account_id, entry.account_name, ctx.names.scope(entry.role, entry.scope_id))
     if signature:
         chairman = ctx.names.people.get(signature.on_behalf_of, "")
         return Doer(signature.account_id, signature.name, chairman)

@@ -36,16 +36,12 @@ def list_honours(ctx: SignedIn, award_id: str = "", since: int = 0, unit_id: str
 
 
 @router.get(".{kind}")
-def export_honours(
-    kind: FileKind, ctx: SignedIn, award_id: str = "", unit_id: str = ""
-) -> Response:
+def export_honours(kind: FileKind, ctx: SignedIn, award_id: str = "", unit_id: str = "") -> Response:
     """Export the same list as a file, with every year in which anybody was honoured."""
     found = _find(ctx, award_id, unit_id)
     years = sorted({year for one in found for year in one.awards})
     rows = (_row(ctx, one, years) for one in found)
-    return export_rows(
-        ctx, kind, "khen-thuong-theo-nam", ("honoured", "unit", *map(str, years)), rows
-    )
+    return export_rows(ctx, kind, "khen-thuong-theo-nam", ("honoured", "unit", *map(str, years)), rows)
 
 
 def _row(ctx: PageContext, one: YearsHonoured, years: Iterable[int]) -> tuple[Value, ...]:
@@ -56,6 +52,4 @@ def _row(ctx: PageContext, one: YearsHonoured, years: Iterable[int]) -> tuple[Va
 
 
 def _find(ctx: PageContext, award_id: str, unit_id: str) -> list[YearsHonoured]:
-    return find_honoured(
-        ctx.container.database, ctx.visibility, ctx.actor, award_id, unit_id, ctx.now
-    )
+    return find_honoured(ctx.container.database, ctx.visibility, ctx.actor, award_id, unit_id, ctx.now)

@@ -35,10 +35,7 @@ class RecentActRow:
 def show_recent(ctx: SignedIn) -> Response:
     """List the user's recent acts by day."""
     found = tuple(find_recent_acts(ctx.container.database, ctx.actor.account_id, ctx.now))
-    deeds = [
-        RecentActRow(tuple(same))
-        for _, same in groupby(found, lambda one: one.done_with or one.line.hash)
-    ]
+    deeds = [RecentActRow(tuple(same)) for _, same in groupby(found, lambda one: one.done_with or one.line.hash)]
     chains = {one.line.entry.chain for one in found}
     return ctx.page(
         "recent.html",

@@ -67,10 +67,7 @@ def show_statistics(ctx: SignedIn) -> Response:
         pace=_pace(ctx, figures.pace),
         sorts=_count_honours_by_kind(figures.honoured),
         models=count_exemplars(
-            ctx.container,
-            ctx.province_id,
-            parse_year(ctx.asked.get("year", "")) or ctx.year,
-            ctx.on,
+            ctx.container, ctx.province_id, parse_year(ctx.asked.get("year", "")) or ctx.year, ctx.on
         ),
         reports=province_of(ctx) is not None,
         behind=partial(_list, ctx, stage="honoured", year=filters.year),
@@ -80,9 +77,7 @@ def show_statistics(ctx: SignedIn) -> Response:
 @router.get("/statistics/timeliness")
 def show_timeliness(ctx: SignedIn, year: str = "") -> Response:
     """Show the time from achievement to award against the limits, and the longest waits."""
-    timed = ctx.records.timeliness(
-        parse_year(year) or ctx.year, ctx.visibility, ctx.container.rulebooks.of
-    )
+    timed = ctx.records.timeliness(parse_year(year) or ctx.year, ctx.visibility, ctx.container.rulebooks.of)
     return ctx.page("timeliness.html", timed=timed, years=ctx.records.years(ctx.visibility))
 
 
@@ -107,10 +102,7 @@ def _shades(honoured: Iterable[Honoured]) -> Mapping[str, tuple[str, int]]:
 
 
 def _build_honour_bars(
-    ctx: PageContext,
-    filters: NominationFilter,
-    honoured: Iterable[Honoured],
-    shades: Mapping[str, tuple[str, int]],
+    ctx: PageContext, filters: NominationFilter, honoured: Iterable[Honoured], shades: Mapping[str, tuple[str, int]]
 ) -> list[Bar]:
     """Build a bar of honours for each bloc, or for each unit if filtered by bloc or unit."""
     by_unit = bool(filters.bloc_id or filters.unit_id)
@@ -149,9 +141,7 @@ def _lay_out_segments(
     """Lay out segments one after another, skipping empty ones."""
     for shade, length, words in pieces:
         if length:
-            yield BarSegment(
-                shade, round(100 * start / longest, 1), round(100 * length / longest, 1), words
-            )
+            yield BarSegment(shade, round(100 * start / longest, 1), round(100 * length / longest, 1), words)
             start += length
 
 
@@ -164,10 +154,7 @@ def _list(ctx: PageContext, **changes: object) -> str:
 def _waiting(ctx: PageContext, found: Iterable[OpenCases]) -> list[Bar]:
     """Build a bar of open cases for each station, split by how long they have waited."""
     by_stage = {one.stage: one for one in found}
-    rows = {
-        name: [by_stage[stage] for stage in stages if stage in by_stage]
-        for name, stages in STATIONS_HERE.items()
-    }
+    rows = {name: [by_stage[stage] for stage in stages if stage in by_stage] for name, stages in STATIONS_HERE.items()}
     longest = max((sum(one.cases for one in row) for row in rows.values()), default=0) or 1
     bars = []
     for name, row in rows.items():
@@ -200,10 +187,7 @@ def _days(span: float) -> Decimal:
 
 def _pace(ctx: PageContext, pace: Pace) -> PaceChart | None:
     """Build the chart of processing times, or return None if no case has finished."""
-    days = {
-        name: sum(pace.days.get(stage, 0) for stage in stages)
-        for name, stages in STATIONS_HERE.items()
-    }
+    days = {name: sum(pace.days.get(stage, 0) for stage in stages) for name, stages in STATIONS_HERE.items()}
     whole = sum(days.values())
     if not whole:
         return None
@@ -238,9 +222,7 @@ def export_statistics(kind: FileKind, ctx: SignedIn) -> Response:
     """Export the counts of honours behind the charts."""
     filters, figures = _figures(ctx)
     rows = (_row(ctx, filters.year, one) for one in figures.honoured)
-    return export_rows(
-        ctx, kind, f"thong-ke-{filters.year}{(ctx.on and f'-{ctx.on}') or ''}", COLUMNS, rows
-    )
+    return export_rows(ctx, kind, f"thong-ke-{filters.year}{(ctx.on and f'-{ctx.on}') or ''}", COLUMNS, rows)
 
 
 def _row(ctx: PageContext, year: int, one: Honoured) -> tuple[Value, ...]:

@@ -93,10 +93,7 @@ def download_table_workbook(code: str, ctx: SignedIn) -> Response:
     """Download the table as a spreadsheet."""
     filled = _fill_table(ctx, code)
     headings = ["", ctx.say("page.yearly.number"), *map(ctx.name_of, filled.table.columns)]
-    rows = (
-        (ctx.name_of(row), row.number, *(one or None for one in filled.figures(row)))
-        for row in filled.table.rows
-    )
+    rows = ((ctx.name_of(row), row.number, *(one or None for one in filled.figures(row))) for row in filled.table.rows)
     written = workbook(filled.table.code, headings, rows)
     return as_file(written, MEDIA_TYPE, f"{filled.file_name}.xlsx")
 
@@ -108,9 +105,7 @@ def download_table_paper(code: str, ctx: SignedIn) -> Response:
     office = sources.office_of(filled.province.id)
     content = yearly_table_of(filled.table, filled.there, filled.year, office, ctx.today)
     counted_at = datetime.combine(ctx.today, time(), HANOI)
-    return send_paper(
-        sources.drawn(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name)
-    )
+    return send_paper(sources.drawn(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name))
 
 
 @router.get("/{code}")

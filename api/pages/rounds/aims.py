@@ -28,9 +28,7 @@ class Aims:
     every: tuple[Aim, ...]
 
 
-def list_unit_aims(
-    registrations: Mapping[str, Registration | None], cases: Iterable[CaseListRow]
-) -> list[Aims]:
+def list_unit_aims(registrations: Mapping[str, Registration | None], cases: Iterable[CaseListRow]) -> list[Aims]:
     """List aims by unit: the units in `registrations` first, then other nominated units."""
     reached: dict[str, list[CaseListRow]] = {unit: [] for unit in registrations}
     for case in cases:
@@ -47,10 +45,7 @@ def _aims(unit: str, registration: Registration | None, cases: Sequence[CaseList
 
 
 def registering(
-    ctx: PageContext,
-    units: Sequence[str],
-    awards: Iterable[str],
-    made: Mapping[str, Registration | None],
+    ctx: PageContext, units: Sequence[str], awards: Iterable[str], made: Mapping[str, Registration | None]
 ) -> Offer:
     """Build the registration offer; for a single unit, prefill its earlier registration."""
     options = ctx.worded("award_short", awards)

@@ -33,14 +33,7 @@ from suyton.domain.ballot.ballot import (
     parts,
     voter_of,
 )
-from suyton.domain.ballot.published import (
-    Revealing,
-    arithmetic,
-    examine,
-    own_receipts,
-    receipt_stands,
-    revealing,
-)
+from suyton.domain.ballot.published import Revealing, arithmetic, examine, own_receipts, receipt_stands, revealing
 from suyton.domain.ballot.ties import SecondBallot, is_due
 from suyton.domain.errors import NotOnRoll, PaperIncomplete, Unknown
 from suyton.domain.nomination.nomination import Nomination
@@ -50,10 +43,7 @@ from suyton.wording.counts import format_count_finding, format_vote_arithmetic
 
 
 def assess_vote_secrecy(
-    ctx: PageContext,
-    nominations: Iterable[Nomination],
-    papers: int,
-    body: Callable[[AwardRule], BallotRule],
+    ctx: PageContext, nominations: Iterable[Nomination], papers: int, body: Callable[[AwardRule], BallotRule]
 ) -> Revealing:
     """Work out what a count of at most `papers` papers can reveal about individual votes.
 
@@ -78,9 +68,7 @@ def may_break_tie(tally: Tally | None, records: RegisterQueries) -> bool:
 
 def list_candidate_options(ctx: PageContext, items: Iterable[Candidate | TallyLine]) -> Options:
     """List candidates as form options, labelled by unit and award."""
-    return [
-        (one.nomination_id, f"{one.unit_name} – {ctx.term('award', one.award_id)}") for one in items
-    ]
+    return [(one.nomination_id, f"{one.unit_name} – {ctx.term('award', one.award_id)}") for one in items]
 
 
 def tie_offer(ctx: PageContext, tied: Iterable[TallyLine]) -> Offer:
@@ -89,9 +77,7 @@ def tie_offer(ctx: PageContext, tied: Iterable[TallyLine]) -> Offer:
     return Offer({"nomination_ids": options}, lead=[ctx.say("page.ballot.tie_lead")])
 
 
-def offer_second_ballot(
-    ctx: PageContext, tied: Iterable[TallyLine], second: SecondBallot | None
-) -> Offer:
+def offer_second_ballot(ctx: PageContext, tied: Iterable[TallyLine], second: SecondBallot | None) -> Offer:
     """Build the offer for a second ballot: its candidates, and why the last one was void."""
     again = list_candidate_options(ctx, (one for one in tied if one.result is LineResult.TIE_AGAIN))
     names = "; ".join(name for _, name in again)
@@ -160,9 +146,7 @@ def _find_gone(records: RegisterQueries, owner: str) -> dict[str, CandidateExit]
     noun, _, owner_id = owner.partition(":")
     if noun == "round":
         withdrawn = records.round(owner_id).withdrawn
-        return {
-            one.candidate.nomination_id: CandidateExit(Aside.WITHDRAWN, one.at) for one in withdrawn
-        }
+        return {one.candidate.nomination_id: CandidateExit(Aside.WITHDRAWN, one.at) for one in withdrawn}
     set_aside = records.sitting(owner_id).set_aside
     return {one.item.nomination_id: CandidateExit(one.way, one.at) for one in set_aside}
 
@@ -188,10 +172,7 @@ def list_unanswered_errors(form: Form, asked: Iterable[PaperPart]) -> FormErrors
     choices = parse_vote_choices(form)
     blank = [one for part in asked for one in part.candidates if part.is_blank(one, choices)]
     return FormErrors(
-        [
-            FormError("unanswered", f"{CHOICE_FIELD}{one.nomination_id}", name=one.unit_name)
-            for one in blank
-        ]
+        [FormError("unanswered", f"{CHOICE_FIELD}{one.nomination_id}", name=one.unit_name) for one in blank]
     )
 
 
@@ -254,9 +235,7 @@ def show_count(ballot_id: str, ctx: SignedIn, paper: str = "") -> Response:
         parts=parts(ballot.slate, ballot.rules),
         came=build_candidate_results(published.tally),
         sum=count_file.sum_of(count_file.to_text(published)),
-        findings=[
-            (one.holds, format_count_finding(wording, ctx.language, one)) for one in found.findings
-        ],
+        findings=[(one.holds, format_count_finding(wording, ctx.language, one)) for one in found.findings],
         wrong=found.wrong,
         arithmetic={
             line.nomination_id: format_vote_arithmetic(wording, ctx.language, ballot, line)

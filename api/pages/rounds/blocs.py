@@ -27,9 +27,7 @@ def list_blocs(ctx: AnyDay) -> Response:
     """List the province's blocs, each with its latest round if the user may read it."""
     records = ctx.records
     latest = records.latest_rounds(ctx.visibility)
-    founds = ROTATION.open_acts(
-        BlocYearStage.NEW, ctx.acting_person, own_scopes(ctx.acting_person, ctx.now), ctx.now
-    )
+    founds = ROTATION.open_acts(BlocYearStage.NEW, ctx.acting_person, own_scopes(ctx.acting_person, ctx.now), ctx.now)
     return ctx.page(
         "bloc/list.html",
         # For a past day, a bloc is known only through its rounds.
@@ -71,10 +69,7 @@ def show_bloc(bloc_id: str, ctx: SignedIn) -> Response:
         rounds={year: one for year, one in rounds.items() if may_read_round(ctx.visibility, one)},
         openable=[
             (year, year)
-            for year in sorted(
-                {one.year for one in years} - {*rounds},
-                key=lambda one: (one not in ctx.years, one),
-            )
+            for year in sorted({one.year for one in years} - {*rounds}, key=lambda one: (one not in ctx.years, one))
             if _may_open(ctx, bloc_id, year)
         ],
         reads_record=partial(may_read, ctx.visibility),
@@ -88,9 +83,7 @@ def year_to_plan(ctx: PageContext) -> int:
     return next((one for one in ctx.years if one not in begun), ctx.years[-1])
 
 
-def _list_years_to_appoint(
-    ctx: PageContext, bloc: Bloc, years: tuple[BlocYear, ...], begun: set[int]
-) -> list[int]:
+def _list_years_to_appoint(ctx: PageContext, bloc: Bloc, years: tuple[BlocYear, ...], begun: set[int]) -> list[int]:
     """List the years for which the user may appoint the bloc's leaders.
 
     First comes the latest planned year, or the next if that has a round; then the other working
@@ -105,17 +98,10 @@ def _list_years_to_appoint(
 
 def _list_units_without_bloc(ctx: PageContext, plan: BlocYear) -> tuple[str, ...]:
     """List the active units that belong to no bloc in that bloc's latest year."""
-    latest = {
-        one.bloc_id: one.member_unit_ids
-        for one in reversed(ctx.container.database.units.bloc_years())
-    }
+    latest = {one.bloc_id: one.member_unit_ids for one in reversed(ctx.container.database.units.bloc_years())}
     taken = {unit_id for members in latest.values() for unit_id in members}
     units = (unit_id for unit_id, _ in ctx.unit_choices)
-    return tuple(
-        one
-        for one in units
-        if one not in {*taken, *plan.member_unit_ids} and ctx.names.is_active(one)
-    )
+    return tuple(one for one in units if one not in {*taken, *plan.member_unit_ids} and ctx.names.is_active(one))
 
 
 def _may_rotate(ctx: PageContext, bloc: Bloc) -> bool:

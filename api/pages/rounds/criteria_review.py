@@ -39,9 +39,7 @@ def _find_following(ctx: PageContext, round_: BlocRound) -> BlocRound | None:
 @router.post("")
 async def begin_next_table(round_id: str, ctx: SignedIn) -> Response:
     """Open next year's score table in the editor with the review applied; nothing is saved."""
-    return await run_in_threadpool(
-        _begin_next_table, ctx, round_id, await read_posted_form(ctx.request)
-    )
+    return await run_in_threadpool(_begin_next_table, ctx, round_id, await read_posted_form(ctx.request))
 
 
 def _begin_next_table(ctx: PageContext, round_id: str, form: Form) -> Response:
@@ -51,9 +49,7 @@ def _begin_next_table(ctx: PageContext, round_id: str, form: Form) -> Response:
         return ctx.go_on(f"/rounds/{round_id}/criteria")
     rows = []
     for row in score_tables.rows_of(round_.table):
-        advice, name, maximum = (
-            form.text(f"{one}:{row.code}") for one in ("do", "name", "maximum")
-        )
+        advice, name, maximum = (form.text(f"{one}:{row.code}") for one in ("do", "name", "maximum"))
         if advice == CriterionAdvice.CHANGE:
             rows.append(replace(row, name=name, maximum=maximum))
         elif advice != CriterionAdvice.DROP:

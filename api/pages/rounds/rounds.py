@@ -25,12 +25,7 @@ from api.pages.base.context import AnyDay, PageContext, SignedIn
 from api.pages.base.formatting import Options
 from api.pages.base.grouping import group_by
 from api.pages.rounds.aims import list_unit_aims, registering
-from api.pages.rounds.ballots import (
-    assess_vote_secrecy,
-    may_break_tie,
-    offer_second_ballot,
-    tie_offer,
-)
+from api.pages.rounds.ballots import assess_vote_secrecy, may_break_tie, offer_second_ballot, tie_offer
 from api.services.papers.of_meetings import RoundPaper, round_papers
 from api.services.queries.explanations import find_rulebook
 from api.web.routing import page_router
@@ -53,14 +48,7 @@ from suyton.domain.procedure import may_take_back
 from suyton.domain.round import requests as of_round
 from suyton.domain.round import score_table
 from suyton.domain.round.ballot import Hindrance, hindrance, preview_bloc_ballot
-from suyton.domain.round.bloc_round import (
-    PROCEDURE,
-    BlocRound,
-    RoundAct,
-    RoundStage,
-    check_may_propose,
-    scopes,
-)
+from suyton.domain.round.bloc_round import PROCEDURE, BlocRound, RoundAct, RoundStage, check_may_propose, scopes
 from suyton.domain.round.plan import list_target_awards
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import may_check
@@ -73,8 +61,7 @@ router = page_router("/rounds")
 OFFERED = tuple(
     one
     for one in of_round.REQUESTS
-    if one
-    not in {of_round.LaunchYear, of_round.OpenRound, of_round.AdoptScores, of_round.AssignChecks}
+    if one not in {of_round.LaunchYear, of_round.OpenRound, of_round.AdoptScores, of_round.AssignChecks}
 )
 """The acts whose forms are on the round's page; the others have pages of their own."""
 
@@ -127,9 +114,7 @@ def show_plan(round_id: str, ctx: AnyDay) -> Response:
 
 def _plan(ctx: PageContext, round_: BlocRound) -> Response:
     units = tuple(line.unit_id for line in round_.scores)
-    filters = NominationFilter(
-        year=round_.year, unit_ids=units, visible_to=ctx.visibility, on=ctx.on
-    )
+    filters = NominationFilter(year=round_.year, unit_ids=units, visible_to=ctx.visibility, on=ctx.on)
     cases = read_all(partial(ctx.records.lines, filters))
     own = (one for one in cases if one.honoured_name == one.unit_name)
     made = {line.unit_id: line.registration for line in round_.scores}
@@ -243,9 +228,7 @@ _NOW = {
 """The progress step of each stage; for the scoring stage see :func:`_scoring_step`."""
 
 
-def progress_steps(
-    ctx: PageContext, round_: BlocRound, entries: Iterable[SealedEntry]
-) -> list[ProgressStep]:
+def progress_steps(ctx: PageContext, round_: BlocRound, entries: Iterable[SealedEntry]) -> list[ProgressStep]:
     """Build the six steps: covenant, self-scores, cross-checks, conference, ballot, report."""
     last = {sealed.entry.tag: ctx.due(sealed.entry.at).day for sealed in entries}
     lines, every = round_.scores, len(round_.scores)
@@ -313,9 +296,7 @@ class SlatePart:
         return self.award.bloc_ballot.quota if self.award else None
 
 
-def slate_parts(
-    ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]
-) -> list[SlatePart]:
+def slate_parts(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> list[SlatePart]:
     """Group the candidates by award, followed by everyone else.
 
     Before the ballot, return the slate as it would be if the ballot opened now.
@@ -343,9 +324,7 @@ def slate_parts(
             return one.hindrance is None
         return one.nomination.id in drawn_up
 
-    on_paper = group_by(
-        filter(stands, lines), lambda one: one.nomination and one.nomination.award_id
-    )
+    on_paper = group_by(filter(stands, lines), lambda one: one.nomination and one.nomination.award_id)
     awards = rulebook.awards if rulebook else ()
     parts = [SlatePart(on_paper[award.id], award) for award in awards if award.id in on_paper]
     others = tuple(one for one in lines if not stands(one))
@@ -378,19 +357,14 @@ class BallotPreview:
 
 
 def _preview_ballot(
-    ctx: PageContext,
-    round_: BlocRound,
-    acts: tuple[RoundAct, ...],
-    nominations: Sequence[Nomination],
+    ctx: PageContext, round_: BlocRound, acts: tuple[RoundAct, ...], nominations: Sequence[Nomination]
 ) -> BallotPreview | None:
     """Build the ballot preview, or return None if the user may not open a ballot."""
     rulebook = rulebook_of(ctx, round_)
     if RoundAct.OPEN_BALLOT not in acts or rulebook is None:
         return None
     ballot, needed = preview_bloc_ballot(round_, nominations, rulebook, ctx.now)
-    served = ctx.container.database.accounts.staffed_scopes(
-        Role.UNIT_OFFICER, [one.id for one in ballot.roll], ctx.now
-    )
+    served = ctx.container.database.accounts.staffed_scopes(Role.UNIT_OFFICER, [one.id for one in ballot.roll], ctx.now)
     silent = tuple(one.name for one in ballot.roll if one.id not in served)
     return BallotPreview(ballot, needed, silent, tuple(_list_tie_rules(ballot, rulebook)))
 
@@ -439,10 +413,7 @@ def _list_round_links(
 
 
 def _secrecy(
-    ctx: PageContext,
-    round_: BlocRound,
-    acts: tuple[RoundAct, ...],
-    nominations: Iterable[Nomination],
+    ctx: PageContext, round_: BlocRound, acts: tuple[RoundAct, ...], nominations: Iterable[Nomination]
 ) -> Revealing | None:
     """Build the secrecy warning shown before a ballot; None if the user may not open one."""
     if not {RoundAct.OPEN_BALLOT, RoundAct.HOLD_SECOND_BALLOT} & {*acts}:
@@ -453,19 +424,14 @@ def _secrecy(
 
 def checkers(ctx: PageContext, round_: BlocRound, units: tuple[str, ...]) -> list[str]:
     """List the units for which the user may cross-check; a leader acts for their own unit."""
-    leading = {
-        Role.BLOC_LEADER: round_.leader_unit_id,
-        Role.BLOC_DEPUTY: round_.deputy_unit_id,
-    }
+    leading = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
     where = bloc_year_scope(round_.bloc_id, round_.year)
     led = (unit for role, unit in leading.items() if ctx.actor.holds(role, where, ctx.now))
     speaking = dict.fromkeys((*units, *led))
     return [u for u in speaking if RoundAct.CROSS_CHECK_SCORE in open_acts(ctx, round_, u)]
 
 
-def _explain_repeat_ballot(
-    ctx: PageContext, round_: BlocRound, afresh: Iterable[Nomination]
-) -> Iterator[str]:
+def _explain_repeat_ballot(ctx: PageContext, round_: BlocRound, afresh: Iterable[Nomination]) -> Iterator[str]:
     """Yield the reasons why the bloc has to hold another ballot."""
     if round_.second is not None and round_.second.void:
         yield ctx.retold(round_.second.void)
@@ -477,11 +443,7 @@ def _explain_repeat_ballot(
 
 
 def _forms(
-    ctx: PageContext,
-    round_: BlocRound,
-    acts: tuple[RoundAct, ...],
-    own: tuple[str, ...],
-    afresh: Sequence[Nomination],
+    ctx: PageContext, round_: BlocRound, acts: tuple[RoundAct, ...], own: tuple[str, ...], afresh: Sequence[Nomination]
 ) -> list[ActForm]:
     """Build the user's forms. Scoring by table and adopting scores have their own pages."""
     say = ctx.say
@@ -512,9 +474,7 @@ def _forms(
             required={"remark": unsettled is not None},
             papers=[
                 FileField(
-                    "conference_minutes",
-                    needed=unsettled is None,
-                    draft=written.get(RoundPaper.BLOC_MINUTES, ""),
+                    "conference_minutes", needed=unsettled is None, draft=written.get(RoundPaper.BLOC_MINUTES, "")
                 ),
                 FileField("ballot_minutes", draft=written.get(RoundPaper.VOTE_COUNT_RECORD, "")),
             ],
@@ -577,10 +537,7 @@ def _to_check(ctx: PageContext, round_: BlocRound, checking: Collection[str]) ->
     ]
     lines.sort(key=lambda line: (not line.is_to_check, line.checker not in checking))
     scored = partial(ctx.say, "page.round.scored")
-    return [
-        (line.unit_id, scored(unit=ctx.names.unit(line.unit_id), score=line.self_score))
-        for line in lines
-    ]
+    return [(line.unit_id, scored(unit=ctx.names.unit(line.unit_id), score=line.self_score)) for line in lines]
 
 
 @router.post("/{round_id}/acts/{name}")

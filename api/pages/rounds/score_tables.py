@@ -28,12 +28,7 @@ from api.services.visibility import may_read_round
 from api.web.middleware.body_limit import MOST_FIELDS, takes_files
 from api.web.routing import page_router
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.criteria_lists import (
-    CriteriaList,
-    TypedCriterion,
-    read_criteria,
-    read_pasted,
-)
+from suyton.adapters.spreadsheets.criteria_lists import CriteriaList, TypedCriterion, read_criteria, read_pasted
 from suyton.adapters.spreadsheets.table_finding import SkippedRow
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
@@ -74,9 +69,7 @@ def typed_rows(form: Form) -> list[TypedCriterion]:
     """Read the editor's rows, skipping blank ones."""
     numbers = sorted(one for one in map(parse_count, form.starting("name:")) if one is not None)
     names = TypedCriterion.__dataclass_fields__
-    rows = [
-        TypedCriterion(*(form.text(f"{name}:{number}") for name in names)) for number in numbers
-    ]
+    rows = [TypedCriterion(*(form.text(f"{name}:{number}") for name in names)) for number in numbers]
     return [row for row in rows if not row.is_blank]
 
 
@@ -99,12 +92,7 @@ def rows_of(table: ScoreTable | None) -> list[TypedCriterion]:
     """Convert a score table into editor rows."""
     return [
         TypedCriterion(
-            one.code,
-            one.group,
-            one.name,
-            f"{one.maximum.normalize():f}",
-            one.kind.value,
-            "x" * one.evidence,
+            one.code, one.group, one.name, f"{one.maximum.normalize():f}", one.kind.value, "x" * one.evidence
         )
         for one in (table.criteria if table else ())
     ]
@@ -134,10 +122,7 @@ def show_score_table(round_id: str, ctx: SignedIn) -> Response:
 
 
 def render_table(
-    ctx: PageContext,
-    round_id: str,
-    rows: Sequence[TypedCriterion] = (),
-    passed: Sequence[SkippedRow] = (),
+    ctx: PageContext, round_id: str, rows: Sequence[TypedCriterion] = (), passed: Sequence[SkippedRow] = ()
 ) -> Response:
     """Render the editor with ``rows``, else with this year's table or an earlier one."""
     round_ = ctx.find_round(round_id)
@@ -225,9 +210,7 @@ async def adopt_typed_table(round_id: str, ctx: SignedIn, form: Form) -> AnyRece
     criteria = tuple(read_criterion(row, kinds) for row in read_rows(ctx, form).rows)
     check_codes(criteria)
     bonus = parse_score(form.text("bonus_maximum") or "0")
-    request = AdoptScoreTable(
-        ctx.actor, criteria, form.whole("decimals"), bonus, form.text("reason")
-    )
+    request = AdoptScoreTable(ctx.actor, criteria, form.whole("decimals"), bonus, form.text("reason"))
     return await ctx.container.acts.do(round_id, form.key, request)
 
 
@@ -235,7 +218,5 @@ def _kinds(ctx: PageContext) -> Kinds:
     """Index the kinds of criterion by their labels in every language, for pasted tables."""
     say = ctx.container.wording.term
     return kinds_by_name(
-        (kind.value, say(language, "criterion_kind", kind.value))
-        for kind in CriterionKind
-        for language in LANGUAGES
+        (kind.value, say(language, "criterion_kind", kind.value)) for kind in CriterionKind for language in LANGUAGES
     )

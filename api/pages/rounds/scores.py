@@ -88,9 +88,7 @@ class Grid:
     @property
     def groups(self) -> list[tuple[str, list[UnitScores]]]:
         """The criteria as the table groups them."""
-        return [
-            (name, [*rows]) for name, rows in groupby(self.rows, lambda row: row.criterion.group)
-        ]
+        return [(name, [*rows]) for name, rows in groupby(self.rows, lambda row: row.criterion.group)]
 
     @property
     def cells(self) -> dict[str, ScoreCell]:
@@ -152,9 +150,7 @@ def show_score_grid(round_id: str, ctx: AnyDay, wall: str = "") -> Response:
     if not wall:
         return _render_score_grid(ctx, round_id)
     round_ = ctx.find_round(round_id)
-    return ctx.page(
-        "round/wall.html", round=round_, grid=build_score_grid(ctx, round_), refresh=WALL_SECONDS
-    )
+    return ctx.page("round/wall.html", round=round_, grid=build_score_grid(ctx, round_), refresh=WALL_SECONDS)
 
 
 WALL_SECONDS = 15
@@ -178,10 +174,7 @@ def _list_cells_to_decide(grid: Grid, form: Form) -> list[ScoreCell]:
     """List the cells to decide: those whose scores differ, and those added in the form."""
     keys = (*form.starting(PICK), form.text("more"))
     cells, listed = grid.cells, grid.changed
-    return [
-        *listed,
-        *(cells[key] for key in dict.fromkeys(keys) if key in cells and cells[key] not in listed),
-    ]
+    return [*listed, *(cells[key] for key in dict.fromkeys(keys) if key in cells and cells[key] not in listed)]
 
 
 @router.get("/adoption")
@@ -208,9 +201,7 @@ async def adopt_scores(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     grid = await run_in_threadpool(build_score_grid, ctx, round_)
     changes, remark = list(_changes(form, grid)), form.text("remark")
     request = (
-        AdoptSheets(
-            ctx.actor, form.whole("table_version"), _sheets_adopted(round_, changes), remark
-        )
+        AdoptSheets(ctx.actor, form.whole("table_version"), _sheets_adopted(round_, changes), remark)
         if round_.table
         else AdoptScores(ctx.actor, _totals_adopted(round_, changes), remark)
     )
@@ -226,9 +217,7 @@ def _changes(form: Form, grid: Grid) -> Iterator[tuple[str, SheetLine]]:
             continue
         standing = {"own": cell.own, "cross": cell.cross}.get(pick)
         place = cell.criterion.code or cell.unit.unit_name
-        points = (
-            standing.points if standing else parse_criterion_points(form.text(POINTS + key), place)
-        )
+        points = standing.points if standing else parse_criterion_points(form.text(POINTS + key), place)
         if cell.latest is None or points != cell.latest.points:
             line = SheetLine(cell.criterion.code, points, reasons.get(key, ""))
             yield cell.unit.unit_id, line
@@ -247,11 +236,7 @@ def _sheets_adopted(round_: BlocRound, changes: Changes) -> tuple[FinalSheet, ..
 
 
 def _totals_adopted(round_: BlocRound, changes: Changes) -> tuple[FinalScore, ...]:
-    stands = {
-        line.unit_id: FinalScore(line.unit_id, line.latest)
-        for line in round_.scores
-        if line.latest is not None
-    }
+    stands = {line.unit_id: FinalScore(line.unit_id, line.latest) for line in round_.scores if line.latest is not None}
     changed = {unit: FinalScore(unit, one.points, one.reason) for unit, one in changes}
     return tuple((stands | changed).values())
 
@@ -265,10 +250,7 @@ def show_checks(round_id: str, ctx: SignedIn) -> Response:
     round_ = ctx.find_round(round_id)
     head = rounds.build_round_header(ctx, round_)
     return ctx.page(
-        "round/checks.html",
-        **head,
-        checks=proposed_checks(round_),
-        assigning=RoundAct.ASSIGN_CHECKS in head["acts"],
+        "round/checks.html", **head, checks=proposed_checks(round_), assigning=RoundAct.ASSIGN_CHECKS in head["acts"]
     )
 
 

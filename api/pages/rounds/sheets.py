@@ -9,14 +9,7 @@ from starlette.responses import JSONResponse, Response
 
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route, store_files
-from api.pages.base.forms import (
-    AnyReceipt,
-    Form,
-    FormError,
-    FormErrors,
-    Refusal,
-    parse_criterion_points,
-)
+from api.pages.base.forms import AnyReceipt, Form, FormError, FormErrors, Refusal, parse_criterion_points
 from api.pages.base.grouping import group_by
 from api.pages.rounds import rounds
 from api.pages.rounds.scores import POINTS, REASON, ScoreCell, build_score_grid
@@ -92,9 +85,7 @@ def show_sheet(round_id: str, unit_id: str, ctx: SignedIn) -> Response:
     return sheet_page(ctx, round_id, unit_id)
 
 
-def sheet_page(
-    ctx: PageContext, round_id: str, unit_id: str, read: ReadFile = NOTHING_READ
-) -> Response:
+def sheet_page(ctx: PageContext, round_id: str, unit_id: str, read: ReadFile = NOTHING_READ) -> Response:
     """Render a unit's sheet; ``read`` prefills the form from a file."""
     round_, refusal = ctx.find_round(round_id), ctx.refusal
     line, table = round_.line(unit_id), table_of(round_)
@@ -114,19 +105,14 @@ def sheet_page(
         earned=_offer_earned(ctx, round_, unit_id) if unit_id in own else (),
         unsent_total=_add_up(table, unsent) if unsent else None,
         onward=f"/rounds/{round_.id}/sheets/{following}" if following else "",
-        filling=unit_id in own
-        and RoundAct.SUBMIT_SELF_SCORE in rounds.open_acts(ctx, round_, unit_id),
+        filling=unit_id in own and RoundAct.SUBMIT_SELF_SCORE in rounds.open_acts(ctx, round_, unit_id),
         checking=[
-            unit
-            for unit in rounds.checkers(ctx, round_, own)
-            if may_check(line, unit) and line.self_sheet is not None
+            unit for unit in rounds.checkers(ctx, round_, own) if may_check(line, unit) and line.self_sheet is not None
         ],
     )
 
 
-def _offer_earned(
-    ctx: PageContext, round_: BlocRound, unit_id: str
-) -> list[tuple[str, DocumentReference]]:
+def _offer_earned(ctx: PageContext, round_: BlocRound, unit_id: str) -> list[tuple[str, DocumentReference]]:
     """List the unit's results with exemplary models, as evidence for criteria that reward them."""
     return [
         (title, replace(proof, kind=EVIDENCE + criterion.code))
@@ -141,9 +127,7 @@ def _list_to_check(round_: BlocRound, own: Collection[str]) -> list[str]:
     return [line.unit_id for line in round_.scores if line.checker in own and line.is_to_check]
 
 
-def _initial_sheet_lines(
-    cells: Iterable[ScoreCell], read: Iterable[SheetLine]
-) -> dict[str, SheetLine]:
+def _initial_sheet_lines(cells: Iterable[ScoreCell], read: Iterable[SheetLine]) -> dict[str, SheetLine]:
     """Return the form's initial lines: the submitted self-score, overridden by a file's lines."""
     own = {cell.criterion.code: cell.own for cell in cells if cell.own}
     return own | {line.code: line for line in read}
@@ -177,11 +161,7 @@ class TypedSheet:
 
 
 def parse_sheet_form(
-    ctx: PageContext,
-    form: Form,
-    round_: BlocRound,
-    unit_id: str,
-    papers: Iterable[DocumentReference] = (),
+    ctx: PageContext, form: Form, round_: BlocRound, unit_id: str, papers: Iterable[DocumentReference] = ()
 ) -> TypedSheet:
     """Parse and validate the sheet form, skipping blank criteria."""
     table, reasons = table_of(round_), form.starting(REASON)
@@ -197,8 +177,7 @@ def parse_sheet_form(
             faults.append(exc)
     unread = {one.field for one in faults}
     found = (
-        _to_criterion_error(ctx, error)
-        for error in _validate_sheet_lines(table, lines, form, round_.line(unit_id))
+        _to_criterion_error(ctx, error) for error in _validate_sheet_lines(table, lines, form, round_.line(unit_id))
     )
     faults += [one for one in found if one.field not in unread]
     places = {one.code: place for place, one in enumerate(table.criteria)}
@@ -218,9 +197,7 @@ def _validate_sheet_lines(
         yield from score_table.find_missing_evidence(table, lines)
     elif not wrong and unit.self_sheet is not None:
         settled = score_table.complete_sheet(table, lines)
-        yield from score_table.find_unexplained(
-            table, unit.self_sheet.points, settled, unit.unit_name
-        )
+        yield from score_table.find_unexplained(table, unit.self_sheet.points, settled, unit.unit_name)
 
 
 def _to_criterion_error(ctx: PageContext, error: errors.DomainError) -> FormError:
@@ -252,9 +229,7 @@ def _reckon_total(ctx: PageContext, round_id: str, unit_id: str, form: Form) -> 
     faults = {
         one.field: ctx.format_form_error(one)
         for one in typed.faults
-        if form.text(
-            one.field.replace(REASON, POINTS, 1)
-        )  # a field that is still blank is not an error yet
+        if form.text(one.field.replace(REASON, POINTS, 1))  # a field that is still blank is not an error yet
     }
     return JSONResponse({"total": ctx.number(_add_up(table, typed.lines)), "faults": faults})
 
@@ -291,9 +266,7 @@ def redirect_to_own_sheet(round_id: str, act: RoundAct, ctx: SignedIn) -> Respon
     own = rounds.own_units(ctx, round_)
     awaited = {
         RoundAct.SUBMIT_SELF_SCORE: [
-            line.unit_id
-            for line in round_.scores
-            if line.unit_id in own and line.self_score is None
+            line.unit_id for line in round_.scores if line.unit_id in own and line.self_score is None
         ],
         RoundAct.CROSS_CHECK_SCORE: _list_to_check(round_, own),
     }.get(act, [])

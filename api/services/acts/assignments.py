@@ -7,9 +7,7 @@ from datetime import datetime
 from api.services.acts.callers import stamp_act
 from api.services.acts.openings import derive_id_from_key
 from api.services.files import FileAccess
-from api.services.visibility import (
-    colleague,
-)
+from api.services.visibility import colleague
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Assignment, PaperAssignment, Role

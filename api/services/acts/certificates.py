@@ -5,9 +5,7 @@ from datetime import UTC, datetime
 from io import BytesIO
 
 from api.services.acts.callers import DoAct, find_administered_province, stamp_act
-from api.services.visibility import (
-    check_administers,
-)
+from api.services.visibility import check_administers
 from suyton.adapters.documents.signing.binding import CertificateBinder
 from suyton.adapters.documents.signing.certificates import parse_first_certificate
 from suyton.adapters.documents.signing.trust import describe_authority
@@ -17,9 +15,7 @@ from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.documents import clean_name
-from suyton.domain.units.centre import (
-    EnterAuthority,
-)
+from suyton.domain.units.centre import EnterAuthority
 from suyton.ports import DocumentStore
 
 
@@ -30,9 +26,7 @@ class CertificateActs:
     binder: CertificateBinder
     dispatch_act: DoAct
 
-    async def bind_certificate(
-        self, actor: Actor, key: str, holder: str, content: bytes, file: str
-    ) -> Receipt:
+    async def bind_certificate(self, actor: Actor, key: str, holder: str, content: bytes, file: str) -> Receipt:
         """Bind a signing certificate to a person or to the office's seal."""
         _, act_id, now = stamp_act(actor, key)
         province_id = find_administered_province(actor, now)

@@ -58,9 +58,7 @@ class Acts:
     ) -> None:
         sender, check_text = ActSender(client, database, repairs), papers.renderer.check_printable
         self._file_access = file_access
-        self.openings = CaseOpener(
-            sender, database, rulebooks, file_access, papers.office_of, check_text
-        )
+        self.openings = CaseOpener(sender, database, rulebooks, file_access, papers.office_of, check_text)
         self.signing = SigningActs(
             sender,
             paperwork,
@@ -69,23 +67,17 @@ class Acts:
             partial(list_base_wages, rulebooks),
             database.laid_drafts.ways_of,
         )
-        self.enricher = RequestEnricher(
-            database, rulebooks, file_access, papers, sender, self.openings, self.signing
-        )
+        self.enricher = RequestEnricher(database, rulebooks, file_access, papers, sender, self.openings, self.signing)
         self.accounts = AccountActs(database, rulebooks, papers.renderer.check_name)
         self.assignments = AssignmentActs(database, file_access)
         self.certificates = CertificateActs(database, papers.store, binder, self.do)
         self.exemplars = ExemplarActs(database, rulebooks, self.do)
         self.movements = MovementActs(database, rulebooks, file_access)
         self.province = ProvinceActs(database, rulebooks, papers, sender, wake_revocation_refresher)
-        self.subscriptions = SubscriptionActs(
-            database, rulebooks, secrets, wake_subscription_starter
-        )
+        self.subscriptions = SubscriptionActs(database, rulebooks, secrets, wake_subscription_starter)
         self.units = UnitActs(database, papers.renderer.check_name)
         self.votes = VoteActs(database, wake_turnout_relay)
-        self._workflows = WorkflowActs(
-            database, rulebooks, file_access, sender, self.enricher, check_text
-        )
+        self._workflows = WorkflowActs(database, rulebooks, file_access, sender, self.enricher, check_text)
         self._handlers_without_workflow: dict[str, DoAct] = {
             "account": self.accounts.update_account,
             "exemplar": self.exemplars.update_exemplar,

@@ -11,9 +11,7 @@ from api.services.files import FileAccess
 from api.services.papers.sources import PaperSources
 from api.services.queries.retention import keep_until
 from api.services.temporal.sender import ActSender, SentAct
-from api.services.visibility import (
-    colleague,
-)
+from api.services.visibility import colleague
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
@@ -30,17 +28,10 @@ from suyton.domain.decision.requests import (
     Prepare,
     Reassign,
 )
-from suyton.domain.errors import (
-    NobodyAnswers,
-)
+from suyton.domain.errors import NobodyAnswers
 from suyton.domain.names import is_same_name
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.requests import (
-    Consult,
-    DestroyDossier,
-    RecordHigherDecision,
-    ReturnForSupplement,
-)
+from suyton.domain.nomination.requests import Consult, DestroyDossier, RecordHigherDecision, ReturnForSupplement
 from suyton.domain.request import Request
 from suyton.domain.round.requests import Register
 from suyton.domain.rules.terms import BaseWage
@@ -88,9 +79,7 @@ class RequestEnricher:
                 return await run_in_threadpool(self._enrich_decision_request, act, request, receipt)
         return act.request
 
-    def _enrich_decision_request(
-        self, act: SentAct, request: OnDecision, receipt: Receipt | None
-    ) -> OnDecision:
+    def _enrich_decision_request(self, act: SentAct, request: OnDecision, receipt: Receipt | None) -> OnDecision:
         if receipt is None:
             self.signing.check_mode(act)
         match request:
@@ -99,9 +88,7 @@ class RequestEnricher:
             case IssueOnPaper() | CorrectEntry() if receipt is None:
                 return self._enrich_paper_entry(self.sender.case(act), request)
             case Prepare() | HandInSigned():
-                return replace(
-                    request, base_wages=list_base_wages(self.rulebooks, self.sender.case(act))
-                )
+                return replace(request, base_wages=list_base_wages(self.rulebooks, self.sender.case(act)))
             case Number():
                 self.signing.check_before_numbering(request.actor, self.sender.case(act))
         return request
@@ -121,10 +108,7 @@ class RequestEnricher:
         """Resolve the agency by id or name; an unknown agency keeps the given name."""
         now, units = datetime.now(UTC), self.database.records.units()
         id_or_name = request.agency_id
-        found = next(
-            (one for one in units if one.id == id_or_name or is_same_name(one.name, id_or_name)),
-            None,
-        )
+        found = next((one for one in units if one.id == id_or_name or is_same_name(one.name, id_or_name)), None)
         agency = found.id if found else id_or_name
         name = self.database.records.unit(agency).name if found else id_or_name
         staffed = self.database.accounts.staffed_scopes(Role.AGENCY_OFFICER, [agency], now)
@@ -160,21 +144,15 @@ class RequestEnricher:
         decision, now = self.sender.case(act), datetime.now(UTC)
         if receipt is not None:
             # Already in the audit log, but the workflow may not know: send it again.
-            return replace(
-                request, signer_name=decision.signer_name, signer_role=decision.signer_role
-            )
+            return replace(request, signer_name=decision.signer_name, signer_role=decision.signer_role)
         request.permit(decision, now)
         account = colleague(self.database, request.actor, request.signer_id, now)
         signer = drafting.signer_of(account, decision.province_id, now)
         find_assignment = self.database.register.assignment_for
-        drafting.check_assigned(
-            signer, find_assignment(signer.account_id, decision.province_id, now)
-        )
+        drafting.check_assigned(signer, find_assignment(signer.account_id, decision.province_id, now))
         return replace(request, signer_name=signer.name, signer_role=signer.role)
 
-    def preview_paper_entry(
-        self, decision: Decision, request: IssueOnPaper | CorrectEntry
-    ) -> Decision:
+    def preview_paper_entry(self, decision: Decision, request: IssueOnPaper | CorrectEntry) -> Decision:
         """Return the decision as this paper entry would leave it; raise as the act would."""
         completed = self._enrich_paper_entry(decision, request)
         step = try_entry(self.papers, decision, completed, datetime.now(UTC))
@@ -186,9 +164,7 @@ class RequestEnricher:
         """Add who signed the sheet, their authority on that day, the base wages and the scan."""
         now = datetime.now(UTC)
         request.permit(decision, now)  # before revealing anything
-        account = colleague(
-            self.database, request.actor, request.signer_id or decision.signer_id, now
-        )
+        account = colleague(self.database, request.actor, request.signer_id or decision.signer_id, now)
         day = min(request.signed_on, now.astimezone(HANOI).date())
         signer = drafting.signer_on(account, decision.province_id, day)
         signed = replace(decision, signer_id=signer.account_id)

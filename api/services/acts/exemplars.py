@@ -3,19 +3,12 @@
 from dataclasses import dataclass
 
 from api.services.acts.callers import DoAct, stamp_act
-from api.services.visibility import (
-    check_visible,
-    find_visible_nomination,
-    may_read,
-    visibility_of,
-)
+from api.services.visibility import check_visible, find_visible_nomination, may_read, visibility_of
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
-from suyton.domain.errors import (
-    ExemplarElsewhere,
-)
+from suyton.domain.errors import ExemplarElsewhere
 from suyton.domain.exemplar.exemplar import exemplar_id
 from suyton.domain.exemplar.requests import OnExemplar, OpenExemplar, TakeUpExemplar
 from suyton.ports import Rulebooks
@@ -45,9 +38,7 @@ class ExemplarActs:
             is_visible = may_read(visibility, model.unit_id) or model.published_on is not None
             check_visible(is_visible, "exemplar", id_)
             province_id = model.province_id
-        if isinstance(request, TakeUpExemplar) and request.unit_id not in records.units_of(
-            [province_id]
-        ):
+        if isinstance(request, TakeUpExemplar) and request.unit_id not in records.units_of([province_id]):
             raise ExemplarElsewhere()
         rulebook = self.rulebooks.in_force(province_id).packs()[-1]
         return self.database.exemplars.do(id_, request, act_id, now, rulebook)

@@ -25,9 +25,7 @@ class MovementActs:
         now = datetime.now(UTC)
         await run_in_threadpool(self.file_access.check_named, actor, request.attached)
         owners = await run_in_threadpool(find_managed_province, self.database, actor, now)
-        return await run_in_threadpool(
-            self._record_act, request.movement(*owners, now), key, request
-        )
+        return await run_in_threadpool(self._record_act, request.movement(*owners, now), key, request)
 
     async def update_movement(self, movement_id: str, key: str, request: OnMovement) -> Receipt:
         movement = await run_in_threadpool(self.database.movements.movement, movement_id)

@@ -24,26 +24,12 @@ from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import decision
 from suyton.domain.decision.citing import follow_grant
-from suyton.domain.decision.decision import (
-    Decision,
-    recipients_of,
-)
+from suyton.domain.decision.decision import Decision, recipients_of
 from suyton.domain.decision.issue import ALPHABET, LENGTH
 from suyton.domain.decision.requests import NamedCases, check_named
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import (
-    DomainError,
-    NoCandidates,
-    RoundExists,
-    Unknown,
-    WrongStage,
-)
-from suyton.domain.nomination.candidature import (
-    Candidature,
-    check_dated,
-    resolve_candidature_route,
-    with_achievement,
-)
+from suyton.domain.errors import DomainError, NoCandidates, RoundExists, Unknown, WrongStage
+from suyton.domain.nomination.candidature import Candidature, check_dated, resolve_candidature_route, with_achievement
 from suyton.domain.nomination.nomination import Nomination, check_dossier
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import Propose, already_proposed_error
@@ -83,9 +69,7 @@ def choose_nomination_rulebook(
     return rulebooks.in_force(where.id).for_case(wanted.kind, wanted.year, received_on)
 
 
-def draft_nomination(
-    wanted: Candidature, where: BlocRound | Province, rulebook: Rulebook, now: datetime
-) -> Nomination:
+def draft_nomination(wanted: Candidature, where: BlocRound | Province, rulebook: Rulebook, now: datetime) -> Nomination:
     """Build a nomination's initial state, in a round or directly at the province."""
     first, last = wanted.period
     if isinstance(where, BlocRound):
@@ -174,22 +158,16 @@ class CaseOpener:
                 return done
         candidature = await run_in_threadpool(self._complete, actor, candidature, unsaid)
         sending = SentAct(candidature.nomination_id, request, key)
-        return await self._start(
-            sending, "NominationWorkflow", lambda: self._nomination(request, candidature)
-        )
+        return await self._start(sending, "NominationWorkflow", lambda: self._nomination(request, candidature))
 
-    def _complete(
-        self, actor: Actor, candidature: Candidature, unsaid: Collection[str]
-    ) -> Candidature:
+    def _complete(self, actor: Actor, candidature: Candidature, unsaid: Collection[str]) -> Candidature:
         """Fill in omitted fields and the recorded achievement.
 
         Raises AchievementUnknown, NoAchievementYet, and as :func:`fill_proposal_defaults` does.
         """
         if unsaid:
             with self._database.read_snapshot():
-                candidature = fill_proposal_defaults(
-                    self._database, self._rulebooks, actor, candidature, unsaid
-                )
+                candidature = fill_proposal_defaults(self._database, self._rulebooks, actor, candidature, unsaid)
         if not candidature.achievement_id and not candidature.achievement_name:
             return candidature
         return with_achievement(candidature, self._records.achievements_of(candidature.unit_id))
@@ -206,9 +184,7 @@ class CaseOpener:
     ) -> Nomination:
         """Build an unsent nomination for rendering its papers; raise as :meth:`propose` does."""
         request = Propose(actor, summary)
-        draft = self.build_nomination_case(
-            request, self._complete(actor, wanted, unsaid)
-        ).nomination
+        draft = self.build_nomination_case(request, self._complete(actor, wanted, unsaid)).nomination
         return replace(draft, summary=summary)
 
     def build_nomination_case(self, request: Propose, wanted: Candidature) -> NominationCase:
@@ -313,9 +289,7 @@ class CaseOpener:
     def _sitting(self, sending: SentAct, opening: Convening) -> SittingCase:
         now = datetime.now(UTC)
         council = self._database.accounts.council(opening.council_id, now)
-        state = opening.sitting(
-            sending.case_id, council, self._records.province(council.province_id), now
-        )
+        state = opening.sitting(sending.case_id, council, self._records.province(council.province_id), now)
         # Check permission first, so that an unauthorised user learns nothing about the cases.
         sending.request.permit(state, now)
         listed = self.listed(opening.nomination_ids, council.province_id)
@@ -346,9 +320,7 @@ class CaseOpener:
             for one, case in zip(recipients_of(listed), listed, strict=True)
         )
         state = self._draft(sending, opening, opening.award_id, listed[0].province_id)
-        state = replace(
-            state, recipients=recipients, kind=decision.decision_kind_for(listed), **opening.terms
-        )
+        state = replace(state, recipients=recipients, kind=decision.decision_kind_for(listed), **opening.terms)
         self.listed(opening.nomination_ids, state.province_id)
         return self._before_signer(sending, state, NamedCases(tuple(listed)))
 
@@ -356,9 +328,7 @@ class CaseOpener:
         issued = self._records.decision(opening.decision_id)
         state = self._draft(sending, opening, issued.award_id, issued.province_id)
         listed = self.listed(opening.nomination_ids)
-        recipients = decision.recipients_of_change(
-            issued, listed, opening.names, opening.corrections
-        )
+        recipients = decision.recipients_of_change(issued, listed, opening.names, opening.corrections)
         state = replace(
             state,
             kind=opening.kind,
@@ -370,16 +340,12 @@ class CaseOpener:
         state = follow_grant(state, issued, self._records.changes_of(issued.id))
         return self._before_signer(sending, state, NamedCases(listed, issued))
 
-    def _draft(
-        self, sending: SentAct, opening: Drafting, award_id: str, province_id: str
-    ) -> Decision:
+    def _draft(self, sending: SentAct, opening: Drafting, award_id: str, province_id: str) -> Decision:
         """Build a draft without recipients, in the province or its successor, if authorised."""
         province, now = self._records.province(province_id), datetime.now(UTC)
         state = opening.decision(sending.case_id, award_id, province, now)
         sending.request.permit(state, now)
-        return replace(
-            state, code=paper_code(), issuer=self._office_of(province.id).committee.symbol
-        )
+        return replace(state, code=paper_code(), issuer=self._office_of(province.id).committee.symbol)
 
     def _before_signer(self, sending: SentAct, state: Decision, named: NamedCases) -> DecisionCase:
         """Add the signer to the draft, and check that it can be signed."""
@@ -398,9 +364,7 @@ class CaseOpener:
 
     # --- shared helpers ---
 
-    async def _start(
-        self, sending: SentAct, workflow: str, draw_up: Callable[[], AnyCase]
-    ) -> Receipt:
+    async def _start(self, sending: SentAct, workflow: str, draw_up: Callable[[], AnyCase]) -> Receipt:
         """Start the workflow of the case that ``draw_up`` builds, or raise its refusal."""
         found = await run_in_threadpool(self._try_building_case, sending, draw_up)
         if isinstance(found, Receipt):
@@ -410,9 +374,7 @@ class CaseOpener:
                 raise found
             return await self._sender.start(sending, WorkflowStart(workflow, found))
 
-    def _try_building_case(
-        self, sending: SentAct, draw_up: Callable[[], AnyCase]
-    ) -> Receipt | AnyCase | DomainError:
+    def _try_building_case(self, sending: SentAct, draw_up: Callable[[], AnyCase]) -> Receipt | AnyCase | DomainError:
         """Return the receipt if the act is done already, else the new case or the refusal."""
         if done := self._sender.find_receipt(sending):
             return done
@@ -423,9 +385,7 @@ class CaseOpener:
             # A concurrent retry of this act may have caused the refusal.
             return self._sender.find_receipt(sending) or refusal
 
-    def listed(
-        self, nomination_ids: Sequence[str], province_id: str = ""
-    ) -> tuple[Nomination, ...]:
+    def listed(self, nomination_ids: Sequence[str], province_id: str = "") -> tuple[Nomination, ...]:
         """Find each nomination once, in the order given, and only a province's own if it is named.
 
         Raises NoCandidates, Unknown.

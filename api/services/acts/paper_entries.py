@@ -15,10 +15,7 @@ from suyton.domain.procedure import Step
 
 
 def attach_scan(
-    files: FileAccess,
-    decision: Decision,
-    prints: Sequence[Print],
-    request: IssueOnPaper | CorrectEntry,
+    files: FileAccess, decision: Decision, prints: Sequence[Print], request: IssueOnPaper | CorrectEntry
 ) -> IssueOnPaper | CorrectEntry:
     """Return the request with its scan as one PDF, and with the print version that the scan shows.
 
@@ -45,7 +42,5 @@ def try_entry(
     rulebook = replace(rules_of(sources, decision), base_wages=request.base_wages)
     request.check_new(decision, at)
     if isinstance(request, IssueOnPaper):
-        decision = as_prepared_for_signing(
-            sources, decision, rulebook, min(at, end_of(request.signed_on))
-        )
+        decision = as_prepared_for_signing(sources, decision, rulebook, min(at, end_of(request.signed_on)))
     return request.step(decision, request.to_act("preview", at), rulebook)

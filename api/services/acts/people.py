@@ -4,14 +4,9 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from api.services.acts.callers import (
-    find_administered_province,
-    stamp_act,
-)
+from api.services.acts.callers import find_administered_province, stamp_act
 from api.services.acts.printable_text import check_names
-from api.services.visibility import (
-    check_administers,
-)
+from api.services.visibility import check_administers
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt

@@ -16,11 +16,7 @@ from suyton.ports import Rulebooks
 
 
 def fill_proposal_defaults(
-    database: Database,
-    rulebooks: Rulebooks,
-    actor: Actor,
-    wanted: Candidature,
-    unsaid: Collection[str],
+    database: Database, rulebooks: Rulebooks, actor: Actor, wanted: Candidature, unsaid: Collection[str]
 ) -> Candidature:
     """Fill in the fields that a proposal omits.
 
@@ -54,11 +50,7 @@ def fill_proposal_defaults(
 
 def _name_subject(database: Database, candidature: Candidature, unit_name: str) -> Candidature:
     """Fill in the subject's id or name, if only one is given."""
-    unit_id, subject_id, name = (
-        candidature.unit_id,
-        candidature.subject_id,
-        candidature.subject_name,
-    )
+    unit_id, subject_id, name = (candidature.unit_id, candidature.subject_id, candidature.subject_name)
     if name and not subject_id:
         subject_id, name = whom(database, unit_id, unit_name, name)
     elif subject_id and not name:

@@ -7,17 +7,13 @@ from pathlib import Path
 from shutil import copyfileobj
 from tempfile import NamedTemporaryFile
 
-from api.services.acts.callers import (
-    stamp_act,
-)
+from api.services.acts.callers import stamp_act
 from api.services.acts.printable_text import check_printable
 from api.services.papers.samples import samples, try_template
 from api.services.papers.sources import PaperSources
 from api.services.queries.retention import list_awaiting_handover
 from api.services.temporal.sender import ActSender, SentAct
-from api.services.visibility import (
-    check_administers,
-)
+from api.services.visibility import check_administers
 from suyton.adapters.documents.signing.appearance import Appearances
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
@@ -26,11 +22,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import (
-    KeyFirst,
-    StaleRevision,
-    Unknown,
-)
+from suyton.domain.errors import KeyFirst, StaleRevision, Unknown
 from suyton.domain.rules.edition import Edition, find_edition_in_force
 from suyton.domain.units.centre import (
     Centre,
@@ -95,9 +87,7 @@ class ProvinceActs:
                 return self._change_own_rules(case, key, request)
             case HandOver():
                 today = now.astimezone(HANOI).date()
-                dossiers = list_awaiting_handover(
-                    self.database, self.rulebooks, province_id, request.year, today
-                )
+                dossiers = list_awaiting_handover(self.database, self.rulebooks, province_id, request.year, today)
                 request = replace(request, awaiting=tuple(dossier.chain for dossier in dossiers))
             case _:
                 self._validate_setting(province_id, request, now)
@@ -137,10 +127,7 @@ class ProvinceActs:
         """Test-render a PNG as a signature would. The request itself refuses other file types."""
         if picture is None or picture.media_type != "image/png":
             return
-        with (
-            self.papers.store.open(picture.sha256) as content,
-            NamedTemporaryFile(suffix=".png") as file,
-        ):
+        with self.papers.store.open(picture.sha256) as content, NamedTemporaryFile(suffix=".png") as file:
             copyfileobj(content, file)
             file.flush()
             Appearances(system_fonts=False).check_picture(Path(file.name))

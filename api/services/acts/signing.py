@@ -71,9 +71,7 @@ class SigningActs:
         self._read_papers = read_papers
         self._wages_of = wages_of
         self._ways_of = ways_of
-        self._guesses = RateLimit(
-            WRONG_SECRETS, REST_SECONDS, refusal=lambda seconds: KeyResting(seconds=seconds)
-        )
+        self._guesses = RateLimit(WRONG_SECRETS, REST_SECONDS, refusal=lambda seconds: KeyResting(seconds=seconds))
 
     def check_mode(self, sending: SentAct) -> None:
         """Refuse a way of signing that the province does not use. Numbering and sealing are never
@@ -141,18 +139,14 @@ class SigningActs:
         prepared: Decision = await run_in_threadpool(self._sender.case, sending)
         await run_in_threadpool(self._check_read, actor, prepared)
         wish = SigningWish(actor.account_id, SIGNATURE, datetime.now(UTC))
-        signed = await run_in_threadpool(
-            self._sign_and_store, prepared.paper, prepared, wish, secret
-        )
+        signed = await run_in_threadpool(self._sign_and_store, prepared.paper, prepared, wish, secret)
         return await self.submit_signed(actor, key, decision_id, signed)
 
     def _check_read(self, actor: Actor, prepared: Decision) -> None:
         for reading in self._read_papers.of(actor.account_id, [prepared.id]).values():
             reading.check_signs(prepared)
 
-    async def submit_signed(
-        self, actor: Actor, key: str, decision_id: str, document: DocumentReference
-    ) -> Receipt:
+    async def submit_signed(self, actor: Actor, key: str, decision_id: str, document: DocumentReference) -> Receipt:
         """Submit a signed PDF to the workflow, which verifies it wherever it was signed."""
         await run_in_threadpool(self._check_stored, document)
         sending = SentAct(decision_id, Sign(actor, document), key)
@@ -162,9 +156,7 @@ class SigningActs:
         signing = Sign(actor, document, base_wages=wages)
         return await self._sender.act(replace(sending, request=signing))
 
-    async def issue(
-        self, actor: Actor, key: str, decision_id: str, secret: str, publish: bool
-    ) -> Receipt:
+    async def issue(self, actor: Actor, key: str, decision_id: str, secret: str, publish: bool) -> Receipt:
         """Assign a number, then seal and issue a decision with the office's server-side key.
 
         The key is checked first, so a wrong password or expired certificate wastes no number.
@@ -184,9 +176,7 @@ class SigningActs:
             await run_in_threadpool(self.check_before_numbering, actor, state)
             state = await self._with_number(actor, key, state)
         wish = SigningWish(holder, SEAL, datetime.now(UTC))
-        sealed = await run_in_threadpool(
-            self._sign_and_store, state.numbered_paper, state, wish, secret
-        )
+        sealed = await run_in_threadpool(self._sign_and_store, state.numbered_paper, state, wish, secret)
         return await self.submit_sealed(actor, key, decision_id, sealed, publish)
 
     def check_before_numbering(self, actor: Actor, state: Decision) -> None:
@@ -220,12 +210,7 @@ class SigningActs:
         return numbered
 
     async def submit_sealed(
-        self,
-        actor: Actor,
-        key: str,
-        decision_id: str,
-        document: DocumentReference,
-        publish: bool,
+        self, actor: Actor, key: str, decision_id: str, document: DocumentReference, publish: bool
     ) -> Receipt:
         """Submit a sealed PDF to the workflow, which verifies and issues it."""
         await run_in_threadpool(self._check_stored, document)
@@ -233,9 +218,7 @@ class SigningActs:
 
     # --- a test page ---------------------------------------------------------------------------
 
-    async def try_signing(
-        self, actor: Actor, key: str, bound: BoundCertificate, secret: str
-    ) -> Receipt:
+    async def try_signing(self, actor: Actor, key: str, bound: BoundCertificate, secret: str) -> Receipt:
         """Sign the test page with a server-side key; raise as :meth:`sign` does."""
         await self.check_ready(actor.account_id, bound.holder, secret, datetime.now(UTC))
         wish = SigningWish(bound.holder, _field_of(bound), datetime.now(UTC))
@@ -243,9 +226,7 @@ class SigningActs:
         signed = await run_in_threadpool(self._paperwork.signer.sign, page, wish, secret)
         return await self.verify_test_page(actor, key, bound, signed)
 
-    async def verify_test_page(
-        self, actor: Actor, key: str, bound: BoundCertificate, signed: bytes
-    ) -> Receipt:
+    async def verify_test_page(self, actor: Actor, key: str, bound: BoundCertificate, signed: bytes) -> Receipt:
         """Verify a signed test page like a decision, and record the test but not the page."""
         page = await run_in_threadpool(self._paperwork.papers.lay_test, bound)
         own = bound.certificate.fingerprint

@@ -5,14 +5,9 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 
-from api.services.acts.callers import (
-    find_administered_province,
-    stamp_act,
-)
+from api.services.acts.callers import find_administered_province, stamp_act
 from api.services.acts.openings import derive_id_from_key
-from api.services.visibility import (
-    own_subscription,
-)
+from api.services.visibility import own_subscription
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool

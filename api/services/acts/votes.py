@@ -3,9 +3,7 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from api.services.acts.callers import (
-    stamp_act,
-)
+from api.services.acts.callers import stamp_act
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
@@ -22,8 +20,6 @@ class VoteActs:
     ) -> BallotReceipt:
         """Store a vote; raise as `BallotBox.cast` does."""
         _, act_id, now = stamp_act(actor, key)
-        receipt = await run_in_threadpool(
-            self.database.box.cast, ballot_id, actor, choices, act_id, now, rest
-        )
+        receipt = await run_in_threadpool(self.database.box.cast, ballot_id, actor, choices, act_id, now, rest)
         self.wake_turnout_relay()
         return receipt

@@ -13,9 +13,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.requests import (
-    ON_ISSUED,
-)
+from suyton.domain.decision.requests import ON_ISSUED
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.ports import Rulebooks
@@ -53,18 +51,12 @@ class WorkflowActs:
         is_new = self.database.records.receipt(act.chain, act.id) is None
         if is_new:
             check_printable(self.check_text, request)
-        may_restart = request.procedure.noun in {"nomination", "round"} or isinstance(
-            request, ON_ISSUED
-        )
+        may_restart = request.procedure.noun in {"nomination", "round"} or isinstance(request, ON_ISSUED)
         return (self.sender.case(act) if may_restart else None), is_new
 
-    async def _restart_and_send(
-        self, act: SentAct, stored: Nomination | BlocRound | Decision
-    ) -> Receipt:
+    async def _restart_and_send(self, act: SentAct, stored: Nomination | BlocRound | Decision) -> Receipt:
         if receipt := await self.sender.receipt(act):
             return receipt
         act.request.permit(stored, datetime.now(UTC))
-        start = await run_in_threadpool(
-            start_from, stored, self.database.records, self.rulebooks, woken=True
-        )
+        start = await run_in_threadpool(start_from, stored, self.database.records, self.rulebooks, woken=True)
         return await self.sender.start(act, start)

@@ -48,9 +48,7 @@ class Listener:
         """Queue an update if any of these changes concern this listener."""
         now = datetime.now(UTC)
         grown = {
-            chain: (length, lengths[chain])
-            for chain, length in self.lengths.items()
-            if lengths.get(chain, 0) > length
+            chain: (length, lengths[chain]) for chain, length in self.lengths.items() if lengths.get(chain, 0) > length
         }
         self.lengths |= {chain: length for chain, (_, length) in grown.items()}
         work = tuple(task for task in tasks if is_task_for(self.actor, task, now))

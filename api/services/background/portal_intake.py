@@ -19,13 +19,7 @@ from api.services.queries.finding_text import format_refusal_facts
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.portal.interface import (
-    SOURCE,
-    Access,
-    Filed,
-    PortalSession,
-    find_portal_number,
-)
+from suyton.adapters.portal.interface import SOURCE, Access, Filed, PortalSession, find_portal_number
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.documents import DocumentReference
@@ -54,12 +48,7 @@ class PortalIntake(PeriodicTask):
     pause_seconds = 60.0
 
     def __init__(
-        self,
-        access: Access | None,
-        acts: Acts,
-        database: Database,
-        uploads: Uploads,
-        wording: Wording,
+        self, access: Access | None, acts: Acts, database: Database, uploads: Uploads, wording: Wording
     ) -> None:
         super().__init__()
         self._access = access
@@ -106,9 +95,7 @@ class PortalIntake(PeriodicTask):
             return  # the regular status updates will inform the portal
         candidature = Candidature(unit.id, award_id, THIS_YEAR)
         if filed.person is not None:
-            candidature = replace(
-                candidature, subject_kind=SubjectKind.INDIVIDUAL, subject_name=filed.person
-            )
+            candidature = replace(candidature, subject_kind=SubjectKind.INDIVIDUAL, subject_name=filed.person)
         try:
             papers = await run_in_threadpool(self._take_papers, portal, filed, filer)
             if known:
@@ -117,9 +104,7 @@ class PortalIntake(PeriodicTask):
                     await self._acts.do(known.id, f"{key} {known.revision}", supplement)
                 return
             propose = self._acts.openings.propose
-            await propose(
-                filer, key, candidature, filed.summary, papers, unsaid=["year", "round_id"]
-            )
+            await propose(filer, key, candidature, filed.summary, papers, unsaid=["year", "round_id"])
         except (Unavailable, NotFound):
             raise
         except DomainError as refusal:
@@ -130,9 +115,7 @@ class PortalIntake(PeriodicTask):
         """Format a refusal in Vietnamese for the portal."""
         wording, now = self._wording, datetime.now(UTC)
         named = replace_ids_with_names(self._database, wording, "vi", refusal.facts, filer, now)
-        return wording.say(
-            "vi", f"error.{refusal.code}", **format_refusal_facts(wording, "vi", named)
-        )
+        return wording.say("vi", f"error.{refusal.code}", **format_refusal_facts(wording, "vi", named))
 
     def _find_imported(self, unit: Unit, filed: Filed) -> Nomination | None:
         """Find the nomination already proposed under this dossier number, by any route."""
@@ -142,9 +125,7 @@ class PortalIntake(PeriodicTask):
                 return self._records.nomination(one.entry.chain.partition(":")[2])
         return None
 
-    def _take_papers(
-        self, portal: PortalSession, filed: Filed, filer: Actor
-    ) -> tuple[DocumentReference, ...]:
+    def _take_papers(self, portal: PortalSession, filed: Filed, filer: Actor) -> tuple[DocumentReference, ...]:
         """Download the dossier's papers, and check and store them like any upload."""
         papers, upload_log, now = [], self._database.handed_in, datetime.now(UTC)
         for name, kind, content in portal.fetch_papers(filed):

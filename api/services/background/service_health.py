@@ -88,9 +88,7 @@ class ServiceHealth:
         async with self._one_at_a_time:
             if time.monotonic() - self._looked_at >= KEPT_SECONDS:
                 database, temporal, disk = await asyncio.gather(
-                    run_in_threadpool(self._check_database),
-                    self._check_temporal(),
-                    run_in_threadpool(self._disk),
+                    run_in_threadpool(self._check_database), self._check_temporal(), run_in_threadpool(self._disk)
                 )
                 self._found = (*database, *temporal, *disk)
                 self._looked_at = time.monotonic()
@@ -157,9 +155,7 @@ class ServiceHealth:
         }
         problems = {one: self.find_problem(one) for one in certificates.values()}
         # Expiry has its own trouble below.
-        if unknown := [
-            one for one, why in problems.items() if why and not isinstance(why, CertificateExpired)
-        ]:
+        if unknown := [one for one, why in problems.items() if why and not isinstance(why, CertificateExpired)]:
             issuers = tuple(dict.fromkeys(one.issuer for one in unknown))
             yield Trouble("authority_unknown", {"count": len(unknown)}, issuers)
         ends = trusted.revocations_end()
@@ -173,9 +169,7 @@ class ServiceHealth:
         }
         if lapsing:
             yield Trouble("revocations_end", {"first": min(lapsing.values())}, tuple(lapsing))
-        ends = trusted.authorities_end() | {
-            name: one.valid_to for name, one in certificates.items()
-        }
+        ends = trusted.authorities_end() | {name: one.valid_to for name, one in certificates.items()}
         soon = {name: at for name, at in ends.items() if at <= now + ENDS_SOON}
         if soon:
             facts = {"count": len(soon), "first": min(soon.values())}
@@ -200,9 +194,7 @@ class ServiceHealth:
             if is_by_known_authority(certificate, self._trust.now()):
                 return None
         subject, issuer = certificate.subject, certificate.issuer
-        return CertificateUntrusted(
-            subject=subject, issuer=issuer, cause="file_missing", authority=issuer
-        )
+        return CertificateUntrusted(subject=subject, issuer=issuer, cause="file_missing", authority=issuer)
 
     def _portal(self) -> Iterator[Trouble]:
         """Report dossiers stuck on the way to or from the public-service portal."""

@@ -13,9 +13,7 @@ from functools import partial
 from uuid import NAMESPACE_URL, uuid5
 
 from pydantic import SecretStr
-from temporalio.client import (
-    Client,
-)
+from temporalio.client import Client
 from temporalio.common import WorkflowIDConflictPolicy
 
 from api.services.acts.signing import SigningActs
@@ -183,9 +181,7 @@ class BatchSigner:
         # it.
         batch_id = uuid5(NAMESPACE_URL, update_id(account_id, key)).hex
         now = datetime.now(UTC)
-        batch = signing_batch.begin_batch(
-            batch_id, account_id, act, decision_ids, now, publish=publish
-        )
+        batch = signing_batch.begin_batch(batch_id, account_id, act, decision_ids, now, publish=publish)
         if await run_in_threadpool(self._batches.begin, batch):
             self._running_tasks.begin(self._run(batch, secret))
         return await run_in_threadpool(self._batches.batch, batch.id)
@@ -199,9 +195,7 @@ class BatchSigner:
         beating = asyncio.create_task(self._send_heartbeats(batch.id))
         try:
             while not self._closing:
-                if await run_in_threadpool(
-                    self._batches.record_heartbeat, batch.id, datetime.now(UTC)
-                ):
+                if await run_in_threadpool(self._batches.record_heartbeat, batch.id, datetime.now(UTC)):
                     batch = signing_batch.request_batch_stop(batch)
                 decision_id = signing_batch.next_item(batch)
                 if decision_id is None:
@@ -214,9 +208,7 @@ class BatchSigner:
             beating.cancel()
             await run_in_threadpool(self._batches.end, batch.id, datetime.now(UTC))
 
-    async def _process_decision(
-        self, batch: SigningBatch, decision_id: str, secret: SecretStr
-    ) -> SigningBatch:
+    async def _process_decision(self, batch: SigningBatch, decision_id: str, secret: SecretStr) -> SigningBatch:
         """Sign or issue one decision, and record the result in the batch."""
         if error := await try_act(partial(self._act, batch, decision_id, secret)):
             refusal = await run_in_threadpool(self._redact_refusal, batch, decision_id, error)
@@ -227,9 +219,7 @@ class BatchSigner:
         await run_in_threadpool(self._batches.mark, batch.id, item, batch.beat_at)
         return batch
 
-    def _redact_refusal(
-        self, batch: SigningBatch, decision_id: str, error: DomainError
-    ) -> DomainError:
+    def _redact_refusal(self, batch: SigningBatch, decision_id: str, error: DomainError) -> DomainError:
         actor = self._database.accounts.actor(batch.account_id)
         return refusal_as_told(self._database, actor, [("decision_id", decision_id)], error)
 

@@ -6,14 +6,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from enum import StrEnum
 
-from api.services.papers.sources import (
-    FILE_NAMES,
-    PDF,
-    PaperSources,
-    Reader,
-    RenderedFile,
-    check_paper_exists,
-)
+from api.services.papers.sources import FILE_NAMES, PDF, PaperSources, Reader, RenderedFile, check_paper_exists
 from api.services.queries.explanations import find_rulebook
 from api.services.visibility import find_decision, find_visible_nomination, may_read
 from suyton.adapters.documents.rendering import Content
@@ -138,14 +131,10 @@ def with_later_changes(sources: PaperSources, decision: Decision) -> Decision:
     if not corrects:
         return after
     named = {one.nomination_id for one in decision.standing}
-    return replace(
-        after, recipients=tuple(one for one in after.recipients if one.nomination_id in named)
-    )
+    return replace(after, recipients=tuple(one for one in after.recipients if one.nomination_id in named))
 
 
-def papers_for(
-    sources: PaperSources, decision: Decision, reader: Reader
-) -> tuple[DecisionPaper, ...]:
+def papers_for(sources: PaperSources, decision: Decision, reader: Reader) -> tuple[DecisionPaper, ...]:
     """List a decision's papers for this user. Certificates need permission to print."""
     papers = decision_papers(sources, decision)
     if DecisionPaper.PRINTED_DRAFT in papers and not _ways_of(sources, decision).on_paper:
@@ -169,12 +158,7 @@ def notices(visibility: Visibility, nomination: Nomination) -> tuple[NoticePaper
 
 
 def decision_paper(
-    sources: PaperSources,
-    decision_id: str,
-    paper: DecisionPaper,
-    reader: Reader,
-    *,
-    is_download: bool = False,
+    sources: PaperSources, decision_id: str, paper: DecisionPaper, reader: Reader, *, is_download: bool = False
 ) -> RenderedFile:
     """Render a decision's paper as a PDF.
 
@@ -197,15 +181,11 @@ def decision_paper(
     elif paper is DecisionPaper.MONEY_TABLE:
         content = money_table_of(granted, office, rulebook, signed_on(granted), on)
     else:
-        content = certificates_of(
-            granted, office, rulebook, on, address=sources.address_of(granted)
-        )
+        content = certificates_of(granted, office, rulebook, on, address=sources.address_of(granted))
     return sources.drawn(DocumentKind(paper.value), content, decision.stage_since, decision_id)
 
 
-def _draft(
-    sources: PaperSources, decision: Decision, *, is_printed: bool, is_download: bool
-) -> RenderedFile:
+def _draft(sources: PaperSources, decision: Decision, *, is_printed: bool, is_download: bool) -> RenderedFile:
     """Render exactly the PDF that the signer would be given now.
 
     The printed variant has blanks for the number and date, and its version in the footer.
@@ -226,9 +206,7 @@ def _draft(
     return RenderedFile(pdf, PDF, f"{FILE_NAMES[KINDS[decision.kind]]}-{decision.id}.pdf")
 
 
-def as_prepared_for_signing(
-    sources: PaperSources, decision: Decision, rulebook: Rulebook, at: datetime
-) -> Decision:
+def as_prepared_for_signing(sources: PaperSources, decision: Decision, rulebook: Rulebook, at: datetime) -> Decision:
     """Return the draft with the recipients' names and prize money valid at `at`."""
     priced = add_prizes(with_current_grant(sources.records, decision), rulebook, at)
     return with_recipients(priced, sources.names_on(priced, at))
@@ -270,9 +248,7 @@ def _build_award_notice(sources: PaperSources, nomination: Nomination) -> Conten
         day = nomination.decided_at.astimezone(HANOI).date()
         return notice_of_award(granting, found[0], office, award, day)
     address = sources.address_of(decision)
-    return notice_of_award(
-        decision, found[0], office, award, decision_date(decision), address=address
-    )
+    return notice_of_award(decision, found[0], office, award, decision_date(decision), address=address)
 
 
 def _build_non_award_notice(sources: PaperSources, nomination: Nomination) -> Content:
@@ -298,9 +274,7 @@ def _count_of(sources: PaperSources, nomination: Nomination) -> LineMinutes | No
     return next((one for one in lines if one.nomination_id == nomination.id), None)
 
 
-def with_expected_prizes(
-    sources: PaperSources, decisions: Iterable[Decision], at: datetime
-) -> tuple[Decision, ...]:
+def with_expected_prizes(sources: PaperSources, decisions: Iterable[Decision], at: datetime) -> tuple[Decision, ...]:
     """Return the decisions, each draft with the prize money it would get if prepared at `at`.
 
     A prepared paper that shows other amounts is dropped.
@@ -319,9 +293,7 @@ def with_expected_prizes(
         return one
 
     priced = tuple(map(with_money, every))
-    titles = {
-        one.id: one for one in priced if one.is_title and one.stage is DecisionStage.IN_SIGNING
-    }
+    titles = {one.id: one for one in priced if one.is_title and one.stage is DecisionStage.IN_SIGNING}
     paid = sources.records.paid_by_other_titles(titles.values(), at)
 
     return tuple(deduct_other_titles(one, paid) if one.id in titles else one for one in priced)

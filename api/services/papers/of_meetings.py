@@ -56,9 +56,7 @@ def sitting_papers(sitting: Sitting) -> tuple[SittingPaper, ...]:
     return tuple(papers)
 
 
-def round_paper(
-    sources: PaperSources, round_id: str, paper: RoundPaper, visibility: Visibility
-) -> RenderedFile:
+def round_paper(sources: PaperSources, round_id: str, paper: RoundPaper, visibility: Visibility) -> RenderedFile:
     """Render a paper of a round as a PDF."""
     round_ = find_round(sources.records, visibility, round_id)
     check_paper_exists(paper, round_papers(round_))
@@ -73,9 +71,7 @@ def round_paper(
     return sources.drawn(DocumentKind(paper.value), content, round_.stage_since, round_id)
 
 
-def sitting_paper(
-    sources: PaperSources, sitting_id: str, paper: SittingPaper, visibility: Visibility
-) -> RenderedFile:
+def sitting_paper(sources: PaperSources, sitting_id: str, paper: SittingPaper, visibility: Visibility) -> RenderedFile:
     """Render a paper of a sitting as a PDF."""
     sitting = find_sitting(sources.records, visibility, sitting_id)
     check_paper_exists(paper, sitting_papers(sitting))
@@ -89,14 +85,9 @@ def sitting_paper(
         secretaries = {account.id: account.name for account, _ in holders}
         content = council_minutes(sitting, office, awards, course, secretaries)
     elif paper is SittingPaper.VOTE_COUNT_RECORD:
-        content = vote_count_of_sitting(
-            sitting, _counted_at(sources, sitting), office, awards, course
-        )
+        content = vote_count_of_sitting(sitting, _counted_at(sources, sitting), office, awards, course)
     else:
-        submitted = {
-            name: SubmittedCase(one.subject_kind, one.is_decided_above)
-            for name, one in cases.items()
-        }
+        submitted = {name: SubmittedCase(one.subject_kind, one.is_decided_above) for name, one in cases.items()}
         content = submission_to_chairman(sitting, submitted, office, awards, sources.term)
     return sources.drawn(DocumentKind(paper.value), content, sitting.stage_since, sitting_id)
 

@@ -3,19 +3,8 @@
 from dataclasses import replace
 from enum import StrEnum
 
-from api.services.papers.sources import (
-    Ending,
-    PaperSources,
-    Reader,
-    RenderedFile,
-    check_paper_exists,
-)
-from api.services.visibility import (
-    find_visible_nomination,
-    may_read,
-    note_discipline_read,
-    read_nominee_record,
-)
+from api.services.papers.sources import Ending, PaperSources, Reader, RenderedFile, check_paper_exists
+from api.services.visibility import find_visible_nomination, may_read, note_discipline_read, read_nominee_record
 from suyton.adapters.documents.rendering import Content
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.documents import DocumentKind
@@ -33,9 +22,7 @@ class NominationPaper(StrEnum):
     ACHIEVEMENT_REPORT = DocumentKind.ACHIEVEMENT_REPORT.value
 
 
-def nomination_papers(
-    visibility: Visibility, nomination: Nomination
-) -> tuple[NominationPaper, ...]:
+def nomination_papers(visibility: Visibility, nomination: Nomination) -> tuple[NominationPaper, ...]:
     """List the nomination's papers that the user may read.
 
     The report contains the nominee's record, which the bloc may not read.
@@ -45,31 +32,19 @@ def nomination_papers(
     return (NominationPaper.SUBMISSION_LETTER,)
 
 
-def nomination_paper(
-    sources: PaperSources, nomination_id: str, paper: NominationPaper, reader: Reader
-) -> RenderedFile:
+def nomination_paper(sources: PaperSources, nomination_id: str, paper: NominationPaper, reader: Reader) -> RenderedFile:
     """Render a nomination's paper as a PDF, dated when it was proposed."""
     nomination = find_visible_nomination(sources.records, reader.visibility, nomination_id)
     check_paper_exists(paper, nomination_papers(reader.visibility, nomination))
-    content, at = (
-        _build_nomination_content(sources, nomination, paper, reader),
-        proposed_at(nomination),
-    )
+    content, at = (_build_nomination_content(sources, nomination, paper, reader), proposed_at(nomination))
     return sources.drawn(DocumentKind(paper.value), content, at, nomination_id)
 
 
 def render_unsent_paper(
-    sources: PaperSources,
-    nomination: Nomination,
-    wanted: NominationPaper,
-    ending: Ending,
-    reader: Reader,
+    sources: PaperSources, nomination: Nomination, wanted: NominationPaper, ending: Ending, reader: Reader
 ) -> RenderedFile:
     """Render a paper of an unsent nomination, to be signed and submitted with it."""
-    kind, content = (
-        DocumentKind(wanted.value),
-        _build_nomination_content(sources, nomination, wanted, reader),
-    )
+    kind, content = (DocumentKind(wanted.value), _build_nomination_content(sources, nomination, wanted, reader))
     if ending is Ending.DOCX:
         return sources.drafted(kind, content, nomination.province_id, nomination.id)
     paper = sources.drawn(kind, content, nomination.stage_since, nomination.id)
@@ -93,9 +68,7 @@ def _report_of(sources: PaperSources, nomination: Nomination, reader: Reader) ->
     until = None if nomination.stage is NominationStage.RETURNED else at
     record = read_nominee_record(sources.subject_records, nomination, reader.visibility, until)
     if record.disciplines and sources.readers:
-        note_discipline_read(
-            sources.readers, record.subject_id, record.unit_id, reader.actor, reader.at
-        )
+        note_discipline_read(sources.readers, record.subject_id, record.unit_id, reader.actor, reader.at)
     granted = sources.records.nominations_by_id(one.nomination_id for one in record.honours)
     return achievement_report(
         nomination,

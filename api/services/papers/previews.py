@@ -30,6 +30,4 @@ def build_inline_preview(pdf: bytes) -> PaperShown:
     """Build a preview with inline page images, for a PDF that has no URL."""
     preview = build_paper_preview(pdf, "")
     pages = (render_page_png(pdf, page) or b"" for page in range(1, len(preview.pages) + 1))
-    return replace(
-        preview, pictures=tuple(f"data:image/png;base64,{b64encode(one).decode()}" for one in pages)
-    )
+    return replace(preview, pictures=tuple(f"data:image/png;base64,{b64encode(one).decode()}" for one in pages))

@@ -16,9 +16,7 @@ from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision, Recipient
-from suyton.domain.decision.issue import (
-    build_verification_url,
-)
+from suyton.domain.decision.issue import build_verification_url
 from suyton.domain.documents import DocumentKind, DocumentReference
 from suyton.domain.errors import NotDrawn
 from suyton.domain.nomination.nomination import Nomination
@@ -123,25 +121,19 @@ class PaperSources:
 
     def awards(self, cases: Iterable[Nomination]) -> dict[str, str]:
         """Return the award that each nomination asks for, by nomination id."""
-        return {
-            one.id: whole_award(self.rulebooks.of(one).award(one.award_id), one) for one in cases
-        }
+        return {one.id: whole_award(self.rulebooks.of(one).award(one.award_id), one) for one in cases}
 
     def known_awards(self, case: Nomination) -> dict[str, AwardRule]:
         """Return the awards of all rule packs by id; the case's own pack takes precedence."""
         every = {one.id: one for pack in self.rulebooks.packs() for one in pack.awards}
         return every | {one.id: one for one in self.rulebooks.of(case).awards}
 
-    def drawn(
-        self, kind: DocumentKind, content: Content, at: datetime, subject: str
-    ) -> RenderedFile:
+    def drawn(self, kind: DocumentKind, content: Content, at: datetime, subject: str) -> RenderedFile:
         """Render a PDF. `at` dates the file: pass the state's time, not the request's."""
         rendered = self.renderer.render(kind, content, at)
         return RenderedFile(rendered.pdf, PDF, f"{FILE_NAMES[kind]}-{subject}.pdf")
 
-    def drafted(
-        self, kind: DocumentKind, content: Content, province_id: str, subject: str
-    ) -> RenderedFile:
+    def drafted(self, kind: DocumentKind, content: Content, province_id: str, subject: str) -> RenderedFile:
         """Render a Word draft, from the province's own template if it has one."""
         written = self.drafts.write(kind, content, self.own_template(kind, province_id))
         return RenderedFile(written, DOCX, f"{FILE_NAMES[kind]}-{subject}.docx")

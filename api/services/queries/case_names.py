@@ -18,12 +18,7 @@ USED = frozenset({"achievement", "initiative"})
 
 
 def replace_ids_with_names(
-    database: Database,
-    wording: Wording,
-    language: Language,
-    facts: Mapping[str, str],
-    reader: Actor,
-    at: datetime,
+    database: Database, wording: Wording, language: Language, facts: Mapping[str, str], reader: Actor, at: datetime
 ) -> dict[str, str]:
     """Return the facts with ids replaced by names, where the reader may see them."""
     named = dict(facts)
@@ -44,9 +39,7 @@ def replace_ids_with_names(
     with suppress(Unknown):
         if "round" in facts:
             round_ = records.round(facts["round"])
-            named["round"] = wording.say(
-                language, "page.round.title", bloc=round_.bloc_name, year=round_.year
-            )
+            named["round"] = wording.say(language, "page.round.title", bloc=round_.bloc_name, year=round_.year)
         if "holder" in facts:
             person = database.people.person(facts["holder"])
             check_staffed(records.provinces(), reader, person, at)

@@ -61,9 +61,7 @@ _PERIOD_PATTERNS = {
     "month": rf"thang (?:1[0-2]|0?[1-9])\b{_YEAR}|(?:in|since|until) (?:{_MONTHS.replace(' ', '|')}){_YEAR}",
     "quarter": rf"(?:quy|quarter) (?:[1-4]|iv|i{{1,3}})\b{_YEAR}|q[1-4]{_YEAR}",
 }
-_ANY = re.compile(
-    "|".join(rf"(?P<{kind}>\b(?:{said})\b)" for kind, said in _PERIOD_PATTERNS.items())
-)
+_ANY = re.compile("|".join(rf"(?P<{kind}>\b(?:{said})\b)" for kind, said in _PERIOD_PATTERNS.items()))
 _OF_A_YEAR = {"half", "month", "quarter"}
 
 

@@ -27,11 +27,7 @@ IN_ROUND = {NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationStage.
 
 
 def explain_nomination(
-    records: RegisterQueries,
-    rulebooks: Rulebooks,
-    nomination: Nomination,
-    visibility: Visibility,
-    now: datetime,
+    records: RegisterQueries, rulebooks: Rulebooks, nomination: Nomination, visibility: Visibility, now: datetime
 ) -> Explanation:
     """Explain why a nomination is at its stage, as far as the reader may know.
 
@@ -39,17 +35,11 @@ def explain_nomination(
     """
     entries = (sealed.entry for sealed in records.chain(nomination.chain))
     return explain(
-        nomination,
-        rulebooks.of(nomination),
-        tasks_of(records, nomination, visibility),
-        now,
-        last_at_station(entries),
+        nomination, rulebooks.of(nomination), tasks_of(records, nomination, visibility), now, last_at_station(entries)
     )
 
 
-def tasks_of(
-    records: RegisterQueries, nomination: Nomination, visibility: Visibility
-) -> tuple[Task, ...]:
+def tasks_of(records: RegisterQueries, nomination: Nomination, visibility: Visibility) -> tuple[Task, ...]:
     """List the visible tasks of a nomination and of its round, sitting or decision."""
     found = records.awaited(nomination.chain)
     if nomination.stage in IN_ROUND:
@@ -150,11 +140,7 @@ class EligibilityShown:
 
 
 def judge_for_reader(
-    records: SubjectRecords,
-    nomination: Nomination,
-    rulebook: Rulebook,
-    at: datetime,
-    visibility: Visibility,
+    records: SubjectRecords, nomination: Nomination, rulebook: Rulebook, at: datetime, visibility: Visibility
 ) -> Judgement:
     """Judge a nomination by its own rulebook at `at`, on the record as the reader sees it."""
     evidence = records.evidence(build_evidence_query(nomination))
@@ -176,9 +162,7 @@ def build_eligibility_response(
     )
 
 
-def _show_findings(
-    findings: tuple[Finding, ...], wording: Wording, language: Language
-) -> Iterator[FindingShown]:
+def _show_findings(findings: tuple[Finding, ...], wording: Wording, language: Language) -> Iterator[FindingShown]:
     for one in findings:
         changes = (format_needed_change(wording, language, change) for change in one.would_change)
         yield FindingShown(

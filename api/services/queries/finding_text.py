@@ -12,9 +12,7 @@ _LISTED = {"scope": "initiative_scope", "level": "discipline_level", "cause": "h
 """The translation vocabulary of each fact field that takes a code."""
 
 
-def format_refusal_facts(
-    wording: Wording, language: Language, facts: Mapping[str, str]
-) -> dict[str, str]:
+def format_refusal_facts(wording: Wording, language: Language, facts: Mapping[str, str]) -> dict[str, str]:
     """Translate a refusal's structured facts for its message; of findings, only the first."""
     formatted = dict(facts)
     if vocabulary := _LISTED.get(facts.get("field", "")):
@@ -30,9 +28,7 @@ def format_refusal_facts(
     if "cells" in facts:
         formatted["cells"] = "; ".join(format_cell_errors(wording, language, facts["cells"]))
     if "changes" in facts:
-        formatted["changes"] = _format_changes(
-            wording, language, facts["changes"], int(facts["count"])
-        )
+        formatted["changes"] = _format_changes(wording, language, facts["changes"], int(facts["count"]))
     if "provision" in facts:
         one = json.loads(facts["provision"])
         formatted["provision"] = wording.say(language, f"provision.{one['code']}", **one["facts"])
@@ -41,10 +37,7 @@ def format_refusal_facts(
 
 def _format_changes(wording: Wording, language: Language, listed: str, count: int) -> str:
     """Format what has changed in a draft since it was printed."""
-    changes = [
-        wording.say(language, f"draft_change.{change['what']}", **change)
-        for change in json.loads(listed)
-    ]
+    changes = [wording.say(language, f"draft_change.{change['what']}", **change) for change in json.loads(listed)]
     if count > len(changes):
         changes.append(wording.say(language, "draft_change.more", count=count - len(changes)))
     return "; ".join(changes)
@@ -53,18 +46,12 @@ def _format_changes(wording: Wording, language: Language, listed: str, count: in
 def format_cell_errors(wording: Wording, language: Language, written: str) -> list[str]:
     """Format each spreadsheet error with its cell."""
     return [
-        ": ".join(
-            part
-            for part in (one["place"], wording.say(language, one["sentence"], **one["facts"]))
-            if part
-        )
+        ": ".join(part for part in (one["place"], wording.say(language, one["sentence"], **one["facts"])) if part)
         for one in json.loads(written)
     ]
 
 
-def format_finding(
-    wording: Wording, language: Language, code: str, facts: Mapping[str, str]
-) -> str:
+def format_finding(wording: Wording, language: Language, code: str, facts: Mapping[str, str]) -> str:
     """Format a finding."""
     return wording.say(language, f"finding.{code}", **facts)
 
@@ -76,15 +63,11 @@ def format_needed_change(wording: Wording, language: Language, change: str) -> s
     return wording.say(language, key, **facts) if wording.has(language, key) else change
 
 
-def format_entry_actor(
-    wording: Wording, language: Language, sealed: SealedEntry, *besides: str
-) -> str:
+def format_entry_actor(wording: Wording, language: Language, sealed: SealedEntry, *besides: str) -> str:
     """Format who is responsible for an audit entry, or "" if that is simply its actor."""
     signature, cause = sealed.signature, sealed.caused_by
     if signature and signature.entered_by:
-        return format_signature(
-            wording, language, signature, cause.number if cause else "", *besides
-        )
+        return format_signature(wording, language, signature, cause.number if cause else "", *besides)
     return format_cause(wording, language, cause, *besides) if cause else ""
 
 
@@ -140,9 +123,7 @@ _CODES = (
 )
 """Vocabularies for the codes in a fact. Only its first word can be a ``fact_kind``."""
 
-_WORD = re.compile(
-    "|".join(rf"\b{phrase}\b" for phrase in _PHRASES) + r"|(?<![\w-])[a-z_]+(?![\w-])"
-)
+_WORD = re.compile("|".join(rf"\b{phrase}\b" for phrase in _PHRASES) + r"|(?<![\w-])[a-z_]+(?![\w-])")
 
 
 def format_used_fact(wording: Wording, language: Language, used: str) -> str:

@@ -107,10 +107,7 @@ def words_of(text: str) -> tuple[QuestionWord, ...]:
 def says(text: str, asked: str) -> bool:
     """Return whether each query word is a prefix of a word of the text; True if none."""
     text_words = words_of(text)
-    return all(
-        any(one.letters == known.letters[: len(one.letters)] for known in text_words)
-        for one in words_of(asked)
-    )
+    return all(any(one.letters == known.letters[: len(one.letters)] for known in text_words) for one in words_of(asked))
 
 
 def _word(text: str) -> QuestionWord:
@@ -142,10 +139,7 @@ SHORTEST = 2
 def _common(words: tuple[QuestionWord, ...], called: tuple[QuestionWord, ...]) -> int:
     """Count the leading words that match."""
     pairs = zip(words, called, strict=False)
-    return next(
-        (at for at, (one, other) in enumerate(pairs) if not one.says(other)),
-        min(len(words), len(called)),
-    )
+    return next((at for at, (one, other) in enumerate(pairs) if not one.says(other)), min(len(words), len(called)))
 
 
 _DAY = re.compile(r"\b(?:(\d{1,2})[/.-])?(\d{1,2})[/.-]((?:19|20)\d\d)\b")
@@ -170,9 +164,7 @@ def _mark_days(question: str) -> tuple[str, list[str]]:
     return _DAY.sub(mark, question), wrong
 
 
-def _days(
-    words: tuple[QuestionWord, ...], today: date, year: int
-) -> tuple[date | None, date | None, set[int]]:
+def _days(words: tuple[QuestionWord, ...], today: date, year: int) -> tuple[date | None, date | None, set[int]]:
     """Return the query's first and last date, and the indexes of the words that give them.
 
     “Từ tháng 9” has no last date, and “đến tháng 9” no first.

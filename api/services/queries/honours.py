@@ -16,12 +16,7 @@ from suyton.domain.units.organisation import UnitHistories
 
 
 def find_honoured(
-    database: Database,
-    visibility: Visibility,
-    actor: Actor,
-    award_id: str,
-    unit_id: str,
-    at: datetime,
+    database: Database, visibility: Visibility, actor: Actor, award_id: str, unit_id: str, at: datetime
 ) -> list[YearsHonoured]:
     """List subjects with their awards, longest without this award (or any) first.
 
@@ -34,9 +29,7 @@ def find_honoured(
     records = _read_records(database, unit_ids, with_people=with_people)
     known = {one.subject_id for one in records}
     unrecorded = (
-        SubjectRecord(one, SubjectKind.COLLECTIVE, name, one)
-        for one, name in names.items()
-        if one not in known
+        SubjectRecord(one, SubjectKind.COLLECTIVE, name, one) for one, name in names.items() if one not in known
     )
     every = sorted(
         follow_mergers((*records, *unrecorded), units, today),
@@ -46,12 +39,7 @@ def find_honoured(
 
 
 def find_prospect_records(
-    database: Database,
-    units: UnitHistories,
-    unit_ids: Collection[str],
-    day: date,
-    *,
-    with_people: bool,
+    database: Database, units: UnitHistories, unit_ids: Collection[str], day: date, *, with_people: bool
 ) -> tuple[SubjectRecord, ...]:
     """Read the records of these units that can still be nominated: none of a unit that has ended,
     but those of its people if a successor carries on."""
@@ -63,9 +51,7 @@ def find_prospect_records(
     )
 
 
-def _read_records(
-    database: Database, unit_ids: Collection[str], *, with_people: bool
-) -> tuple[SubjectRecord, ...]:
+def _read_records(database: Database, unit_ids: Collection[str], *, with_people: bool) -> tuple[SubjectRecord, ...]:
     """Read the records, and only the newer one of a person who moved between these units."""
     stored = database.subject_records
     subjects = (one for unit in unit_ids if with_people for one in stored.subjects_of(unit))

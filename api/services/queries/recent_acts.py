@@ -54,9 +54,7 @@ def find_recent_acts(database: Database, account_id: str, at: datetime) -> Itera
     query = HistoryFilter(account_id=account_id, since=at - AS_FAR_BACK)
     entries = database.records.history(query, limit=AT_MOST).items
     # Votes are independent: a later vote does not follow from an earlier one.
-    positions = {
-        (one.entry.chain, one.sequence + 1) for one in entries if one.entry.tag != CAST_TAG
-    }
+    positions = {(one.entry.chain, one.sequence + 1) for one in entries if one.entry.tag != CAST_TAG}
     next_acts = database.watching.written_at(positions)
     for one in entries:
         found = next_acts.get((one.entry.chain, one.sequence + 1))

@@ -20,16 +20,12 @@ from suyton.ports import Rulebooks
 Dossier = Nomination | Decision
 
 
-def list_ended(
-    database: Database, rulebooks: Rulebooks, province_id: str, year: int
-) -> list[Dossier]:
+def list_ended(database: Database, rulebooks: Rulebooks, province_id: str, year: int) -> list[Dossier]:
     """List the permanently retained dossiers that ended in a year, decisions first."""
     records = database.records
     visibility = records.visibility_of_centre(province_id)
     issued = DecisionFilter(stage=DecisionStage.ISSUED, dated_in=year, visible_to=visibility)
-    granted = NominationFilter(
-        stages=GRANTED, decided=(date(year, 1, 1), date(year, 12, 31)), visible_to=visibility
-    )
+    granted = NominationFilter(stages=GRANTED, decided=(date(year, 1, 1), date(year, 12, 31)), visible_to=visibility)
     decisions = read_all(partial(records.decisions, wanted=issued))
     nominations = read_all(partial(records.nominations, granted))
     return [

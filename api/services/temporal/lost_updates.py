@@ -5,11 +5,7 @@ from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from functools import partial
 
-from temporalio.client import (
-    Client,
-    WorkflowUpdateFailedError,
-    WorkflowUpdateRPCTimeoutOrCancelledError,
-)
+from temporalio.client import Client, WorkflowUpdateFailedError, WorkflowUpdateRPCTimeoutOrCancelledError
 
 from api.services.periodic_task import PeriodicTask
 from api.services.temporal.errors import NotRunning, cancellable, missing_workflow, send_signal
@@ -38,9 +34,7 @@ class ForgottenActs(PeriodicTask):
     name = "lost_updates"
     pause_seconds = 60.0
 
-    def __init__(
-        self, records: RegisterQueries, client: Client, bring_back: RestartWorkflow
-    ) -> None:
+    def __init__(self, records: RegisterQueries, client: Client, bring_back: RestartWorkflow) -> None:
         super().__init__()
         self._records = records
         self._client = client
@@ -55,9 +49,7 @@ class ForgottenActs(PeriodicTask):
         until = now - SETTLED_AFTER
         since = self._seen_until or until - LOOKS_BACK
         latest = await run_in_threadpool(lambda: list(self._latest(since, until)))
-        notified = [
-            await self._notify_workflow(one) for one in latest if not await self._is_known(one)
-        ]
+        notified = [await self._notify_workflow(one) for one in latest if not await self._is_known(one)]
         self._seen_until = until
         return sum(notified)
 

@@ -34,12 +34,7 @@ from suyton.ports import Rulebooks
 from workflows.base.ids import TASK_QUEUE, is_workflow
 from workflows.base.options import RECEIPTS_KEPT
 from workflows.connection import RPC_LIMIT
-from workflows.messages import (
-    RoundCase,
-    SittingCase,
-    Unheard,
-    WorkerProgress,
-)
+from workflows.messages import RoundCase, SittingCase, Unheard, WorkerProgress
 
 AT_ONCE = 16
 """Cases compared concurrently; a worker may have to replay each one's history."""
@@ -104,9 +99,7 @@ RestartWorkflow = Callable[[str], Awaitable[bool]]
 class Repairs:
     """Compares cases with their workflows and restarts them. Safe to run concurrently."""
 
-    def __init__(
-        self, client: Client, database: Database, rulebooks: Rulebooks, task_queue: str = TASK_QUEUE
-    ) -> None:
+    def __init__(self, client: Client, database: Database, rulebooks: Rulebooks, task_queue: str = TASK_QUEUE) -> None:
         self._client = client
         self._records = database.records
         self._registered = database.registered
@@ -312,9 +305,7 @@ class Repairs:
 async def _ask_progress(handle: WorkflowHandle[object, object]) -> WorkerProgress | None:
     """Query a workflow's progress; return None if it does not answer."""
     try:
-        known: WorkerProgress = await handle.query(
-            "known", result_type=WorkerProgress, rpc_timeout=RPC_LIMIT
-        )
+        known: WorkerProgress = await handle.query("known", result_type=WorkerProgress, rpc_timeout=RPC_LIMIT)
     except WorkflowQueryFailedError:
         return None
     except RPCError as error:

@@ -19,14 +19,7 @@ from suyton.adapters.monitoring.metrics import ACTS_WAITING
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
-from suyton.domain.errors import (
-    DomainError,
-    EngineAway,
-    EnteredUntold,
-    IdempotencyKeyReused,
-    Unavailable,
-    Unsettled,
-)
+from suyton.domain.errors import DomainError, EngineAway, EnteredUntold, IdempotencyKeyReused, Unavailable, Unsettled
 from suyton.domain.placing import may_follow_placing
 from suyton.domain.request import Request, name_of
 from workflows.base.ids import retry_update_id, update_id
@@ -95,9 +88,7 @@ class ActSender:
         """Load the act's case from the database, or raise Unknown."""
         return self._records.case(sending.chain)
 
-    async def wait_for_placing(
-        self, sending: SentAct, nomination_ids: Collection[str] = ()
-    ) -> bool:
+    async def wait_for_placing(self, sending: SentAct, nomination_ids: Collection[str] = ()) -> bool:
         """Wait until long lists have placed what a new act depends on; return True if it waited.
 
         That is the act's own list or nomination, and the nominations that it names.

@@ -7,11 +7,7 @@ from time import monotonic
 from typing import TypedDict
 
 from temporalio.client import Client, RPCError
-from temporalio.common import (
-    TypedSearchAttributes,
-    WorkflowIDConflictPolicy,
-    WorkflowIDReusePolicy,
-)
+from temporalio.common import TypedSearchAttributes, WorkflowIDConflictPolicy, WorkflowIDReusePolicy
 from temporalio.service import RPCStatusCode
 
 from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
@@ -25,14 +21,7 @@ from workflows.base.ids import TASK_QUEUE
 from workflows.base.search_attributes import ALL as SEARCH_ATTRIBUTES
 from workflows.base.search_attributes import build_search_attributes
 from workflows.connection import RPC_LIMIT
-from workflows.messages import (
-    AnyCase,
-    DecisionCase,
-    NominationCase,
-    RoundCase,
-    SittingCase,
-    build_workflow_title,
-)
+from workflows.messages import AnyCase, DecisionCase, NominationCase, RoundCase, SittingCase, build_workflow_title
 
 UNKNOWN = {RPCStatusCode.INVALID_ARGUMENT, RPCStatusCode.UNIMPLEMENTED}
 """The namespace lacks the search attribute, or a test server has no search at all."""
@@ -57,9 +46,7 @@ def start_from(
     match stored:
         case Nomination():
             rulebook = rulebooks.of(stored).only([stored.award_id])
-            return WorkflowStart(
-                "NominationWorkflow", NominationCase(stored, rulebook, woken=woken)
-            )
+            return WorkflowStart("NominationWorkflow", NominationCase(stored, rulebook, woken=woken))
         case BlocRound():
             rulebook = rules_of_year(rulebooks.of(stored))
             return WorkflowStart("BlocRoundWorkflow", RoundCase(stored, rulebook, woken=woken))

@@ -93,20 +93,14 @@ def signed_in(
     container, now = container_of(request), datetime.now(UTC)
     with container.database.outside_moment():
         found = (
-            _identify_by_token(request, bearer.credentials, now)
-            if bearer
-            else _identify_with_csrf_check(request, now)
+            _identify_by_token(request, bearer.credentials, now) if bearer else _identify_with_csrf_check(request, now)
         )
         if found is None:
             raise ApiFault("not_signed_in")
         actor = replace(found.actor, is_unproved=needs_passkey_check(found, now))
         # Nearly every read needs it, and here it costs no second trip to the thread pool.
         is_read = request.method in READING
-        visibility = (
-            visibility_of(container.records, actor, now, found.provinces.values)
-            if is_read
-            else None
-        )
+        visibility = visibility_of(container.records, actor, now, found.provinces.values) if is_read else None
     reads_only = found.token is not None and found.token.reads_only
     caller = Caller(found.account, actor, now, reads_only=reads_only, visibility=visibility)
     request.state.actor = caller.actor  # the error handler redacts refusals for this user
@@ -162,9 +156,7 @@ def _is_stale(used_at: datetime | None, now: datetime) -> bool:
     return used_at is None or used_at < now - NOTED_EVERY
 
 
-def _identify_by_token(
-    request: Request, secret: str, now: datetime, *, asks: bool = False
-) -> Identity | None:
+def _identify_by_token(request: Request, secret: str, now: datetime, *, asks: bool = False) -> Identity | None:
     """Look up a token and check its restrictions. ``asks`` marks a POST that only reads."""
     database = container_of(request).database
     found = database.callers.by_token(secret, now)
@@ -211,9 +203,7 @@ async def admit_person(request: Request, login: str, password: str, at: datetime
     return account
 
 
-async def change_password(
-    request: Request, account: Account, present: str, new_password: str, at: datetime
-) -> None:
+async def change_password(request: Request, account: Account, present: str, new_password: str, at: datetime) -> None:
     """Change the password, and end the account's other sessions and tokens.
 
     Raises:
@@ -222,9 +212,7 @@ async def change_password(
         PasswordShort, PasswordKnown: the new password is too weak.
     """
     await admit_person(request, account.login, present, at)
-    current_secret = request.headers.get("authorization", "").partition(" ")[
-        2
-    ] or read_session_secret(request)
+    current_secret = request.headers.get("authorization", "").partition(" ")[2] or read_session_secret(request)
     change = container_of(request).database.credentials.change_password
     await run_in_threadpool(change, account, new_password, current_secret)
 
@@ -237,10 +225,7 @@ def start_session(
     expires_at = at + timedelta(hours=settings.session_hours)
     secret, session = credentials.open_session(account.id, at, expires_at)
     device = credentials.new_device(account.id)
-    for cookie, value, until in (
-        (SESSION_COOKIE, secret, expires_at),
-        (DEVICE_COOKIE, device, at + YEAR),
-    ):
+    for cookie, value, until in ((SESSION_COOKIE, secret, expires_at), (DEVICE_COOKIE, device, at + YEAR)):
         response.set_cookie(
             cookie_name(cookie, settings),
             value,
@@ -257,9 +242,7 @@ def finish_session(request: Request, response: Response) -> None:
     """End the session in the database and delete its cookie."""
     container = container_of(request)
     container.database.credentials.end_session(read_session_secret(request))
-    response.delete_cookie(
-        cookie_name(SESSION_COOKIE, container.settings), secure=container.settings.cookie_secure
-    )
+    response.delete_cookie(cookie_name(SESSION_COOKIE, container.settings), secure=container.settings.cookie_secure)
     # Keep the Back button from showing cached pages after sign-out.
     response.headers["Clear-Site-Data"] = '"cache"'
 
@@ -298,9 +281,7 @@ def _parse_accept_language(request: Request) -> Language:
     weight = 0.0
     for part in request.headers.get("accept-language", "").split(","):
         name, _, options = part.strip().partition(";")
-        language = next(
-            (one for one in LANGUAGES if name.strip().lower().split("-")[0] == one), None
-        )
+        language = next((one for one in LANGUAGES if name.strip().lower().split("-")[0] == one), None)
         given = _weight(options)
         if language is not None and given > weight:
             best, weight = language, given

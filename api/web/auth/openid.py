@@ -35,23 +35,17 @@ class ProviderRefused(Exception):
 
 def begin(provider: Provider, back: str, next_path: str, *, ties: bool) -> tuple[str, Attempt]:
     """Return the authorization URL and the attempt's state; or raise ProviderRefused."""
-    attempt = Attempt(
-        provider.id, "", secrets.token_urlsafe(32), secrets.token_urlsafe(48), next_path, ties
-    )
+    attempt = Attempt(provider.id, "", secrets.token_urlsafe(32), secrets.token_urlsafe(48), next_path, ties)
     try:
         url, state = _session(provider, back).create_authorization_url(
-            _endpoints(provider.issuer)["authorization_endpoint"],
-            nonce=attempt.nonce,
-            code_verifier=attempt.verifier,
+            _endpoints(provider.issuer)["authorization_endpoint"], nonce=attempt.nonce, code_verifier=attempt.verifier
         )
     except (requests.RequestException, KeyError, ValueError) as error:
         raise ProviderRefused(provider.id, error) from error
     return url, replace(attempt, state=state)
 
 
-def claims_of(
-    provider: Provider, redirect_uri: str, sent: str, attempt: Attempt
-) -> Mapping[str, Any]:
+def claims_of(provider: Provider, redirect_uri: str, sent: str, attempt: Attempt) -> Mapping[str, Any]:
     """Exchange the code in the callback URL ``sent`` for the user's validated claims.
 
     Raises:
@@ -75,12 +69,8 @@ def claims_of(
             code_verifier=attempt.verifier,
             timeout=PATIENCE_SECONDS,
         )
-        keys = [
-            one for one in _ask_address(endpoints["jwks_uri"])["keys"] if _is_supported_key(one)
-        ]
-        claims = jwt.decode(
-            token["id_token"], KeySet.import_key_set({"keys": keys}), algorithms=SIGNED_BY
-        ).claims
+        keys = [one for one in _ask_address(endpoints["jwks_uri"])["keys"] if _is_supported_key(one)]
+        claims = jwt.decode(token["id_token"], KeySet.import_key_set({"keys": keys}), algorithms=SIGNED_BY).claims
         rules.validate(claims)
         more: Mapping[str, Any] | None = {}
         if provider.lacking(claims) and "userinfo_endpoint" in endpoints:
@@ -89,9 +79,7 @@ def claims_of(
         raise ProviderRefused(provider.id, error) from error
     claims = {**(more or {}), **claims}
     if lacking := provider.lacking(claims):
-        log.warning(
-            "sign_in.claims_absent", extra={"provider": provider.id, "claims": sorted(lacking)}
-        )
+        log.warning("sign_in.claims_absent", extra={"provider": provider.id, "claims": sorted(lacking)})
     return claims if more is None else provider.fill_empty(claims)
 
 
@@ -110,9 +98,7 @@ def _fetch_userinfo(
     try:
         userinfo = _ask_address(url, {"Authorization": f"Bearer {token['access_token']}"})
     except (requests.RequestException, KeyError) as error:
-        log.warning(
-            "sign_in.userinfo", extra={"provider": provider.id, "fault": type(error).__name__}
-        )
+        log.warning("sign_in.userinfo", extra={"provider": provider.id, "fault": type(error).__name__})
         return None
     if userinfo.get("sub") != claims["sub"]:
         raise ValueError("sub")

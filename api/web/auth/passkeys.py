@@ -61,9 +61,7 @@ def registration_options(container: Container, secret: str, account: Account) ->
     import webauthn
     from webauthn.helpers import structs
 
-    known = [
-        structs.PublicKeyCredentialDescriptor(id=_id(one)) for one in _keys(container, account)
-    ]
+    known = [structs.PublicKeyCredentialDescriptor(id=_id(one)) for one in _keys(container, account)]
     options = webauthn.generate_registration_options(
         rp_id=_relying_party(container)[0],
         rp_name="Suy Tôn",
@@ -79,18 +77,12 @@ def authentication_options(container: Container, secret: str, account: Account) 
     import webauthn
     from webauthn.helpers import structs
 
-    known = [
-        structs.PublicKeyCredentialDescriptor(id=_id(one)) for one in _keys(container, account)
-    ]
-    options = webauthn.generate_authentication_options(
-        rp_id=_relying_party(container)[0], allow_credentials=known
-    )
+    known = [structs.PublicKeyCredentialDescriptor(id=_id(one)) for one in _keys(container, account)]
+    options = webauthn.generate_authentication_options(rp_id=_relying_party(container)[0], allow_credentials=known)
     return _write_options(container, secret, options)
 
 
-def add(
-    container: Container, secret: str, account: Account, name: str, credential: str, now: datetime
-) -> None:
+def add(container: Container, secret: str, account: Account, name: str, credential: str, now: datetime) -> None:
     """Verify and store a new passkey; raise ApiFault key_refused if it is invalid."""
     import webauthn
     from webauthn.helpers import bytes_to_base64url
@@ -112,9 +104,7 @@ def add(
     container.database.passkeys.prove(sha256(secret), key, made.sign_count, now)
 
 
-def prove(
-    container: Container, secret: str, account: Account, credential: str, now: datetime
-) -> None:
+def prove(container: Container, secret: str, account: Account, credential: str, now: datetime) -> None:
     """Verify a passkey assertion and mark the session as confirmed.
 
     Raises ApiFault key_refused, also for a cloned key if the device has a signature counter.

@@ -121,11 +121,7 @@ class BodyLimit:
     """ASGI middleware that answers 413 to an oversized body and 408 to a stalled one."""
 
     def __init__(
-        self,
-        app: ASGIApp,
-        limit_mb: int,
-        patience: float = PATIENCE_SECONDS,
-        grace: float = GRACE_SECONDS,
+        self, app: ASGIApp, limit_mb: int, patience: float = PATIENCE_SECONDS, grace: float = GRACE_SECONDS
     ) -> None:
         self._app = app
         self._limit_mb = limit_mb

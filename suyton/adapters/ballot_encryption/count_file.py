@@ -99,9 +99,7 @@ def _no_number(constant: str) -> NoReturn:
     raise CountFileFault(constant, "is not a number of JSON")
 
 
-def _find_differences(
-    given: Any, parsed: Any, path: tuple[str | int, ...]
-) -> Iterator[tuple[str | int, ...]]:
+def _find_differences(given: Any, parsed: Any, path: tuple[str | int, ...]) -> Iterator[tuple[str | int, ...]]:
     """Yield the paths at which the input differs from the parsed and re-serialized count."""
     if isinstance(given, dict) and isinstance(parsed, dict):
         for name, value in given.items():

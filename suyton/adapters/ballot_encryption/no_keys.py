@@ -22,7 +22,5 @@ class NoKeys:
 
 
 def _refuse(ballot_id: str) -> NoReturn:
-    message = (
-        f"This process keeps no keys of ballots, so it can neither open nor count {ballot_id}."
-    )
+    message = f"This process keeps no keys of ballots, so it can neither open nor count {ballot_id}."
     raise KeysOutOfReach(message)

@@ -17,10 +17,7 @@ def build_document_store(settings: StoreSettings) -> DocumentStore:
         from suyton.adapters.documents.s3_store import S3Store  # Imported late: boto3 is large.
 
         return S3Store(
-            settings.store_url,
-            settings.upload_limit_mb,
-            endpoint=settings.s3_endpoint_url,
-            region=settings.s3_region,
+            settings.store_url, settings.upload_limit_mb, endpoint=settings.s3_endpoint_url, region=settings.s3_region
         )
     if settings.store_dir is None:
         raise SettingsFault("SUYTON_STORE_DIR is missing: the folder for documents.")
@@ -29,8 +26,6 @@ def build_document_store(settings: StoreSettings) -> DocumentStore:
 
 def build_uploads(settings: Settings, store: DocumentStore) -> Uploads:
     """Build the upload service, with a virus scanner if one is configured."""
-    rule = UploadRule(
-        settings.upload_kinds, settings.upload_name_letters, settings.upload_unused_mb
-    )
+    rule = UploadRule(settings.upload_kinds, settings.upload_name_letters, settings.upload_unused_mb)
     scanner = ClamdScanner(settings.clamav_address) if settings.clamav_address else None
     return Uploads(store, rule, scanner)

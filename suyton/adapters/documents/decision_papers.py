@@ -22,11 +22,7 @@ class DecisionRenderer:
     """Implements the DecisionPapers port with Typst and PDF form fields."""
 
     def __init__(
-        self,
-        renderer: TypstRenderer,
-        fields: NumberFields,
-        offices: Callable[[str], IssuingOffice],
-        public_url: str,
+        self, renderer: TypstRenderer, fields: NumberFields, offices: Callable[[str], IssuingOffice], public_url: str
     ) -> None:
         """Take a lookup of offices by province id, and the base URL for verification links."""
         self._renderer = renderer
@@ -34,9 +30,7 @@ class DecisionRenderer:
         self._offices = offices
         self._public_url = public_url
 
-    def prepare(
-        self, decision: Decision, rulebook: Rulebook, refers_on: date | None, at: datetime
-    ) -> bytes:
+    def prepare(self, decision: Decision, rulebook: Rulebook, refers_on: date | None, at: datetime) -> bytes:
         kind, content = build_decision_content(
             decision,
             self._offices(decision.province_id),
@@ -56,6 +50,4 @@ class DecisionRenderer:
         place = self._offices(decision.province_id).place
         on = decision.dated_on
         dated = f"{place}, {format_official_date(on) if on else BY_HAND.join(('ngày', 'tháng', 'năm', ''))}"
-        return self._fields.fill(
-            signed, decision.number or f"{BY_HAND}/{decision.symbol}", dated, proof
-        )
+        return self._fields.fill(signed, decision.number or f"{BY_HAND}/{decision.symbol}", dated, proof)

@@ -79,11 +79,7 @@ class IssuingOffices:
 
 
 def render_sample_papers(
-    office: IssuingOffice,
-    renderer: TypstRenderer,
-    rulebook: Rulebook,
-    at: datetime,
-    terms: TermLookup,
+    office: IssuingOffice, renderer: TypstRenderer, rulebook: Rulebook, at: datetime, terms: TermLookup
 ) -> dict[DocumentKind, bytes]:
     """Render sample papers to validate an office's details before they take effect.
 

@@ -46,9 +46,7 @@ class PageText:
 def extract_page_texts(pdf: bytes, most: int | None = None) -> tuple[PageText, ...]:
     """Extract the text of all pages, or of the first ``most``, for screen readers."""
     with _open_pdf(pdf) as document:
-        return tuple(
-            _words(_flatten_and_crop(document, number)) for number in range(len(document))[:most]
-        )
+        return tuple(_words(_flatten_and_crop(document, number)) for number in range(len(document))[:most])
 
 
 @lru_cache(PREVIEW_CACHE_SIZE)
@@ -57,9 +55,7 @@ def render_page_png(pdf: bytes, page: int) -> bytes | None:
     with _open_pdf(pdf) as document:
         if not 1 <= page <= len(document):
             return None
-        image: Image.Image = (
-            _flatten_and_crop(document, page - 1).render(scale=DOTS_PER_POINT).to_pil()
-        )
+        image: Image.Image = _flatten_and_crop(document, page - 1).render(scale=DOTS_PER_POINT).to_pil()
     png = BytesIO()
     quantized = image.convert("RGB").quantize(COLOURS, method=Image.Quantize.FASTOCTREE)
     quantized.save(png, "PNG")
@@ -115,9 +111,7 @@ def _flatten_and_crop(document: Any, number: int) -> Any:
         with closing(document[number]) as page:
             page.flatten()
     with closing(document[number]) as page:
-        bounds = [one.get_bounds() for one in page.get_objects(max_depth=1)] or [
-            page.get_mediabox()
-        ]
+        bounds = [one.get_bounds() for one in page.get_objects(max_depth=1)] or [page.get_mediabox()]
         left, bottom, right, top = page.get_mediabox()
         page.set_cropbox(
             max(left, min(one[0] for one in bounds) - EDGE),

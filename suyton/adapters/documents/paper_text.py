@@ -12,11 +12,7 @@ def printable(content: object) -> object:
     dropped, except newlines and tabs. Archives reject them, and some could disguise a name.
     """
     if isinstance(content, str):
-        visible = (
-            one
-            for one in content
-            if one in ALLOWED_CONTROL_CHARS or unicodedata.category(one)[0] != "C"
-        )
+        visible = (one for one in content if one in ALLOWED_CONTROL_CHARS or unicodedata.category(one)[0] != "C")
         return unicodedata.normalize("NFC", "".join(visible))
     if isinstance(content, dict):
         return {name: printable(value) for name, value in content.items()}

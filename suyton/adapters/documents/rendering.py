@@ -58,14 +58,10 @@ RENDER_CACHE_SIZE = 32
 STANDARDS: list[Any] = ["a-2a", "ua-1"]
 """PDF/A for archiving (ISO 19005-2, level A) and PDF/UA for screen readers (ISO 14289-1)."""
 
-_COVERED_BY_ALL_FONTS = re.compile(
-    r"[ \t\r\n!-~\u00a0-\u017f\u01a0\u01a1\u01af\u01b0\u1ea0-\u1ef9–—‘’“”…•]*"
-)
+_COVERED_BY_ALL_FONTS = re.compile(r"[ \t\r\n!-~\u00a0-\u017f\u01a0\u01a1\u01af\u01b0\u1ea0-\u1ef9–—‘’“”…•]*")
 """Ordinary Vietnamese text, which every font covers. Only other text needs a trial render."""
 
-_TYPST_ERROR = re.compile(
-    r"^error: (?P<problem>.+?)\n\s*┌─ (?P<file>.+?):(?P<line>\d+):\d+", re.M | re.S
-)
+_TYPST_ERROR = re.compile(r"^error: (?P<problem>.+?)\n\s*┌─ (?P<file>.+?):(?P<line>\d+):\d+", re.M | re.S)
 
 _MISSING_GLYPH = re.compile(r'the text `"(?P<sign>.+)"` could not be displayed')
 
@@ -82,12 +78,8 @@ class TypstRenderer:
         self._folder = TemplatesFolder(province_dir)
         self._fonts = faces(self._folder.font_dirs, system_fonts=system_fonts)
         no_faces = typst.Fonts(include_system_fonts=False, include_embedded_fonts=False)
-        self._blank = typst.Compiler(
-            self._folder.root / BLANK, root=self._folder.root, font_paths=no_faces
-        )
-        self._glyph_checker = typst.Compiler(
-            self._folder.root / SIGNS, root=self._folder.root, font_paths=self._fonts
-        )
+        self._blank = typst.Compiler(self._folder.root / BLANK, root=self._folder.root, font_paths=no_faces)
+        self._glyph_checker = typst.Compiler(self._folder.root / SIGNS, root=self._folder.root, font_paths=self._fonts)
         self._compilers: dict[DocumentKind, typst.Compiler] = {}
         self._lock = threading.Lock()
         self._render_cached = lru_cache(RENDER_CACHE_SIZE)(self._render_uncached)
@@ -112,9 +104,7 @@ class TypstRenderer:
         content_json = _json_of({"title": SIGNS, "text": text})
         with self._lock:
             try:
-                self._glyph_checker.compile(
-                    format="pdf", sys_inputs={"content": content_json}, pdf_standards=STANDARDS
-                )
+                self._glyph_checker.compile(format="pdf", sys_inputs={"content": content_json}, pdf_standards=STANDARDS)
             except typst.TypstError as error:
                 raise _convert_typst_error(SIGNS, error) from error
 
@@ -172,6 +162,4 @@ def _convert_typst_error(template: str, error: typst.TypstError) -> DomainError:
     found = _TYPST_ERROR.search(error.diagnostic)
     if found is None:
         return TemplateFailed(template=template, line=0, problem=error.message)
-    return TemplateFailed(
-        template=Path(found["file"]).name, line=found["line"], problem=found["problem"]
-    )
+    return TemplateFailed(template=Path(found["file"]).name, line=found["line"], problem=found["problem"])

@@ -47,9 +47,7 @@ class S3Store:
         self._bucket = parts.netloc
         self._prefix = parts.path.strip("/")
         self._limit_mb = limit_mb
-        self._client = boto3.client(
-            "s3", endpoint_url=endpoint or None, region_name=region or None, config=CLIENT
-        )
+        self._client = boto3.client("s3", endpoint_url=endpoint or None, region_name=region or None, config=CLIENT)
 
     def put(self, content: BinaryIO, media_type: str, name: str, kind: str) -> DocumentReference:
         """Store a stream under its hash. Storing the same bytes again repairs a damaged object.
@@ -63,10 +61,7 @@ class S3Store:
             spooled.seek(0)
             try:
                 self._client.upload_fileobj(
-                    spooled,
-                    self._bucket,
-                    self._key(sha256),
-                    ExtraArgs={"ContentType": media_type},
+                    spooled, self._bucket, self._key(sha256), ExtraArgs={"ContentType": media_type}
                 )
             except (*UNAVAILABLE_ERRORS, ClientError) as error:
                 raise StoreAway() from error

@@ -53,9 +53,7 @@ class TemplatesFolder:
 
 def _merge_template_folders(province_dir: Path) -> Path:
     if not province_dir.is_dir():
-        raise TemplateFailed(
-            template=str(province_dir), line=0, problem="SUYTON_TEMPLATES_DIR names no folder"
-        )
+        raise TemplateFailed(template=str(province_dir), line=0, problem="SUYTON_TEMPLATES_DIR names no folder")
     for template in sorted(province_dir.rglob("*.typ")):
         _check_no_package_imports(template, str(template.relative_to(province_dir)))
     root = Path(tempfile.mkdtemp(prefix="suyton-templates-"))
@@ -69,6 +67,4 @@ def _check_no_package_imports(template: Path, name: str) -> None:
     """Reject package imports: rendering in thirty years must not need a third-party server."""
     for number, line in enumerate(template.read_text("utf-8").splitlines(), start=1):
         if _PACKAGE.search(line.split("//")[0]):
-            raise TemplateFailed(
-                template=name, line=number, problem="packages from the network are not used here"
-            )
+            raise TemplateFailed(template=name, line=number, problem="packages from the network are not used here")

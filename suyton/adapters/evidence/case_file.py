@@ -27,12 +27,7 @@ class NoCaseFile(Exception):
     """The file is not a case file, or cannot be read; the message says why."""
 
 
-def pack(
-    proofs: Iterable[Proof],
-    key: Verifier,
-    files: Iterable[tuple[str, BinaryIO]],
-    history: bytes,
-) -> BinaryIO:
+def pack(proofs: Iterable[Proof], key: Verifier, files: Iterable[tuple[str, BinaryIO]], history: bytes) -> BinaryIO:
     """Build the ZIP and return it rewound.
 
     ``files`` are stored by name under ``files/``. ``history`` is a human-readable PDF of the
@@ -141,9 +136,7 @@ def _find_gaps(proofs: Mapping[int, Proof]) -> Iterator[CaseFileProblem]:
         ends[chain] = entry.sequence, sha256(proof.words.encode()).hexdigest()
 
 
-def _check_files(
-    entries: Iterable[ProvedEntry], hashes: Mapping[str, str]
-) -> Iterator[CaseFileProblem]:
+def _check_files(entries: Iterable[ProvedEntry], hashes: Mapping[str, str]) -> Iterator[CaseFileProblem]:
     """Yield a failure for each attachment missing or altered, and each unreferenced file."""
     present, referenced = set(hashes.values()), set()
     for entry in entries:

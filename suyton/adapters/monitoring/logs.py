@@ -34,13 +34,8 @@ class PlainFormatter(logging.Formatter):
 
     def format(self, record: logging.LogRecord) -> str:
         """Format the record as one line that ends with its `key=value` data."""
-        data = (
-            f"{name}={_quote_if_needed(str(value))}"
-            for name, value in extract_log_data(record).items()
-        )
-        return " ".join(
-            (_format_log_time(record), record.levelname, record.name, _write_message(record), *data)
-        )
+        data = (f"{name}={_quote_if_needed(str(value))}" for name, value in extract_log_data(record).items())
+        return " ".join((_format_log_time(record), record.levelname, record.name, _write_message(record), *data))
 
 
 class JsonFormatter(logging.Formatter):
@@ -60,9 +55,7 @@ class JsonFormatter(logging.Formatter):
 FORMATS = {"text": PlainFormatter, "json": JsonFormatter}
 
 
-def start_logging(
-    level: str, file: Path | None = None, form: Literal["text", "json"] = "text"
-) -> None:
+def start_logging(level: str, file: Path | None = None, form: Literal["text", "json"] = "text") -> None:
     """Configure logging to standard error, or to `file` if given."""
     handler = logging.StreamHandler() if file is None else logging.FileHandler(file, "a", "utf-8")
     handler.setFormatter(FORMATS[form]())
@@ -70,9 +63,7 @@ def start_logging(
     logging.basicConfig(level=level, handlers=[handler], force=True)
     logging.captureWarnings(True)
     # Alembic would otherwise log on every schema check, including each health check.
-    logging.getLogger("alembic.runtime.migration").addFilter(
-        lambda record: str(record.msg).startswith("Running")
-    )
+    logging.getLogger("alembic.runtime.migration").addFilter(lambda record: str(record.msg).startswith("Running"))
 
 
 def extract_log_data(record: logging.LogRecord) -> dict[str, object]:
@@ -101,11 +92,7 @@ def _describe_exception(error: BaseException, *, whole: bool) -> dict[str, str]:
         f"{frame.f_code.co_filename.removeprefix(f'{HOME}/')}:{line}"
         for frame, line in traceback.walk_tb(error.__traceback__)
     ]
-    ours = (
-        [frame_name for frame_name in frames if frame_name.startswith(_OUR_FILES)]
-        or frames
-        or ["nowhere"]
-    )
+    ours = [frame_name for frame_name in frames if frame_name.startswith(_OUR_FILES)] or frames or ["nowhere"]
     return {"fault": type(error).__name__, "at": ">".join(ours if whole else ours[-1:])}
 
 
@@ -114,9 +101,7 @@ _OUR_FILES = (*(f"{name}/" for name in OURS), "worker.py")
 
 def _write_message(record: logging.LogRecord) -> str:
     """Return the message on one line, without control characters."""
-    return "".join(
-        char if char.isprintable() else " " for char in " ".join(record.getMessage().split())
-    )
+    return "".join(char if char.isprintable() else " " for char in " ".join(record.getMessage().split()))
 
 
 def _quote_if_needed(value: str) -> str:

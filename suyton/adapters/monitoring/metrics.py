@@ -29,9 +29,7 @@ REFUSALS = Counter("suyton_refusals", "Requests that were refused or failed, by 
 for _code in ("internal_error", "engine_away"):
     REFUSALS.labels(_code)  # start at zero, or the first increase would not show
 TROUBLE = Gauge("suyton_trouble", "1 while /health/ready reports this problem.", ["kind"])
-ACTS_WAITING = Gauge(
-    "suyton_acts_waiting_for_engine", "Acts of this process that await Temporal's response."
-)
+ACTS_WAITING = Gauge("suyton_acts_waiting_for_engine", "Acts of this process that await Temporal's response.")
 
 METRICS_CACHE_SECONDS = 10
 """How long the database metrics are cached, however often they are scraped."""
@@ -58,9 +56,7 @@ def serve_metrics(address: str, database: Database) -> Iterator[PrometheusConfig
     server, thread = serve(int(port), host, everything)
     try:
         # Use the names and units of Temporal's documentation.
-        yield PrometheusConfig(
-            of_sdk, counters_total_suffix=True, unit_suffix=True, durations_as_seconds=True
-        )
+        yield PrometheusConfig(of_sdk, counters_total_suffix=True, unit_suffix=True, durations_as_seconds=True)
     finally:
         server.shutdown()
         server.server_close()
@@ -84,9 +80,7 @@ class DatabaseMetrics:
 
     def _connections(self) -> Iterator[Metric]:
         prefix = "Database connections that this process "
-        yield _gauge(
-            "connections_in_use", f"{prefix}uses.", {(): self._database.connections_in_use}
-        )
+        yield _gauge("connections_in_use", f"{prefix}uses.", {(): self._database.connections_in_use})
         yield _gauge("connections_allowed", f"{prefix}may use.", {(): self._database.connections})
 
     def _cases(self) -> Iterator[Metric]:
@@ -109,9 +103,7 @@ class DatabaseMetrics:
         yield _gauge("last_backup_timestamp_seconds", "When `suyton backup` last completed.", at)
 
 
-def _gauge(
-    name: str, description: str, values: Mapping[tuple[str, ...], float], *labels: str
-) -> GaugeMetricFamily:
+def _gauge(name: str, description: str, values: Mapping[tuple[str, ...], float], *labels: str) -> GaugeMetricFamily:
     family = GaugeMetricFamily(f"suyton_{name}", description, labels=labels)
     for of, value in values.items():
         family.add_metric(of, value)

@@ -8,13 +8,7 @@ from typing import TYPE_CHECKING
 
 from temporalio import activity, workflow
 from temporalio.client import Interceptor
-from temporalio.runtime import (
-    LogForwardingConfig,
-    LoggingConfig,
-    Runtime,
-    TelemetryConfig,
-    TelemetryFilter,
-)
+from temporalio.runtime import LogForwardingConfig, LoggingConfig, Runtime, TelemetryConfig, TelemetryFilter
 
 from suyton.adapters.monitoring import metrics
 from suyton.adapters.persistence.database import Database
@@ -45,9 +39,7 @@ class Monitor:
 
 
 @contextmanager
-def monitor_process(
-    database: Database, metrics_address: str = "", traces_url: str = ""
-) -> Iterator[Monitor]:
+def monitor_process(database: Database, metrics_address: str = "", traces_url: str = "") -> Iterator[Monitor]:
     """Start metrics and tracing, each only if its address is given, and stop them on exit.
 
     Raises:

@@ -22,12 +22,7 @@ from sqlalchemy import Engine
 from temporalio.client import Interceptor as ClientInterceptor
 from temporalio.contrib.opentelemetry import TracingInterceptor
 from temporalio.converter import PayloadConverter
-from temporalio.worker import (
-    HandleUpdateInput,
-    Interceptor,
-    WorkflowInboundInterceptor,
-    WorkflowInterceptorClassInput,
-)
+from temporalio.worker import HandleUpdateInput, Interceptor, WorkflowInboundInterceptor, WorkflowInterceptorClassInput
 
 EXPORTED_SPAN_ATTRIBUTES = frozenset(
     {
@@ -66,15 +61,11 @@ class Traces:
     def trace_statements(self, engine: Engine) -> None:
         """Record a span for each SQL statement on this SQLAlchemy engine."""
         # The instrumentor declares SQLAlchemy < 2.1, but works with 2.1 too.
-        SQLAlchemyInstrumentor().instrument(
-            engine=engine, tracer_provider=self._provider, skip_dep_check=True
-        )
+        SQLAlchemyInstrumentor().instrument(engine=engine, tracer_provider=self._provider, skip_dep_check=True)
 
     def trace_requests(self, app: FastAPI) -> None:
         """Record a span for each HTTP request, named by its route."""
-        FastAPIInstrumentor.instrument_app(
-            app, tracer_provider=self._provider, exclude_spans=["receive", "send"]
-        )
+        FastAPIInstrumentor.instrument_app(app, tracer_provider=self._provider, exclude_spans=["receive", "send"])
 
     def flush(self) -> None:
         """Export the buffered spans."""
@@ -92,9 +83,7 @@ class RequestTracing(ClientInterceptor, Interceptor):
     The SDK would put them into the trace that started the workflow, which may be months old.
     """
 
-    def workflow_interceptor_class(
-        self, _: WorkflowInterceptorClassInput
-    ) -> type[WorkflowInboundInterceptor]:
+    def workflow_interceptor_class(self, _: WorkflowInterceptorClassInput) -> type[WorkflowInboundInterceptor]:
         """Return the interceptor, which must run after the SDK's own."""
         return _UpdateTraceInterceptor
 

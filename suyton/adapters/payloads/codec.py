@@ -10,11 +10,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from temporalio.api.common.v1 import Payload
-from temporalio.converter import (
-    DataConverter,
-    DefaultFailureConverterWithEncodedAttributes,
-    PayloadCodec,
-)
+from temporalio.converter import DataConverter, DefaultFailureConverterWithEncodedAttributes, PayloadCodec
 
 from suyton.adapters.payloads.cipher import Cipher
 from suyton.adapters.payloads.keys import PayloadKeys
@@ -55,7 +51,5 @@ class AesGcmCodec(PayloadCodec):
 def with_payload_encryption(converter: DataConverter, keys: PayloadKeys) -> DataConverter:
     """Return the converter with encryption added, also of failure messages."""
     return replace(
-        converter,
-        payload_codec=AesGcmCodec(keys),
-        failure_converter_class=DefaultFailureConverterWithEncodedAttributes,
+        converter, payload_codec=AesGcmCodec(keys), failure_converter_class=DefaultFailureConverterWithEncodedAttributes
     )

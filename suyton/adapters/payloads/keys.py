@@ -17,9 +17,7 @@ from suyton.settings import Settings, SettingsFault
 
 KEY_BYTES = 32
 """AES-256 (NIST FIPS 197)."""
-REMARK = (
-    "# Keys of Suy Tôn's Temporal payloads. Keep a copy apart: without them no case can go on.\n"
-)
+REMARK = "# Keys of Suy Tôn's Temporal payloads. Keep a copy apart: without them no case can go on.\n"
 
 
 class KeysFault(SettingsFault):
@@ -57,9 +55,7 @@ class PayloadKeys:
                     raise KeysFault(f"{file}, line {number}: the key {key_id} is listed twice.")
                 keys[key_id] = key
         if not keys:
-            raise KeysFault(
-                f"The key file {file} holds no key. Make one with: suyton payload-keys new {file}"
-            )
+            raise KeysFault(f"The key file {file} holds no key. Make one with: suyton payload-keys new {file}")
         return cls(keys)
 
 
@@ -117,7 +113,5 @@ def _read_line(file: Path, number: int, line: str) -> tuple[str, bytes]:
     except binascii.Error:
         key = b""
     if len(key) != KEY_BYTES:
-        raise KeysFault(
-            f"{file}, line {number}: a line is “id base64”, with a key of {KEY_BYTES} bytes."
-        )
+        raise KeysFault(f"{file}, line {number}: a line is “id base64”, with a key of {KEY_BYTES} bytes.")
     return key_id, key

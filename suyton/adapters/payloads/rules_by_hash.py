@@ -32,10 +32,7 @@ class RulesByHashCodec(PayloadCodec):
     """Replaces rules by their hash before `next_codec` encodes, and restores them after decoding."""
 
     def __init__(
-        self,
-        archive: RulebookArchive,
-        next_codec: PayloadCodec | None = None,
-        run_query: RunQuery = asyncio.to_thread,
+        self, archive: RulebookArchive, next_codec: PayloadCodec | None = None, run_query: RunQuery = asyncio.to_thread
     ) -> None:
         self._run = run_query
         self._archive = archive
@@ -45,8 +42,7 @@ class RulesByHashCodec(PayloadCodec):
     async def encode(self, payloads: Sequence[Payload]) -> list[Payload]:
         """Store the rules in the database and replace them by their hash, then run the next codec."""
         named = [
-            await self._run(partial(self._take_rules_out, one)) if _may_hold_rules(one) else one
-            for one in payloads
+            await self._run(partial(self._take_rules_out, one)) if _may_hold_rules(one) else one for one in payloads
         ]
         return await self._next.encode(named) if self._next else named
 
@@ -54,9 +50,7 @@ class RulesByHashCodec(PayloadCodec):
         """Run the next codec, then restore the rules; raises PayloadUnreadable."""
         named = await self._next.decode(payloads) if self._next else payloads
         return [
-            await self._run(partial(self._put_rules_back, one))
-            if RULES_HASH_KEY in one.metadata
-            else one
+            await self._run(partial(self._put_rules_back, one)) if RULES_HASH_KEY in one.metadata else one
             for one in named
         ]
 
@@ -95,6 +89,4 @@ def with_rules_by_hash(
     converter: DataConverter, archive: RulebookArchive, run_query: RunQuery = asyncio.to_thread
 ) -> DataConverter:
     """Return the converter with rules replaced by their hash before its own codec runs."""
-    return replace(
-        converter, payload_codec=RulesByHashCodec(archive, converter.payload_codec, run_query)
-    )
+    return replace(converter, payload_codec=RulesByHashCodec(archive, converter.payload_codec, run_query))

@@ -8,18 +8,8 @@ from functools import partial
 from sqlalchemy import ColumnElement, bindparam, or_, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.assignments import (
-    find_revocations,
-    list_notices,
-    lock_signers_assignments,
-)
-from suyton.adapters.persistence.audit_log import (
-    NOBODY,
-    append_entry,
-    find_receipt_by_key,
-    insert_notice,
-    lock_chain,
-)
+from suyton.adapters.persistence.assignments import find_revocations, list_notices, lock_signers_assignments
+from suyton.adapters.persistence.audit_log import NOBODY, append_entry, find_receipt_by_key, insert_notice, lock_chain
 from suyton.adapters.persistence.mapping import columns_of, from_row, to_row
 from suyton.adapters.persistence.organisation_queries import province_of, read_provinces
 from suyton.adapters.persistence.passwords import Passwords, make_password_placeholder
@@ -110,13 +100,9 @@ class Accounts(Queries):
             held = session.scalars(_APPOINTMENTS, {"account": account.id})
             appointed = tuple(Appointment(*one) for one in held)
             every = partial(read_provinces, session)
-            return Actor(
-                account.id, account.name, add_derived_appointments(session, appointed, every)
-            )
+            return Actor(account.id, account.name, add_derived_appointments(session, appointed, every))
 
-    def holders(
-        self, roles: Collection[Role], scope_id: str, at: datetime
-    ) -> tuple[tuple[Account, Role], ...]:
+    def holders(self, roles: Collection[Role], scope_id: str, at: datetime) -> tuple[tuple[Account, Role], ...]:
         """List who holds one of these roles in this scope at ``at``, by role and name."""
         found = self._list_rows(
             select(AccountRow, AppointmentRow.role)
@@ -144,9 +130,7 @@ class Accounts(Queries):
         with self._transactions.read() as session:
             row = require_found(session.get(CouncilRow, council_id), "council", council_id)
             stored = from_row(row, Council)
-        return with_current_members(
-            stored, self._disambiguate_names([account for account, _ in holders], at)
-        )
+        return with_current_members(stored, self._disambiguate_names([account for account, _ in holders], at))
 
     def _disambiguate_names(self, accounts: Sequence[Account], at: datetime) -> dict[str, str]:
         """Return a display name for each account, by id.
@@ -156,9 +140,7 @@ class Accounts(Queries):
         names = {one.id: one.name for one in accounts}
         for same in _find_alike(names):
             held = select(AppointmentRow.account_id, UnitRow.name).where(
-                AppointmentRow.account_id.in_(same),
-                AppointmentRow.scope_id == UnitRow.id,
-                *_is_held(at),
+                AppointmentRow.account_id.in_(same), AppointmentRow.scope_id == UnitRow.id, *_is_held(at)
             )
             units = {row.account_id: row.name for row in self._list_rows(held.order_by(UnitRow.id))}
             for one in accounts:
@@ -167,9 +149,7 @@ class Accounts(Queries):
                     names[one.id] = f"{one.name} ({units[one.id] if is_unique else one.login})"
         return names
 
-    def staffed_scopes(
-        self, role: Role, scope_ids: Collection[str], at: datetime
-    ) -> frozenset[str]:
+    def staffed_scopes(self, role: Role, scope_ids: Collection[str], at: datetime) -> frozenset[str]:
         """Return those of these scopes in which somebody holds the role at ``at``."""
         found = self._list(
             select(AppointmentRow.scope_id)
@@ -192,11 +172,7 @@ class Accounts(Queries):
         hashed = self.hashed(password) if isinstance(password, str) else password
         with self._transactions.write() as session:
             stored = session.get(AccountRow, account.id)
-            old_hash = (
-                stored.password_hash
-                if stored is not None
-                else make_password_placeholder(datetime.now(UTC))
-            )
+            old_hash = stored.password_hash if stored is not None else make_password_placeholder(datetime.now(UTC))
             password_hash = old_hash if hashed is None else hashed.text
             session.merge(to_row(account, AccountRow, password_hash=password_hash))
 
@@ -245,9 +221,7 @@ class Accounts(Queries):
         newest = given.order_by(AssignmentRow.valid_from.desc(), AssignmentRow.id)
         return self._list_as(Assignment, newest)
 
-    def revoke_assignment(
-        self, assignment_id: str, act: Act, *, from_start: bool = False
-    ) -> Receipt:
+    def revoke_assignment(self, assignment_id: str, act: Act, *, from_start: bool = False) -> Receipt:
         """End a current or future assignment now, with an audit entry. Idempotent.
 
         The Chairman's revocation also ends the signer's overlapping assignments. ``from_start``
@@ -310,9 +284,7 @@ _YEARS_LED = (
 
 
 def add_derived_appointments(
-    session: Session,
-    appointed: tuple[Appointment, ...],
-    every: Callable[[], Mapping[str, Province]],
+    session: Session, appointed: tuple[Appointment, ...], every: Callable[[], Mapping[str, Province]]
 ) -> tuple[Appointment, ...]:
     """Add the derived appointments: at merged bodies, then as leader of blocs."""
 
@@ -334,9 +306,7 @@ def derive_appointments(
         appointed = (*appointed, *derive_merged_province_roles(appointed, every()))
     if not any(one.role in OF_UNITS for one in appointed):
         return appointed
-    ended = {
-        unit_id: UnitHistory(unit_id, "", ending=ending) for unit_id, ending in endings().items()
-    }
+    ended = {unit_id: UnitHistory(unit_id, "", ending=ending) for unit_id, ending in endings().items()}
     officer = (*appointed, *derive_merged_unit_roles(appointed, UnitHistories(ended)))
     at_units = {one.scope_id for one in officer if one.role in OF_UNITS}
     return (*officer, *derive_bloc_roles(officer, years_led(at_units)))
@@ -345,9 +315,7 @@ def derive_appointments(
 def _find_signer(session: Session, account_id: str) -> Actor:
     """Return a person with their appointments; an unknown id has none."""
     row = session.get(AccountRow, account_id)
-    held = tuple(
-        Appointment(*one) for one in session.scalars(_APPOINTMENTS, {"account": account_id})
-    )
+    held = tuple(Appointment(*one) for one in session.scalars(_APPOINTMENTS, {"account": account_id}))
     appointments = add_derived_appointments(session, held, partial(read_provinces, session))
     return Actor(account_id, row.name if row else account_id, appointments)
 

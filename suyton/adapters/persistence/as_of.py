@@ -88,11 +88,7 @@ def nomination_rows_on(day: date | None, *, under_way: bool = False) -> type[Nom
     that_day = literal(day, Date())
     is_meant = [NominationHistoryRow.since <= that_day, NominationHistoryRow.until > that_day]
     # Free text has no history outside the audit log, so that it can be erased.
-    then: dict[str, ColumnElement[Any]] = {
-        **_STOOD.columns,
-        "id": _STOOD.columns.nomination_id,
-        "reason": literal(""),
-    }
+    then: dict[str, ColumnElement[Any]] = {**_STOOD.columns, "id": _STOOD.columns.nomination_id, "reason": literal("")}
     if under_way:
         is_meant = [
             ~NominationHistoryRow.is_closed,
@@ -100,20 +96,12 @@ def nomination_rows_on(day: date | None, *, under_way: bool = False) -> type[Nom
         ]
         # An expression that no index covers. Otherwise PostgreSQL scans all nominations, newest
         # first, expecting to fill the page soon, and on a quiet day it never does.
-        then["proposed_at"] = func.coalesce(
-            NominationHistoryRow.proposed_at, NominationHistoryRow.stage_since
-        )
-    columns = (
-        then.get(column.key, column).label(column.key) for column in NominationRow.__table__.columns
-    )
+        then["proposed_at"] = func.coalesce(NominationHistoryRow.proposed_at, NominationHistoryRow.stage_since)
+    columns = (then.get(column.key, column).label(column.key) for column in NominationRow.__table__.columns)
     # An outer join, so that a query that only counts can skip the nominations table.
     stood = (
         select(*columns)
-        .outerjoin_from(
-            NominationHistoryRow,
-            NominationRow,
-            NominationRow.id == NominationHistoryRow.nomination_id,
-        )
+        .outerjoin_from(NominationHistoryRow, NominationRow, NominationRow.id == NominationHistoryRow.nomination_id)
         # Redundant, but lets the indexes that begin with this column be used.
         .where(*is_meant, NominationHistoryRow.proposed_at <= end_of(day))
     )
@@ -131,18 +119,14 @@ def select_past_columns(row: type[NominationRow]) -> Bundle[Any]:
     return Bundle("then", row.state, *(getattr(row, name) for name in _OF_THEN))
 
 
-def read_past_states(
-    session: Session, found: Iterable[Sequence[Any]], day: date
-) -> tuple[Nomination, ...]:
+def read_past_states(session: Session, found: Iterable[Sequence[Any]], day: date) -> tuple[Nomination, ...]:
     """Reconstruct the states of these nominations as of the end of a day."""
     cases = [replace(state, **dict(zip(_OF_THEN, then, strict=True))) for state, *then in found]
     logs = _read_entries_by_chain(session, [one.chain for one in cases])
     return tuple(rewind_nomination(one, logs[one.chain], end_of(day)) for one in cases)
 
 
-def _read_entries_by_chain(
-    session: Session, chains: Sequence[str]
-) -> defaultdict[str, list[Entry]]:
+def _read_entries_by_chain(session: Session, chains: Sequence[str]) -> defaultdict[str, list[Entry]]:
     logs: defaultdict[str, list[Entry]] = defaultdict(list)
     for sealed in read_chain(session, *chains):
         logs[sealed.entry.chain].append(sealed.entry)
@@ -151,11 +135,7 @@ def _read_entries_by_chain(
 
 # --- rounds, sittings, decisions and movements ----------------------------------------------------
 
-CASES: dict[str, type[CaseRow]] = {
-    "round": RoundRow,
-    "sitting": SittingRow,
-    "decision": DecisionRow,
-}
+CASES: dict[str, type[CaseRow]] = {"round": RoundRow, "sitting": SittingRow, "decision": DecisionRow}
 SNAPSHOT_ROWS: dict[str, type[CaseRow | MovementRow]] = {**CASES, "movement": MovementRow}
 _NOUNS = {row: noun for noun, row in SNAPSHOT_ROWS.items()}
 
@@ -230,11 +210,7 @@ def backfill_missing_history(transactions: Transactions) -> None:
 
 def _backfill_history_batch(transactions: Transactions, after: str) -> str:
     """Backfill one batch, and return its last id; empty when there are no more."""
-    is_there = (
-        select(NominationHistoryRow)
-        .where(NominationHistoryRow.nomination_id == NominationRow.id)
-        .exists()
-    )
+    is_there = select(NominationHistoryRow).where(NominationHistoryRow.nomination_id == NominationRow.id).exists()
     lacking = select(NominationRow.id).where(NominationRow.id > after, ~is_there)
     with transactions.write() as session:
         ids = session.scalars(lacking.order_by(NominationRow.id).limit(AT_ONCE)).all()
@@ -244,9 +220,7 @@ def _backfill_history_batch(transactions: Transactions, after: str) -> str:
         session.execute(heads.with_for_update())
         logs = _read_entries_by_chain(session, chains)
         rows = session.scalars(select(NominationRow).where(NominationRow.id.in_(ids)))
-        past = [
-            one for row in rows for one in _build_history_rows(row, logs[f"nomination:{row.id}"])
-        ]
+        past = [one for row in rows for one in _build_history_rows(row, logs[f"nomination:{row.id}"])]
         if past:
             session.connection().execute(insert(_STOOD), past)
         return ids[-1] if ids else ""

@@ -23,9 +23,7 @@ def lock_signers_assignments(session: Session, assignment_id: str) -> dict[str, 
     if (found := session.execute(signer).first()) is None:
         return {}
     rows = select(AssignmentRow).filter_by(signer_id=found.signer_id, province_id=found.province_id)
-    return {
-        row.id: row for row in session.scalars(rows.order_by(AssignmentRow.id).with_for_update())
-    }
+    return {row.id: row for row in session.scalars(rows.order_by(AssignmentRow.id).with_for_update())}
 
 
 def find_revocations(session: Session, signer_id: str, province_id: str) -> list[Revocation]:
@@ -37,10 +35,7 @@ def find_revocations(session: Session, signer_id: str, province_id: str) -> list
         .where(EntryRow.tag == REVOKED)
         .order_by(EntryRow.at.desc())
     )
-    return [
-        Revocation(from_row(row, Assignment), at.astimezone(HANOI).date())
-        for row, at in session.execute(found)
-    ]
+    return [Revocation(from_row(row, Assignment), at.astimezone(HANOI).date()) for row, at in session.execute(found)]
 
 
 def list_notices(step: Step[Assignment], signer_name: str) -> Iterator[Notice]:

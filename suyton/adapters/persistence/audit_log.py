@@ -17,15 +17,7 @@ from suyton.adapters.persistence.substitute_notices import make_acted_for_notice
 from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow, NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.base import Base
 from suyton.adapters.persistence.tables.documents import DocumentUseRow
-from suyton.domain.audit import (
-    GENESIS,
-    INPUT_HASH_FACT,
-    Entry,
-    Receipt,
-    SealedEntry,
-    seal,
-    with_personal_data_hash,
-)
+from suyton.domain.audit import GENESIS, INPUT_HASH_FACT, Entry, Receipt, SealedEntry, seal, with_personal_data_hash
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused
 from suyton.domain.procedure import Act
@@ -66,9 +58,7 @@ _LOCK_HEADS = (
     .order_by(_CHAINS.c.chain)
     .with_for_update()
 )
-_FIND_ENTRY = select(EntryRow).where(
-    EntryRow.chain == bindparam("chain"), EntryRow.key == bindparam("key")
-)
+_FIND_ENTRY = select(EntryRow).where(EntryRow.chain == bindparam("chain"), EntryRow.key == bindparam("key"))
 _INSERT_ENTRY = insert(cast(Table, EntryRow.__table__))
 _MOVE_HEAD = update(_CHAINS).where(_CHAINS.c.chain == bindparam("of_chain"))
 
@@ -82,9 +72,7 @@ def insert_if_absent(session: Session, row_kind: type[Base], **values: object) -
     return session.connection().execute(statement, values).first() is not None
 
 
-def insert_missing(
-    session: Session, row_kind: type[Base], rows: Sequence[Mapping[str, object]]
-) -> int:
+def insert_missing(session: Session, row_kind: type[Base], rows: Sequence[Mapping[str, object]]) -> int:
     """Insert, in one statement, the rows whose keys are free, and return their number."""
     if not rows:
         return 0
@@ -133,9 +121,7 @@ def append_entry(session: Session, head: ChainRow, entry: Entry, concern: Concer
     return receipt_of(chained)
 
 
-def append_entry_at(
-    session: Session, head: ChainHead, entry: Entry, concern: Concern
-) -> SealedEntry:
+def append_entry_at(session: Session, head: ChainHead, entry: Entry, concern: Concern) -> SealedEntry:
     """Append an audit entry after ``head``, using the ``state_sum`` that it already has."""
     chained = _chain_entry(head, entry)
     connection = session.connection()
@@ -153,9 +139,7 @@ def _follow_entry(session: Session, entry: Entry) -> None:
         insert_notice(session, notice)
 
 
-def record_document_uses(
-    session: Session, chain: str, documents: Iterable[DocumentReference]
-) -> None:
+def record_document_uses(session: Session, chain: str, documents: Iterable[DocumentReference]) -> None:
     """Record that ``chain`` refers to these files, so that its readers may download them."""
     rows = [{"sha256": document.sha256, "chain": chain} for document in documents]
     insert_missing(session, DocumentUseRow, rows)
@@ -210,9 +194,7 @@ def find_receipt_by_key(session: Session, chain: str, tag: str, act: Act) -> Rec
     return _find_done(session, chain, act.key, (tag, act.actor.account_id), act.asked)
 
 
-def _find_done(
-    session: Session, chain: str, key: str, done_by: tuple[str, str], asked: str
-) -> Receipt | None:
+def _find_done(session: Session, chain: str, key: str, done_by: tuple[str, str], asked: str) -> Receipt | None:
     found = find_entry(session, chain, key)
     if found is None:
         return None
@@ -231,9 +213,7 @@ def find_entry(session: Session, chain: str, key: str) -> SealedEntry | None:
 def read_chain(session: Session, *chains: str) -> Iterable[SealedEntry]:
     """Read the audit entries of these chains, chain by chain and in sequence."""
     rows = session.scalars(
-        select(EntryRow)
-        .where(EntryRow.chain.in_(chains))
-        .order_by(EntryRow.chain, EntryRow.sequence)
+        select(EntryRow).where(EntryRow.chain.in_(chains)).order_by(EntryRow.chain, EntryRow.sequence)
     )
     return (chained_entry_from_row(row) for row in rows)
 

@@ -17,11 +17,7 @@ from sqlalchemy import bindparam, func, select, update
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.audit_log import chained_entry_from_row
-from suyton.adapters.persistence.audit_queries import (
-    HistoryFilter,
-    audit_filter_conditions,
-    entries_for_reader,
-)
+from suyton.adapters.persistence.audit_queries import HistoryFilter, audit_filter_conditions, entries_for_reader
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, EntryRow, RestoreRow
 from suyton.adapters.persistence.transactions import Queries, require_found, take_advisory_lock
@@ -39,9 +35,7 @@ _PLACE = cast("InstrumentedAttribute[int]", AuditPositionRow.place)
 
 LAST_POSITION = select(func.max(AuditPositionRow.place))
 _GIVE = (
-    update(AuditPositionRow)
-    .where(AuditPositionRow.entry_id == bindparam("of_entry"))
-    .values(place=bindparam("given"))
+    update(AuditPositionRow).where(AuditPositionRow.entry_id == bindparam("of_entry")).values(place=bindparam("given"))
 )
 _AWAITED = (
     select(AuditPositionRow.entry_id)
@@ -154,10 +148,7 @@ class AuditLogOrder(Queries):
             take_advisory_lock(session.connection(), _LOCK)
             last = session.scalar(LAST_POSITION) or 0
             awaited: Iterable[int] = session.scalars(_AWAITED)
-            given = [
-                {"of_entry": entry, "given": place}
-                for place, entry in enumerate(awaited, start=last + 1)
-            ]
+            given = [{"of_entry": entry, "given": place} for place, entry in enumerate(awaited, start=last + 1)]
             if given:
                 session.connection().execute(_GIVE, given)
 
@@ -173,10 +164,7 @@ class AuditLogOrder(Queries):
             .order_by(AuditPositionRow.place)
             .limit(limit)
         )
-        return tuple(
-            PlacedEntry(number, chained_entry_from_row(row))
-            for number, row in self._list_rows(query)
-        )
+        return tuple(PlacedEntry(number, chained_entry_from_row(row)) for number, row in self._list_rows(query))
 
     def seen(self, place: int, wanted: HistoryFilter, limit: int) -> OrderedEntries:
         """List the next visible, matching entries after a public position.
@@ -198,10 +186,7 @@ class AuditLogOrder(Queries):
             .order_by(AuditPositionRow.place)
             .limit(limit)
         )
-        lines = tuple(
-            OrderedEntry(places.told(own), tag, at, chain)
-            for own, tag, at, chain in self._list_rows(query)
-        )
+        lines = tuple(OrderedEntry(places.told(own), tag, at, chain) for own, tag, at, chain in self._list_rows(query))
         if len(lines) == limit:
             return OrderedEntries(lines, lines[-1].place)
         return OrderedEntries(lines, places.told(min(place + AT_ONCE, last)))
@@ -213,10 +198,7 @@ class AuditLogOrder(Queries):
             query = (
                 select(EntryRow)
                 .join(AuditPositionRow, EntryRow.id == AuditPositionRow.entry_id)
-                .where(
-                    AuditPositionRow.place == own,
-                    *audit_filter_conditions(HistoryFilter(visible_to=visibility)),
-                )
+                .where(AuditPositionRow.place == own, *audit_filter_conditions(HistoryFilter(visible_to=visibility)))
             )
             row = require_found(session.scalar(query), "event", str(place))
             return entries_for_reader(session, visibility, [row])[0]

@@ -30,22 +30,11 @@ from suyton.adapters.persistence import audit_verification
 from suyton.adapters.persistence.as_of import DatedQueries
 from suyton.adapters.persistence.audit_log import chained_entry_from_row, receipt_of
 from suyton.adapters.persistence.mapping import list_columns
-from suyton.adapters.persistence.nomination_queries import (
-    EVERYTHING,
-    Visibility,
-    accounts_of,
-    blocs_of,
-    visible_rows,
-)
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility, accounts_of, blocs_of, visible_rows
 from suyton.adapters.persistence.signatures import SIGNER_ID, is_current_signature, signed_between
 from suyton.adapters.persistence.tables.audit_log import FOR_ANOTHER, ChainRow, EntryRow
 from suyton.adapters.persistence.tables.ballots import BallotRow
-from suyton.adapters.persistence.tables.bodies import (
-    AssignmentRow,
-    ExemplarRow,
-    MovementRow,
-    ProvinceRow,
-)
+from suyton.adapters.persistence.tables.bodies import AssignmentRow, ExemplarRow, MovementRow, ProvinceRow
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, SittingRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
 from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow
@@ -108,18 +97,15 @@ class HistoryFilter:
 
 
 # Built once: building a frequent statement costs more than running it.
-_RECEIPT = select(
-    EntryRow.sequence, EntryRow.previous_hash, EntryRow.hash, *list_columns(Entry, EntryRow)
-).where(EntryRow.chain == bindparam("chain"), EntryRow.key == bindparam("key"))
+_RECEIPT = select(EntryRow.sequence, EntryRow.previous_hash, EntryRow.hash, *list_columns(Entry, EntryRow)).where(
+    EntryRow.chain == bindparam("chain"), EntryRow.key == bindparam("key")
+)
 
 
 COUNTED_AT_MOST = 2000
 
 
-_NEWEST_FIRST = (
-    SortColumn(EntryRow.at, datetime, falls=True),
-    SortColumn(EntryRow.id, int, falls=True),
-)
+_NEWEST_FIRST = (SortColumn(EntryRow.at, datetime, falls=True), SortColumn(EntryRow.id, int, falls=True))
 _OLDEST_FIRST = tuple(by.turned() for by in _NEWEST_FIRST)
 _IN_ORDER = (SortColumn(EntryRow.sequence, int),)
 
@@ -132,20 +118,13 @@ class AuditQueries(DatedQueries):
         return bool(self._find(select(literal(chain).in_(_of_centre(visibility)))))
 
     def history(
-        self,
-        wanted: HistoryFilter,
-        cursor: str = "",
-        limit: int = 50,
-        *,
-        oldest_first: bool = False,
+        self, wanted: HistoryFilter, cursor: str = "", limit: int = 50, *, oldest_first: bool = False
     ) -> Page[SealedEntry]:
         """Return a page of audit entries, newest first by default; a single chain is in sequence."""
         statement = select(EntryRow).where(*audit_filter_conditions(wanted))
         order = _OLDEST_FIRST if oldest_first else _NEWEST_FIRST
         with self._transactions.read() as session:
-            page = fetch_page(
-                session, statement, _IN_ORDER if wanted.chain else order, cursor, limit
-            )
+            page = fetch_page(session, statement, _IN_ORDER if wanted.chain else order, cursor, limit)
             visibility = wanted.visible_to or EVERYTHING
             return Page(entries_for_reader(session, visibility, page.items), page.next_cursor)
 
@@ -167,9 +146,7 @@ class AuditQueries(DatedQueries):
     def papers_to_bring(self, wanted: HistoryFilter) -> Counter[str]:
         """Count, for each paper, the readable entries that returned a dossier for lacking it."""
         own = _is_fully_visible(wanted.visible_to or EVERYTHING)
-        query = select(_TO_BRING).where(
-            *audit_filter_conditions(wanted), own, _TO_BRING.is_not(None)
-        )
+        query = select(_TO_BRING).where(*audit_filter_conditions(wanted), own, _TO_BRING.is_not(None))
         return Counter(paper for one in self._list(query) for paper in one.split(", "))
 
     def chain(self, chain: str, visible_to: Visibility = EVERYTHING) -> tuple[SealedEntry, ...]:
@@ -182,9 +159,7 @@ class AuditQueries(DatedQueries):
     def grounds_passed(self, chains: Collection[str]) -> dict[str, str]:
         """Return the last ground on which each of these nominations passed appraisal, if recorded."""
         ground = EntryRow.facts["verdict_ground"].as_string()
-        judged = select(EntryRow.chain, ground).where(
-            EntryRow.chain.in_(chains), ground.is_not(None)
-        )
+        judged = select(EntryRow.chain, ground).where(EntryRow.chain.in_(chains), ground.is_not(None))
         return dict(self._list_rows(judged.order_by(EntryRow.chain, EntryRow.sequence)))
 
     def receipt(self, chain: str, key: str) -> Receipt | None:
@@ -220,9 +195,7 @@ class AuditQueries(DatedQueries):
             yield from audit_verification.broken_links(session, documents, tell)
 
 
-def entries_for_reader(
-    session: Session, visibility: Visibility, rows: Iterable[EntryRow]
-) -> tuple[SealedEntry, ...]:
+def entries_for_reader(session: Session, visibility: Visibility, rows: Iterable[EntryRow]) -> tuple[SealedEntry, ...]:
     """Convert rows to audit entries, redacted for this reader, with causes and signers.
 
     Entries by the process on a nomination get the person behind them, and signatures their signer.
@@ -266,9 +239,7 @@ def entries_for_reader(
     return tuple(map(with_cause, entries))
 
 
-def _show_entries(
-    session: Session, visibility: Visibility, rows: Sequence[EntryRow]
-) -> tuple[SealedEntry, ...]:
+def _show_entries(session: Session, visibility: Visibility, rows: Sequence[EntryRow]) -> tuple[SealedEntry, ...]:
     """Return the entries with what this reader may not know redacted."""
     foreign = _find_foreign_decisions(session, visibility, rows)
 
@@ -285,9 +256,7 @@ def _show_entries(
     return tuple(map(show, rows))
 
 
-def _find_foreign_decisions(
-    session: Session, visibility: Visibility, rows: Iterable[EntryRow]
-) -> set[str]:
+def _find_foreign_decisions(session: Session, visibility: Visibility, rows: Iterable[EntryRow]) -> set[str]:
     """Find the decision chains among these entries that are not of the reader's provinces."""
     chains = {row.chain for row in rows if row.noun == "decision" and not visibility.everything}
     if not (chains and visibility.province_ids):
@@ -315,9 +284,7 @@ def audit_filter_conditions(wanted: HistoryFilter) -> list[ColumnElement[bool]]:
         EntryRow.tag: wanted.tag,
         EntryRow.role: wanted.role,
     }
-    wheres: list[ColumnElement[bool]] = [
-        column == value for column, value in equal.items() if value
-    ]
+    wheres: list[ColumnElement[bool]] = [column == value for column, value in equal.items() if value]
     if wanted.tags:
         wheres.append(EntryRow.tag.in_(wanted.tags))
     if wanted.to_bring:
@@ -358,9 +325,7 @@ def _within(visibility: Visibility, *, issued: bool) -> ColumnElement[bool]:
 
     With ``issued``, those of issued decisions count too: every account may see them.
     """
-    decisions = select(literal("decision:").concat(DecisionRow.id)).where(
-        DecisionRow.stage == DecisionStage.ISSUED
-    )
+    decisions = select(literal("decision:").concat(DecisionRow.id)).where(DecisionRow.stage == DecisionStage.ISSUED)
     return or_(
         EntryRow.unit_id.in_(visibility.unit_ids),
         *([_in_rounds(visibility.round_ids)] if visibility.round_ids else []),
@@ -377,17 +342,12 @@ def _in_rounds(round_ids: Collection[str]) -> ColumnElement[bool]:
     years = [year_and_bloc(one) for one in round_ids]
     year = cast(func.substr(EntryRow.chain, func.length(EntryRow.noun) + 2, 4), Text)
     named = tuple_(year, EntryRow.bloc_id).in_([(str(year), bloc_id) for year, bloc_id in years])
-    return and_(
-        EntryRow.bloc_id.in_({bloc_id for _, bloc_id in years}),
-        or_(EntryRow.noun == "bloc", named),
-    )
+    return and_(EntryRow.bloc_id.in_({bloc_id for _, bloc_id in years}), or_(EntryRow.noun == "bloc", named))
 
 
 def _at_centre(visibility: Visibility) -> ColumnElement[bool]:
     """Build the condition for the provincial-level and bloc entries of the reader's provinces."""
-    return or_(
-        EntryRow.bloc_id.in_(blocs_of(visibility)), EntryRow.chain.in_(_of_centre(visibility))
-    )
+    return or_(EntryRow.bloc_id.in_(blocs_of(visibility)), EntryRow.chain.in_(_of_centre(visibility)))
 
 
 def _of_centre(visibility: Visibility) -> CompoundSelect[tuple[str]]:
@@ -403,9 +363,7 @@ def _of_centre(visibility: Visibility) -> CompoundSelect[tuple[str]]:
     line = aliased(EntryRow)
     entered = line.noun == "account", line.scope_id.in_(visibility.province_ids)
     chains = [
-        select(literal(f"{noun}:").concat(row.id)).where(
-            row.province_id.in_(visibility.province_ids)
-        )
+        select(literal(f"{noun}:").concat(row.id)).where(row.province_id.in_(visibility.province_ids))
         for noun, row in owned.items()
     ]
     bound = select(literal("certificate:").concat(CertificateRow.fingerprint))
@@ -416,9 +374,7 @@ def _of_centre(visibility: Visibility) -> CompoundSelect[tuple[str]]:
         *chains,
         bound.where(CertificateRow.province_id.in_(visibility.province_ids)),
         council.where(SittingRow.province_id.in_(visibility.province_ids)),
-        select(literal("province:").concat(ProvinceRow.id)).where(
-            ProvinceRow.id.in_(visibility.province_ids)
-        ),
+        select(literal("province:").concat(ProvinceRow.id)).where(ProvinceRow.id.in_(visibility.province_ids)),
         select(literal("account:").concat(accounts_of(visibility).subquery().c.account_id)),
         select(line.chain).where(*entered),
     )
@@ -446,10 +402,5 @@ def _on_cases(wanted: HistoryFilter) -> list[ColumnElement[bool]]:
         "sitting": NominationRow.sitting_id,
         "decision": NominationRow.decision_id,
     }
-    chains = union(
-        *(select(literal(f"{noun}:").concat(column)).where(*cases) for noun, column in on.items())
-    )
-    return [
-        EntryRow.chain.in_(chains),
-        or_(of_unit, EntryRow.unit_id.is_(None)),
-    ]
+    chains = union(*(select(literal(f"{noun}:").concat(column)).where(*cases) for noun, column in on.items()))
+    return [EntryRow.chain.in_(chains), or_(of_unit, EntryRow.unit_id.is_(None))]

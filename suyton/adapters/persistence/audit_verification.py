@@ -24,12 +24,7 @@ from suyton.adapters.persistence.audit_log import read_chain
 from suyton.adapters.persistence.ballot_box import papers_in
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.score_keeping import broken_sheet
-from suyton.adapters.persistence.state_hashes import (
-    SUBJECTS,
-    compute_state_hashes,
-    hash_subject_rows,
-    subjects_of,
-)
+from suyton.adapters.persistence.state_hashes import SUBJECTS, compute_state_hashes, hash_subject_rows, subjects_of
 from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow, MarkRow
 from suyton.adapters.persistence.tables.ballots import BallotRow, CountRow
 from suyton.adapters.persistence.tables.base import type_adapter_for
@@ -48,13 +43,7 @@ from suyton.adapters.persistence.tables.cases import (
 from suyton.domain.audit import GENESIS, BrokenLink, SealedEntry, first_broken_link
 from suyton.domain.authority import Appointment
 from suyton.domain.ballot.ballot import BallotStage
-from suyton.domain.ballot.published import (
-    CAST_TAG,
-    PAPER_FACT,
-    PUBLISHED_FACT,
-    PublishedCount,
-    examine,
-)
+from suyton.domain.ballot.published import CAST_TAG, PAPER_FACT, PUBLISHED_FACT, PublishedCount, examine
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import papers_of
 from suyton.domain.documents import DocumentReference
@@ -103,9 +92,7 @@ class Chain:
 
 
 def broken_links(
-    session: Session,
-    documents: DocumentStore | None = None,
-    tell: Callable[[int], object] = int,
+    session: Session, documents: DocumentStore | None = None, tell: Callable[[int], object] = int
 ) -> Iterator[BrokenLink]:
     """Yield the first broken link of each chain, in alphabetical order of chains.
 
@@ -114,9 +101,7 @@ def broken_links(
     Raises StoreAway.
     """
     known = (select(row.chain) for row in (ChainRow, EntryRow, MarkRow))
-    names = session.scalars(
-        union(*known, *SUBJECTS).order_by("chain"), execution_options={"yield_per": AT_ONCE}
-    )
+    names = session.scalars(union(*known, *SUBJECTS).order_by("chain"), execution_options={"yield_per": AT_ONCE})
     check_document = None if documents is None else _examining(documents)
     verified = 0
     for some in names.partitions():
@@ -161,9 +146,7 @@ def _read_chains(session: Session, names: Sequence[str]) -> Iterator[Chain]:
     for row in session.scalars(past.where(NominationHistoryRow.nomination_id.in_(nominations))):
         stood[f"nomination:{row.nomination_id}"].append(row)
     whole: defaultdict[str, dict[date, str]] = defaultdict(dict)
-    snapshots = select(
-        CaseSnapshotRow.chain, CaseSnapshotRow.since, type_coerce(CaseSnapshotRow.state, JSON)
-    )
+    snapshots = select(CaseSnapshotRow.chain, CaseSnapshotRow.since, type_coerce(CaseSnapshotRow.state, JSON))
     for name, since, state in session.execute(snapshots.where(CaseSnapshotRow.chain.in_(names))):
         whole[name][since] = hash_subject_rows([{"state": state}])
     state = type_coerce(StateBeforeRow.state, JSON)
@@ -249,11 +232,7 @@ def _broken_case(chain: Chain) -> BrokenLink | None:
     except ValidationError:
         return _report_end(chain.entries, "the state of its subject cannot be read")
     for name in derived.__mapper__.columns.keys():  # noqa: SIM118 (it is no dict)
-        if (
-            name != "state"
-            and name in derived.__dict__
-            and getattr(derived, name) != getattr(stored, name)
-        ):
+        if name != "state" and name in derived.__dict__ and getattr(derived, name) != getattr(stored, name):
             return _report_end(chain.entries, f"its subject's {name} is not what the state says")
     return None
 
@@ -330,9 +309,7 @@ def _examining(documents: DocumentStore) -> Callable[[str], str]:
     return fault_of
 
 
-def _broken_document(
-    session: Session, chain: Chain, check_document: Callable[[str], str]
-) -> BrokenLink | None:
+def _broken_document(session: Session, chain: Chain, check_document: Callable[[str], str]) -> BrokenLink | None:
     for document in _list_documents(session, chain):
         if problem := check_document(document.sha256):
             return _report_end(chain.entries, f"its document {document.sha256} is {problem}")
@@ -357,9 +334,7 @@ def _list_documents(session: Session, chain: Chain) -> Iterator[DocumentReferenc
 COUNTED_TAG = "process:ballot:counted"
 
 
-def broken_ballot(
-    session: Session, chain: str, entries: Sequence[SealedEntry]
-) -> BrokenLink | None:
+def broken_ballot(session: Session, chain: str, entries: Sequence[SealedEntry]) -> BrokenLink | None:
     """Check a ballot's roll and papers against its audit chain.
 
     A ballot from before papers were encrypted has no key, and only its chain can be checked.
@@ -389,9 +364,7 @@ def _against_roll(row: BallotRow, entries: Sequence[SealedEntry]) -> BrokenLink 
     return None
 
 
-def _against_box(
-    session: Session, row: BallotRow, entries: Sequence[SealedEntry]
-) -> BrokenLink | None:
+def _against_box(session: Session, row: BallotRow, entries: Sequence[SealedEntry]) -> BrokenLink | None:
     papers = papers_in(session, row.id)
     for paper_id, sealed in papers.items():
         if sum_of(sealed) != paper_id:
@@ -399,9 +372,7 @@ def _against_box(
     return _against_paper_hashes(entries, list(papers), "in the box")
 
 
-def _against_published(
-    session: Session, row: BallotRow, entries: Sequence[SealedEntry]
-) -> BrokenLink | None:
+def _against_published(session: Session, row: BallotRow, entries: Sequence[SealedEntry]) -> BrokenLink | None:
     counted = next((one for one in entries if one.entry.tag == COUNTED_TAG), None)
     if counted is None:
         return _report_end(entries, "the ballot is counted, and no entry says so")
@@ -414,14 +385,12 @@ def _against_published(
         published = count_file.from_text(count_row.published)
     except CountFileFault as error:
         return _at(counted, str(error))
-    return _against_paper_hashes(
-        entries, published.sealed, "in the published list"
-    ) or _against_recount(row, published, counted)
+    return _against_paper_hashes(entries, published.sealed, "in the published list") or _against_recount(
+        row, published, counted
+    )
 
 
-def _against_recount(
-    row: BallotRow, published: PublishedCount, counted: SealedEntry
-) -> BrokenLink | None:
+def _against_recount(row: BallotRow, published: PublishedCount, counted: SealedEntry) -> BrokenLink | None:
     if wrong := examine(published).faults:
         return _at(counted, f"the published count does not agree: {', '.join(wrong)}")
     if row.tally != published.tally:
@@ -429,9 +398,7 @@ def _against_recount(
     return None
 
 
-def _against_paper_hashes(
-    entries: Sequence[SealedEntry], hashes: Sequence[str], where: str
-) -> BrokenLink | None:
+def _against_paper_hashes(entries: Sequence[SealedEntry], hashes: Sequence[str], where: str) -> BrokenLink | None:
     """Check that each cast names one encrypted paper, and that each such paper was cast."""
     remaining = set(hashes)
     for sealed in entries:

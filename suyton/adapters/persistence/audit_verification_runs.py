@@ -28,20 +28,14 @@ class SqlVerifications(Queries):
     """The Verifications port on SQLAlchemy, and the queries that pages need."""
 
     def __init__(
-        self,
-        transactions: Transactions,
-        records: RegisterQueries,
-        marks: Marks,
-        log: TransparencyLog,
+        self, transactions: Transactions, records: RegisterQueries, marks: Marks, log: TransparencyLog
     ) -> None:
         super().__init__(transactions)
         self._log = log
         self._records = records
         self._marks = marks
 
-    def verify(
-        self, key: str, documents: DocumentStore | None = None, before: str = ""
-    ) -> Verification:
+    def verify(self, key: str, documents: DocumentStore | None = None, before: str = "") -> Verification:
         return self._find_stored_result(key) or self._verify_and_store(key, documents, before)
 
     def walk(
@@ -61,9 +55,7 @@ class SqlVerifications(Queries):
             broken.add(link.chain)
             yield link
         if before and not self._marks.has(before):
-            yield BrokenLink(
-                "book", 1, f"its hash was {before}; it has since been restored or rewritten"
-            )
+            yield BrokenLink("book", 1, f"its hash was {before}; it has since been restored or rewritten")
         yield from self._log.broken(kept)
         self._marks.set(without=broken)
         self._log.checkpoint()
@@ -78,9 +70,7 @@ class SqlVerifications(Queries):
             row = session.get(VerificationRow, key)
             return None if row is None else from_row(row, Verification)
 
-    def _verify_and_store(
-        self, key: str, documents: DocumentStore | None, before: str
-    ) -> Verification:
+    def _verify_and_store(self, key: str, documents: DocumentStore | None, before: str) -> Verification:
         began_at = datetime.now(UTC)
         broken = tuple(self.walk(documents, before))
         violations = tuple(ConsistencyChecks(self._transactions).find_violations())

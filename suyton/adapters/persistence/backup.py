@@ -66,13 +66,7 @@ def restore_database(file: Path, address: str) -> None:
     _check_no_connections(address)
     with TemporaryFile() as stderr:
         psql = subprocess.Popen(  # noqa: S603 (our own words; the address is the operator's)
-            [
-                _find_program("psql"),
-                *_connection(url),
-                "--no-psqlrc",
-                "--quiet",
-                "--set=ON_ERROR_STOP=1",
-            ],
+            [_find_program("psql"), *_connection(url), "--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1"],
             env=_environ(url),
             stdin=subprocess.PIPE,
             stdout=subprocess.DEVNULL,
@@ -193,8 +187,7 @@ def _find_program(program: str) -> str:
     found = which(program)
     if found is None:
         raise CannotStart(
-            f"The program {program} is missing. Install PostgreSQL's client programs, of the "
-            "server's version or newer."
+            f"The program {program} is missing. Install PostgreSQL's client programs, of the server's version or newer."
         )
     return found
 

@@ -26,13 +26,7 @@ from suyton.adapters.persistence.audit_log import (
 )
 from suyton.adapters.persistence.mapping import turnout_from
 from suyton.adapters.persistence.tables.audit_log import ChainRow
-from suyton.adapters.persistence.tables.ballots import (
-    BallotRow,
-    CountRow,
-    PaperRow,
-    RollRow,
-    TurnoutRow,
-)
+from suyton.adapters.persistence.tables.ballots import BallotRow, CountRow, PaperRow, RollRow, TurnoutRow
 from suyton.adapters.persistence.tables.cases import RoundRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.audit import IN_PLACE_OF, Entry, SealedEntry
@@ -138,10 +132,7 @@ class SqlBallotBox:
             old_ids = {one.voter_id for one in row.roll}
             left = [one for one in row.roll if one.voter_id not in new_roll]
             joined = [one for one in ballot.roll if one.id not in old_ids]
-            facts = {
-                "came": ", ".join(one.name for one in joined),
-                "left": ", ".join(one.name for one in left),
-            }
+            facts = {"came": ", ".join(one.name for one in joined), "left": ", ".join(one.name for one in left)}
             entry = _entry(ballot.id, "roll_changed", act_key, at, (_OPEN, _OPEN), facts)
             if (not joined and not left) or find_entry(session, entry.chain, entry.key) is not None:
                 return
@@ -175,13 +166,7 @@ class SqlBallotBox:
         self._keys.destroy(ballot_id)
 
     def cast(
-        self,
-        ballot_id: str,
-        actor: Actor,
-        choices: Choices,
-        key: str,
-        at: datetime,
-        rest: Choice | None = None,
+        self, ballot_id: str, actor: Actor, choices: Choices, key: str, at: datetime, rest: Choice | None = None
     ) -> BallotReceipt:
         with self._transactions.write() as session:
             box = self._boxes.locked(session, ballot_id)
@@ -219,10 +204,7 @@ class SqlBallotBox:
             row = _require_ballot(session.get(BallotRow, ballot_id), ballot_id)
             _check_closed(row)
             encrypted = papers_in(session, ballot_id)
-        decrypted = [
-            _published_paper(ballot_id, text)
-            for text in self._keys.unseal(ballot_id, [*encrypted.values()])
-        ]
+        decrypted = [_published_paper(ballot_id, text) for text in self._keys.unseal(ballot_id, [*encrypted.values()])]
         SystemRandom().shuffle(decrypted)
         return OpenedBox(tuple(encrypted), tuple(decrypted))
 
@@ -324,12 +306,7 @@ def _append(session: Session, row: BallotRow, entry: Entry) -> None:
 
 
 def _entry(
-    ballot_id: str,
-    act: str,
-    act_key: str,
-    at: datetime,
-    stages: tuple[str, str],
-    facts: dict[str, str],
+    ballot_id: str, act: str, act_key: str, at: datetime, stages: tuple[str, str], facts: dict[str, str]
 ) -> Entry:
     """Build an audit entry by the process. The owner's chain says who asked for it, and why."""
     stage_from, stage_to = stages
@@ -426,18 +403,13 @@ CAST = "cast"
 _MARK = (
     update(RollRow)
     .where(
-        RollRow.ballot_id == bindparam("ballot"),
-        RollRow.voter_id == bindparam("voter"),
-        RollRow.has_voted.is_(False),
+        RollRow.ballot_id == bindparam("ballot"), RollRow.voter_id == bindparam("voter"), RollRow.has_voted.is_(False)
     )
     .values(has_voted=True)
 )
 _LINES = (
     select(RollRow.voter_id, RollRow.name)
-    .where(
-        RollRow.ballot_id == bindparam("ballot"),
-        RollRow.voter_id.in_(bindparam("names", expanding=True)),
-    )
+    .where(RollRow.ballot_id == bindparam("ballot"), RollRow.voter_id.in_(bindparam("names", expanding=True)))
     .order_by(RollRow.has_voted, RollRow.position)
 )
 _QUEUE_TURNOUT = insert(TurnoutRow).from_select(
@@ -527,9 +499,7 @@ def queue_turnout_update(session: Session, ballot: Ballot) -> None:
     session.connection().execute(_QUEUE_TURNOUT, params)
 
 
-def cast_entry(
-    box: OpenBox, voter: Voter, actor: Actor, key: str, at: datetime, *, paper: str
-) -> Entry:
+def cast_entry(box: OpenBox, voter: Voter, actor: Actor, key: str, at: datetime, *, paper: str) -> Entry:
     """Build the audit entry of a cast: the voter and the encrypted paper's hash, no choices."""
     held = actor.held(box.ballot.voter_role, voter.id, at)
     stood_in = {IN_PLACE_OF: held.in_place_of} if held and held.in_place_of else {}
@@ -578,10 +548,7 @@ class TurnoutOutbox(Queries):
 
     def pending(self, limit: int) -> tuple[TurnoutUpdate, ...]:
         rows = self._fetch(_PENDING, limit=limit)
-        return tuple(
-            TurnoutUpdate(row.id, row.workflow_id, Turnout(row.ballot_id, row.cast, row.roll))
-            for row in rows
-        )
+        return tuple(TurnoutUpdate(row.id, row.workflow_id, Turnout(row.ballot_id, row.cast, row.roll)) for row in rows)
 
     def sent(self, ids: Sequence[int]) -> None:
         with self._transactions.write() as session:
@@ -617,8 +584,7 @@ def reorder_papers_by_hash(session: Session, ballot_id: str) -> None:
     delete_ballot_papers(session, ballot_id)
     if papers:
         session.execute(
-            insert(PaperRow),
-            [{"id": key, "ballot_id": ballot_id, "sealed": sealed} for key, sealed in papers],
+            insert(PaperRow), [{"id": key, "ballot_id": ballot_id, "sealed": sealed} for key, sealed in papers]
         )
 
 

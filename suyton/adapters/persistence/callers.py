@@ -17,13 +17,7 @@ from suyton.adapters.persistence.accounts import (
     add_derived_appointments,
     derive_appointments,
 )
-from suyton.adapters.persistence.credentials import (
-    IDLE,
-    SignInSession,
-    TokenInfo,
-    is_live_session,
-    sha256,
-)
+from suyton.adapters.persistence.credentials import IDLE, SignInSession, TokenInfo, is_live_session, sha256
 from suyton.adapters.persistence.mapping import list_columns
 from suyton.adapters.persistence.tables.bodies import (
     AccountRow,
@@ -56,17 +50,10 @@ class Identity:
     session: SignInSession | None = None
 
 
-_PARTS = (
-    (Account, AccountRow),
-    (Appointment, AppointmentRow),
-    (BlocYear, BlocYearRow),
-    (Province, ProvinceRow),
-)
+_PARTS = ((Account, AccountRow), (Appointment, AppointmentRow), (BlocYear, BlocYearRow), (Province, ProvinceRow))
 _COLUMNS = [column for kind, row in _PARTS for column in list_columns(kind, row)]
 _ENDS = [*accumulate((len(fields(kind)) for kind, _ in _PARTS), initial=0)]
-_PLACES: dict[type, slice] = {
-    kind: slice(*ends) for (kind, _), ends in zip(_PARTS, pairwise(_ENDS), strict=True)
-}
+_PLACES: dict[type, slice] = {kind: slice(*ends) for (kind, _), ends in zip(_PARTS, pairwise(_ENDS), strict=True)}
 _CREDENTIAL = slice(len(_COLUMNS), -2)
 """The slice of a result row that holds the columns of its token or session."""
 
@@ -102,13 +89,7 @@ _BY_TOKEN = _select_caller(
 )
 _BY_SESSION = _select_caller(
     SessionRow,
-    (
-        SessionRow.csrf,
-        SessionRow.expires_at,
-        SessionRow.used_at,
-        SessionRow.proved_at,
-        SessionRow.awaits_key,
-    ),
+    (SessionRow.csrf, SessionRow.expires_at, SessionRow.used_at, SessionRow.proved_at, SessionRow.awaits_key),
     *is_live_session(bindparam("at"), bindparam("used_since")),
 )
 

@@ -54,9 +54,7 @@ class ProgressQueries(Queries):
         if row is None:
             return UNREGISTERED
         with self._transactions.read() as session:
-            found = session.execute(
-                select(row.revision, row.is_closed).where(row.id == case_id)
-            ).one_or_none()
+            found = session.execute(select(row.revision, row.is_closed).where(row.id == case_id)).one_or_none()
         return UNREGISTERED if found is None else StoredProgress(*found)
 
     def open_cases(self) -> tuple[str, ...]:
@@ -65,9 +63,7 @@ class ProgressQueries(Queries):
             return tuple(
                 f"{noun}:{case_id}"
                 for noun, row in _ROWS.items()
-                for case_id in session.scalars(
-                    select(row.id).where(~row.is_closed).order_by(row.id)
-                )
+                for case_id in session.scalars(select(row.id).where(~row.is_closed).order_by(row.id))
             )
 
     def lists_of(self, chain: str) -> tuple[str, ...]:
@@ -76,9 +72,7 @@ class ProgressQueries(Queries):
         if noun != "nomination":
             return ()
         with self._transactions.read() as session:
-            round_id = session.scalar(
-                select(NominationRow.round_id).where(NominationRow.id == case_id)
-            )
+            round_id = session.scalar(select(NominationRow.round_id).where(NominationRow.id == case_id))
             holders = session.scalars(
                 select(ReservationRow.holder).where(
                     ReservationRow.nomination_id == case_id, ReservationRow.noun.in_(_LISTS)
@@ -91,9 +85,7 @@ class ProgressQueries(Queries):
         noun, _, case_id = chain.partition(":")
         match noun:
             case "nomination":
-                return self._awaits_list_signal(case_id) or bool(
-                    self.find_lists_with_pending_signals(case_id)
-                )
+                return self._awaits_list_signal(case_id) or bool(self.find_lists_with_pending_signals(case_id))
             case "round":
                 return self._is_counting(select(RoundRow.state).where(RoundRow.id == case_id))
             case "sitting":

@@ -9,19 +9,7 @@ from dataclasses import dataclass, replace
 from functools import cache
 from typing import Any, Generic, cast
 
-from sqlalchemy import (
-    JSON,
-    Executable,
-    RowMapping,
-    Table,
-    Text,
-    bindparam,
-    exists,
-    insert,
-    select,
-    type_coerce,
-    update,
-)
+from sqlalchemy import JSON, Executable, RowMapping, Table, Text, bindparam, exists, insert, select, type_coerce, update
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
@@ -52,9 +40,7 @@ def check_follows(after: Case, stored_revision: int) -> None:
 class CaseWriter(Generic[CaseT]):
     """Writes one step. Creating it locks the case's chain and reads the stored row."""
 
-    def __init__(
-        self, session: Session, kind: type[CaseRow], case_id: str, step: Step[CaseT]
-    ) -> None:
+    def __init__(self, session: Session, kind: type[CaseRow], case_id: str, step: Step[CaseT]) -> None:
         self._session, self._kind, self._id, self._step = session, kind, case_id, step
         self._statements = _build_statements(kind)
         self._state_sum = ""
@@ -140,9 +126,9 @@ def _build_statements(kind: Hashable) -> _Statements:
 @cache
 def _build_copy(dialect: str, kind: Hashable) -> Executable:
     table, build = _table_of(kind), sqlite.insert if dialect == "sqlite" else postgresql.insert
-    now = select(
-        bindparam("of_chain", type_=Text), table.c.revision, type_coerce(table.c.state, JSON)
-    ).where(table.c.id == bindparam("case"))
+    now = select(bindparam("of_chain", type_=Text), table.c.revision, type_coerce(table.c.state, JSON)).where(
+        table.c.id == bindparam("case")
+    )
     copy = build(_table_of(StateBeforeRow)).from_select(["chain", "revision", "state"], now)
     newer = {"revision": copy.excluded.revision, "state": copy.excluded.state}
     return copy.on_conflict_do_update(index_elements=["chain"], set_=newer)

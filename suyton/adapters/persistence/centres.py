@@ -7,12 +7,7 @@ from datetime import datetime
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import (
-    NOBODY,
-    append_entry,
-    find_receipt_by_key,
-    lock_chain,
-)
+from suyton.adapters.persistence.audit_log import NOBODY, append_entry, find_receipt_by_key, lock_chain
 from suyton.adapters.persistence.golden_book import next_golden_number
 from suyton.adapters.persistence.mapping import from_row, to_row
 from suyton.adapters.persistence.organisation_queries import read_provinces
@@ -65,9 +60,7 @@ class Centres(Queries):
         every = self._list(select(OwnPapersRow.said).order_by(OwnPapersRow.province_id))
         return {place: file for settings in every for place, file in settings.files.items()}
 
-    def next_numbers(
-        self, province_id: str, year: int, symbols: Iterable[str]
-    ) -> Mapping[str, int]:
+    def next_numbers(self, province_id: str, year: int, symbols: Iterable[str]) -> Mapping[str, int]:
         """Return for each series the number that would be given now."""
         with self._transactions.read() as session:
             every = {one: Series(province_id, year, one) for one in symbols}
@@ -92,9 +85,7 @@ class Centres(Queries):
         """Find the handover by which the archive took a dossier, whoever made it, or None."""
         return next((one for one in self.handovers() if chain in one.dossiers), None)
 
-    def do(
-        self, case: Centre, request: OnCentre, key: str, at: datetime, rulebook: Rulebook
-    ) -> Receipt:
+    def do(self, case: Centre, request: OnCentre, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
         """Apply an act to a province's settings as given in ``case``. Raises as the request does."""
         request = request.with_content_sum()
         (tag,) = request.tags

@@ -116,9 +116,7 @@ class ConsistencyChecks(Queries):
         yield from pages(select(NominationRow.id), PAGE, _check_nominations)
         yield from pages(_RENAMED, PAGE, _check_names)
 
-    def _check_pages(
-        self, settling: timedelta, ids: Select[str], size: int, check: Check
-    ) -> Iterator[Violation]:
+    def _check_pages(self, settling: timedelta, ids: Select[str], size: int, check: Check) -> Iterator[Violation]:
         for page in _split(sorted(self._list(ids)), size):
             with self._transactions.read() as session:
                 now = datetime.now(UTC)
@@ -163,9 +161,7 @@ def _check_staffing(session: Session, now: datetime) -> Iterator[Violation]:
     """Find roles that have tasks and that nobody holds."""
     held = session.scalars(select(columns_of(Appointment, AppointmentRow)))
     live = tuple(one for one in (Appointment(*row) for row in held) if one.is_live(now))
-    everybody = Actor(
-        "", "", add_derived_appointments(session, live, partial(read_provinces, session))
-    )
+    everybody = Actor("", "", add_derived_appointments(session, live, partial(read_provinces, session)))
     awaited = select(TaskRow.role, TaskRow.scope_id).filter_by(account_id="").distinct()
     for role, scope_id in sorted(session.execute(awaited)):
         if not everybody.holds(role, scope_id, now):
@@ -233,10 +229,7 @@ def read_wage_tables(session: Session) -> list[WageTable]:
 
 
 def _check_decisions(
-    tables: Collection[Sequence[BaseWage]],
-    numbers: GivenNumbers,
-    snapshot: Snapshot,
-    ids: Sequence[str],
+    tables: Collection[Sequence[BaseWage]], numbers: GivenNumbers, snapshot: Snapshot, ids: Sequence[str]
 ) -> Iterator[Violation]:
     session = snapshot.session
     page = read_cases(session, Decision, ids)
@@ -257,9 +250,7 @@ def _check_decisions(
         if one.stage.has_number and snapshot.is_settled(one.chain):
             yield from numbers.add(one)
         if snapshot.is_settled(one.chain, *(change.chain for change in changes[one.id])):
-            yield from decisions.check_cases(
-                one, changes[one.id], _list_settled(snapshot, one, cases)
-            )
+            yield from decisions.check_cases(one, changes[one.id], _list_settled(snapshot, one, cases))
     for one in issued:
         if log := logs[one.chain]:
             yield from decisions.check_two_accounts(one, log)
@@ -269,9 +260,7 @@ def _check_decisions(
     yield from _check_deductions(session, issued, cases)
 
 
-def _list_settled(
-    snapshot: Snapshot, decision: Decision, cases: Mapping[str, Nomination]
-) -> list[Nomination]:
+def _list_settled(snapshot: Snapshot, decision: Decision, cases: Mapping[str, Nomination]) -> list[Nomination]:
     named = (cases.get(one.nomination_id) for one in decision.standing)
     return [case for case in named if case and snapshot.is_settled(case.chain)]
 
@@ -362,9 +351,7 @@ _RENAMING = select(EntryRow.chain).where(
 _RENAMED = select(SubjectRow.id).where(
     or_(
         SubjectRow.name == "",
-        SubjectRow.id.in_(
-            select(_SUBJECT_ID).where(("nomination:" + NominationRow.id).in_(_RENAMING))
-        ),
+        SubjectRow.id.in_(select(_SUBJECT_ID).where(("nomination:" + NominationRow.id).in_(_RENAMING))),
     )
 )
 """The records whose name can have changed: one of their cases was corrected or proposed again."""
@@ -395,9 +382,7 @@ def _read_name_sources(
     cases = _group(((case.subject_id, case.unit_id), case) for case in found)
     granted = {case.decision_id for case in found if case.decision_id}
     deciding = or_(DecisionRow.id.in_(granted), DecisionRow.refers_to.in_(granted))
-    by_grant = _group(
-        (one.refers_to or one.id, one) for one in _read_states(session, Decision, deciding)
-    )
+    by_grant = _group((one.refers_to or one.id, one) for one in _read_states(session, Decision, deciding))
     for subject in subjects:
         own = cases[subject.id, subject.unit_id]
         decided = [one for grant in {case.decision_id for case in own} for one in by_grant[grant]]
@@ -410,18 +395,14 @@ def _read_name_sources(
 def read_cases(session: Session, kind: type[T], ids: Collection[str]) -> dict[str, T]:
     """Read the cases with these ids, in the order of their ids."""
     pages = _split(sorted(ids), PAGE)
-    found: list[Any] = [
-        one for page in pages for one in _read_states(session, kind, _ROWS[kind].id.in_(page))
-    ]
+    found: list[Any] = [one for page in pages for one in _read_states(session, kind, _ROWS[kind].id.in_(page))]
     return {one.id: one for one in found}
 
 
 def _read_states(session: Session, kind: type[T], *where: ColumnElement[bool]) -> list[T]:
     """Read the matching states, skipping invalid ones: audit log verification reports those."""
     row, adapter, states = _ROWS[kind], type_adapter_for(cast(type, kind)), []
-    for state in session.scalars(
-        select(type_coerce(row.state, JSON)).where(*where).order_by(row.id)
-    ):
+    for state in session.scalars(select(type_coerce(row.state, JSON)).where(*where).order_by(row.id)):
         with suppress(ValidationError):
             states.append(adapter.validate_python(state))
     return states
@@ -432,9 +413,7 @@ def _read_tasks(session: Session, chains: Collection[str]) -> Mapping[str, list[
     return _group((row.subject, from_row(row, Task)) for row in rows)
 
 
-def _read_notices(
-    session: Session, chains: Collection[str], role: Role
-) -> Mapping[str, list[SentNotice]]:
+def _read_notices(session: Session, chains: Collection[str], role: Role) -> Mapping[str, list[SentNotice]]:
     row = NoticeRow
     # The role is compared here: SQLite would prefer its index to the one on the subject.
     sent = select(row.subject, row.role, row.code, row.at, row.facts).where(row.subject.in_(chains))

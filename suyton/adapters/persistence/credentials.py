@@ -24,13 +24,7 @@ from suyton.adapters.persistence.passwords import (
     check_new,
     make_password_placeholder,
 )
-from suyton.adapters.persistence.tables.bodies import (
-    AccountRow,
-    LinkedIdentityRow,
-    PasskeyRow,
-    SessionRow,
-    TokenRow,
-)
+from suyton.adapters.persistence.tables.bodies import AccountRow, LinkedIdentityRow, PasskeyRow, SessionRow, TokenRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
 from suyton.domain.errors import LinkUsed, Unknown
 
@@ -152,9 +146,7 @@ class Credentials(Queries):
 
     def choose_password(self, code: str, password: str, at: datetime) -> Account:
         """Redeem a link by setting a password. Raises LinkUsed, and what ``check_new`` raises."""
-        return self._redeem_link(
-            code, at, self._check_and_hash_password(self.account_of_link(code, at), password)
-        )
+        return self._redeem_link(code, at, self._check_and_hash_password(self.account_of_link(code, at), password))
 
     def make_service_account(self, code: str, at: datetime) -> Account:
         """Redeem a link for a service account, which uses API tokens and cannot sign in.
@@ -192,9 +184,7 @@ class Credentials(Queries):
         with self._transactions.write() as session:
             end_access(session, account_id, sha256(current_secret), SessionRow)
 
-    def sessions(
-        self, account_id: str, secret: str, at: datetime, idle: timedelta = IDLE
-    ) -> tuple[OpenSession, ...]:
+    def sessions(self, account_id: str, secret: str, at: datetime, idle: timedelta = IDLE) -> tuple[OpenSession, ...]:
         """List a user's open sessions, last used first. ``secret`` identifies the current one."""
         rows = self._list(
             select(SessionRow)
@@ -202,9 +192,7 @@ class Credentials(Queries):
             .order_by(SessionRow.used_at.desc())
         )
         own = sha256(secret)
-        return tuple(
-            OpenSession(row.opened_at, row.used_at, row.secret_sha256 == own) for row in rows
-        )
+        return tuple(OpenSession(row.opened_at, row.used_at, row.secret_sha256 == own) for row in rows)
 
     # --- single sign-on ---------------------------------------------------------------------------
 
@@ -223,14 +211,8 @@ class Credentials(Queries):
         with self._transactions.write() as session:
             row = session.get(AccountRow, account_id, with_for_update=True)
             of_account = select(LinkedIdentityRow).where(LinkedIdentityRow.account_id == account_id)
-            existing = session.scalars(
-                of_account.where(LinkedIdentityRow.provider == provider)
-            ).one_or_none()
-            if (
-                row is None
-                or not row.is_open(datetime.now(UTC))
-                or (existing and existing.subject != subject)
-            ):
+            existing = session.scalars(of_account.where(LinkedIdentityRow.provider == provider)).one_or_none()
+            if row is None or not row.is_open(datetime.now(UTC)) or (existing and existing.subject != subject):
                 return None
             identity = {"provider": provider, "subject": subject}
             insert_if_absent(session, LinkedIdentityRow, **identity, account_id=account_id)
@@ -246,11 +228,7 @@ class Credentials(Queries):
         """
         row = self._find(_select_by_login(login, AccountRow))
         stored = "" if row is None else row.password_hash
-        if (
-            not self._passwords.verify_password(password, stored)
-            or row is None
-            or not row.is_open(at)
-        ):
+        if not self._passwords.verify_password(password, stored) or row is None or not row.is_open(at):
             return None
         if self._passwords.is_outdated(stored):
             self._rehash_password(row.id, password)
@@ -274,9 +252,7 @@ class Credentials(Queries):
         """Return the device id in a cookie if it is valid for this login, else an empty string."""
         device, _, signature = cookie.partition(".")
         with self._transactions.read() as session:
-            found = session.execute(
-                _select_by_login(login, AccountRow.id, AccountRow.password_hash)
-            )
+            found = session.execute(_select_by_login(login, AccountRow.id, AccountRow.password_hash))
             account_id, stored = found.one_or_none() or ("", "")
         # The account id is signed too, since demo accounts share one password hash.
         expected = _sign_with_password_hash(f"{account_id}/{device}", stored)
@@ -288,9 +264,7 @@ class Credentials(Queries):
         with self._transactions.write() as session:
             session.get_one(AccountRow, account_id).password_hash = renewed
 
-    def open_session(
-        self, account_id: str, at: datetime, expires_at: datetime
-    ) -> tuple[str, SignInSession]:
+    def open_session(self, account_id: str, at: datetime, expires_at: datetime) -> tuple[str, SignInSession]:
         """Create a session, and return it with its secret cookie value.
 
         If the account has a passkey, the session still awaits it.
@@ -345,9 +319,7 @@ class Credentials(Queries):
         token = TokenInfo(token_id, name, at, expires_at, reads_only=reads_only, only=only)
         with self._transactions.write() as session:
             require_account(session, account_id)
-            session.add(
-                to_row(token, TokenRow, secret_sha256=sha256(secret), account_id=account_id)
-            )
+            session.add(to_row(token, TokenRow, secret_sha256=sha256(secret), account_id=account_id))
         return secret, token
 
     def tokens(self, account_id: str) -> tuple[TokenInfo, ...]:
@@ -362,12 +334,7 @@ class Credentials(Queries):
             session.delete(row)
 
 
-def end_access(
-    session: Session,
-    account_id: str,
-    spared_sha256: str,
-    *row_types: type[SessionRow | TokenRow],
-) -> None:
+def end_access(session: Session, account_id: str, spared_sha256: str, *row_types: type[SessionRow | TokenRow]) -> None:
     """Delete a user's sessions and tokens, or only the kinds of row that are passed.
 
     The one whose secret has the given SHA-256 hash is spared.

@@ -21,12 +21,7 @@ from suyton.adapters.persistence.audit_log import (
     read_chain,
     replace_tasks,
 )
-from suyton.adapters.persistence.consistency import (
-    derive_names,
-    find_cancelled,
-    read_honours,
-    read_wage_tables,
-)
+from suyton.adapters.persistence.consistency import derive_names, find_cancelled, read_honours, read_wage_tables
 from suyton.adapters.persistence.mapping import content_to_json, fact_row, to_columns
 from suyton.adapters.persistence.member_notices import list_member_notices
 from suyton.adapters.persistence.signing import paid_by_other_titles
@@ -34,12 +29,7 @@ from suyton.adapters.persistence.stalled_drafts import update_tasks
 from suyton.adapters.persistence.state_hashes import compute_state_hashes
 from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow
 from suyton.adapters.persistence.tables.bodies import AssignmentRow, ProvinceRow
-from suyton.adapters.persistence.tables.cases import (
-    DecisionRow,
-    NominationRow,
-    RoundRow,
-    SittingRow,
-)
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.adapters.persistence.tables.rules import RulebookRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
@@ -51,13 +41,7 @@ from suyton.domain.consistency.decisions import list_number_notes
 from suyton.domain.decision import decision as drafting
 from suyton.domain.decision.issue import add_prizes, decision_date, deduct_other_titles
 from suyton.domain.errors import RulesMissing, Unknown
-from suyton.domain.invariants import (
-    DECISION_REPAIRED,
-    RECORD_REPAIRED,
-    VIOLATION_ACCEPTED,
-    Invariant,
-    Violation,
-)
+from suyton.domain.invariants import DECISION_REPAIRED, RECORD_REPAIRED, VIOLATION_ACCEPTED, Invariant, Violation
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination import tasks as nomination_tasks
 from suyton.domain.nomination.bodies import apply_body_act
@@ -125,9 +109,7 @@ class DataRepairs(Queries):
             _lock_intact(session, f"nomination:{nomination_id}")
             case = session.get_one(NominationRow, nomination_id).state
             deciding = case.decision_id
-            query = select(DecisionRow.state).where(
-                (DecisionRow.id == deciding) | (DecisionRow.refers_to == deciding)
-            )
+            query = select(DecisionRow.state).where((DecisionRow.id == deciding) | (DecisionRow.refers_to == deciding))
             notes = [*list_number_notes(case, session.scalars(query).all())] if deciding else []
             if not notes:
                 return
@@ -148,9 +130,7 @@ def _lock_intact(session: Session, chain: str) -> ChainRow:
     return head
 
 
-def _make_entry(
-    head: ChainRow, tag: str, at: datetime, facts: dict[str, str], stage: str = ""
-) -> Entry:
+def _make_entry(head: ChainRow, tag: str, at: datetime, facts: dict[str, str], stage: str = "") -> Entry:
     actor = PROCESS.account_id, PROCESS.name, Role.PROCESS.value, ""
     key = f"repair:{head.length + 1}"
     return Entry(head.chain, key, tag, at, *actor, stage, stage, facts=facts)
@@ -187,18 +167,14 @@ def _recalculate_prizes(session: Session, head: ChainRow, row: DecisionRow, at: 
     """Calculate the prizes for the decision's day, from the wages known when that was entered."""
     before, tables = row.state, read_wage_tables(session)
     dating = {drafting.ISSUED_ON_PAPER, drafting.ENTRY_CORRECTED}
-    entered = max(
-        one.entry.at for one in read_chain(session, before.chain) if one.entry.tag in dating
-    )
+    entered = max(one.entry.at for one in read_chain(session, before.chain) if one.entry.tag in dating)
     table = [tables[0], *(one for one in tables if one.known_since <= entered)][-1]
     case = session.get_one(NominationRow, before.standing[0].nomination_id).state
     rules = _read_rulebook(session, case)
     rules = replace(rules, base_wages=table.wages, prize_rounding=table.rounding)
     after = add_prizes(before, rules, end_of(decision_date(before)))
     if after.is_title:
-        after = deduct_other_titles(
-            after, paid_by_other_titles(session, [after], decision_date(after))
-        )
+        after = deduct_other_titles(after, paid_by_other_titles(session, [after], decision_date(after)))
     if after != before:
         row.state = replace(after, revision=before.revision + 1)
         facts = {"total_vnd": str(after.total_vnd), "total_vnd_before": str(before.total_vnd)}

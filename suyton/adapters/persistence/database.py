@@ -41,22 +41,10 @@ from suyton.adapters.persistence.stalled_drafts import UnsignedDrafts
 from suyton.adapters.persistence.subject_records import SqlSubjectRecords
 from suyton.adapters.persistence.subscriptions import Subscriptions
 from suyton.adapters.persistence.tables.audit_log import BackupRow
-from suyton.adapters.persistence.transactions import (
-    CONNECTIONS,
-    WAIT_SECONDS,
-    Transactions,
-    make_engine,
-)
+from suyton.adapters.persistence.transactions import CONNECTIONS, WAIT_SECONDS, Transactions, make_engine
 from suyton.adapters.persistence.transparency_log import TransparencyLog
 from suyton.adapters.persistence.units import Organisation, Units
-from suyton.ports import (
-    BallotBox,
-    BallotKeys,
-    CaseRegister,
-    Certificates,
-    RulebookArchive,
-    SubjectRecords,
-)
+from suyton.ports import BallotBox, BallotKeys, CaseRegister, Certificates, RulebookArchive, SubjectRecords
 from suyton.ports.documents import RevocationStore
 from suyton.transparency.witnesses import LogKeys
 
@@ -85,9 +73,7 @@ class Database:
         self.marks: Marks = Marks(transactions)
         self.order: AuditLogOrder = AuditLogOrder(transactions)
         self.log: TransparencyLog = TransparencyLog(transactions, self.order, log_keys)
-        self.verifications: SqlVerifications = SqlVerifications(
-            transactions, self.records, self.marks, self.log
-        )
+        self.verifications: SqlVerifications = SqlVerifications(transactions, self.records, self.marks, self.log)
         self.consistency: ConsistencyChecks = ConsistencyChecks(transactions)
         self.data_repairs: DataRepairs = DataRepairs(transactions, self.register)
         self.registered: ProgressQueries = ProgressQueries(transactions)
@@ -168,9 +154,6 @@ class Database:
         return self
 
     def __exit__(
-        self,
-        kind: type[BaseException] | None,
-        fault: BaseException | None,
-        trace: TracebackType | None,
+        self, kind: type[BaseException] | None, fault: BaseException | None, trace: TracebackType | None
     ) -> None:
         self.close()

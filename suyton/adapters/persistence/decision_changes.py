@@ -8,12 +8,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow
 from suyton.domain.decision import citing
 from suyton.domain.decision.decision import SIGNED, Decision, DecisionKind, DecisionStage
-from suyton.domain.errors import (
-    AlreadyCancelled,
-    DocumentNotPrepared,
-    DossierDestroyed,
-    GrantChanged,
-)
+from suyton.domain.errors import AlreadyCancelled, DocumentNotPrepared, DossierDestroyed, GrantChanged
 from suyton.domain.nomination.nomination import Nomination
 
 

@@ -56,19 +56,11 @@ def record_decision_files(session: Session, decision: Decision) -> None:
     session.flush()
     for stage, file in papers_of(decision).items():
         if file is not None:
-            insert_if_absent(
-                session, DecisionFileRow, sha256=file.sha256, decision_id=decision.id, stage=stage
-            )
+            insert_if_absent(session, DecisionFileRow, sha256=file.sha256, decision_id=decision.id, stage=stage)
 
 
-_NEWEST = (
-    SortColumn(DecisionRow.published_at, datetime, falls=True),
-    SortColumn(DecisionRow.id, str),
-)
-_DECISIONS = (
-    SortColumn(DecisionRow.drafted_at, datetime, falls=True),
-    SortColumn(DecisionRow.id, str),
-)
+_NEWEST = (SortColumn(DecisionRow.published_at, datetime, falls=True), SortColumn(DecisionRow.id, str))
+_DECISIONS = (SortColumn(DecisionRow.drafted_at, datetime, falls=True), SortColumn(DecisionRow.id, str))
 
 
 def _show_decision(visibility: Visibility, decision: Decision) -> Decision:
@@ -91,9 +83,7 @@ def _decision_conditions(wanted: DecisionFilter, day: date | None) -> list[Colum
         is_central = DecisionRow.province_id.in_(wanted.visible_to.province_ids)
         wheres.append(is_central | (DecisionRow.stage_since < end_of(day)))
     if wanted.year:
-        first, after = (
-            datetime(year, 1, 1, tzinfo=HANOI) for year in (wanted.year, wanted.year + 1)
-        )
+        first, after = (datetime(year, 1, 1, tzinfo=HANOI) for year in (wanted.year, wanted.year + 1))
         wheres += [DecisionRow.drafted_at >= first, DecisionRow.drafted_at < after]
     if wanted.dated_in:
         first_day, last_day = date(wanted.dated_in, 1, 1), date(wanted.dated_in, 12, 31)
@@ -127,9 +117,7 @@ class DecisionQueries(DatedQueries):
         query = past_state_query(DecisionRow, self.day).where(DecisionRow.id.in_(tuple(ids)))
         return {one.id: one for one in self._list(query)}
 
-    def changes_of(
-        self, decision_id: str, visible_to: Visibility = EVERYTHING
-    ) -> tuple[Decision, ...]:
+    def changes_of(self, decision_id: str, visible_to: Visibility = EVERYTHING) -> tuple[Decision, ...]:
         """List the decisions and drafts that refer to this one, in the order of drafting."""
         changes = (
             past_state_query(DecisionRow, self.day)
@@ -139,9 +127,7 @@ class DecisionQueries(DatedQueries):
         )
         return tuple(_show_decision(visible_to, one) for one in self._list(changes))
 
-    def decisions(
-        self, cursor: str = "", limit: int = 50, wanted: DecisionFilter | None = None
-    ) -> Page[Decision]:
+    def decisions(self, cursor: str = "", limit: int = 50, wanted: DecisionFilter | None = None) -> Page[Decision]:
         """Return a page of decisions, most recently drafted first."""
         wheres = _decision_conditions(wanted or DecisionFilter(), self.day)
         listed = past_state_query(DecisionRow, self.day).where(*wheres)
@@ -150,9 +136,7 @@ class DecisionQueries(DatedQueries):
         visibility = (wanted and wanted.visible_to) or EVERYTHING
         return page.of(lambda one: _show_decision(visibility, one))
 
-    def paid_by_other_titles(
-        self, decisions: Collection[Decision], at: datetime
-    ) -> Mapping[str, int]:
+    def paid_by_other_titles(self, decisions: Collection[Decision], at: datetime) -> Mapping[str, int]:
         """Return, by nomination, what other titles of the same day pay to these recipients."""
         with self._transactions.read() as session:
             return paid_by_other_titles(session, decisions, at.astimezone(HANOI).date())
@@ -179,9 +163,7 @@ class DecisionQueries(DatedQueries):
         """Find the issued decision with this verification code."""
         # A draft is not even loaded, so that response time does not reveal that it exists.
         found = select(DecisionRow.state).where(
-            DecisionRow.code == code,
-            DecisionRow.code != "",
-            DecisionRow.stage == DecisionStage.ISSUED,
+            DecisionRow.code == code, DecisionRow.code != "", DecisionRow.stage == DecisionStage.ISSUED
         )
         return self._find(found)
 

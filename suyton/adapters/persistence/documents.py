@@ -16,8 +16,7 @@ _UNUSED = select(func.sum(UploadRow.size)).where(
     ~exists().where(DocumentUseRow.sha256 == UploadRow.sha256),
 )
 _OWN = select(UploadRow.sha256).where(
-    UploadRow.sha256.in_(bindparam("hashes", expanding=True)),
-    UploadRow.account_id == bindparam("account"),
+    UploadRow.sha256.in_(bindparam("hashes", expanding=True)), UploadRow.account_id == bindparam("account")
 )
 
 
@@ -44,18 +43,10 @@ class UploadRecords(Queries):
 
     def names_of(self, sha256: str) -> tuple[str, ...]:
         """List the names under which a file was uploaded, earliest first."""
-        names = (
-            select(UploadRow.name)
-            .where(UploadRow.sha256 == sha256)
-            .order_by(UploadRow.at, UploadRow.account_id)
-        )
+        names = select(UploadRow.name).where(UploadRow.sha256 == sha256).order_by(UploadRow.at, UploadRow.account_id)
         return tuple(dict.fromkeys(self._list(names)))
 
     def list_referring_chains(self, sha256: str) -> tuple[str, ...]:
         """List the chains that refer to a file, such as ``nomination:2023.vhxh.ban-dan-toc``."""
-        chains = (
-            select(DocumentUseRow.chain)
-            .where(DocumentUseRow.sha256 == sha256)
-            .order_by(DocumentUseRow.chain)
-        )
+        chains = select(DocumentUseRow.chain).where(DocumentUseRow.sha256 == sha256).order_by(DocumentUseRow.chain)
         return self._list(chains)

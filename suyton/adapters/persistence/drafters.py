@@ -15,9 +15,7 @@ from suyton.domain.procedure import Step
 
 _A = DecisionAct
 _NAMING_THE_SIGNER = {
-    row.tag
-    for row in PROCEDURE.transitions
-    if row.act in {_A.REASSIGN, _A.SIGN, _A.HAND_IN, _A.ISSUE_ON_PAPER}
+    row.tag for row in PROCEDURE.transitions if row.act in {_A.REASSIGN, _A.SIGN, _A.HAND_IN, _A.ISSUE_ON_PAPER}
 }
 
 
@@ -30,7 +28,5 @@ def check_signer_step(session: Session, step: Step[Decision], before: Decision) 
     """Raise DrafterCannotSign for a step that makes the drafter the signer, or records their
     signature. Every other act on such a draft passes, so that it can be sent back or reassigned."""
     after, tag = step.state, step.entry.tag
-    if tag in _NAMING_THE_SIGNER or (
-        tag == ENTRY_CORRECTED and after.signer_id != before.signer_id
-    ):
+    if tag in _NAMING_THE_SIGNER or (tag == ENTRY_CORRECTED and after.signer_id != before.signer_id):
         check_not_drafted_by_signer(after, find_drafter(session, after.chain))

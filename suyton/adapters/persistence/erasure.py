@@ -9,13 +9,7 @@ from typing import cast
 from sqlalchemy import Select, Table, bindparam, delete, exists, or_, select, union, update
 from sqlalchemy.orm import Session, aliased
 
-from suyton.adapters.persistence.audit_log import (
-    Concern,
-    append_entry,
-    insert_if_absent,
-    lock_chain,
-    replace_tasks,
-)
+from suyton.adapters.persistence.audit_log import Concern, append_entry, insert_if_absent, lock_chain, replace_tasks
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow
 from suyton.adapters.persistence.tables.bodies import ExemplarRow
 from suyton.adapters.persistence.tables.cases import NominationRow, StateBeforeRow
@@ -58,21 +52,15 @@ def own_files(chain: str) -> Select[str]:
 
 
 _DESTROYED = union(
-    select("nomination:" + NominationRow.id).where(
-        NominationRow.state["destroyed_at"].as_string().is_not(None)
-    ),
+    select("nomination:" + NominationRow.id).where(NominationRow.state["destroyed_at"].as_string().is_not(None)),
     select("exemplar:" + ExemplarRow.id).where(ExemplarRow.stage == ExemplarStage.FORGOTTEN),
 )
 _OTHERS = aliased(DocumentUseRow)
 _IS_ELSEWHERE = exists().where(
-    _OTHERS.sha256 == DocumentUseRow.sha256,
-    _OTHERS.chain != DocumentUseRow.chain,
-    _OTHERS.chain.not_in(_DESTROYED),
+    _OTHERS.sha256 == DocumentUseRow.sha256, _OTHERS.chain != DocumentUseRow.chain, _OTHERS.chain.not_in(_DESTROYED)
 )
 FILES_TO_DESTROY = select(DocumentUseRow.chain, DocumentUseRow.sha256).where(
-    DocumentUseRow.chain.in_(_DESTROYED),
-    ~_IS_ELSEWHERE,
-    ~exists().where(UploadRow.sha256 == DocumentUseRow.sha256),
+    DocumentUseRow.chain.in_(_DESTROYED), ~_IS_ELSEWHERE, ~exists().where(UploadRow.sha256 == DocumentUseRow.sha256)
 )
 """Selects the files that only destroyed dossiers refer to and that nobody has uploaded since."""
 
@@ -97,8 +85,7 @@ def _is_needed(session: Session, case: Nomination) -> bool:
         state["destroyed_at"].as_string().is_(None),
     )
     fact = select(FactRow.id).where(
-        FactRow.subject_id == case.subject_id,
-        or_(FactRow.kind == FactKind.HONOUR, FactRow.year > case.year),
+        FactRow.subject_id == case.subject_id, or_(FactRow.kind == FactKind.HONOUR, FactRow.year > case.year)
     )
     carried = select(SubjectRow.id).where(SubjectRow.earlier_id == case.subject_id)
     return any(session.scalar(one.limit(1)) is not None for one in (dossier, fact, carried))

@@ -23,13 +23,7 @@ from suyton.adapters.persistence.movements import find_movement
 from suyton.adapters.persistence.nomination_queries import Visibility, visible_rows
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import ExemplarRow
-from suyton.adapters.persistence.tables.cases import (
-    CaseRow,
-    DecisionRow,
-    NominationRow,
-    RoundRow,
-    SittingRow,
-)
+from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.documents import FormDraftRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import Receipt
@@ -46,13 +40,7 @@ from suyton.domain.exemplar.exemplar import (
     awaited_tasks,
     exemplar_id,
 )
-from suyton.domain.exemplar.requests import (
-    OnExemplar,
-    OpenExemplar,
-    PublishExemplar,
-    RecordConsent,
-    WriteExemplar,
-)
+from suyton.domain.exemplar.requests import OnExemplar, OpenExemplar, PublishExemplar, RecordConsent, WriteExemplar
 from suyton.domain.exemplar.suggestions import ExemplarSuggestion, suggest_exemplar
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -101,9 +89,7 @@ class Exemplars(Queries):
                     found.append(suggest_exemplar(case, round_, sitting and sitting.tally))
         return sorted(filter(None, found), key=lambda one: -one.praises - bool(one.points_ahead))
 
-    def do(
-        self, id_: str, request: OnExemplar, key: str, at: datetime, rulebook: Rulebook
-    ) -> Receipt:
+    def do(self, id_: str, request: OnExemplar, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
         """Apply an act to the current state of a model, or create the model."""
         request = request.with_content_sum()
         act, chain = request.to_act(key, at), f"exemplar:{id_}"
@@ -134,9 +120,7 @@ class Exemplars(Queries):
 
     def remind(self, at: datetime) -> None:
         """Notify each unit whose result is due soon. Idempotent."""
-        due = [
-            one for model in self.every(ExemplarStage.ON_SHOW) for one in list_reminders(model, at)
-        ]
+        due = [one for model in self.every(ExemplarStage.ON_SHOW) for one in list_reminders(model, at)]
         with self._transactions.write() as session:
             for notice in due:
                 insert_notice(session, notice)
@@ -212,9 +196,7 @@ def list_notices(step: Step[Exemplar]) -> Iterator[Notice]:
 
     def make_notice(code: str, scope_id: str, role: Role = Role.UNIT_OFFICER) -> Notice:
         key = f"{model.chain}:{model.revision}:{role}:{scope_id}"
-        return Notice(
-            key, role, scope_id, model.chain, code, entry.at, facts={"title": model.title}
-        )
+        return Notice(key, role, scope_id, model.chain, code, entry.at, facts={"title": model.title})
 
     if model.is_public != (entry.stage_from == ExemplarStage.ON_SHOW):
         code = "exemplar_shown" if model.is_public else "exemplar_hidden"
@@ -234,6 +216,4 @@ def list_reminders(model: Exemplar, at: datetime) -> Iterator[Notice]:
         if uptake.remind_at <= at:
             key = f"{model.chain}:uptake_due:{unit_id}:{uptake.until}"
             facts = {"title": model.title, "until": uptake.until.isoformat()}
-            yield Notice(
-                key, Role.UNIT_OFFICER, unit_id, model.chain, "uptake_due", at, facts=facts
-            )
+            yield Notice(key, Role.UNIT_OFFICER, unit_id, model.chain, "uptake_due", at, facts=facts)

@@ -37,9 +37,7 @@ class FormDrafts(Queries):
     def keep(self, draft: FormDraft) -> None:
         """Save a draft over the previous one, and delete expired drafts of all accounts."""
         with self._transactions.write() as session:
-            session.execute(
-                delete(FormDraftRow).where(FormDraftRow.saved_at < draft.saved_at - KEPT)
-            )
+            session.execute(delete(FormDraftRow).where(FormDraftRow.saved_at < draft.saved_at - KEPT))
             values = to_columns(draft, FormDraftRow)
             if not insert_if_absent(session, FormDraftRow, **values):
                 of_form = {name: values.pop(name) for name in ("account_id", "place", "act")}
@@ -57,9 +55,7 @@ class FormDrafts(Queries):
 
     def of(self, account_id: str, now: datetime, place: str = "") -> tuple[FormDraft, ...]:
         """List a person's drafts on one page, or all of them, the latest first."""
-        query = select(FormDraftRow).where(
-            FormDraftRow.account_id == account_id, FormDraftRow.saved_at >= now - KEPT
-        )
+        query = select(FormDraftRow).where(FormDraftRow.account_id == account_id, FormDraftRow.saved_at >= now - KEPT)
         if place:
             query = query.where(FormDraftRow.place == place)
         return self._list_as(FormDraft, query.order_by(FormDraftRow.saved_at.desc()))

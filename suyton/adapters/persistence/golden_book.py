@@ -11,21 +11,13 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.signing import Series, last_number
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, DecisionRow, NumberGivenRow
-from suyton.domain.decision.decision import (
-    GOLDEN_BOOK,
-    Decision,
-    DecisionKind,
-    DecisionStage,
-    format_number,
-)
+from suyton.domain.decision.decision import GOLDEN_BOOK, Decision, DecisionKind, DecisionStage, format_number
 from suyton.domain.decision.issue import decision_date
 from suyton.domain.errors import DomainError, NumberTaken
 from suyton.domain.procedure import Step
 
 
-def update_golden_book(
-    session: Session, step: Step[Decision], before: Decision | None
-) -> Step[Decision]:
+def update_golden_book(session: Session, step: Step[Decision], before: Decision | None) -> Step[Decision]:
     """Assign or free golden-book numbers when a decision gains or loses its number.
 
     A decision that is dated into another year moves to that year's series. Return the step with the
@@ -55,9 +47,7 @@ def update_golden_book(
         for nomination_id, number in given.items()
     ]
     session.execute(insert(NumberGivenRow), rows)
-    recipients = tuple(
-        replace(one, golden_number=given.get(one.nomination_id, 0)) for one in decision.recipients
-    )
+    recipients = tuple(replace(one, golden_number=given.get(one.nomination_id, 0)) for one in decision.recipients)
     span = " - ".join(map(str, dict.fromkeys((numbers[0], numbers[-1]))))
     entry = replace(step.entry, facts={**step.entry.facts, "golden_number": span})
     return Step(replace(decision, recipients=recipients), entry)
@@ -80,9 +70,7 @@ def _holder(decision: Decision, nomination_id: str) -> str:
     return f"{decision.id}:{nomination_id}"
 
 
-def _choose_numbers(
-    session: Session, series: Series, decision: Decision, last: int
-) -> Sequence[int]:
+def _choose_numbers(session: Session, series: Series, decision: Decision, last: int) -> Sequence[int]:
     """Count on from the number that the clerk typed for the first name, or else from ``last``."""
     typed = decision.standing[0].golden_number
     numbers = [*islice(_free_numbers(session, series, typed or last + 1), decision.names)]
@@ -93,9 +81,7 @@ def _choose_numbers(
     return numbers
 
 
-def _choose_numbers_in_other_year(
-    session: Session, series: Series, decision: Decision, last: int
-) -> Sequence[int]:
+def _choose_numbers_in_other_year(session: Session, series: Series, decision: Decision, last: int) -> Sequence[int]:
     """Keep the numbers that the certificates bore if all are past ``last`` and free."""
     borne = [one.golden_number or place for place, one in enumerate(decision.standing, 1)]
     if min(borne) > last and not _find_taken(session, series, last + 1).intersection(borne):

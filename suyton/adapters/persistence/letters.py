@@ -80,10 +80,7 @@ class EmailStore(Queries):
             .where(SentEmailRow.day == day, SentEmailRow.refusal.startswith("4"))
             .order_by(SentEmailRow.sent_at)
         )
-        return tuple(
-            (from_row(one, Letter), from_row(wish, MailWish))
-            for one, wish in self._list_rows(found)
-        )
+        return tuple((from_row(one, Letter), from_row(wish, MailWish)) for one, wish in self._list_rows(found))
 
     def note(self, letter: Letter) -> None:
         """Record a sent e-mail, and delete that user's e-mails older than a month."""

@@ -71,9 +71,7 @@ def turnout_from(row: BallotRow) -> Turnout:
     return Turnout(row.id, len(row.roll) - len(awaited), len(row.roll), awaited)
 
 
-_SHAPES: dict[FactKind, TypeAdapter[Fact]] = {
-    kind: TypeAdapter(shape) for kind, shape in FACTS.items()
-}
+_SHAPES: dict[FactKind, TypeAdapter[Fact]] = {kind: TypeAdapter(shape) for kind, shape in FACTS.items()}
 
 
 def content_to_json(content: Fact, kind: FactKind) -> dict[str, object]:
@@ -83,9 +81,7 @@ def content_to_json(content: Fact, kind: FactKind) -> dict[str, object]:
 
 def fact_row(fact: RecordedFact, declared_at: datetime) -> FactRow:
     content = content_to_json(fact.content, fact.kind)
-    return to_row(
-        fact, FactRow, kind=fact.kind, year=fact.year, content=content, declared_at=declared_at
-    )
+    return to_row(fact, FactRow, kind=fact.kind, year=fact.year, content=content, declared_at=declared_at)
 
 
 def fact_from(row: FactRow) -> RecordedFact:

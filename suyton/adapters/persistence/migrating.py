@@ -18,13 +18,7 @@ from psycopg import sql
 from sqlalchemy import Connection, Engine, inspect, make_url, select
 from sqlalchemy.orm import undefer
 
-from suyton.adapters.persistence.tables.cases import (
-    CaseRow,
-    DecisionRow,
-    NominationRow,
-    RoundRow,
-    SittingRow,
-)
+from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.transactions import Transactions, take_advisory_lock
 from suyton.process import CannotStart
 
@@ -90,9 +84,7 @@ def grant_service_role(engine: Engine, address: str) -> None:
         assert isinstance(driver, psycopg.Connection)  # noqa: S101 (only PostgreSQL has roles)
         if not driver.execute("SELECT FROM pg_roles WHERE rolname = %s", [name]).fetchall():
             # Hashed here, so that the password cannot appear in the server's log.
-            hashed = driver.pgconn.encrypt_password(
-                password.encode(), name.encode(), b"scram-sha-256"
-            )
+            hashed = driver.pgconn.encrypt_password(password.encode(), name.encode(), b"scram-sha-256")
             making = sql.SQL("CREATE ROLE {} LOGIN PASSWORD {}")
             driver.execute(making.format(sql.Identifier(name), hashed.decode()))
         driver.execute(sql.SQL(_GRANTS).format(role=sql.Identifier(name)))

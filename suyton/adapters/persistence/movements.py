@@ -87,9 +87,7 @@ class Movements(Queries):
         found: Movement | None = self._find(query)
         return require_found(found, "movement", movement_id)
 
-    def do(
-        self, case: Movement, request: OnMovement, key: str, at: datetime, rulebook: Rulebook
-    ) -> Receipt:
+    def do(self, case: Movement, request: OnMovement, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
         """Apply an act to the stored movement, or to ``case`` if the act creates it."""
         request = request.with_content_sum()
         act = request.to_act(key, at)
@@ -102,9 +100,7 @@ class Movements(Queries):
             step = request.step(row.state if row else case, act, rulebook)
             request.check_revision(head.length)
             session.merge(MovementRow(state=step.state))
-            replace_tasks(
-                session, case.chain, awaited_tasks(step.state, _list_nominated(session, case))
-            )
+            replace_tasks(session, case.chain, awaited_tasks(step.state, _list_nominated(session, case)))
             if step.state.stage is MovementStage.LAUNCHED and row is None:
                 for notice in invitations(step.state, _units(session, step.state, at), at):
                     insert_notice(session, notice)

@@ -14,11 +14,7 @@ from typing import Any, cast
 from sqlalchemy import ColumnElement, Select, and_, case, func, literal, or_, select, tuple_, union
 from sqlalchemy.orm import InstrumentedAttribute
 
-from suyton.adapters.persistence.as_of import (
-    nomination_rows_on,
-    read_past_states,
-    select_past_columns,
-)
+from suyton.adapters.persistence.as_of import nomination_rows_on, read_past_states, select_past_columns
 from suyton.adapters.persistence.mapping import columns_of
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.bodies import AppointmentRow, BlocRow, ProvinceRow, UnitRow
@@ -187,9 +183,7 @@ class CaseOrder(StrEnum):
     """Longest at its current stage first."""
 
 
-def _list_sort_columns(
-    row: type[NominationRow], order: CaseOrder, *, turned: bool
-) -> tuple[SortColumn, ...]:
+def _list_sort_columns(row: type[NominationRow], order: CaseOrder, *, turned: bool) -> tuple[SortColumn, ...]:
     first = {
         CaseOrder.NEWEST: SortColumn(row.proposed_at, datetime, falls=True),
         CaseOrder.DUE: SortColumn(row.due_at, datetime),
@@ -252,9 +246,7 @@ class CaseLists(Queries):
         statement = select(LINE).where(NominationRow.id.in_(tuple(ids)), *visible_rows(visibility))
         return {row.id: line_of(row) for row in self._list(statement)}
 
-    def nominations(
-        self, wanted: NominationFilter, cursor: str = "", limit: int = 50
-    ) -> Page[Nomination]:
+    def nominations(self, wanted: NominationFilter, cursor: str = "", limit: int = 50) -> Page[Nomination]:
         """Return a page of full states, latest year first, then by id."""
         row = nomination_rows(wanted)
         by = SortColumn(row.year, int, falls=True), SortColumn(row.id, str)
@@ -276,27 +268,17 @@ class CaseLists(Queries):
             raise Unknown(noun="nomination", id=nomination_id)
         return found[0]
 
-    def stages(
-        self, wanted: NominationFilter, now: datetime
-    ) -> Mapping[NominationStage, StageCount]:
+    def stages(self, wanted: NominationFilter, now: datetime) -> Mapping[NominationStage, StageCount]:
         """Count the cases and overdue cases at each stage. Empty stages are left out."""
         under_way = replace(wanted, is_open=True)
         row = nomination_rows(under_way)
         awaited = (
-            select(
-                row.stage,
-                func.count(),
-                func.count().filter(row.due_at < now),
-                func.min(row.stage_since),
-            )
+            select(row.stage, func.count(), func.count().filter(row.due_at < now), func.min(row.stage_since))
             .where(*nomination_conditions(under_way, row))
             .group_by(row.stage)
         )
         with self._transactions.read() as session:
-            found = {
-                stage: StageCount(cases, late, oldest)
-                for stage, cases, late, oldest in session.execute(awaited)
-            }
+            found = {stage: StageCount(cases, late, oldest) for stage, cases, late, oldest in session.execute(awaited)}
             if not wanted.is_open:
                 for part in container_of(wanted):
                     for stage, cases in session.execute(_count_by_facet(part, Facet.STAGE)):
@@ -315,9 +297,7 @@ class CaseLists(Queries):
     def years(self, visibility: Visibility) -> range:
         """Return the range of years from the first visible case to the last."""
         year = NominationCountRow.year
-        ends = select(func.min(year), func.max(year)).where(
-            *visible_rows(visibility, NominationCountRow)
-        )
+        ends = select(func.min(year), func.max(year)).where(*visible_rows(visibility, NominationCountRow))
         with self._transactions.read() as session:
             first, last = session.execute(ends).one()
         return range(first, last + 1) if first else range(0)
@@ -335,20 +315,12 @@ def _count_by_facet(filters: NominationFilter, facet: Facet) -> Select[Any]:
     """Build the query that counts cases by one column."""
     row, cases, wheres = choose_count_source(filters)
     column = getattr(row, _COLUMNS.get(facet, facet.value))
-    return (
-        select(column, cases)
-        .where(*wheres)
-        .group_by(column)
-        .having(cases > 0)
-        .order_by(cases.desc(), column)
-    )
+    return select(column, cases).where(*wheres).group_by(column).having(cases > 0).order_by(cases.desc(), column)
 
 
 def choose_count_source(
     filters: NominationFilter,
-) -> tuple[
-    type[NominationRow] | type[NominationCountRow], ColumnElement[int], list[ColumnElement[bool]]
-]:
+) -> tuple[type[NominationRow] | type[NominationCountRow], ColumnElement[int], list[ColumnElement[bool]]]:
     """Return the table, count expression and conditions for counting by a filter.
 
     The precomputed counts are used where they can be: for today, and for filters on their columns.
@@ -391,9 +363,7 @@ def category_conditions(
         row.kind: filters.kind,
         row.subject_kind: filters.subject_kind,
     }
-    wheres: list[ColumnElement[bool]] = [
-        column == value for column, value in equal.items() if value
-    ]
+    wheres: list[ColumnElement[bool]] = [column == value for column, value in equal.items() if value]
     if filters.stages:
         wheres.append(row.stage.in_(filters.stages))
         if filters.on and CLOSED.issuperset(filters.stages):
@@ -405,9 +375,7 @@ def category_conditions(
         is_counted = row is NominationCountRow
         cases = cast(type[NominationRow], row)
         wheres.append(row.stage.not_in(CLOSED) if is_counted else ~cases.is_closed)
-    return (
-        wheres if filters.visible_to is None else [*wheres, *visible_rows(filters.visible_to, row)]
-    )
+    return wheres if filters.visible_to is None else [*wheres, *visible_rows(filters.visible_to, row)]
 
 
 def visible_rows(
@@ -417,9 +385,7 @@ def visible_rows(
     if visibility.everything:
         return []
     if row is RoundRow:
-        return [
-            or_(RoundRow.id.in_(visibility.round_ids), RoundRow.bloc_id.in_(blocs_of(visibility)))
-        ]
+        return [or_(RoundRow.id.in_(visibility.round_ids), RoundRow.bloc_id.in_(blocs_of(visibility)))]
     if row is SittingRow:
         return [SittingRow.province_id.in_(visibility.province_ids)]
     if row is DecisionRow:
@@ -450,9 +416,7 @@ def accounts_of(visibility: Visibility) -> Select[str]:
     return select(AppointmentRow.account_id).where(AppointmentRow.scope_id.in_(scopes)).distinct()
 
 
-def _per_case_conditions(
-    filters: NominationFilter, row: type[NominationRow]
-) -> list[ColumnElement[bool]]:
+def _per_case_conditions(filters: NominationFilter, row: type[NominationRow]) -> list[ColumnElement[bool]]:
     """Build the conditions that the precomputed counts cannot answer."""
     wheres = nomination_contains_words(filters.text, filters.units, row)
     if filters.ids:
@@ -502,9 +466,7 @@ def nomination_contains_words(
     text: str, units: UnitHistories, row: type[NominationRow] = NominationRow
 ) -> list[ColumnElement[bool]]:
     """Build conditions that find each word in a nomination, or in another name of its unit."""
-    names = {
-        unit: fold_for_search(" ".join(("", *known))) for unit, known in units.known_as().items()
-    }
+    names = {unit: fold_for_search(" ".join(("", *known))) for unit, known in units.known_as().items()}
     by_name = ([unit for unit, folded in names.items() if word in folded] for word in _words(text))
     return [
         or_(here, row.unit_id.in_(known)) if known else here

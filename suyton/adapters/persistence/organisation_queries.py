@@ -24,15 +24,7 @@ from suyton.adapters.persistence.unit_histories import histories
 from suyton.domain.calendar import end_of
 from suyton.domain.round.bloc_round import round_id
 from suyton.domain.units.changes import FOUNDED
-from suyton.domain.units.organisation import (
-    Bloc,
-    BlocYear,
-    Council,
-    Province,
-    Unit,
-    UnitHistories,
-    carrying,
-)
+from suyton.domain.units.organisation import Bloc, BlocYear, Council, Province, Unit, UnitHistories, carrying
 
 # Built once: building a frequent statement costs more than running it.
 _PROVINCES = select(*list_columns(Province, ProvinceRow)).order_by(ProvinceRow.id)
@@ -67,10 +59,7 @@ def current_province_id(every: Mapping[str, Province], province_id: str) -> str:
 
 
 def units_under(
-    session: Session,
-    every: Mapping[str, Province],
-    province_id: str,
-    row: type[UnitRow | BlocRow] = UnitRow,
+    session: Session, every: Mapping[str, Province], province_id: str, row: type[UnitRow | BlocRow] = UnitRow
 ) -> list[str]:
     """List the ids of a current province's units, or blocs, ended ones included."""
     units = session.execute(select(row.id, row.province_id).order_by(row.id))
@@ -96,9 +85,7 @@ class OrganisationQueries(DatedQueries):
             return tuple(
                 f"{noun}:{found}"
                 for noun, row in (("sitting", SittingRow), ("decision", DecisionRow))
-                for found in session.scalars(
-                    select(row.id).where(row.province_id == province_id, ~row.is_closed)
-                )
+                for found in session.scalars(select(row.id).where(row.province_id == province_id, ~row.is_closed))
             )
 
     def units(self) -> tuple[Unit, ...]:
@@ -172,11 +159,7 @@ class OrganisationQueries(DatedQueries):
             every = histories(session)
             if self.day is None:
                 return every
-            founded = select(EntryRow.chain).where(
-                EntryRow.tag == FOUNDED, EntryRow.at > end_of(self.day)
-            )
+            founded = select(EntryRow.chain).where(EntryRow.tag == FOUNDED, EntryRow.at > end_of(self.day))
             since = {chain.partition(":")[2] for chain in session.scalars(founded)}
-            existing = {
-                unit_id: one for unit_id, one in every.by_id.items() if unit_id not in since
-            }
+            existing = {unit_id: one for unit_id, one in every.by_id.items() if unit_id not in since}
             return UnitHistories(existing)

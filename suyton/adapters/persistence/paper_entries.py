@@ -17,12 +17,7 @@ from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.signing import paid_by_other_titles
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, AssignmentRow
-from suyton.adapters.persistence.tables.cases import (
-    DecisionFileRow,
-    DecisionPrintRow,
-    DecisionRow,
-    NominationRow,
-)
+from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionPrintRow, DecisionRow, NominationRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision import prints
@@ -53,9 +48,7 @@ class PaperEntries(Queries):
             row = session.scalars(query.order_by(DecisionPrintRow.version.desc())).first()
             if row is None or row.content != content:
                 version = row.version + 1 if row else 1
-                row = DecisionPrintRow(
-                    decision_id=decision.id, version=version, content=content, printed_at=at
-                )
+                row = DecisionPrintRow(decision_id=decision.id, version=version, content=content, printed_at=at)
                 session.add(row)
             row.shows_version = shows_version or bool(row.shows_version)
             return row.version
@@ -89,9 +82,7 @@ def check_paper_step(session: Session, step: Step[Decision], stored: DecisionRow
     if tag == ISSUED_ON_PAPER:
         _check_not_drafter(session, step)
     if after.dated_on != before.dated_on:
-        prints.check_signing_day(
-            decision_date(after), stored.drafted_at, list_changes(session, after.id)
-        )
+        prints.check_signing_day(decision_date(after), stored.drafted_at, list_changes(session, after.id))
         if tag == ENTRY_CORRECTED:
             prints.check_before_answers(after, list_nominations(session, after))
     if after.issued_paper and after.issued_paper != before.issued_paper:
@@ -150,15 +141,11 @@ def _check_draft_unchanged(session: Session, entered: Decision) -> None:
     prints.check_not_changed_since(decision_date(entered), session.scalar(changes))
 
 
-def _follow_corrected_day(
-    session: Session, step: Step[Decision], before: Decision
-) -> Step[Decision]:
+def _follow_corrected_day(session: Session, step: Step[Decision], before: Decision) -> Step[Decision]:
     """Deduct what other titles paid on the corrected day, and log a total that has changed."""
     after = step.state
     if after.is_title and after.dated_on != before.dated_on:
-        after = deduct_other_titles(
-            after, paid_by_other_titles(session, [after], decision_date(after))
-        )
+        after = deduct_other_titles(after, paid_by_other_titles(session, [after], decision_date(after)))
     if after.total_vnd == before.total_vnd:
         return Step(after, step.entry)
     totals = {"total_vnd": str(after.total_vnd), "total_vnd_before": str(before.total_vnd)}

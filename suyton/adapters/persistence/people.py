@@ -17,11 +17,7 @@ from suyton.adapters.persistence.audit_log import (
     read_chain,
 )
 from suyton.adapters.persistence.mapping import from_row, to_columns, to_row
-from suyton.adapters.persistence.organisation_queries import (
-    current_province_id,
-    read_provinces,
-    units_under,
-)
+from suyton.adapters.persistence.organisation_queries import current_province_id, read_provinces, units_under
 from suyton.adapters.persistence.passwords import NOT_CHOSEN, make_password_placeholder
 from suyton.adapters.persistence.substitute_notices import list_absence_notices
 from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow
@@ -81,9 +77,7 @@ class People(Queries):
         chains = select(ChainRow.chain).where(ChainRow.chain.startswith(chain_of("")))
         return frozenset(one.removeprefix(chain_of("")) for one in self._list(chains))
 
-    def do(
-        self, case: Person, request: OnPerson, key: str, at: datetime, rulebook: Rulebook
-    ) -> Receipt:
+    def do(self, case: Person, request: OnPerson, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
         """Apply an act to the stored account, or to ``case`` if the act creates it.
 
         Its effects on other accounts are applied too. Raises what the request raises, LoginTaken
@@ -118,9 +112,7 @@ def _follow(
     return request.follow(case, at)
 
 
-def _find_leaving(
-    session: Session, request: OnPerson, case: Person, at: datetime
-) -> PlannedLeaving | None:
+def _find_leaving(session: Session, request: OnPerson, case: Person, at: datetime) -> PlannedLeaving | None:
     """Find the planned departure that this request moves or cancels."""
     if not isinstance(request, DismissPerson | ReadmitPerson):
         return None
@@ -130,15 +122,11 @@ def _find_leaving(
     entries = [one.entry for one in read_chain(session, case.chain)]
     planned = [one for one in entries if one.tag == DISMISSED][-1]
     assigned = select(EntryRow.chain, EntryRow.facts).where(
-        EntryRow.tag == APPOINTED,
-        EntryRow.at == planned.at,
-        EntryRow.key.startswith(planned.key, autoescape=True),
+        EntryRow.tag == APPOINTED, EntryRow.at == planned.at, EntryRow.key.startswith(planned.key, autoescape=True)
     )
     named = {(chain, facts["office"]) for chain, facts in session.execute(assigned)}
     later = select(AppointmentRow).where(
-        AppointmentRow.account_id != case.id,
-        AppointmentRow.in_place_of == "",
-        AppointmentRow.valid_from >= closes_at,
+        AppointmentRow.account_id != case.id, AppointmentRow.in_place_of == "", AppointmentRow.valid_from >= closes_at
     )
     successors, filled = [], set()
     for row in session.scalars(later.order_by(AppointmentRow.role, AppointmentRow.scope_id)):
@@ -186,9 +174,7 @@ def _do_one(
 def _store_person(session: Session, after: Person, *, ends_access: bool, at: datetime) -> None:
     row = session.get(AccountRow, after.id)
     if row is None:
-        row = AccountRow(
-            id=after.id, login=after.login, password_hash=make_password_placeholder(at)
-        )
+        row = AccountRow(id=after.id, login=after.login, password_hash=make_password_placeholder(at))
         session.add(row)
     row.name, row.closes_at = after.name, after.closes_at
     row.active = after.stage is PersonStage.AT_WORK or after.closes_at is not None
@@ -213,9 +199,7 @@ def _check_office(session: Session, province_id: str, office: str) -> None:
         raise OfficeUnknown(office=office)
 
 
-def _require_substitute(
-    session: Session, absent: Person, request: EnterAbsence, at: datetime
-) -> Person:
+def _require_substitute(session: Session, absent: Person, request: EnterAbsence, at: datetime) -> Person:
     row = session.get(AccountRow, request.substitute)
     substitute = _person(session, row) if row else None
     if substitute is None or not substitute.may_stand_in_for(absent, at):
@@ -247,9 +231,7 @@ def _people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
         there = Substitute(one.account_id, from_row(one, Appointment))
         stand_ins[one.in_place_of].append(there)
     every, homes = read_provinces(session), _homes(session)
-    chains = select(ChainRow.chain, ChainRow.length).where(
-        ChainRow.chain.in_([chain_of(one) for one in ids])
-    )
+    chains = select(ChainRow.chain, ChainRow.length).where(ChainRow.chain.in_([chain_of(one) for one in ids]))
     lengths, now = dict(session.execute(chains).all()), datetime.now(UTC)
     return [
         Person(
@@ -258,9 +240,7 @@ def _people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
             name=row.name,
             province_id=_home(every, homes, held[row.id]),
             stage=PersonStage.AT_WORK if row.is_open(now) else PersonStage.GONE,
-            stage_since=held[row.id][0].valid_from
-            if held[row.id]
-            else datetime.min.replace(tzinfo=UTC),
+            stage_since=held[row.id][0].valid_from if held[row.id] else datetime.min.replace(tzinfo=UTC),
             offices=tuple(held[row.id]),
             stand_ins=tuple(stand_ins[row.id]),
             has_password=not row.password_hash.startswith(NOT_CHOSEN),
@@ -279,9 +259,7 @@ def _homes(session: Session) -> Mapping[str, str]:
     return {**units, **blocs, **centres}
 
 
-def _home(
-    every: Mapping[str, Province], homes: Mapping[str, str], held: Iterable[Appointment]
-) -> str:
+def _home(every: Mapping[str, Province], homes: Mapping[str, str], held: Iterable[Appointment]) -> str:
     """Find the province that administers an account. Empty unless there is exactly one."""
     found = {current_province_id(every, homes.get(bloc_of(one.scope_id), "")) for one in held}
     return found.pop() if len(found) == 1 else ""

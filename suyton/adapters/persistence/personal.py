@@ -9,12 +9,7 @@ from sqlalchemy import delete, func, or_, select, update
 from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow
-from suyton.adapters.persistence.tables.personal import (
-    BookmarkRow,
-    ManyActsRow,
-    NoticesSeenRow,
-    RecordReaderRow,
-)
+from suyton.adapters.persistence.tables.personal import BookmarkRow, ManyActsRow, NoticesSeenRow, RecordReaderRow
 from suyton.adapters.persistence.tasks import addressed_to
 from suyton.adapters.persistence.transactions import Queries, require_found
 from suyton.domain.authority import Actor
@@ -55,11 +50,7 @@ class Personal(Queries):
     def beside(self, actor: Actor, at: datetime) -> Sidebar:
         """Read the user's bookmarks and count of unseen notices, in one transaction."""
         query = select(BookmarkRow).where(BookmarkRow.account_id == actor.account_id)
-        seen_at = (
-            select(NoticesSeenRow.at)
-            .where(NoticesSeenRow.account_id == actor.account_id)
-            .scalar_subquery()
-        )
+        seen_at = select(NoticesSeenRow.at).where(NoticesSeenRow.account_id == actor.account_id).scalar_subquery()
         unseen = select(func.count()).where(
             addressed_to(actor, at, NoticeRow), or_(seen_at.is_(None), NoticeRow.at > seen_at)
         )

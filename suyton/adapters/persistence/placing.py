@@ -6,13 +6,7 @@ from sqlalchemy import ColumnElement, exists, or_, select
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.tables.audit_log import EntryRow
-from suyton.adapters.persistence.tables.cases import (
-    DecisionRow,
-    NominationRow,
-    ReservationRow,
-    RoundRow,
-    SittingRow,
-)
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, ReservationRow, RoundRow, SittingRow
 from suyton.domain.decision import outcomes as decision_outcomes
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.nomination.bodies import LISTED, Done
@@ -157,7 +151,5 @@ def _find_unrecorded(session: Session, acts: Iterable[Done]) -> set[str]:
         stages = {at for row in PROCEDURE.transitions if row.act == act for at in row.at}
         is_recorded = exists().where(EntryRow.chain == chain, EntryRow.key == key)
         may_record = NominationRow.id.in_(ids), NominationRow.stage.in_(stages)
-        unrecorded.update(
-            session.scalars(select(NominationRow.id).where(*may_record, ~is_recorded))
-        )
+        unrecorded.update(session.scalars(select(NominationRow.id).where(*may_record, ~is_recorded)))
     return unrecorded

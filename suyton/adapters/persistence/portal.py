@@ -25,9 +25,7 @@ class PortalBacklogItem:
 class PortalBacklog(Queries):
     def all(self) -> Mapping[str, PortalBacklogItem]:
         """Return the whole backlog, which is small, by chain."""
-        waiting = self._list_as(
-            PortalBacklogItem, select(PortalBacklogRow).order_by(PortalBacklogRow.place)
-        )
+        waiting = self._list_as(PortalBacklogItem, select(PortalBacklogRow).order_by(PortalBacklogRow.place))
         return {one.chain: one for one in waiting}
 
     def keep(self, one: PortalBacklogItem) -> None:

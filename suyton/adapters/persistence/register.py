@@ -24,13 +24,7 @@ from suyton.adapters.persistence.drafters import check_signer_step
 from suyton.adapters.persistence.erasure import FILES_TO_DESTROY, forget
 from suyton.adapters.persistence.exemplars import follow_publication, update_exemplar
 from suyton.adapters.persistence.golden_book import update_golden_book
-from suyton.adapters.persistence.mapping import (
-    content_to_json,
-    fact_from,
-    fact_row,
-    from_row,
-    to_columns,
-)
+from suyton.adapters.persistence.mapping import content_to_json, fact_from, fact_row, from_row, to_columns
 from suyton.adapters.persistence.member_notices import list_member_notices
 from suyton.adapters.persistence.movements import note_nominated
 from suyton.adapters.persistence.paper_entries import check_paper_step, list_nominations
@@ -114,10 +108,7 @@ class SqlRegister(Queries):
             return case.append_entry(concern)
 
     def record_round(
-        self,
-        step: Step[BlocRound],
-        sheets: Sequence[ScoreSheet] = (),
-        notices: Sequence[Notice] = (),
+        self, step: Step[BlocRound], sheets: Sequence[ScoreSheet] = (), notices: Sequence[Notice] = ()
     ) -> Receipt:
         after = step.state
         with self._transactions.write() as session:
@@ -158,9 +149,7 @@ class SqlRegister(Queries):
             case.replace_tasks(sitting.awaited_tasks(after))
             return case.append_entry(NOBODY)
 
-    def record_decision(
-        self, step: Step[Decision], notices: Sequence[Notice] = ()
-    ) -> RecordedDecision:
+    def record_decision(self, step: Step[Decision], notices: Sequence[Notice] = ()) -> RecordedDecision:
         with self._transactions.write() as session:
             head = lock_chain(session, step.state.chain)
             stored = session.get(DecisionRow, step.state.id)
@@ -178,9 +167,7 @@ class SqlRegister(Queries):
             step = update_golden_book(session, step, stored.state if stored else None)
             after = step.state
             if stored is None and after.kind.takes_from_lists:
-                reserve_nominations(
-                    session, "decision", after.chain, [r.nomination_id for r in after.recipients]
-                )
+                reserve_nominations(session, "decision", after.chain, [r.nomination_id for r in after.recipients])
             if after.is_closed:
                 release_by_list(session, "decision", after.chain)
             if earlier.stage.has_number and not after.stage.has_number:
@@ -215,8 +202,7 @@ class SqlRegister(Queries):
 
     def _state_before(self, case: CaseT, kind: type[CaseRow]) -> CaseT | None:
         query = select(type_coerce(StateBeforeRow.state, kind.state.type)).where(
-            StateBeforeRow.chain == case.chain,
-            StateBeforeRow.revision == case.revision - 1,
+            StateBeforeRow.chain == case.chain, StateBeforeRow.revision == case.revision - 1
         )
         return self._find(query)
 
@@ -237,9 +223,7 @@ class SqlRegister(Queries):
             found = session.execute(columns.where(row.id.in_(named))).all()
         # After an annulment, a nomination that this draft closed is about to be reopened.
         reopening = (decision_id, STAGE_AFTER_ISSUE[draft.kind]) if draft else None
-        ended = tuple(
-            one.id for one in found if one.is_closed and (one.decision_id, one.stage) != reopening
-        )
+        ended = tuple(one.id for one in found if one.is_closed and (one.decision_id, one.stage) != reopening)
         placed = sum(one.decision_id == decision_id and not one.is_closed for one in found)
         return Placing(placed, len(named) - placed - len(ended), ended)
 
@@ -276,9 +260,7 @@ class SqlRegister(Queries):
             return signing.assignment_on(session, decision, day)
 
 
-def reserve_nominations(
-    session: Session, noun: str, holder: str, nomination_ids: Iterable[str]
-) -> None:
+def reserve_nominations(session: Session, noun: str, holder: str, nomination_ids: Iterable[str]) -> None:
     """Reserve nominations for a sitting's agenda or a decision's draft.
 
     Raises:
@@ -319,13 +301,7 @@ def _undo_numbering(session: Session, numbered: Decision) -> None:
     session.execute(delete(ReservationRow).filter_by(holder=numbered.chain))
     for case in list_nominations(session, numbered):
         if numbered.kind.takes_from_lists:
-            insert_if_absent(
-                session,
-                ReservationRow,
-                nomination_id=case.id,
-                noun="decision",
-                holder=numbered.chain,
-            )
+            insert_if_absent(session, ReservationRow, nomination_id=case.id, noun="decision", holder=numbered.chain)
         elif numbered.kind is DecisionKind.CANCEL:
             for use in appraisal.uses_of(case):
                 _claim_use(session, use, case.id)
@@ -342,16 +318,12 @@ def release_by_list(session: Session, noun: str, holder: str) -> None:
     unheard = select(NominationRow.id).where(NominationRow.stage.in_((before, listed)))
     session.execute(
         delete(ReservationRow).where(
-            ReservationRow.holder == holder,
-            ReservationRow.noun == noun,
-            ReservationRow.nomination_id.not_in(unheard),
+            ReservationRow.holder == holder, ReservationRow.noun == noun, ReservationRow.nomination_id.not_in(unheard)
         )
     )
 
 
-def _check_undo_unlisted(
-    session: Session, before: NominationStage | None, step: Step[Nomination]
-) -> None:
+def _check_undo_unlisted(session: Session, before: NominationStage | None, step: Step[Nomination]) -> None:
     """Refuse to undo an act on a nomination that a list has just taken and not yet signalled."""
     if step.entry.tag in UNDO_TAGS:
         for noun, (awaiting, _, _) in LISTED.items():
@@ -365,18 +337,14 @@ _RELEASE = delete(ReservationRow).where(
 )
 
 
-def release_by_nomination(
-    session: Session, before: NominationStage | None, after: Nomination
-) -> None:
+def release_by_nomination(session: Session, before: NominationStage | None, after: Nomination) -> None:
     """Release a nomination's reservation once it has left an agenda or a draft."""
     for noun in LISTED:
         if is_released(noun, before, after):
             session.connection().execute(_RELEASE, {"case": after.id, "list": noun})
 
 
-def update_subject_record(
-    session: Session, stored: Nomination | None, step: Step[Nomination]
-) -> None:
+def update_subject_record(session: Session, stored: Nomination | None, step: Step[Nomination]) -> None:
     """Claim or release what the case uses, and update its subject's name and honour.
 
     Raises:
@@ -449,9 +417,7 @@ def _claim_use_exclusively(session: Session, use: Use, nomination_id: str) -> No
     """Claim a use exclusively, by primary key. On PostgreSQL a second claimant waits here."""
     values = {"what": use.what, "key": use.key, "nomination_id": nomination_id}
     while not insert_if_absent(session, UseRow, **values):
-        holder = session.scalar(
-            select(UseRow.nomination_id).where(UseRow.what == use.what, UseRow.key == use.key)
-        )
+        holder = session.scalar(select(UseRow.nomination_id).where(UseRow.what == use.what, UseRow.key == use.key))
         if holder == nomination_id:
             return
         if holder is not None:
@@ -479,10 +445,7 @@ def _changes_honour(before: Nomination, after: Nomination) -> bool:
     if before.stage is NominationStage.AWARDED and after.stage is not before.stage:
         return True
     was, now = ((one.decision_number, one.decided_at) for one in (before, after))
-    return was != now and after.stage in {
-        NominationStage.AWARDED,
-        *nomination_procedure.CANCELLED_STAGES,
-    }
+    return was != now and after.stage in {NominationStage.AWARDED, *nomination_procedure.CANCELLED_STAGES}
 
 
 def _update_honour(session: Session, step: Step[Nomination]) -> None:

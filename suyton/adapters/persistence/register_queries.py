@@ -12,12 +12,7 @@ from suyton.adapters.persistence.as_of import CASES, chain_of, past_state_query,
 from suyton.adapters.persistence.audit_queries import AuditQueries
 from suyton.adapters.persistence.decision_queries import DecisionQueries
 from suyton.adapters.persistence.mapping import ballot_from, fact_from, turnout_from
-from suyton.adapters.persistence.nomination_queries import (
-    EVERYTHING,
-    CaseLists,
-    Visibility,
-    visible_rows,
-)
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, CaseLists, Visibility, visible_rows
 from suyton.adapters.persistence.organisation_queries import OrganisationQueries
 from suyton.adapters.persistence.placing import count_unplaced, find_progress
 from suyton.adapters.persistence.score_keeping import sheets_of
@@ -27,12 +22,7 @@ from suyton.adapters.persistence.statistics import Statistics
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.adapters.persistence.tables.bodies import ExemplarRow, MovementRow
-from suyton.adapters.persistence.tables.cases import (
-    CaseSnapshotRow,
-    NominationRow,
-    RoundRow,
-    SittingRow,
-)
+from suyton.adapters.persistence.tables.cases import CaseSnapshotRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.adapters.persistence.tasks import Tasks
 from suyton.adapters.persistence.todos import Todos
@@ -76,10 +66,7 @@ StoredCase = Nomination | BlocRound | Sitting | Decision
 
 
 _ROUNDS = (SortColumn(RoundRow.year, int, falls=True), SortColumn(RoundRow.id, str))
-_SITTINGS = (
-    SortColumn(SittingRow.convened_at, datetime, falls=True),
-    SortColumn(SittingRow.id, str),
-)
+_SITTINGS = (SortColumn(SittingRow.convened_at, datetime, falls=True), SortColumn(SittingRow.id, str))
 
 
 def _past_ballot_view(row: BallotRow, entries: Sequence[Entry]) -> BallotView:
@@ -97,9 +84,7 @@ def _past_ballot_view(row: BallotRow, entries: Sequence[Entry]) -> BallotView:
     )
 
 
-class RegisterQueries(
-    OrganisationQueries, DecisionQueries, AuditQueries, CaseLists, Tasks, Todos, Search, Statistics
-):
+class RegisterQueries(OrganisationQueries, DecisionQueries, AuditQueries, CaseLists, Tasks, Todos, Search, Statistics):
     """All read queries. None of them needs Temporal. A missing subject raises Unknown."""
 
     def untold(self, noun: str, visibility: Visibility) -> int:
@@ -111,9 +96,7 @@ class RegisterQueries(
             return 0
         row = CASES[noun]
         begun = select(EntryRow.id).where(
-            EntryRow.chain == chain_of(row),
-            EntryRow.sequence == 1,
-            EntryRow.at <= end_of(self.day),
+            EntryRow.chain == chain_of(row), EntryRow.sequence == 1, EntryRow.at <= end_of(self.day)
         )
         lacking = state_on(row, self.day).is_(None), begun.exists(), *visible_rows(visibility, row)
         return self._find(select(func.count()).select_from(row).where(*lacking)) or 0
@@ -203,10 +186,7 @@ class RegisterQueries(
         with self._transactions.read() as session:
             honours = session.scalars(facts.where(SubjectRow.unit_id == unit_id, named))
             contents = [fact_from(one).content for one in honours]
-            deeds = [
-                *session.scalars(cases),
-                *(one for one in contents if isinstance(one, Honour)),
-            ]
+            deeds = [*session.scalars(cases), *(one for one in contents if isinstance(one, Honour))]
             movements = session.scalars(select(MovementRow.state)).all()
         known_as = {
             one.achievement_id: Achievement(one.achievement_id, one.achievement_name)
@@ -233,12 +213,7 @@ class RegisterQueries(
         return require_found(found, "round", round_id)
 
     def rounds(
-        self,
-        bloc_id: str = "",
-        year: int = 0,
-        cursor: str = "",
-        limit: int = 50,
-        visible_to: Visibility = EVERYTHING,
+        self, bloc_id: str = "", year: int = 0, cursor: str = "", limit: int = 50, visible_to: Visibility = EVERYTHING
     ) -> Page[BlocRound]:
         """Return a page of rounds, latest year first, then by id."""
         statement = past_state_query(RoundRow, self.day).where(*visible_rows(visible_to, RoundRow))
@@ -282,9 +257,7 @@ class RegisterQueries(
         """List all ballots of a round or sitting, in the order in which they were opened."""
         with self._transactions.read() as session:
             rows = session.scalars(
-                select(BallotRow)
-                .where(BallotRow.owner == owner)
-                .order_by(BallotRow.opens_at, BallotRow.id)
+                select(BallotRow).where(BallotRow.owner == owner).order_by(BallotRow.opens_at, BallotRow.id)
             )
             return tuple(self._views(session, rows.all()))
 
@@ -300,9 +273,7 @@ class RegisterQueries(
         found: Sitting | None = self._find_state(SittingRow, sitting_id, self.day)
         return require_found(found, "sitting", sitting_id)
 
-    def sittings(
-        self, cursor: str = "", limit: int = 50, visible_to: Visibility = EVERYTHING
-    ) -> Page[Sitting]:
+    def sittings(self, cursor: str = "", limit: int = 50, visible_to: Visibility = EVERYTHING) -> Page[Sitting]:
         """Return a page of sittings, most recently convened first."""
         listed = past_state_query(SittingRow, self.day).where(*visible_rows(visible_to, SittingRow))
         with self._transactions.read() as session:
@@ -316,9 +287,7 @@ class RegisterQueries(
 
     def is_ready(self) -> bool:
         """Return whether the database answers and has the schema that this code expects."""
-        from suyton.adapters.persistence.migrating import (
-            is_at_head,  # Alembic is large: no worker needs it
-        )
+        from suyton.adapters.persistence.migrating import is_at_head  # Alembic is large: no worker needs it
 
         try:
             with self._transactions.read() as session:

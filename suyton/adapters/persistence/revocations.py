@@ -30,18 +30,12 @@ class SqlRevocationStore(Queries):
         is_not_newer = or_(Row.issued_at.is_(None), Row.issued_at <= source.issued_at)
         with self._transactions.write() as session:
             if not insert_if_absent(session, Row, **columns):
-                session.execute(
-                    update(Row).where(Row.id == source.id, is_not_newer).values(columns)
-                )
+                session.execute(update(Row).where(Row.id == source.id, is_not_newer).values(columns))
 
     def save_failure(self, source: RevocationSource) -> None:
         failed = update(Row).where(Row.id == source.id)
         with self._transactions.write() as session:
             if not insert_if_absent(session, Row, **to_columns(source, Row)):
                 session.execute(
-                    failed.values(
-                        tried_at=source.tried_at,
-                        failure=source.failure,
-                        http_status=source.http_status,
-                    )
+                    failed.values(tried_at=source.tried_at, failure=source.failure, http_status=source.http_status)
                 )

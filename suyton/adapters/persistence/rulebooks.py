@@ -8,12 +8,7 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.tables.cases import NominationRow, RoundRow
-from suyton.adapters.persistence.tables.rules import (
-    CarriedRulesRow,
-    OwnRulesRow,
-    RulebookRow,
-    RuleEditionRow,
-)
+from suyton.adapters.persistence.tables.rules import CarriedRulesRow, OwnRulesRow, RulebookRow, RuleEditionRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.rules.edition import Edition
 from suyton.domain.rules.own import OwnRules
@@ -40,9 +35,7 @@ class SqlRulebookArchive(Queries):
         with self._transactions.read() as session:
             return own_rules(session, province_id)
 
-    def keep(
-        self, rulebooks: Iterable[Rulebook], at: datetime, editions: Iterable[Edition] = ()
-    ) -> None:
+    def keep(self, rulebooks: Iterable[Rulebook], at: datetime, editions: Iterable[Edition] = ()) -> None:
         with self._transactions.write() as session:
             for rulebook in rulebooks:
                 key = {"edition": rulebook.pack_id, "sha256": rulebook.pack_sha256}

@@ -39,9 +39,7 @@ def sheets_of(session: Session, round_: BlocRound) -> Mapping[str, ScoreSheet]:
         if kept is not None
     }
     rows = session.scalars(
-        select(ScoreSheetRow).where(
-            ScoreSheetRow.round_id == round_.id, ScoreSheetRow.sha256.in_(standing)
-        )
+        select(ScoreSheetRow).where(ScoreSheetRow.round_id == round_.id, ScoreSheetRow.sha256.in_(standing))
     )
     return {row.sha256: from_row(row, ScoreSheet) for row in rows}
 
@@ -61,8 +59,4 @@ def broken_sheet(session: Session, chain: str, entries: Sequence[SealedEntry]) -
 
 def _list_sheets(entry: Entry) -> set[str]:
     """Return the sheet hashes in an entry: one unit's, or all that the conference adopted."""
-    return {
-        sha256
-        for name, sha256 in entry.facts.items()
-        if name == "sheet_sha256" or name.endswith(":sheet")
-    }
+    return {sha256 for name, sha256 in entry.facts.items() if name == "sheet_sha256" or name.endswith(":sheet")}

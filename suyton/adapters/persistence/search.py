@@ -18,13 +18,7 @@ from suyton.adapters.persistence.nomination_queries import (
 from suyton.adapters.persistence.state_hashes import subjects_of
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import AccountRow, BlocRow
-from suyton.adapters.persistence.tables.cases import (
-    CaseRow,
-    DecisionRow,
-    NominationRow,
-    RoundRow,
-    SittingRow,
-)
+from suyton.adapters.persistence.tables.cases import CaseRow, DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.adapters.persistence.unit_histories import histories
 from suyton.domain.calendar import HANOI
@@ -79,8 +73,7 @@ class Search(Queries):
         unless another now has it.
         """
         named = select(DecisionRow).where(
-            _begins_with(DecisionRow.number.expression, number),
-            *visible_rows(visibility, DecisionRow),
+            _begins_with(DecisionRow.number.expression, number), *visible_rows(visibility, DecisionRow)
         )
         with self._transactions.read() as session:
             rows = [row for row in session.scalars(named) if _has_symbol(row.number, number)]
@@ -92,16 +85,11 @@ class Search(Queries):
 
     def honoured_names(self, phrases: Iterable[str], visibility: Visibility) -> tuple[str, ...]:
         """Find names of honoured people and households whose cases contain one of these phrases."""
-        matches = [
-            NominationRow.search_text.contains(f" {fold_for_search(one)}", autoescape=True)
-            for one in phrases
-        ]
+        matches = [NominationRow.search_text.contains(f" {fold_for_search(one)}", autoescape=True) for one in phrases]
         if not matches:
             return ()
         names = select(NominationRow.honoured_name).where(
-            or_(*matches),
-            NominationRow.honoured_name != NominationRow.unit_name,
-            *visible_rows(visibility),
+            or_(*matches), NominationRow.honoured_name != NominationRow.unit_name, *visible_rows(visibility)
         )
         return self._list(names.distinct().limit(MAX_NAMES))
 
@@ -150,22 +138,14 @@ def _once_numbered(session: Session, number: str, visibility: Visibility) -> lis
         .where(or_(*(_begins_with(one, number) for one in numbers)))
         .order_by(DecisionRow.id)
     )
-    rows = {
-        row.id: row
-        for row, given, before in session.execute(found)
-        if _has_symbol(given or before, number)
-    }
+    rows = {row.id: row for row, given, before in session.execute(found) if _has_symbol(given or before, number)}
     return list(rows.values())
 
 
 def _distance(found: Found, words: str) -> int:
     """Rank a result: 0 for an exact name, 1 for a prefix, 2 for a substring, otherwise 3."""
     called = [fold_for_search(name) for name in (found.title, *map(str, found.facts.values()))]
-    fits = (
-        words in called,
-        any(name.startswith(words) for name in called),
-        any(words in name for name in called),
-    )
+    fits = (words in called, any(name.startswith(words) for name in called), any(words in name for name in called))
     return next((place for place, fit in enumerate(fits) if fit), len(fits))
 
 
@@ -191,11 +171,7 @@ def _people(session: Session, words: str, visibility: Visibility) -> Iterator[Fo
 
 
 def _find_named(
-    session: Session,
-    noun: str,
-    row: type[BlocRow] | type[AccountRow],
-    words: str,
-    *wheres: ColumnElement[bool],
+    session: Session, noun: str, row: type[BlocRow] | type[AccountRow], words: str, *wheres: ColumnElement[bool]
 ) -> Iterator[Found]:
     named = select(row.id, row.name).where(*wheres).order_by(row.name)
     for subject_id, name in session.execute(named):

@@ -8,13 +8,7 @@ from sqlalchemy.orm import aliased
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.signatures import (
-    ENTERED_BY_OFFICE,
-    ON_PAPER,
-    SIGNATURE_TAGS,
-    SIGNED,
-    SUPERSEDING,
-)
+from suyton.domain.decision.signatures import ENTERED_BY_OFFICE, ON_PAPER, SIGNATURE_TAGS, SIGNED, SUPERSEDING
 
 _FACTS = type_coerce(EntryRow.facts, JSON)
 _PRESENT_SIGNER = (
@@ -26,10 +20,7 @@ _PRESENT_SIGNER = (
 
 SIGNER_ID = case(
     (EntryRow.tag == SIGNED, EntryRow.account_id),
-    (
-        EntryRow.tag.in_(ENTERED_BY_OFFICE),
-        func.coalesce(_FACTS["signer_id"].as_string(), _PRESENT_SIGNER),
-    ),
+    (EntryRow.tag.in_(ENTERED_BY_OFFICE), func.coalesce(_FACTS["signer_id"].as_string(), _PRESENT_SIGNER)),
 )
 """The signer's account id.
 
@@ -41,9 +32,7 @@ def is_current_signature() -> ColumnElement[bool]:
     """Build the condition for signature entries that were neither corrected nor annulled."""
     later = aliased(EntryRow)
     superseding = select(later.id).where(
-        later.chain == EntryRow.chain,
-        later.sequence > EntryRow.sequence,
-        later.tag.in_(SUPERSEDING),
+        later.chain == EntryRow.chain, later.sequence > EntryRow.sequence, later.tag.in_(SUPERSEDING)
     )
     return and_(EntryRow.tag.in_(SIGNATURE_TAGS), ~superseding.exists())
 

@@ -22,12 +22,7 @@ from suyton.adapters.persistence.decision_changes import follow_grant, list_chan
 from suyton.adapters.persistence.mapping import from_row, to_columns, to_row
 from suyton.adapters.persistence.subject_names import find_current_names
 from suyton.adapters.persistence.tables.bodies import AssignmentRow, OwnPapersRow
-from suyton.adapters.persistence.tables.cases import (
-    DecisionNumberRow,
-    DecisionRow,
-    NominationRow,
-    NumberGivenRow,
-)
+from suyton.adapters.persistence.tables.cases import DecisionNumberRow, DecisionRow, NominationRow, NumberGivenRow
 from suyton.adapters.persistence.tables.signing import (
     CertificateFileRow,
     CertificateRow,
@@ -55,12 +50,7 @@ from suyton.domain.decision.decision import (
     format_number,
 )
 from suyton.domain.decision.issue import decision_date, is_assigned_on, pay_highest
-from suyton.domain.decision.signing import (
-    BatchItem,
-    OpenedPaper,
-    SigningBatch,
-    hash_decision_content,
-)
+from suyton.domain.decision.signing import BatchItem, OpenedPaper, SigningBatch, hash_decision_content
 from suyton.domain.errors import (
     CertificateTaken,
     DocumentNotPrepared,
@@ -75,9 +65,7 @@ from suyton.domain.procedure import Act, Step
 from suyton.domain.units.organisation import UnitHistories
 
 
-def complete_step(
-    session: Session, step: Step[Decision], before: DecisionStage | None
-) -> Step[Decision]:
+def complete_step(session: Session, step: Step[Decision], before: DecisionStage | None) -> Step[Decision]:
     """Check a signing step, or give a numbering step its number. Other steps pass unchanged.
 
     Raises:
@@ -120,9 +108,7 @@ def recipients_on(session: Session, decision: Decision, at: datetime) -> tuple[R
     return tuple(pay_highest(one, paid.get(one.nomination_id, 0)) for one in named)
 
 
-def paid_by_other_titles(
-    session: Session, decisions: Collection[Decision], day: date
-) -> Mapping[str, int]:
+def paid_by_other_titles(session: Session, decisions: Collection[Decision], day: date) -> Mapping[str, int]:
     """Return, by nomination, what other signed titles pay to these decisions' recipients.
 
     Only titles for the same year and of the same day count. A cancelled title pays nothing.
@@ -139,10 +125,7 @@ def paid_by_other_titles(
     )
     others = [one for one in session.scalars(signed) if one.is_title and decision_date(one) == day]
     changes = list_changes(session, *(one.id for one in others)) if others else ()
-    in_force = (
-        apply_changes(other, (one for one in changes if one.refers_to == other.id))
-        for other in others
-    )
+    in_force = (apply_changes(other, (one for one in changes if one.refers_to == other.id)) for other in others)
     paid = {one.nomination_id: one.prize_vnd for other in in_force for one in other.standing}
     if not paid:
         return {}
@@ -211,9 +194,7 @@ def _correct_number(session: Session, step: Step[Decision]) -> Step[Decision]:
     give_number(session, series, decision.id, int(decision.number.partition("/")[0]))
     if decision.is_on_paper:
         _continue_from_highest(session, series)
-    return Step(
-        decision, replace(step.entry, facts={**step.entry.facts, "number": decision.number})
-    )
+    return Step(decision, replace(step.entry, facts={**step.entry.facts, "number": decision.number}))
 
 
 def release_number(session: Session, decision: Decision) -> None:
@@ -286,9 +267,7 @@ def give_number(session: Session, series: Series, holder: str, wanted: int = 0) 
     return number
 
 
-def live_assignment(
-    session: Session, signer_id: str, province_id: str, at: datetime
-) -> Assignment | None:
+def live_assignment(session: Session, signer_id: str, province_id: str, at: datetime) -> Assignment | None:
     """Find the signer's assignment that is valid at ``at``; of several, the latest to begin."""
     rows = session.scalars(
         select(AssignmentRow)
@@ -317,9 +296,7 @@ class SqlCertificates(Queries):
         query = select(CertificateFileRow.content).filter_by(fingerprint=fingerprint)
         return self._find(query) or b""
 
-    def bind(
-        self, bound: BoundCertificate, actor: Actor, key: str, at: datetime, file: bytes = b""
-    ) -> Receipt:
+    def bind(self, bound: BoundCertificate, actor: Actor, key: str, at: datetime, file: bytes = b"") -> Receipt:
         fingerprint = bound.certificate.fingerprint
         chain = certificates.certificate_chain_id(fingerprint)
         act = Act(key, actor, at, asked=sum_of(bound.holder))
@@ -338,9 +315,7 @@ class SqlCertificates(Queries):
             session.add(_row_of(step.state))
             return append_entry(session, head, step.entry, NOBODY)
 
-    def unbind(
-        self, fingerprint: str, actor: Actor, key: str, at: datetime, reason: str
-    ) -> Receipt:
+    def unbind(self, fingerprint: str, actor: Actor, key: str, at: datetime, reason: str) -> Receipt:
         chain = certificates.certificate_chain_id(fingerprint)
         act = Act(key, actor, at, reason, asked=sum_of(reason))
         with self._transactions.write() as session:
@@ -406,16 +381,11 @@ def named_on(session: Session, recipients: Sequence[Recipient], day: date) -> tu
     cases = {case.id: case for case in session.scalars(select(NominationRow.state).where(wanted))}
     names = {case.id: case.subject_name for case in cases.values() if case.subject_id}
     names |= find_current_names(session, cases.values())
-    named = (
-        one if one.struck else replace(one, name=names.get(one.nomination_id) or one.name)
-        for one in recipients
-    )
+    named = (one if one.struck else replace(one, name=names.get(one.nomination_id) or one.name) for one in recipients)
     return tuple(_name_recipient(one, cases.get(one.nomination_id), units, day) for one in named)
 
 
-def _name_recipient(
-    one: Recipient, case: Nomination | None, units: UnitHistories, day: date
-) -> Recipient:
+def _name_recipient(one: Recipient, case: Nomination | None, units: UnitHistories, day: date) -> Recipient:
     if one.struck or one.unit_id not in units.by_id:
         return one
     printed = units.printed_on(one.unit_id, day)
@@ -423,9 +393,7 @@ def _name_recipient(
         return replace(one, unit_name=printed)
     ended = case.achieved_to or date(case.year, 12, 31)
     earlier = units.of(one.unit_id).name_on(min(ended, day))
-    return replace(
-        one, unit_name=printed, name_at_achievement="" if earlier == printed else earlier
-    )
+    return replace(one, unit_name=printed, name_at_achievement="" if earlier == printed else earlier)
 
 
 class SigningBatches(Queries):
@@ -470,10 +438,7 @@ class SigningBatches(Queries):
         """Record the result for one decision of a batch, and a heartbeat."""
         marked = (
             update(SigningBatchItemRow)
-            .where(
-                SigningBatchItemRow.batch_id == batch_id,
-                SigningBatchItemRow.decision_id == item.decision_id,
-            )
+            .where(SigningBatchItemRow.batch_id == batch_id, SigningBatchItemRow.decision_id == item.decision_id)
             .values(**asdict(item))
         )
         with self._transactions.write() as session:
@@ -524,10 +489,7 @@ class ReadPapers(Queries):
         query = select(ReadPaperRow).where(
             ReadPaperRow.account_id == account_id, ReadPaperRow.decision_id.in_(tuple(decision_ids))
         )
-        return {
-            row.decision_id: OpenedPaper(row.words, row.is_left, row.sha256)
-            for row in self._list(query)
-        }
+        return {row.decision_id: OpenedPaper(row.words, row.is_left, row.sha256) for row in self._list(query)}
 
     def _keep(self, account_id: str, decision_id: str, **changed: object) -> None:
         key = {"account_id": account_id, "decision_id": decision_id}

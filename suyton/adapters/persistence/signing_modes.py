@@ -61,9 +61,7 @@ def find_ways(session: Session, draft: Decision, at: datetime) -> SigningWays:
 def find_past_ways(session: Session, draft: Decision, at: datetime) -> SigningWays:
     """Return the ways that were open to a draft at ``at``, by the choices in the audit log."""
     choices = select(EntryRow.facts, EntryRow.at).where(
-        EntryRow.chain == f"province:{draft.province_id}",
-        EntryRow.tag == SIGNING_MODE_CHOSEN,
-        EntryRow.at <= at,
+        EntryRow.chain == f"province:{draft.province_id}", EntryRow.tag == SIGNING_MODE_CHOSEN, EntryRow.at <= at
     )
     policy = SigningPolicy()
     for facts, chosen_at in session.execute(choices.order_by(EntryRow.sequence)):

@@ -61,10 +61,7 @@ class UnsignedDrafts(Queries):
             for task in session.scalars(select(TaskRow).where(TaskRow.act.in_(_ACTS))):
                 acts[task.subject].add(task.act)
                 signer_id, province_id = task.account_id, task.scope_id
-                if (
-                    task.act in SIGNER_TASKS
-                    and standing(signer_id, task.role, province_id) is SignerStanding.READY
-                ):
+                if task.act in SIGNER_TASKS and standing(signer_id, task.role, province_id) is SignerStanding.READY:
                     ways = setup(province_id).ways_for(signer_id, task.since)
                     expected[task.subject] = set(signing_tasks(ways))
         for subject, stored_acts in acts.items():
@@ -121,14 +118,9 @@ def _store_tasks(session: Session, decision: Decision, tasks: Sequence[Task], at
         insert_notice(session, make_print_notice(decision, at))
 
 
-def _standing(
-    session: Session, at: datetime, account_id: str, role: Role, province_id: str
-) -> SignerStanding:
+def _standing(session: Session, at: datetime, account_id: str, role: Role, province_id: str) -> SignerStanding:
     held = select(AppointmentRow).filter_by(account_id=account_id, role=role, scope_id=province_id)
-    if not any(
-        one.valid_from <= at and (one.valid_to is None or at < one.valid_to)
-        for one in session.scalars(held)
-    ):
+    if not any(one.valid_from <= at and (one.valid_to is None or at < one.valid_to) for one in session.scalars(held)):
         return SignerStanding.GONE
     if role is Role.CHAIRMAN or live_assignment(session, account_id, province_id, at):
         return SignerStanding.READY

@@ -7,16 +7,7 @@ verified. So an untouched state keeps its hash, whatever fields its class gains 
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from sqlalchemy import (
-    JSON,
-    BindParameter,
-    ColumnElement,
-    Select,
-    bindparam,
-    literal,
-    select,
-    type_coerce,
-)
+from sqlalchemy import JSON, BindParameter, ColumnElement, Select, bindparam, literal, select, type_coerce
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.tables.ballots import BallotRow
@@ -32,12 +23,7 @@ from suyton.adapters.persistence.tables.bodies import (
     UnitEndingRow,
     UnitNameRow,
 )
-from suyton.adapters.persistence.tables.cases import (
-    DecisionRow,
-    NominationRow,
-    RoundRow,
-    SittingRow,
-)
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.adapters.persistence.tables.records import ClosedYearRow, FactRow
 from suyton.adapters.persistence.tables.rules import OwnRulesRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
@@ -59,18 +45,9 @@ _HASHED_COLUMNS: dict[str, dict[Column, tuple[Column, ...]]] = {
     "exemplar": {ExemplarRow.id: (ExemplarRow.state,)},
     "certificate": {CertificateRow.fingerprint: ()},
     "subscription": {SubscriptionRow.id: (SubscriptionRow.state,)},
-    "province": {
-        OwnRulesRow.province_id: (),
-        OwnPapersRow.province_id: (),
-        HandoverRow.province_id: (),
-    },
+    "province": {OwnRulesRow.province_id: (), OwnPapersRow.province_id: (), HandoverRow.province_id: ()},
     "account": {
-        AccountRow.id: (
-            AccountRow.login,
-            AccountRow.name,
-            AccountRow.active,
-            AccountRow.closes_at,
-        ),
+        AccountRow.id: (AccountRow.login, AccountRow.name, AccountRow.active, AccountRow.closes_at),
         AppointmentRow.account_id: (),
     },
 }
@@ -96,10 +73,7 @@ def _as_stored(column: ColumnElement[Any]) -> ColumnElement[Any]:
 
 
 # Built once: building a statement costs more than running it.
-_ROWS = {
-    noun: tuple(_rows(noun, *kept) for kept in tables.items())
-    for noun, tables in _HASHED_COLUMNS.items()
-}
+_ROWS = {noun: tuple(_rows(noun, *kept) for kept in tables.items()) for noun, tables in _HASHED_COLUMNS.items()}
 
 SUBJECTS = (
     *(

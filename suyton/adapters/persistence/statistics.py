@@ -169,17 +169,13 @@ class Statistics(Queries):
         """Count the cases in each category that the yearly reports distinguish."""
         row = nomination_rows(wanted)
         sort = (row.award_id, row.kind, row.subject_kind, row.occupation)
-        counted = (
-            select(*sort, func.count()).where(*nomination_conditions(wanted, row)).group_by(*sort)
-        )
+        counted = select(*sort, func.count()).where(*nomination_conditions(wanted, row)).group_by(*sort)
         return {
             Sort(award, kind, subject, occupation): cases
             for award, kind, subject, occupation, cases in self._list_rows(counted)
         }
 
-    def timeliness(
-        self, year: int, visibility: Visibility, rules_of: Callable[[Nomination], Rulebook]
-    ) -> Timeliness:
+    def timeliness(self, year: int, visibility: Visibility, rules_of: Callable[[Nomination], Rulebook]) -> Timeliness:
         """Time the year's latest awards of each kind, and list the open cases waiting longest."""
         honoured = NominationFilter(year=year, stages=HONOURED, visible_to=visibility)
         under_way = nomination_conditions(NominationFilter(is_open=True, visible_to=visibility))
@@ -196,9 +192,7 @@ class Statistics(Queries):
                 if one in given
             }
             lying = tuple(LyingCase(*one) for one in session.execute(longest))
-        kinds = (
-            measure_award_times(kind, cases, rules_of) for kind, cases in ways.items() if cases
-        )
+        kinds = (measure_award_times(kind, cases, rules_of) for kind, cases in ways.items() if cases)
         sudden_first = sorted(kinds, key=lambda one: one.kind is not CommendationKind.SUDDEN)
         return Timeliness(year, tuple(sudden_first), lying)
 
@@ -216,11 +210,7 @@ class Statistics(Queries):
         }
         with self._transactions.read() as session:
             return OnHand(
-                {
-                    (noun, stage): cases
-                    for noun, counted in _OPEN.items()
-                    for stage, cases in session.execute(counted)
-                },
+                {(noun, stage): cases for noun, counted in _OPEN.items() for stage, cases in session.execute(counted)},
                 _count_by(session, noun_of(late.c.subject)),
                 _count_by(session, TaskRow.role),
                 session.scalar(select(func.count()).select_from(TurnoutRow)) or 0,
@@ -228,9 +218,7 @@ class Statistics(Queries):
                 session.scalar(select(func.max(BackupRow.taken_at))),
             )
 
-    def figures(
-        self, wanted: NominationFilter, now: datetime, first: Sequence[int] = ()
-    ) -> Figures:
+    def figures(self, wanted: NominationFilter, now: datetime, first: Sequence[int] = ()) -> Figures:
         """Compute the statistics for the cases that match a filter, ignoring its stages.
 
         If the filter has no year, use the first year in ``first`` that has honours, or else the
@@ -255,9 +243,7 @@ class Statistics(Queries):
             )
 
 
-def _count_by(
-    session: Session, by: ColumnElement[str] | InstrumentedAttribute[Role]
-) -> dict[tuple[str, ...], int]:
+def _count_by(session: Session, by: ColumnElement[str] | InstrumentedAttribute[Role]) -> dict[tuple[str, ...], int]:
     counted = select(by, func.count()).group_by(by)
     return {(str(value),): count for value, count in session.execute(counted)}
 
@@ -277,9 +263,7 @@ _OPEN: Mapping[str, Select[Any, int]] = {
     .group_by(NominationCountRow.stage),
     "round": _stages_of(RoundRow),
     "sitting": _stages_of(SittingRow),
-    "decision": select(DecisionRow.stage, func.count())
-    .where(~DecisionRow.is_closed)
-    .group_by(DecisionRow.stage),
+    "decision": select(DecisionRow.stage, func.count()).where(~DecisionRow.is_closed).group_by(DecisionRow.stage),
 }
 
 
@@ -379,9 +363,7 @@ def _pace(session: Session, filters: NominationFilter) -> Pace:
     return Pace(len(chains), days)
 
 
-def _read_stage_arrivals(
-    session: Session, filters: NominationFilter
-) -> list[tuple[Nomination, Arrivals]]:
+def _read_stage_arrivals(session: Session, filters: NominationFilter) -> list[tuple[Nomination, Arrivals]]:
     latest = (
         select(NominationRow.state)
         .where(*nomination_conditions(filters))

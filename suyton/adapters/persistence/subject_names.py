@@ -14,9 +14,7 @@ from suyton.domain.record import naming
 from suyton.domain.record.naming import RecordNames
 
 
-def list_differing(
-    session: Session, cases: Collection[Nomination]
-) -> Iterator[tuple[Nomination, RecordNames]]:
+def list_differing(session: Session, cases: Collection[Nomination]) -> Iterator[tuple[Nomination, RecordNames]]:
     """List the cases whose name is not letter for letter that of their unit's record."""
     named = [case for case in cases if case.subject_id and case.subject_name]
     if not named:
@@ -59,8 +57,7 @@ def _list_cases(session: Session, case: Nomination) -> Collection[Nomination]:
 
 def _read_names(session: Session, name: str, cases: Collection[Nomination]) -> RecordNames:
     corrections = select(EntryRow.facts).where(
-        EntryRow.chain.in_([case.chain for case in cases]),
-        EntryRow.tag.in_(tags_of(NominationAct.CORRECT)),
+        EntryRow.chain.in_([case.chain for case in cases]), EntryRow.tag.in_(tags_of(NominationAct.CORRECT))
     )
     former = (facts.get(key) for facts in session.scalars(corrections) for key in _NAME_FACTS)
     is_complete = not any(case.destroyed_at for case in cases)

@@ -9,13 +9,7 @@ from typing import TypeVar
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import (
-    Concern,
-    append_entry,
-    find_receipt_by_key,
-    lock_chain,
-    replace_tasks,
-)
+from suyton.adapters.persistence.audit_log import Concern, append_entry, find_receipt_by_key, lock_chain, replace_tasks
 from suyton.adapters.persistence.mapping import fact_from, fact_row, from_row, to_row
 from suyton.adapters.persistence.organisation_queries import province_of
 from suyton.adapters.persistence.subject_names import check_proposed_name, find_current_names
@@ -124,21 +118,15 @@ class SqlSubjectRecords(Queries):
             _update_subject_task(session, subject)
             return append_entry(session, head, step.entry, Concern(unit_id=subject.unit_id))
 
-    def confirm(
-        self, subject_id: str, fact_id: str, actor: Actor, key: str, at: datetime
-    ) -> Receipt:
+    def confirm(self, subject_id: str, fact_id: str, actor: Actor, key: str, at: datetime) -> Receipt:
         act = Act(key, actor, at, asked=sum_of(fact_id))
         return self._moved(subject_id, fact_id, FactAct.CONFIRM, fact_keeping.confirm_fact, act)
 
-    def strike(
-        self, subject_id: str, fact_id: str, reason: str, actor: Actor, key: str, at: datetime
-    ) -> Receipt:
+    def strike(self, subject_id: str, fact_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
         act = Act(key, actor, at, reason, asked=sum_of(fact_id, reason))
         return self._moved(subject_id, fact_id, FactAct.STRIKE, fact_keeping.strike_fact, act)
 
-    def close_year(
-        self, subject_id: str, year: int, actor: Actor, key: str, at: datetime
-    ) -> Receipt:
+    def close_year(self, subject_id: str, year: int, actor: Actor, key: str, at: datetime) -> Receipt:
         act = Act(key, actor, at, asked=sum_of(year))
         with self._transactions.write() as session:
             subject = read_subject(session, subject_id)
@@ -149,9 +137,7 @@ class SqlSubjectRecords(Queries):
             standing = YearStanding.CLOSED if closed else YearStanding.OPEN
             step = fact_keeping.year_closed(subject, year, standing, act)
             session.merge(to_row(subject, SubjectRow))
-            session.add(
-                ClosedYearRow(subject_id=subject.id, year=year, closed_by=step.state.closed_by)
-            )
+            session.add(ClosedYearRow(subject_id=subject.id, year=year, closed_by=step.state.closed_by))
             return append_entry(session, head, step.entry, Concern(unit_id=subject.unit_id))
 
     def carry(self, subject_id: str, unit_id: str, actor: Actor, key: str, at: datetime) -> Receipt:
@@ -247,9 +233,7 @@ def _by_name(rows: Iterable[SubjectRow]) -> list[Subject]:
     return sorted((from_row(row, Subject) for row in rows), key=place)
 
 
-def _files(
-    session: Session, subjects: Sequence[Subject], until: datetime | None = None
-) -> list[SubjectFile]:
+def _files(session: Session, subjects: Sequence[Subject], until: datetime | None = None) -> list[SubjectFile]:
     own = {one.id: _records_of(session, one) for one in subjects}
     ids = {id_ for joined in own.values() for id_ in joined}
     facts: dict[str, list[RecordedFact]] = defaultdict(list)
@@ -261,9 +245,7 @@ def _files(
         facts[fact.subject_id].append(fact_from(fact))
     closed: dict[str, list[ClosedYear]] = defaultdict(list)
     for year in session.scalars(
-        select(ClosedYearRow)
-        .where(ClosedYearRow.subject_id.in_(ids))
-        .order_by(ClosedYearRow.year.desc())
+        select(ClosedYearRow).where(ClosedYearRow.subject_id.in_(ids)).order_by(ClosedYearRow.year.desc())
     ):
         closed[year.subject_id].append(from_row(year, ClosedYear))
     return [
@@ -303,20 +285,12 @@ def read_records(
     contents = (fact.content for file in files for fact in file.facts)
     own = [content.id for content in contents if isinstance(content, Initiative)]
     used = session.execute(
-        select(UseRow.key, UseRow.nomination_id).where(
-            UseRow.what == "initiative", UseRow.key.in_(own)
-        )
+        select(UseRow.key, UseRow.nomination_id).where(UseRow.what == "initiative", UseRow.key.in_(own))
     )
     used_by = dict(used.all())
-    records = (
-        record_of(file.subject, file.facts, (one.year for one in file.closed_years), used_by)
-        for file in files
-    )
+    records = (record_of(file.subject, file.facts, (one.year for one in file.closed_years), used_by) for file in files)
     of_members = _count_members(session, subjects, until)
-    return tuple(
-        replace(one, member_honours=(*one.member_honours, *of_members[one.subject_id]))
-        for one in records
-    )
+    return tuple(replace(one, member_honours=(*one.member_honours, *of_members[one.subject_id])) for one in records)
 
 
 def _count_members(

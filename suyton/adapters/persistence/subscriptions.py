@@ -8,23 +8,11 @@ from random import SystemRandom
 from sqlalchemy import Delete, delete, func, select, update
 from sqlalchemy.orm import Session, aliased
 
-from suyton.adapters.persistence.audit_log import (
-    NOBODY,
-    append_entry,
-    find_receipt_by_key,
-    lock_chain,
-    replace_tasks,
-)
+from suyton.adapters.persistence.audit_log import NOBODY, append_entry, find_receipt_by_key, lock_chain, replace_tasks
 from suyton.adapters.persistence.audit_order import LAST_POSITION, OrderedEntry, PublicPositions
 from suyton.adapters.persistence.mapping import from_row
 from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow, UnsentRow
-from suyton.adapters.persistence.transactions import (
-    Page,
-    Queries,
-    SortColumn,
-    fetch_page,
-    require_found,
-)
+from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page, require_found
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import PROCESS
 from suyton.domain.rules.rulebook import Rulebook
@@ -103,9 +91,7 @@ class Subscriptions(Queries):
             values = session.execute(found.where(row.id == subscription_id)).one_or_none()
             return Receiver(*require_found(values, "subscription", subscription_id))
 
-    def do(
-        self, case: Subscription, request: OnSubscription, key: str, at: datetime, rules: Rulebook
-    ) -> Receipt:
+    def do(self, case: Subscription, request: OnSubscription, key: str, at: datetime, rules: Rulebook) -> Receipt:
         """Apply an act to the stored subscription, or to ``case`` if the act creates it."""
         request = request.with_content_sum()
         act = request.to_act(key, at)
@@ -127,11 +113,7 @@ class Subscriptions(Queries):
             row.state = step.state
             if isinstance(request, Subscribe | ChangeKey):
                 valid_keys = step.state.keys_at(at)
-                still_valid = {
-                    key: encrypted
-                    for key, encrypted in row.signing_keys.items()
-                    if key in valid_keys
-                }
+                still_valid = {key: encrypted for key, encrypted in row.signing_keys.items() if key in valid_keys}
                 row.signing_keys = {request.fresh_key: request.signing_key, **still_valid}
             if isinstance(request, SendAgain):
                 row.rests_until = None
@@ -157,9 +139,7 @@ class Subscriptions(Queries):
         with self._transactions.write() as session:
             row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
             stored = row.signing_keys.items()
-            row.signing_keys = {
-                name: reencrypted.get(name, encrypted) for name, encrypted in stored
-            }
+            row.signing_keys = {name: reencrypted.get(name, encrypted) for name, encrypted in stored}
 
     # --- delivery -------------------------------------------------------------------------------
 
@@ -181,9 +161,7 @@ class Subscriptions(Queries):
 
     def count_undelivered(self, subscription_id: str) -> Mapping[str, int]:
         """Count the undelivered events of each case."""
-        theirs = select(UnsentRow.chain, func.count()).where(
-            UnsentRow.subscription_id == subscription_id
-        )
+        theirs = select(UnsentRow.chain, func.count()).where(UnsentRow.subscription_id == subscription_id)
         return dict(self._list_rows(theirs.group_by(UnsentRow.chain)))
 
     def unsent(
@@ -213,12 +191,7 @@ class Subscriptions(Queries):
             _advance_position(session, subscription_id, place)
 
     def record_failed_delivery(
-        self,
-        subscription_id: str,
-        line: OrderedEntry,
-        answer: str,
-        at: datetime,
-        rest: timedelta = timedelta(),
+        self, subscription_id: str, line: OrderedEntry, answer: str, at: datetime, rest: timedelta = timedelta()
     ) -> None:
         """Record a failed delivery, and schedule its retry.
 
@@ -251,9 +224,7 @@ class Subscriptions(Queries):
             _advance_position(session, subscription_id, place)
 
 
-def _get_or_add_unsent(
-    session: Session, subscription_id: str, line: OrderedEntry, at: datetime
-) -> UnsentRow:
+def _get_or_add_unsent(session: Session, subscription_id: str, line: OrderedEntry, at: datetime) -> UnsentRow:
     row = session.get(UnsentRow, (subscription_id, line.place))
     if row is None:
         unsent = Unsent(line.place, line.tag, line.at, line.chain, due_at=at)

@@ -59,9 +59,7 @@ class Tasks(Queries):
         """List, by sitting (``sitting:id``), the former members who still have a task to vote."""
         live = or_(AppointmentRow.valid_to.is_(None), AppointmentRow.valid_to > at)
         serves = exists().where(
-            AppointmentRow.account_id == TaskRow.account_id,
-            AppointmentRow.role == Role.COUNCIL_MEMBER,
-            live,
+            AppointmentRow.account_id == TaskRow.account_id, AppointmentRow.role == Role.COUNCIL_MEMBER, live
         )
         # A ballot's task names the sitting as its scope, a written opinion's as its subject.
         found = select(TaskRow.subject, TaskRow.scope_id, TaskRow.account_id).where(
@@ -75,11 +73,7 @@ class Tasks(Queries):
 
     def _tasks(self, where: ColumnElement[bool]) -> tuple[Task, ...]:
         """List the matching tasks by deadline, those without one last, then oldest first."""
-        found = (
-            select(TASK)
-            .where(where)
-            .order_by(TaskRow.until.asc().nulls_last(), TaskRow.since, TaskRow.id)
-        )
+        found = select(TASK).where(where).order_by(TaskRow.until.asc().nulls_last(), TaskRow.since, TaskRow.id)
         return tuple(map(task_of, self._list(found)))
 
     def open_counts(self, actor: Actor, at: datetime) -> Mapping[str, OpenCount]:
@@ -95,12 +89,7 @@ class Tasks(Queries):
         return {noun: OpenCount(tasks, late) for noun, tasks, late in self._list_rows(counted)}
 
     def notices(
-        self,
-        actor: Actor,
-        at: datetime,
-        cursor: str = "",
-        limit: int = 50,
-        since: datetime | None = None,
+        self, actor: Actor, at: datetime, cursor: str = "", limit: int = 50, since: datetime | None = None
     ) -> Page[Notice]:
         """Return a page of the actor's notices, latest first."""
         statement = select(NoticeRow).where(addressed_to(actor, at, NoticeRow))
@@ -122,9 +111,7 @@ def noun_of(subject: ColumnElement[str] | InstrumentedAttribute[str]) -> ColumnE
     return case(*((subject.startswith(f"{noun}:"), noun) for noun in _NOUNS), else_="")
 
 
-def addressed_to(
-    actor: Actor, at: datetime, row: type[TaskRow] | type[NoticeRow]
-) -> ColumnElement[bool]:
+def addressed_to(actor: Actor, at: datetime, row: type[TaskRow] | type[NoticeRow]) -> ColumnElement[bool]:
     """Build the condition that a task or notice is addressed to this actor.
 
     It either names the actor's account, or names no account and a role that the actor holds at
@@ -139,9 +126,7 @@ def addressed_to(
     return or_(row.account_id == actor.account_id, *unnamed)
 
 
-def _years_of_bloc(
-    role: Role, scope: str, row: type[TaskRow] | type[NoticeRow]
-) -> tuple[ColumnElement[bool], ...]:
+def _years_of_bloc(role: Role, scope: str, row: type[TaskRow] | type[NoticeRow]) -> tuple[ColumnElement[bool], ...]:
     """Build the condition by which a role in a whole bloc matches each of the bloc's years."""
     if role in BLOC_ROLES and scope and scope == bloc_of(scope):
         return (row.scope_id.startswith(f"{scope}/", autoescape=True),)

@@ -60,9 +60,7 @@ class TodoSort:
 _CASE = func.substr(TaskRow.subject, len("nomination:") + 1)
 _ASKED = and_(
     TaskRow.act == NominationAct.PASS_APPRAISAL,
-    TaskRow.subject.in_(
-        select(TaskRow.subject).where(TaskRow.role == Role.AGENCY_OFFICER).correlate(None)
-    ),
+    TaskRow.subject.in_(select(TaskRow.subject).where(TaskRow.role == Role.AGENCY_OFFICER).correlate(None)),
 )
 """An appraisal is not passed before every agency asked has answered."""
 _SUDDEN = TaskRow.subject.in_(
@@ -72,21 +70,9 @@ _SUDDEN = TaskRow.subject.in_(
 )
 """Matches tasks on open cases for sudden deeds, which are urgent."""
 _ORDERS: Mapping[CaseOrder, tuple[Any, ...]] = {
-    CaseOrder.DUE: (
-        _ASKED,
-        ~_SUDDEN,
-        TaskRow.until.is_(None),
-        TaskRow.until,
-        TaskRow.since,
-        TaskRow.id,
-    ),
+    CaseOrder.DUE: (_ASKED, ~_SUDDEN, TaskRow.until.is_(None), TaskRow.until, TaskRow.since, TaskRow.id),
     CaseOrder.WAITING: (TaskRow.since, TaskRow.id),
-    CaseOrder.NAME: (
-        NominationRow.sort_name.is_(None),
-        NominationRow.sort_name,
-        TaskRow.title,
-        TaskRow.id,
-    ),
+    CaseOrder.NAME: (NominationRow.sort_name.is_(None), NominationRow.sort_name, TaskRow.title, TaskRow.id),
 }
 
 
@@ -116,10 +102,7 @@ class Todos(Queries):
         page = chosen.order_by(*by).offset(start).limit(limit)
         found = _with_cases(select(TASK, LINE)).where(TaskRow.id.in_(page)).order_by(*by)
         with self._transactions.read() as session:
-            rows = [
-                Todo(task_of(task), line_of(line) if line.id else None)
-                for task, line in session.execute(found)
-            ]
+            rows = [Todo(task_of(task), line_of(line) if line.id else None) for task, line in session.execute(found)]
             return tuple(_with_agencies(session, rows))
 
     def todo_sorts(self, actor: Actor, at: datetime) -> Counter[TodoSort]:

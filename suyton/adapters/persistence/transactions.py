@@ -77,9 +77,7 @@ _PRAGMAS = (
 )
 
 
-def make_engine(
-    address: str, connections: int = CONNECTIONS, wait_seconds: int = WAIT_SECONDS
-) -> Engine:
+def make_engine(address: str, connections: int = CONNECTIONS, wait_seconds: int = WAIT_SECONDS) -> Engine:
     """Create an engine for a SQLAlchemy URL; ``postgresql://`` means psycopg 3 here.
 
     The pool never exceeds ``connections``, and keeps them open, since each new one costs PostgreSQL
@@ -170,9 +168,7 @@ class Transactions:
             self._turn: AbstractContextManager[object] = threading.Lock()
         else:
             # One snapshot for all statements of a read, so that their results are consistent.
-            self._reader = engine.execution_options(
-                isolation_level="REPEATABLE READ", postgresql_readonly=True
-            )
+            self._reader = engine.execution_options(isolation_level="REPEATABLE READ", postgresql_readonly=True)
             self._autocommit = engine.execution_options(isolation_level="AUTOCOMMIT")
             self._turn = nullcontext()
 
@@ -202,9 +198,7 @@ class Transactions:
             with _raise_unrecordable(), Session(self._autocommit) as session:
                 yield session
 
-    def fetch(
-        self, statement: Select[*ColumnsT], values: Mapping[str, object]
-    ) -> Sequence[Row[*ColumnsT]]:
+    def fetch(self, statement: Select[*ColumnsT], values: Mapping[str, object]) -> Sequence[Row[*ColumnsT]]:
         """Run one query of plain columns, in the shared snapshot or else without a transaction.
 
         With a statement that is built once, this costs a tenth of the same through :meth:`read`.
@@ -247,9 +241,7 @@ class Transactions:
     def outside_moment(self) -> Iterator[None]:
         """Query without starting the shared snapshot, so that no connection is held afterwards."""
         snapshot = self._current_snapshot()
-        before = self._moment.set(
-            snapshot if snapshot and snapshot.session.in_transaction() else None
-        )
+        before = self._moment.set(snapshot if snapshot and snapshot.session.in_transaction() else None)
         try:
             yield
         finally:
@@ -339,11 +331,7 @@ class SortColumn:
 
 
 def fetch_page(
-    session: Session,
-    statement: Select[ItemT],
-    order: Sequence[SortColumn],
-    cursor: str,
-    limit: int,
+    session: Session, statement: Select[ItemT], order: Sequence[SortColumn], cursor: str, limit: int
 ) -> Page[ItemT]:
     """Fetch one page of at most ``limit`` items. Raises Unknown for an invalid cursor."""
     if cursor:

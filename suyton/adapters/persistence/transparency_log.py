@@ -20,26 +20,12 @@ from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.audit_order import AuditLogOrder
 from suyton.adapters.persistence.audit_queries import entries_for_reader
 from suyton.adapters.persistence.nomination_queries import EVERYTHING
-from suyton.adapters.persistence.tables.audit_log import (
-    AuditPositionRow,
-    CheckpointRow,
-    EntryRow,
-    TileRow,
-)
+from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, CheckpointRow, EntryRow, TileRow
 from suyton.adapters.persistence.transactions import Queries, Transactions, take_advisory_lock
 from suyton.domain.audit import BrokenLink, PlacedEntry
 from suyton.transparency.notes import Checkpoint, Verifier
 from suyton.transparency.proofs import LoggedEntry, Proof
-from suyton.transparency.tree import (
-    TILE,
-    TILE_LEVELS,
-    Hashes,
-    ProofFault,
-    StreamedTree,
-    Tree,
-    fold_hashes,
-    hash_leaf,
-)
+from suyton.transparency.tree import TILE, TILE_LEVELS, Hashes, ProofFault, StreamedTree, Tree, fold_hashes, hash_leaf
 from suyton.transparency.witnesses import LogKeys, ask_witnesses
 
 _LOCK = 0x5375594C6F67
@@ -60,9 +46,7 @@ class TransparencyLog(Queries):
     Without keys there are no checkpoints and no proofs.
     """
 
-    def __init__(
-        self, transactions: Transactions, order: AuditLogOrder, keys: LogKeys | None
-    ) -> None:
+    def __init__(self, transactions: Transactions, order: AuditLogOrder, keys: LogKeys | None) -> None:
         super().__init__(transactions)
         self._order = order
         self._keys = keys
@@ -108,11 +92,7 @@ class TransparencyLog(Queries):
             if len(hashes) != count * TILE:
                 raise ProofFault("there are places without their entries")
             tiles = (
-                {
-                    "level": level,
-                    "number": first + n,
-                    "hash": fold_hashes(hashes[n * TILE :][:TILE]),
-                }
+                {"level": level, "number": first + n, "hash": fold_hashes(hashes[n * TILE :][:TILE])}
                 for n in range(count)
             )
             session.execute(insert(TileRow), list(tiles))
@@ -127,9 +107,7 @@ class TransparencyLog(Queries):
     def newest(self) -> Checkpoint | None:
         """Return a checkpoint for anonymous callers: the last one if recent, or else a new one."""
         at = self._find(select(func.max(CheckpointRow.at)))
-        return (
-            self.last() if at and datetime.now(UTC) - at < CHECKPOINT_MAX_AGE else self.checkpoint()
-        )
+        return self.last() if at and datetime.now(UTC) - at < CHECKPOINT_MAX_AGE else self.checkpoint()
 
     def checkpoint(self) -> Checkpoint | None:
         """Return a checkpoint over all entries, signing a new one if needed.
@@ -230,17 +208,13 @@ class TransparencyLog(Queries):
             signed = sorted((*map(Checkpoint.read, own), *kept), key=lambda one: one.size)
             if session.scalar(select(exists(_UNKNOWN))):
                 yield BrokenLink("log", size, "some entries have no global position")
-            with closing(
-                session.scalars(_ENTRY_HASHES, {"after": 0, "until": size}, **_PIECEWISE)
-            ) as entry_hashes:
+            with closing(session.scalars(_ENTRY_HASHES, {"after": 0, "until": size}, **_PIECEWISE)) as entry_hashes:
                 for one in signed:
                     for entry_hash in islice(entry_hashes, one.size - growing.size):
                         growing.add(hash_leaf(_record(entry_hash)))
                     if (growing.size, growing.root()) != (one.size, one.root):
                         at = f"at {one.size} entries; it matches at {holds}"
-                        yield BrokenLink(
-                            "log", one.size, f"the audit log differs from the checkpoint {at}"
-                        )
+                        yield BrokenLink("log", one.size, f"the audit log differs from the checkpoint {at}")
                         return
                     holds = one.size
 
@@ -249,9 +223,7 @@ _SIGNED = select(CheckpointRow.note).where(CheckpointRow.origin == bindparam("or
 _ENTRY_HASHES = (
     select(EntryRow.hash)
     .join(AuditPositionRow, AuditPositionRow.entry_id == EntryRow.id)
-    .where(
-        AuditPositionRow.place > bindparam("after"), AuditPositionRow.place <= bindparam("until")
-    )
+    .where(AuditPositionRow.place > bindparam("after"), AuditPositionRow.place <= bindparam("until"))
     .order_by(AuditPositionRow.place)
 )
 _UNKNOWN = select(EntryRow.id).where(~exists().where(AuditPositionRow.entry_id == EntryRow.id))

@@ -9,9 +9,7 @@ from suyton.domain.units.organisation import UnitEnding, UnitHistories, UnitHist
 
 # Nearly every page names units, so these are built once and create no ORM objects.
 _UNITS = select(UnitRow.id, UnitRow.name, UnitRow.short_name, UnitRow.kind).order_by(UnitRow.id)
-_NAMES = select(UnitNameRow.unit_id, *list_columns(UnitName, UnitNameRow)).order_by(
-    UnitNameRow.valid_from
-)
+_NAMES = select(UnitNameRow.unit_id, *list_columns(UnitName, UnitNameRow)).order_by(UnitNameRow.valid_from)
 _ENDINGS = select(UnitEndingRow.unit_id, *list_columns(UnitEnding, UnitEndingRow))
 
 
@@ -23,9 +21,7 @@ def histories(session: Session) -> UnitHistories:
     endings, units = endings_by_unit(session), session.execute(_UNITS)
     return UnitHistories(
         {
-            unit_id: UnitHistory(
-                unit_id, name, tuple(names.get(unit_id, ())), endings.get(unit_id), short_name, kind
-            )
+            unit_id: UnitHistory(unit_id, name, tuple(names.get(unit_id, ())), endings.get(unit_id), short_name, kind)
             for unit_id, name, short_name, kind in units
         }
     )

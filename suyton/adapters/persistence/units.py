@@ -7,18 +7,9 @@ from datetime import datetime
 from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import (
-    Concern,
-    append_entry,
-    find_receipt_by_key,
-    lock_chain,
-)
+from suyton.adapters.persistence.audit_log import Concern, append_entry, find_receipt_by_key, lock_chain
 from suyton.adapters.persistence.mapping import from_row, to_row
-from suyton.adapters.persistence.organisation_queries import (
-    province_of,
-    read_provinces,
-    units_under,
-)
+from suyton.adapters.persistence.organisation_queries import province_of, read_provinces, units_under
 from suyton.adapters.persistence.tables.base import Base
 from suyton.adapters.persistence.tables.bodies import (
     BlocMemberRow,
@@ -73,9 +64,7 @@ class Units(Queries):
         years = select(BlocYearRow).order_by(BlocYearRow.year.desc(), BlocYearRow.bloc_id)
         return self._list_as(BlocYear, years)
 
-    def found(
-        self, units: Sequence[Unit], decision_number: str, actor: Actor, key: str, at: datetime
-    ) -> Receipt:
+    def found(self, units: Sequence[Unit], decision_number: str, actor: Actor, key: str, at: datetime) -> Receipt:
         """Create units of one province, each with chain ``unit:<id>``; return the last receipt.
 
         Raises as :func:`unit_changes.found_unit` does, and then creates none.
@@ -119,9 +108,7 @@ class Units(Queries):
             session.add(row)
             return append_entry(session, head, step.entry, Concern(bloc_id=bloc.id))
 
-    def classify(
-        self, unit_id: str, kind: UnitKind, actor: Actor, key: str, at: datetime
-    ) -> Receipt:
+    def classify(self, unit_id: str, kind: UnitKind, actor: Actor, key: str, at: datetime) -> Receipt:
         """Set a unit's kind. Raises as :func:`unit_changes.classify_unit` does."""
         chain, act = unit_changes.chain_of(unit_id), Act(key, actor, at, asked=sum_of(kind))
         with self._transactions.write() as session:
@@ -134,9 +121,7 @@ class Units(Queries):
             session.execute(update(UnitRow).where(UnitRow.id == unit_id).values(kind=kind))
             return append_entry(session, head, step.entry, Concern(unit_id=unit_id))
 
-    def respell(
-        self, unit_id: str, name: str, short_name: str, actor: Actor, key: str, at: datetime
-    ) -> Receipt:
+    def respell(self, unit_id: str, name: str, short_name: str, actor: Actor, key: str, at: datetime) -> Receipt:
         """Correct the spelling of a unit's current name.
 
         Raises as :func:`unit_changes.respell_unit` does.
@@ -265,9 +250,7 @@ def _rotate_bloc(
         deputy_unit_id=deputy_unit_id,
         member_unit_ids=members or plan.member_unit_ids,
     )
-    others = select(BlocMemberRow.unit_id).where(
-        BlocMemberRow.year == year, BlocMemberRow.bloc_id != bloc_id
-    )
+    others = select(BlocMemberRow.unit_id).where(BlocMemberRow.year == year, BlocMemberRow.bloc_id != bloc_id)
     begun = session.get(RoundRow, round_id(bloc_id, year)) is not None
     stage = BlocYearStage.BEGUN if begun else BlocYearStage.PLANNED
     elsewhere = session.scalars(others).all() if members else ()

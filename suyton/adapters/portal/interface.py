@@ -158,9 +158,7 @@ class PortalSession:
     def __init__(self, access: Access) -> None:
         self.access = access
         self._http = httpx.Client(
-            base_url=access.address,
-            headers={"dstcode": access.destination},
-            timeout=PATIENCE_SECONDS,
+            base_url=access.address, headers={"dstcode": access.destination}, timeout=PATIENCE_SECONDS
         )
         signing_in = {"username": access.user, "password": access.password}
         try:
@@ -211,15 +209,11 @@ class PortalSession:
     def refuse(self, filed: Filed, reason: str) -> None:
         """Report to the portal why a filed dossier was not received."""
         dossier = filed.model_dump(by_alias=True) | {"TrangThaiHoSo": NOT_RECEIVED}
-        self._send_progress(
-            dossier, True, Role.STANDING_OFFICER, datetime.now(UTC), reason, NOT_RECEIVED
-        )
+        self._send_progress(dossier, True, Role.STANDING_OFFICER, datetime.now(UTC), reason, NOT_RECEIVED)
 
     def list_filed(self, procedure: str) -> Mapping[str, Json]:
         """Return one procedure's dossiers that wait to be received, by number; see `Filed`."""
-        found = (
-            self._call_service(LIST_FILED, MaTTHC=procedure, TrangThaiHoSo=NEW).get("result") or []
-        )
+        found = self._call_service(LIST_FILED, MaTTHC=procedure, TrangThaiHoSo=NEW).get("result") or []
         if not isinstance(found, list) or not all(isinstance(one, dict) for one in found):
             raise PortalAway(f"{LIST_FILED}: no list")
         return {str(one.get("MaHoSo")): one for one in found}
@@ -234,9 +228,7 @@ class PortalSession:
                 raise PortalAway(f"{FETCH_PAPER}: {one.name}: {type(error).__name__}") from error
             yield one.name, self.access.papers.get(one.part, one.part or "other"), content
 
-    def _send_progress(
-        self, dossier: Json, is_there: bool, role: str, at: datetime, what: str, status: str
-    ) -> None:
+    def _send_progress(self, dossier: Json, is_there: bool, role: str, at: datetime, what: str, status: str) -> None:
         """Send the dossier, then its progress: the portal needs to know the dossier first."""
         progress = {
             "MaHoSo": dossier["MaHoSo"],

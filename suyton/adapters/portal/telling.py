@@ -63,9 +63,7 @@ class PublicServicePortal:
                     break
         return place
 
-    def _try_report(
-        self, line: PortalSession, position: int, entered: Iterable[PlacedEntry]
-    ) -> bool:
+    def _try_report(self, line: PortalSession, position: int, entered: Iterable[PlacedEntry]) -> bool:
         """Report one dossier's stage changes; return whether the portal accepted them all.
 
         On an error the dossier goes to the backlog, and its later entries wait behind it.

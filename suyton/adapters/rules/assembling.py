@@ -39,10 +39,7 @@ TermT = TypeVar("TermT")
 
 def rulebook_of(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebook:
     """Build the rulebook of a pack that :mod:`suyton.adapters.rules.checks` has validated."""
-    limits = {
-        name: replace(found.limit, is_calendar=name in CALENDAR_LIMITS)
-        for name, found in _under(pack, "limit.")
-    }
+    limits = {name: replace(found.limit, is_calendar=name in CALENDAR_LIMITS) for name, found in _under(pack, "limit.")}
     policy = {name: str(found.value) for name, found in _under(pack, "policy.")}
     return Rulebook(
         pack_id=pack.edition,
@@ -97,10 +94,7 @@ def _award_rule(pack: Pack, award: AwardName) -> AwardRule:
         council_ballot=_ballot_rule(pack, award.id, "council_ballot"),
         requirements=tuple(_terms(pack, f"{base}requirement.", Condition)),
         grounds=tuple(
-            replace(
-                ground,
-                conditions=tuple(_terms(pack, f"{base}ground.{ground.id}.condition.", Condition)),
-            )
+            replace(ground, conditions=tuple(_terms(pack, f"{base}ground.{ground.id}.condition.", Condition)))
             for ground in _terms(pack, f"{base}ground.", Ground)
         ),
         routes=tuple(_terms(pack, f"{base}route.", Route)),
@@ -109,9 +103,7 @@ def _award_rule(pack: Pack, award: AwardName) -> AwardRule:
         decision_citation=pack.provisions[f"{base}decided_by"].citation,
         units=cast(tuple[UnitKind, ...], at("units") or ()),
         publication=cast(int | None, at("publication")),
-        orders=tuple(
-            order for key in ("orders", "medals") for order in cast(tuple[str, ...], at(key) or ())
-        ),
+        orders=tuple(order for key in ("orders", "medals") for order in cast(tuple[str, ...], at(key) or ())),
     )
 
 

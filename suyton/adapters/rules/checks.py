@@ -125,18 +125,14 @@ def _check_routes(pack: Pack, award_id: str) -> None:
     """Check that each route ends at the award's decider, and each ground has a route."""
     base = f"award.{award_id}"
     decided_by = provision_of(pack, award_id, "decided_by")
-    routes = {
-        path: found for path, found in pack.provisions.items() if path.startswith(f"{base}.route.")
-    }
+    routes = {path: found for path, found in pack.provisions.items() if path.startswith(f"{base}.route.")}
     if not routes:
         _missing(pack, f"{base}.route", "a route for each kind of commendation, such as merit")
     kinds = set()
     for path, found in routes.items():
         assert isinstance(found.value, Route)  # noqa: S101 (the reader made it so)
         kinds.add(found.value.kind)
-        if fault := find_route_error(
-            found.value.stations, str(decided_by.value if decided_by else "")
-        ):
+        if fault := find_route_error(found.value.stations, str(decided_by.value if decided_by else "")):
             allowed = "bloc, appraisal, standing_committee or council, then the end; or its own end"
             raise DataFileFault(found.file, f"{path}.stations", fault, allowed)
     for path, found in pack.provisions.items():
@@ -144,9 +140,7 @@ def _check_routes(pack: Pack, award_id: str) -> None:
             for kind in found.value.kinds:
                 if kind not in kinds:
                     problem = f"names {kind.value}, for which the award has no route"
-                    raise DataFileFault(
-                        found.file, f"{path}.kinds", problem, ", ".join(sorted(kinds))
-                    )
+                    raise DataFileFault(found.file, f"{path}.kinds", problem, ", ".join(sorted(kinds)))
 
 
 def _check_paper(pack: Pack, award_id: str, body: str) -> None:
@@ -157,9 +151,7 @@ def _check_paper(pack: Pack, award_id: str, body: str) -> None:
     base = f"award.{award_id}.{body}"
     if chosen and values["quota"] is None and "choose_at_most" not in values:
         _missing(pack, f"{base}.choose_at_most", "how many may be chosen, or a quota")
-    is_default = (
-        f"{base}.choose_at_most" not in pack.provisions and f"{base}.form" in pack.provisions
-    )
+    is_default = f"{base}.choose_at_most" not in pack.provisions and f"{base}.form" in pack.provisions
     if (figure := found["choose_at_most"]) and not chosen and not is_default:
         problem = "stands where candidates are not chosen"
         allowed = 'it with form "choose"'
@@ -212,15 +204,11 @@ def _check_no_orphans(pack: Pack) -> None:
     for path, found in pack.provisions.items():
         parts = path.split(".")
         if parts[0] == "award" and parts[1] not in named:
-            raise DataFileFault(
-                found.file, f"award.{parts[1]}.name_vi", "is missing", "a text that is not blank"
-            )
+            raise DataFileFault(found.file, f"award.{parts[1]}.name_vi", "is missing", "a text that is not blank")
         if "condition" in parts:
             ground = ".".join(parts[: parts.index("condition")])
             if ground not in pack.provisions:
-                raise DataFileFault(
-                    found.file, f"{ground}.name_vi", "is missing", "a ground with its conditions"
-                )
+                raise DataFileFault(found.file, f"{ground}.name_vi", "is missing", "a ground with its conditions")
 
 
 def _missing(pack: Pack, path: str, allowed: str) -> None:

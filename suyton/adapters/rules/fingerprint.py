@@ -12,13 +12,9 @@ from suyton.domain.rules.terms import BaseWage
 
 ALWAYS_HASHED_FIELDS = {
     "AwardName": {"id", "name_vi", "name_en", "citation", "phrase", "category"},
-    "Condition": {
-        *("id", "measure", "citation", "any_of", "years", "count", "at_least", "evidence"),
-    },
+    "Condition": {*("id", "measure", "citation", "any_of", "years", "count", "at_least", "evidence")},
     "CutOff": {"month", "day", "years_later", "citation"},
-    "Ground": {
-        *("id", "name_vi", "name_en", "citation", "kinds", "subjects", "conditions", "evidence"),
-    },
+    "Ground": {*("id", "name_vi", "name_en", "citation", "kinds", "subjects", "conditions", "evidence")},
     "Prize": {"subject", "multiple", "citation"},
     "Route": {"kind", "stations", "citation", "dossier"},
 }

@@ -60,14 +60,10 @@ def _on_base(pack: Pack, base: Pack) -> Pack:
             problem = f"names {path!r}, which {base.id} does not have"
             raise DataFileFault(pack.file, "pack.without", problem, "paths of the base")
     inherited: Provisions = {
-        path: found
-        for path, found in base.provisions.items()
-        if not any(_under(path, left) for left in pack.without)
+        path: found for path, found in base.provisions.items() if not any(_under(path, left) for left in pack.without)
     }
     own = {name.id: name for name in pack.awards}
-    awards: list[AwardName] = [
-        own.pop(name.id, name) for name in base.awards if f"award.{name.id}" not in pack.without
-    ]
+    awards: list[AwardName] = [own.pop(name.id, name) for name in base.awards if f"award.{name.id}" not in pack.without]
     merged = {**inherited, **pack.provisions}
     return replace(pack, awards=(*awards, *own.values()), provisions=merged)
 

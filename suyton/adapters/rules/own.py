@@ -15,13 +15,7 @@ from typing import Any, cast
 
 from suyton.adapters.rules import tables, values
 from suyton.adapters.rules.assembling import provision_of
-from suyton.adapters.rules.checks import (
-    AsksLess,
-    Unfounded,
-    check_not_below,
-    check_pack_complete,
-    find_stricter_law,
-)
+from suyton.adapters.rules.checks import AsksLess, Unfounded, check_not_below, check_pack_complete, find_stricter_law
 from suyton.adapters.rules.fingerprint import affects_cases
 from suyton.adapters.rules.pack import Overlay, Pack, contents
 from suyton.adapters.rules.provision import Provision
@@ -29,14 +23,7 @@ from suyton.adapters.rules.showing import CLASSES, state_provision
 from suyton.adapters.toml_reader import DataFileFault, Section
 from suyton.domain.audit import hash_canonical_json
 from suyton.domain.authority import Role
-from suyton.domain.errors import (
-    AwardUnknown,
-    DomainError,
-    RuleBelowLaw,
-    RuleUnfounded,
-    RuleValueWrong,
-    Unknown,
-)
+from suyton.domain.errors import AwardUnknown, DomainError, RuleBelowLaw, RuleUnfounded, RuleValueWrong, Unknown
 from suyton.domain.rules.edition import Origin, Stated, award_of
 from suyton.domain.rules.own import WAGE, OwnRule
 from suyton.domain.rules.rulebook import CandidateRule
@@ -181,11 +168,7 @@ def list_valid_routes(rule: str, decided_by: str) -> tuple[tuple[str, ...], ...]
         return ((Station.UNIT_DECISION,),)
     begins = ((), (Station.BLOC,)) if rule == "route.merit" else ((),)
     advised = ((), (Station.STANDING_COMMITTEE,), (Station.COUNCIL,))
-    rows = (
-        (*begin, Station.APPRAISAL, *advice, END_OF[decided_by])
-        for begin in begins
-        for advice in advised
-    )
+    rows = ((*begin, Station.APPRAISAL, *advice, END_OF[decided_by]) for begin in begins for advice in advised)
     return tuple(row for row in rows if not find_route_error(row, decided_by))
 
 
@@ -199,17 +182,13 @@ def _dossier(one: Stated) -> tuple[str, ...]:
     return write_as_typed(SETTABLE["dossier"], one) if one.rest == "dossier" else ()
 
 
-def awards_with(
-    known: Settable, award_ids: Iterable[str], paths: Collection[str]
-) -> tuple[str, ...]:
+def awards_with(known: Settable, award_ids: Iterable[str], paths: Collection[str]) -> tuple[str, ...]:
     """List the awards that a rule may be set for, given the pack's ``paths``.
 
     A route or prize can be set only where the pack already has one.
     """
     must_be_there = known.rule.partition(".")[0] in {"route", "prize"}
-    return tuple(
-        one for one in award_ids if not must_be_there or f"award.{one}.{known.rule}" in paths
-    )
+    return tuple(one for one in award_ids if not must_be_there or f"award.{one}.{known.rule}" in paths)
 
 
 # --- reading ---------------------------------------------------------------------------------------
@@ -278,10 +257,7 @@ def _table(shape: Shape, value: tuple[str, ...]) -> dict[str, Any]:
         case Shape.WAY:
             return {"stations": list(value)}
         case Shape.MULTIPLE:
-            every = [
-                _require_match(one.strip(), _DECIMAL).replace(",", ".")
-                for one in value[0].split(";")
-            ]
+            every = [_require_match(one.strip(), _DECIMAL).replace(",", ".") for one in value[0].split(";")]
             return {"multiple": every[-1]} | ({"by_class": every} if every[1:] else {})
         case Shape.WAGE:
             vnd = _require_match(re.sub(r"[ .,]", "", value[0]), r"\d{6,9}")
@@ -354,9 +330,7 @@ def apply_own_rules(pack: Pack, rules: Iterable[OwnRule], state: Pack) -> Pack:
     after = replace(pack, provisions=merged)
     check_pack_complete(after)
     judging = {path: one for path, one in ours.items() if one is None or affects_cases(path, one)}
-    return (
-        replace(after, overlay=f"{pack.overlay}+{_hash_provisions(judging)}") if judging else after
-    )
+    return replace(after, overlay=f"{pack.overlay}+{_hash_provisions(judging)}") if judging else after
 
 
 def _hash_provisions(ours: Mapping[str, Provision | None]) -> str:
@@ -399,13 +373,9 @@ def _provisions(one: OwnRule, pack: Pack, state: Pack) -> dict[str, Provision | 
         return {path: _fit_route(found, found.value, pack, path) for path in paths}
     if isinstance(found.value, Prize):
         order = {path: cast(Prize, pack.provisions[path].value).order for path in paths}
-        return {
-            path: replace(found, value=replace(found.value, order=order[path])) for path in paths
-        }
+        return {path: replace(found, value=replace(found.value, order=order[path])) for path in paths}
     if known.rule == "dossier":
-        known_papers = papers(
-            state_provision(path, provision) for path, provision in pack.provisions.items()
-        )
+        known_papers = papers(state_provision(path, provision) for path, provision in pack.provisions.items())
         if not {*one.value} <= {*known_papers}:
             raise RuleValueWrong(rule=one.rule, shape=known.shape)
     if known.more is None:

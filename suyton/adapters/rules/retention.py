@@ -58,9 +58,7 @@ def retention() -> Retention:
     handing_over = root.section("handing_over")
     archived_by = read_citation(handing_over)
     handing_over.text("note")
-    until_archived = handing_over.count("to_own_archive") + handing_over.count(
-        "to_historical_archive"
-    )
+    until_archived = handing_over.count("to_own_archive") + handing_over.count("to_historical_archive")
     handing_over.finish()
     root.finish()
     return Retention(years, citation, until_archived, archived_by)

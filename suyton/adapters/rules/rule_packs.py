@@ -7,11 +7,7 @@ from functools import cache
 from pathlib import Path
 
 from suyton.adapters.rules.assembling import rulebook_of
-from suyton.adapters.rules.checks import (
-    check_distinct_start_dates,
-    check_not_below,
-    check_pack_complete,
-)
+from suyton.adapters.rules.checks import check_distinct_start_dates, check_not_below, check_pack_complete
 from suyton.adapters.rules.laying import apply_overlay, complete_packs
 from suyton.adapters.rules.own import apply_allowed_rules
 from suyton.adapters.rules.pack import HEAD, Pack, read_overlay, read_pack
@@ -51,9 +47,7 @@ class RulePacks:
         self._rejected = against
         self.calendar = calendar
         ends = (*(pack.valid_from for pack in packs[1:]), None)
-        self._editions = tuple(
-            replace(edition(pack), valid_to=end) for pack, end in zip(packs, ends, strict=True)
-        )
+        self._editions = tuple(replace(edition(pack), valid_to=end) for pack, end in zip(packs, ends, strict=True))
         self._rulebooks = {
             pack.id: rulebook_of(pack, calendar, pack_edition.sha256)
             for pack, pack_edition in zip(packs, self._editions, strict=True)
@@ -95,8 +89,7 @@ class RulePacks:
         Rules that a pack does not allow are skipped; see :meth:`left_out`.
         """
         found = (
-            apply_allowed_rules(pack, own.rules, state)
-            for pack, state in zip(self._packs, self._state, strict=True)
+            apply_allowed_rules(pack, own.rules, state) for pack, state in zip(self._packs, self._state, strict=True)
         )
         packs, against = zip(*found, strict=True)
         return RulePacks(packs, self.calendar.with_own(own.days), self._state, against)

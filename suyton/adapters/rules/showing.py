@@ -9,16 +9,7 @@ from suyton.adapters.rules.provision import Provision
 from suyton.adapters.rules.tables import CALENDAR_LIMITS
 from suyton.domain.record.record import RatingLevel
 from suyton.domain.rules.edition import Edition, Origin, Stated
-from suyton.domain.rules.terms import (
-    BaseWage,
-    Condition,
-    CutOff,
-    GeneralRule,
-    Ground,
-    Measure,
-    Prize,
-    Route,
-)
+from suyton.domain.rules.terms import BaseWage, Condition, CutOff, GeneralRule, Ground, Measure, Prize, Route
 
 Facts = dict[str, str]
 CLASSES = ("first", "second", "third")
@@ -37,8 +28,7 @@ def edition(pack: Pack) -> Edition:
         based_on=pack.based_on,
         award_ids=tuple(award.id for award in pack.awards),
         provisions=tuple(
-            state_provision(path, found, its_own=path in its_own)
-            for path, found in pack.provisions.items()
+            state_provision(path, found, its_own=path in its_own) for path, found in pack.provisions.items()
         ),
         text=text,
     )
@@ -90,10 +80,7 @@ def _describe_value(path: str, value: object) -> tuple[str, Facts]:
         case Condition():
             return f"condition.{value.measure}", _condition_facts(value)
         case Ground():
-            return "ground", {
-                "kinds": ", ".join(value.kinds),
-                "subjects": ", ".join(value.subjects),
-            }
+            return "ground", {"kinds": ", ".join(value.kinds), "subjects": ", ".join(value.subjects)}
         case Prize(by_class=classes) if classes:
             every = dict(zip(CLASSES, map(str, classes), strict=True))
             return "prize_by_class", {"multiple": str(value.multiple)} | every

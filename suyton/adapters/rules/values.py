@@ -32,26 +32,13 @@ from suyton.domain.rules.terms import (
 
 UNLIMITED = "unlimited"
 """Written for a quota where nothing limits it, since TOML has no empty value."""
-ROUTES = {
-    f"{kind}{'_within' * within}": (kind, within)
-    for kind in CommendationKind
-    for within in (False, True)
-}
+ROUTES = {f"{kind}{'_within' * within}": (kind, within) for kind in CommendationKind for within in (False, True)}
 """Names of routes: ``merit``, and ``merit_within`` for those who are within a unit."""
 TermT = TypeVar("TermT", bound=StrEnum)
 
-_TERMS: dict[str, type[StrEnum]] = {
-    "candidates": CandidateRule,
-    "tie": TieRule,
-    "form": PaperForm,
-    "recusal": Recusal,
-}
+_TERMS: dict[str, type[StrEnum]] = {"candidates": CandidateRule, "tie": TieRule, "form": PaperForm, "recusal": Recusal}
 """Provisions whose value is one enum member."""
-_LISTS: dict[str, type[StrEnum]] = {
-    "subjects": SubjectKind,
-    "units": UnitKind,
-    "signed_for_by": Role,
-}
+_LISTS: dict[str, type[StrEnum]] = {"subjects": SubjectKind, "units": UnitKind, "signed_for_by": Role}
 """Provisions whose value is a list of enum members."""
 
 
@@ -127,11 +114,7 @@ def general_rule(section: Section, name: str) -> GeneralRule:
 
 def _holding(section: Section) -> Holding:
     """Parse a previously received award that satisfies a condition."""
-    counts = {
-        name: section.count(name)
-        for name in ("times", "within", "before", "apart")
-        if section.has(name)
-    }
+    counts = {name: section.count(name) for name in ("times", "within", "before", "apart") if section.has(name)}
     found = Holding(section.text("award"), **counts, besides=_texts(section, "besides"))
     section.finish()
     return found

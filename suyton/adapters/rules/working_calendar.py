@@ -51,9 +51,7 @@ class WorkingCalendar:
         """Return the calendar with these days overriding it. The last entry for a day wins."""
         own = {one.day: one.is_worked for one in days}
         off = {*self.days_off, *own} - {day for day, is_worked in own.items() if is_worked}
-        worked = {*self.days_worked, *own} - {
-            day for day, is_worked in own.items() if not is_worked
-        }
+        worked = {*self.days_worked, *own} - {day for day, is_worked in own.items() if not is_worked}
         return replace(self, days_off=tuple(sorted(off)), days_worked=tuple(sorted(worked)))
 
 

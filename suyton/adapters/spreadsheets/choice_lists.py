@@ -82,10 +82,7 @@ class FilledList:
 
 
 def write(
-    titles: tuple[str, str],
-    hint: str,
-    columns: Sequence[Column],
-    rows: Iterable[Mapping[str, str]] = (),
+    titles: tuple[str, str], hint: str, columns: Sequence[Column], rows: Iterable[Mapping[str, str]] = ()
 ) -> bytes:
     """Write the XLSX template, with ``hint`` above the list.
 
@@ -141,9 +138,7 @@ def read_list(content: BinaryIO, columns: Sequence[Column]) -> FilledList:
     return FilledList(tuple(_read_entry(row, columns, known) for row in found.rows), found.passed)
 
 
-def _read_entry(
-    row: TableRow, columns: Sequence[Column], known: Mapping[str, Mapping[str, str]]
-) -> ListEntry:
+def _read_entry(row: TableRow, columns: Sequence[Column], known: Mapping[str, Mapping[str, str]]) -> ListEntry:
     # Errors about a column that the file lacks point at the row's first required cell.
     begins = next(row.places[one.id] for one in columns if one.is_needed)
     lacking = {one.id: one.heading for one in columns if one.id not in row.places}
@@ -153,17 +148,13 @@ def _read_entry(
         cell = row.cells.get(column.id)
         if column.id not in row.places and column.as_in in row.cells:
             also = row.cells[column.as_in]
-            cell = (
-                None if canonicalize_award_name(plain(also.text)) in known[column.as_in] else also
-            )
+            cell = None if canonicalize_award_name(plain(also.text)) in known[column.as_in] else also
         text = plain(cell.text) if cell else ""
         if cell and cell.fault:
             entry.faults.append(entry.fault(column.id, f"cell_fault.{cell.fault}", given=text))
         elif column.id in known:
             guessed = column.guess(text)
-            code = known[column.id].get(
-                canonicalize_award_name(text), "" if guessed == text else guessed
-            )
+            code = known[column.id].get(canonicalize_award_name(text), "" if guessed == text else guessed)
             if text and not code:
                 entry.faults.append(entry.fault(column.id, "cell_fault.no_choice", given=text))
             text = code

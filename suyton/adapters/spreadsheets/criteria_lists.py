@@ -115,11 +115,7 @@ _DEPTHS = ("[A-HĐ]", "[IVX]+", r"(?:[A-Z]+\.)?\d+", r"\w+\.\d+", r"\w+(\.\d+)+"
 """Numbering patterns, from the outermost level: A, II, 3, 3.1, 3.1.1, a, and none."""
 _PARTS = 2
 """The number of outer levels that are parts."""
-_KINDS = {
-    "diem thuong": CriterionKind.BONUS,
-    "diem cong": CriterionKind.BONUS,
-    "diem tru": CriterionKind.DEDUCTION,
-}
+_KINDS = {"diem thuong": CriterionKind.BONUS, "diem cong": CriterionKind.BONUS, "diem tru": CriterionKind.DEDUCTION}
 
 
 def _depth(row: TableRow) -> int:
@@ -127,9 +123,7 @@ def _depth(row: TableRow) -> int:
     return next(at for at, form in enumerate(_DEPTHS) if re.fullmatch(form, code))
 
 
-def _unfold(
-    rows: Sequence[TableRow], above: TypedCriterion
-) -> Iterator[TypedCriterion | SkippedRow]:
+def _unfold(rows: Sequence[TableRow], above: TypedCriterion) -> Iterator[TypedCriterion | SkippedRow]:
     """Flatten the rows under ``above`` into criteria and skipped rows."""
     for nth, (row, children) in enumerate(_branch(rows), start=1):
         own = _read_row(row)

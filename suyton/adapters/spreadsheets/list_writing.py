@@ -28,9 +28,7 @@ def workbook(title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]
     return out.getvalue()
 
 
-def write_workbook(
-    out: BinaryIO, title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]]
-) -> None:
+def write_workbook(out: BinaryIO, title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]]) -> None:
     """Write one worksheet with a frozen header row, filters, and typed dates and numbers.
 
     Rows are streamed, so memory use does not grow with the list.
@@ -61,11 +59,7 @@ def write_workbook(
 
 
 def write_csv(
-    out: BinaryIO,
-    title: str,
-    headings: Sequence[str],
-    rows: Iterable[Sequence[Value]],
-    separator: str = ",",
+    out: BinaryIO, title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]], separator: str = ","
 ) -> None:
     """Write CSV in UTF-8 with a BOM, which spreadsheets need. ``title`` is ignored."""
     text = TextIOWrapper(out, "utf-8-sig", newline="", write_through=True)

@@ -28,9 +28,7 @@ def _read_number(value: float, number_format: str) -> SeenCell:
     if "%" in number_format:
         return SeenCell(f"{_write_plainly(number * 100)}%", number)
     if number_format and not number_format.strip("0") and number == int(number):
-        return SeenCell(
-            f"{int(number):0{len(number_format)}}", number
-        )  # a phone number's leading zero
+        return SeenCell(f"{int(number):0{len(number_format)}}", number)  # a phone number's leading zero
     return SeenCell(_write_plainly(number), number)
 
 

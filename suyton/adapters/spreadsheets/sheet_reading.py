@@ -58,9 +58,7 @@ def read_sheet(content: BinaryIO, sheet: SheetToFill) -> tuple[SheetLine, ...]:
     found = _read_lines(content, sheet)
     if found.faults:
         reported = [asdict(error) for error in found.faults[:MAX_REPORTED_ERRORS]]
-        raise SheetFileFaulty(
-            count=len(found.faults), cells=json.dumps(reported, ensure_ascii=False)
-        )
+        raise SheetFileFaulty(count=len(found.faults), cells=json.dumps(reported, ensure_ascii=False))
     return tuple(found.lines)
 
 

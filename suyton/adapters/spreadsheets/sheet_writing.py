@@ -68,9 +68,7 @@ def write(sheet: SheetToFill, labels: Mapping[str, str]) -> bytes:
     return out.getvalue()
 
 
-def _page(
-    workbook: Workbook, title: str, labels: Mapping[str, str], headings: Sequence[str], tag: str
-) -> Worksheet:
+def _page(workbook: Workbook, title: str, labels: Mapping[str, str], headings: Sequence[str], tag: str) -> Worksheet:
     page: Worksheet = workbook.create_sheet(title)
     fill(page, 1, (labels["tag"], tag))
     fill(page, HEAD, [labels[name] for name in headings])

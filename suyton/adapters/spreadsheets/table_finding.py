@@ -54,9 +54,7 @@ class FoundTable:
     passed: tuple[SkippedRow, ...]
 
 
-def find_table(
-    pages: Iterable[WorksheetPage], headings: Sequence[Heading], *, with_parts: bool = False
-) -> FoundTable:
+def find_table(pages: Iterable[WorksheetPage], headings: Sequence[Heading], *, with_parts: bool = False) -> FoundTable:
     """Find the table. Raises FileUnusable if no worksheet has its headings.
 
     With ``with_parts``, section headings are returned as rows too.
@@ -93,9 +91,7 @@ def _skip_row(row: Row, why: str) -> SkippedRow:
 
 def _decode_legacy_text(page: WorksheetPage) -> WorksheetPage:
     rows = {
-        number: {
-            at: replace(cell, text=guess_legacy_encoding(cell.text)) for at, cell in row.items()
-        }
+        number: {at: replace(cell, text=guess_legacy_encoding(cell.text)) for at, cell in row.items()}
         for number, row in page.rows.items()
     }
     return replace(page, rows=rows)
@@ -104,9 +100,7 @@ def _decode_legacy_text(page: WorksheetPage) -> WorksheetPage:
 # --- its headings ------------------------------------------------------------------------------------
 
 
-def _find_head(
-    page: WorksheetPage, headings: Sequence[Heading]
-) -> tuple[int, Mapping[str, int]] | None:
+def _find_head(page: WorksheetPage, headings: Sequence[Heading]) -> tuple[int, Mapping[str, int]] | None:
     """Return the last heading row and each column's index, or None if none match."""
     best: tuple[int, Mapping[str, int]] | None = None
     top = list(page.rows)[:HEADINGS_WITHIN]

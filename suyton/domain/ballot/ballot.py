@@ -222,10 +222,7 @@ class Tally:
 
     def facts(self) -> dict[str, str]:
         """Return the audit facts: each nomination's votes, votes needed and result."""
-        return {
-            line.nomination_id: f"{line.yes}/{line.needed} {line.result}"
-            for line in self.counted_lines
-        }
+        return {line.nomination_id: f"{line.yes}/{line.needed} {line.result}" for line in self.counted_lines}
 
 
 Ranking = Sequence[Sequence[str]]
@@ -253,33 +250,24 @@ def group_choices_by_candidate(ballot: Ballot, papers: Sequence[Choices]) -> Lin
     """
     return {
         one.nomination_id: [
-            paper[one.nomination_id]
-            for paper in papers
-            if one.nomination_id in paper or not ballot.recused(one)
+            paper[one.nomination_id] for paper in papers if one.nomination_id in paper or not ballot.recused(one)
         ]
         for one in ballot.slate
     }
 
 
-def count_lines(
-    ballot: Ballot, cast: int, choices_by_candidate: Lines, ranking: Ranking = ()
-) -> Tally:
+def count_lines(ballot: Ballot, cast: int, choices_by_candidate: Lines, ranking: Ranking = ()) -> Tally:
     """Count ``cast`` papers from their choices grouped by candidate, like :func:`count`."""
     on_slate = {candidate.award_id for candidate in ballot.slate}
     quorums = (ballot.rule(award_id).quorum for award_id in on_slate)
     quorum_needed = max((quorum.least_of(ballot.electorate) for quorum in quorums), default=0)
     quorum_met = _attendance(ballot, cast) >= quorum_needed
-    lines = [
-        _line(ballot, one, choices_by_candidate[one.nomination_id], quorum_met)
-        for one in ballot.slate
-    ]
+    lines = [_line(ballot, one, choices_by_candidate[one.nomination_id], quorum_met) for one in ballot.slate]
     lines = within_quotas(lines, ballot.rules, ranking)
     return Tally(ballot.id, ballot.electorate, cast, quorum_needed, quorum_met, tuple(lines))
 
 
-def count_turnout(
-    ballot: Ballot, voters: Collection[str], opinions: int, authors: Sequence[str]
-) -> Tally:
+def count_turnout(ballot: Ballot, voters: Collection[str], opinions: int, authors: Sequence[str]) -> Tally:
     """Return a tally with only the turnout and the quorum, before any paper is decrypted.
 
     ``voters`` have cast a paper. ``authors`` are the accounts whose seat gave a written opinion.
@@ -293,9 +281,7 @@ def count_turnout(
     return count_lines(ballot, cast, {one.nomination_id: () for one in ballot.slate})
 
 
-def within_quotas(
-    lines: list[TallyLine], rules: Sequence[AwardBallotRule], ranking: Ranking = ()
-) -> list[TallyLine]:
+def within_quotas(lines: list[TallyLine], rules: Sequence[AwardBallotRule], ranking: Ranking = ()) -> list[TallyLine]:
     """Apply each award's quota to the lines, settling ties by the award's tie rule."""
     for line in rules:
         if line.rule.quota is not None:
@@ -325,9 +311,7 @@ def _attendance(ballot: Ballot, cast: int) -> int:
     return cast
 
 
-def _line(
-    ballot: Ballot, candidate: Candidate, answers: Sequence[Choice], quorum_met: bool
-) -> TallyLine:
+def _line(ballot: Ballot, candidate: Candidate, answers: Sequence[Choice], quorum_met: bool) -> TallyLine:
     yes = answers.count(Choice.YES)
     # Whatever the share, nobody is carried without a single vote.
     needed = max(1, ballot.rule(candidate.award_id).threshold.least_of(ballot.base(candidate)))
@@ -362,9 +346,7 @@ def _within_quota(
     def merit(line: TallyLine) -> tuple[int, int]:
         return (-line.yes, places.get(line.nomination_id, len(places)))
 
-    passed = [
-        line for line in lines if line.award_id == award_id and line.result is LineResult.CARRIED
-    ]
+    passed = [line for line in lines if line.award_id == award_id and line.result is LineResult.CARRIED]
     if len(passed) <= quota:
         return lines
     passed.sort(key=merit)
@@ -426,21 +408,15 @@ def parts(slate: Sequence[Candidate], rules: Sequence[AwardBallotRule]) -> tuple
     """Split a ballot paper by award, in order of first appearance on the slate."""
     by_award = {line.award_id: line.rule for line in rules}
     return tuple(
-        PaperPart(
-            award_id, by_award[award_id], tuple(one for one in slate if one.award_id == award_id)
-        )
+        PaperPart(award_id, by_award[award_id], tuple(one for one in slate if one.award_id == award_id))
         for award_id in dict.fromkeys(one.award_id for one in slate)
     )
 
 
-def own_lines(
-    slate: Sequence[Candidate], rules: Sequence[AwardBallotRule], voter: Voter
-) -> frozenset[str]:
+def own_lines(slate: Sequence[Candidate], rules: Sequence[AwardBallotRule], voter: Voter) -> frozenset[str]:
     """Return the nominations on the slate from which this voter is recused."""
     by_award = {line.award_id: line.rule for line in rules}
-    return frozenset(
-        one.nomination_id for one in slate if is_own(one, by_award[one.award_id], voter)
-    )
+    return frozenset(one.nomination_id for one in slate if is_own(one, by_award[one.award_id], voter))
 
 
 def complete_paper(
@@ -481,19 +457,13 @@ def complete_paper(
             whole |= _chosen(part, choices)
         supported = sum(whole[one.nomination_id] is Choice.YES for one in part.candidates)
         if part.most is not None and supported > part.most:
-            raise errors.TooManyMarks(
-                award=part.award_id, most=str(part.most), marked=str(supported)
-            )
+            raise errors.TooManyMarks(award=part.award_id, most=str(part.most), marked=str(supported))
     return {candidate.nomination_id: whole[candidate.nomination_id] for candidate in slate}
 
 
 def _chosen(part: PaperPart, choices: Choices) -> dict[str, Choice]:
-    marks = {
-        one.nomination_id: choices.get(one.nomination_id, Choice.NO) for one in part.candidates
-    }
-    unclear = [
-        one.unit_name for one in part.candidates if marks[one.nomination_id] is Choice.ABSTAIN
-    ]
+    marks = {one.nomination_id: choices.get(one.nomination_id, Choice.NO) for one in part.candidates}
+    unclear = [one.unit_name for one in part.candidates if marks[one.nomination_id] is Choice.ABSTAIN]
     if unclear:
         raise errors.NotAMark(names=", ".join(unclear))
     return marks

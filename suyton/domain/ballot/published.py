@@ -88,9 +88,7 @@ def publish_count(
     if not ballot.secret or not any(ballot.recused(one) for one in ballot.slate):
         return PublishedCount(ballot, sealed, papers, opinions, ranking, tally)
     by_candidate = group_choices_by_candidate(ballot, [paper.choices for paper in papers])
-    lines = tuple(
-        PublishedLine(name, tuple(sorted(choices))) for name, choices in by_candidate.items()
-    )
+    lines = tuple(PublishedLine(name, tuple(sorted(choices))) for name, choices in by_candidate.items())
     return PublishedCount(ballot, sealed, (), opinions, ranking, tally, lines=lines)
 
 
@@ -101,10 +99,7 @@ def recount(published: PublishedCount) -> Tally:
         choices = [*(paper.choices for paper in published.papers), *opinions]
         return count(ballot, choices, published.ranking)
     written = group_choices_by_candidate(ballot, opinions)
-    lines = {
-        line.nomination_id: [*line.choices, *written[line.nomination_id]]
-        for line in published.lines
-    }
+    lines = {line.nomination_id: [*line.choices, *written[line.nomination_id]] for line in published.lines}
     cast = len(published.sealed) + len(opinions)
     return count_lines(ballot, cast, lines, published.ranking)
 
@@ -204,9 +199,7 @@ def receipt_of(cast: SealedEntry) -> BallotReceipt:
     )
 
 
-def own_receipts(
-    entries: Iterable[SealedEntry], actor: Actor, at: datetime
-) -> tuple[BallotReceipt, ...]:
+def own_receipts(entries: Iterable[SealedEntry], actor: Actor, at: datetime) -> tuple[BallotReceipt, ...]:
     """Return the receipts among ``entries`` that the actor may see now.
 
     A member sees their own. A unit's current officers see the unit's, whoever cast the paper.
@@ -279,11 +272,7 @@ def examine(published: PublishedCount) -> CountExamination:
     counted = recount(published)
     findings = (*sound, *_check_paper_lists(published), *_check_totals(published.tally, counted))
     named = {line.nomination_id: line for line in published.tally.lines}
-    lines = tuple(
-        CountedLine(named[line.nomination_id], line)
-        for line in counted.lines
-        if line.nomination_id in named
-    )
+    lines = tuple(CountedLine(named[line.nomination_id], line) for line in counted.lines if line.nomination_id in named)
     return CountExamination(findings, lines)
 
 
@@ -342,9 +331,7 @@ def _check_paper_lists(published: PublishedCount) -> Iterator[CountFinding]:
     answered = (len(sealed) if published.lines else len(papers)) + len(published.opinions)
     total = {"answered": str(answered), "electorate": str(ballot.electorate)}
     yield CountFinding("electorate", answered <= ballot.electorate, total)
-    yield CountFinding(
-        "names_secret" if ballot.secret else "names_open", _are_voter_names_valid(published)
-    )
+    yield CountFinding("names_secret" if ballot.secret else "names_open", _are_voter_names_valid(published))
 
 
 def _check_paper_counts(published: PublishedCount) -> CountFinding:
@@ -359,9 +346,7 @@ def _check_paper_counts(published: PublishedCount) -> CountFinding:
         for line in published.lines
         if not sealed - recused.get(line.nomination_id, 0) <= len(line.choices) <= sealed
     ]
-    return CountFinding(
-        "line_lengths", not wrong, {"sealed": str(sealed), "wrong": ", ".join(wrong)}
-    )
+    return CountFinding("line_lengths", not wrong, {"sealed": str(sealed), "wrong": ", ".join(wrong)})
 
 
 def _are_voter_names_valid(published: PublishedCount) -> bool:
@@ -384,9 +369,7 @@ def _check_totals(published: Tally, counted: Tally) -> Iterator[CountFinding]:
         "quorum_needed": (published.quorum_needed, counted.quorum_needed),
         "quorum_met": (published.quorum_met, counted.quorum_met),
     }
-    wrong = [
-        f"{name} {stated} ≠ {found}" for name, (stated, found) in pairs.items() if stated != found
-    ]
+    wrong = [f"{name} {stated} ≠ {found}" for name, (stated, found) in pairs.items() if stated != found]
     facts = {
         "cast": str(counted.cast),
         "electorate": str(counted.electorate),

@@ -20,13 +20,7 @@ from suyton.domain.decision.decision import (
 )
 from suyton.domain.decision.issue import decision_date, wage_on
 from suyton.domain.decision.outcomes import when_renumbered
-from suyton.domain.decision.prints import (
-    DRAFT_CHANGE_TAGS,
-    ChangedPart,
-    PrintContent,
-    list_changes,
-    print_content,
-)
+from suyton.domain.decision.prints import DRAFT_CHANGE_TAGS, ChangedPart, PrintContent, list_changes, print_content
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.bodies import BodyAct
 from suyton.domain.nomination.nomination import Nomination
@@ -61,9 +55,7 @@ def check_two_accounts(decision: Decision, log: Sequence[LoggedAct]) -> Iterator
         yield Violation(Invariant.TWO_ACCOUNTS, decision.chain, detail, remedies.REVIEW)
 
 
-def check_day(
-    decision: Decision, log: Sequence[LoggedAct], grant: Decision | None
-) -> Iterator[Violation]:
+def check_day(decision: Decision, log: Sequence[LoggedAct], grant: Decision | None) -> Iterator[Violation]:
     """Check that a decision is dated between its draft and its last act, and after its grant."""
     day = decision_date(decision)
     if day < log[0].day:
@@ -77,9 +69,7 @@ def check_day(
     yield Violation(Invariant.DATES_IN_ORDER, decision.chain, detail, _remedy_for(decision))
 
 
-def check_print(
-    decision: Decision, log: Sequence[LoggedAct], printed: PrintContent | None
-) -> Iterator[Violation]:
+def check_print(decision: Decision, log: Sequence[LoggedAct], printed: PrintContent | None) -> Iterator[Violation]:
     """Check a paper entry against its print; without one, that the draft did not change after the
     day of the signature."""
     if not decision.is_on_paper:
@@ -207,9 +197,7 @@ def _check_awarded(case: Nomination, grant: Decision, named: Recipient) -> Itera
         yield _disagrees(case, detail, remedies.REVIEW)
 
 
-def _check_cancelled(
-    case: Nomination, grant: Decision, cancellation: Decision
-) -> Iterator[Violation]:
+def _check_cancelled(case: Nomination, grant: Decision, cancellation: Decision) -> Iterator[Violation]:
     if case.decision_id != grant.id:  # a complaint of the cancellation was upheld
         return
     if case.stage not in CANCELLED_STAGES:

@@ -62,14 +62,9 @@ def check_tasks(case: Nomination, stored: Collection[Task]) -> Iterator[Violatio
             yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.REVIEW)
 
 
-def check_stored_tasks(
-    chain: str, tasks: Collection[Task], stored: Collection[Task]
-) -> Iterator[Violation]:
+def check_stored_tasks(chain: str, tasks: Collection[Task], stored: Collection[Task]) -> Iterator[Violation]:
     """Check that the stored tasks of any case are the ``tasks`` that follow from its state."""
-    wanted, found = (
-        {(one.act, one.role, one.scope_id, one.account_id) for one in some}
-        for some in (tasks, stored)
-    )
+    wanted, found = ({(one.act, one.role, one.scope_id, one.account_id) for one in some} for some in (tasks, stored))
     if differing := sorted({act for act, *_ in wanted ^ found}):
         detail = f"its task list is wrong about {', '.join(differing)}"
         yield Violation(Invariant.NO_DEAD_END, chain, detail, remedies.REPAIR_DATA)

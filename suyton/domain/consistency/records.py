@@ -17,9 +17,7 @@ from suyton.domain.record.naming import RecordNames
 from suyton.domain.record.record import Honour
 
 
-def derive_honour(
-    case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool
-) -> RecordedFact | None:
+def derive_honour(case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool) -> RecordedFact | None:
     """Return what the record should have of a case's award, given what it has.
 
     ``was_cancelled``: the case last left the stage ``awarded`` by a decision, not by an undo.
@@ -43,9 +41,7 @@ def derive_honour(
     return replace(fact, standing=standing, content=honour)
 
 
-def check_honour(
-    case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool
-) -> Iterator[Violation]:
+def check_honour(case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool) -> Iterator[Violation]:
     """Check that the record has the honour with the standing, number and day of the case."""
     right = derive_honour(case, fact, was_cancelled=was_cancelled)
     if right != fact:
@@ -59,9 +55,7 @@ def _describe(fact: RecordedFact | None) -> str:
     return f"{fact.standing} ({fact.content.decision_number} of {fact.content.decided_on})"
 
 
-def derive_name(
-    subject: Subject, cases: Collection[Nomination], decisions: Collection[Decision]
-) -> str:
+def derive_name(subject: Subject, cases: Collection[Nomination], decisions: Collection[Decision]) -> str:
     """Return the name that a record should have: that of its last correction, else one that its
     cases have. ``decisions`` are the cases' grants and the decisions that change them."""
     ids = {case.id for case in cases}
@@ -75,8 +69,7 @@ def derive_name(
     for at, recipient in reversed(named):
         if recipient.corrected_name not in {"", recipient.name}:
             is_renamed_since = any(
-                case.subject_name == subject.name != "" and _may_have_renamed(case, at)
-                for case in cases
+                case.subject_name == subject.name != "" and _may_have_renamed(case, at) for case in cases
             )
             return subject.name if is_renamed_since else recipient.corrected_name
     newest_last = sorted(cases, key=lambda case: case.proposed_at or case.stage_since)

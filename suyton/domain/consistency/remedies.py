@@ -12,8 +12,7 @@ REVIEW = (
     "then run `suyton repair accept`"
 )
 REVIEW_ROLE = (
-    "another administrator ends the role and reads the account's acts in the audit log; "
-    "then run `suyton repair accept`"
+    "another administrator ends the role and reads the account's acts in the audit log; then run `suyton repair accept`"
 )
 APPOINT = "an administrator gives somebody this role"
 

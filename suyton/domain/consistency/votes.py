@@ -34,9 +34,7 @@ def check_voices(sitting: Sitting, voters: Mapping[str, Collection[str]]) -> Ite
             yield Violation(Invariant.ONE_VOICE, sitting.chain, detail, remedies.REVIEW)
 
 
-def check_called_off(
-    sitting: Sitting, notices: Collection[SentNotice], now: datetime
-) -> Iterator[Violation]:
+def check_called_off(sitting: Sitting, notices: Collection[SentNotice], now: datetime) -> Iterator[Violation]:
     """Check that members know of a cancellation, as long as they could still come for nothing."""
     is_told = any(one.code in _CALLING_OFF and one.at >= sitting.stage_since for one in notices)
     if sitting.stage is SittingStage.CANCELLED and sitting.meets_at > now and not is_told:

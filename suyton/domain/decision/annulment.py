@@ -9,13 +9,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain import errors
-from suyton.domain.decision.decision import (
-    AnnulledEntry,
-    Decision,
-    DecisionKind,
-    DecisionStage,
-    check_ready,
-)
+from suyton.domain.decision.decision import AnnulledEntry, Decision, DecisionKind, DecisionStage, check_ready
 from suyton.domain.decision.issue import with_signer
 from suyton.domain.nomination.limits import signing_due
 from suyton.domain.nomination.nomination import Nomination
@@ -55,9 +49,7 @@ def restore_draft(issued: Decision, reason: str, at: datetime, rulebook: Ruleboo
     )
 
 
-def check_annullable(
-    issued: Decision, nominations: Iterable[Nomination], changes: Iterable[Decision]
-) -> None:
+def check_annullable(issued: Decision, nominations: Iterable[Nomination], changes: Iterable[Decision]) -> None:
     """Check that nothing depends on the paper entry yet.
 
     ``changes`` are the corrections and cancellations of the grant that ``issued`` is or changes.
@@ -76,9 +68,7 @@ def check_annullable(
             raise errors.ChangedSinceEntry(title=change.number or change.title)
     for nomination in nominations:
         check_ready([nomination], STAGE_AFTER_ISSUE[issued.kind])
-        if nomination.decision_id != (
-            issued.refers_to or issued.id
-        ):  # a later decision has decided it
+        if nomination.decision_id != (issued.refers_to or issued.id):  # a later decision has decided it
             raise errors.ChangedSinceEntry(title=nomination.decision_number)
         recovery = nomination.recovery if issued.kind is DecisionKind.CANCEL else None
         has_recovered = recovery and (recovery.artefact_returned or recovery.money_returned_vnd)

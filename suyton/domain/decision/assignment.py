@@ -139,9 +139,7 @@ def enter_assignment(
     return _step(entered, permission, act, _S.NEW)
 
 
-def _restores_revoked_authority(
-    entered: Assignment, paper: PaperAssignment, revocation: Revocation
-) -> bool:
+def _restores_revoked_authority(entered: Assignment, paper: PaperAssignment, revocation: Revocation) -> bool:
     """Return whether an entry extends past a revocation without a newer paper.
 
     A paper has a date but no time, so one of the same day does not count as newer. Neither does the
@@ -186,9 +184,7 @@ def revoke_assignment(
     return _step(replace(assignment, valid_to=ends_at), permission, act, stage)
 
 
-def revoke_overlapping(
-    revoked: Assignment, others: Iterable[Assignment], act: Act
-) -> list[Step[Assignment]]:
+def revoke_overlapping(revoked: Assignment, others: Iterable[Assignment], act: Act) -> list[Step[Assignment]]:
     """Revoke the signer's other assignments that would cover the rest of the revoked period.
 
     An assignment in force now is left alone if the revoked one had not begun.
@@ -204,10 +200,7 @@ def revoke_overlapping(
 
 
 def _step(
-    after: Assignment,
-    permission: Permit[AssignmentAct, AssignmentStage],
-    act: Act,
-    stage: AssignmentStage,
+    after: Assignment, permission: Permit[AssignmentAct, AssignmentStage], act: Act, stage: AssignmentStage
 ) -> Step[Assignment]:
     facts = {
         "signer": after.signer_id,

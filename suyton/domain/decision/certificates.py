@@ -153,10 +153,7 @@ def record_test_signature(bound: BoundCertificate, act: Act) -> Step[BoundCertif
 
 
 def _step(
-    after: BoundCertificate,
-    permission: Permit[CertificateAct, CertificateStage],
-    act: Act,
-    stage: CertificateStage,
+    after: BoundCertificate, permission: Permit[CertificateAct, CertificateStage], act: Act, stage: CertificateStage
 ) -> Step[BoundCertificate]:
     certificate = after.certificate
     entry = make_entry(

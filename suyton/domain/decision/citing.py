@@ -24,9 +24,7 @@ def cite_grant(change: Decision, grant: Decision) -> Decision:
     day = decision_date(grant)
     cited = rf"(?<!\d){re.escape(change.refers_to_number or grant.number)}({_DAY_IN_WORDS})?"
     title = re.sub(
-        cited,
-        lambda old: f"{grant.number} {format_official_date(day)}" if old[1] else grant.number,
-        change.title,
+        cited, lambda old: f"{grant.number} {format_official_date(day)}" if old[1] else grant.number, change.title
     )
     return replace(change, title=title, refers_to_number=grant.number, refers_to_day=day)
 
@@ -72,9 +70,7 @@ def _read_citation(change: Decision) -> tuple[object, ...]:
     return change.refers_to_number, change.refers_to_day, change.standing
 
 
-def check_corrects(
-    change: Decision, grant: Decision, changes: Iterable[Decision], *, each: bool
-) -> None:
+def check_corrects(change: Decision, grant: Decision, changes: Iterable[Decision], *, each: bool) -> None:
     """Raise NameUnchanged if a correction changes nothing after the earlier ones.
 
     With ``each``, raise it if any one recipient would stay unchanged.
@@ -82,18 +78,14 @@ def check_corrects(
     current = apply_changes(grant, (one for one in changes if one.id != change.id)).standing
     granted = {one.nomination_id: one for one in current}
     unchanged = [
-        now
-        for one in change.standing
-        if (now := granted.get(one.nomination_id)) and correct_recipient(now, one) == now
+        now for one in change.standing if (now := granted.get(one.nomination_id)) and correct_recipient(now, one) == now
     ]
     if unchanged and (each or len(unchanged) == len(change.standing)):
         variant = "nothing_corrected" if each else "already_corrected"
         raise errors.NameUnchanged(recipient=unchanged[0].honoured_name, variant=variant)
 
 
-def check_changeable(
-    change: Decision, changes: Iterable[Decision], nominations: Sequence[Nomination]
-) -> None:
+def check_changeable(change: Decision, changes: Iterable[Decision], nominations: Sequence[Nomination]) -> None:
     """Check that the grant's awards can still be changed.
 
     ``changes`` are all decisions that refer to the grant.

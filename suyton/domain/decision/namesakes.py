@@ -20,9 +20,7 @@ class Namesake:
     """Position, from 1, among the recipients of that kind in the granting decision."""
 
 
-def find_namesake_places(
-    printed: Sequence[Recipient], renamed: Iterable[Recipient] = ()
-) -> dict[str, int]:
+def find_namesake_places(printed: Sequence[Recipient], renamed: Iterable[Recipient] = ()) -> dict[str, int]:
     """Map the nomination of each namesake in ``printed`` to its place in the list of its kind.
 
     ``renamed`` are the same recipients after corrections, which can also make two names alike.

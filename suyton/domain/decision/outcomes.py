@@ -76,10 +76,7 @@ def _corrected_parts(correcting: Recipient, printed: Recipient) -> dict[str, str
 
 def when_renumbered(decision: Decision) -> Iterator[Done]:
     """Yield the acts that give each nomination the corrected number, date and prize."""
-    facts = {
-        "numbers_before": "; ".join(decision.numbers_before),
-        "decided_on": decision_date(decision).isoformat(),
-    }
+    facts = {"numbers_before": "; ".join(decision.numbers_before), "decided_on": decision_date(decision).isoformat()}
     act = _make_entry_act(decision, NominationAct.NOTE_NUMBER, "", facts)
     act = replace(act, key=f"{act.key}:{len(decision.numbers_before)}")
     for one in decision.standing:
@@ -117,19 +114,14 @@ def _to_all(decision: Decision, act: BodyAct) -> Iterator[Done]:
             yield one.nomination_id, act
 
 
-def _make_entry_act(
-    decision: Decision, act: NominationAct, reason: str, facts: Mapping[str, str]
-) -> BodyAct:
+def _make_entry_act(decision: Decision, act: NominationAct, reason: str, facts: Mapping[str, str]) -> BodyAct:
     """Make an act that can recur after an annulment, with a new idempotency key each time."""
     made, annulments = _make_act(decision, act, reason, facts), len(decision.annulled_entries)
     return replace(made, key=f"{made.key}:annulled-{annulments}") if annulments else made
 
 
 def _make_act(
-    decision: Decision,
-    act: NominationAct,
-    reason: str = "",
-    facts: Mapping[str, str] | None = None,
+    decision: Decision, act: NominationAct, reason: str = "", facts: Mapping[str, str] | None = None
 ) -> BodyAct:
     key, number = f"{decision.chain}:{act.value}", decision.number
     return BodyAct(act, decision.chain, key, reason, facts=facts or {}, decision_number=number)

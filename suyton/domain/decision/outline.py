@@ -10,21 +10,13 @@ from suyton.domain.audit import SealedEntry
 from suyton.domain.decision.decision import RENUMBERED, Decision
 from suyton.domain.decision.signatures import SIGNATURE_TAGS
 
-_WITH_PUBLIC_FACTS = frozenset(
-    {*SIGNATURE_TAGS, RENUMBERED, "clerk:decision:numbered", "clerk:decision:issued"}
-)
+_WITH_PUBLIC_FACTS = frozenset({*SIGNATURE_TAGS, RENUMBERED, "clerk:decision:numbered", "clerk:decision:issued"})
 """Tags of audit entries whose facts are on the paper. The facts of other entries are hidden."""
 
 
 def redact_decision(decision: Decision) -> Decision:
     """Return the decision without struck names, annulments and internal reasons."""
-    return replace(
-        decision,
-        recipients=decision.standing,
-        reason="",
-        annulment_request=None,
-        annulled_entries=(),
-    )
+    return replace(decision, recipients=decision.standing, reason="", annulment_request=None, annulled_entries=())
 
 
 def redact_decision_entry(sealed: SealedEntry) -> SealedEntry:

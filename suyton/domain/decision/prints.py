@@ -73,10 +73,7 @@ def printed_name(recipient: Recipient) -> str:
 
 def print_content(draft: Decision) -> PrintContent:
     """Extract the content that a print of this draft would have."""
-    names = tuple(
-        PrintedName(one.nomination_id, printed_name(one), one.merit, one.prize_vnd)
-        for one in draft.standing
-    )
+    names = tuple(PrintedName(one.nomination_id, printed_name(one), one.merit, one.prize_vnd) for one in draft.standing)
     day = draft.refers_to_day
     grant = f"{draft.refers_to_number} ({day:%d/%m/%Y})" if day else ""
     return PrintContent(draft.signer_id, draft.signer_name, names, grant)
@@ -144,9 +141,7 @@ def check_unchanged(printed: Print, current: PrintContent) -> None:
     if changes:
         raise errors.DraftChanged(
             version=printed.version,
-            changes=json.dumps(
-                [vars(one) for one in changes[:MAX_CHANGES_LISTED]], ensure_ascii=False
-            ),
+            changes=json.dumps([vars(one) for one in changes[:MAX_CHANGES_LISTED]], ensure_ascii=False),
             count=len(changes),
         )
 

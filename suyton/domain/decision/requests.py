@@ -31,28 +31,13 @@ from suyton.domain.decision.decision import (
     format_number,
     scopes,
 )
-from suyton.domain.decision.issue import (
-    add_prizes,
-    sign_by_hand,
-    with_recipients,
-    with_signing_capacity,
-    with_wage,
-)
+from suyton.domain.decision.issue import add_prizes, sign_by_hand, with_recipients, with_signing_capacity, with_wage
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, Endpoint
 from suyton.domain.nomination.limits import exchange_due, issue_due, signing_due
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Change, Scopes, Step, make_step
-from suyton.domain.request import (
-    File,
-    Files,
-    LookedUp,
-    Reason,
-    Remark,
-    Request,
-    Text,
-    find_requests,
-)
+from suyton.domain.request import File, Files, LookedUp, Reason, Remark, Request, Text, find_requests
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import BaseWage
 
@@ -228,9 +213,7 @@ class Number(OnDecision):
     def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         dated_on = act.at.astimezone(HANOI).date()
         number = format_number(self.number, case.symbol) if self.number else ""
-        after = with_first_golden_number(
-            replace(case, dated_on=dated_on, number=number), self.golden_number
-        )
+        after = with_first_golden_number(replace(case, dated_on=dated_on, number=number), self.golden_number)
         return Change(after, {"dated_on": dated_on.isoformat()})
 
 
@@ -399,9 +382,7 @@ class CorrectEntry(OnPaper):
     reason: Reason = field(kw_only=True)
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = field(default=(), kw_only=True)
     """Empty in older workflow histories, in which a corrected date did not change the prizes."""
-    endpoint = Endpoint(
-        "/paper-original/correction", "Correct what was entered of a decision on paper"
-    )
+    endpoint = Endpoint("/paper-original/correction", "Correct what was entered of a decision on paper")
     example = {"number": 3129, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
                "scan": EXAMPLE_FILE | {"kind": "paper_original"}, "reason": "Gõ nhầm số."}  # fmt: skip
     refusals = "not_on_paper day_after_change day_after_answer"
@@ -434,9 +415,7 @@ class RequestAnnulment(OnDecision):
     The decision stays issued until the signer or the Chairman confirms."""
 
     reason: Reason
-    endpoint = Endpoint(
-        "/paper-original/annulment-request", "Ask the signer to annul a paper entry"
-    )
+    endpoint = Endpoint("/paper-original/annulment-request", "Ask the signer to annul a paper entry")
     example = {"reason": "Ghi nhầm vào dự thảo khác."}
     refusals = """not_on_paper changed_since_entry nomination_not_ready nomination_built_on_entry
         annulment_pending"""
@@ -480,9 +459,7 @@ class DeclineAnnulment(OnDecision):
     """The signer or the Chairman keeps a paper entry, or the records clerk withdraws her request."""
 
     reason: Reason
-    endpoint = Endpoint(
-        "/paper-original/annulment-refusal", "Keep a paper entry whose annulment was requested"
-    )
+    endpoint = Endpoint("/paper-original/annulment-refusal", "Keep a paper entry whose annulment was requested")
     example = {"reason": "Đã đối chiếu bản gốc: ghi đúng."}
     refusals = "entry_of_other_signer no_annulment_pending"
 
@@ -568,8 +545,7 @@ class WordMerit(OnDecision):
         names = {one.nomination_id: one.honoured_name for one in case.standing}
         whose = {*(self.nomination_ids or names)}
         recipients = tuple(
-            replace(one, merit=self.citation) if one.nomination_id in whose else one
-            for one in case.recipients
+            replace(one, merit=self.citation) if one.nomination_id in whose else one for one in case.recipients
         )
         facts = {"merit": self.citation, "recipients": str(len(whose))}
         if len(self.nomination_ids) == 1:
@@ -596,11 +572,7 @@ class Reassign(OnDecision):
             raise errors.SameSigner(signer=self.signer_name)
         check_may_sign(self.signer_role, case.award_id, rulebook)
         after = replace(
-            case,
-            signer_id=self.signer_id,
-            signer_name=self.signer_name,
-            signer_role=self.signer_role,
-            paper=None,
+            case, signer_id=self.signer_id, signer_name=self.signer_name, signer_role=self.signer_role, paper=None
         )
         return Change(after, {"signer_before": case.signer_name, "signer": self.signer_name})
 
@@ -622,15 +594,11 @@ class StrikeRecipient(OnDecision):
         check_signer_or_chairman(case, act.actor, self.permit(case, act.at).capacity.role)
         named = {one.nomination_id: one for one in case.standing}
         if self.nomination_id not in named:
-            raise errors.NotARecipient(
-                number=case.number or case.title, nomination=self.nomination_id
-            )
+            raise errors.NotARecipient(number=case.number or case.title, nomination=self.nomination_id)
         if len(named) == 1:
             raise errors.LastRecipient(recipient=named[self.nomination_id].honoured_name)
         recipients = tuple(
-            replace(one, struck=self.reason, struck_by_signer=True)
-            if one.nomination_id == self.nomination_id
-            else one
+            replace(one, struck=self.reason, struck_by_signer=True) if one.nomination_id == self.nomination_id else one
             for one in case.recipients
         )
         name = named[self.nomination_id].honoured_name
@@ -670,12 +638,5 @@ class TakeBackDraft(OnDecision):
 REQUESTS = find_requests(globals(), OnDecision)
 """All acts that a user can perform on a decision, in display order."""
 
-ON_ISSUED = (
-    CorrectEntry,
-    RequestAnnulment,
-    AnnulEntry,
-    DeclineAnnulment,
-    UnpublishDecision,
-    PublishDecision,
-)
+ON_ISSUED = (CorrectEntry, RequestAnnulment, AnnulEntry, DeclineAnnulment, UnpublishDecision, PublishDecision)
 """The requests for which the workflow of an issued decision is started again."""

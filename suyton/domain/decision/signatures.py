@@ -10,12 +10,7 @@ from dataclasses import replace
 from datetime import date
 
 from suyton.domain.audit import Entry, RecordedSignature, SignatureStatus
-from suyton.domain.decision.decision import (
-    ENTRY_ANNULLED,
-    ENTRY_CORRECTED,
-    ISSUED_ON_PAPER,
-    SIGNED_FILE_HANDED_IN,
-)
+from suyton.domain.decision.decision import ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER, SIGNED_FILE_HANDED_IN
 
 SIGNED = "signer:decision:signed"
 ON_PAPER = (ISSUED_ON_PAPER, ENTRY_CORRECTED)

@@ -126,13 +126,7 @@ def _batch_identity(batch: SigningBatch) -> tuple[object, ...]:
 
 
 def begin_batch(
-    batch_id: str,
-    account_id: str,
-    act: BatchAct,
-    decision_ids: Sequence[str],
-    at: datetime,
-    *,
-    publish: bool = False,
+    batch_id: str, account_id: str, act: BatchAct, decision_ids: Sequence[str], at: datetime, *, publish: bool = False
 ) -> SigningBatch:
     """Create a batch, dropping duplicate decision ids."""
     items = tuple(BatchItem(one) for one in dict.fromkeys(decision_ids))
@@ -150,9 +144,7 @@ def mark_done(batch: SigningBatch, decision_id: str, at: datetime) -> SigningBat
     return _mark_item(batch, BatchItem(decision_id, ItemStanding.DONE), at)
 
 
-def mark_failed(
-    batch: SigningBatch, decision_id: str, error: errors.DomainError, at: datetime
-) -> SigningBatch:
+def mark_failed(batch: SigningBatch, decision_id: str, error: errors.DomainError, at: datetime) -> SigningBatch:
     """Mark a decision as failed. An error in ``BATCH_FATAL_ERRORS`` also ends the batch."""
     item = BatchItem(decision_id, ItemStanding.FAILED, error.code, error.facts)
     after = _mark_item(batch, item, at)
@@ -252,7 +244,5 @@ def hash_decision_content(decision: Decision) -> str:
     ]
     terms = decision.effective_on, decision.proposal, decision.copies_to, decision.explanation
     corrections = [one.corrected for one in decision.standing if one.corrected != AS_PRINTED]
-    content = repr(
-        (decision.kind.value, decision.award_id, decision.title, recipients, terms, *corrections)
-    )
+    content = repr((decision.kind.value, decision.award_id, decision.title, recipients, terms, *corrections))
     return sha256(content.encode()).hexdigest()

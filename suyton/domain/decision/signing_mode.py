@@ -61,6 +61,5 @@ class SigningPolicy:
         """
         is_older = self.chosen_at is not None and drafted_at <= self.chosen_at
         return SigningWays(
-            digital=self.mode is not SigningMode.PAPER,
-            on_paper=self.mode is not SigningMode.DIGITAL or is_older,
+            digital=self.mode is not SigningMode.PAPER, on_paper=self.mode is not SigningMode.DIGITAL or is_older
         )

@@ -26,9 +26,5 @@ def check_paper_is_new(consent: Entry, earlier: Sequence[Entry]) -> None:
     for one in earlier:
         if one.tag == RECORDED:
             on_file |= {paper.sha256 for paper in one.attachments}
-        elif (
-            one.tag == WITHDRAWN
-            and is_same_name(one.facts.get("person", ""), name)
-            and given & on_file
-        ):
+        elif one.tag == WITHDRAWN and is_same_name(one.facts.get("person", ""), name) and given & on_file:
             raise ConsentPaperWithdrawn(name=name)

@@ -238,9 +238,7 @@ def awaited_tasks(case: Exemplar, at: datetime) -> Iterator[Task]:
     unit, body = (Role.UNIT_OFFICER, case.unit_id), (Role.STANDING_OFFICER, case.standing_body_id)
 
     def task(act: ExemplarAct, whom: tuple[Role, str], until: date | None = None) -> Task:
-        return Task(
-            case.chain, act.value, *whom, at, end_of(until) if until else None, title=case.title
-        )
+        return Task(case.chain, act.value, *whom, at, end_of(until) if until else None, title=case.title)
 
     if case.stage is _S.TO_WRITE:
         yield task(_A.WRITE, unit)

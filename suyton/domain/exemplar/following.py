@@ -29,9 +29,7 @@ from suyton.domain.round.score_table import ranks
 from suyton.domain.rules.terms import SubjectKind
 
 
-def read_award(
-    case: Nomination, decision: Decision | None, round_: BlocRound | None
-) -> ExemplarAward:
+def read_award(case: Nomination, decision: Decision | None, round_: BlocRound | None) -> ExemplarAward:
     """Build a model's award details. Only the unit itself gets the bloc's score and rank."""
     award = ExemplarAward(
         case.named_award,
@@ -73,9 +71,7 @@ def find_gains(summary: str) -> Iterator[Gain]:
         yield Gain(what.strip(), before, after, measure)
 
 
-def follow_case(
-    model: Exemplar, case: Nomination, award: ExemplarAward, act: Act
-) -> Step[Exemplar] | None:
+def follow_case(model: Exemplar, case: Nomination, award: ExemplarAward, act: Act) -> Step[Exemplar] | None:
     """Return the automatic step that updates a model after an act on its nomination, or None."""
     if case.destroyed_at and model.stage is not ExemplarStage.FORGOTTEN:
         return step_by_process(forget_exemplar(model), ExemplarAct.FORGET, act)
@@ -88,9 +84,7 @@ def follow_case(
     was, now = model.award.honoured_name, award.honoured_name
     # A consent is for the name that was signed: a corrected name may be another person's.
     people = tuple(
-        ShownPerson(now, one.consents and is_same_name(was, now))
-        if is_same_name(one.name, was)
-        else one
+        ShownPerson(now, one.consents and is_same_name(was, now)) if is_same_name(one.name, was) else one
         for one in model.people
     )
     after = replace(model, award=award, people=people)
@@ -98,9 +92,7 @@ def follow_case(
     return step_by_process(after, ExemplarAct.FOLLOW_AWARD, act, hidden)
 
 
-def step_by_process(
-    model: Exemplar, what: ExemplarAct, act: Act, to: ExemplarStage | None = None
-) -> Step[Exemplar]:
+def step_by_process(model: Exemplar, what: ExemplarAct, act: Act, to: ExemplarStage | None = None) -> Step[Exemplar]:
     """Build the step that records the given model under an automatic act."""
     permission = PROCEDURE.permit(what, model.stage, act.actor, {}, act.at)
     return make_step(model, model, permission, act, {}, to=to)

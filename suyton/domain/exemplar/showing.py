@@ -66,12 +66,8 @@ class ExemplarFilter:
         return sorted(matching, key=lambda one: (-len(one.uptakes), -one.award.year, one.id))
 
     def _matches(self, one: ShownExemplar) -> bool:
-        descriptions = [part.what for part in one.method.gains] + [
-            part.what for part in one.method.steps
-        ]
-        text = fold_for_search(
-            " ".join((one.title, one.unit_name, one.award.honoured_name, *descriptions))
-        )
+        descriptions = [part.what for part in one.method.gains] + [part.what for part in one.method.steps]
+        text = fold_for_search(" ".join((one.title, one.unit_name, one.award.honoured_name, *descriptions)))
         return (
             self.sector in {"", one.sector}
             and self.year in {0, one.award.year}

@@ -28,9 +28,7 @@ class ExemplarSuggestion:
         return len(self.unanimous) + len(self.agencies)
 
 
-def suggest_exemplar(
-    case: Nomination, round_: BlocRound | None, council: Tally | None
-) -> ExemplarSuggestion | None:
+def suggest_exemplar(case: Nomination, round_: BlocRound | None, council: Tally | None) -> ExemplarSuggestion | None:
     """Suggest a case that leads its bloc by its score, or for which several bodies spoke."""
     award, ahead = read_award(case, None, round_), None
     if round_ and award.place == 1 and award.score:

@@ -14,13 +14,7 @@ from suyton.domain import errors
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.incidents import Outcome, RefusalGround
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import (
-    CANCELLED_STAGES,
-    CLOSED,
-    NominationAct,
-    NominationStage,
-    tags_of,
-)
+from suyton.domain.nomination.procedure import CANCELLED_STAGES, CLOSED, NominationAct, NominationStage, tags_of
 from suyton.domain.procedure import Act, Step
 from suyton.domain.record import keeping
 from suyton.domain.record.eligibility import judge
@@ -62,9 +56,7 @@ class Judgement:
 
 def build_evidence_query(nomination: Nomination) -> EvidenceQuestion:
     """Build the evidence query for a nomination."""
-    return EvidenceQuestion(
-        subject_of(nomination), nomination.id, nomination.round_id, nomination.achievement_id
-    )
+    return EvidenceQuestion(subject_of(nomination), nomination.id, nomination.round_id, nomination.achievement_id)
 
 
 def claim_of(nomination: Nomination, leads_bloc: bool | None, at: datetime) -> Claim:
@@ -84,9 +76,7 @@ def claim_of(nomination: Nomination, leads_bloc: bool | None, at: datetime) -> C
     )
 
 
-def judge_nomination(
-    nomination: Nomination, evidence: Evidence, rulebook: Rulebook, at: datetime
-) -> Judgement:
+def judge_nomination(nomination: Nomination, evidence: Evidence, rulebook: Rulebook, at: datetime) -> Judgement:
     """Evaluate a nomination's claim against the evidence, under its own rulebook."""
     claim = claim_of(nomination, evidence.leads_bloc, at)
     return Judgement(judge(evidence.record, claim, rulebook), evidence)
@@ -120,11 +110,7 @@ def decisive_findings(verdict: Verdict, answer: Answer) -> tuple[Finding, ...]:
 
 def verdict_facts(verdict: Verdict, passed_by: str) -> dict[str, str]:
     """Return a verdict's audit log facts, including who passed an inconclusive claim."""
-    open_ = [
-        needed_fact
-        for one in decisive_findings(verdict, Answer.CANNOT_TELL)
-        for needed_fact in one.would_change
-    ]
+    open_ = [needed_fact for one in decisive_findings(verdict, Answer.CANNOT_TELL) for needed_fact in one.would_change]
     return {
         "verdict": verdict.answer.value,
         "verdict_ground": verdict.ground_id,
@@ -156,10 +142,7 @@ def _misses_a_used_initiative(verdict: Verdict) -> bool:
     left_out = f"{GeneralRuleId.INITIATIVE_ONCE}.left_out"
     if all(one.code != left_out for one in verdict.findings):
         return False
-    missed = (
-        *decisive_findings(verdict, Answer.NOT_ELIGIBLE),
-        *decisive_findings(verdict, Answer.CANNOT_TELL),
-    )
+    missed = (*decisive_findings(verdict, Answer.NOT_ELIGIBLE), *decisive_findings(verdict, Answer.CANNOT_TELL))
     return any(one.code.startswith(f"{Measure.INITIATIVE}.") for one in missed)
 
 
@@ -259,14 +242,7 @@ def _decided_on(case: Nomination) -> date:
 _S = NominationStage
 
 RESERVING_STAGES = frozenset(
-    {
-        _S.AWAITING_COUNCIL,
-        _S.IN_COUNCIL,
-        _S.AWAITING_DECISION,
-        _S.IN_SIGNING,
-        _S.AWARDED,
-        _S.FORWARDED,
-    }
+    {_S.AWAITING_COUNCIL, _S.IN_COUNCIL, _S.AWAITING_DECISION, _S.IN_SIGNING, _S.AWARDED, _S.FORWARDED}
 )
 """Stages in which a case has reserved its achievement, year and initiatives.
 

@@ -55,9 +55,7 @@ Done = tuple[str, BodyAct]
 """A nomination id, and the act that a body applies to it."""
 
 
-PLACING = frozenset(
-    {_A.PLACE_ON_SLATE, _A.PLACE_ON_FRESH_BALLOT, _A.PLACE_ON_AGENDA, _A.PLACE_ON_DECISION}
-)
+PLACING = frozenset({_A.PLACE_ON_SLATE, _A.PLACE_ON_FRESH_BALLOT, _A.PLACE_ON_AGENDA, _A.PLACE_ON_DECISION})
 """Acts that put a nomination on a list. The list must be notified if the nomination has moved on.
 """
 LISTED = {
@@ -77,18 +75,14 @@ _OF_ANY_LIST = AFTER_THE_DECISION | {
 }
 
 
-def apply_body_act(
-    nomination: Nomination, body: BodyAct, act: Act, rulebook: Rulebook
-) -> Step[Nomination]:
+def apply_body_act(nomination: Nomination, body: BodyAct, act: Act, rulebook: Rulebook) -> Step[Nomination]:
     """Apply the act of a round, sitting or decision to a nomination.
 
     Raises:
         NominationNotReady: the nomination is not on that body's list.
     """
     if body.source != _find_body(nomination, body):
-        raise NominationNotReady(
-            nomination=nomination.id, stage=nomination.stage.value, wanted=body.source
-        )
+        raise NominationNotReady(nomination=nomination.id, stage=nomination.stage.value, wanted=body.source)
     return step(
         nomination,
         body.act,
@@ -241,9 +235,7 @@ def check_may_be_listed(nomination: Nomination, noun: str) -> None:
     """Check that a sitting or decision may list the case. Raises NominationNotReady, CaseHeld."""
     required, _, act = LISTED[noun]
     if nomination.stage is not required:
-        raise NominationNotReady(
-            nomination=nomination.id, stage=nomination.stage.value, wanted=required.value
-        )
+        raise NominationNotReady(nomination=nomination.id, stage=nomination.stage.value, wanted=required.value)
     check_not_held(nomination, act)
 
 
@@ -260,9 +252,7 @@ def is_released(noun: str, before: NominationStage | None, after: Nomination) ->
 # --- clocks --------------------------------------------------------------------------------------
 
 
-def note_silence(
-    nomination: Nomination, consultation_id: str, rulebook: Rulebook, act: Act
-) -> Step[Nomination]:
+def note_silence(nomination: Nomination, consultation_id: str, rulebook: Rulebook, act: Act) -> Step[Nomination]:
     """Record that an agency missed its deadline. Silence is consent only if the rules say so."""
     consents = rulebook.silence is Silence.CONSENT
     answer = AgencyAnswer.CONSENT_BY_SILENCE if consents else AgencyAnswer.SILENT
@@ -277,9 +267,7 @@ def note_silence(
     )
 
 
-def answer_consultation(
-    case: Nomination, consultation_id: str, answer: AgencyAnswer, act: Act
-) -> Change[Nomination]:
+def answer_consultation(case: Nomination, consultation_id: str, answer: AgencyAnswer, act: Act) -> Change[Nomination]:
     """Record the answer to an open consultation, by its agency or in its place. Raises Unknown."""
     consultation = next((one for one in case.open_consultations if one.id == consultation_id), None)
     if consultation is None:

@@ -9,14 +9,7 @@ from suyton.domain.names import slugify_name
 from suyton.domain.nomination.nomination import nomination_id
 from suyton.domain.nomination.particulars import Particulars
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.terms import (
-    NEVER_THE_UNIT,
-    CommendationKind,
-    Occupation,
-    Station,
-    SubjectKind,
-    is_within,
-)
+from suyton.domain.rules.terms import NEVER_THE_UNIT, CommendationKind, Occupation, Station, SubjectKind, is_within
 
 
 @dataclass(frozen=True)
@@ -44,9 +37,7 @@ class Candidature:
     @property
     def nomination_id(self) -> str:
         """The id: unique per subject, award and round or, outside a bloc, year and achievement."""
-        whole = nomination_id(
-            self.round_id or str(self.year), self.unit_id, self.award_id, self.subject_id
-        )
+        whole = nomination_id(self.round_id or str(self.year), self.unit_id, self.award_id, self.subject_id)
         apart = self.achievement_id if not self.round_id else ""
         return f"{whole}.{apart}" if apart else whole
 
@@ -131,9 +122,7 @@ def check_dated(candidature: Candidature, today: date) -> None:
             raise errors.AchievementAhead(day=day.isoformat())
 
 
-def with_default_kinds(
-    candidature: Candidature, rule: AwardRule, unsaid: Collection[str]
-) -> Candidature:
+def with_default_kinds(candidature: Candidature, rule: AwardRule, unsaid: Collection[str]) -> Candidature:
     """Fill in an omitted ``kind`` or ``subject_kind`` if the award allows only one value."""
     kinds = [kind for kind in CommendationKind if rule.ways(kind)]
     if "kind" in unsaid and len(kinds) == 1:
@@ -193,9 +182,7 @@ def _check_ground(candidature: Candidature, rule: AwardRule) -> None:
         raise errors.GroundUnknown(ground=candidature.ground_id, allowed=allowed)
     if candidature.subject_kind not in ground.subjects or candidature.kind not in ground.kinds:
         raise errors.GroundForOthers(
-            ground=ground.id,
-            subjects=", ".join(ground.subjects),
-            kinds=", ".join(ground.kinds),
+            ground=ground.id, subjects=", ".join(ground.subjects), kinds=", ".join(ground.kinds)
         )
 
 

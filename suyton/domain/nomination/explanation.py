@@ -26,15 +26,7 @@ from suyton.domain.nomination.procedure import DECIDED, NominationStage
 from suyton.domain.record.eligibility import judge
 from suyton.domain.record.record import Claim, SubjectRecord, Verdict
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
-from suyton.domain.rules.terms import (
-    Citation,
-    CutOff,
-    GeneralRuleId,
-    Station,
-    SubjectKind,
-    TieRule,
-    is_within,
-)
+from suyton.domain.rules.terms import Citation, CutOff, GeneralRuleId, Station, SubjectKind, TieRule, is_within
 from suyton.domain.task import Task
 
 _S = NominationStage
@@ -164,9 +156,7 @@ def stations_left(nomination: Nomination, entries: Iterable[Entry]) -> dict[Stat
     return found
 
 
-def _route(
-    nomination: Nomination, rulebook: Rulebook, left_at: NominationStage | None
-) -> tuple[Stop, ...]:
+def _route(nomination: Nomination, rulebook: Rulebook, left_at: NominationStage | None) -> tuple[Stop, ...]:
     award = rulebook.award(nomination.award_id)
     place = _count_stations_passed(nomination, left_at)
     return tuple(
@@ -205,12 +195,8 @@ def _dates(nomination: Nomination) -> tuple[ExplanationLine, ...]:
     received, decided = nomination.received_at, nomination.decided_at
     return (
         achieved,
-        explanation_line("received", at=received.isoformat())
-        if received
-        else explanation_line("not_received"),
-        explanation_line("decided", at=decided.isoformat())
-        if decided
-        else explanation_line("not_decided"),
+        explanation_line("received", at=received.isoformat()) if received else explanation_line("not_received"),
+        explanation_line("decided", at=decided.isoformat()) if decided else explanation_line("not_decided"),
     )
 
 
@@ -254,9 +240,7 @@ def _party(task: Task, nomination: Nomination, rulebook: Rulebook, now: datetime
     )
 
 
-def _explain_next(
-    nomination: Nomination, rulebook: Rulebook, route: tuple[Stop, ...]
-) -> tuple[ExplanationLine, ...]:
+def _explain_next(nomination: Nomination, rulebook: Rulebook, route: tuple[Stop, ...]) -> tuple[ExplanationLine, ...]:
     """Explain what comes next: the station after, a supplement, a recovery or a complaint."""
     if nomination.stage is _S.RETURNED:
         return (explanation_line("back_to", stage=(nomination.returned_from or _S.IN_BLOC).value),)
@@ -281,9 +265,7 @@ def _outcome(nomination: Nomination) -> ExplanationLine | None:
     if not nomination.is_closed and nomination.stage is not _S.IN_RECOVERY:
         return None
     code = "ended_as" if nomination.outcome else "ended"
-    return explanation_line(
-        code, stage=nomination.stage.value, outcome=nomination.outcome, reason=nomination.reason
-    )
+    return explanation_line(code, stage=nomination.stage.value, outcome=nomination.outcome, reason=nomination.reason)
 
 
 def rules_at(station: Station, award: AwardRule, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
@@ -309,9 +291,7 @@ def rules_at(station: Station, award: AwardRule, rulebook: Rulebook) -> tuple[Ex
     return (decides, explanation_line("signing", limit.citation, days=str(limit.value)))
 
 
-def vote_rules(
-    rule: BallotRule, candidates: CandidateRule = CandidateRule.ANY_MEMBER
-) -> tuple[ExplanationLine, ...]:
+def vote_rules(rule: BallotRule, candidates: CandidateRule = CandidateRule.ANY_MEMBER) -> tuple[ExplanationLine, ...]:
     """Explain how a body votes, and how a tie for the last place is settled."""
     found = [
         explanation_line(
@@ -347,10 +327,7 @@ def _explain_return(nomination: Nomination, rulebook: Rulebook) -> Iterable[Expl
         back_to = nomination.returned_from or NominationStage.IN_BLOC
         role = Role.BLOC_LEADER if back_to is NominationStage.IN_BLOC else Role.STANDING_OFFICER
         yield explanation_line(
-            "returned",
-            rulebook.supplement_limit_working_days.citation,
-            by=role.value,
-            reason=nomination.reason,
+            "returned", rulebook.supplement_limit_working_days.citation, by=role.value, reason=nomination.reason
         )
 
 
@@ -420,9 +397,7 @@ def with_hypothetical_facts(stored: SubjectRecord, by_hand: SubjectRecord) -> Su
     )
 
 
-def preview_claim(
-    record: SubjectRecord, claim: Claim, rulebook: Rulebook, now: datetime
-) -> Foresight:
+def preview_claim(record: SubjectRecord, claim: Claim, rulebook: Rulebook, now: datetime) -> Foresight:
     """Preview the route, papers and verdict of a claim if it were submitted at ``now``.
 
     Raises:

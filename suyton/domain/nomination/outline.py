@@ -24,9 +24,7 @@ _UNREDACTED_TAG_PREFIXES = ("unit:nomination:", "bloc:nomination:")
 
 def outline_of(case: Nomination, agency_ids: Collection[str] = ()) -> Nomination:
     """Redact what the bodies above the bloc wrote, except these agencies' consultations."""
-    is_reason_visible = (
-        case.returned_from or case.stage
-    ) in _WITH_THE_BLOC and case.outcome not in _OF_A_HOLD
+    is_reason_visible = (case.returned_from or case.stage) in _WITH_THE_BLOC and case.outcome not in _OF_A_HOLD
     return leave_out(
         case,
         lambda field: field.read_by is not ReadBy.EVERYBODY,

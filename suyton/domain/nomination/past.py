@@ -7,29 +7,10 @@ from datetime import date, datetime
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.disclosure import Past, leave_out
-from suyton.domain.nomination.incidents import (
-    AgencyAnswer,
-    Complaint,
-    Consultation,
-    Hold,
-    Objection,
-    Publication,
-)
-from suyton.domain.nomination.nomination import (
-    ADDS_PAPERS,
-    Nomination,
-    returned_from,
-    sets_result,
-    with_papers,
-)
+from suyton.domain.nomination.incidents import AgencyAnswer, Complaint, Consultation, Hold, Objection, Publication
+from suyton.domain.nomination.nomination import ADDS_PAPERS, Nomination, returned_from, sets_result, with_papers
 from suyton.domain.nomination.particulars import Particulars
-from suyton.domain.nomination.procedure import (
-    CANCELLED_STAGES,
-    PROCEDURE,
-    NominationAct,
-    NominationStage,
-    tags_of,
-)
+from suyton.domain.nomination.procedure import CANCELLED_STAGES, PROCEDURE, NominationAct, NominationStage, tags_of
 
 _A = NominationAct
 PROPOSED = tags_of(_A.PROPOSE)
@@ -69,9 +50,7 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) 
         received_at=case.received_at if is_received else None,
         lateness=late if is_received else None,
         holds=tuple(_hold(one, at) for one in case.holds if one.opened_at <= at),
-        consultations=tuple(
-            _consultation(one, at) for one in case.consultations if one.asked_at <= at
-        ),
+        consultations=tuple(_consultation(one, at) for one in case.consultations if one.asked_at <= at),
         publication=_publication(published, done, at) if published and is_received else None,
         recovery=case.recovery if case.stage in CANCELLED_STAGES else None,
         kept_until=date.fromisoformat(retention.facts["until"]) if retention else None,

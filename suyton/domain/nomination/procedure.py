@@ -4,13 +4,8 @@ from enum import StrEnum
 
 from suyton.domain.audit import DESTROYED
 from suyton.domain.authority import Role
-from suyton.domain.procedure import (
-    Procedure,
-    row,
-)
-from suyton.domain.rules.terms import (
-    Station,
-)
+from suyton.domain.procedure import Procedure, row
+from suyton.domain.rules.terms import Station
 
 
 class NominationStage(StrEnum):

@@ -50,16 +50,7 @@ from suyton.domain.nomination.nomination import (
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage, tags_of
 from suyton.domain.procedure import Act, Change, Scopes, Step, may_take_back, step_back
-from suyton.domain.request import (
-    File,
-    Files,
-    LookedUp,
-    Reason,
-    Remark,
-    Request,
-    Text,
-    find_requests,
-)
+from suyton.domain.request import File, Files, LookedUp, Reason, Remark, Request, Text, find_requests
 from suyton.domain.rules.rulebook import Rulebook
 
 UNIT, STANDING_BODY, AGENCY = Role.UNIT_OFFICER, Role.STANDING_OFFICER, Role.AGENCY_OFFICER
@@ -130,9 +121,7 @@ class Propose(OnNomination):
 def already_proposed_error(case: Nomination) -> errors.AlreadyProposed:
     """Build the refusal for a duplicate nomination, which may also be that of a namesake."""
     whom = "another" if case.subject_id else "ended" if case.is_closed else "itself"
-    return errors.AlreadyProposed(
-        unit=case.unit_name, name=case.honoured_name, nomination=case.id, whom=whom
-    )
+    return errors.AlreadyProposed(unit=case.unit_name, name=case.honoured_name, nomination=case.id, whom=whom)
 
 
 class PassAppraisal(OnNomination):
@@ -192,11 +181,7 @@ class Resubmit(OnNomination):
         if lacking := [one for one in case.to_bring if one not in new_kinds]:
             raise errors.DossierIncomplete(missing=", ".join(lacking))
         is_same_summary = self.summary.split() in ([], case.summary.split())
-        if (
-            not new_kinds
-            and is_same_summary
-            and self._updated_particulars(case) == case.particulars
-        ):
+        if not new_kinds and is_same_summary and self._updated_particulars(case) == case.particulars:
             raise errors.NothingChanged()
 
     def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
@@ -300,9 +285,7 @@ class AnswerConsultation(OnNomination):
     paper: File = None
     """The agency's letter."""
     told = (STANDING_BODY, "agency_answered")
-    endpoint = Endpoint(
-        "/consultations/{consultation_id}/answer", "Answer for an agency", stage="in_appraisal"
-    )
+    endpoint = Endpoint("/consultations/{consultation_id}/answer", "Answer for an agency", stage="in_appraisal")
     example = {"agrees": True, "remark": "Đã hoàn thành nghĩa vụ thuế."}
 
     @property
@@ -340,9 +323,7 @@ class CloseConsultation(OnNomination):
     consultation_id: str
     reason: Reason
     endpoint = Endpoint(
-        "/consultations/{consultation_id}/closing",
-        "Continue without an agency's answer",
-        stage="in_appraisal",
+        "/consultations/{consultation_id}/closing", "Continue without an agency's answer", stage="in_appraisal"
     )
     example = {"reason": "Đã hết thời hạn và không có dấu hiệu vi phạm."}
 
@@ -444,9 +425,7 @@ class CloseHold(OnNomination):
         found = next((one for one in case.open_holds if one.id == self.hold_id), None)
         if found is None:
             raise errors.Unknown(noun="hold", id=self.hold_id)
-        closed = replace(
-            found, closed_at=act.at, conclusion=self.conclusion, closing_reason=self.reason
-        )
+        closed = replace(found, closed_at=act.at, conclusion=self.conclusion, closing_reason=self.reason)
         after = replace(case, holds=tuple(closed if hold is found else hold for hold in case.holds))
         if not after.is_held:
             after = after.with_clock(resume_clock(case.clock, act.at, rulebook))
@@ -554,9 +533,7 @@ class RecordHigherDecision(OnNomination):
 
     def check_new(self, case: Nomination, at: datetime) -> None:
         if self.forwarded_on and self.decided_on < self.forwarded_on:
-            raise errors.DayBeforeForwarding(
-                day=self.decided_on.isoformat(), first=self.forwarded_on.isoformat()
-            )
+            raise errors.DayBeforeForwarding(day=self.decided_on.isoformat(), first=self.forwarded_on.isoformat())
         _check_follows_achievement(case, self.decided_on)
 
     @property
@@ -576,9 +553,7 @@ class RecordHigherDecision(OnNomination):
             raise errors.ReasonMissing(act=self.act.value)
         if not case.is_decided_above:
             raise errors.WrongStage(
-                stage=NominationStage.AWARDED,
-                act=self.act.value,
-                allowed=NominationStage.FORWARDED.value,
+                stage=NominationStage.AWARDED, act=self.act.value, allowed=NominationStage.FORWARDED.value
             )
         _check_day_has_come(self.decided_on, act.at)
         return _record_decision(case, self.number, self.decided_on)

@@ -4,9 +4,7 @@ from collections.abc import Iterator
 from datetime import datetime
 
 from suyton.domain.authority import Role
-from suyton.domain.nomination.incidents import (
-    AgencyAnswer,
-)
+from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination, scopes
 from suyton.domain.nomination.procedure import APPRAISED, NominationAct, NominationStage
 from suyton.domain.task import Task
@@ -63,17 +61,8 @@ def _consultation_tasks(nomination: Nomination) -> Iterator[Task]:
     answer = NominationAct.ANSWER_CONSULTATION, Role.AGENCY_OFFICER
     go_on = NominationAct.CLOSE_CONSULTATION, Role.STANDING_OFFICER
     for consultation in nomination.open_consultations:
-        for act, role in (
-            (answer, go_on) if consultation.answer is AgencyAnswer.SILENT else (answer,)
-        ):
-            yield _make_task(
-                nomination,
-                act,
-                role,
-                consultation.asked_at,
-                consultation.due_at,
-                consultation.agency_id,
-            )
+        for act, role in (answer, go_on) if consultation.answer is AgencyAnswer.SILENT else (answer,):
+            yield _make_task(nomination, act, role, consultation.asked_at, consultation.due_at, consultation.agency_id)
 
 
 def _answer(nomination: Nomination) -> Iterator[Task]:

@@ -49,9 +49,7 @@ class _Stay:
 
 
 def measure_award_times(
-    kind: CommendationKind,
-    cases: Sequence[tuple[Nomination, Arrivals]],
-    rules_of: Callable[[Nomination], Rulebook],
+    kind: CommendationKind, cases: Sequence[tuple[Nomination, Arrivals]], rules_of: Callable[[Nomination], Rulebook]
 ) -> KindTime:
     """Compute the statistics of one or more awarded cases, each under its own rules."""
     days = [_count_days(case, arrivals) for case, arrivals in cases]
@@ -71,9 +69,7 @@ def measure_award_times(
 
 
 def _count_days(case: Nomination, arrivals: Arrivals) -> int:
-    proposed, awarded = (
-        at.astimezone(HANOI).date() for at in (arrivals[0][1], case.decided_at or arrivals[-1][1])
-    )
+    proposed, awarded = (at.astimezone(HANOI).date() for at in (arrivals[0][1], case.decided_at or arrivals[-1][1]))
     done = case.achieved_to or date(case.year, 12, 31)
     return max(0, (awarded - min(done, proposed)).days)
 
@@ -81,9 +77,7 @@ def _count_days(case: Nomination, arrivals: Arrivals) -> int:
 def _list_stays(case: Nomination, arrivals: Arrivals, rulebook: Rulebook) -> Iterator[_Stay]:
     """Yield the time spent at each open stage, skipping stays in which a hold paused the clock."""
     for (stage, came), (_, left) in pairwise(arrivals):
-        was_held = any(
-            one.opened_at < left and came < (one.closed_at or left) for one in case.holds
-        )
+        was_held = any(one.opened_at < left and came < (one.closed_at or left) for one in case.holds)
         if stage not in CLOSED and not was_held:
             limit = limit_of_stay(stage, rulebook)
             is_late = limit is not None and end_of_limit(came, limit, rulebook) < left

@@ -70,10 +70,7 @@ class RecordReading:
         self.on = claim.on or date(claim.year, 12, 31)
         self.known_years = record.known_years
         self.standing = [honour for honour in record.honours if not honour.cancelled]
-        builds_on_merit = (
-            claim.kind is CommendationKind.MERIT
-            and GeneralRuleId.NO_SUDDEN_TOWARD_MERIT in in_force
-        )
+        builds_on_merit = claim.kind is CommendationKind.MERIT and GeneralRuleId.NO_SUDDEN_TOWARD_MERIT in in_force
         shut_out = NOT_TOWARD_MERIT if builds_on_merit else ()
         self.left_out = [one for one in self.standing if one.kind in shut_out]
         self.ratings = _by_year(record.ratings)
@@ -182,9 +179,7 @@ class RecordReading:
         kept = {
             one.id
             for one in self.record.initiatives
-            if one.used_for
-            and self.of_another_nomination(one.used_for)
-            and one.used_for not in free.union(shared)
+            if one.used_for and self.of_another_nomination(one.used_for) and one.used_for not in free.union(shared)
         }
         honoured = {
             initiative
@@ -282,32 +277,20 @@ def judge(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> Verdict:
     award = rulebook.award(claim.award_id)
     reading = RecordReading(record, claim, rulebook)
     findings = [_subject(record, award), *_general(reading)]
-    findings += [
-        _condition(reading, one)
-        for one in award.requirements
-        if not one.kinds or claim.kind in one.kinds
-    ]
+    findings += [_condition(reading, one) for one in award.requirements if not one.kinds or claim.kind in one.kinds]
     answer = all_of([finding.answer for finding in findings])
     if not award.grounds:
         return Verdict(answer, tuple(findings))
     by_ground = _grounds(reading, award)
-    answers = {
-        ground_id: all_of([finding.answer for finding in found])
-        for ground_id, found in by_ground.items()
-    }
+    answers = {ground_id: all_of([finding.answer for finding in found]) for ground_id, found in by_ground.items()}
     for found in by_ground.values():
         findings += found
-    return Verdict(
-        all_of((answer, any_of(answers.values()))), tuple(findings), _best(by_ground, answers)
-    )
+    return Verdict(all_of((answer, any_of(answers.values()))), tuple(findings), _best(by_ground, answers))
 
 
 def _subject(record: SubjectRecord, award: AwardRule) -> Finding:
     fits = record.kind in award.subjects
-    facts = (
-        ("subject", record.kind.value),
-        ("subjects", ", ".join(kind.value for kind in award.subjects)),
-    )
+    facts = (("subject", record.kind.value), ("subjects", ", ".join(kind.value for kind in award.subjects)))
     return _finding("subject", "subject", _yes(fits, facts), award.citation)
 
 
@@ -369,9 +352,7 @@ def _years_once(reading: RecordReading, ground: Ground) -> Iterator[Finding]:
     before = [
         one
         for one in reading.rewards()
-        if one.award_id == claim.award_id
-        and one.kind is CommendationKind.MERIT
-        and one.year in years[:-1]
+        if one.award_id == claim.award_id and one.kind is CommendationKind.MERIT and one.year in years[:-1]
     ]
     if before:
         judged = RuleResult(
@@ -401,9 +382,7 @@ def _yes(holds: bool, facts: tuple[tuple[str, str], ...]) -> RuleResult:
     return RuleResult(Answer.ELIGIBLE if holds else Answer.NOT_ELIGIBLE, facts=facts)
 
 
-def _finding(
-    rule_id: str, code: str, judged: RuleResult, citation: Citation, ground_id: str = ""
-) -> Finding:
+def _finding(rule_id: str, code: str, judged: RuleResult, citation: Citation, ground_id: str = "") -> Finding:
     return Finding(
         rule_id=rule_id,
         answer=judged.answer,
@@ -432,9 +411,7 @@ def _hold(reading: RecordReading) -> RuleResult:
     day = reading.on
     # On the day a hold is closed it no longer stands in the way.
     open_holds = sorted(
-        (one.since, one.cause)
-        for one in reading.record.holds
-        if one.since <= day and (one.to is None or day < one.to)
+        (one.since, one.cause) for one in reading.record.holds if one.since <= day and (one.to is None or day < one.to)
     )
     causes = tuple(dict.fromkeys(cause for _, cause in open_holds))
     facts = (("day", day.isoformat()), ("causes", ", ".join(causes)))
@@ -471,9 +448,7 @@ def _one_reward(reading: RecordReading) -> RuleResult:
     if found := [one for one in named if one.achievement_id == claim.achievement_id]:
         return _judge_reward(found, facts, "achievement")
     # The same achievement may have two names; list the others for the appraiser to check.
-    of_year = {
-        one.achievement_name or one.achievement_id for one in named if one.year == claim.year
-    }
+    of_year = {one.achievement_name or one.achievement_id for one in named if one.year == claim.year}
     others = ("others", "; ".join(sorted(of_year)))
     code = "one_reward.others" if of_year else ""
     return RuleResult(Answer.ELIGIBLE, facts=(facts, others), code=code)
@@ -482,11 +457,7 @@ def _one_reward(reading: RecordReading) -> RuleResult:
 def _one_reward_a_year(reading: RecordReading) -> RuleResult:
     """Judge the rule that a year's merit earns only one of the awards that the pack lists."""
     claim, rewards_year = reading.claim, reading.rulebook.rewards_year
-    found = [
-        one
-        for one in reading.rewards()
-        if one.year == claim.year and rewards_year(one.award_id, one.kind)
-    ]
+    found = [one for one in reading.rewards() if one.year == claim.year and rewards_year(one.award_id, one.kind)]
     facts = ("year", str(claim.year))
     if found and rewards_year(claim.award_id, claim.kind):
         return _judge_reward(found, facts)
@@ -590,9 +561,7 @@ def _share(reading: RecordReading, condition: Condition, year: int) -> RuleResul
 
 def _reaches(value: Ratio, least: Ratio | None) -> bool:
     """Return whether a share is at least ``least``, if given, using integer arithmetic."""
-    return least is None or (
-        value.numerator * least.denominator >= least.numerator * value.denominator
-    )
+    return least is None or (value.numerator * least.denominator >= least.numerator * value.denominator)
 
 
 def _member_honour(reading: RecordReading, condition: Condition, year: int) -> RuleResult:
@@ -612,11 +581,7 @@ def _member_honour(reading: RecordReading, condition: Condition, year: int) -> R
 
 
 def _no_discipline(reading: RecordReading, condition: Condition, year: int) -> RuleResult:
-    given = [
-        one
-        for one in reading.record.disciplines
-        if one.since.year == year and one.level in condition.any_of
-    ]
+    given = [one for one in reading.record.disciplines if one.since.year == year and one.level in condition.any_of]
     if given:
         used = tuple(period(one) for one in given)
         return RuleResult(Answer.NOT_ELIGIBLE, used, (f"discipline:{year}",))
@@ -630,9 +595,7 @@ def _judge_attestation(reading: RecordReading, condition: Condition, year: int) 
     if proof := next(filter(None, map(reading.prove, condition.held)), None):
         return RuleResult(Answer.ELIGIBLE, proof, code="attested.held")
     attestations = [one for one in reading.attestations.get(year, ()) if one.what == what]
-    used = tuple(
-        f"attestation {year}: {what} {'so' if one.holds else 'not so'}" for one in attestations
-    )
+    used = tuple(f"attestation {year}: {what} {'so' if one.holds else 'not so'}" for one in attestations)
     remedies = (f"attestation:{what}:{year}",)
     proven = any(one.holds and one.evidence for one in attestations)
     denied = any(not one.holds for one in attestations)
@@ -648,11 +611,7 @@ def _in_each_year(rule: YearRule, reading: RecordReading, condition: Condition) 
     years = reading.years_up_to_the_claim(condition.years)
     judged = [_judge_count(rule, reading, condition, year) for year in years]
     answer = all_of([one.answer for one in judged])
-    facts = (
-        ("years", _join_years(years)),
-        ("accepted", ", ".join(condition.any_of)),
-        *judged[-1].facts,
-    )
+    facts = (("years", _join_years(years)), ("accepted", ", ".join(condition.any_of)), *judged[-1].facts)
     used = tuple(sorted([used for one in judged for used in one.used]))
     if answer is Answer.ELIGIBLE:
         return RuleResult(answer, used, (), facts, judged[-1].code)
@@ -664,9 +623,7 @@ def _in_each_year(rule: YearRule, reading: RecordReading, condition: Condition) 
     return RuleResult(answer, used, remedies, facts)
 
 
-def _judge_count(
-    rule: YearRule, reading: RecordReading, condition: Condition, year: int
-) -> RuleResult:
+def _judge_count(rule: YearRule, reading: RecordReading, condition: Condition, year: int) -> RuleResult:
     judged = rule(reading, condition, year)
     counts = reading.under_discipline(year)
     if counts is Answer.ELIGIBLE or rule is _no_discipline:
@@ -725,9 +682,7 @@ def _join_years(years: Iterable[int]) -> str:
 
 
 def _where(answer: Answer, years: range, judged: list[RuleResult]) -> str:
-    return _join_years(
-        year for year, one in zip(years, judged, strict=True) if one.answer is answer
-    )
+    return _join_years(year for year, one in zip(years, judged, strict=True) if one.answer is answer)
 
 
 MEASURES: dict[Measure, MeasureRule] = {

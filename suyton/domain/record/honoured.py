@@ -26,9 +26,7 @@ def list_honoured(records: Iterable[SubjectRecord], award_id: str = "") -> list[
     return sorted(found, key=lambda one: one.last)
 
 
-def follow_mergers(
-    records: Sequence[SubjectRecord], units: UnitHistories, today: date
-) -> Iterator[SubjectRecord]:
+def follow_mergers(records: Sequence[SubjectRecord], units: UnitHistories, today: date) -> Iterator[SubjectRecord]:
     """Yield the records as the list shows them.
 
     An award decided after its unit's merger is printed for the successor, and listed there. A unit

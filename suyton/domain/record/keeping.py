@@ -155,12 +155,7 @@ def scopes(subject: Subject) -> Scopes:
 
 
 def declare_fact(
-    subject: Subject,
-    fact_id: str,
-    content: Fact,
-    evidence: DocumentReference | None,
-    act: Act,
-    source: str = "",
+    subject: Subject, fact_id: str, content: Fact, evidence: DocumentReference | None, act: Act, source: str = ""
 ) -> Step[RecordedFact]:
     """Declare a fact for the unit or the standing body, as a user or an API client.
 
@@ -218,18 +213,14 @@ def grant_honour(subject: Subject, fact_id: str, honour: Honour, act: Act) -> St
     return _step(subject, FactStanding.NEW, fact, permission, act)
 
 
-def annul_honour(
-    subject: Subject, fact: RecordedFact, honour: Honour, act: Act
-) -> Step[RecordedFact]:
+def annul_honour(subject: Subject, fact: RecordedFact, honour: Honour, act: Act) -> Step[RecordedFact]:
     """Mark an honour on the record as cancelled by a later decision."""
     permission = _permit(subject, FactAct.ANNUL, fact.standing, act)
     after = replace(fact, standing=FactStanding.ANNULLED, content=replace(honour, cancelled=True))
     return _step(subject, fact.standing, after, permission, act)
 
 
-def amend_honour(
-    subject: Subject, fact: RecordedFact, honour: Honour, act: Act
-) -> Step[RecordedFact]:
+def amend_honour(subject: Subject, fact: RecordedFact, honour: Honour, act: Act) -> Step[RecordedFact]:
     """Update an honour with the corrected number and date of its decision."""
     permission = _permit(subject, FactAct.AMEND, fact.standing, act)
     return _step(subject, fact.standing, replace(fact, content=honour), permission, act)
@@ -250,9 +241,7 @@ def year_closed(subject: Subject, year: int, standing: YearStanding, act: Act) -
         WrongStage: the year is already closed.
         FactInvalid: the year has not begun, or is before 1948.
     """
-    permission = YEARS.permit(
-        YearAct.CLOSE, standing, act.actor, scopes(subject), act.at, act.reason
-    )
+    permission = YEARS.permit(YearAct.CLOSE, standing, act.actor, scopes(subject), act.at, act.reason)
     check_year(year, act.at.astimezone(HANOI).date())
     facts = {"year": str(year)}
     entry = make_entry(permission, act, subject.chain, standing, YearStanding.CLOSED, facts)
@@ -270,18 +259,12 @@ def awaited_tasks(subject: Subject, since: datetime | None) -> tuple[Task, ...]:
     return (Task(subject.chain, act, role, subject.standing_body_id, since, title=subject.name),)
 
 
-def _permit(
-    subject: Subject, what: FactAct, standing: FactStanding, act: Act
-) -> Permit[FactAct, FactStanding]:
+def _permit(subject: Subject, what: FactAct, standing: FactStanding, act: Act) -> Permit[FactAct, FactStanding]:
     return PROCEDURE.permit(what, standing, act.actor, scopes(subject), act.at, act.reason)
 
 
 def _step(
-    subject: Subject,
-    before: FactStanding,
-    fact: RecordedFact,
-    permission: Permit[FactAct, FactStanding],
-    act: Act,
+    subject: Subject, before: FactStanding, fact: RecordedFact, permission: Permit[FactAct, FactStanding], act: Act
 ) -> Step[RecordedFact]:
     facts = {"fact": fact.id, "fact_kind": fact.kind.value, "year": str(fact.year)}
     facts |= {"source": fact.source} if fact.source else {}
@@ -303,10 +286,7 @@ _RECORD_FIELDS: dict[type[Fact], str] = {
 
 
 def record_of(
-    subject: Subject,
-    facts: Iterable[RecordedFact],
-    known_years: Iterable[int],
-    used_by: Mapping[str, str],
+    subject: Subject, facts: Iterable[RecordedFact], known_years: Iterable[int], used_by: Mapping[str, str]
 ) -> SubjectRecord:
     """Build a subject's record from its confirmed facts and decided or annulled honours.
 

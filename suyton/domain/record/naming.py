@@ -17,12 +17,8 @@ class RecordNames:
 
     def has(self, name: str) -> bool:
         """Tell whether this is one of the names, also without its accents or its namesake's mark."""
-        known = {
-            form for one in (self.name, *self.former) for form in (one, strip_namesake_suffix(one))
-        }
-        return any(
-            is_same_name(name, one) or is_same_name(name, fold_for_search(one)) for one in known
-        )
+        known = {form for one in (self.name, *self.former) for form in (one, strip_namesake_suffix(one))}
+        return any(is_same_name(name, one) or is_same_name(name, fold_for_search(one)) for one in known)
 
     def resembles(self, name: str) -> bool:
         """Tell whether this is one of the names, or one with a typing error."""

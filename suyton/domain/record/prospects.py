@@ -26,9 +26,7 @@ class Prospect:
     """If one fact is missing: the alternatives, any of which would do."""
 
 
-def prospects(
-    record: SubjectRecord, year: int, rulebook: Rulebook, on: date
-) -> tuple[Prospect, ...]:
+def prospects(record: SubjectRecord, year: int, rulebook: Rulebook, on: date) -> tuple[Prospect, ...]:
     """List the awards of a year for which the record qualifies so far, or lacks one fact.
 
     Awards that the subject already has for that year are left out.

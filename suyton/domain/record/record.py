@@ -211,9 +211,7 @@ class Verdict:
     """The ground that holds (or fails least), or empty where the award has none."""
 
 
-Fact = (
-    Rating | Honour | Initiative | Discipline | RecordedHold | Attestation | Share | MemberHonours
-)
+Fact = Rating | Honour | Initiative | Discipline | RecordedHold | Attestation | Share | MemberHonours
 
 FACTS: dict[FactKind, type[Fact]] = {
     FactKind.RATING: Rating,
@@ -233,14 +231,7 @@ FIRST_YEAR = 1948
 """The President's call for patriotic emulation is of 11 June 1948; nothing was awarded before."""
 
 INITIATIVE_SCOPES = ("grassroots", "provincial", "national")
-DISCIPLINE_LEVELS = (
-    "reprimand",
-    "warning",
-    "salary_reduction",
-    "demotion",
-    "removal",
-    "dismissal",
-)
+DISCIPLINE_LEVELS = ("reprimand", "warning", "salary_reduction", "demotion", "removal", "dismissal")
 HOLD_CAUSES = ("discipline", "investigation", "inspection", "audit", "complaint", "press")
 
 

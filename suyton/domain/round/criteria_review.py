@@ -56,9 +56,7 @@ class WeighedCriterion:
     advice: CriterionAdvice
 
 
-def weigh_criteria(
-    round_: BlocRound, sheets: Mapping[str, ScoreSheet]
-) -> Iterator[WeighedCriterion]:
+def weigh_criteria(round_: BlocRound, sheets: Mapping[str, ScoreSheet]) -> Iterator[WeighedCriterion]:
     """Analyse each criterion of the round's table; yield nothing before sheets are adopted.
 
     ``sheets`` is keyed by hash.
@@ -79,8 +77,7 @@ def weigh_criteria(
             UnitRemark(line.unit_name, one.reason)
             for line in adopted
             for one in line.disputes
-            if one.criterion == criterion.code
-            or (not one.criterion and criterion in changed_criteria(table, line))
+            if one.criterion == criterion.code or (not one.criterion and criterion in changed_criteria(table, line))
         )
         settled = tuple(
             UnitRemark(line.unit_name, sheets[final.sha256].lines[at].reason)
@@ -96,9 +93,7 @@ def weigh_criteria(
             advice = CriterionAdvice.CHANGE
         elif len(given) == 1 and criterion.kind is CriterionKind.POINTS:
             advice = CriterionAdvice.DROP
-        yield WeighedCriterion(
-            criterion, min(given), max(given), checked, disputed + settled, moves, advice
-        )
+        yield WeighedCriterion(criterion, min(given), max(given), checked, disputed + settled, moves, advice)
 
 
 def _place_by_totals(table: ScoreTable, points: Sequence[Sequence[Decimal]]) -> list[int]:

@@ -35,9 +35,7 @@ class Registration:
     at: datetime
 
 
-def plan_year(
-    text: str, papers: tuple[DocumentReference, ...], year: int, at: datetime, rulebook: Rulebook
-) -> Plan:
+def plan_year(text: str, papers: tuple[DocumentReference, ...], year: int, at: datetime, rulebook: Rulebook) -> Plan:
     """Build the plan with the rule pack's deadlines. The review's is counted from 30 June."""
     half_time = datetime.combine(date(year, 6, 30), time(17), HANOI).astimezone(UTC)
     return Plan(

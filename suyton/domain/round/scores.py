@@ -62,14 +62,10 @@ class SheetScore:
 class TotalScale:
     maximum: int
 
-    def reckon(
-        self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet
-    ) -> SheetScore:
+    def reckon(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> SheetScore:
         (score,) = (line.points for line in filled.lines)
         if not score.is_finite() or not 0 <= score <= self.maximum:
-            raise errors.ScoreOutOfRange(
-                maximum=self.maximum, given=str(score), unit=unit.unit_name
-            )
+            raise errors.ScoreOutOfRange(maximum=self.maximum, given=str(score), unit=unit.unit_name)
         if kind is not SheetKind.SELF:
             before = unit.self_score if kind is SheetKind.CROSS else unit.latest
             _check_explained(unit, before, score, filled.reason)
@@ -80,9 +76,7 @@ class TotalScale:
 class TableScale:
     table: ScoreTable
 
-    def reckon(
-        self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet
-    ) -> SheetScore:
+    def reckon(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> SheetScore:
         table, lines = self.table, filled.lines
         before = {SheetKind.CROSS: unit.self_sheet, SheetKind.FINAL: unit.latest_sheet}.get(kind)
         if kind is SheetKind.SELF:
@@ -91,9 +85,7 @@ class TableScale:
         if kind is SheetKind.FINAL and before:  # omitted criteria keep their points
             named = {line.code for line in lines}
             stood = zip(table.criteria, before.points, strict=True)
-            lines += tuple(
-                SheetLine(one.code, points) for one, points in stood if one.code not in named
-            )
+            lines += tuple(SheetLine(one.code, points) for one, points in stood if one.code not in named)
         lines = score_table.complete_sheet(table, lines)
         sheet = ScoreSheet(kind, unit.unit_id, by_unit, table.version, lines)
         total = score_table.total(table, sheet.kept.points)
@@ -166,16 +158,12 @@ def score_self(round_: BlocRound, scale: Scale, filled: FilledSheet) -> ScoredCh
     return _enter_score(round_, line, scored)
 
 
-def cross_check(
-    round_: BlocRound, scale: Scale, filled: FilledSheet, by_unit: str, role: Role
-) -> ScoredChange:
+def cross_check(round_: BlocRound, scale: Scale, filled: FilledSheet, by_unit: str, role: Role) -> ScoredChange:
     """Apply a cross-check. Leader and deputy may check only in their own unit's name."""
     round_.line(by_unit)
     leads_as = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
     if leads_as.get(role, by_unit) != by_unit:
-        raise errors.NotAuthorised(
-            act=RoundAct.CROSS_CHECK_SCORE.value, roles=Role.UNIT_OFFICER.value
-        )
+        raise errors.NotAuthorised(act=RoundAct.CROSS_CHECK_SCORE.value, roles=Role.UNIT_OFFICER.value)
     line = round_.line(filled.unit_id)
     if by_unit == line.unit_id:
         raise errors.OwnScore(unit=line.unit_name)
@@ -194,9 +182,7 @@ def may_check(line: ScoreLine, by_unit: str) -> bool:
     return by_unit != line.unit_id and line.checker in ("", by_unit)
 
 
-def _enter_score(
-    round_: BlocRound, line: ScoreLine, scored: SheetScore, **more: str
-) -> ScoredChange:
+def _enter_score(round_: BlocRound, line: ScoreLine, scored: SheetScore, **more: str) -> ScoredChange:
     facts = {"unit": line.unit_id, "score": str(scored.total), **more}
     if scored.sheet is None:
         return ScoredChange(with_line(round_, line), facts)
@@ -217,9 +203,7 @@ def adopt_finals(
     for line in (line for line in round_.scores if line.unit_id in given):
         unit, final = line.unit_id, given[line.unit_id]
         scored = scale.reckon(SheetKind.FINAL, line, "", final)
-        adopted = replace(
-            line, final_score=scored.total, final_sheet=scored.kept, final_reason=final.reason
-        )
+        adopted = replace(line, final_score=scored.total, final_sheet=scored.kept, final_reason=final.reason)
         round_, facts[unit] = with_line(round_, adopted), str(scored.total)
         if scored.sheet:
             sheets.append(scored.sheet)
@@ -248,10 +232,7 @@ def places(lines: Sequence[ScoreLine], table: ScoreTable, rulebook: Rulebook) ->
         for line in lines
         if line.final_score is not None and line.final_sheet is not None
     }
-    return {
-        unit_id: 1 + sum(other > own for other in standings.values())
-        for unit_id, own in standings.items()
-    }
+    return {unit_id: 1 + sum(other > own for other in standings.values()) for unit_id, own in standings.items()}
 
 
 def _tie_breaker(points: Sequence[Decimal], table: ScoreTable, rulebook: Rulebook) -> Decimal:
@@ -261,10 +242,6 @@ def _tie_breaker(points: Sequence[Decimal], table: ScoreTable, rulebook: Ruleboo
         given = sum((p for one, p in scored if one.kind is CriterionKind.BONUS), ZERO)
         return min(given, table.bonus_maximum)
     if rulebook.equal_scores is EqualScores.GROUP and group:
-        signed = (
-            -p if one.kind is CriterionKind.DEDUCTION else p
-            for one, p in scored
-            if one.group == group
-        )
+        signed = (-p if one.kind is CriterionKind.DEDUCTION else p for one, p in scored if one.group == group)
         return sum(signed, ZERO)
     return ZERO

@@ -8,16 +8,11 @@ from collections.abc import Mapping
 _IN_FORCE = "nên áp dụng gói quy tắc {pack} đang có hiệu lực ngày"
 
 BY_YEAR = (
-    "Thành tích năm {year} được xét và quyết định sau khi năm kết thúc, "
-    f"{_IN_FORCE} {{day:%d/%m/%Y}}. {{because}}"
+    f"Thành tích năm {{year}} được xét và quyết định sau khi năm kết thúc, {_IN_FORCE} {{day:%d/%m/%Y}}. {{because}}"
 )
-BY_RECEIPT = (
-    "Quy định mới áp dụng theo ngày nhận hồ sơ, "
-    f"{_IN_FORCE} nhận hồ sơ {{day:%d/%m/%Y}}. {{because}}"
-)
+BY_RECEIPT = f"Quy định mới áp dụng theo ngày nhận hồ sơ, {_IN_FORCE} nhận hồ sơ {{day:%d/%m/%Y}}. {{because}}"
 NOT_OF_A_YEAR = (
-    "Hồ sơ không thuộc khen thưởng công trạng hằng năm, "
-    f"{_IN_FORCE} nhận hồ sơ {{day:%d/%m/%Y}}. {{because}}"
+    f"Hồ sơ không thuộc khen thưởng công trạng hằng năm, {_IN_FORCE} nhận hồ sơ {{day:%d/%m/%Y}}. {{because}}"
 )
 
 STORED_REASONS: Mapping[str, str] = {

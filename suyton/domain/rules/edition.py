@@ -152,9 +152,7 @@ def differences(before: Edition, after: Edition) -> tuple[Difference, ...]:
     return tuple(
         Difference(path, old.get(path), new.get(path))
         for path in old | new
-        if path not in old
-        or path not in new
-        or _comparable_content(old[path]) != _comparable_content(new[path])
+        if path not in old or path not in new or _comparable_content(old[path]) != _comparable_content(new[path])
     )
 
 

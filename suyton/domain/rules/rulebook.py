@@ -169,9 +169,7 @@ class AwardRule:
     @property
     def begins_in_bloc(self) -> bool:
         """Whether one of its routes begins in a bloc."""
-        return any(
-            way[0] is Station.BLOC for kind in CommendationKind for way in self.ways(kind).values()
-        )
+        return any(way[0] is Station.BLOC for kind in CommendationKind for way in self.ways(kind).values())
 
     def papers(self, kind: CommendationKind, ground_id: str = "") -> tuple[str, ...]:
         """List the kinds of paper that the dossier and the claimed ground require."""
@@ -243,9 +241,7 @@ class Rulebook:
         case.
         """
         awards = self.awards if award_ids is None else self.only(award_ids).awards
-        return replace(
-            self, awards=tuple(replace(rule, requirements=(), grounds=()) for rule in awards)
-        )
+        return replace(self, awards=tuple(replace(rule, requirements=(), grounds=()) for rule in awards))
 
     def begun_in_blocs(self) -> tuple[str, ...]:
         """List the ids of the awards that have a route beginning in a bloc."""

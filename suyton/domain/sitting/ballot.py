@@ -12,9 +12,7 @@ from suyton.domain.sitting.state import ItemVote, Sitting
 from suyton.domain.units.organisation import Seat
 
 
-def rules(
-    sitting: Sitting, slate: tuple[Candidate, ...], rulebook: Rulebook
-) -> tuple[AwardBallotRule, ...]:
+def rules(sitting: Sitting, slate: tuple[Candidate, ...], rulebook: Rulebook) -> tuple[AwardBallotRule, ...]:
     """Return the council's ballot rule for each award on a slate."""
     found = rules_for(slate, rulebook, lambda award: award.council_ballot)
     if not sitting.chairing:
@@ -49,10 +47,7 @@ def asked_in_writing(
 def item_ballot(sitting: Sitting, vote: ItemVote, rulebook: Rulebook) -> Ballot:
     """Build the ballot on one item, without its quota, which is applied across all items later."""
     slate = tuple(item for item in sitting.agenda if item.nomination_id == vote.nomination_id)
-    alone = tuple(
-        replace(line, rule=replace(line.rule, quota=None))
-        for line in rules(sitting, slate, rulebook)
-    )
+    alone = tuple(replace(line, rule=replace(line.rule, quota=None)) for line in rules(sitting, slate, rulebook))
     found = _ballot(sitting, vote.ballot_id, slate, alone)
     return replace(found, opens_at=vote.opened_at, roll=voice.find_roll(sitting, vote))
 
@@ -72,10 +67,7 @@ def _without_casting(rule: BallotRule) -> BallotRule:
 
 
 def _ballot(
-    sitting: Sitting,
-    ballot_id: str,
-    slate: tuple[Candidate, ...],
-    rules: tuple[AwardBallotRule, ...],
+    sitting: Sitting, ballot_id: str, slate: tuple[Candidate, ...], rules: tuple[AwardBallotRule, ...]
 ) -> Ballot:
     if sitting.closes_at is None:
         raise RuntimeError("a ballot has a closing time")

@@ -13,15 +13,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Act, Step, make_step
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import VoteBy, VotingForms
-from suyton.domain.sitting.state import (
-    Aside,
-    ItemVote,
-    SetAside,
-    Sitting,
-    SittingAct,
-    SittingStage,
-    permit,
-)
+from suyton.domain.sitting.state import Aside, ItemVote, SetAside, Sitting, SittingAct, SittingStage, permit
 
 
 def voting_form(rulebook: Rulebook, wanted: VoteBy | None) -> VoteBy:
@@ -75,9 +67,7 @@ def with_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
         returned=(*sitting.returned, *(one for one in new if one in numbers)),
         set_aside=tuple(one for one in sitting.set_aside if one.item.nomination_id not in new),
     )
-    agenda = sorted(
-        (*sitting.agenda, *new.values()), key=lambda one: after.numbers[one.nomination_id]
-    )
+    agenda = sorted((*sitting.agenda, *new.values()), key=lambda one: after.numbers[one.nomination_id])
     return replace(after, agenda=tuple(agenda))
 
 
@@ -130,9 +120,7 @@ def set_aside(sitting: Sitting, aside: SetAside) -> Sitting:
     )
 
 
-def take_out_withdrawn(
-    sitting: Sitting, nomination_id: str, act: Act, *, counting: bool
-) -> Step[Sitting]:
+def take_out_withdrawn(sitting: Sitting, nomination_id: str, act: Act, *, counting: bool) -> Step[Sitting]:
     """Set aside a nomination that was withdrawn during the vote.
 
     It stays on the ballot papers but is not counted.

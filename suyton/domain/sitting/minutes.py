@@ -13,15 +13,7 @@ from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Recusal
 from suyton.domain.sitting.items import find_item_vote
-from suyton.domain.sitting.state import (
-    DifferingOpinion,
-    Guest,
-    Opinion,
-    SetAside,
-    Sitting,
-    StandIn,
-    TieBreak,
-)
+from suyton.domain.sitting.state import DifferingOpinion, Guest, Opinion, SetAside, Sitting, StandIn, TieBreak
 from suyton.domain.sitting.voice import list_asked, list_unreturned
 from suyton.domain.units.organisation import Seat
 
@@ -177,9 +169,7 @@ def _line_of(sitting: Sitting, tally: Tally, line: TallyLine) -> LineMinutes:
     return _line(line, tally.electorate, issued, opinions)
 
 
-def _line(
-    line: TallyLine, of: int, issued: int, opinions: int, *, returned: int | None = None
-) -> LineMinutes:
+def _line(line: TallyLine, of: int, issued: int, opinions: int, *, returned: int | None = None) -> LineMinutes:
     """Build one candidate's figures. Pass ``returned`` if the tally line does not imply it."""
     answers = line.yes + line.no + line.abstain
     if returned is None:

@@ -45,8 +45,6 @@ def guest_and_stand_in_facts(sitting: Sitting) -> dict[str, str]:
     members = {seat.account_id: seat.name for seat in sitting.seats}
     facts = {
         "guests": "; ".join(guest.name for guest in sitting.guests),
-        "stand_ins": "; ".join(
-            f"{one.name} ({members[one.member_id]})" for one in sitting.standing_in
-        ),
+        "stand_ins": "; ".join(f"{one.name} ({members[one.member_id]})" for one in sitting.standing_in),
     }
     return {name: value for name, value in facts.items() if value}

@@ -11,13 +11,7 @@ from typing import Annotated, Self
 
 from suyton.domain import errors
 from suyton.domain.ballot import ties
-from suyton.domain.ballot.ballot import (
-    REVEALS_VOTE,
-    Choice,
-    complete_paper,
-    meeting_facts,
-    meeting_of,
-)
+from suyton.domain.ballot.ballot import REVEALS_VOTE, Choice, complete_paper, meeting_facts, meeting_of
 from suyton.domain.calendar import HANOI, check_extension, check_future
 from suyton.domain.decision import decision
 from suyton.domain.documents import DocumentReference
@@ -118,9 +112,7 @@ class AddItems(OnSitting):
 
 def _put_off(sitting: Sitting, meets_at: datetime, act: Act) -> Change[Sitting]:
     check_future(meets_at, act.at)
-    after = replace(
-        sitting, meets_at=meets_at, times_postponed=sitting.times_postponed + 1, stage_since=act.at
-    )
+    after = replace(sitting, meets_at=meets_at, times_postponed=sitting.times_postponed + 1, stage_since=act.at)
     return Change(after, {"meets_at": meets_at.isoformat()})
 
 
@@ -236,9 +228,7 @@ class CorrectPresence(OnSitting):
 
     def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         _check_open(case, act.at)
-        after = sitting_people.record_arrivals(
-            voice.fill_in_rolls(case), tuple(dict.fromkeys(self.present))
-        )
+        after = sitting_people.record_arrivals(voice.fill_in_rolls(case), tuple(dict.fromkeys(self.present)))
         attendance, needed = len(after.roll), quorum_needed(case, rulebook)
         if attendance < needed:
             raise errors.QuorumLost(present=attendance, quorum=needed)
@@ -285,12 +275,7 @@ class OpenItem(OnSitting):
             raise errors.ItemCounted(name=item.unit_name)
         number = case.items_opened + 1
         vote = ItemVote(self.nomination_id, f"{case.id}.i{number}", act.at)
-        after = replace(
-            case,
-            item_votes=(*case.item_votes, vote),
-            items_opened=number,
-            ballot_id=vote.ballot_id,
-        )
+        after = replace(case, item_votes=(*case.item_votes, vote), items_opened=number, ballot_id=vote.ballot_id)
         return Change(after, {"nomination": self.nomination_id, "ballot": vote.ballot_id})
 
 
@@ -405,9 +390,7 @@ class RemoveOpinion(OnSitting):
 
     member_id: str
     reason: Reason
-    endpoint = Endpoint(
-        "/paper-opinions/{member_id}/removal", "Remove an opinion that was entered from paper"
-    )
+    endpoint = Endpoint("/paper-opinions/{member_id}/removal", "Remove an opinion that was entered from paper")
     example = {"reason": "Ghi nhầm thành viên."}
     refusals = "not_a_seat no_opinion_entered ballot_closed"
 
@@ -514,9 +497,7 @@ class RecordStandIn(OnSitting):
             raise errors.StandInHasSeat(name=self.name, member=member.name)
         if not self.number.strip() or self.paper is None:
             raise errors.StandInIncomplete()
-        sent = StandIn(
-            self.member_id, self.account_id, self.name, self.number, self.dated_on, self.paper
-        )
+        sent = StandIn(self.member_id, self.account_id, self.name, self.number, self.dated_on, self.paper)
         facts = {
             "member": member.name,
             "stand_in": self.name,
@@ -639,12 +620,7 @@ class TakeBackSittingAct(OnSitting):
     def step(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
         permission, before = self.permit(case, act.at), self.before
         if case.last_act is not None and case.last_act.act == SittingAct.CONVENE:
-            before = replace(
-                case,
-                stage=SittingStage.CANCELLED,
-                stage_since=act.at,
-                revision=case.revision - 1,
-            )
+            before = replace(case, stage=SittingStage.CANCELLED, stage_since=act.at, revision=case.revision - 1)
         elif before is not None:
             # Keep the counters, so that no item number or ballot id is used twice.
             before = replace(
@@ -656,8 +632,7 @@ class TakeBackSittingAct(OnSitting):
                 # An earlier release may have stored ``before`` without these.
                 asks_absent_only=case.asks_absent_only,
                 item_votes=tuple(
-                    sitting_items.find_item_vote(case, one.nomination_id) or one
-                    for one in before.item_votes
+                    sitting_items.find_item_vote(case, one.nomination_id) or one for one in before.item_votes
                 ),
             )
         return step_back(case, before, permission, act)

@@ -41,8 +41,7 @@ def record_turnout(sitting: Sitting, turnout: Turnout) -> Sitting:
     """Record who on an item's roll had cast no paper when its box closed."""
     not_cast = tuple(one.id for one in turnout.awaited)
     votes = (
-        replace(vote, not_cast=not_cast) if vote.ballot_id == turnout.ballot_id else vote
-        for vote in sitting.item_votes
+        replace(vote, not_cast=not_cast) if vote.ballot_id == turnout.ballot_id else vote for vote in sitting.item_votes
     )
     return replace(sitting, item_votes=tuple(votes))
 
@@ -82,9 +81,7 @@ def list_unanswered(sitting: Sitting, seat: Seat) -> tuple[Candidate, ...]:
         return ()
     else:
         closed = list_closed_votes(sitting)
-        missed = {
-            vote.nomination_id for vote in closed if not _find_voters_on_roll(sitting, vote, seat)
-        }
+        missed = {vote.nomination_id for vote in closed if not _find_voters_on_roll(sitting, vote, seat)}
     missed.difference_update(*(one.choices for one in list_opinions_of(sitting, seat.account_id)))
     return tuple(item for item in left if item.nomination_id in missed)
 
@@ -113,9 +110,7 @@ def list_entered(sitting: Sitting) -> tuple[Seat, ...]:
 def remove_entered_opinions(sitting: Sitting, *seats: Seat) -> Sitting:
     """Remove what the office has entered for these members. Their own answers stay."""
     members = {seat.account_id for seat in seats}
-    remaining = (
-        one for one in sitting.opinions if one.paper is None or one.account_id not in members
-    )
+    remaining = (one for one in sitting.opinions if one.paper is None or one.account_id not in members)
     return replace(sitting, opinions=tuple(remaining))
 
 

@@ -63,9 +63,7 @@ def found_bloc(new: Bloc, blocs: Iterable[Bloc], standing_body_id: str, act: Act
     return Step(new, entry)
 
 
-def plan_bloc_year(
-    bloc_id: str, year: int, years: Sequence[BlocYear], units: UnitHistories, day: date
-) -> BlocYear:
+def plan_bloc_year(bloc_id: str, year: int, years: Sequence[BlocYear], units: UnitHistories, day: date) -> BlocYear:
     """Return the bloc's stored year, or derive one from the latest earlier year.
 
     A derived year keeps the members that still exist, and suggests the earlier deputy as leader if

@@ -27,13 +27,7 @@ from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules, key_wage_by_date
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation
 from suyton.domain.units.organisation import POSTS, Council, Province, Seat
-from suyton.domain.units.own_papers import (
-    OwnBasis,
-    OwnOffice,
-    OwnPapers,
-    PrintShift,
-    signature_picture_path,
-)
+from suyton.domain.units.own_papers import OwnBasis, OwnOffice, OwnPapers, PrintShift, signature_picture_path
 
 
 class CentreStage(StrEnum):
@@ -102,13 +96,7 @@ MAX_PRINT_SHIFT_MM = 50
 """The largest print offset. A printer that is off by more has the wrong sheet."""
 
 
-NEEDED = (
-    Role.STANDING_OFFICER,
-    Role.COUNCIL_SECRETARY,
-    Role.COUNCIL_MEMBER,
-    Role.CHAIRMAN,
-    Role.RECORDS_CLERK,
-)
+NEEDED = (Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY, Role.COUNCIL_MEMBER, Role.CHAIRMAN, Role.RECORDS_CLERK)
 """The roles that must be filled for a case to finish, besides an officer for each unit."""
 
 
@@ -190,9 +178,7 @@ class FoundProvince(OnCentre):
     def centre(self, at: datetime) -> Centre:
         """Build the new province's state, before the act is applied."""
         id_ = slugify_name(self.name)
-        province = Province(
-            id_, self.name, f"{id_}-thuong-truc", self.standing_body_name, f"{id_}-hoi-dong"
-        )
+        province = Province(id_, self.name, f"{id_}-thuong-truc", self.standing_body_name, f"{id_}-hoi-dong")
         council = Council(province.council_id, self.council_name, id_, "", ())
         return Centre(province, council, CentreStage.NEW, at)
 
@@ -413,9 +399,7 @@ class UsePicture(OnCentre):
         if self.picture is None:
             raise errors.DossierIncomplete(missing="signature_picture")
         if self.picture.media_type != "image/png":
-            found = next(
-                (one for one, of in MEDIA_TYPES.items() if of == self.picture.media_type), ""
-            )
+            found = next((one for one, of in MEDIA_TYPES.items() if of == self.picture.media_type), "")
             raise errors.FileKindRefused(name=self.picture.name, found=found, allowed="png")
         before = case.papers or OwnPapers()
         files = {**before.files, signature_picture_path(self.holder): self.picture}
@@ -462,11 +446,7 @@ class ShiftPrint(OnCentre):
         before = case.papers or OwnPapers()
         shift = PrintShift(self.shift_right, self.shift_down)
         papers = replace(before, shifts={**before.shifts, self.award_id: shift})
-        facts = {
-            "award_id": self.award_id,
-            "shift_right": str(self.shift_right),
-            "shift_down": str(self.shift_down),
-        }
+        facts = {"award_id": self.award_id, "shift_right": str(self.shift_right), "shift_down": str(self.shift_down)}
         return Change(replace(case, papers=papers), without_empty(facts))
 
 
@@ -505,11 +485,7 @@ class HandOver(OnCentre):
 
 def role_requires_passkey(actor: Actor, provinces: Iterable[Province], at: datetime) -> bool:
     """Return whether any office that the actor now holds requires a passkey."""
-    return any(
-        set(one.centre).intersection(actor.scopes(role, at))
-        for one in provinces
-        for role in one.keyed_roles
-    )
+    return any(set(one.centre).intersection(actor.scopes(role, at)) for one in provinces for role in one.keyed_roles)
 
 
 # --- what the province sets for itself -----------------------------------------------------------
@@ -563,9 +539,7 @@ class SetRule(OnOwnRules):
 
     def change(self, own: OwnRules) -> Change[OwnRules]:
         facts = {"own_rule": self.rule, "award": self.award_id, "own_value": ", ".join(self.value)}
-        return Change(
-            own.having(self.own), facts | _cite_source(self.source, is_checked=self.is_checked)
-        )
+        return Change(own.having(self.own), facts | _cite_source(self.source, is_checked=self.is_checked))
 
 
 class TakeBackRule(OnOwnRules):
@@ -627,11 +601,7 @@ def with_current_members(council: Council, members: Mapping[str, str]) -> Counci
 
     Those who have left are removed. Those who joined since the posts were set are plain members.
     """
-    known = [
-        replace(seat, name=members[seat.account_id])
-        for seat in council.seats
-        if seat.account_id in members
-    ]
+    known = [replace(seat, name=members[seat.account_id]) for seat in council.seats if seat.account_id in members]
     there = {seat.account_id for seat in known}
     joined = [Seat(id_, name, "member") for id_, name in members.items() if id_ not in there]
     return replace(council, seats=(*known, *joined))

@@ -23,9 +23,7 @@ _BEGINNINGS: Mapping[UnitKind, tuple[str, ...]] = {
     ),
     UnitKind.SCHOOL: ("Trường", "Đại học", "Học viện"),
     UnitKind.INSTITUTION: ("Bệnh viện", "Trung tâm", "Đài", "Báo", "Viện", "Bảo tàng", "Thư viện"),
-    UnitKind.COMPANY: (
-        *("Công ty", "Tổng công ty", "Tập đoàn", "Doanh nghiệp", "Hợp tác xã", "Ngân hàng"),
-    ),
+    UnitKind.COMPANY: (*("Công ty", "Tổng công ty", "Tập đoàn", "Doanh nghiệp", "Hợp tác xã", "Ngân hàng"),),
     UnitKind.ASSOCIATION: (
         *("Hội", "Hiệp hội", "Liên đoàn", "Liên hiệp", "Liên minh", "Đoàn", "Tỉnh đoàn"),
         *("Mặt trận", "Ủy ban Mặt trận"),

@@ -209,9 +209,7 @@ class UnitHistories:
     def merged_into(self, unit_id: str) -> tuple[UnitHistory, ...]:
         """List the units merged directly into this one, whatever the effective date."""
         return tuple(
-            unit
-            for unit in self.by_id.values()
-            if unit.ending is not None and unit.ending.successor_id == unit_id
+            unit for unit in self.by_id.values() if unit.ending is not None and unit.ending.successor_id == unit_id
         )
 
     def known_as(self) -> Mapping[str, tuple[str, ...]]:
@@ -257,9 +255,7 @@ OF_UNITS = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
 """Roles held at a unit. A successor's officers also hold them at the units merged into it."""
 
 
-def derive_merged_unit_roles(
-    appointments: Iterable[Appointment], units: UnitHistories
-) -> tuple[Appointment, ...]:
+def derive_merged_unit_roles(appointments: Iterable[Appointment], units: UnitHistories) -> tuple[Appointment, ...]:
     """Derive appointments at merged units: one held at a unit holds at all merged into it."""
     return tuple(
         replace(one, scope_id=unit_id, valid_from=max(one.valid_from, since))
@@ -283,9 +279,7 @@ def derive_merged_province_roles(
     )
 
 
-def derive_bloc_roles(
-    appointments: Iterable[Appointment], years: Iterable[BlocYear]
-) -> tuple[Appointment, ...]:
+def derive_bloc_roles(appointments: Iterable[Appointment], years: Iterable[BlocYear]) -> tuple[Appointment, ...]:
     """Derive yearly bloc leader and deputy appointments from a user's unit officer roles."""
     known = tuple(years)
     return tuple(
@@ -293,17 +287,12 @@ def derive_bloc_roles(
         for one in appointments
         if one.role is Role.UNIT_OFFICER
         for year in known
-        for role, unit_id in (
-            (Role.BLOC_LEADER, year.leader_unit_id),
-            (Role.BLOC_DEPUTY, year.deputy_unit_id),
-        )
+        for role, unit_id in ((Role.BLOC_LEADER, year.leader_unit_id), (Role.BLOC_DEPUTY, year.deputy_unit_id))
         if unit_id == one.scope_id
     )
 
 
-def _carried_on(
-    units: UnitHistories, unit_id: str, since: datetime | None = None
-) -> Iterator[tuple[str, datetime]]:
+def _carried_on(units: UnitHistories, unit_id: str, since: datetime | None = None) -> Iterator[tuple[str, datetime]]:
     """Yield the units merged into this one, directly or not, each with the time from when."""
     for unit in units.merged_into(unit_id):
         if unit.ending is None:

@@ -70,10 +70,7 @@ class OwnOffice:
         """
         typed = self.changes(shown)
         is_default = {name: value == getattr(along, name) for name, value in typed.items()}
-        return replace(
-            kept,
-            **{name: type(value)() if is_default[name] else value for name, value in typed.items()},
-        )
+        return replace(kept, **{name: type(value)() if is_default[name] else value for name, value in typed.items()})
 
 
 def signature_picture_path(holder: str) -> str:

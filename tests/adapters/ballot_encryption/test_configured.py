@@ -8,11 +8,7 @@ import worker
 from suyton.adapters.ballot_encryption.configured import BallotKeysFault, build_ballot_keys
 from suyton.settings import Settings
 
-NEEDED = {
-    "SUYTON_DATABASE_URL": "sqlite://",
-    "SUYTON_TEMPORAL_ADDRESS": "127.0.0.1:1",
-    "SUYTON_STORE_DIR": "documents",
-}
+NEEDED = {"SUYTON_DATABASE_URL": "sqlite://", "SUYTON_TEMPORAL_ADDRESS": "127.0.0.1:1", "SUYTON_STORE_DIR": "documents"}
 
 
 def test_a_worker_without_the_setting_ends_with_one_sentence(capsys):

@@ -7,13 +7,7 @@ from typing import Any
 
 import pytest
 
-from suyton.adapters.ballot_encryption.count_file import (
-    CountFileFault,
-    from_bytes,
-    from_text,
-    sum_of,
-    to_text,
-)
+from suyton.adapters.ballot_encryption.count_file import CountFileFault, from_bytes, from_text, sum_of, to_text
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.published import PublishedPaper
 from tests.support.counts import HEALTH, published
@@ -39,9 +33,7 @@ def test_names_stay_with_the_papers_of_an_open_ballot():
 
 
 def test_the_order_in_which_a_paper_was_filled_in_is_not_kept():
-    turned = tuple(
-        PublishedPaper(dict(reversed(list(paper.choices.items())))) for paper in COUNT.papers
-    )
+    turned = tuple(PublishedPaper(dict(reversed(list(paper.choices.items())))) for paper in COUNT.papers)
     assert to_text(replace(COUNT, papers=turned)) == to_text(COUNT)
 
 
@@ -75,10 +67,7 @@ BROKEN: list[tuple[str, bytes]] = [
     ("tally.lines[0].yes", _changed(lambda it: it["tally"]["lines"][0].update(yes="8"))),
     ("tally.lines[0].yes", _changed(lambda it: it["tally"]["lines"][0].update(yes=True))),
     ("tally.lines[1].votes", _changed(lambda it: it["tally"]["lines"][1].update(votes=8))),
-    (
-        f"papers[3].choices.{HEALTH}",
-        _changed(lambda it: it["papers"][3]["choices"].update({HEALTH: "maybe"})),
-    ),
+    (f"papers[3].choices.{HEALTH}", _changed(lambda it: it["papers"][3]["choices"].update({HEALTH: "maybe"}))),
     ("papers[0].time", _changed(lambda it: it["papers"][0].update(time="now"))),
     (
         "ballot.rules[0].rule.threshold",

@@ -9,13 +9,7 @@ import pytest
 
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.ballot_encryption.no_keys import KeysOutOfReach, NoKeys
-from suyton.adapters.ballot_encryption.sealed_box import (
-    KeyPair,
-    encrypt_paper,
-    new_key,
-    sum_of,
-    unseal,
-)
+from suyton.adapters.ballot_encryption.sealed_box import KeyPair, encrypt_paper, new_key, sum_of, unseal
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable
 from tests.adapters.persistence.racing import race
 

@@ -39,9 +39,7 @@ def test_a_named_paper_is_as_long_whoever_signs_it(choices, by):
 def test_the_order_in_which_a_browser_sent_the_choices_is_not_kept(choices, order):
     size = paper.size_for(BALLOT)
     sent = {name: choices[name] for name in order}
-    assert paper.write_paper(PublishedPaper(sent), size) == paper.write_paper(
-        PublishedPaper(choices), size
-    )
+    assert paper.write_paper(PublishedPaper(sent), size) == paper.write_paper(PublishedPaper(choices), size)
 
 
 def test_the_longest_paper_fills_its_size_and_no_more():
@@ -55,9 +53,7 @@ def test_a_paper_that_would_stand_out_by_its_length_is_not_written():
         paper.write_paper(PublishedPaper(dict.fromkeys([*IDS, "x"], Choice.YES)), 40)
 
 
-@pytest.mark.parametrize(
-    "content", [b"", b"\x00" * 9, b'{"choices":{}}', b"\x80", b"nonsense\x80\x00", b"{}\x80\x01"]
-)
+@pytest.mark.parametrize("content", [b"", b"\x00" * 9, b'{"choices":{}}', b"\x80", b"nonsense\x80\x00", b"{}\x80\x01"])
 def test_what_is_no_paper_is_refused_without_repeating_it(content):
     with pytest.raises(ValueError, match=r"^a sealed paper (has no padding|holds no choices)$"):
         paper.read_paper(content)

@@ -31,9 +31,7 @@ def _script(folder: Path, count: PublishedCount) -> int:
     file = folder / "count.json"
     file.write_bytes(to_text(count).encode())
     # -I and -S: neither this service nor any other package is within its reach.
-    done = subprocess.run(
-        [sys.executable, "-I", "-S", SCRIPT, file], capture_output=True, text=True
-    )
+    done = subprocess.run([sys.executable, "-I", "-S", SCRIPT, file], capture_output=True, text=True)
     assert not done.stderr
     return done.returncode
 
@@ -95,14 +93,12 @@ def counts(draw: Any) -> PublishedCount:
     papers = [
         PublishedPaper({name: said[name] for name in names if name not in own})
         for voter in roll
-        if (said := draw(st.none() | whole)) is not None
-        and (own := own_lines(slate, rules, voter)) is not None
+        if (said := draw(st.none() | whole)) is not None and (own := own_lines(slate, rules, voter)) is not None
     ]
     opinions = draw(st.lists(whole, max_size=voters - len(papers)))
     places = draw(st.lists(st.integers(0, 3), min_size=len(names), max_size=len(names)))
     ranking = tuple(
-        tuple(name for name, place in zip(names, places, strict=True) if place == here)
-        for here in range(3)
+        tuple(name for name, place in zip(names, places, strict=True) if place == here) for here in range(3)
     )
     sealed = tuple(sorted(sealed_sum(place) for place in range(len(papers))))
     return lay_open(held, sealed, tuple(papers), tuple(opinions), ranking)

@@ -164,11 +164,7 @@ def test_a_bucket_that_is_away_says_so():
 
 
 def test_the_settings_choose_the_store(tmp_path):
-    told = {
-        "SUYTON_DATABASE_URL": "sqlite:///x",
-        "SUYTON_TEMPORAL_ADDRESS": "x:1",
-        "SUYTON_STORE_DIR": str(tmp_path),
-    }
+    told = {"SUYTON_DATABASE_URL": "sqlite:///x", "SUYTON_TEMPORAL_ADDRESS": "x:1", "SUYTON_STORE_DIR": str(tmp_path)}
     assert isinstance(build_document_store(Settings.read(told)), FolderStore)
     told |= {"SUYTON_STORE_DIR": "", "SUYTON_STORE_URL": "s3://suyton-papers"}
     told |= {"SUYTON_S3_REGION": "x"}

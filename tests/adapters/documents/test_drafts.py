@@ -30,9 +30,9 @@ NOMINATED = sample_nomination(RULES)
 LETTER = DocumentKind.SUBMISSION_LETTER
 SAID: dict[DocumentKind, Content] = {
     LETTER: submission_letter(NOMINATED, UNIT, RULES.award(NOMINATED.award_id), OFFICE, term),
-    DocumentKind.DECISION: build_decision_content(
-        sample_decision(RULES), OFFICE, RULES, AT.astimezone(HANOI).date()
-    )[1],
+    DocumentKind.DECISION: build_decision_content(sample_decision(RULES), OFFICE, RULES, AT.astimezone(HANOI).date())[
+        1
+    ],
 }
 
 
@@ -108,18 +108,12 @@ def test_the_templates_that_come_along_are_those_that_the_script_makes(kind):
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_every_field_is_told_in_both_languages(kind, language):
     wording = Wording.load()
-    assert not [
-        field.path
-        for field in fields_of(SAID[kind])
-        if not wording.has(language, f"draft_field.{field.path}")
-    ]
+    assert not [field.path for field in fields_of(SAID[kind]) if not wording.has(language, f"draft_field.{field.path}")]
 
 
 def test_no_field_is_told_that_no_draft_has():
     told = {
-        key.removeprefix("draft_field.")
-        for key in Wording.load().sentences["vi"]
-        if key.startswith("draft_field.")
+        key.removeprefix("draft_field.") for key in Wording.load().sentences["vi"] if key.startswith("draft_field.")
     }
     assert told == {field.path for said in SAID.values() for field in fields_of(said)}
 
@@ -233,9 +227,7 @@ def test_what_belongs_to_its_author_is_left_out_and_fields_stay_as_they_read():
     space = 'xmlns:w="http://schemas.openxmlformats.org/wordprocessingml/2006/main"'
     dated = document.add_paragraph()._p
     dated.extend(parse_xml(f"<w:p {space}>{field.format(space)}</w:p>"))
-    document.part.relate_to(
-        "file:///C:/Normal.dotm", f"{RELATION}/attachedTemplate", is_external=True
-    )
+    document.part.relate_to("file:///C:/Normal.dotm", f"{RELATION}/attachedTemplate", is_external=True)
     made = io.BytesIO()
     document.save(made)
     draft = DocxDrafts().write(LETTER, SAID[LETTER], made.getvalue())

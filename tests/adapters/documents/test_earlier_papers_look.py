@@ -127,9 +127,5 @@ def test_what_a_paper_tells_can_be_read_back(name, read):
 @pytest.mark.parametrize("name", ["submission_letter", "achievement_report", "council_minutes"])
 def test_what_people_wrote_is_text_and_never_markup(name):
     kind, content = EARLIER[name]
-    said = {
-        **content,
-        "summary": AS_MARKUP,
-        "differing": [{"name": "", "on": "", "text": AS_MARKUP}],
-    }
+    said = {**content, "summary": AS_MARKUP, "differing": [{"name": "", "on": "", "text": AS_MARKUP}]}
     assert squeezed(AS_MARKUP) in by_pypdf(draw(said, kind).pdf)

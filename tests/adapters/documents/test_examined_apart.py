@@ -49,8 +49,6 @@ def test_whoever_comes_while_all_places_are_taken_is_told_so(file, monkeypatch):
 def test_a_file_of_endlessly_nested_lists_is_survived(tmp_path):
     deep = tmp_path / "deep.pdf"
     deep.write_bytes(
-        b"%PDF-1.7\n1 0 obj\n"
-        + b"[" * 200_000
-        + b"\nendobj\ntrailer\n<</Root 1 0 R>>\nstartxref\n9\n%%EOF\n"
+        b"%PDF-1.7\n1 0 obj\n" + b"[" * 200_000 + b"\nendobj\ntrailer\n<</Root 1 0 R>>\nstartxref\n9\n%%EOF\n"
     )
     assert not SandboxedExaminer(None).examine(deep).readable

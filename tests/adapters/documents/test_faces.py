@@ -16,9 +16,7 @@ from tests.papers.samples import AT, GRANT, said
 VIETNAMESE = [chr(code) for code in range(0x1EA0, 0x1EFA)] + list("ĂÂĐÊÔƠƯăâđêôơư")
 
 
-@pytest.mark.parametrize(
-    "file", sorted(BUNDLED_FONTS_DIR.glob("*.ttf")), ids=lambda file: file.stem
-)
+@pytest.mark.parametrize("file", sorted(BUNDLED_FONTS_DIR.glob("*.ttf")), ids=lambda file: file.stem)
 def test_the_face_that_comes_along_has_every_vietnamese_letter(file):
     known = TTFont(file).getBestCmap()
     assert [letter for letter in VIETNAMESE if ord(letter) not in known] == []

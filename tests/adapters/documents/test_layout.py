@@ -59,9 +59,7 @@ def letters(page: pypdfium2.PdfPage) -> Iterator[Letter]:
         pdfium.FPDFText_GetFontInfo(text, nth, name, 100, None)
         face = name.value.decode().partition("+")[2] or name.value.decode()
         size = round(pdfium.FPDFText_GetFontSize(text, nth), 2)
-        yield Letter(
-            sign, left / MM, right / MM, (height - top) / MM, (height - bottom) / MM, size, face
-        )
+        yield Letter(sign, left / MM, right / MM, (height - top) / MM, (height - bottom) / MM, size, face)
 
 
 def pages_of(name: str) -> list[Page]:
@@ -70,10 +68,7 @@ def pages_of(name: str) -> list[Page]:
 
 def measured(pdf: bytes) -> list[Page]:
     document = pypdfium2.PdfDocument(pdf)
-    found = [
-        Page(page.get_width() / MM, page.get_height() / MM, tuple(letters(page)))
-        for page in document
-    ]
+    found = [Page(page.get_width() / MM, page.get_height() / MM, tuple(letters(page))) for page in document]
     document.close()
     return found
 
@@ -164,9 +159,7 @@ def test_a_sheet_of_another_size_and_a_printer_that_is_off_are_the_offices_data(
 def test_a_heading_never_stands_last_on_a_page():
     """With 32 schools the heading of the one household would."""
     schools = long_grant(33)
-    household = replace(
-        schools.recipients[-1], name="Hộ ông Lịch", subject_kind=SubjectKind.HOUSEHOLD
-    )
+    household = replace(schools.recipients[-1], name="Hộ ông Lịch", subject_kind=SubjectKind.HOUSEHOLD)
     mixed = replace(schools, recipients=(*schools.recipients[:-1], household))
     drawn = pypdfium2.PdfDocument(draw(said(mixed)).pdf)
     pages = [page.get_textpage().get_text_range() for page in drawn]
@@ -199,10 +192,6 @@ def test_a_letter_has_more_than_its_closing_sentence_on_a_second_page(name):
         drawn = pypdfium2.PdfDocument(draw(content | longer, kind).pdf)
         lengths.add(len(drawn))
         lines = drawn[len(drawn) - 1].get_textpage().get_text_range().splitlines()
-        closing = max(
-            at
-            for at, line in enumerate(lines)
-            if "kính trình Chủ tịch Ủy" in line.replace("K", "k")
-        )
+        closing = max(at for at, line in enumerate(lines) if "kính trình Chủ tịch Ủy" in line.replace("K", "k"))
         assert closing > 2, f"{count}: {lines}"  # the first line is the page number
     assert 2 in lengths

@@ -8,19 +8,12 @@ import pytest
 
 from suyton.adapters.documents.offices import OFFICES, IssuingOffices, read_office
 from suyton.adapters.toml_reader import DataFileFault
-from suyton.domain.errors import (
-    BasesMissing,
-    PeriodReversed,
-    SymbolFaulty,
-    TemplateFailed,
-)
+from suyton.domain.errors import BasesMissing, PeriodReversed, SymbolFaulty, TemplateFailed
 from suyton.domain.units.organisation import Province
 from suyton.domain.units.own_papers import OwnBasis, OwnOffice
 from suyton.papers.office import derive_office
 
-each_province = pytest.mark.parametrize(
-    "province", [file.stem for file in sorted(OFFICES.glob("*.toml"))]
-)
+each_province = pytest.mark.parametrize("province", [file.stem for file in sorted(OFFICES.glob("*.toml"))])
 OURS = (OFFICES / "bac-kan.toml").read_text("utf-8")
 
 
@@ -130,9 +123,7 @@ def test_a_province_without_a_file_is_told_so(tmp_path):
 
 
 def test_what_names_the_standing_body_follows_its_new_name():
-    office = read_office("bac-kan").with_overrides(
-        OwnOffice(standing_name="Ban Thi đua - Khen thưởng")
-    )
+    office = read_office("bac-kan").with_overrides(OwnOffice(standing_name="Ban Thi đua - Khen thưởng"))
     assert office.standing.lines == ("BAN THI ĐUA - KHEN THƯỞNG",)
     assert (office.standing.symbol, office.standing.head) == ("BTĐKT", "Trưởng ban")
     assert "Trưởng ban Ban Thi đua - Khen thưởng" in office.carried_out_by
@@ -172,9 +163,7 @@ def test_only_what_was_changed_is_kept_so_that_the_rest_follows():
     shown = along.with_overrides(kept).said
     typed = replace(shown, standing_name="Ban Thi đua - Khen thưởng", place_name="Bắc Kạn")
     own = typed.beyond(along.said, shown, kept)
-    assert own == OwnOffice(
-        standing_head_name="Nguyễn Văn A", standing_name="Ban Thi đua - Khen thưởng"
-    )
+    assert own == OwnOffice(standing_head_name="Nguyễn Văn A", standing_name="Ban Thi đua - Khen thưởng")
 
 
 @pytest.mark.parametrize(
@@ -182,16 +171,8 @@ def test_only_what_was_changed_is_kept_so_that_the_rest_follows():
     [
         (OwnOffice(standing_symbol="s n v"), SymbolFaulty, "standing_symbol"),
         (OwnOffice(committee_symbol="UBND/QĐ"), SymbolFaulty, "committee_symbol"),
-        (
-            OwnOffice(bases=(OwnBasis("Căn cứ X", date(2025, 1, 1), date(2024, 1, 1)),)),
-            PeriodReversed,
-            "",
-        ),
-        (
-            OwnOffice(left_out=tuple(one.text for one in read_office("bac-kan").bases)),
-            BasesMissing,
-            "left_out",
-        ),
+        (OwnOffice(bases=(OwnBasis("Căn cứ X", date(2025, 1, 1), date(2024, 1, 1)),)), PeriodReversed, ""),
+        (OwnOffice(left_out=tuple(one.text for one in read_office("bac-kan").bases)), BasesMissing, "left_out"),
     ],
 )
 def test_what_cannot_stand_on_a_paper_is_refused(own, refusal, field):

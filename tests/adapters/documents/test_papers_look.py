@@ -14,25 +14,10 @@ from suyton.adapters.documents.templates_folder import BUILT_IN
 from suyton.domain.decision.decision import MAX_MERIT_LENGTH
 from suyton.domain.documents import DocumentKind
 from suyton.papers.certificate import certificates_of
-from tests.adapters.documents.pictures import (
-    DOTS_ALLOWED,
-    KEPT,
-    assert_looks_as_kept,
-    dots_apart,
-    pages,
-)
+from tests.adapters.documents.pictures import DOTS_ALLOWED, KEPT, assert_looks_as_kept, dots_apart, pages
 from tests.adapters.documents.samples import draw, sample_pdf
 from tests.papers.drawn import DRAWN
-from tests.papers.samples import (
-    CORRECT,
-    GRANT,
-    ISSUED,
-    OFFICE,
-    ON,
-    RULES,
-    long_grant,
-    said,
-)
+from tests.papers.samples import CORRECT, GRANT, ISSUED, OFFICE, ON, RULES, long_grant, said
 from tests.support.not_run import needs_pdfsig
 
 SYLLABLES = (
@@ -57,9 +42,7 @@ def by_poppler(pdf: bytes) -> str:
     return squeezed(read.stdout.decode())
 
 
-each_reader = pytest.mark.parametrize(
-    "read", [by_pypdf, pytest.param(by_poppler, marks=needs_pdfsig)]
-)
+each_reader = pytest.mark.parametrize("read", [by_pypdf, pytest.param(by_poppler, marks=needs_pdfsig)])
 """pdftotext comes with pdfsig."""
 
 

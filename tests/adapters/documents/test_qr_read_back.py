@@ -26,10 +26,7 @@ def read_from(pdf: bytes, dots_per_inch: int, turned: int = 0) -> list[list[str]
     """What the QR codes of each page say."""
     document = pypdfium2.PdfDocument(pdf)
     try:
-        pictures = [
-            page.render(scale=dots_per_inch / 72, rotation=turned).to_pil().convert("L")
-            for page in document
-        ]
+        pictures = [page.render(scale=dots_per_inch / 72, rotation=turned).to_pil().convert("L") for page in document]
     finally:
         document.close()
     codes = zxingcpp.BarcodeFormats([zxingcpp.BarcodeFormat.QRCode])
@@ -55,9 +52,7 @@ def test_a_decision_on_paper_leads_to_where_it_is_verified(decision, dots_per_in
 @pytest.mark.parametrize("kind", [DocumentKind.CERTIFICATE, DocumentKind.CERTIFICATE_OVERPRINT])
 @pytest.mark.parametrize("dots_per_inch", [OFFICE_SCANNER, COARSE_FAX])
 def test_each_certificate_leads_to_where_its_decision_is_verified(dots_per_inch, kind):
-    content = certificates_of(
-        ISSUED, OFFICE, RULES, ON, address=build_verification_url(PUBLIC_URL, CODE)
-    )
+    content = certificates_of(ISSUED, OFFICE, RULES, ON, address=build_verification_url(PUBLIC_URL, CODE))
     pdf = draw(content, kind).pdf
     assert read_from(pdf, dots_per_inch) == [[SAYS]] * len(ISSUED.standing)
 

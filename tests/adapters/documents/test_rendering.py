@@ -60,13 +60,9 @@ def test_every_face_is_in_the_file():
     read = pypdf.PdfReader(io.BytesIO(draw(DECISION).pdf))
     resources: list[Any] = [page["/Resources"] for page in read.pages]
     faces = [
-        face.get_object()["/DescendantFonts"][0].get_object()
-        for one in resources
-        for face in one["/Font"].values()
+        face.get_object()["/DescendantFonts"][0].get_object() for one in resources for face in one["/Font"].values()
     ]
-    assert {str(face["/BaseFont"]).split("+")[1].split("-")[0] for face in faces} == {
-        "LiberationSerif"
-    }
+    assert {str(face["/BaseFont"]).split("+")[1].split("-")[0] for face in faces} == {"LiberationSerif"}
     assert all("/FontFile2" in face["/FontDescriptor"].get_object() for face in faces)
 
 
@@ -109,8 +105,7 @@ def test_a_field_that_is_missing_is_named_with_its_template_and_line():
 
 def test_a_provinces_template_takes_the_place_of_ours_and_may_build_on_it(tmp_path):
     (tmp_path / "decision.typ").write_text(
-        '#import "decree30.typ": *\n#show: paper\n#letterhead(facts.letterhead)\nMẫu của tỉnh',
-        "utf-8",
+        '#import "decree30.typ": *\n#show: paper\n#letterhead(facts.letterhead)\nMẫu của tỉnh', "utf-8"
     )
     drawn = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, AT)
     assert "Độc lập - Tự do - Hạnh phúc" in text_of(drawn)

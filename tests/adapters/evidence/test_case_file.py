@@ -38,9 +38,7 @@ def case_file(sqlite_url: str, tmp_path: Path) -> Iterator[Path]:
         database.register.record_nomination(proposed)
         database.register.record_nomination(samples.proposed("b"))
         back = act("back", LEADER, reason="Thiếu\nchữ ký\x1b[2J")
-        database.register.record_nomination(
-            nomination.step(proposed.state, NominationAct.RETURN, back)
-        )
+        database.register.record_nomination(nomination.step(proposed.state, NominationAct.RETURN, back))
         proofs = database.log.proofs([proposed.state.chain])
         file = tmp_path / "case.zip"
         with pack(proofs, KEY.verifier, [("letter.txt", BytesIO(LETTER))], b"%PDF") as packed:
@@ -111,6 +109,4 @@ def test_a_verifier_in_another_language_says_the_same(case_file):
         packed_again.mkdir("lines")
         packed_again.mkdir("files")
     assert says(case_file) == 0
-    assert {fault: says(altered(case_file, change)) for fault, change in FORGED.items()} == (
-        dict.fromkeys(FORGED, 1)
-    )
+    assert {fault: says(altered(case_file, change)) for fault, change in FORGED.items()} == (dict.fromkeys(FORGED, 1))

@@ -47,10 +47,7 @@ async def watched(tmp_path_factory: pytest.TempPathFactory) -> Watched:
         traces.trace_requests(app)
         traces.trace_statements(database.engine)
 
-    with (
-        Database.connect(settings_for(folder).database_url) as database,
-        monitor_process(database, address) as monitor,
-    ):
+    with Database.connect(settings_for(folder).database_url) as database, monitor_process(database, address) as monitor:
         async with running_dev_server() as engine:
             client = await connect(
                 engine.client.service_client.config.target_host,
@@ -85,13 +82,7 @@ async def fail(client: Client) -> None:
     with pytest.raises(RPCError):
         await client.get_workflow_handle("nobody").describe()
     runner = UnsandboxedWorkflowRunner()
-    async with Worker(
-        client,
-        task_queue="faulty",
-        workflows=[Faulty],
-        activities=[fail_alone],
-        workflow_runner=runner,
-    ):
+    async with Worker(client, task_queue="faulty", workflows=[Faulty], activities=[fail_alone], workflow_runner=runner):
         with pytest.raises(WorkflowFailureError):
             await client.execute_workflow(
                 Faulty.run, id="faulty", task_queue="faulty", execution_timeout=timedelta(seconds=2)
@@ -109,9 +100,7 @@ class Faulty:
     async def run(self) -> None:
         try:
             await workflow.execute_activity(
-                fail_alone,
-                start_to_close_timeout=timedelta(seconds=1),
-                retry_policy=RetryPolicy(maximum_attempts=1),
+                fail_alone, start_to_close_timeout=timedelta(seconds=1), retry_policy=RetryPolicy(maximum_attempts=1)
             )
         finally:
             raise RuntimeError

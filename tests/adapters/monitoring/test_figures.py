@@ -91,9 +91,5 @@ def test_nothing_is_served_unless_an_address_is_given(sqlite_database):
 
 def test_a_taken_port_is_told_in_a_sentence(sqlite_database):
     address = f"127.0.0.1:{free_port()}"
-    with (
-        serve_metrics(address, sqlite_database),
-        pytest.raises(CannotStart),
-        serve_metrics(address, sqlite_database),
-    ):
+    with serve_metrics(address, sqlite_database), pytest.raises(CannotStart), serve_metrics(address, sqlite_database):
         pass

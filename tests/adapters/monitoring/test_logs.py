@@ -70,9 +70,7 @@ def test_a_fault_that_lasts_is_told_once_a_minute_with_its_number(written, monke
     assert second.endswith("tried 100 times also=99")
 
 
-async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joined_to(
-    without_engine, capfd
-):
+async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joined_to(without_engine, capfd):
     leader = await program(without_engine, "pho-khoi")
     start_logging("INFO", form="json")
     extension = {"until": in_days(6), "reason": "Chờ ông An"}
@@ -85,9 +83,7 @@ async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joi
     assert "ông An" not in str(lines)
 
 
-async def test_a_defect_is_found_by_the_number_that_its_answer_tells(
-    sqlite_database, tmp_path, capfd, monkeypatch
-):
+async def test_a_defect_is_found_by_the_number_that_its_answer_tells(sqlite_database, tmp_path, capfd, monkeypatch):
     # Other tests let the server log in its own way, which lasts; the service never does.
     monkeypatch.setattr(logging.getLogger("uvicorn"), "propagate", True)
     monkeypatch.setattr(logging.getLogger("uvicorn"), "handlers", [])

@@ -38,18 +38,14 @@ def subscribe(database, keys):
 
 
 @pytest.mark.proof
-async def test_an_older_key_is_needed_while_anything_names_it(
-    sqlite_database, sqlite_url, tmp_path, capsys
-):
+async def test_an_older_key_is_needed_while_anything_names_it(sqlite_database, sqlite_url, tmp_path, capsys):
     file = tmp_path / "keys"
     unused = create_key_file(file)
     async with running_dev_server() as server:
         address = server.client.service_client.config.target_host
 
         async def check():
-            status = await asyncio.to_thread(
-                run, ["payload-keys", "check"], environment(tmp_path, sqlite_url, address)
-            )
+            status = await asyncio.to_thread(run, ["payload-keys", "check"], environment(tmp_path, sqlite_url, address))
             return status, capsys.readouterr().out
 
         old = add_key(file)

@@ -7,15 +7,7 @@ from typing import Any
 
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import PROCESS, Actor, Appointment, Assignment, Role
-from suyton.domain.ballot.ballot import (
-    AwardBallotRule,
-    Ballot,
-    Candidate,
-    LineResult,
-    Tally,
-    TallyLine,
-    Voter,
-)
+from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, LineResult, Tally, TallyLine, Voter
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.decision import issue as decision_issue
 from suyton.domain.decision.decision import Decision, Recipient
@@ -35,13 +27,7 @@ from suyton.domain.sitting.requests import Convene
 from suyton.domain.sitting.state import Sitting
 from suyton.domain.units.organisation import BlocYear, Council, Seat
 from tests.domain.cases import rulebook
-from tests.factories.blanks import (
-    FLAG,
-    blank_decision,
-    blank_nomination,
-    blank_round,
-    blank_sitting,
-)
+from tests.factories.blanks import FLAG, blank_decision, blank_nomination, blank_round, blank_sitting
 from tests.support.acting import act_of
 
 NOW = datetime(2023, 11, 2, 3, 4, 5, 678901, tzinfo=UTC)
@@ -93,9 +79,7 @@ def dated(step: Step[CaseT], at: datetime) -> Step[CaseT]:
 def new_nomination(unit_id: str = "ban-dan-toc", year: int = 2023) -> Nomination:
     name = "Ban Dân tộc" if unit_id == "ban-dan-toc" else f"Đơn vị {unit_id}"
     summary = "Dẫn đầu phong trào thi đua"
-    return blank_nomination(
-        f"{year}.vhxh", unit_id, FLAG, NOW, unit_name=name, summary=summary, **PACK
-    )
+    return blank_nomination(f"{year}.vhxh", unit_id, FLAG, NOW, unit_name=name, summary=summary, **PACK)
 
 
 def proposed(unit_id: str = "ban-dan-toc", year: int = 2023, key: str = "k1") -> Step[Nomination]:
@@ -108,9 +92,7 @@ def at_stage(stage: NominationStage, unit_id: str = "ban-dan-toc") -> Step[Nomin
     return altered(proposed(unit_id), stage=stage)
 
 
-def store(
-    database: Database, stage: NominationStage, unit_id: str = "ban-dan-toc", **changes: Any
-) -> Nomination:
+def store(database: Database, stage: NominationStage, unit_id: str = "ban-dan-toc", **changes: Any) -> Nomination:
     """A case that stands in the register at a stage, and is otherwise as ``changes`` say."""
     step = at_stage(stage, unit_id)
     state = replace(step.state, **changes)
@@ -123,18 +105,14 @@ def propose(database: Database, unit_id: str = "ban-dan-toc") -> Nomination:
     return store(database, NominationStage.IN_BLOC, unit_id)
 
 
-def move(
-    database: Database, case: Nomination, what: NominationAct, by: Act, clock: Clock = Clock()
-) -> Nomination:
+def move(database: Database, case: Nomination, what: NominationAct, by: Act, clock: Clock = Clock()) -> Nomination:
     """A case as it stands in the register after one more act."""
     step = nomination.step(case, what, by, clock=clock)
     database.register.record_nomination(step)
     return step.state
 
 
-def send_back(
-    database: Database, case: Nomination, at: datetime = NOW, due_at: datetime | None = None
-) -> Nomination:
+def send_back(database: Database, case: Nomination, at: datetime = NOW, due_at: datetime | None = None) -> Nomination:
     """The same once its bloc's leader has returned it."""
     back = act("back", LEADER, at, "Thiếu")
     return move(database, case, NominationAct.RETURN, back, Clock(due_at))
@@ -156,8 +134,7 @@ def opened_round(year: int = 2023) -> Step[BlocRound]:
 
 def scored(round_: BlocRound, unit_id: str, score: str, key: str) -> Step[BlocRound]:
     lines = tuple(
-        replace(line, self_score=Decimal(score)) if line.unit_id == unit_id else line
-        for line in round_.scores
+        replace(line, self_score=Decimal(score)) if line.unit_id == unit_id else line for line in round_.scores
     )
     step = done(round_, ExtendScoring(LEADER, later(days=20), "Chờ điểm"), key)
     return altered(step, scores=lines)
@@ -191,9 +168,7 @@ def drafted(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Step[Dec
     return done(new_decision(items, decision_id), Draft(STANDING), f"{decision_id}:draft")
 
 
-def prepared(
-    laid: Decision, at: datetime = NOW, names: tuple[Recipient, ...] = ()
-) -> Step[Decision]:
+def prepared(laid: Decision, at: datetime = NOW, names: tuple[Recipient, ...] = ()) -> Step[Decision]:
     draft = decision_issue.with_signing_capacity(laid, ASSIGNMENT, act("", SIGNER, at))
     drawn = DrawnPaper(draft, names or laid.recipients, PAPER)
     return done(laid, Prepare(SIGNER, drawn), f"{laid.id}:prepare", at)
@@ -237,9 +212,7 @@ def unit_ballot(voters: int = 3, ballot_id: str = "2023.vhxh.b1") -> Ballot:
 
 
 def tally(ballot_id: str = "2023.vhxh.b1") -> Tally:
-    line = TallyLine(
-        new_nomination().id, "Ban Dân tộc", FLAG, 2, 1, 0, 3, LineResult.BELOW_THRESHOLD
-    )
+    line = TallyLine(new_nomination().id, "Ban Dân tộc", FLAG, 2, 1, 0, 3, LineResult.BELOW_THRESHOLD)
     return Tally(ballot_id, 3, 3, 2, True, (line,))
 
 

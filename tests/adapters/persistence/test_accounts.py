@@ -125,9 +125,7 @@ def test_secrets_are_stored_as_hashes_only(known):
     bearer, _ = known.credentials.issue_token("ban-dan-toc", "máy", NOW, None)
     with known.engine.connect() as connection:
         stored = [
-            str(row)
-            for table in ("sessions", "tokens")
-            for row in connection.execute(text(f"SELECT * FROM {table}"))
+            str(row) for table in ("sessions", "tokens") for row in connection.execute(text(f"SELECT * FROM {table}"))
         ]
     assert len(stored) == 2
     assert not [row for row in stored if cookie in row or bearer in row]

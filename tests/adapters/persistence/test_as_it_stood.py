@@ -10,12 +10,7 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decision_queries import DecisionFilter
-from suyton.adapters.persistence.nomination_queries import (
-    CaseOrder,
-    Facet,
-    NominationFilter,
-    Visibility,
-)
+from suyton.adapters.persistence.nomination_queries import CaseOrder, Facet, NominationFilter, Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.calendar import HANOI
@@ -29,16 +24,7 @@ from suyton.domain.procedure import Act
 from suyton.domain.sitting.requests import Cancel
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
-from tests.adapters.persistence.samples import (
-    ASSIGNMENT,
-    CHAIRMAN,
-    LEADER,
-    NOW,
-    PAPER,
-    STANDING,
-    later,
-    officer,
-)
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, LEADER, NOW, PAPER, STANDING, later, officer
 from tests.fixtures.province import rule_packs
 
 ROUND, BALLOT = samples.new_round(), samples.unit_ballot()
@@ -114,9 +100,7 @@ def test_a_list_as_of_a_day_says_what_it_said_on_that_day(database, seed):
     stages = [database.records.facets(NominationFilter(on=_day(day)), Facet.STAGE) for day in said]
     run_sql(database, "DELETE FROM nominations_stood")
     database.migrate()
-    assert stages == [
-        database.records.facets(NominationFilter(on=_day(day)), Facet.STAGE) for day in said
-    ]
+    assert stages == [database.records.facets(NominationFilter(on=_day(day)), Facet.STAGE) for day in said]
     assert list(database.records.broken_links()) == []
 
 

@@ -60,10 +60,7 @@ def test_both_acts_stand_in_the_book_with_the_signer(database):
     ended = database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, later(hours=1)))
     chain = database.records.chain("assignment:a1")
     assert [sealed.hash for sealed in chain] == [given.hash, ended.hash]
-    assert [sealed.entry.tag for sealed in chain] == [
-        "chairman:assignment:given",
-        "chairman:assignment:revoked",
-    ]
+    assert [sealed.entry.tag for sealed in chain] == ["chairman:assignment:given", "chairman:assignment:revoked"]
     assert {sealed.entry.facts["signer"] for sealed in chain} == {SIGNER.account_id}
 
 
@@ -93,9 +90,7 @@ def test_a_revocation_ends_the_signers_overlapping_assignments(database):
         one = replace(ASSIGNMENT, id=name, valid_from=later(days=start), valid_to=later(days=end))
         database.accounts.assign(one, CHAIRMAN, name, NOW)
     now = later(hours=1)
-    receipts = {
-        database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, now)).hash for _ in "12"
-    }
+    receipts = {database.accounts.revoke_assignment("a1", _end("end", CHAIRMAN, now)).hash for _ in "12"}
     ends = {one.id: one.valid_to for one in database.accounts.assignments("bac-kan")}
     assert ends == {"a1": now, "live": now, "inside": now, "after": later(days=20)}
     assert database.register.assignment_for(SIGNER.account_id, "bac-kan", now) is None

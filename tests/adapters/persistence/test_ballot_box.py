@@ -167,12 +167,7 @@ def test_the_count_is_kept_and_published_with_its_entry(opened):
     counted = opened.records.chain(CHAIN)[-1].entry
     assert counted.facts["published"] == count_file.sum_of(count_file.to_text(published))
     tags = [sealed.entry.tag for sealed in opened.records.chain(CHAIN)]
-    assert tags == [
-        "process:ballot:opened",
-        "voter:ballot:cast",
-        "process:ballot:closed",
-        "process:ballot:counted",
-    ]
+    assert tags == ["process:ballot:opened", "voter:ballot:cast", "process:ballot:closed", "process:ballot:counted"]
 
 
 def _count(papers: list[Choices], sealed: tuple[str, ...]) -> PublishedCount:
@@ -209,9 +204,7 @@ def test_each_voter_has_a_task_until_the_paper_is_in(opened):
 
 def _council_ballot() -> Ballot:
     roll = tuple(Voter(f"uv-{n}", f"Ủy viên {n}") for n in range(3))
-    return replace(
-        BALLOT, id="s-1.b1", owner="sitting:s-1", voter_role=Role.COUNCIL_MEMBER, roll=roll
-    )
+    return replace(BALLOT, id="s-1.b1", owner="sitting:s-1", voter_role=Role.COUNCIL_MEMBER, roll=roll)
 
 
 def test_a_council_member_votes_in_person(database):
@@ -230,9 +223,7 @@ def test_a_member_who_has_left_is_awaited_in_vain(database):
     for number in range(3):
         login = f"uv-{number}"
         database.accounts.save_account(Account(login, login, login), "mật khẩu")
-        seat = Appointment(
-            Role.COUNCIL_MEMBER, "hoi-dong-tdkt", NOW, later(days=1) if number == 2 else None
-        )
+        seat = Appointment(Role.COUNCIL_MEMBER, "hoi-dong-tdkt", NOW, later(days=1) if number == 2 else None)
         database.accounts.appoint(login, seat)
     database.box.open(_council_ballot(), "open", NOW)
     assert database.records.list_awaited_former_members(NOW) == {}

@@ -68,10 +68,7 @@ def test_the_database_refuses_the_ways_around_its_triggers(with_three_entries):
 
 
 BROKEN = {
-    "a changed reason": (
-        "UPDATE audit_entries SET reason = 'khác' WHERE chain = :chain AND sequence = 2",
-        2,
-    ),
+    "a changed reason": ("UPDATE audit_entries SET reason = 'khác' WHERE chain = :chain AND sequence = 2", 2),
     "a changed time": (
         "UPDATE audit_entries SET at = (SELECT at FROM audit_entries WHERE chain <> :chain)"
         ", account_id = account_id || '.' WHERE chain = :chain AND sequence = 3",
@@ -83,10 +80,7 @@ BROKEN = {
     "a removed head": ("DELETE FROM audit_chains WHERE chain = :chain", 1),
     "another head": ("UPDATE audit_chains SET hash = 'x' WHERE chain = :chain", 3),
     "a shortened head": ("UPDATE audit_chains SET length = 2 WHERE chain = :chain", 3),
-    "a change without an entry": (
-        "UPDATE nominations SET revision = 4 WHERE unit_id <> 'so-y-te'",
-        3,
-    ),
+    "a change without an entry": ("UPDATE nominations SET revision = 4 WHERE unit_id <> 'so-y-te'", 3),
 }
 
 

@@ -48,10 +48,7 @@ def test_it_signs_from_when_it_is_bound_until_it_is_ended(database):
     end = partial(database.certificates.unbind, OWN.fingerprint, ADMINISTRATOR)
     ended = end("end", later(hours=2), "lost token")
     assert end("end", later(hours=3), "lost token") == ended
-    signs = [
-        bool(database.certificates.bound_to(SIGNER.account_id, later(hours=hours)))
-        for hours in (-1, 0, 1, 2)
-    ]
+    signs = [bool(database.certificates.bound_to(SIGNER.account_id, later(hours=hours))) for hours in (-1, 0, 1, 2)]
     assert signs == [False, True, True, False]
     with pytest.raises(WrongStage):
         end("end again", later(hours=3), "x")

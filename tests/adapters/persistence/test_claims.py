@@ -70,9 +70,7 @@ def test_a_sitting_that_ends_lets_go_of_what_has_heard_of_it(database):
     database.register.record_sitting(called_off)
     with pytest.raises(NominationNotReady, match="in_council"):
         database.register.record_sitting(samples.convened((listed,), "s-2"))
-    assert database.registered.find_lists_with_pending_signals() == (
-        step.state.chain,
-    )  # should its word be lost
+    assert database.registered.find_lists_with_pending_signals() == (step.state.chain,)  # should its word be lost
     free = _hears(database, listed, NominationAct.TAKE_OFF_AGENDA, "w2")
     assert database.registered.find_lists_with_pending_signals() == ()
     database.register.record_sitting(samples.convened((free,), "s-3"))

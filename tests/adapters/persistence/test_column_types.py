@@ -10,11 +10,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.base import UtcDateTime
 
 TABLE = Table(
-    "sample",
-    MetaData(),
-    Column("id", Integer, primary_key=True),
-    Column("at", UtcDateTime()),
-    prefixes=["TEMPORARY"],
+    "sample", MetaData(), Column("id", Integer, primary_key=True), Column("at", UtcDateTime()), prefixes=["TEMPORARY"]
 )
 HANOI = timezone(timedelta(hours=7))
 

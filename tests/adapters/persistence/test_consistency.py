@@ -331,13 +331,9 @@ def test_a_count_above_the_electorate_is_listed(awards, yes, is_listed):
     sitting, tally = convene(awards), samples.tally()
     tally = replace(tally, lines=(replace(tally.lines[0], yes=yes, no=1),))
     awards.rewrite(sitting.chain, tally=tally)
-    round_ = samples.altered(
-        samples.opened_round(), scores=samples.new_round(5).scores, tally=tally
-    )
+    round_ = samples.altered(samples.opened_round(), scores=samples.new_round(5).scores, tally=tally)
     awards.database.register.record_round(round_)
-    listed = [
-        (Invariant.ONE_VOICE, one, remedies.REVIEW) for one in (round_.state.chain, sitting.chain)
-    ]
+    listed = [(Invariant.ONE_VOICE, one, remedies.REVIEW) for one in (round_.state.chain, sitting.chain)]
     assert found(awards) == (listed if is_listed else [])
 
 

@@ -32,10 +32,7 @@ def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database):
     numberings = [_signed(database, place, kinds[place % 3]) for place in range(24)]
 
     def number_some(thread: int) -> list[str]:
-        return [
-            database.register.record_decision(step).decision.number
-            for step in numberings[thread::4]
-        ]
+        return [database.register.record_decision(step).decision.number for step in numberings[thread::4]]
 
     done, faults = race([partial(number_some, thread) for thread in range(4)])
     assert faults == []
@@ -45,9 +42,7 @@ def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database):
         assert series == list(range(1, count + 1))
 
 
-def _cancelling(
-    database: Database, name: str, kind: DecisionKind, grant_id: str = "d-old"
-) -> Step[Decision]:
+def _cancelling(database: Database, name: str, kind: DecisionKind, grant_id: str = "d-old") -> Step[Decision]:
     item = samples.at_stage(NominationStage.AWARDED)
     draft = replace(
         samples.new_decision((item.state,), name),
@@ -83,9 +78,7 @@ def test_an_award_stays_cancelled_once_its_cancellation_is_issued(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
     late = _cancelling(database, "c-2", DecisionKind.CANCEL)
-    state = database.register.record_decision(
-        _cancelling(database, "c-1", DecisionKind.CANCEL)
-    ).decision
+    state = database.register.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL)).decision
     for step in (samples.filled, samples.issued):
         state = database.register.record_decision(step(state)).decision
     assert (state.stage, state.number) == (DecisionStage.ISSUED, "01/QĐ-UBND")

@@ -58,9 +58,7 @@ def test_it_is_kept_while_the_rules_or_somebody_needs_it():
 
 
 def test_only_what_was_granted_above_the_province_is_kept_for_ever():
-    granted, refused = (
-        samples.at_stage(one).state for one in (NominationStage.FORWARDED, NominationStage.REFUSED)
-    )
+    granted, refused = (samples.at_stage(one).state for one in (NominationStage.FORWARDED, NominationStage.REFUSED))
     assert retention().keep_until(granted, "president") is None
     assert retention().keep_until(refused, "president") == date(2043, 12, 31)
     assert retention().archived_until(2023) == date(2029, 12, 31)

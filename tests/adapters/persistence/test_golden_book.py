@@ -65,9 +65,7 @@ def enter_on_paper(database, laid, number, typed=None, on=TODAY):
 
 
 def on_paper(database, name, names, number, typed=None, on=TODAY):
-    return enter_on_paper(
-        database, record(database, draft(database, name, names)), number, typed, on
-    )
+    return enter_on_paper(database, record(database, draft(database, name, names)), number, typed, on)
 
 
 def annul(database, issued):

@@ -138,9 +138,7 @@ def test_a_person_has_a_record_from_the_first_proposal_on(database):
 
 
 def test_a_decision_that_corrects_a_name_corrects_it_on_the_record(database):
-    case = store(
-        database, NominationStage.AWARDED, subject_id="nguyen-van-a", subject_name="Nguyễn Văn Á"
-    )
+    case = store(database, NominationStage.AWARDED, subject_id="nguyen-van-a", subject_name="Nguyễn Văn Á")
     said = of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"})
     database.register.record_nomination(heard(case, said))
     assert database.subject_records.subject("nguyen-van-a").name == "Nguyễn Văn A"
@@ -187,9 +185,7 @@ GRASSROOTS, PROVINCIAL = "grassroots_emulation_fighter", "provincial_emulation_f
 FORM = "provincial_certificate_of_merit"
 
 
-@pytest.mark.parametrize(
-    ("had", "asked"), [(GRASSROOTS, PROVINCIAL), (GRASSROOTS, FORM), (FORM, PROVINCIAL)]
-)
+@pytest.mark.parametrize(("had", "asked"), [(GRASSROOTS, PROVINCIAL), (GRASSROOTS, FORM), (FORM, PROVINCIAL)])
 def test_an_initiative_serves_several_titles_and_never_a_form_besides(database, had, asked):
     def case(name: str, award_id: str) -> Nomination:
         shared = () if award_id == FORM else (GRASSROOTS, PROVINCIAL)
@@ -250,14 +246,10 @@ def test_two_subjects_may_be_rewarded_for_one_deed_that_they_did_together(databa
 
 def test_of_two_cases_appraised_at_once_with_one_initiative_one_passes(database):
     cases = [
-        store(
-            database, NominationStage.IN_APPRAISAL, unit, initiatives=(f"sk-{unit}", "sk-1", "sk-2")
-        )
+        store(database, NominationStage.IN_APPRAISAL, unit, initiatives=(f"sk-{unit}", "sk-1", "sk-2"))
         for unit in ("so-y-te", UNIT, "so-giao-duc")
     ]
-    through, faults = race(
-        [partial(database.register.record_nomination, passed(case)) for case in cases]
-    )
+    through, faults = race([partial(database.register.record_nomination, passed(case)) for case in cases])
     assert len(through) == 1
     assert [type(fault) for fault in faults] == [InitiativeUsed, InitiativeUsed]
     stages = [database.records.nomination(case.id).stage for case in cases]
@@ -269,9 +261,7 @@ def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database)
     for unit, granted in ((UNIT, True), ("so-y-te", False)):
         route = (Station.APPRAISAL, Station.FORWARDING)
         asked = store(database, NominationStage.FORWARDED, unit, route=route)
-        answer = RecordHigherDecision(
-            STANDING, granted, "1234/QĐ-TTg", date(2023, 9, 1), remark="-"
-        )
+        answer = RecordHigherDecision(STANDING, granted, "1234/QĐ-TTg", date(2023, 9, 1), remark="-")
         step = done(asked, answer, f"answer-{unit}")
         database.register.record_nomination(step)
     (honour,) = database.subject_records.record(UNIT).honours
@@ -364,11 +354,7 @@ def test_an_undo_does_not_bring_back_a_number_that_was_corrected_since(database)
     sent = {"decision_id": letter.state.id, "decided_at": NOW}
     upheld = Complain(OWN_DECISION.actor, "Sai"), AnswerComplaint(STANDING, True, "Đúng")
     stale, current = (
-        record(
-            database,
-            store(database, NominationStage.FORWARDED, id=number, decision_number=number, **sent),
-            *upheld,
-        )
+        record(database, store(database, NominationStage.FORWARDED, id=number, decision_number=number, **sent), *upheld)
         for number in ("1/TTr", "2/TTr")
     )
     with pytest.raises(ActedOnSince):

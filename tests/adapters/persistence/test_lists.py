@@ -6,13 +6,7 @@ from functools import partial
 import pytest
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.nomination_queries import (
-    EVERYTHING,
-    CaseOrder,
-    Facet,
-    NominationFilter,
-    StageCount,
-)
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, CaseOrder, Facet, NominationFilter, StageCount
 from suyton.adapters.persistence.transactions import read_pages
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
@@ -26,9 +20,7 @@ from tests.adapters.persistence.samples import NOW, STANDING, act, later, office
 def filled(database: Database) -> Database:
     """Five returned dossiers, due at different times, two without a limit."""
     for number, days in enumerate((3, None, 1, 2, None)):
-        case = samples.store(
-            database, NominationStage.IN_BLOC, f"u{number}", proposed_at=later(minutes=number)
-        )
+        case = samples.store(database, NominationStage.IN_BLOC, f"u{number}", proposed_at=later(minutes=number))
         due_at = later(days=days) if days is not None else None
         samples.send_back(database, case, later(hours=10 - number), due_at)
     return database
@@ -45,19 +37,12 @@ def test_a_line_says_of_a_case_what_its_state_says(filled):
         assert [line.due_at] == limits
     assert filled.records.lines_by_id([], EVERYTHING) == {}
     some = filled.records.lines(NominationFilter(), limit=2).items
-    assert filled.records.lines_by_id([*(one.id for one in some), "x"], EVERYTHING) == {
-        one.id: one for one in some
-    }
+    assert filled.records.lines_by_id([*(one.id for one in some), "x"], EVERYTHING) == {one.id: one for one in some}
 
 
 @pytest.mark.parametrize(
     ("order", "units"),
-    [
-        (CaseOrder.NEWEST, "43210"),
-        (CaseOrder.DUE, "23014"),
-        (CaseOrder.NAME, "01234"),
-        (CaseOrder.WAITING, "43210"),
-    ],
+    [(CaseOrder.NEWEST, "43210"), (CaseOrder.DUE, "23014"), (CaseOrder.NAME, "01234"), (CaseOrder.WAITING, "43210")],
 )
 @pytest.mark.parametrize("turned", [False, True])
 @pytest.mark.parametrize("limit", [1, 2, 5])
@@ -129,8 +114,5 @@ def test_names_are_sorted_as_in_a_vietnamese_dictionary():
 def test_a_persons_tasks_are_counted_by_what_they_are_on(filled):
     filled.register.record_round(samples.opened_round())
     counts = filled.records.open_counts(officer("u2"), NOW + timedelta(days=1, hours=1))
-    assert {noun: (one.tasks, one.late) for noun, one in counts.items()} == {
-        "nomination": (1, 1),
-        "round": (1, 0),
-    }
+    assert {noun: (one.tasks, one.late) for noun, one in counts.items()} == {"nomination": (1, 1), "round": (1, 0)}
     assert filled.records.open_counts(officer("nobody"), NOW) == {}

@@ -18,29 +18,11 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act, Step
 from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting.requests import Postpone
-from suyton.domain.sitting.state import (
-    Aside,
-    DifferingOpinion,
-    Guest,
-    ItemVote,
-    Opinion,
-    SetAside,
-    StandIn,
-    TieBreak,
-)
+from suyton.domain.sitting.state import Aside, DifferingOpinion, Guest, ItemVote, Opinion, SetAside, StandIn, TieBreak
 from suyton.domain.units.organisation import Seat
 from suyton.domain.units.own_papers import OwnPapers
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import (
-    ASSIGNMENT,
-    CHAIRMAN,
-    LONG_AGO,
-    NOW,
-    SIGNER,
-    STANDING,
-    done,
-    later,
-)
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, LONG_AGO, NOW, SIGNER, STANDING, done, later
 from tests.adapters.persistence.signing_walk import to_be_signed
 
 
@@ -203,9 +185,7 @@ def test_numbers_begin_again_with_the_calendar_year_of_the_province(database):
 def test_a_signature_under_a_revoked_assignment_is_not_recorded(database):
     database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     step = _signing(database, 1)
-    database.accounts.revoke_assignment(
-        ASSIGNMENT.id, Act("revoke", CHAIRMAN, later(hours=-1), "Đi học")
-    )
+    database.accounts.revoke_assignment(ASSIGNMENT.id, Act("revoke", CHAIRMAN, later(hours=-1), "Đi học"))
     with pytest.raises(NoLiveAssignment):
         database.register.record_decision(step)
     assert database.records.decision("d-1").stage is DecisionStage.IN_SIGNING

@@ -20,9 +20,7 @@ def _proposed_and_returned(database: Database, unit_id: str) -> None:
 
 
 def test_places_have_no_gap_whoever_writes_and_asks_at_once(database):
-    writing: list[Callable[[], object]] = [
-        partial(_proposed_and_returned, database, unit) for unit in UNITS
-    ]
+    writing: list[Callable[[], object]] = [partial(_proposed_and_returned, database, unit) for unit in UNITS]
     asking: list[Callable[[], object]] = [database.order.last] * 3
     _, faults = race([*writing, *asking])
     assert faults == []
@@ -45,9 +43,7 @@ def test_who_reads_on_finds_what_came_since(database):
     assert (first.place, first.sealed.entry.tag) == (seen + 1, "unit:nomination:proposed")
 
 
-@pytest.mark.parametrize(
-    "change", ["UPDATE audit_places SET place = 9", "DELETE FROM audit_places"]
-)
+@pytest.mark.parametrize("change", ["UPDATE audit_places SET place = 9", "DELETE FROM audit_places"])
 def test_a_place_is_given_once(database, change):
     _proposed_and_returned(database, UNITS[0])
     database.order.last()

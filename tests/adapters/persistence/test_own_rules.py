@@ -16,14 +16,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Ratio
-from suyton.domain.units.centre import (
-    Centre,
-    CentreStage,
-    OnOwnRules,
-    SetDay,
-    SetRule,
-    TakeBackRule,
-)
+from suyton.domain.units.centre import Centre, CentreStage, OnOwnRules, SetDay, SetRule, TakeBackRule
 from suyton.domain.units.organisation import Council, Province
 from tests.adapters.persistence.samples import NOW, store
 from tests.adapters.persistence.test_certificates import ADMINISTRATOR
@@ -31,22 +24,11 @@ from tests.factories.blanks import MERIT, pack_of
 from tests.fixtures.province import rule_packs
 
 PROVINCE = Province("bac-kan", "Tỉnh Bắc Kạn", "so-noi-vu", "Sở Nội vụ", "hd")
-QUORUM = SetRule(
-    ADMINISTRATOR, "council_ballot.quorum", ("3/4",), "Quyết định 12/2026/QĐ-UBND", is_checked=True
-)
-DAY = SetDay(
-    ADMINISTRATOR,
-    date(2027, 6, 11),
-    is_worked=False,
-    occasion="Lễ",
-    source="40/QĐ",
-    is_checked=True,
-)
+QUORUM = SetRule(ADMINISTRATOR, "council_ballot.quorum", ("3/4",), "Quyết định 12/2026/QĐ-UBND", is_checked=True)
+DAY = SetDay(ADMINISTRATOR, date(2027, 6, 11), is_worked=False, occasion="Lễ", source="40/QĐ", is_checked=True)
 
 
-def set_by(
-    database: Database, request: OnOwnRules, key: str, before: OwnRules | None = None
-) -> None:
+def set_by(database: Database, request: OnOwnRules, key: str, before: OwnRules | None = None) -> None:
     """As the service does it; ``before`` is what somebody looked at who was slower than others."""
     account = Account(ADMINISTRATOR.account_id, "quan-tri", ADMINISTRATOR.name)
     database.accounts.save_account(account, None)
@@ -71,9 +53,7 @@ def books(database: Database) -> KeptRulebooks:
     return archive_rulebooks(rule_packs(), database.rulebooks)
 
 
-def test_the_next_case_goes_by_a_new_rule_in_every_process_and_an_older_one_does_not(
-    database, books
-):
+def test_the_next_case_goes_by_a_new_rule_in_every_process_and_an_older_one_does_not(database, books):
     elsewhere = archive_rulebooks(rule_packs(), database.rulebooks)
     older = opened(database, elsewhere, "so-y-te")
     set_by(database, QUORUM, "k1")
@@ -88,11 +68,7 @@ def test_every_edition_can_be_read_when_others_have_followed(database, books):
     first = opened(database, books, "so-y-te")
     set_by(database, TakeBackRule(ADMINISTRATOR, QUORUM.rule), "k2")
     edition, book = books.read(PROVINCE.id, first.pack_id)
-    assert (edition.id, edition.sha256, quorum(book)) == (
-        first.pack_id,
-        first.pack_sha256,
-        Ratio(3, 4),
-    )
+    assert (edition.id, edition.sha256, quorum(book)) == (first.pack_id, first.pack_sha256, Ratio(3, 4))
     assert books.in_force(PROVINCE.id).editions() == rule_packs().editions()
     with pytest.raises(RulesMissing):
         books.of(replace(first, pack_sha256="00" * 32))

@@ -8,27 +8,12 @@ import pytest
 from suyton.adapters.persistence.accounts import Account
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.requests import (
-    CorrectEntry,
-    Draft,
-    HandInSigned,
-    IssueOnPaper,
-    Reassign,
-    WordMerit,
-)
+from suyton.domain.decision.requests import CorrectEntry, Draft, HandInSigned, IssueOnPaper, Reassign, WordMerit
 from suyton.domain.errors import DayBeforeDraft, DomainError, DrafterCannotIssue
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.wording import Wording
 from tests.adapters.persistence import samples
-from tests.adapters.persistence.samples import (
-    ASSIGNMENT,
-    CHAIRMAN,
-    CLERK,
-    NOW,
-    PAPER,
-    SIGNER,
-    STANDING,
-)
+from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, CLERK, NOW, PAPER, SIGNER, STANDING
 
 SCAN = replace(PAPER, sha256="ef" * 32)
 

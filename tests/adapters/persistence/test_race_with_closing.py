@@ -46,9 +46,7 @@ class Race:
 
     def send(self, database: Database, sent: Sent) -> None:
         try:
-            receipt = database.box.cast(
-                BALLOT.id, officer(sent.voter_id), sent.choices, sent.key, NOW
-            )
+            receipt = database.box.cast(BALLOT.id, officer(sent.voter_id), sent.choices, sent.key, NOW)
         except (AlreadyVoted, BallotClosed) as refusal:
             self.refused[sent].append(refusal)
         else:
@@ -64,9 +62,7 @@ def requests() -> list[Sent]:
     by_lot = random.Random(4)
     first = [Sent(voter.id, f"{voter.id}:1", by_lot.choice(PAPERS)) for voter in BALLOT.roll]
     again = first[:100]
-    second = [
-        Sent(one.voter_id, f"{one.voter_id}:2", by_lot.choice(PAPERS)) for one in first[50:150]
-    ]
+    second = [Sent(one.voter_id, f"{one.voter_id}:2", by_lot.choice(PAPERS)) for one in first[50:150]]
     sent = [*first, *again, *second]
     by_lot.shuffle(sent)
     return sent
@@ -78,9 +74,7 @@ def services(database_url: str, ballot_keys: FolderKeys) -> Iterator[tuple[Datab
 
     In service, whoever waits too long for one is asked to come again. Here nobody comes again.
     """
-    connected = partial(
-        Database.connect, database_url, ballot_keys=ballot_keys, wait_seconds=PATIENCE_SECONDS
-    )
+    connected = partial(Database.connect, database_url, ballot_keys=ballot_keys, wait_seconds=PATIENCE_SECONDS)
     with connected() as one, connected() as other:
         yield one, other
 
@@ -89,9 +83,7 @@ def services(database_url: str, ballot_keys: FolderKeys) -> Iterator[tuple[Datab
 def raced(services: tuple[Database, Database]) -> Race:
     services[0].box.open(BALLOT, "open", NOW)
     told = Race()
-    sending = [
-        partial(told.send, services[place % 2], sent) for place, sent in enumerate(requests())
-    ]
+    sending = [partial(told.send, services[place % 2], sent) for place, sent in enumerate(requests())]
     # Both databases serve those who wait about in the order they came: the closing comes amid.
     middle = len(sending) // 2
     sending.insert(middle, partial(close, services[0]))
@@ -109,11 +101,7 @@ def test_a_thousand_papers_against_the_closing_all_end_in_one_paper_or_a_refusal
     published = counted(database)
     receipts = {receipt.paper: receipt for given in raced.given.values() for receipt in given}
     marked = database.box.turnout(BALLOT.id)
-    casts = [
-        sealed
-        for sealed in database.records.chain(f"ballot:{BALLOT.id}")
-        if sealed.entry.tag == CAST_TAG
-    ]
+    casts = [sealed for sealed in database.records.chain(f"ballot:{BALLOT.id}") if sealed.entry.tag == CAST_TAG]
     assert set(in_box) == set(published.sealed) == set(receipts)
     assert len(in_box) == len(published.sealed) == marked.cast == len(casts) == len(raced.given)
     assert {voter.id for voter in BALLOT.roll} - {voter.id for voter in marked.awaited} == {

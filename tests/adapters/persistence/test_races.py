@@ -62,9 +62,7 @@ def test_one_act_delivered_many_times_at_once_gives_one_receipt(database):
 
 def test_fifty_papers_at_once_from_one_unit_are_one_paper(database):
     database.box.open(BALLOT, "open", NOW)
-    casts = [
-        partial(database.box.cast, BALLOT.id, officer("u1"), YES, f"u1:{n}", NOW) for n in range(50)
-    ]
+    casts = [partial(database.box.cast, BALLOT.id, officer("u1"), YES, f"u1:{n}", NOW) for n in range(50)]
     done, faults = race(casts)
     assert len(done) == 1
     assert {type(fault) for fault in faults} == {AlreadyVoted}
@@ -85,10 +83,7 @@ def test_one_paper_sent_many_times_at_once_gives_one_receipt(database):
 def test_the_last_word_of_the_outbox_tells_the_whole_turnout(database):
     database.box.open(BALLOT, "open", NOW)
     _, faults = race(
-        [
-            partial(database.box.cast, BALLOT.id, officer(voter.id), YES, f"{voter.id}:k", NOW)
-            for voter in BALLOT.roll
-        ]
+        [partial(database.box.cast, BALLOT.id, officer(voter.id), YES, f"{voter.id}:k", NOW) for voter in BALLOT.roll]
     )
     assert faults == []
     told = [word.turnout.cast for word in database.outbox.pending(100)]

@@ -50,9 +50,7 @@ def test_the_latest_year_comes_first(filled):
     assert _units(filled)[:4] == ["u7", "u8", "u9", "u0"]
 
 
-@pytest.mark.parametrize(
-    "typed", ["Dân tộc", "dân TỘC", "dan toc", "ban dan", "tộc ban", "Ban Dân tộc"]
-)
+@pytest.mark.parametrize("typed", ["Dân tộc", "dân TỘC", "dan toc", "ban dan", "tộc ban", "Ban Dân tộc"])
 def test_a_name_is_found_however_it_is_typed(database, typed):
     database.register.record_nomination(samples.proposed("ban-dan-toc"))
     database.register.record_nomination(samples.proposed("so-y-te"))
@@ -118,9 +116,7 @@ def test_history_is_filtered_by_each_field(filled):
 def test_the_history_tells_who_acted_for_whom_on_a_units_cases(database):
     database.accounts.assign(samples.ASSIGNMENT, samples.CHAIRMAN, "assign", samples.LONG_AGO)
     for unit in ("u1", "u2"):
-        listed = samples.store(
-            database, NominationStage.AWAITING_DECISION, unit, decision_id=f"d-{unit}"
-        )
+        listed = samples.store(database, NominationStage.AWAITING_DECISION, unit, decision_id=f"d-{unit}")
         draft = samples.drafted((listed,), f"d-{unit}")
         database.register.record_decision(to_be_signed(database, draft))
     signed = _keys(database, for_another=True, cases_of=("u1", 2023))

@@ -9,16 +9,7 @@ from suyton.domain.procedure import Step
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting.state import ItemVote, SittingStage
-from tests.adapters.persistence.samples import (
-    NOW,
-    at_stage,
-    convened,
-    drafted,
-    later,
-    opened_round,
-    store,
-    unit_ballot,
-)
+from tests.adapters.persistence.samples import NOW, at_stage, convened, drafted, later, opened_round, store, unit_ballot
 
 
 def on(database: Database, changed: BlocRound) -> BlocRound:

@@ -81,15 +81,10 @@ def test_a_backup_that_was_cut_off_changes_nothing(stores, tmp_path):
     assert describe(stores.databases["register"]) == after
 
 
-def test_nothing_is_put_back_under_a_service_in_a_role_of_its_own(
-    stores, postgres_server, tmp_path
-):
+def test_nothing_is_put_back_under_a_service_in_a_role_of_its_own(stores, postgres_server, tmp_path):
     taken = taken_in(stores, tmp_path)
     name = make_url(stores.databases["register"]).database
-    with (
-        psycopg.connect(f"{postgres_server}/{name}"),
-        pytest.raises(CannotStart, match="1 connections still use"),
-    ):
+    with psycopg.connect(f"{postgres_server}/{name}"), pytest.raises(CannotStart, match="1 connections still use"):
         restore_backup(stores, taken)
 
 

@@ -118,9 +118,7 @@ def test_a_case_outlives_the_pack_that_judges_it(database, home):
 def test_a_kept_rulebook_counts_working_days_by_the_present_calendar(database, home):
     book = RulePacks.load(home).for_year(2023)
     database.rulebooks.keep([replace(book, pack_sha256="ab" * 32, days_off=())], NOW)
-    case = replace(
-        _opened_under(database, replace(book, pack_sha256="ab" * 32)), pack_reason="then"
-    )
+    case = replace(_opened_under(database, replace(book, pack_sha256="ab" * 32)), pack_reason="then")
     _write(home, HEAD, "version =", "version = 9 #")
     books = _start(database, home)
     assert books.of(case).days_off == book.days_off
@@ -135,17 +133,11 @@ def test_a_pack_that_no_case_uses_may_change_freely(database, home):
 
 
 def _settings(url: str, tmp_path: Path) -> dict[str, str]:
-    return {
-        "SUYTON_DATABASE_URL": url,
-        "SUYTON_TEMPORAL_ADDRESS": "127.0.0.1:1",
-        "SUYTON_STORE_DIR": str(tmp_path),
-    }
+    return {"SUYTON_DATABASE_URL": url, "SUYTON_TEMPORAL_ADDRESS": "127.0.0.1:1", "SUYTON_STORE_DIR": str(tmp_path)}
 
 
 @pytest.mark.parametrize("command", ["migrate", "api"])
-def test_no_process_starts_on_a_pack_that_changed(
-    database, database_url, tmp_path, capsys, command
-):
+def test_no_process_starts_on_a_pack_that_changed(database, database_url, tmp_path, capsys, command):
     book = replace(rule_packs().for_year(2023), pack_sha256="ab" * 32)
     _opened_under(database, book)
     assert run([command], _settings(database_url, tmp_path)) == 1
@@ -153,9 +145,7 @@ def test_no_process_starts_on_a_pack_that_changed(
     assert told.startswith("Rule pack 2024-01.5 was changed")
 
 
-def test_migrating_asks_for_the_database_alone_and_keeps_the_packs_of_this_version(
-    database, database_url
-):
+def test_migrating_asks_for_the_database_alone_and_keeps_the_packs_of_this_version(database, database_url):
     asked = {"SUYTON_DATABASE_URL": database_url, "SUYTON_PROVINCE_OVERLAY": "bac-kan"}
     assert run(["migrate"], asked) == 0
     for book in rule_packs().packs():

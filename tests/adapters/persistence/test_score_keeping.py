@@ -48,9 +48,7 @@ def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database):
     assert database.records.round(round_.id) == filled.state
     (sheet,) = filled.sheets
     assert database.records.score_sheets(filled.state) == {sheet.sha256: sheet}
-    (entry,) = [
-        one.entry for one in database.records.chain(round_.chain) if one.entry.key == "self"
-    ]
+    (entry,) = [one.entry for one in database.records.chain(round_.chain) if one.entry.key == "self"]
     assert entry.facts["sheet_sha256"] == sheet.sha256
     assert database.records.round(round_.id).table == replace(TABLE, version=1)
 
@@ -71,12 +69,8 @@ def test_every_version_of_the_table_is_kept(database):
     round_ = with_table(database)
     round_ = adopted(database, round_, replace(TABLE, bonus_maximum=Decimal(3)), "again")
     with database.engine.connect() as connection:
-        rows = connection.execute(
-            select(ScoreTableRow.version, ScoreTableRow.sha256, ScoreTableRow.content)
-        ).all()
-    assert [(row.version, row.content.sha256) for row in rows] == [
-        (row.version, row.sha256) for row in rows
-    ]
+        rows = connection.execute(select(ScoreTableRow.version, ScoreTableRow.sha256, ScoreTableRow.content)).all()
+    assert [(row.version, row.content.sha256) for row in rows] == [(row.version, row.sha256) for row in rows]
     assert len(rows) == 2
     assert rows[-1].content == round_.table
 
@@ -100,9 +94,7 @@ def test_a_sheet_altered_or_removed_in_the_database_breaks_the_chain_that_names_
     database.register.record_round(step, step.sheets)
     assert list(database.records.broken_links()) == []
     raised = (replace(step.sheets[0].lines[0], points=Decimal(60)), *step.sheets[0].lines[1:])
-    change = (
-        update(ScoreSheetRow).values(lines=raised) if spoil == "altered" else delete(ScoreSheetRow)
-    )
+    change = update(ScoreSheetRow).values(lines=raised) if spoil == "altered" else delete(ScoreSheetRow)
     with database.engine.begin() as connection:
         connection.execute(change)
     (broken,) = database.records.broken_links()

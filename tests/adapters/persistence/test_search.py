@@ -39,9 +39,7 @@ def found(database: Database, text: str, visibility: Visibility = EVERYTHING) ->
     return [one.subject for one in database.records.find(text, visibility)]
 
 
-@pytest.mark.parametrize(
-    "typed", ["Hạnh", "hanh", "HẠNH thị", unicodedata.normalize("NFD", "Hạnh")]
-)
+@pytest.mark.parametrize("typed", ["Hạnh", "hanh", "HẠNH thị", unicodedata.normalize("NFD", "Hạnh")])
 def test_a_person_is_found_however_the_name_is_typed(filled, typed):
     assert found(filled, typed) == ["account:hanh"]
 
@@ -64,9 +62,7 @@ def test_a_unit_is_found_by_its_old_name_and_says_so(filled):
     assert filled.records.find("tôn giáo", EVERYTHING)[0].facts == {}
 
 
-@pytest.mark.parametrize(
-    "typed", ["tôn giáo", "ban dan toc", "Sở Dân tộc và Tôn giáo 2023", "sdttg"]
-)
+@pytest.mark.parametrize("typed", ["tôn giáo", "ban dan toc", "Sở Dân tộc và Tôn giáo 2023", "sdttg"])
 def test_a_units_cases_are_found_by_every_name_it_ever_had(filled, typed):
     """One proposed under the old name by the new one, and the other way round."""
     assert "nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag" in found(filled, typed)
@@ -87,8 +83,5 @@ def test_nobody_finds_what_they_may_not_read(filled):
     assert found(filled, "02/qd", of_health) == []
     assert found(filled, "hội đồng", of_health) == []
     assert found(filled, "2023.vhxh", of_health) == [samples.new_nomination("so-y-te").chain]
-    assert (
-        found(filled, "2023.vhxh", Visibility(False, round_ids=("2023.vhxh",)))[0]
-        == "round:2023.vhxh"
-    )
+    assert found(filled, "2023.vhxh", Visibility(False, round_ids=("2023.vhxh",)))[0] == "round:2023.vhxh"
     assert found(filled, "ban dân tộc", of_health) == ["unit:ban-dan-toc"]

@@ -10,12 +10,7 @@ from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibilit
 from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.audit import Entry
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.decision import (
-    ENTRY_ANNULLED,
-    ENTRY_CORRECTED,
-    ISSUED_ON_PAPER,
-    SIGNED_FILE_HANDED_IN,
-)
+from suyton.domain.decision.decision import ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER, SIGNED_FILE_HANDED_IN
 from suyton.domain.nomination.procedure import NominationStage
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW
@@ -75,9 +70,7 @@ def test_a_paper_counts_on_its_own_date(database, write):
     write((ISSUED_ON_PAPER, VICE | {"dated_on": "2023-10-31"}))
     november = datetime(2023, 11, 1, tzinfo=HANOI)
     assert signatures(database, signatures=True, since=november) == []
-    assert signatures(
-        database, signatures=True, since=november - timedelta(days=1), before=november
-    )
+    assert signatures(database, signatures=True, since=november - timedelta(days=1), before=november)
 
 
 def test_an_earlier_number_finds_its_decision_for_those_who_may_read_it(database, write):

@@ -12,9 +12,7 @@ from tests.adapters.persistence.samples import NOW, later
 
 
 def wanted(sending: str = "chu-tich:k", *ids: str, hours: float = 0) -> SigningBatch:
-    return signing_batch.begin_batch(
-        sending, "chu-tich", BatchAct.SIGN, ids or ("d-2", "d-1"), later(hours=hours)
-    )
+    return signing_batch.begin_batch(sending, "chu-tich", BatchAct.SIGN, ids or ("d-2", "d-1"), later(hours=hours))
 
 
 REFUSED = BatchItem("d-2", ItemStanding.FAILED, "no_live_assignment", {"signer": "Lê Thị Hạnh"})

@@ -83,13 +83,9 @@ STATES = sorted(
 def test_the_columns_that_are_asked_follow_from_the_state(row_kind):
     columns = row_kind.__table__.columns
     state = full(columns["state"].type.kind)
-    drawn = (
-        {column.name for column in columns} - {"state"} - BESIDE.get(row_kind.__tablename__, set())
-    )
+    drawn = {column.name for column in columns} - {"state"} - BESIDE.get(row_kind.__tablename__, set())
     row = row_kind(state=state)
-    assert {name: getattr(row, name) for name in drawn} == {
-        name: getattr(state, name) for name in drawn
-    }
+    assert {name: getattr(row, name) for name in drawn} == {name: getattr(state, name) for name in drawn}
 
 
 def test_a_case_of_before_a_field_was_there_has_its_default(database):

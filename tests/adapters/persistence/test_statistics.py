@@ -16,10 +16,7 @@ def test_honours_are_counted_by_sort_and_year(database):
     database.register.record_nomination(samples.proposed("u3"))
     samples.store(database, NominationStage.FORWARDED, "u4")
     figures = database.records.figures(NominationFilter(year=2023), NOW)
-    assert [(one.unit_id, one.bloc_id, one.cases) for one in figures.honoured] == [
-        ("u1", "vhxh", 1),
-        ("u2", "vhxh", 1),
-    ]
+    assert [(one.unit_id, one.bloc_id, one.cases) for one in figures.honoured] == [("u1", "vhxh", 1), ("u2", "vhxh", 1)]
     assert figures.years == {2023: 2, 2022: 1}
     of_u2 = NominationFilter(visible_to=Visibility(False, unit_ids=("u2",)))
     assert database.records.figures(of_u2, NOW).years == {2023: 1}

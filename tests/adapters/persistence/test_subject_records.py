@@ -5,13 +5,7 @@ import pytest
 from suyton.adapters.persistence.database import Database
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import (
-    FactInvalid,
-    IdempotencyKeyReused,
-    NotAuthorised,
-    Unknown,
-    WrongStage,
-)
+from suyton.domain.errors import FactInvalid, IdempotencyKeyReused, NotAuthorised, Unknown, WrongStage
 from suyton.domain.record.record import Rating, RatingLevel
 from suyton.domain.units.organisation import Province, Unit
 from tests.adapters.persistence.samples import NOW, STANDING, later, officer, someone
@@ -26,9 +20,7 @@ CHAIN = f"subject:{UNIT}"
 @pytest.fixture
 def database(database: Database) -> Database:
     """With one province and one unit."""
-    database.organisation.save_province(
-        Province("bac-kan", "Tỉnh Bắc Kạn", "so-noi-vu", "Sở Nội vụ", "hoi-dong-tdkt")
-    )
+    database.organisation.save_province(Province("bac-kan", "Tỉnh Bắc Kạn", "so-noi-vu", "Sở Nội vụ", "hoi-dong-tdkt"))
     database.organisation.save_unit(Unit(UNIT, "Ban Dân tộc"))
     return database
 

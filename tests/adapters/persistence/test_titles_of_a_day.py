@@ -24,9 +24,7 @@ def title(database: Database, name: str, prize: int, year: int = 2023) -> Step[D
     return samples.altered(draft, is_title=True, recipients=names)
 
 
-@pytest.mark.parametrize(
-    ("year", "later", "left"), [(2023, 0, 0), (2022, 0, 5), (2023, 1, 5)], ids=str
-)
+@pytest.mark.parametrize(("year", "later", "left"), [(2023, 0, 0), (2022, 0, 5), (2023, 1, 5)], ids=str)
 def test_the_second_title_brings_only_what_it_brings_more(database, year, later, left):
     """The flag brings 8; the other title 5, alike, for another year, or on another day."""
     database.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)

@@ -20,18 +20,14 @@ from tests.support.not_run import needs_postgresql
 BEYOND = datetime.fromisoformat("9999-12-31T23:59:59-12:00")
 
 
-@pytest.mark.parametrize(
-    ("value", "kind"), [("\ud800", String()), (10**25, Integer()), (BEYOND, UtcDateTime())]
-)
+@pytest.mark.parametrize(("value", "kind"), [("\ud800", String()), (10**25, Integer()), (BEYOND, UtcDateTime())])
 def test_what_no_database_takes_is_refused_for_good(database, value, kind):
     with pytest.raises(Unrecordable), Transactions(database.engine).read() as session:
         session.execute(select(cast(bindparam("given", value, kind), kind)))
 
 
 @needs_postgresql
-@pytest.mark.parametrize(
-    "name", ["NUL \0", secrets.token_hex(20_000)], ids=["NUL", "longer than an index holds"]
-)
+@pytest.mark.parametrize("name", ["NUL \0", secrets.token_hex(20_000)], ids=["NUL", "longer than an index holds"])
 def test_what_postgresql_alone_does_not_take_is_refused_too(postgres_url, name):
     with Database.connect(postgres_url) as database:
         transactions = Transactions(database.engine)

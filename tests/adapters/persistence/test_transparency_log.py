@@ -90,10 +90,7 @@ def test_full_tiles_are_kept_and_say_the_same_as_the_book(logged):
 
 FIRST, SECOND = (f"(SELECT entry_id FROM audit_places WHERE place = {one})" for one in (1, 2))
 EDITED = f"UPDATE audit_entries SET account_name = 'Người khác' WHERE id = {SECOND}"
-DELETED = (
-    f"DELETE FROM audit_entries WHERE id = {FIRST}",
-    "DELETE FROM audit_places WHERE place = 1",
-)
+DELETED = (f"DELETE FROM audit_entries WHERE id = {FIRST}", "DELETE FROM audit_places WHERE place = 1")
 COLUMNS = (
     "tag, at, account_id, account_name, role, scope_id, stage_from, stage_to, reason, on_behalf_of, "
     "attachments, facts, state_sum, salt, told_sum, previous_hash, hash, noun"
@@ -107,12 +104,7 @@ INSERTED = (
 REORDERED = (
     "UPDATE audit_places SET place = 0 WHERE place = 2",  # before the first
 )
-REWRITTEN = {
-    "edited": (EDITED,),
-    "deleted": DELETED,
-    "inserted": INSERTED,
-    "reordered": REORDERED,
-}
+REWRITTEN = {"edited": (EDITED,), "deleted": DELETED, "inserted": INSERTED, "reordered": REORDERED}
 
 
 @pytest.fixture

@@ -210,9 +210,7 @@ def test_a_merged_units_award_is_printed_under_the_unit_that_carries_on(province
 def test_a_change_that_is_still_ahead_leaves_the_name_as_it_is(province):
     province.units.rename("ban-dan-toc", NEXT_YEARS_NAME, STANDING, "k", NOW)
     issued = signed_on(province, datetime(2024, 1, 9, 16, tzinfo=UTC))
-    assert [(one.unit_name, one.name_at_achievement) for one in issued.recipients] == [
-        ("Ban Dân tộc", "")
-    ]
+    assert [(one.unit_name, one.name_at_achievement) for one in issued.recipients] == [("Ban Dân tộc", "")]
     assert set(province.records.chain(issued.chain)[-2].entry.facts) == {"sha256"}
 
 

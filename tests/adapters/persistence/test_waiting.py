@@ -26,11 +26,7 @@ def test_who_has_waited_goes_on_waiting_since_then(database):
     after = samples.scored(step.state, "u1", "90", "k2")
     later_on = samples.altered(after, stage_since=later(days=1))
     database.register.record_round(later_on)
-    scores = [
-        task
-        for task in database.records.awaited(step.state.chain)
-        if task.act == "submit_self_score"
-    ]
+    scores = [task for task in database.records.awaited(step.state.chain) if task.act == "submit_self_score"]
     assert [(task.scope_id, task.since) for task in scores] == [("u0", NOW), ("u2", NOW)]
     assert {task.until for task in scores} == {later(days=20)}
 
@@ -47,10 +43,10 @@ def test_a_person_sees_what_waits_for_their_live_capacities(database):
     assert acts(Appointment(Role.UNIT_OFFICER, "u1", later(days=1))) == []
     assert acts(Appointment(Role.BLOC_LEADER, "u1", LONG_AGO)) == []
     # What has no limit comes after what has one.
-    assert acts(
-        Appointment(Role.BLOC_LEADER, "vhxh", LONG_AGO),
-        Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO),
-    ) == ["submit_self_score", "adopt_scores"]
+    assert acts(Appointment(Role.BLOC_LEADER, "vhxh", LONG_AGO), Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO)) == [
+        "submit_self_score",
+        "adopt_scores",
+    ]
 
 
 def test_near_a_case_are_the_tasks_for_the_acts_that_it_awaits(database):

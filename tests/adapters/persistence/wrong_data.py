@@ -10,22 +10,12 @@ from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit_log import NOBODY, append_entry, lock_chain
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.tables.cases import (
-    DecisionRow,
-    NominationRow,
-    RoundRow,
-    SittingRow,
-)
+from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.domain.audit import Entry
 from suyton.domain.authority import PROCESS, Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import outcomes
-from suyton.domain.decision.decision import (
-    Decision,
-    DecisionKind,
-    recipients_of,
-    recipients_of_change,
-)
+from suyton.domain.decision.decision import Decision, DecisionKind, recipients_of, recipients_of_change
 from suyton.domain.decision.issue import add_prizes
 from suyton.domain.decision.requests import Draft, IssueOnPaper
 from suyton.domain.documents import DocumentReference
@@ -44,12 +34,7 @@ from tests.fixtures.province import rule_packs
 
 TODAY = NOW.astimezone(HANOI).date()
 PERSON = "p-tam"
-ROWS = {
-    "nomination": NominationRow,
-    "round": RoundRow,
-    "sitting": SittingRow,
-    "decision": DecisionRow,
-}
+ROWS = {"nomination": NominationRow, "round": RoundRow, "sitting": SittingRow, "decision": DecisionRow}
 
 
 class Awards:
@@ -85,9 +70,7 @@ class Awards:
         draft = replace(draft, ground=CancellationGround.FALSE_DECLARATION)
         return self.issue(draft, number, **terms)
 
-    def _change(
-        self, grant: Decision, number: int, kind: DecisionKind, names: dict[str, str]
-    ) -> Decision:
+    def _change(self, grant: Decision, number: int, kind: DecisionKind, names: dict[str, str]) -> Decision:
         cases = [self.case(one.nomination_id) for one in grant.standing]
         return replace(
             samples.new_decision((), f"d-{number}"),
@@ -103,9 +86,7 @@ class Awards:
         draft = self._record(replace(blank, signer_role=Role.CHAIRMAN), Draft(STANDING))
         self.signal(outcomes.when_placed(draft))
         self.database.paper_entries.record_print(draft, NOW, shows_version=True)
-        scan = DocumentReference(
-            f"{number:064}", 1, "application/pdf", "scan.pdf", "paper_original"
-        )
+        scan = DocumentReference(f"{number:064}", 1, "application/pdf", "scan.pdf", "paper_original")
         issued = self._record(draft, IssueOnPaper(CLERK, number, TODAY, scan=scan))
         if is_heard:
             self.signal(outcomes.when_issued(issued))

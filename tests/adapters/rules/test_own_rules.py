@@ -6,24 +6,10 @@ from datetime import date
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.own import (
-    SETTABLE,
-    awards_with,
-    list_valid_routes,
-    path_of,
-    suppose_rule,
-    write_as_typed,
-)
+from suyton.adapters.rules.own import SETTABLE, awards_with, list_valid_routes, path_of, suppose_rule, write_as_typed
 from suyton.domain.calendar import is_working_day
 from suyton.domain.decision.issue import calculate_prize
-from suyton.domain.errors import (
-    AlreadySo,
-    AwardUnknown,
-    RuleBelowLaw,
-    RuleUnfounded,
-    RuleValueWrong,
-    Unknown,
-)
+from suyton.domain.errors import AlreadySo, AwardUnknown, RuleBelowLaw, RuleUnfounded, RuleValueWrong, Unknown
 from suyton.domain.rules.edition import Origin, differences
 from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
@@ -213,9 +199,7 @@ def test_a_prize_is_written_with_a_comma_or_a_point():
 
 def test_a_prize_of_ones_own_goes_with_the_same_order():
     book = latest_with(rule("prize.collective", "20; 15; 9", award_id="state_order"))
-    order = next(
-        one for one in book.award("state_order").orders if one.endswith("Lao động” hạng Nhất")
-    )
+    order = next(one for one in book.award("state_order").orders if one.endswith("Lao động” hạng Nhất"))
     unit = SubjectKind.COLLECTIVE
     assert calculate_prize(book.award("state_order"), unit, book, TODAY, order) == 50_600_000
 

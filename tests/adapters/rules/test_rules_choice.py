@@ -18,12 +18,7 @@ CERTIFICATE = "provincial_certificate_of_merit"
 
 def test_the_packs_are_what_the_port_asks_for(packs):
     port: Rulebooks = packs
-    assert [book.pack_id for book in port.packs()] == [
-        "2017-10.2",
-        "2024-01.5",
-        "2025-07.5",
-        "2026-10.5",
-    ]
+    assert [book.pack_id for book in port.packs()] == ["2017-10.2", "2024-01.5", "2025-07.5", "2026-10.5"]
 
 
 @pytest.mark.parametrize(
@@ -57,9 +52,7 @@ def test_the_reason_for_2023_names_the_transitional_article(packs):
         (2023, date(2023, 12, 27), "2024-01.5"),
     ],
 )
-def test_since_the_law_of_2026_a_dossier_goes_by_the_day_it_was_received(
-    packs, year, received, pack_id
-):
+def test_since_the_law_of_2026_a_dossier_goes_by_the_day_it_was_received(packs, year, received, pack_id):
     assert packs.for_case(CommendationKind.MERIT, year, received).pack_id == pack_id
 
 

@@ -63,9 +63,7 @@ def test_this_text_has_the_hash_that_it_always_had():
 
 @pytest.mark.parametrize("term", [term for term in TERMS if hasattr(term, "citation")])
 def test_a_field_that_a_term_gets_later_counts_only_once_it_says_something(term):
-    grown = make_dataclass(
-        type(term).__name__, [("later", str, field(default=""))], bases=(type(term),), frozen=True
-    )
+    grown = make_dataclass(type(term).__name__, [("later", str, field(default=""))], bases=(type(term),), frozen=True)
     said = {name: getattr(term, name) for name in type(term).__dataclass_fields__}  # type: ignore[attr-defined]
     before = hash_with(Provision(term, SOURCE))
     assert hash_with(Provision(grown(**said), SOURCE)) == before

@@ -145,9 +145,7 @@ def test_a_pack_cannot_leave_out_what_its_base_never_had(rule_files):
         (CommendationKind.EXTERNAL, date(2025, 7, 1), "2025-07.5"),
     ],
 )
-def test_a_sudden_achievement_is_judged_by_the_rules_of_its_day_of_receipt(
-    packs, kind, received, pack_id
-):
+def test_a_sudden_achievement_is_judged_by_the_rules_of_its_day_of_receipt(packs, kind, received, pack_id):
     book = packs.for_case(kind, 2023, received)
     assert book.pack_id == pack_id
     day = "01/01/2024" if kind is CommendationKind.MERIT else f"{received:%d/%m/%Y}"

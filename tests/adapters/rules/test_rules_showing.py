@@ -41,9 +41,7 @@ def test_an_award_is_shown_with_what_holds_by_default_and_nothing_twice(edition)
     for award_id in edition.award_ids:
         found = [one.rest for one in edition.of_award(award_id)]
         assert len(found) == len(set(found))
-        assert {"decided_by", "dossier", "council_ballot.threshold", "bloc_ballot.quorum"} <= set(
-            found
-        )
+        assert {"decided_by", "dossier", "council_ballot.threshold", "bloc_ballot.quorum"} <= set(found)
 
 
 def test_an_edition_or_award_that_is_not_there_is_unknown():

@@ -113,9 +113,7 @@ confirmed = false
         (WORKERS, "1/2", "4/5", "Luật 06/2022/QH15 Điều 27 khoản 1"),
     ],
 )
-def test_a_province_may_ask_for_more_than_the_state_and_not_for_less(
-    rule_files, text, less, more, article
-):
+def test_a_province_may_ask_for_more_than_the_state_and_not_for_less(rule_files, text, less, more, article):
     rule_files.append(OVERLAY, text.format(share=less))
     refusal = rule_files.refusal()
     assert refusal.file == "overlays/bac-kan.toml"
@@ -126,9 +124,7 @@ def test_a_province_may_ask_for_more_than_the_state_and_not_for_less(
 
 def test_an_invented_quotation_is_not_taken_for_checked(rule_files):
     """Only words that stand in the text of the instrument are."""
-    invented = (
-        'citation = "Luật 06/2022/QH15 Điều 26 khoản 1"\nphrase = "mọi tập thể đều được tặng cờ"\n'
-    )
+    invented = 'citation = "Luật 06/2022/QH15 Điều 26 khoản 1"\nphrase = "mọi tập thể đều được tặng cờ"\n'
     old = 'citation = "Theo mẫu 86/2025/QĐ-UBND tỉnh Bắc Ninh Điều 8 khoản 4; quy chế của Bắc Kạn chưa đọc"\nconfirmed = false'
     refusal = rule_files.refusal_after(OVERLAY, old, f"{invented}confirmed = true")
     assert refusal.key.endswith("phrase")

@@ -34,10 +34,7 @@ role.auditor | Người kiểm tra | Auditor
 role.administrator | Người quản trị | Administrator
 """
 """Each choice by its key, in Vietnamese and in English. Never changed: people keep such lists."""
-OFFERED = [
-    [cell.strip() for cell in line.split("|")]
-    for line in OFFERED_AT_THE_FIRST_RELEASE.strip().splitlines()
-]
+OFFERED = [[cell.strip() for cell in line.split("|")] for line in OFFERED_AT_THE_FIRST_RELEASE.strip().splitlines()]
 
 
 def column(words: str, key: str) -> Column:
@@ -70,6 +67,4 @@ def test_a_word_that_was_never_a_choice_is_named_by_its_cell():
     asked = column("Auditor", "role.auditor")
     filled = choice_lists.write(("List", "Options"), "", [asked], [{"asked": "Người kiểm tra sổ"}])
     (row,) = choice_lists.read_list(BytesIO(filled), [asked]).rows
-    assert [(one.place, one.sentence) for one in row.faults] == [
-        ("List!A4", "cell_fault.no_choice")
-    ]
+    assert [(one.place, one.sentence) for one in row.faults] == [("List!A4", "cell_fault.no_choice")]

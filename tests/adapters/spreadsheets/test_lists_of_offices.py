@@ -30,10 +30,7 @@ PEOPLE = [
     ),
     Column("deed", "Thành tích"),
 ]
-UNITS = [
-    Column("name", "Đơn vị", is_needed=True, also_headed=("Tên đơn vị",)),
-    Column("bloc", "Khối thi đua"),
-]
+UNITS = [Column("name", "Đơn vị", is_needed=True, also_headed=("Tên đơn vị",)), Column("bloc", "Khối thi đua")]
 HEADS = ["TT", "Họ và tên", "Hình thức khen thưởng (đề nghị)", "Thành tích", "Ghi chú"]
 
 
@@ -96,11 +93,7 @@ def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
 
 @pytest.mark.parametrize(
     ("post", "occupation"),
-    [
-        ("Phó Trưởng phòng Kế hoạch, Sở Y tế", "other_leader"),
-        ("Bác sỹ, Khoa Nội", "worker"),
-        ("Giám đốc", "Giám đốc"),
-    ],
+    [("Phó Trưởng phòng Kế hoạch, Sở Y tế", "other_leader"), ("Bác sỹ, Khoa Nội", "worker"), ("Giám đốc", "Giám đốc")],
 )
 def test_a_post_tells_what_somebody_does(post, occupation):
     choices = {"Lãnh đạo khác": "other_leader", "Người trực tiếp công tác": "worker"}
@@ -130,11 +123,7 @@ def test_what_stands_below_a_list_of_units_founds_none():
         ),
         UNITS,
     )
-    assert [one.values["name"] for one in filled.rows] == [
-        "Sở Y tế",
-        "Tổng công ty Điện lực",
-        "Công an tỉnh",
-    ]
+    assert [one.values["name"] for one in filled.rows] == ["Sở Y tế", "Tổng công ty Điện lực", "Công an tỉnh"]
     assert len(filled.passed) == 3
 
 
@@ -165,17 +154,13 @@ def test_a_cell_is_what_a_person_sees():
         "Dòng một\nDòng hai",
         "Hoàn thành",
     ]
-    assert [one.faults[0].sentence for one in rows[6:]] == [
-        "cell_fault.error",
-        "cell_fault.formula",
-    ]
+    assert [one.faults[0].sentence for one in rows[6:]] == ["cell_fault.error", "cell_fault.formula"]
 
 
 def opendocument() -> bytes:
     """As LibreOffice writes it: what is alike once, a million empty rows at the end."""
     names = " ".join(
-        f'xmlns:{one}="urn:oasis:names:tc:opendocument:xmlns:{one}:1.0"'
-        for one in ("office", "table", "text")
+        f'xmlns:{one}="urn:oasis:names:tc:opendocument:xmlns:{one}:1.0"' for one in ("office", "table", "text")
     )
 
     def cell(text: str, more: str = "") -> str:
@@ -254,8 +239,6 @@ def test_what_lacks_for_want_of_its_column_names_the_column():
 
 
 def test_a_name_is_one_line_and_a_number_alone_is_nobody():
-    filled = read(
-        table(["TT", "Tên đơn vị"], [1, "Sở Khoa học\nvà Công nghệ"], [2], ["Hết"]), UNITS
-    )
+    filled = read(table(["TT", "Tên đơn vị"], [1, "Sở Khoa học\nvà Công nghệ"], [2], ["Hết"]), UNITS)
     assert [one.values["name"] for one in filled.rows] == ["Sở Khoa học và Công nghệ"]
     assert [one.text for one in filled.passed] == ["Hết"]

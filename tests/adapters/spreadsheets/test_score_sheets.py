@@ -61,9 +61,9 @@ def changed(change: Callable[[Workbook], Any]) -> bytes:
     return out.getvalue()
 
 
-texts = st.text(
-    st.characters(exclude_categories=("Cs", "Cc", "Cn"), include_characters="\n"), max_size=40
-).map(lambda text: text.strip())
+texts = st.text(st.characters(exclude_categories=("Cs", "Cc", "Cn"), include_characters="\n"), max_size=40).map(
+    lambda text: text.strip()
+)
 papers = st.builds(
     DocumentReference,
     st.text("0123456789abcdef", min_size=64, max_size=64),
@@ -89,9 +89,7 @@ filled = st.tuples(
 @given(filled)
 @settings(max_examples=40, deadline=None)
 def test_what_is_exported_is_imported_again(lines):
-    assert score_table.complete_sheet(TABLE, read(file_of(lines))) == score_table.complete_sheet(
-        TABLE, lines
-    )
+    assert score_table.complete_sheet(TABLE, read(file_of(lines))) == score_table.complete_sheet(TABLE, lines)
 
 
 @pytest.mark.parametrize("text", ["=1+1", "+84", "-5", "@SUM(A1)", '=HYPERLINK("http://x")'])
@@ -138,25 +136,14 @@ def put(**cells: object) -> Callable[[Workbook], None]:
         ({"E4": None, "F4": "Đủ"}, [("E4", "points_missing")]),
         (
             {"A4": "X.9"},
-            [
-                ("Minh chứng!A4", "code_missing"),
-                ("E4", "criterion_unknown"),
-                ("Phiếu chấm", "criterion_missing"),
-            ],
+            [("Minh chứng!A4", "code_missing"), ("E4", "criterion_unknown"), ("Phiếu chấm", "criterion_missing")],
         ),
         ({"A10": "I.1", "E10": 1}, [("E4", "criterion_unknown")]),
         (
             {"A4": None},
-            [
-                ("A4", "code_missing"),
-                ("Minh chứng!A4", "code_missing"),
-                ("Phiếu chấm", "criterion_missing"),
-            ],
+            [("A4", "code_missing"), ("Minh chứng!A4", "code_missing"), ("Phiếu chấm", "criterion_missing")],
         ),
-        (
-            {"E4": "a", "E5": 99, "E6": "=1"},
-            [("E4", "no_number"), ("E6", "formula"), ("E5", "points_out_of_range")],
-        ),
+        ({"E4": "a", "E5": 99, "E6": "=1"}, [("E4", "no_number"), ("E6", "formula"), ("E5", "points_out_of_range")]),
     ],
 )
 def test_every_fault_is_named_by_its_cell(cells, expected):
@@ -194,11 +181,7 @@ def test_evidence_that_was_changed_by_hand_is_refused():
     ]
 
 
-@pytest.mark.parametrize(
-    "content",
-    [b"", b"PK\x03\x04broken", b"%PDF-1.7"],
-    ids=["empty", "broken zip", "pdf"],
-)
+@pytest.mark.parametrize("content", [b"", b"PK\x03\x04broken", b"%PDF-1.7"], ids=["empty", "broken zip", "pdf"])
 def test_what_is_no_workbook_is_refused(content):
     assert faults(content) == [("", "no_workbook")]
 

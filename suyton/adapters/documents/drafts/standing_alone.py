@@ -15,11 +15,7 @@ PAGE_NUMBER_FIELD = re.compile(r"(\s|\\|\*|PAGE|NUMPAGES|SECTIONPAGES|MERGEFORMA
 """Allowed field codes: page numbers only. Other fields can fetch images or start programs."""
 _TIES = re.compile("comments.*|people|attachedTemplate")
 """Relationship types to remove."""
-_TIED = tuple(
-    map(
-        qn, ("w:commentRangeStart", "w:commentRangeEnd", "w:commentReference", "w:attachedTemplate")
-    )
-)
+_TIED = tuple(map(qn, ("w:commentRangeStart", "w:commentRangeEnd", "w:commentReference", "w:attachedTemplate")))
 
 
 def make_self_contained(package: OpcPackage) -> None:

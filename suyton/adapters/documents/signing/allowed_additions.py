@@ -101,7 +101,4 @@ def only_adds(
     is_final = certified is MDPPerm.NO_CHANGES
     allowed = ModificationLevel.LTA_UPDATES if is_final else ModificationLevel.FORM_FILLING
     signature_fields = {name for name, _, _ in enumerate_sig_fields(reader)}
-    return (
-        added.modification_level <= allowed
-        and added.changed_form_fields <= fillable | signature_fields
-    )
+    return added.modification_level <= allowed and added.changed_form_fields <= fillable | signature_fields

@@ -43,9 +43,7 @@ class Appearances:
 
     def __init__(self, *, system_fonts: bool = True) -> None:
         # Images can be anywhere on disk, so Typst's root is the file system's root.
-        self._compiler = typst.Compiler(
-            _TEMPLATE, root="/", font_paths=faces(system_fonts=system_fonts)
-        )
+        self._compiler = typst.Compiler(_TEMPLATE, root="/", font_paths=faces(system_fonts=system_fonts))
         self._lock = threading.Lock()
 
     def line(self, words: str, size: Size, *, italic: bool, side: str) -> bytes:
@@ -84,13 +82,7 @@ class Appearances:
             raise PictureDamaged() from error
 
     def _render(self, size: Size, points: int, **more: Any) -> bytes:
-        defaults = {
-            "italic": False,
-            "side": "center",
-            "height_side": "horizon",
-            "share": 1,
-            "whole": False,
-        }
+        defaults = {"italic": False, "side": "center", "height_side": "horizon", "share": 1, "whole": False}
         inputs = {"width": size[0], "height": size[1], "size": points, **defaults, **more}
         with self._lock:
             pdf = self._compiler.compile(

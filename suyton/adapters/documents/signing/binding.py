@@ -22,17 +22,13 @@ from suyton.ports.documents import RevocationStore
 
 
 class CertificateBinder:
-    def __init__(
-        self, trust: TrustFolder, certificates: Certificates, revocations: RevocationStore
-    ) -> None:
+    def __init__(self, trust: TrustFolder, certificates: Certificates, revocations: RevocationStore) -> None:
         self._trust = trust
         self._certificates = certificates
         self._revocations = revocations
         self._fetcher = RevocationFetcher(trust, revocations)
 
-    async def bind(
-        self, bound: BoundCertificate, content: bytes, actor: Actor, key: str
-    ) -> Receipt:
+    async def bind(self, bound: BoundCertificate, content: bytes, actor: Actor, key: str) -> Receipt:
         """Bind the certificate in the file ``content``, unless it could never sign.
 
         A certificate that only lacks a trusted authority or a revocation list is bound;

@@ -20,19 +20,9 @@ from pyhanko_certvalidator.path import ValidationPath
 from pyhanko_certvalidator.validate import async_validate_path
 
 from suyton.adapters.documents.signing.revocation import require_unrevoked
-from suyton.adapters.documents.signing.trust import (
-    ALGORITHMS,
-    SignatureVerifier,
-    TrustSnapshot,
-    name_of,
-)
+from suyton.adapters.documents.signing.trust import ALGORITHMS, SignatureVerifier, TrustSnapshot, name_of
 from suyton.domain.decision.certificates import Certificate
-from suyton.domain.errors import (
-    CertificateExpired,
-    CertificateRevoked,
-    CertificateUnreadable,
-    CertificateUntrusted,
-)
+from suyton.domain.errors import CertificateExpired, CertificateRevoked, CertificateUnreadable, CertificateUntrusted
 
 SIGNING_KEY_USAGES = ("non_repudiation", "digital_signature")
 """Key usages (RFC 5280, 4.2.1.3) that allow signing. Either will do, as authorities differ."""
@@ -112,9 +102,7 @@ def require_valid_certificate(
     valid_from, valid_to = certificate.not_valid_before, certificate.not_valid_after
     if not valid_from <= at <= valid_to:
         raise CertificateExpired(
-            subject=name_of(certificate.subject),
-            valid_from=valid_from.isoformat(),
-            valid_to=valid_to.isoformat(),
+            subject=name_of(certificate.subject), valid_from=valid_from.isoformat(), valid_to=valid_to.isoformat()
         )
     usage = certificate.key_usage_value
     if usage is not None and not usage.native & set(SIGNING_KEY_USAGES):
@@ -137,10 +125,7 @@ async def _require_unrevoked_path(
 
 
 async def find_paths(
-    certificate: x509.Certificate,
-    trusted: TrustSnapshot,
-    at: datetime,
-    others: Sequence[x509.Certificate],
+    certificate: x509.Certificate, trusted: TrustSnapshot, at: datetime, others: Sequence[x509.Certificate]
 ) -> list[ValidationPath]:
     """Find the valid paths to a trusted root, without checking revocation.
 
@@ -200,9 +185,7 @@ def _explain_missing_path(
     return make_untrusted(certificate, "other_key", certificate.issuer)
 
 
-def make_untrusted(
-    certificate: x509.Certificate, cause: str, authority: x509.Name
-) -> CertificateUntrusted:
+def make_untrusted(certificate: x509.Certificate, cause: str, authority: x509.Name) -> CertificateUntrusted:
     """Build the refusal of a certificate, naming the cause and the authority that it concerns."""
     return CertificateUntrusted(
         subject=name_of(certificate.subject),

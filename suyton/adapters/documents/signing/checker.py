@@ -89,9 +89,7 @@ class PadesChecker:
             _log.info("a file cannot be examined: %s", type(error).__name__)
             return Examination(sha256, readable=_is_unsigned_pdf(pdf))
 
-    def _examine_signature(
-        self, file: SignedFile, signature: EmbeddedPdfSignature
-    ) -> SignatureFacts:
+    def _examine_signature(self, file: SignedFile, signature: EmbeddedPdfSignature) -> SignatureFacts:
         trusted = self._trust.now()
         try:
             evidence = file.evidence(signature, trusted)
@@ -102,9 +100,7 @@ class PadesChecker:
             _require_intact(evidence)
         except DomainError as error:
             error_code = error.code
-        return replace(
-            _facts(evidence, distrust, fault=error_code), sha256=file.hash_through(signature)
-        )
+        return replace(_facts(evidence, distrust, fault=error_code), sha256=file.hash_through(signature))
 
 
 def _require_intact(evidence: SignatureEvidence) -> None:

@@ -31,9 +31,7 @@ class SigningAdapters:
 
 
 def build_signing_adapters(
-    settings: Settings,
-    laid: Callable[[], Path | None] = no_mirrored_folder,
-    fetched: RevocationStore | None = None,
+    settings: Settings, laid: Callable[[], Path | None] = no_mirrored_folder, fetched: RevocationStore | None = None
 ) -> SigningAdapters:
     """Build the signing adapters of one process.
 
@@ -58,9 +56,7 @@ def build_signing_adapters(
     keys, appearances = KeyRing(settings.signing_keys_dir, laid), Appearances()
     return SigningAdapters(
         number_fields=NumberFields(appearances),
-        signer=PadesSigner(
-            keys, trust, appearances, level=level, time_stamper=_time_stamper(settings.tsa_url)
-        ),
+        signer=PadesSigner(keys, trust, appearances, level=level, time_stamper=_time_stamper(settings.tsa_url)),
         checker=PadesChecker(trust),
         keys=keys,
     )

@@ -31,8 +31,7 @@ def gap_holds_only_signature(pdf: bytes, signature: EmbeddedPdfSignature) -> boo
 def _algorithms_are_plain(signer: cms.SignerInfo) -> bool:
     """Return whether each algorithm has absent or NULL parameters. RSA-PSS may have any."""
     return all(
-        signer[which]["parameters"].dump() in (b"", NULL)
-        or signer[which]["algorithm"].native == "rsassa_pss"
+        signer[which]["parameters"].dump() in (b"", NULL) or signer[which]["algorithm"].native == "rsassa_pss"
         for which in ("digest_algorithm", "signature_algorithm")
     )
 

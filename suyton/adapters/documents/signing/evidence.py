@@ -10,11 +10,7 @@ from io import BytesIO
 from asn1crypto import crl, x509
 from pyhanko.pdf_utils.misc import PdfError
 from pyhanko.pdf_utils.reader import PdfFileReader
-from pyhanko.sign.validation import (
-    EmbeddedPdfSignature,
-    async_validate_pdf_signature,
-    async_validate_pdf_timestamp,
-)
+from pyhanko.sign.validation import EmbeddedPdfSignature, async_validate_pdf_signature, async_validate_pdf_timestamp
 from pyhanko.sign.validation.dss import DocumentSecurityStore
 from pyhanko.sign.validation.errors import SignatureValidationError
 from pyhanko.sign.validation.generic_cms import extract_tst_data_iter
@@ -90,9 +86,7 @@ class SignedFile:
         _, _, after, rest = (int(number) for number in signature.byte_range)
         return hashlib.sha256(self.pdf[: after + rest]).hexdigest()
 
-    def evidence(
-        self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot
-    ) -> SignatureEvidence:
+    def evidence(self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot) -> SignatureEvidence:
         """Verify one signature. Raises ValueError if it is too broken to identify a signer."""
         intact, valid, stamped_at = self._validate(signature, trusted)
         crls = self._crls()
@@ -106,15 +100,11 @@ class SignedFile:
             covers_file=self._covers(signature),
             signed_at=stamped_at or signature.self_reported_timestamp,
             stamped=stamped_at is not None,
-            level=self._level(
-                signature, trusted, stamped=stamped_at is not None, proven=bool(crls)
-            ),
+            level=self._level(signature, trusted, stamped=stamped_at is not None, proven=bool(crls)),
             weak_digest=_find_weak_digest(signature),
         )
 
-    def _validate(
-        self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot
-    ) -> tuple[bool, bool, datetime | None]:
+    def _validate(self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot) -> tuple[bool, bool, datetime | None]:
         """Return whether the signature is intact and valid, and its trusted time stamp if any."""
         at = _stamp_of(signature) or signature.self_reported_timestamp
         if at is None:
@@ -122,9 +112,7 @@ class SignedFile:
         context = trusted.context(at, signature.other_embedded_certs)
         try:
             status = asyncio.run(
-                async_validate_pdf_signature(
-                    signature, context, skip_diff=True, key_usage_settings=_ANY_USE
-                )
+                async_validate_pdf_signature(signature, context, skip_diff=True, key_usage_settings=_ANY_USE)
             )
         except (SignatureValidationError, PdfError):
             return False, False, None
@@ -141,11 +129,7 @@ class SignedFile:
             return False
         revision = signature.signed_revision
         return only_adds(
-            self.reader,
-            revision,
-            self._fillable_after(revision),
-            signature.fieldmdp,
-            signature.docmdp_level,
+            self.reader, revision, self._fillable_after(revision), signature.fieldmdp, signature.docmdp_level
         )
 
     def _fillable_after(self, revision: int) -> set[str]:
@@ -160,14 +144,7 @@ class SignedFile:
         streams = store.crls if store is not None else ()
         return tuple(crl.CertificateList.load(one.get_object().data) for one in streams)
 
-    def _level(
-        self,
-        signature: EmbeddedPdfSignature,
-        trusted: TrustSnapshot,
-        *,
-        stamped: bool,
-        proven: bool,
-    ) -> str:
+    def _level(self, signature: EmbeddedPdfSignature, trusted: TrustSnapshot, *, stamped: bool, proven: bool) -> str:
         if not stamped:
             return "B-B"
         if not proven:
@@ -188,13 +165,9 @@ class SignedFile:
             status = asyncio.run(async_validate_pdf_timestamp(stamp, context, skip_diff=True))
         except (SignatureValidationError, PdfError):
             return False
-        return self._is_trusted_stamp(status, trusted, at) and gap_holds_only_signature(
-            self.pdf, stamp
-        )
+        return self._is_trusted_stamp(status, trusted, at) and gap_holds_only_signature(self.pdf, stamp)
 
-    def _is_trusted_stamp(
-        self, stamp: SignatureStatus, trusted: TrustSnapshot, at: datetime
-    ) -> bool:
+    def _is_trusted_stamp(self, stamp: SignatureStatus, trusted: TrustSnapshot, at: datetime) -> bool:
         """Return whether a time stamp is valid, and its authority trusted and not revoked."""
         path = stamp.validation_path
         if not (stamp.intact and stamp.valid and stamp.trusted and path):

@@ -21,19 +21,9 @@ from pyhanko_certvalidator.path import ValidationPath
 from pyhanko_certvalidator.policy_decl import FRESHNESS_FALLBACK_VALIDITY_DEFAULT
 from pyhanko_certvalidator.revinfo.validate_ocsp import verify_ocsp_response
 
-from suyton.adapters.documents.signing.certificates import (
-    find_paths,
-    fingerprint_of,
-    load_certificates,
-)
+from suyton.adapters.documents.signing.certificates import find_paths, fingerprint_of, load_certificates
 from suyton.adapters.documents.signing.revocation_lists import read_list
-from suyton.adapters.documents.signing.trust import (
-    SignatureVerifier,
-    TrustFolder,
-    TrustSnapshot,
-    name_of,
-    split_ders,
-)
+from suyton.adapters.documents.signing.trust import SignatureVerifier, TrustFolder, TrustSnapshot, name_of, split_ders
 from suyton.domain.decision.revocation import FetchFailure, RevocationSource, SourceKind
 from suyton.domain.errors import CertificateUntrusted
 from suyton.ports.documents import RevocationStore
@@ -99,10 +89,7 @@ class RevocationFetcher:
         except _FetchFailed as error:
             _log.warning("revocations.failed %s %s", target.source.address, error.failure)
             failed = replace(
-                target.source,
-                tried_at=datetime.now(UTC),
-                failure=error.failure,
-                http_status=error.http_status,
+                target.source, tried_at=datetime.now(UTC), failure=error.failure, http_status=error.http_status
             )
             await asyncio.to_thread(self._store.save_failure, failed)
         else:
@@ -118,9 +105,7 @@ def _list_targets(path: ValidationPath) -> Iterator[_Target]:
         issuer = certificate
 
 
-def _list_sources(
-    certificate: x509.Certificate, issuer: x509.Certificate
-) -> Iterator[RevocationSource]:
+def _list_sources(certificate: x509.Certificate, issuer: x509.Certificate) -> Iterator[RevocationSource]:
     authority, fingerprint = name_of(issuer.subject), fingerprint_of(certificate)
     for point in (*certificate.crl_distribution_points, *certificate.delta_crl_distribution_points):
         for name in point["distribution_point"].chosen:
@@ -145,9 +130,7 @@ async def _fetch(target: _Target, trusted: TrustSnapshot) -> tuple[RevocationSou
             found = await asyncio.to_thread(_verify_list, target, content)
         else:
             authority = target.path.find_issuing_authority(target.certificate)
-            request = format_ocsp_request(
-                target.certificate, authority, certid_hash_algo="sha1", request_nonces=False
-            )
+            request = format_ocsp_request(target.certificate, authority, certid_hash_algo="sha1", request_nonces=False)
             content = await _download(before, request.dump())
             found = await _verify_answer(target, content, trusted)
     except (ValueError, TypeError, LookupError):
@@ -188,18 +171,14 @@ def _verify_list(target: _Target, content: bytes) -> RevocationSource:
     found = read_list(content)
     whole, key = found.load(), target.issuer.public_key
     try:
-        SignatureVerifier().validate_signature(
-            whole.signature, found.signed_bytes, key, whole["signature_algorithm"]
-        )
+        SignatureVerifier().validate_signature(whole.signature, found.signed_bytes, key, whole["signature_algorithm"])
     except InvalidSignature:
         raise _FetchFailed(FetchFailure.NOT_SIGNED) from None
     valid_to = _require_current(found.this_update, found.next_update)
     return replace(target.source, issued_at=found.this_update, valid_to=valid_to)
 
 
-async def _verify_answer(
-    target: _Target, content: bytes, trusted: TrustSnapshot
-) -> RevocationSource:
+async def _verify_answer(target: _Target, content: bytes, trusted: TrustSnapshot) -> RevocationSource:
     """Verify now: a responder's certificate is short-lived, and may be newer than a signature."""
     response = ocsp.OCSPResponse.load(content, strict=True)
     if response["response_status"].native != "successful":
@@ -213,10 +192,7 @@ async def _verify_answer(
     valid_to = _require_current(issued_at, answer["next_update"].native)
     # pyHanko recognizes the authority by serial number and signature, without comparing keys.
     issuer = target.issuer
-    if any(
-        one.issuer_serial == issuer.issuer_serial and one.sha256 != issuer.sha256
-        for one in basic["certs"] or ()
-    ):
+    if any(one.issuer_serial == issuer.issuer_serial and one.sha256 != issuer.sha256 for one in basic["certs"] or ()):
         raise _FetchFailed(FetchFailure.NOT_SIGNED)
     revoked_at = None
     try:

@@ -31,9 +31,7 @@ def tag_form_field(revision: Revision, field: IndirectObject) -> None:
             NameObject("/P"): document,
             NameObject("/Pg"): widget.raw_get("/P"),
             NameObject("/Alt"): TextStringObject(widget["/TU"]),
-            NameObject("/K"): DictionaryObject(
-                {NameObject("/Type"): NameObject("/OBJR"), NameObject("/Obj"): field}
-            ),
+            NameObject("/K"): DictionaryObject({NameObject("/Type"): NameObject("/OBJR"), NameObject("/Obj"): field}),
         }
     )
     reference = revision.add_object(element)
@@ -43,9 +41,7 @@ def tag_form_field(revision: Revision, field: IndirectObject) -> None:
     widget[NameObject("/StructParent")] = _add_to_parent_tree(revision, tags, reference)
 
 
-def _add_to_parent_tree(
-    revision: Revision, tags: DictionaryObject, element: IndirectObject
-) -> NumberObject:
+def _add_to_parent_tree(revision: Revision, tags: DictionaryObject, element: IndirectObject) -> NumberObject:
     """Add the element to the parent tree (a number tree, 7.9.7) and return its key."""
     number = NumberObject(int(tags["/ParentTreeNextKey"]))
     tree = tags["/ParentTree"]
@@ -54,10 +50,7 @@ def _add_to_parent_tree(
         revision.update_container(tree["/Nums"])
     else:
         leaf = DictionaryObject(
-            {
-                NameObject("/Limits"): ArrayObject([number, number]),
-                NameObject("/Nums"): ArrayObject([number, element]),
-            }
+            {NameObject("/Limits"): ArrayObject([number, number]), NameObject("/Nums"): ArrayObject([number, element])}
         )
         tree["/Kids"].append(revision.add_object(leaf))
         revision.update_container(tree["/Kids"])

@@ -109,9 +109,7 @@ class KeyRing:
     images, in the folder that ``laid`` returns, take precedence over those in ``folder``.
     """
 
-    def __init__(
-        self, folder: Path | None, laid: Callable[[], Path | None] = no_mirrored_folder
-    ) -> None:
+    def __init__(self, folder: Path | None, laid: Callable[[], Path | None] = no_mirrored_folder) -> None:
         self._folder = folder
         self._laid = laid
 
@@ -137,18 +135,12 @@ class KeyRing:
     def picture(self, holder: str) -> Path | None:
         """Return the path of the holder's signature or seal image, if there is one."""
         uploads_dir = self._laid()
-        paths = (
-            uploads_dir and uploads_dir / signature_picture_path(holder),
-            self._file(holder, "png"),
-        )
+        paths = (uploads_dir and uploads_dir / signature_picture_path(holder), self._file(holder, "png"))
         return next((one for one in paths if one and one.is_file()), None)
 
     def has(self, holder: str) -> bool:
         """Return whether a key is configured for the holder, without trying to open it."""
-        return any(
-            (path := self._file(holder, ending)) is not None and path.is_file()
-            for ending in ("p12", "toml")
-        )
+        return any((path := self._file(holder, ending)) is not None and path.is_file() for ending in ("p12", "toml"))
 
     def _locate_key(self, holder: str) -> Path | TokenKey:
         config_file, file = self._file(holder, "toml"), self._file(holder, "p12")
@@ -177,17 +169,13 @@ Key = EllipticCurvePrivateKey | RSAPrivateKey
 class HeldKey(Signer):
     """Signs with a loaded key. pyHanko's ``SimpleSigner`` loads an RSA key twice per signature."""
 
-    def __init__(
-        self, key: Key, certificate: x509.Certificate, chain: Iterable[x509.Certificate]
-    ) -> None:
+    def __init__(self, key: Key, certificate: x509.Certificate, chain: Iterable[x509.Certificate]) -> None:
         self._key = key
         store = SimpleCertificateStore()
         store.register_multiple(chain)
         super().__init__(signing_cert=certificate, cert_registry=store)
 
-    async def async_sign_raw(
-        self, data: bytes, digest_algorithm: str, dry_run: bool = False
-    ) -> bytes:
+    async def async_sign_raw(self, data: bytes, digest_algorithm: str, dry_run: bool = False) -> bytes:
         digest = get_pyca_cryptography_hash(digest_algorithm)
         if isinstance(self._key, RSAPrivateKey):
             return self._key.sign(data, PKCS1v15(), digest)
@@ -203,7 +191,5 @@ def load_pkcs12_key(content: bytes, password: str) -> HeldKey:
     key, certificate, others = pkcs12.load_key_and_certificates(content, password.encode())
     if certificate is None or not isinstance(key, EllipticCurvePrivateKey | RSAPrivateKey):
         raise ValueError("no key with its certificate")
-    own, *chain = (
-        x509.Certificate.load(one.public_bytes(Encoding.DER)) for one in (certificate, *others)
-    )
+    own, *chain = (x509.Certificate.load(one.public_bytes(Encoding.DER)) for one in (certificate, *others))
     return HeldKey(key, own, chain)

@@ -16,27 +16,13 @@ from pyhanko.pdf_utils.generic import (
     TextStringObject,
 )
 from pyhanko.pdf_utils.reader import PdfFileReader
-from pyhanko.sign.fields import (
-    FieldMDPAction,
-    FieldMDPSpec,
-    SigFieldSpec,
-    append_signature_field,
-    enumerate_sig_fields,
-)
+from pyhanko.sign.fields import FieldMDPAction, FieldMDPSpec, SigFieldSpec, append_signature_field, enumerate_sig_fields
 
 from suyton.adapters.documents.rendering import Place, Rendered
 from suyton.adapters.documents.signing.appearance import Appearances, Size, import_appearance
 from suyton.adapters.documents.signing.field_tags import tag_form_field
 from suyton.adapters.documents.signing.revision import Revision
-from suyton.ports.documents import (
-    ANNEX_DATE,
-    ANNEX_NUMBER,
-    DATE,
-    NUMBER,
-    PROOF,
-    SEAL,
-    SIGNATURE,
-)
+from suyton.ports.documents import ANNEX_DATE, ANNEX_NUMBER, DATE, NUMBER, PROOF, SEAL, SIGNATURE
 
 POINTS_PER_MM = 72 / 25.4
 HAS_SIGNATURES, APPEND_ONLY = 1, 2
@@ -122,9 +108,7 @@ class NumberFields:
                 NameObject("/Subtype"): NameObject("/Widget"),
                 NameObject("/F"): NumberObject(PRINTED),
                 NameObject("/P"): page,
-                NameObject("/Rect"): ArrayObject(
-                    FloatObject(f"{side:.3f}") for side in box_of(revision, place)
-                ),
+                NameObject("/Rect"): ArrayObject(FloatObject(f"{side:.3f}") for side in box_of(revision, place)),
             }
         )
         reference = revision.add_object(field)
@@ -138,9 +122,7 @@ class NumberFields:
         appearance = self._appearances.line(
             text, size_of(field), italic=not is_number, side="left" if is_number else "center"
         )
-        field[NameObject("/AP")] = DictionaryObject(
-            {NameObject("/N"): import_appearance(revision, appearance)}
-        )
+        field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): import_appearance(revision, appearance)})
 
 
 def _add_proof_field(revision: Revision) -> None:
@@ -184,12 +166,7 @@ def box_of(revision: Revision, place: Place) -> tuple[float, float, float, float
     left_edge, _, _, top_edge = (float(side) for side in _media_box(page))
     left = left_edge + place.left * POINTS_PER_MM
     top = top_edge - place.top * POINTS_PER_MM
-    return (
-        left,
-        top - place.height * POINTS_PER_MM,
-        left + place.width * POINTS_PER_MM,
-        top,
-    )
+    return (left, top - place.height * POINTS_PER_MM, left + place.width * POINTS_PER_MM, top)
 
 
 def _media_box(page: IndirectObject) -> ArrayObject:

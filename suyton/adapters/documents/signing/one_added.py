@@ -31,9 +31,7 @@ MIN_TEXT_DISTANCE = 6.0
 """Minimum distance from printed text. Any closer, a box would read as part of the paper."""
 
 
-def find_added_signature(
-    before: bytes, after: bytes, field_name: str
-) -> tuple[SignedFile, EmbeddedPdfSignature]:
+def find_added_signature(before: bytes, after: bytes, field_name: str) -> tuple[SignedFile, EmbeddedPdfSignature]:
     """Return the parsed file and the one signature that ``after`` adds to ``before``.
 
     The signing tool may add its own field, as long as it hides none of the paper's content.
@@ -70,9 +68,7 @@ def _find_added(old: PdfFileReader, new: PdfFileReader) -> list[EmbeddedPdfSigna
     return [one for one in new.embedded_regular_signatures if one.field_name not in known]
 
 
-def _adds_only_signatures(
-    old: PdfFileReader, new: PdfFileReader, signature: EmbeddedPdfSignature
-) -> bool:
+def _adds_only_signatures(old: PdfFileReader, new: PdfFileReader, signature: EmbeddedPdfSignature) -> bool:
     """Return whether the new revisions follow the last old one and add only signatures."""
     last = old.xrefs.total_revisions - 1
     # A revision could link to an earlier one and so skip the last.
@@ -133,9 +129,7 @@ def _check_place(before: bytes, old: PdfFileReader, new: PdfFileReader) -> None:
                 raise SignatureCovers()
 
 
-def _is_free(
-    before: bytes, old: PdfFileReader, page: int, box: Box, annotations: Iterable[DictionaryObject]
-) -> bool:
+def _is_free(before: bytes, old: PdfFileReader, page: int, box: Box, annotations: Iterable[DictionaryObject]) -> bool:
     # Imported late: PDFium is large, and most signatures use the prepared field.
     from suyton.adapters.documents.page_pictures import is_blank
 
@@ -144,9 +138,7 @@ def _is_free(
     signed_on, block = _signing_block(old)
     # Text may come close to the block, so a box inside the block needs no margin.
     return all(
-        is_blank(
-            before, page, box.grown(margin), block.grown(margin) if page == signed_on else None
-        )
+        is_blank(before, page, box.grown(margin), block.grown(margin) if page == signed_on else None)
         for margin in (0, MIN_TEXT_DISTANCE)
     )
 
@@ -168,11 +160,7 @@ def _signing_block(reader: PdfFileReader) -> tuple[int, Box]:
     """Return the page and area of the signature and seal, with the signer's title and name."""
     fields = [next(enumerate_sig_fields(reader, with_name=name))[2] for name in LOCKS]
     boxes = [_box_of(field.get_object()) for field in fields]
-    page = next(
-        number
-        for number, annotations in enumerate(_annotations(reader))
-        if fields[0].reference in annotations
-    )
+    page = next(number for number, annotations in enumerate(_annotations(reader)) if fields[0].reference in annotations)
     return page, Box(
         min(one.left for one in boxes) - POINT,
         min(one.bottom for one in boxes) - SIGNER_LINE_HEIGHT,

@@ -44,9 +44,7 @@ async def require_unrevoked(
             raise CertificateUntrusted(
                 subject=name_of(chain[-1].subject),
                 issuer=name_of(chain[-1].issuer),
-                cause=_explain_lists(
-                    [one for one in lists if one.issuer == certificate.issuer], at
-                ),
+                cause=_explain_lists([one for one in lists if one.issuer == certificate.issuer], at),
                 authority=name_of(certificate.issuer),
             )
 
@@ -62,9 +60,7 @@ def is_unrevoked(
     return True
 
 
-async def _is_cleared_by_list(
-    certificate: x509.Certificate, path: ValidationPath, context: ValidationContext
-) -> bool:
+async def _is_cleared_by_list(certificate: x509.Certificate, path: ValidationPath, context: ValidationContext) -> bool:
     try:
         await verify_crl(certificate, path, context)
     except RevokedError as error:

@@ -47,9 +47,7 @@ class RevocationList:
         serials = (one["tbs_certificate"]["serial_number"].contents for one in certificates)
         entries = parser.emit(*_SEQUENCE, b"".join(self.entries.get(one, b"") for one in serials))
         fields = whole["tbs_cert_list"]
-        kept = (
-            entries if name == "revoked_certificates" else fields[name].dump() for name in fields
-        )
+        kept = (entries if name == "revoked_certificates" else fields[name].dump() for name in fields)
         signed = parser.emit(*_SEQUENCE, b"".join(kept))
         signature = whole["signature_algorithm"].dump() + whole["signature"].dump()
         return crl.CertificateList.load(parser.emit(*_SEQUENCE, signed + signature))

@@ -51,9 +51,7 @@ class Level(StrEnum):
 
 # Validation data goes into the signed revision, so that the signature covers the whole file.
 # Per-signature entries (VRI) could only be added after it.
-_PROOFS = DSSContentSettings(
-    include_vri=False, placement=SigDSSPlacementPreference.TOGETHER_WITH_SIGNATURE
-)
+_PROOFS = DSSContentSettings(include_vri=False, placement=SigDSSPlacementPreference.TOGETHER_WITH_SIGNATURE)
 
 
 class PadesSigner:
@@ -130,20 +128,13 @@ class PadesSigner:
         is_seal = wish.field_name == SEAL
         render = self._appearances.seal if is_seal else self._appearances.signature
         appearance = render(self._keys.picture(wish.holder), name, wish.at, size_of(field))
-        field[NameObject("/AP")] = DictionaryObject(
-            {NameObject("/N"): import_appearance(revision, appearance)}
-        )
+        field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): import_appearance(revision, appearance)})
         revision.mark_update(reference)
         return revision
 
     async def _sign_revision(self, revision: Revision, wish: SigningWish, key: Key) -> bytes:
         """Sign as ``PdfSigner.sign_pdf`` does, but with the given signing time."""
-        signer = PdfSigner(
-            self._metadata(wish, key),
-            key,
-            timestamper=self._time_stamper,
-            stamp_style=NoOpStampStyle(),
-        )
+        signer = PdfSigner(self._metadata(wish, key), key, timestamper=self._time_stamper, stamp_style=NoOpStampStyle())
         session = signer.init_signing_session(revision, existing_fields_only=True)
         session.system_time = wish.at
         validation = await session.perform_presign_validation(revision)
@@ -156,9 +147,7 @@ class PadesSigner:
         to_sign = session.prepare_tbs_document(validation, self._reserved_bytes[certificate])
         out = BytesIO()
         digest, _ = to_sign.digest_tbs_document(output=out)
-        done = await to_sign.perform_signature(
-            digest.document_digest, PdfCMSSignedAttributes(signing_time=wish.at)
-        )
+        done = await to_sign.perform_signature(digest.document_digest, PdfCMSSignedAttributes(signing_time=wish.at))
         await done.post_signature_processing(out)
         return out.getvalue()
 
@@ -173,9 +162,7 @@ class PadesSigner:
             embed_validation_info=is_long_term,
             use_pades_lta=self._level is Level.ARCHIVE,
             validation_context=(
-                self._trust.now().embedding_context(wish.at, key.cert_registry)
-                if is_long_term
-                else None
+                self._trust.now().embedding_context(wish.at, key.cert_registry) if is_long_term else None
             ),
             signer_key_usage=set(),  # already checked; either of two usages will do
             dss_settings=_PROOFS,

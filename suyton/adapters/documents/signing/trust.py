@@ -60,10 +60,7 @@ class _Sha1InChainsOnly(AlgorithmUsagePolicy):
         return self._DIGESTS.digest_algorithm_allowed(algo, moment)
 
     def signature_algorithm_allowed(
-        self,
-        algo: algos.SignedDigestAlgorithm,
-        moment: datetime | None,
-        public_key: keys.PublicKeyInfo | None,
+        self, algo: algos.SignedDigestAlgorithm, moment: datetime | None, public_key: keys.PublicKeyInfo | None
     ) -> AlgorithmUsageConstraint:
         return self._SIGNATURES.signature_algorithm_allowed(algo, moment, public_key)
 
@@ -90,9 +87,7 @@ class SignatureVerifier(DefaultSignatureValidator):
             raise InvalidSignature
         if original := self._originals.get(signed_data):
             signed_data = original.signed_bytes
-        super().validate_signature(
-            signature, signed_data, public_key_info, signature_algorithm, context
-        )
+        super().validate_signature(signature, signed_data, public_key_info, signature_algorithm, context)
 
 
 @dataclass(frozen=True)
@@ -148,9 +143,7 @@ class TrustSnapshot:
         """
         return self._build_context(at, others)
 
-    def embedding_context(
-        self, at: datetime, others: Iterable[x509.Certificate]
-    ) -> ValidationContext:
+    def embedding_context(self, at: datetime, others: Iterable[x509.Certificate]) -> ValidationContext:
         """Build a :meth:`context` with the lists and answers that a long-term signature embeds."""
         crls = [one.load() for one in self.crls]
         return self._build_context(at, others, crls=crls, ocsps=self.responses)
@@ -169,22 +162,15 @@ class TrustSnapshot:
         excerpts = [(one.excerpt(chain), one) for one in distinct.values()]
         originals = {part["tbs_cert_list"].dump(): whole for part, whole in excerpts}
         return self._build_context(
-            at,
-            [*others, *chain],
-            crls=[part for part, _ in excerpts],
-            signature_validator=SignatureVerifier(originals),
+            at, [*others, *chain], crls=[part for part, _ in excerpts], signature_validator=SignatureVerifier(originals)
         )
 
-    def ocsp_context(
-        self, at: datetime, issuer: x509.Certificate, response: ocsp.OCSPResponse
-    ) -> ValidationContext:
+    def ocsp_context(self, at: datetime, issuer: x509.Certificate, response: ocsp.OCSPResponse) -> ValidationContext:
         """Build a :meth:`context` in which one OCSP answer is verified."""
         verifier = SignatureVerifier()
         return self._build_context(at, [issuer], ocsps=[response], signature_validator=verifier)
 
-    def _build_context(
-        self, at: datetime, others: Iterable[x509.Certificate], **more: Any
-    ) -> ValidationContext:
+    def _build_context(self, at: datetime, others: Iterable[x509.Certificate], **more: Any) -> ValidationContext:
         return ValidationContext(
             trust_roots=list(self.roots),
             other_certs=[*self.intermediates, *others],
@@ -206,9 +192,7 @@ class TrustSnapshot:
         for one in (*self.roots, *self.intermediates):
             since, until = lists.get(one.subject.human_friendly, (None, None))
             lacking, ocsp_to = self.find_missing_root(one), self._find_ocsp_end(one.subject)
-            yield Authority(
-                name_of(one.subject), one.not_valid_after, since, until, lacking, ocsp_to
-            )
+            yield Authority(name_of(one.subject), one.not_valid_after, since, until, lacking, ocsp_to)
 
     def _find_ocsp_end(self, authority: x509.Name) -> datetime | None:
         now, name = datetime.now(UTC), name_of(authority)
@@ -263,11 +247,7 @@ def describe_authority(content: bytes, file: str) -> AuthorityFile:
         der = split_ders(content)[0]
         try:
             certificate = x509.Certificate.load(der, strict=True)
-            fingerprint, name, until = (
-                certificate.sha256.hex(),
-                certificate.subject,
-                certificate.not_valid_after,
-            )
+            fingerprint, name, until = (certificate.sha256.hex(), certificate.subject, certificate.not_valid_after)
             subfolder = ROOTS if certificate.subject == certificate.issuer else INTERMEDIATES
             path = f"{subfolder}/{fingerprint[:16]}.cer"
             if not certificate.ca:
@@ -338,22 +318,16 @@ class TrustFolder:
         """List the authorities, each with the last successful fetch of its list."""
         sources = self._fetched.sources() if self._fetched else ()
         fetches = sorted(
-            (one.succeeded_at, one.authority)
-            for one in sources
-            if one.kind is SourceKind.CRL and one.succeeded_at
+            (one.succeeded_at, one.authority) for one in sources if one.kind is SourceKind.CRL and one.succeeded_at
         )
         last = {name: at for at, name in fetches}
-        return tuple(
-            replace(one, fetched_at=last.get(one.name)) for one in self.now().authorities()
-        )
+        return tuple(replace(one, fetched_at=last.get(one.name)) for one in self.now().authorities())
 
     def _load(self, sources: Iterable[RevocationSource]) -> tuple[bytes, ...]:
         return tuple(self._fetched.content(one.id) for one in sources) if self._fetched else ()
 
 
-def _read_part(
-    folders: Iterable[Path], part: str, parse: Callable[[bytes], Kind]
-) -> Iterator[Kind]:
+def _read_part(folders: Iterable[Path], part: str, parse: Callable[[bytes], Kind]) -> Iterator[Kind]:
     for path in _files(folders, part):
         try:
             yield from map(parse, split_ders(path.read_bytes()))

@@ -26,9 +26,7 @@ _ALIKE = frozenset({"txt", "csv"})
 class Uploads:
     """Validates and stores uploads. Without a ``scanner`` there is no virus scan."""
 
-    def __init__(
-        self, store: DocumentStore, rule: UploadRule, scanner: Scanner | None = None
-    ) -> None:
+    def __init__(self, store: DocumentStore, rule: UploadRule, scanner: Scanner | None = None) -> None:
         self._store = store
         self._rule = rule
         self._scanner = scanner
@@ -54,11 +52,7 @@ class Uploads:
             FileInfected, ScannerAway: the virus scan found something, or did not complete.
             FileTooLarge, StoreFull, StoreAway, and the errors of :meth:`SandboxedProcess.run`.
         """
-        if (
-            is_list(kind)
-            and get_file_extension(name) == "xlsm"
-            and detect_file_kind(content) in {"macros", "xlsx"}
-        ):
+        if is_list(kind) and get_file_extension(name) == "xlsm" and detect_file_kind(content) in {"macros", "xlsx"}:
             content, name = drop_macros(content), make_safe_file_name(name, "xlsx")
         found = self._check_kind(self._kind_of(content), name)
         if self._scanner is not None:
@@ -73,9 +67,7 @@ class Uploads:
         if found != "pdf" or not may_be_unreadable_pdf(content):
             return found
         content.seek(0)
-        return self._confined.run(
-            "suyton.adapters.documents.uploads.check_process", given=content.read()
-        ).decode()
+        return self._confined.run("suyton.adapters.documents.uploads.check_process", given=content.read()).decode()
 
     def _check_kind(self, found: str, name: str) -> str:
         said = get_file_extension(name)

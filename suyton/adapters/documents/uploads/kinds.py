@@ -112,10 +112,7 @@ _TYPES_BYTES = 1024 * 1024
 
 _OOXML = re.compile(rb"(wordprocessing|spreadsheet)ml\.(?:document|sheet|template)\.main\+xml")
 """Matches the main part's content type. Its name varies: Word Online uses ``document2.xml``."""
-_ODF = {
-    "application/vnd.oasis.opendocument.text": "odt",
-    "application/vnd.oasis.opendocument.spreadsheet": "ods",
-}
+_ODF = {"application/vnd.oasis.opendocument.text": "odt", "application/vnd.oasis.opendocument.spreadsheet": "ods"}
 _EMPTY_LIBRARIES = ("/script-lb.xml", "/script-lc.xml", "/dialog-lb.xml", "/dialog-lc.xml")
 """The files that LibreOffice writes for an empty macro library."""
 
@@ -155,8 +152,7 @@ def _opendocument(package: zipfile.ZipFile, names: list[str]) -> str:
     with package.open("mimetype") as mimetype:
         media_type = mimetype.read(100).decode("ascii", "replace").strip()
     runs_code = any(
-        name.startswith(("Basic/", "Scripts/")) and not name.endswith(("/", *_EMPTY_LIBRARIES))
-        for name in names
+        name.startswith(("Basic/", "Scripts/")) and not name.endswith(("/", *_EMPTY_LIBRARIES)) for name in names
     )
     return "macros" if runs_code else _ODF.get(media_type, "archive")
 
@@ -187,12 +183,7 @@ _DIRECTORY_SECTORS = 4096
 _LAST = 0xFFFFFFFA
 """Valid sector numbers are below this."""
 
-_KINDS = {
-    "encryptedpackage": "encrypted",
-    "worddocument": "doc",
-    "workbook": "xls",
-    "book": "xls",
-}
+_KINDS = {"encryptedpackage": "encrypted", "worddocument": "doc", "workbook": "xls", "book": "xls"}
 _MACROS = frozenset({"macros", "_vba_project_cur", "vba", "_vba_project"})
 
 
@@ -246,17 +237,13 @@ class _Compound:
         while number >= len(self._table):
             self._read_more_of_the_table()
         following: int
-        (following,) = struct.unpack_from(
-            "<L", self._sector(self._table[number]), sector % each * 4
-        )
+        (following,) = struct.unpack_from("<L", self._sector(self._table[number]), sector % each * 4)
         return following
 
     def _read_more_of_the_table(self) -> None:
         if self._more_table >= _LAST:
             raise ValueError("a sector past the table")
-        *listed, self._more_table = struct.unpack(
-            f"<{self._sector_bytes // 4}L", self._sector(self._more_table)
-        )
+        *listed, self._more_table = struct.unpack(f"<{self._sector_bytes // 4}L", self._sector(self._more_table))
         self._table += listed
         if len(self._table) > 1_000_000:
             raise ValueError("a table without end")

@@ -24,9 +24,7 @@ def main() -> None:
     if page:
         output = render_page_png(pdf, page) or b""
     else:
-        output = json.dumps(
-            [astuple(one) for one in extract_page_texts(pdf, PAGES_AT_MOST)]
-        ).encode()
+        output = json.dumps([astuple(one) for one in extract_page_texts(pdf, PAGES_AT_MOST)]).encode()
     sys.stdout.buffer.write(output)
 
 

@@ -59,9 +59,7 @@ class PagePreviews:
         with self._store.open(sha256) as content:
             given = content.read()
         try:
-            return self._confined.run(
-                "suyton.adapters.documents.uploads.preview_process", str(page), given=given
-            )
+            return self._confined.run("suyton.adapters.documents.uploads.preview_process", str(page), given=given)
         except FileTooHard:
             self._retry_after[sha256] = time.monotonic() + COOLDOWN_SECONDS
             raise

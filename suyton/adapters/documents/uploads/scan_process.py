@@ -36,18 +36,11 @@ def _inspect(pdf: bytes) -> bytes:
         if not len(document):
             return b""
         pages = [document[index] for index in range(min(len(document), PAGES_INSPECTED))]
-        pictures = (
-            page.render(scale=LONGEST_SIDE / max(page.get_size()), grayscale=True).to_pil()
-            for page in pages
-        )
+        pictures = (page.render(scale=LONGEST_SIDE / max(page.get_size()), grayscale=True).to_pil() for page in pages)
         found = {
             "text": " ".join(page.get_textpage().get_text_range() for page in pages),
-            "has_image": any(
-                True for page in document for _ in page.get_objects([FPDF_PAGEOBJ_IMAGE])
-            ),
-            "qr_codes": [
-                code.text for picture in pictures for code in zxingcpp.read_barcodes(picture)
-            ],
+            "has_image": any(True for page in document for _ in page.get_objects([FPDF_PAGEOBJ_IMAGE])),
+            "qr_codes": [code.text for picture in pictures for code in zxingcpp.read_barcodes(picture)],
         }
     return json.dumps(found).encode()
 

@@ -6,11 +6,7 @@ The row classes define each column's type, and whether it has a daily history.
 import sqlalchemy as sa
 from alembic import op
 
-from suyton.adapters.persistence.tables.cases import (
-    NominationHistoryRow,
-    NominationRow,
-    StandingOfNomination,
-)
+from suyton.adapters.persistence.tables.cases import NominationHistoryRow, NominationRow, StandingOfNomination
 
 NOW, STOOD = NominationRow.__tablename__, NominationHistoryRow.__tablename__
 
@@ -24,9 +20,7 @@ def add_list_column(name: str, default: str | sa.ColumnElement[bool] | None = No
     described = NominationRow.__table__.columns[name]
     is_kept_daily = name in StandingOfNomination.__annotations__
     for table in (NOW, STOOD) if is_kept_daily else (NOW,):
-        column = sa.Column(
-            name, described.type, nullable=described.nullable, server_default=default
-        )
+        column = sa.Column(name, described.type, nullable=described.nullable, server_default=default)
         op.add_column(table, column)
     op.execute(f"UPDATE {NOW} SET drawn_revision = -1")
     if is_kept_daily:

@@ -5,14 +5,7 @@ from datetime import datetime
 from sqlalchemy import Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from suyton.adapters.persistence.tables.base import (
-    BIG_ID,
-    Base,
-    EnumText,
-    Json,
-    Structured,
-    partial_index_where,
-)
+from suyton.adapters.persistence.tables.base import BIG_ID, Base, EnumText, Json, Structured, partial_index_where
 from suyton.domain.audit import BrokenLink
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
@@ -73,9 +66,7 @@ class EntryRow(Base):
     stage_to: Mapped[str]
     reason: Mapped[str]
     on_behalf_of: Mapped[str]
-    attachments: Mapped[tuple[DocumentReference, ...]] = mapped_column(
-        Structured(tuple[DocumentReference, ...])
-    )
+    attachments: Mapped[tuple[DocumentReference, ...]] = mapped_column(Structured(tuple[DocumentReference, ...]))
     facts: Mapped[Json]
     state_sum: Mapped[str]
     salt: Mapped[str]
@@ -92,9 +83,7 @@ class AuditPositionRow(Base):
     """An entry's position in the global order of the audit log; NULL until it is assigned."""
 
     __tablename__ = "audit_places"
-    __table_args__ = (
-        Index("ix_audit_places_awaited", "entry_id", **partial_index_where("place IS NULL")),
-    )
+    __table_args__ = (Index("ix_audit_places_awaited", "entry_id", **partial_index_where("place IS NULL")),)
 
     entry_id: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
     place: Mapped[int | None] = mapped_column(BIG_ID, unique=True)
@@ -175,11 +164,7 @@ class MarkRow(Base):
 
 class TaskRow(Base):
     __tablename__ = "tasks"
-    __table_args__ = (
-        Index(None, "subject"),
-        Index(None, "account_id"),
-        Index(None, "role", "scope_id"),
-    )
+    __table_args__ = (Index(None, "subject"), Index(None, "account_id"), Index(None, "role", "scope_id"))
 
     id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
     subject: Mapped[str]
@@ -194,11 +179,7 @@ class TaskRow(Base):
 
 class NoticeRow(Base):
     __tablename__ = "notices"
-    __table_args__ = (
-        Index(None, "account_id"),
-        Index(None, "role", "scope_id"),
-        Index(None, "subject"),
-    )
+    __table_args__ = (Index(None, "account_id"), Index(None, "role", "scope_id"), Index(None, "subject"))
 
     id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
     key: Mapped[str] = mapped_column(unique=True)

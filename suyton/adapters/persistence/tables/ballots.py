@@ -5,14 +5,7 @@ from datetime import datetime
 from sqlalchemy import ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from suyton.adapters.persistence.tables.base import (
-    BIG_ID,
-    Base,
-    EnumText,
-    StateRow,
-    Structured,
-    deferred_json_column,
-)
+from suyton.adapters.persistence.tables.base import BIG_ID, Base, EnumText, StateRow, Structured, deferred_json_column
 from suyton.domain.ballot.ballot import Ballot, BallotStage, Tally
 
 
@@ -45,9 +38,7 @@ class RollRow(Base):
 
     __tablename__ = "ballot_roll"
 
-    ballot_id: Mapped[str] = mapped_column(
-        ForeignKey("ballots.id", ondelete="CASCADE"), primary_key=True
-    )
+    ballot_id: Mapped[str] = mapped_column(ForeignKey("ballots.id", ondelete="CASCADE"), primary_key=True)
     voter_id: Mapped[str] = mapped_column(primary_key=True)
     position: Mapped[int]
     name: Mapped[str]
@@ -73,9 +64,7 @@ class CountRow(Base):
 
     __tablename__ = "ballot_counts"
 
-    ballot_id: Mapped[str] = mapped_column(
-        ForeignKey("ballots.id", ondelete="CASCADE"), primary_key=True
-    )
+    ballot_id: Mapped[str] = mapped_column(ForeignKey("ballots.id", ondelete="CASCADE"), primary_key=True)
     published: Mapped[str]
 
 

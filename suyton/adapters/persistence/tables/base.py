@@ -106,9 +106,7 @@ class Structured(TypeDecorator[Any]):
         return dialect.type_descriptor(json(none_as_null=True))
 
     def process_bind_param(self, value: Any, dialect: Dialect) -> Any:
-        return (
-            None if value is None else type_adapter_for(self.kind).dump_python(value, mode="json")
-        )
+        return None if value is None else type_adapter_for(self.kind).dump_python(value, mode="json")
 
     def process_result_value(self, value: Any, dialect: Dialect) -> Any:
         return None if value is None else type_adapter_for(self.kind).validate_python(value)

@@ -5,13 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import BigInteger, BindParameter, ColumnElement, ForeignKey, Index, and_, or_
 from sqlalchemy.orm import Mapped, mapped_column
 
-from suyton.adapters.persistence.tables.base import (
-    Base,
-    EnumText,
-    StateRow,
-    Structured,
-    deferred_json_column,
-)
+from suyton.adapters.persistence.tables.base import Base, EnumText, StateRow, Structured, deferred_json_column
 from suyton.domain.authority import PaperAssignment, Role
 from suyton.domain.exemplar.exemplar import Exemplar, ExemplarStage
 from suyton.domain.movement.movement import Movement
@@ -30,9 +24,7 @@ class ProvinceRow(Base):
     council_id: Mapped[str]
     merged_into: Mapped[str]
     merged_on: Mapped[date | None]
-    keyed_roles: Mapped[tuple[Role, ...]] = mapped_column(
-        Structured(tuple[Role, ...]), server_default="[]"
-    )
+    keyed_roles: Mapped[tuple[Role, ...]] = mapped_column(Structured(tuple[Role, ...]), server_default="[]")
 
 
 class OwnPapersRow(Base):
@@ -134,9 +126,7 @@ class AppointmentRow(Base):
     __tablename__ = "appointments"
     __table_args__ = (Index(None, "role", "scope_id"),)
 
-    account_id: Mapped[str] = mapped_column(
-        ForeignKey("accounts.id", ondelete="CASCADE"), primary_key=True
-    )
+    account_id: Mapped[str] = mapped_column(ForeignKey("accounts.id", ondelete="CASCADE"), primary_key=True)
     role: Mapped[Role] = mapped_column(EnumText(Role), primary_key=True)
     scope_id: Mapped[str] = mapped_column(primary_key=True)
     valid_from: Mapped[datetime] = mapped_column(primary_key=True)
@@ -236,9 +226,7 @@ class UnitNameRow(Base):
 
     __tablename__ = "unit_names"
 
-    unit_id: Mapped[str] = mapped_column(
-        ForeignKey("units.id", ondelete="CASCADE"), primary_key=True
-    )
+    unit_id: Mapped[str] = mapped_column(ForeignKey("units.id", ondelete="CASCADE"), primary_key=True)
     valid_from: Mapped[date] = mapped_column(primary_key=True)
     name: Mapped[str]
     short_name: Mapped[str]
@@ -249,9 +237,7 @@ class UnitEndingRow(Base):
     __tablename__ = "unit_endings"
     __table_args__ = (Index(None, "successor_id"),)
 
-    unit_id: Mapped[str] = mapped_column(
-        ForeignKey("units.id", ondelete="CASCADE"), primary_key=True
-    )
+    unit_id: Mapped[str] = mapped_column(ForeignKey("units.id", ondelete="CASCADE"), primary_key=True)
     ended_on: Mapped[date]
     decision_number: Mapped[str]
     successor_id: Mapped[str]

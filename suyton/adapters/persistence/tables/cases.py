@@ -312,9 +312,7 @@ class DecisionFileRow(Base):
     __tablename__ = "decision_files"
 
     sha256: Mapped[str] = mapped_column(primary_key=True)
-    decision_id: Mapped[str] = mapped_column(
-        ForeignKey("decisions.id", ondelete="CASCADE"), primary_key=True
-    )
+    decision_id: Mapped[str] = mapped_column(ForeignKey("decisions.id", ondelete="CASCADE"), primary_key=True)
     stage: Mapped[PaperStage] = mapped_column(EnumText(PaperStage))
 
 
@@ -323,9 +321,7 @@ class DecisionPrintRow(Base):
 
     __tablename__ = "decision_prints"
 
-    decision_id: Mapped[str] = mapped_column(
-        ForeignKey("decisions.id", ondelete="CASCADE"), primary_key=True
-    )
+    decision_id: Mapped[str] = mapped_column(ForeignKey("decisions.id", ondelete="CASCADE"), primary_key=True)
     version: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     content: Mapped[PrintContent] = mapped_column(Structured(PrintContent))
     printed_at: Mapped[datetime]
@@ -335,9 +331,7 @@ class DecisionPrintRow(Base):
 class ScoreTableRow(Base):
     __tablename__ = "round_score_tables"
 
-    round_id: Mapped[str] = mapped_column(
-        ForeignKey("rounds.id", ondelete="CASCADE"), primary_key=True
-    )
+    round_id: Mapped[str] = mapped_column(ForeignKey("rounds.id", ondelete="CASCADE"), primary_key=True)
     version: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     sha256: Mapped[str]
     content: Mapped[ScoreTable] = mapped_column(Structured(ScoreTable))
@@ -346,9 +340,7 @@ class ScoreTableRow(Base):
 class ScoreSheetRow(Base):
     __tablename__ = "round_score_sheets"
 
-    round_id: Mapped[str] = mapped_column(
-        ForeignKey("rounds.id", ondelete="CASCADE"), primary_key=True
-    )
+    round_id: Mapped[str] = mapped_column(ForeignKey("rounds.id", ondelete="CASCADE"), primary_key=True)
     sha256: Mapped[str] = mapped_column(primary_key=True)
     kind: Mapped[SheetKind] = mapped_column(EnumText(SheetKind))
     unit_id: Mapped[str]

@@ -45,7 +45,5 @@ class FormDraftRow(Base):
     act: Mapped[str] = mapped_column(primary_key=True)
     title: Mapped[str]
     typed: Mapped[Typed] = mapped_column(Structured(Typed))
-    papers: Mapped[tuple[DocumentReference, ...]] = mapped_column(
-        Structured(tuple[DocumentReference, ...])
-    )
+    papers: Mapped[tuple[DocumentReference, ...]] = mapped_column(Structured(tuple[DocumentReference, ...]))
     saved_at: Mapped[datetime] = mapped_column(index=True)

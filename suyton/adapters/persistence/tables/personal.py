@@ -5,14 +5,7 @@ from datetime import date, datetime
 from sqlalchemy import Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
-from suyton.adapters.persistence.tables.base import (
-    BIG_ID,
-    Base,
-    EnumText,
-    StateRow,
-    Structured,
-    deferred_json_column,
-)
+from suyton.adapters.persistence.tables.base import BIG_ID, Base, EnumText, StateRow, Structured, deferred_json_column
 from suyton.domain.letters import Rhythm
 from suyton.domain.many import ManyActs
 

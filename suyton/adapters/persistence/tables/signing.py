@@ -74,9 +74,7 @@ class SigningBatchRow(Base):
 class SigningBatchItemRow(Base):
     __tablename__ = "signing_batch_items"
 
-    batch_id: Mapped[str] = mapped_column(
-        ForeignKey("signing_batches.id", ondelete="CASCADE"), primary_key=True
-    )
+    batch_id: Mapped[str] = mapped_column(ForeignKey("signing_batches.id", ondelete="CASCADE"), primary_key=True)
     position: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     decision_id: Mapped[str]
     standing: Mapped[ItemStanding] = mapped_column(EnumText(ItemStanding))

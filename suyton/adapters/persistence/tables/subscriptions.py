@@ -5,13 +5,7 @@ from datetime import datetime
 from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
-from suyton.adapters.persistence.tables.base import (
-    BIG_ID,
-    Base,
-    Json,
-    StateRow,
-    deferred_json_column,
-)
+from suyton.adapters.persistence.tables.base import BIG_ID, Base, Json, StateRow, deferred_json_column
 from suyton.domain.subscription import Subscription
 
 

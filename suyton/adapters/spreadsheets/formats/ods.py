@@ -9,20 +9,11 @@ from xml.etree.ElementTree import Element
 
 from defusedxml import ElementTree
 
-from suyton.adapters.spreadsheets.cells import (
-    COLUMNS_READ,
-    ROWS_READ,
-    FileUnusable,
-    FoundSheet,
-    Merged,
-    SeenCell,
-)
+from suyton.adapters.spreadsheets.cells import COLUMNS_READ, ROWS_READ, FileUnusable, FoundSheet, Merged, SeenCell
 from suyton.adapters.spreadsheets.formats.xlsx import UNPACKED_AT_MOST
 from suyton.adapters.spreadsheets.seen_values import read_value
 
-_OFFICE, _TABLE, _TEXT = (
-    f"{{urn:oasis:names:tc:opendocument:xmlns:{one}:1.0}}" for one in ("office", "table", "text")
-)
+_OFFICE, _TABLE, _TEXT = (f"{{urn:oasis:names:tc:opendocument:xmlns:{one}:1.0}}" for one in ("office", "table", "text"))
 
 
 def read_ods(data: bytes) -> Iterator[FoundSheet]:
@@ -34,11 +25,7 @@ def read_ods(data: bytes) -> Iterator[FoundSheet]:
     for table in content.iter(f"{_TABLE}table"):
         cells = list(_list_cells(table))
         merged = [one for _, _, _, one in cells if one]
-        yield FoundSheet(
-            table.get(f"{_TABLE}name", ""),
-            [(row, at, found) for row, at, found, _ in cells],
-            merged,
-        )
+        yield FoundSheet(table.get(f"{_TABLE}name", ""), [(row, at, found) for row, at, found, _ in cells], merged)
 
 
 def _list_cells(table: Element) -> Iterator[tuple[int, int, SeenCell, Merged | None]]:

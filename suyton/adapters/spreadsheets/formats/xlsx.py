@@ -12,13 +12,7 @@ from openpyxl.utils.escape import unescape
 from openpyxl.worksheet._read_only import ReadOnlyWorksheet
 from openpyxl.worksheet.worksheet import Worksheet
 
-from suyton.adapters.spreadsheets.cells import (
-    COLUMNS_READ,
-    FileUnusable,
-    FoundSheet,
-    Merged,
-    SeenCell,
-)
+from suyton.adapters.spreadsheets.cells import COLUMNS_READ, FileUnusable, FoundSheet, Merged, SeenCell
 from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
 from suyton.adapters.spreadsheets.seen_values import read_value
 
@@ -42,9 +36,7 @@ def read_xlsx(data: bytes) -> Iterator[FoundSheet]:
     computed = load_workbook(BytesIO(data), read_only=True, keep_links=False, data_only=True)
     for sheet, values in zip(workbook.worksheets, computed.worksheets, strict=True):
         page = cast(ReadOnlyWorksheet, sheet)
-        yield FoundSheet(
-            sheet.title, _list_cells(page, cast(ReadOnlyWorksheet, values)), _find_merged(page)
-        )
+        yield FoundSheet(sheet.title, _list_cells(page, cast(ReadOnlyWorksheet, values)), _find_merged(page))
 
 
 def _lighten(data: bytes) -> bytes:
@@ -64,9 +56,7 @@ def _lighten(data: bytes) -> bytes:
     return out.getvalue()
 
 
-def _list_cells(
-    page: ReadOnlyWorksheet, computed: ReadOnlyWorksheet
-) -> Iterator[tuple[int, int, SeenCell]]:
+def _list_cells(page: ReadOnlyWorksheet, computed: ReadOnlyWorksheet) -> Iterator[tuple[int, int, SeenCell]]:
     """Yield the non-empty cells, using each formula's cached result."""
     values = _list_rows(computed)
     for number, row in enumerate(_list_rows(page), start=1):

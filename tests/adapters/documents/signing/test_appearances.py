@@ -80,9 +80,7 @@ def test_the_seal_is_drawn_in_its_real_size(with_pictures):
     assert (place.width, place.height) == (36, 36)
     shown = seen(with_pictures.sealed, place)
     reds = [
-        (number % shown.width, number // shown.width)
-        for number, pixel in enumerate(pixels(shown))
-        if is_red(pixel)
+        (number % shown.width, number // shown.width) for number, pixel in enumerate(pixels(shown)) if is_red(pixel)
     ]
     across = max(x for x, _ in reds) - min(x for x, _ in reds)
     assert across / DOTS_PER_MM == pytest.approx(36 * 0.98, abs=0.7)

@@ -20,13 +20,7 @@ def test_every_paper_may_go_to_the_archive(desk, tmp_path):
     for name, pdf in papers.items():
         (tmp_path / f"{name}.pdf").write_bytes(pdf)
     done = subprocess.run(
-        [verapdf(), "--format", "text", *map(str, tmp_path.iterdir())],
-        capture_output=True,
-        check=False,
-        text=True,
+        [verapdf(), "--format", "text", *map(str, tmp_path.iterdir())], capture_output=True, check=False, text=True
     )
-    said = {
-        (Path(path).stem, claim): word
-        for word, path, claim in map(str.split, done.stdout.splitlines())
-    }
+    said = {(Path(path).stem, claim): word for word, path, claim in map(str.split, done.stdout.splitlines())}
     assert said == {(name, claim): "PASS" for name in papers for claim in ("2a", "ua1")}

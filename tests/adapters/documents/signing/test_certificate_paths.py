@@ -16,9 +16,7 @@ YESTERDAY = AT - timedelta(days=1)
 
 
 def check(issued, folder, crls=()):
-    require_valid_certificate(
-        x509.Certificate.load(issued.der), TrustFolder(folder).now(), AT, crls=crls
-    )
+    require_valid_certificate(x509.Certificate.load(issued.der), TrustFolder(folder).now(), AT, crls=crls)
 
 
 def find_cause(issued, folder, crls=()):

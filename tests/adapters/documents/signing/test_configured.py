@@ -12,9 +12,7 @@ from tests.adapters.documents.signing.desk import AT, CHAIRMAN, SECRET, refused
 
 @pytest.fixture
 def settings(tmp_path: Path) -> Settings:
-    return Settings(
-        database_url="sqlite:///x.db", temporal_address="localhost:7233", store_dir=tmp_path
-    )
+    return Settings(database_url="sqlite:///x.db", temporal_address="localhost:7233", store_dir=tmp_path)
 
 
 def test_without_settings_nobody_signs_here_and_nobody_is_trusted(settings, desk):
@@ -42,9 +40,7 @@ def test_a_trust_folder_that_cannot_be_read_is_told_at_the_start(settings, tmp_p
         build_signing_adapters(replace(settings, trust_dir=tmp_path))
 
 
-@pytest.mark.parametrize(
-    ("name", "wrong"), [("SUYTON_PADES_LEVEL", "b-x"), ("SUYTON_TSA_URL", "tsa.example.vn")]
-)
+@pytest.mark.parametrize(("name", "wrong"), [("SUYTON_PADES_LEVEL", "b-x"), ("SUYTON_TSA_URL", "tsa.example.vn")])
 def test_a_wrong_level_or_address_is_a_fault(name, wrong):
     needed = {
         "SUYTON_DATABASE_URL": "sqlite:///x.db",

@@ -78,9 +78,7 @@ def test_within_the_signature_only_what_means_nothing_to_it_goes_unnoticed(desk)
     positions = chance.sample(range(start, end), 300)
     good = desk.checker.examine(pdf)
     unnoticed = {
-        (position - start) // 2
-        for position in positions
-        if goes_unnoticed(desk, good, changed(pdf, position, chance))
+        (position - start) // 2 for position in positions if goes_unnoticed(desk, good, changed(pdf, position, chance))
     }
     assert unnoticed <= meaningless(desk, contents)
     # The authorities' certificates take up about a third of the place.
@@ -129,9 +127,7 @@ def test_a_file_cut_short_is_never_good(desk, end):
     assert not any(one.fault == "" and found.whole for one in found.signatures)
 
 
-@pytest.mark.parametrize(
-    "foreign", [b"", b"%PDF-1.7", b"PK\x03\x04", b"\x00" * 5000, b"%PDF-1.7\n" + b"<<" * 5000]
-)
+@pytest.mark.parametrize("foreign", [b"", b"%PDF-1.7", b"PK\x03\x04", b"\x00" * 5000, b"%PDF-1.7\n" + b"<<" * 5000])
 def test_what_is_no_pdf_is_a_finding(desk, foreign):
     found = desk.checker.examine(foreign)
     assert (found.readable, found.signatures, found.whole) == (False, (), False)

@@ -120,9 +120,7 @@ def test_a_revocation_outlasts_its_answer_and_an_older_list(online, service, iss
     assert service.judge(issued, datetime.now(UTC) + 2 * HOUR) == "certificate_revoked"
 
 
-def test_while_the_server_is_down_the_last_answer_counts_until_it_expires(
-    sqlite_database, tmp_path
-):
+def test_while_the_server_is_down_the_last_answer_counts_until_it_expires(sqlite_database, tmp_path):
     with online_authority() as online:
         issued = online.issue("Nông Văn A")
         service = Service(tmp_path / "entered", sqlite_database, online.authority)

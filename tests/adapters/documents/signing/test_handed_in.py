@@ -13,15 +13,7 @@ from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.documents import DocumentReference
 from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
 from tests.adapters.documents.samples import RENDERER
-from tests.adapters.documents.signing.desk import (
-    APPEARANCES,
-    AT,
-    CHAIRMAN,
-    FIELDS,
-    OFFICE,
-    SECRET,
-    refused,
-)
+from tests.adapters.documents.signing.desk import APPEARANCES, AT, CHAIRMAN, FIELDS, OFFICE, SECRET, refused
 
 
 def test_a_test_page_is_signed_once_its_authority_is_handed_in(desk, tmp_path):
@@ -37,10 +29,7 @@ def test_a_test_page_is_signed_once_its_authority_is_handed_in(desk, tmp_path):
         assert lacking == ({"CA thử nghiệm": "CA gốc thử nghiệm"} if number else {})
         place = describe_authority(content, "x").place
         named[place] = store.put(BytesIO(content), "application/octet-stream", "x", "authority")
-    for holder, issued, field in (
-        (CHAIRMAN, desk.chairman, SIGNATURE),
-        (OFFICE, desk.office, SEAL),
-    ):
+    for holder, issued, field in ((CHAIRMAN, desk.chairman, SIGNATURE), (OFFICE, desk.office, SEAL)):
         page = papers.lay_test(BoundCertificate(holder, "bac-kan", issued.described, AT))
         signed = signer.sign(page, SigningWish(holder, field, AT), SECRET)
         checker.check_added(page, signed, field, (issued.fingerprint,))

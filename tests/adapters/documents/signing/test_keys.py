@@ -9,15 +9,7 @@ import pytest
 
 from suyton.adapters.documents.signing.keys import KeyRing
 from suyton.domain.errors import DomainError, WrongSecret
-from tests.adapters.documents.signing.desk import (
-    AT,
-    CHAIRMAN,
-    OFFICE,
-    ON_TOKEN,
-    SECRET,
-    Desk,
-    refused,
-)
+from tests.adapters.documents.signing.desk import AT, CHAIRMAN, OFFICE, ON_TOKEN, SECRET, Desk, refused
 from tests.support.not_run import needs_softhsm
 from tests.support.pki import new_key
 from tests.support.softhsm import PIN
@@ -121,9 +113,7 @@ def test_a_module_that_is_not_there_is_an_absent_token(own_desk):
 
 @needs_softhsm
 @pytest.mark.parametrize("on_token", ["mixed-up"], indirect=True)
-def test_a_key_beside_another_ones_certificate_is_found_before_a_number_is_given(
-    desk, tokens, on_token
-):
+def test_a_key_beside_another_ones_certificate_is_found_before_a_number_is_given(desk, tokens, on_token):
     tokens.plug_in("mixed-up")
     mixed_up = replace(desk.authority.issue("Nhầm"), key=new_key())
     tokens.put("mixed-up", mixed_up)

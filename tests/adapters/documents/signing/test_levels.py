@@ -72,9 +72,7 @@ def test_a_level_that_needs_a_time_stamp_needs_its_authority(desk):
         PadesSigner(desk.keys, desk.trust, APPEARANCES, level=Level.TIME)
 
 
-def test_an_authority_that_gives_no_stamp_stops_the_signature_and_is_asked_before_a_number(
-    desk, authority
-):
+def test_an_authority_that_gives_no_stamp_stops_the_signature_and_is_asked_before_a_number(desk, authority):
     signer = signer_of(desk, authority, Level.TIME)
     wish = SigningWish(CHAIRMAN, SIGNATURE, AT)
     authority.is_away = True

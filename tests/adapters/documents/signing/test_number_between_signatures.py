@@ -9,15 +9,7 @@ from pypdf import PdfReader
 
 from suyton.adapters.documents.rendering import Place
 from suyton.ports.documents import SEAL, SIGNATURE
-from tests.adapters.documents.signing.desk import (
-    CHAIRMAN,
-    DATED,
-    FIELDS,
-    NUMBER_GIVEN,
-    OFFICE,
-    drawn,
-    refused,
-)
+from tests.adapters.documents.signing.desk import CHAIRMAN, DATED, FIELDS, NUMBER_GIVEN, OFFICE, drawn, refused
 
 
 def test_a_paper_is_laid_with_all_that_follows_and_says_nothing_in_it(desk):
@@ -67,10 +59,7 @@ def test_the_same_input_gives_the_same_bytes(desk):
 
 def test_each_step_leaves_every_byte_before_it_as_it_was(desk):
     steps = [desk.paper, desk.signed, desk.numbered, desk.sealed]
-    assert all(
-        after.startswith(before) and len(after) > len(before)
-        for before, after in itertools.pairwise(steps)
-    )
+    assert all(after.startswith(before) and len(after) > len(before) for before, after in itertools.pairwise(steps))
 
 
 def test_number_and_date_are_read_on_the_page(desk):
@@ -81,9 +70,7 @@ def test_number_and_date_are_read_on_the_page(desk):
 
 
 def test_the_proof_of_the_log_is_filled_in_with_the_number_and_lies_on_no_page(desk):
-    proof = (
-        "c2sp.org/tlog-proof@v1\nindex 0\n\nthidua.example.vn/log\n1\n\n— thidua.example.vn/log x\n"
-    )
+    proof = "c2sp.org/tlog-proof@v1\nindex 0\n\nthidua.example.vn/log\n1\n\n— thidua.example.vn/log x\n"
     sealed = desk.signed_by(OFFICE, FIELDS.fill(desk.signed, NUMBER_GIVEN, DATED, proof))
     found = desk.checker.examine(sealed)
     assert found.proof == proof
@@ -110,10 +97,7 @@ def test_both_signatures_stand_and_the_seal_covers_the_whole_file(desk):
     found = desk.checker.examine(desk.sealed)
     assert found.whole
     assert [one.field for one in found.signatures] == [SIGNATURE, SEAL]
-    assert [one.subject for one in found.signatures] == [
-        "Nông Văn A",
-        "Ủy ban nhân dân tỉnh Bắc Kạn",
-    ]
+    assert [one.subject for one in found.signatures] == ["Nông Văn A", "Ủy ban nhân dân tỉnh Bắc Kạn"]
     assert all(one.intact and one.valid and one.trusted for one in found.signatures)
     assert all(one.covers_file and one.fault == "" for one in found.signatures)
     assert all(one.level == "B-B" and not one.time_attested for one in found.signatures)

@@ -16,16 +16,7 @@ from suyton.adapters.documents.signing import keys
 from suyton.adapters.documents.signing.number_fields import box_of
 from suyton.adapters.documents.signing.revision import Revision
 from suyton.ports.documents import SEAL, SIGNATURE
-from tests.adapters.documents.signing.desk import (
-    CHAIRMAN,
-    DATED,
-    FIELDS,
-    NUMBER_GIVEN,
-    OFFICE,
-    Desk,
-    drawn,
-    refused,
-)
+from tests.adapters.documents.signing.desk import CHAIRMAN, DATED, FIELDS, NUMBER_GIVEN, OFFICE, Desk, drawn, refused
 
 Box = tuple[float, float, float, float]
 PREPARED = drawn().places[SIGNATURE]

@@ -34,9 +34,7 @@ def sealed_at(desk: Desk, level: Level) -> bytes:
     """By a P-256 key and then by an RSA key."""
     stamping = desk.authority.issue("TSA", "rsa", stamps_time=True)
     at = AT + timedelta(seconds=5)
-    signer = PadesSigner(
-        desk.keys, desk.trust, APPEARANCES, level=level, time_stamper=stamper(stamping, at)
-    )
+    signer = PadesSigner(desk.keys, desk.trust, APPEARANCES, level=level, time_stamper=stamper(stamping, at))
     signed = signer.sign(desk.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
     numbered = FIELDS.fill(signed, NUMBER_GIVEN, DATED)
     return signer.sign(numbered, SigningWish(OFFICE, SEAL, AT), SECRET)
@@ -49,12 +47,8 @@ def pdfsig(pdf: bytes, folder: Path) -> dict[str, str]:
     """What Poppler says of the signature in each field."""
     file = folder / "paper.pdf"
     file.write_bytes(pdf)
-    told = subprocess.run(
-        ["pdfsig", "-nocert", str(file)], capture_output=True, text=True, check=False
-    ).stdout
-    each = re.finditer(
-        r"Signature Field Name: (?P<field>.+)\n(?:.+\n)*?.*Signature Validation: (?P<says>.+)", told
-    )
+    told = subprocess.run(["pdfsig", "-nocert", str(file)], capture_output=True, text=True, check=False).stdout
+    each = re.finditer(r"Signature Field Name: (?P<field>.+)\n(?:.+\n)*?.*Signature Validation: (?P<says>.+)", told)
     return {one["field"]: one["says"] for one in each}
 
 
@@ -70,9 +64,7 @@ def test_all_readers_agree_at_every_level(desk, level, tmp_path):
     for signature in PdfFileReader(BytesIO(sealed)).embedded_regular_signatures:
         context = desk.trust.now().context(AT, signature.other_embedded_certs)
         status = asyncio.run(
-            async_validate_pdf_signature(
-                signature, context, diff_policy=POLICY if level is Level.ARCHIVE else None
-            )
+            async_validate_pdf_signature(signature, context, diff_policy=POLICY if level is Level.ARCHIVE else None)
         )
         assert status.bottom_line
 

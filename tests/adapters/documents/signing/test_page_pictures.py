@@ -10,9 +10,7 @@ from tests.adapters.documents.signing.desk import DATED, NUMBER_GIVEN, refused
 
 
 def test_every_page_is_said_with_its_number_its_date_and_its_seal(desk):
-    before, after = (
-        " ".join(one.text for one in extract_page_texts(pdf)) for pdf in (desk.paper, desk.sealed)
-    )
+    before, after = (" ".join(one.text for one in extract_page_texts(pdf)) for pdf in (desk.paper, desk.sealed))
     assert "QUYẾT ĐỊNH" in before
     assert NUMBER_GIVEN not in before
     assert NUMBER_GIVEN in after

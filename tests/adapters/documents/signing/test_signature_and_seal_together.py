@@ -65,9 +65,7 @@ def test_a_seal_that_reaches_the_words_beside_its_place_is_refused(desk):
 
 def test_a_box_where_the_date_will_stand_is_refused(desk):
     date = PLACES[DATE]
-    signed = signed_in_a_box(
-        desk, desk.paper, replace(date, left=date.left + 20, top=date.top + 2, width=20, height=4)
-    )
+    signed = signed_in_a_box(desk, desk.paper, replace(date, left=date.left + 20, top=date.top + 2, width=20, height=4))
     assert refused(lambda: desk.check(signed)) == "signature_covers"
 
 

@@ -131,9 +131,7 @@ def test_sha1_as_the_digest_of_the_document_is_refused(office, field):
 
 
 def test_a_box_on_the_text_is_refused(office):
-    signed = office.itext.sign(
-        office.desk.paper, office.keys[SIGNATURE], OwnBox(1, 100, 300, 300, 400), certify=2
-    )
+    signed = office.itext.sign(office.desk.paper, office.keys[SIGNATURE], OwnBox(1, 100, 300, 300, 400), certify=2)
     assert refused(lambda: office.desk.check(signed, office.keys[SIGNATURE])) == "signature_covers"
 
 

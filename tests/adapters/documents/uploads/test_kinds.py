@@ -9,16 +9,7 @@ import pytest
 
 from suyton.adapters.documents.uploads.kinds import OLE, detect_file_kind, kind_of_package
 from suyton.wording import LANGUAGES, Wording
-from tests.adapters.documents.uploads.files import (
-    ILL,
-    MACROS,
-    TEXT,
-    WELL,
-    changed,
-    kept,
-    packed,
-    unpacked,
-)
+from tests.adapters.documents.uploads.files import ILL, MACROS, TEXT, WELL, changed, kept, packed, unpacked
 
 
 def told(content: bytes) -> str:
@@ -68,9 +59,7 @@ def test_a_page_hidden_in_utf_16_is_a_page():
 
 
 def test_a_word_document_that_only_calls_itself_macro_free_is_told():
-    types = (
-        b'<Types><Override ContentType="application/vnd.ms-word.document.macroEnabled"/></Types>'
-    )
+    types = b'<Types><Override ContentType="application/vnd.ms-word.document.macroEnabled"/></Types>'
     assert told(changed(kept("docx"), **{"[Content_Types].xml": types})) == "macros"
 
 

@@ -58,11 +58,7 @@ def locked(user: str, owner: str) -> bytes:
 
 @pytest.mark.parametrize(
     ("content", "found"),
-    [
-        (b"%PDF-1.7\n", "damaged"),
-        (REPORT.read_bytes()[:15_000], "damaged"),
-        (locked("mật khẩu", "khác"), "encrypted"),
-    ],
+    [(b"%PDF-1.7\n", "damaged"), (REPORT.read_bytes()[:15_000], "damaged"), (locked("mật khẩu", "khác"), "encrypted")],
     ids=["its head alone", "half of it", "behind a password"],
 )
 def test_a_pdf_that_nobody_could_read_is_refused(uploads, content, found, folder):

@@ -42,9 +42,7 @@ class _Clamd(socketserver.StreamRequestHandler):
         self.answer(whole)
 
     def answer(self, whole: bytes) -> None:
-        self.wfile.write(
-            b"stream: Eicar-Test-Signature FOUND\0" if EICAR in whole else b"stream: OK\0"
-        )
+        self.wfile.write(b"stream: Eicar-Test-Signature FOUND\0" if EICAR in whole else b"stream: OK\0")
 
 
 class _Silent(_Clamd):

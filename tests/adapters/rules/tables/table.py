@@ -96,9 +96,7 @@ def awards() -> tuple[tuple[str, str, Table], ...]:
 def overlays() -> tuple[tuple[str, str, Table], ...]:
     """Overlay, award and what the overlay makes of it."""
     whole = tomllib.loads((HERE / "overlays.toml").read_text("utf-8"))
-    return tuple(
-        (name, award, table) for name, every in whole.items() for award, table in every.items()
-    )
+    return tuple((name, award, table) for name, every in whole.items() for award, table in every.items())
 
 
 @cache
@@ -135,15 +133,7 @@ def _in_pack(table: Table, pack_id: str) -> Table:
     return {**table, **table.get(pack_id, {})}
 
 
-def _row(
-    pack_id: str,
-    award_id: str,
-    ground_id: str,
-    table: Table,
-    kinds: Words,
-    whose: Table,
-    required: Words,
-) -> Row:
+def _row(pack_id: str, award_id: str, ground_id: str, table: Table, kinds: Words, whose: Table, required: Words) -> Row:
     return Row(
         pack_id,
         award_id,

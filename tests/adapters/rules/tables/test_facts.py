@@ -65,9 +65,7 @@ def test_facts_that_stand_against_it(row):
 def test_no_fact_of_a_ground_may_be_missing(row):
     for fact in row.facts:
         rest = tuple(one for one in row.facts if one != fact)
-        expected = (
-            Answer.CANNOT_TELL if fact.partition("=")[0] in OF_THE_CLAIM else Answer.NOT_ELIGIBLE
-        )
+        expected = Answer.CANNOT_TELL if fact.partition("=")[0] in OF_THE_CLAIM else Answer.NOT_ELIGIBLE
         assert _judged(row, rest).answer is expected, fact
 
 
@@ -99,9 +97,7 @@ def test_every_award_of_every_pack_has_a_table():
 
 
 def test_every_ground_has_a_row_for_and_a_row_against():
-    written = {
-        (row.pack_id, row.award_id, row.ground_id) for row in ROWS if row.facts and row.against
-    }
+    written = {(row.pack_id, row.award_id, row.ground_id) for row in ROWS if row.facts and row.against}
     asked = set()
     for pack_id, award_id, _ in awards():
         grounds = book(pack_id).award(award_id).grounds
@@ -151,7 +147,6 @@ def _without(award: AwardRule, ground_id: str, condition_id: str) -> AwardRule:
         award,
         requirements=left(award.requirements),
         grounds=tuple(
-            replace(one, conditions=left(one.conditions)) if one.id == ground_id else one
-            for one in award.grounds
+            replace(one, conditions=left(one.conditions)) if one.id == ground_id else one for one in award.grounds
         ),
     )

@@ -15,13 +15,7 @@ from suyton.domain.ballot.ballot import LineResult, Tally
 from suyton.domain.errors import CaseHeld, DomainError
 from suyton.domain.nomination.incidents import Hold, HoldCause
 from suyton.domain.nomination.nomination import STOPPED_BY_HOLD, Nomination, step
-from suyton.domain.nomination.procedure import (
-    CLOSED,
-    ENTRY,
-    PROCEDURE,
-    NominationAct,
-    NominationStage,
-)
+from suyton.domain.nomination.procedure import CLOSED, ENTRY, PROCEDURE, NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.record.eligibility import judge
 from suyton.domain.record.record import Answer, Honour, Rating, RatingLevel, RecordedHold
@@ -165,9 +159,7 @@ def test_a_hold_on_record_blocks_whatever_suffices(row):
 
 
 ROWS_OF = {
-    (pack_id, award_id): tuple(
-        row for row in rows() if (row.pack_id, row.award_id) == (pack_id, award_id)
-    )
+    (pack_id, award_id): tuple(row for row in rows() if (row.pack_id, row.award_id) == (pack_id, award_id))
     for pack_id, award_id, _ in awards()
 }
 
@@ -184,12 +176,7 @@ def test_another_qualifying_year_never_makes_a_claim_worse(pack_id, award_id, da
     facts = data.draw(st.lists(st.sampled_from(row.facts), unique=True).map(tuple))
     known = data.draw(st.frozensets(st.integers(YEAR - 6, YEAR)))
     subject = data.draw(st.sampled_from([kind.value for kind in SubjectKind]))
-    claim = claim_of(
-        row,
-        data.draw(st.sampled_from(row.kinds)),
-        facts,
-        naming_ground=data.draw(st.booleans()),
-    )
+    claim = claim_of(row, data.draw(st.sampled_from(row.kinds)), facts, naming_ground=data.draw(st.booleans()))
     record = record_of(subject, facts, known)
     year = data.draw(st.integers(YEAR - 6, YEAR))
     rulebook = book(pack_id)
@@ -207,14 +194,8 @@ def test_another_qualifying_year_never_makes_a_claim_worse(pack_id, award_id, da
 
 def _honours(award: AwardRule) -> set[str]:
     """What the award builds on, and what it is itself."""
-    conditions = [
-        *award.requirements,
-        *(one for ground in award.grounds for one in ground.conditions),
-    ]
+    conditions = [*award.requirements, *(one for ground in award.grounds for one in ground.conditions)]
     asked = {
-        what
-        for one in conditions
-        if one.measure in {Measure.HONOUR, Measure.RATING_OR_HONOUR}
-        for what in one.any_of
+        what for one in conditions if one.measure in {Measure.HONOUR, Measure.RATING_OR_HONOUR} for what in one.any_of
     }
     return {award.id, *asked} - {level.value for level in RatingLevel}

@@ -5,16 +5,7 @@ from decimal import Decimal
 
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule
 from suyton.domain.rules.terms import PaperForm, Route, TieRule
-from tests.adapters.rules.tables.table import (
-    SINCE_2024,
-    YEAR,
-    Table,
-    awards,
-    book,
-    overlays,
-    rows,
-    words,
-)
+from tests.adapters.rules.tables.table import SINCE_2024, YEAR, Table, awards, book, overlays, rows, words
 from tests.support.rows import each_of
 
 ELECTORATES = (10, 15, 17)
@@ -105,13 +96,7 @@ def test_a_ground_asks_for_these_papers_besides_the_dossier(row):
         assert {kind.value for kind in ground.subjects} == set(row.subjects)
 
 
-@each_of(
-    {
-        f"{pack_id}+{one[0]}/{one[1]}": (pack_id, *one)
-        for pack_id in SINCE_2024.split()
-        for one in overlays()
-    }
-)
+@each_of({f"{pack_id}+{one[0]}/{one[1]}": (pack_id, *one) for pack_id in SINCE_2024.split() for one in overlays()})
 def test_a_province_sets_its_own(pack_id, overlay, award_id, table):
     plain, ours = _award(pack_id, award_id), _award(pack_id, award_id, overlay)
     _agree(ours.council_ballot, table["council"])

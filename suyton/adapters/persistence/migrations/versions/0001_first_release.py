@@ -14,9 +14,7 @@ branch_labels = None
 depends_on = None
 
 
-def columns(
-    kind: Any, *names: str, of: str = "", key: bool = False, **more: Any
-) -> list[SchemaItem]:
+def columns(kind: Any, *names: str, of: str = "", key: bool = False, **more: Any) -> list[SchemaItem]:
     """Columns of one type, to be filled unless ``nullable``; ``of`` is the table of their parent."""
     parent = [sa.ForeignKey(f"{of}.id", ondelete="CASCADE")] if of else []
     more = {"nullable": False, "primary_key": key} | more

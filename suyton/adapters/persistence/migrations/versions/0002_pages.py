@@ -39,8 +39,7 @@ def table(name: str, keys: str, /, *constraints: Any, **columns: Any) -> None:
     """A table that keeps something for each account; none of its columns may be empty."""
     columns = {"account_id": sa.Text(), **columns}
     items = (
-        sa.Column(column, kind, primary_key=column in keys.split(), nullable=False)
-        for column, kind in columns.items()
+        sa.Column(column, kind, primary_key=column in keys.split(), nullable=False) for column, kind in columns.items()
     )
     op.create_table(name, *items, *constraints)
 
@@ -98,9 +97,7 @@ def keep_for_people() -> None:
     table("kept_links", "id", one_each, id=COUNTED, name=text, address=text)
     table("notices_seen", "account_id", at=MOMENT)
     table("many_acts", "id", id=text, state=VALUE)
-    table(
-        "read_papers", "account_id decision_id", decision_id=text, words=text, is_left=sa.Boolean()
-    )
+    table("read_papers", "account_id decision_id", decision_id=text, words=text, is_left=sa.Boolean())
     typed = {"title": text, "typed": VALUE, "papers": VALUE, "saved_at": MOMENT}
     table("form_drafts", "account_id place act", place=text, act=text, **typed)
     index("many_acts", "account_id")
@@ -120,19 +117,14 @@ def keep_count() -> None:
         sa.Column("cases", sa.Integer(), nullable=False),
     )
     by = ", ".join(SORT)
-    op.execute(
-        f"INSERT INTO nomination_counts SELECT {by}, count(*) FROM nominations GROUP BY {by}"
-    )
+    op.execute(f"INSERT INTO nomination_counts SELECT {by}, count(*) FROM nominations GROUP BY {by}")
     added = f"ON CONFLICT ({by}) DO UPDATE SET cases = nomination_counts.cases + excluded.cases"
     if op.get_bind().dialect.name == "sqlite":
         gone, come = (", ".join(f"{row}.{name}" for name in SORT) for row in ("OLD", "NEW"))
         take = f"INSERT INTO nomination_counts VALUES ({gone}, -1) {added};"
         add = f"INSERT INTO nomination_counts VALUES ({come}, 1) {added};"
         for act, done in {"INSERT": add, "DELETE": take, "UPDATE": take + add}.items():
-            op.execute(
-                f"CREATE TRIGGER nominations_counted_{act.lower()} AFTER {act} ON nominations "
-                f"BEGIN {done} END"
-            )
+            op.execute(f"CREATE TRIGGER nominations_counted_{act.lower()} AFTER {act} ON nominations BEGIN {done} END")
         return
     gone, come = f"SELECT {by}, -1 AS n FROM gone", f"SELECT {by}, 1 AS n FROM come"
     for act, rows, tables in (
@@ -165,12 +157,7 @@ def index_words() -> None:
         with connection.begin_nested():
             connection.execute(sa.text("CREATE EXTENSION IF NOT EXISTS pg_trgm"))
             connection.execute(
-                sa.text(
-                    "CREATE INDEX ix_nominations_words ON nominations "
-                    "USING gin (search_text gin_trgm_ops)"
-                )
+                sa.text("CREATE INDEX ix_nominations_words ON nominations USING gin (search_text gin_trgm_ops)")
             )
     except DBAPIError as fault:
-        logging.getLogger(__name__).warning(
-            "Searching nominations for words will read every row: %s", fault.orig
-        )
+        logging.getLogger(__name__).warning("Searching nominations for words will read every row: %s", fault.orig)

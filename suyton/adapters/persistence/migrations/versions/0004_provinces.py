@@ -32,12 +32,7 @@ def settle_units(connection: sa.Connection, members: sa.Table) -> None:
     units, blocs, years, provinces = (
         sa.table("units", sa.column("id"), sa.column("province_id")),
         sa.table("blocs", sa.column("id"), sa.column("province_id")),
-        sa.table(
-            "bloc_years",
-            sa.column("bloc_id"),
-            sa.column("year"),
-            sa.column("member_unit_ids", sa.JSON()),
-        ),
+        sa.table("bloc_years", sa.column("bloc_id"), sa.column("year"), sa.column("member_unit_ids", sa.JSON())),
         sa.table("provinces", sa.column("id")),
     )
     first = sa.select(sa.func.min(provinces.c.id)).scalar_subquery()

@@ -31,10 +31,7 @@ def upgrade() -> None:
                 f"BEGIN SELECT RAISE(ABORT, '{APPEND_ONLY}'); END"
             )
         return
-    for name, acts, each in (
-        ("change", "UPDATE OR DELETE", "ROW"),
-        ("truncate", "TRUNCATE", "STATEMENT"),
-    ):
+    for name, acts, each in (("change", "UPDATE OR DELETE", "ROW"), ("truncate", "TRUNCATE", "STATEMENT")):
         op.execute(
             f"CREATE TRIGGER audit_marks_no_{name} BEFORE {acts} ON audit_marks "
             f"FOR EACH {each} EXECUTE FUNCTION audit_entries_append_only()"

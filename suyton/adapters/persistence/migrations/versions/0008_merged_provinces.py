@@ -10,7 +10,5 @@ depends_on = None
 
 
 def upgrade() -> None:
-    op.add_column(
-        "provinces", sa.Column("merged_into", sa.Text(), nullable=False, server_default="")
-    )
+    op.add_column("provinces", sa.Column("merged_into", sa.Text(), nullable=False, server_default=""))
     op.add_column("provinces", sa.Column("merged_on", sa.Date()))

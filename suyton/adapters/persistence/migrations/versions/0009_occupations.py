@@ -13,10 +13,4 @@ def upgrade() -> None:
     op.add_column("nominations", sa.Column("occupation", sa.String(40)))
     op.create_index(None, "nominations", ["decided_at"])
     known = sa.text("occupation IS NOT NULL")
-    op.create_index(
-        "ix_nominations_occupation",
-        "nominations",
-        ["year"],
-        sqlite_where=known,
-        postgresql_where=known,
-    )
+    op.create_index("ix_nominations_occupation", "nominations", ["year"], sqlite_where=known, postgresql_where=known)

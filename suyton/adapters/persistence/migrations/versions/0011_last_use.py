@@ -17,6 +17,4 @@ def upgrade() -> None:
     op.execute("DELETE FROM sessions")
     op.add_column("sessions", sa.Column("used_at", MOMENT, nullable=False, server_default=LONG_AGO))
     op.add_column("tokens", sa.Column("used_at", MOMENT))
-    op.add_column(
-        "tokens", sa.Column("reads_only", sa.Boolean(), nullable=False, server_default=sa.false())
-    )
+    op.add_column("tokens", sa.Column("reads_only", sa.Boolean(), nullable=False, server_default=sa.false()))

@@ -16,10 +16,5 @@ def upgrade() -> None:
         "provider_ties",
         sa.Column("provider", sa.Text(), primary_key=True),
         sa.Column("subject", sa.Text(), primary_key=True),
-        sa.Column(
-            "account_id",
-            sa.Text(),
-            sa.ForeignKey("accounts.id", ondelete="CASCADE"),
-            nullable=False,
-        ),
+        sa.Column("account_id", sa.Text(), sa.ForeignKey("accounts.id", ondelete="CASCADE"), nullable=False),
     )

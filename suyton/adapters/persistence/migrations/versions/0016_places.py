@@ -20,15 +20,10 @@ def upgrade() -> None:
     )
     unplaced = sa.text("place IS NULL")
     op.create_index(
-        "ix_audit_places_awaited",
-        "audit_places",
-        ["entry_id"],
-        sqlite_where=unplaced,
-        postgresql_where=unplaced,
+        "ix_audit_places_awaited", "audit_places", ["entry_id"], sqlite_where=unplaced, postgresql_where=unplaced
     )
     op.execute(
-        "INSERT INTO audit_places (entry_id, place) "
-        "SELECT id, row_number() OVER (ORDER BY id) FROM audit_entries"
+        "INSERT INTO audit_places (entry_id, place) SELECT id, row_number() OVER (ORDER BY id) FROM audit_entries"
     )
     # By triggers, so that no entry is left out, whichever version of the service writes it.
     if op.get_bind().dialect.name == "sqlite":

@@ -16,9 +16,7 @@ TOLD = {"salt": "''", "account_name": "''", "reason": "''", "facts": "'{}'", "at
 def upgrade() -> None:
     # Entries of before were sealed as a whole, and so are those that the version before writes.
     for name in ("salt", "told_sum"):
-        op.add_column(
-            "audit_entries", sa.Column(name, sa.Text(), nullable=False, server_default="")
-        )
+        op.add_column("audit_entries", sa.Column(name, sa.Text(), nullable=False, server_default=""))
     if op.get_bind().dialect.name == "sqlite":
         kept = (
             column["name"]

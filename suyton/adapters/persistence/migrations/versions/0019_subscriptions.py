@@ -24,9 +24,7 @@ def upgrade() -> None:
     )
     op.create_table(
         "unsent_events",
-        sa.Column(
-            "subscription_id", sa.Text(), sa.ForeignKey("subscriptions.id"), primary_key=True
-        ),
+        sa.Column("subscription_id", sa.Text(), sa.ForeignKey("subscriptions.id"), primary_key=True),
         sa.Column("place", COUNTED, primary_key=True, autoincrement=False),
         sa.Column("tag", sa.Text(), nullable=False),
         sa.Column("at", MOMENT, nullable=False),

@@ -50,8 +50,7 @@ def upgrade() -> None:
     if op.get_bind().dialect.name != "sqlite":
         # What was under way on a day is little, and found by its span.
         op.execute(
-            f"CREATE INDEX ix_{TABLE}_under_way ON {TABLE} "
-            "USING spgist (daterange(since, until)) WHERE NOT is_closed"
+            f"CREATE INDEX ix_{TABLE}_under_way ON {TABLE} USING spgist (daterange(since, until)) WHERE NOT is_closed"
         )
         # Else the planner takes what was over on a day for little too.
         op.execute(f"CREATE STATISTICS {TABLE}_over (mcv) ON stage, is_closed, until FROM {TABLE}")

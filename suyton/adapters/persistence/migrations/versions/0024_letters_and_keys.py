@@ -18,12 +18,8 @@ LONG_AGO = "2026-01-01T00:00:00.000000+00:00"
 
 def upgrade() -> None:
     for kind in ("waiting", "due", "news"):
-        op.add_column(
-            "mail_wishes", sa.Column(kind, RHYTHM, nullable=False, server_default="morning")
-        )
-    op.add_column(
-        "mail_wishes", sa.Column("chosen_at", MOMENT, nullable=False, server_default=LONG_AGO)
-    )
+        op.add_column("mail_wishes", sa.Column(kind, RHYTHM, nullable=False, server_default="morning"))
+    op.add_column("mail_wishes", sa.Column("chosen_at", MOMENT, nullable=False, server_default=LONG_AGO))
     # Of a day there may be several now, so a letter is known by its moment.
     op.create_table(
         "letters_by_moment",

@@ -35,8 +35,7 @@ def upgrade() -> None:
     before = f"(SELECT max(since) FROM {TABLE} WHERE chain = NEW.chain)"
     today = f"{greatest}({day('NEW.at')}, coalesce({before}, {day('NEW.at')}))"
     states = " UNION ALL ".join(
-        f"SELECT state FROM {noun}s WHERE NEW.noun = '{noun}' "
-        f"AND id = substr(NEW.chain, {len(noun) + 2})"
+        f"SELECT state FROM {noun}s WHERE NEW.noun = '{noun}' AND id = substr(NEW.chain, {len(noun) + 2})"
         for noun in NOUNS
     )
     write = (
@@ -46,13 +45,10 @@ def upgrade() -> None:
     )
     when = f"WHEN (NEW.noun IN {NOUNS})"
     if is_sqlite:
-        op.execute(
-            f"CREATE TRIGGER cases_stand AFTER INSERT ON audit_entries {when} BEGIN {write} END"
-        )
+        op.execute(f"CREATE TRIGGER cases_stand AFTER INSERT ON audit_entries {when} BEGIN {write} END")
     else:
         op.execute(
-            "CREATE FUNCTION case_stands() RETURNS trigger LANGUAGE plpgsql AS "
-            f"$$ BEGIN {write} RETURN NULL; END $$"
+            f"CREATE FUNCTION case_stands() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN {write} RETURN NULL; END $$"
         )
         op.execute(
             "CREATE TRIGGER cases_stand AFTER INSERT ON audit_entries FOR EACH ROW "

@@ -12,9 +12,7 @@ MOMENT = sa.DateTime(timezone=True).with_variant(sa.String(32), "sqlite")
 
 
 def upgrade() -> None:
-    op.add_column(
-        "subscriptions", sa.Column("signing_keys", sa.JSON(), nullable=False, server_default="{}")
-    )
+    op.add_column("subscriptions", sa.Column("signing_keys", sa.JSON(), nullable=False, server_default="{}"))
     op.add_column("subscriptions", sa.Column("rests_until", MOMENT))
     op.create_table(
         "portal_untold",

@@ -20,6 +20,4 @@ def upgrade() -> None:
         sa.Column("place", COUNTED, primary_key=True, autoincrement=False),
         sa.Column("skipped", COUNTED, nullable=False),
     )
-    op.add_column(
-        "verifications", sa.Column("undestroyed", VALUE, nullable=False, server_default="[]")
-    )
+    op.add_column("verifications", sa.Column("undestroyed", VALUE, nullable=False, server_default="[]"))

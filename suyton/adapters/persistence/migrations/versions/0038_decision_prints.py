@@ -15,12 +15,7 @@ MOMENT = sa.DateTime(timezone=True).with_variant(sa.String(32), "sqlite")
 def upgrade() -> None:
     op.create_table(
         "decision_prints",
-        sa.Column(
-            "decision_id",
-            sa.Text(),
-            sa.ForeignKey("decisions.id", ondelete="CASCADE"),
-            primary_key=True,
-        ),
+        sa.Column("decision_id", sa.Text(), sa.ForeignKey("decisions.id", ondelete="CASCADE"), primary_key=True),
         sa.Column("version", sa.Integer(), primary_key=True, autoincrement=False),
         sa.Column("content", sa.JSON().with_variant(JSONB(), "postgresql"), nullable=False),
         sa.Column("printed_at", MOMENT, nullable=False),

@@ -13,10 +13,6 @@ VALUE = sa.JSON().with_variant(JSONB(), "postgresql")
 
 
 def upgrade() -> None:
-    op.add_column(
-        "verifications", sa.Column("violated", sa.Integer(), nullable=False, server_default="0")
-    )
-    op.add_column(
-        "verifications", sa.Column("violations", VALUE, nullable=False, server_default="[]")
-    )
+    op.add_column("verifications", sa.Column("violated", sa.Integer(), nullable=False, server_default="0"))
+    op.add_column("verifications", sa.Column("violations", VALUE, nullable=False, server_default="[]"))
     op.create_index("ix_notices_subject", "notices", ["subject"])
