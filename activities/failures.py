@@ -14,11 +14,8 @@ P = ParamSpec("P")
 R = TypeVar("R")
 
 
-def to_failure(error: DomainError) -> ApplicationError:
-    """Convert a refusal to a non-retryable `ApplicationError` whose type is its code.
-
-    It is marked benign, so that logs and traces do not report a refusal as a failure.
-    """
+def to_application_error(error: DomainError) -> ApplicationError:
+    """Make the refusal non-retryable, with its code as type, and benign, so that it is not logged as a failure."""
     return ApplicationError(
         str(error),
         error.facts,
@@ -29,8 +26,7 @@ def to_failure(error: DomainError) -> ApplicationError:
     )
 
 
-def refusal_in(failure: BaseException | None) -> DomainError | None:
-    """Return the refusal among the causes of a Temporal failure, if there is one."""
+def find_refusal_in_causes(failure: BaseException | None) -> DomainError | None:
     while failure is not None:
         if isinstance(failure, ApplicationError) and failure.type in ALL_ERRORS:
             facts, *judged = failure.details or ({},)
@@ -42,16 +38,15 @@ def refusal_in(failure: BaseException | None) -> DomainError | None:
 
 
 @contextmanager
-def refusals(revision: int | None = None) -> Iterator[None]:
-    """Re-raise a refusal as an `ApplicationError`, with the revision that it was based on."""
+def convert_refusals(revision: int | None = None) -> Iterator[None]:
     try:
         yield
     except DomainError as error:
         error.revision = revision
-        raise to_failure(error) from error
+        raise to_application_error(error) from error
 
 
-def refusing_activity(body: Callable[P, R]) -> Callable[P, R]:
+def activity_with_final_refusals(body: Callable[P, R]) -> Callable[P, R]:
     """Define an activity in which a refusal is final and every other error is retried.
 
     `no_thread_cancel_exception` lets a cancelled activity finish its transaction, instead of
@@ -60,7 +55,7 @@ def refusing_activity(body: Callable[P, R]) -> Callable[P, R]:
 
     @wraps(body)
     def with_refusals(*args: P.args, **kwargs: P.kwargs) -> R:
-        with refusals():
+        with convert_refusals():
             return body(*args, **kwargs)
 
     return activity.defn(no_thread_cancel_exception=True)(with_refusals)

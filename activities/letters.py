@@ -4,7 +4,7 @@ from datetime import date
 
 from temporalio import activity
 
-from activities.at_length import Thread
+from activities.long_running import Thread
 from suyton.ports import Post
 
 

@@ -12,5 +12,5 @@ class ReminderActivities:
 
     @activity.defn(no_thread_cancel_exception=True)
     def remind_of_uptakes(self, at: datetime) -> None:
-        """Remind units whose result with an exemplary model is soon due, each only once."""
+        """Remind, once, each unit whose report on applying an exemplar is soon due."""
         self._remind(at)

@@ -5,14 +5,13 @@ from datetime import timedelta
 
 from temporalio import activity
 
-from activities.at_length import BEAT
+from activities.long_running import HEARTBEAT_INTERVAL
 from suyton.ports import Courier, SendResult
 
-SPELL = timedelta(minutes=10)
+RUN_DURATION = timedelta(minutes=10)
 """How long one activity runs. Each run adds a few events to the workflow's history."""
 
-PAUSE = timedelta(seconds=1)
-"""The polling interval while there is nothing to send."""
+IDLE_POLL_INTERVAL = timedelta(seconds=1)
 
 
 class SubscriptionActivities:
@@ -21,24 +20,23 @@ class SubscriptionActivities:
 
     @activity.defn
     async def send_events(self, subscription_id: str) -> bool:
-        """Send events for up to `SPELL`; return whether the subscription is still active."""
+        """Send events for up to `RUN_DURATION`; return whether the subscription is active."""
         now = asyncio.get_running_loop().time
-        until = now() + SPELL.total_seconds()
+        until = now() + RUN_DURATION.total_seconds()
         while now() < until and not activity.is_worker_shutdown():
             sent = await self._send_with_heartbeats(subscription_id)
             if sent is SendResult.OVER:
                 return False
             if sent is SendResult.NOTHING:
-                await asyncio.sleep(PAUSE.total_seconds())
+                await asyncio.sleep(IDLE_POLL_INTERVAL.total_seconds())
         return True
 
     async def _send_with_heartbeats(self, subscription_id: str) -> SendResult:
-        """Send the pending events, with heartbeats meanwhile."""
         sending = asyncio.ensure_future(self._courier.send(subscription_id))
         try:
             while not sending.done():
                 activity.heartbeat()
-                await asyncio.wait({sending}, timeout=BEAT.total_seconds())
+                await asyncio.wait({sending}, timeout=HEARTBEAT_INTERVAL.total_seconds())
         finally:
             sending.cancel()
         return sending.result()

@@ -16,25 +16,25 @@ from starlette.responses import JSONResponse, RedirectResponse, Response
 from starlette.routing import Match
 from starlette.types import ASGIApp, Scope
 
-from api.errors import API_ERROR_STATUSES, REFUSALS, RETRY_AFTER_SECONDS, ApiFault
+from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES, RETRY_AFTER_SECONDS, ApiFault
 from api.pages.base.error_page import render_error_page
-from api.pages.base.forms import local_path
+from api.pages.base.forms import to_safe_local_path
 from api.services.queries.case_names import replace_ids_with_names
 from api.services.queries.finding_text import format_refusal_facts
-from api.services.visibility import refusal_as_told
-from api.web.auth.identity import language_of
-from api.web.container import READING, container_of
-from api.web.files import REQUIRED
+from api.services.visibility import redact_refusal
+from api.web.auth.identity import get_request_language
+from api.web.container import READ_METHODS, get_app_container
+from api.web.files import MISSING_FIELD_MESSAGE
 from api.web.middleware.body_limit import BodyRefused
-from api.web.middleware.request_metrics import note_refusal
-from api.web.middleware.security_headers import SafeHeaders
-from api.web.openapi import PROBLEM_TYPE, problem_document
+from api.web.middleware.request_metrics import record_error_code
+from api.web.middleware.security_headers import SecurityHeadersMiddleware
+from api.web.openapi import PROBLEM_MEDIA_TYPE, build_problem_document
 from suyton.adapters.monitoring.logs import request_id
 from suyton.domain.errors import DomainError, TemplateFailed, WordTemplateFaulty, WordTemplateUnfit
 
 JSON_PATH_PREFIXES = ("/api/", "/health/", "/codec/")
 
-UNREAD = ("JSON decode error", "Input should be a valid dictionary")
+UNPARSED_BODY_MESSAGES = ("JSON decode error", "Input should be a valid dictionary")
 """FastAPI's messages for a body that is not JSON or lacks the JSON content type."""
 
 log = logging.getLogger("suyton.api")
@@ -42,55 +42,52 @@ log = logging.getLogger("suyton.api")
 Facts = dict[str, str]
 
 
-def install(app: FastAPI) -> None:
-    """Register the exception handlers."""
-
+def install_exception_handlers(app: FastAPI) -> None:
     @app.exception_handler(DomainError)
     async def refusal(request: Request, error: DomainError) -> Response:
         error = await _redact_request_refusal(request, error)
-        return await answer(request, error.code, error.facts, error.concerns)
+        return await build_error_response(request, error.code, error.facts, error.concerns)
 
     @app.exception_handler(ApiFault)
     async def fault(request: Request, error: ApiFault) -> Response:
-        return await answer(request, error.code, error.facts)
+        return await build_error_response(request, error.code, error.facts)
 
     @app.exception_handler(RequestValidationError)
     async def invalid(request: Request, error: RequestValidationError) -> Response:
-        return await answer(request, "request_invalid", _fields(error))
+        return await build_error_response(request, "request_invalid", _collect_field_errors(error))
 
-    app.exception_handler(HTTPException)(_answer_http)
+    app.exception_handler(HTTPException)(_handle_http_exception)
 
     @app.exception_handler(DBAPIError)
     @app.exception_handler(PoolExhausted)
     async def register_away(request: Request, error: Exception) -> Response:
         # Log only the type: the SQL statement may contain a secret vote.
         log.warning("database.unavailable %s", type(error).__name__)
-        return await answer(request, "register_away", {})
+        return await build_error_response(request, "register_away", {})
 
     @app.exception_handler(Exception)
     async def defect(request: Request, error: Exception) -> ASGIApp:
         # The server logs the traceback afterwards. This handler runs outside all middleware, so add
         # the request id and security headers here.
-        response = await answer(request, "internal_error", {})
+        response = await build_error_response(request, "internal_error", {})
         response.headers["X-Request-ID"] = request_id.get()
-        return SafeHeaders(response, over_https=container_of(request).settings.cookie_secure)
+        return SecurityHeadersMiddleware(response, over_https=get_app_container(request).settings.cookie_secure)
 
 
-async def _answer_http(request: Request, error: HTTPException) -> Response:
-    """Answer an HTTPException with an error, or redirect to the page probably meant."""
+async def _handle_http_exception(request: Request, error: HTTPException) -> Response:
     if error.status_code < HTTPStatus.BAD_REQUEST:
         return Response(status_code=error.status_code, headers=error.headers)
     path, query = request.url.path, request.url.query
     if error.status_code == HTTPStatus.NOT_FOUND and path.endswith("/") and path.strip("/"):
-        target = local_path(path.rstrip("/")) + (f"?{query}" if query else "")
+        target = to_safe_local_path(path.rstrip("/")) + (f"?{query}" if query else "")
         return RedirectResponse(target, HTTPStatus.TEMPORARY_REDIRECT)
     is_form = error.status_code == HTTPStatus.METHOD_NOT_ALLOWED
     if is_form and request.method == "GET" and not path.startswith(JSON_PATH_PREFIXES):
-        return RedirectResponse(_page_above(request), HTTPStatus.SEE_OTHER)
-    code, facts = _code_of(request, error)
-    response = await answer(request, code, facts)
+        return RedirectResponse(_find_parent_page_path(request), HTTPStatus.SEE_OTHER)
+    code, facts = _get_error_code_and_facts(request, error)
+    response = await build_error_response(request, code, facts)
     if is_form:
-        response.headers["Allow"] = ", ".join(_methods_of(request.scope, request.app))
+        response.headers["Allow"] = ", ".join(_list_allowed_methods(request.scope, request.app))
     return response
 
 
@@ -100,49 +97,47 @@ async def _redact_request_refusal(request: Request, error: DomainError) -> Domai
     if actor is None:
         return error
     named = [*request.path_params.items()][:1]
-    if request.method not in READING:
-        named += await _sent_ids(request)
-    database = container_of(request).database
-    return await run_in_threadpool(refusal_as_told, database, actor, named, error)
+    if request.method not in READ_METHODS:
+        named += await _list_body_string_fields(request)
+    database = get_app_container(request).database
+    return await run_in_threadpool(redact_refusal, database, actor, named, error)
 
 
-async def _sent_ids(request: Request) -> list[tuple[str, str]]:
-    """List the string fields of a JSON or form body; none if it cannot be read."""
+async def _list_body_string_fields(request: Request) -> list[tuple[str, str]]:
     try:
         if request.headers.get("content-type", "").startswith("application/json"):
-            return [*_ids_in(await request.json())]
+            return [*_list_json_strings(await request.json())]
         async with request.form() as form:  # closes the uploaded files
             return [(name, value) for name, value in form.multi_items() if isinstance(value, str)]
     except (ValueError, RuntimeError, HTTPException):
         return []
 
 
-def _ids_in(sent: Any, name: str = "") -> Iterator[tuple[str, str]]:
-    if isinstance(sent, str):
-        yield name, sent
-    elif isinstance(sent, list):
-        for one in sent:
-            yield from _ids_in(one, name)
-    elif isinstance(sent, dict):
-        for field, one in sent.items():
-            yield from _ids_in(one, field)
+def _list_json_strings(value: Any, name: str = "") -> Iterator[tuple[str, str]]:
+    if isinstance(value, str):
+        yield name, value
+    elif isinstance(value, list):
+        for one in value:
+            yield from _list_json_strings(one, name)
+    elif isinstance(value, dict):
+        for field, one in value.items():
+            yield from _list_json_strings(one, field)
 
 
-async def answer(request: Request, code: str, facts: Facts, concerns: Collection[str] = ()) -> Response:
-    """Build the error response in the caller's language, as JSON or as a page.
-
-    ``concerns`` names the fields that may have caused it.
-    """
-    note_refusal(request, code)
-    status = REFUSALS.get(code) or API_ERROR_STATUSES[code]
-    key, values = f"error.{code}" if code in REFUSALS else f"problem.{code}", facts
+async def build_error_response(
+    request: Request, code: str, facts: Facts, related_fields: Collection[str] = ()
+) -> Response:
+    """Build the error response in the caller's language, as JSON or HTML depending on the path."""
+    record_error_code(request, code)
+    status = REFUSAL_STATUSES.get(code) or API_ERROR_STATUSES[code]
+    key, values = f"error.{code}" if code in REFUSAL_STATUSES else f"problem.{code}", facts
     if code == "request_invalid":
         key, values = _describe_field_errors(facts)
     wait = str(RETRY_AFTER_SECONDS) if status == HTTPStatus.SERVICE_UNAVAILABLE else ""
     wait = facts.get("seconds", wait)
-    language = language_of(request)
+    language = get_request_language(request)
     sentence = await run_in_threadpool(_format_error_message, request, key, values)
-    title = container_of(request).wording.say(language, f"problem_title.{status}")
+    title = get_app_container(request).wording.say(language, f"problem_title.{status}")
     if not request.url.path.startswith(JSON_PATH_PREFIXES):
         seconds = facts.get("seconds", "")
         page = await run_in_threadpool(render_error_page, request, status, title, sentence, seconds)
@@ -151,63 +146,61 @@ async def answer(request: Request, code: str, facts: Facts, concerns: Collection
         return page
     if code in {WordTemplateFaulty.code, WordTemplateUnfit.code}:
         code = TemplateFailed.code  # API clients know one code; only the messages differ
-    document = problem_document(code, status, title, sentence, facts, concerns)
+    document = build_problem_document(code, status, title, sentence, facts, related_fields)
     headers: Facts = {"Content-Language": language}
     if wait:
         headers["Retry-After"] = wait
     if status == HTTPStatus.UNAUTHORIZED:
         headers["WWW-Authenticate"] = "Bearer"
-    return JSONResponse(document, status, headers, PROBLEM_TYPE)
+    return JSONResponse(document, status, headers, PROBLEM_MEDIA_TYPE)
 
 
 def _format_error_message(request: Request, key: str, facts: Facts) -> str:
-    """Format the error message, with names in place of the ids that the user may read."""
-    container, language = container_of(request), language_of(request)
+    """Translate the error message, replacing ids with names where the user may read them."""
+    container, language = get_app_container(request), get_request_language(request)
     if actor := getattr(request.state, "actor", None):
         now = datetime.now(UTC)
         facts = replace_ids_with_names(container.database, container.wording, language, facts, actor, now)
     return container.wording.say(language, key, **format_refusal_facts(container.wording, language, facts))
 
 
-def _fields(error: RequestValidationError) -> Facts:
-    """Map each invalid field to its error. Omit the input: it may be a password or a vote."""
+def _collect_field_errors(error: RequestValidationError) -> Facts:
+    """Map each invalid field to its message, without the input value, which may be a password or a vote."""
     found = {}
     for one in error.errors():
-        place, why = [*one["loc"]], one["msg"]
+        location, message = [*one["loc"]], one["msg"]
         if one["type"] == "union_tag_not_found":
-            place, why = [*place, one["ctx"]["discriminator"].strip("'")], REQUIRED
-        found[".".join(map(str, place))] = str(why)
+            location, message = [*location, one["ctx"]["discriminator"].strip("'")], MISSING_FIELD_MESSAGE
+        found[".".join(map(str, location))] = str(message)
     return found
 
 
 def _describe_field_errors(facts: Facts) -> tuple[str, Facts]:
-    """Return the message key and values for missing fields, or else for invalid ones."""
     wrong = {place.partition(".")[2]: why for place, why in facts.items()}
-    if wrong.get("") == REQUIRED or any(why.startswith(UNREAD) for why in wrong.values()):
+    if wrong.get("") == MISSING_FIELD_MESSAGE or any(why.startswith(UNPARSED_BODY_MESSAGES) for why in wrong.values()):
         return "request.unread", {}
-    if lacking := [name for name, why in wrong.items() if why == REQUIRED]:
+    if lacking := [name for name, why in wrong.items() if why == MISSING_FIELD_MESSAGE]:
         return "request.lacking", {"fields": ", ".join(lacking)}
     return "problem.request_invalid", {"fields": ", ".join(name or "body" for name in wrong)}
 
 
-def _page_above(request: Request) -> str:
+def _find_parent_page_path(request: Request) -> str:
     """Return the nearest parent path that answers GET, for a user who opens a form's URL."""
     above = request.url.path
     while above := above.rpartition("/")[0]:
-        if "GET" in _methods_of({**request.scope, "path": above}, request.app):
-            return local_path(above)
+        if "GET" in _list_allowed_methods({**request.scope, "path": above}, request.app):
+            return to_safe_local_path(above)
     return "/"
 
 
-def _methods_of(scope: Scope, app: FastAPI) -> Iterator[str]:
-    """Yield the HTTP methods that any route accepts for this path."""
+def _list_allowed_methods(scope: Scope, app: FastAPI) -> Iterator[str]:
     for method in ("GET", "POST", "PUT", "PATCH", "DELETE"):
         probe = {**scope, "method": method}
         if any(route.matches(probe)[0] is Match.FULL for route in app.routes):
             yield from ("GET", "HEAD") if method == "GET" else (method,)
 
 
-def _code_of(request: Request, error: HTTPException) -> tuple[str, Facts]:
+def _get_error_code_and_facts(request: Request, error: HTTPException) -> tuple[str, Facts]:
     if isinstance(error, BodyRefused):
         return error.code, error.facts
     match error.status_code:

@@ -2,7 +2,7 @@
 
 from suyton.domain import errors
 
-STATUSES = {
+STATUS_BY_ERROR_CLASS = {
     errors.Forbidden: 403,
     errors.NotFound: 404,
     errors.NotNow: 409,
@@ -12,11 +12,10 @@ STATUSES = {
     errors.Unavailable: 503,
 }
 
-REFUSALS: dict[str, int] = {
-    code: next(status for kind, status in STATUSES.items() if issubclass(refusal, kind))
+REFUSAL_STATUSES: dict[str, int] = {
+    code: next(status for kind, status in STATUS_BY_ERROR_CLASS.items() if issubclass(refusal, kind))
     for code, refusal in errors.ALL_ERRORS.items()
 }
-"""Status by code, for every refusal of the domain."""
 
 API_ERROR_STATUSES: dict[str, int] = {
     "idempotency_key_missing": 400,
@@ -40,10 +39,8 @@ API_ERROR_STATUSES: dict[str, int] = {
     "register_away": 503,
     "exports_busy": 503,
 }
-"""Status by code, for errors of the HTTP layer."""
 
 RETRY_AFTER_SECONDS = 2
-"""The default ``Retry-After`` of a 503 response."""
 
 
 class ApiFault(Exception):
@@ -62,6 +59,5 @@ class SignInRefused(ApiFault):
         super().__init__("sign_in_refused")
 
 
-def status_of(error: errors.DomainError) -> int:
-    """Return the HTTP status of a refusal."""
-    return REFUSALS[error.code]
+def get_http_status(error: errors.DomainError) -> int:
+    return REFUSAL_STATUSES[error.code]

@@ -36,7 +36,7 @@ from bench import against, eligibility, exports, long_lists, pages, papers, past
 from bench.ballots import run
 from bench.december import run as december
 from bench.measuring import at_least
-from suyton.process import end
+from suyton.process import flush_and_exit
 
 MEASURES: dict[str, Callable[[], None]] = {
     "eligibility": eligibility.report,
@@ -62,12 +62,12 @@ def measure_whole() -> None:
     add("--blocs", type=at_least(1), default=whole.SHAPE.blocs, help="at once (%(default)s)")
     add("--units", type=at_least(3), default=whole.SHAPE.units, help="in a bloc (%(default)s)")
     add("--sql", type=at_least(0), default=0, metavar="N", help="list the N most frequent statements")
-    asked = parser.parse_args()
-    shape = replace(whole.SHAPE, blocs=asked.blocs, units=asked.units)
-    if asked.against:
-        against.report(asked.against, shape, asked.sql)
+    args = parser.parse_args()
+    shape = replace(whole.SHAPE, blocs=args.blocs, units=args.units)
+    if args.against:
+        against.report(args.against, shape, args.sql)
     else:
-        whole.report(shape, asked.sql)
+        whole.report(shape, args.sql)
 
 
 def main() -> None:
@@ -86,7 +86,7 @@ def main() -> None:
         case _:
             known = ["--help", "december [--help]", *MEASURES, *(f"{name} [COUNT]" for name in OF_ANY_SIZE)]
             sys.exit(f"python -m bench [{' | '.join(known)}]")
-    end(0)
+    flush_and_exit(0)
 
 
 if __name__ == "__main__":

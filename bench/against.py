@@ -20,7 +20,7 @@ import uvloop
 from bench.bare import Workload
 from bench.measuring import row, temporary_home
 from bench.whole import SERVICE, Run, count_rows, describe, signed_in, statement_rows
-from suyton.process import HOME
+from suyton.process import PROJECT_ROOT
 
 
 @contextmanager
@@ -30,7 +30,7 @@ def checked_out(version: str) -> Iterator[Path]:
         yield Path(version).resolve()
         return
     command = ["git", "archive", "--end-of-options", version]
-    archive = subprocess.run(command, cwd=HOME, capture_output=True, check=False)
+    archive = subprocess.run(command, cwd=PROJECT_ROOT, capture_output=True, check=False)
     if archive.returncode:
         sys.exit(f"{version} is neither the folder of a checkout nor a commit of this repository.")
     with temporary_home() as folder:
@@ -54,7 +54,7 @@ def _measure_both(other: Path, shape: Workload) -> list[Run]:
     context = multiprocessing.get_context("spawn")
     with context.Manager() as manager, ProcessPoolExecutor(2, context) as pool:
         both = manager.Barrier(2)
-        runs = [pool.submit(_measure, checkout, shape, both) for checkout in (HOME, other)]
+        runs = [pool.submit(_measure, checkout, shape, both) for checkout in (PROJECT_ROOT, other)]
         try:
             next(as_completed(runs)).result()
         finally:

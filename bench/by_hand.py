@@ -9,7 +9,7 @@ import time
 from bench.measuring import temporary_home
 from suyton.domain.nomination.procedure import NominationAct as Do
 from tests.factories.blanks import MERIT
-from tests.factories.registers import open_register
+from tests.factories.databases import open_test_database
 from tests.factories.registrar import Registrar
 
 LEADER = "truong-khoi"
@@ -17,7 +17,7 @@ LEADER = "truong-khoi"
 
 def run_by_hand() -> float:
     """Return the CPU seconds per nomination, from proposal to award."""
-    with temporary_home() as home, open_register(home) as database:
+    with temporary_home() as home, open_test_database(home) as database:
         there = Registrar.begin(database)
         start = time.process_time()
         cases = _played(there)
@@ -26,7 +26,7 @@ def run_by_hand() -> float:
 
 def _played(there: Registrar) -> int:
     """Play a bloc's year in which every unit wins the same award; return the number of awards."""
-    units = there.database.records.bloc_year("vhxh", 2023).member_unit_ids
+    units = there.database.records.get_bloc_year("vhxh", 2023).member_unit_ids
     round_, cases = there.put_to_vote("vhxh", 2023, LEADER, [(unit, MERIT) for unit in units])
     cases = [there.appraise(one) for one in there.report(round_, LEADER, cases)]
 

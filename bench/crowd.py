@@ -13,11 +13,11 @@ from bench.postgres_cluster import Cluster
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.bodies import AccountRow, UnitRow
 from suyton.adapters.persistence.transactions import Transactions
-from suyton.demo.dossiers import people
+from suyton.demo.dossiers import generate_person_names
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.names import fold_for_search
+from tests.factories.databases import open_test_database
 from tests.factories.populated import populate
-from tests.factories.registers import open_register
 
 FIRST_YEAR = 2017
 YEARS = 10
@@ -184,10 +184,10 @@ def begin_province(home: Path, cluster: Cluster, name: str) -> Database:
     """
     with psycopg.connect(f"{cluster.url}/postgres", autocommit=True) as connection:
         connection.execute(f"CREATE DATABASE {name}")
-    database = open_register(home, f"{cluster.url}/{name}")
+    database = open_test_database(home, f"{cluster.url}/{name}")
     populate(database)
-    province_id = database.records.units()[0].province_id
-    with Transactions(database.engine).write() as session:
+    province_id = database.records.list_units()[0].province_id
+    with Transactions(database.engine).open_write_session() as session:
         for number in range(COMMUNES):
             unit_id, name = f"xa-{number:03}", f"Ủy ban nhân dân xã số {number}"
             unit = UnitRow(id=unit_id, name=name, short_name=f"Xã {number}")
@@ -262,7 +262,7 @@ def _units_and_people(connection: Connection) -> None:
                 "folded": fold_for_search(name),
                 "sort_name": vietnamese_sort_key(name, is_person=True),
             }
-            for place, name in enumerate(people())
+            for place, name in enumerate(generate_person_names())
         ],
     )
 

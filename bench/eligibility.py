@@ -6,7 +6,7 @@ from datetime import date
 from statistics import median
 
 from bench.measuring import PYTHON
-from suyton.domain.record.eligibility import judge
+from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import (
     Answer,
     Attestation,
@@ -52,7 +52,7 @@ def report() -> None:
         answers = dict.fromkeys(Answer, 0)
         begun = time.perf_counter()
         for record in records:
-            answers[judge(record, claim, rulebook).answer] += 1
+            answers[judge_eligibility(record, claim, rulebook).answer] += 1
         rates.append(CHECKS / (time.perf_counter() - begun))
     fell = ", ".join(f"{count} {answer.value}" for answer, count in answers.items())
     print(f"{PYTHON}, one core; {CHECKS} records of about 30 facts, four grounds, {ROUNDS} rounds")

@@ -12,12 +12,12 @@ from statistics import median
 import httpx
 
 from bench.measuring import temporary_home
-from bench.pages import AUDITOR, UNIT, settings_without_engine, sign_in
+from bench.pages import AUDITOR, UNIT, settings_without_temporal, sign_in
 from bench.world import serving
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.cases import NominationRow
+from tests.factories.databases import open_test_database
 from tests.factories.populated import populate
-from tests.factories.registers import open_register
 
 NOMINATIONS = 6_000
 EXPORTS = 10
@@ -28,7 +28,7 @@ PAGE, EXPORT = "/tasks", "/nominations.xlsx"
 
 def report(nominations: int = NOMINATIONS) -> None:
     """Print the page's latency alone and during the exports, and the ratio."""
-    with temporary_home() as home, open_register(home) as database:
+    with temporary_home() as home, open_test_database(home) as database:
         populate(database)
         _fill(database, nominations)
         asyncio.run(_serve_and_measure(home, database, nominations))
@@ -49,7 +49,7 @@ def _fill(database: Database, nominations: int) -> None:
 
 
 async def _serve_and_measure(home: Path, database: Database, nominations: int) -> None:
-    async with serving(home, settings_without_engine(home), ["api"], "/health/live") as (url, _):
+    async with serving(home, settings_without_temporal(home), ["api"], "/health/live") as (url, _):
         await _measure(database, url, nominations)
 
 
@@ -70,23 +70,23 @@ async def _measure(database: Database, base_url: str, nominations: int) -> None:
 
     async def export() -> int:
         """Download the export, and return the number of retries after a 503."""
-        told = 0
+        export_total = 0
         async with browser(AUDITOR) as reader:
             while (answer := await reader.get(EXPORT)).status_code == 503:
-                told += 1
+                export_total += 1
                 await asyncio.sleep(float(answer.headers["Retry-After"]))
         answer.raise_for_status()
-        return told
+        return export_total
 
     over = asyncio.Event()
     asyncio.get_running_loop().call_later(ALONE_SECONDS, over.set)
     alone, over = await look(over), asyncio.Event()
     looking, start = asyncio.create_task(look(over)), time.monotonic()
-    told = sum(await asyncio.gather(*(export() for _ in range(EXPORTS))))
+    export_total = sum(await asyncio.gather(*(export() for _ in range(EXPORTS))))
     took = time.monotonic() - start
     over.set()
-    beside = await looking
-    print(f"{EXPORTS} exports of {nominations} nominations: {took:.0f} s, {told} told to come back")
+    during_exports = await looking
+    print(f"{EXPORTS} exports of {nominations} nominations: {took:.0f} s, {export_total} told to come back")
     print(f"{PAGE} alone: median {median(alone):.2f} s, longest {max(alone):.2f} s")
-    print(f"{PAGE} beside them: median {median(beside):.2f} s, longest {max(beside):.2f} s")
-    print(f"ratio of the medians: {median(beside) / median(alone):.1f}")
+    print(f"{PAGE} beside them: median {median(during_exports):.2f} s, longest {max(during_exports):.2f} s")
+    print(f"ratio of the medians: {median(during_exports) / median(alone):.1f}")

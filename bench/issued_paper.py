@@ -16,7 +16,7 @@ from typing import TypeVar
 from bench.measuring import temporary_home
 from bench.papers import AIM_RECIPIENTS, OFFICE, RULES, decision_for, peak_mb
 from suyton.adapters.documents.rendering import TypstRenderer
-from suyton.adapters.documents.signing.appearance import Appearances
+from suyton.adapters.documents.signing.appearance import AppearanceRenderer
 from suyton.adapters.documents.signing.certificates import read_certificate
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.keys import KeyRing
@@ -24,7 +24,7 @@ from suyton.adapters.documents.signing.number_fields import NumberFields
 from suyton.adapters.documents.signing.signer import PadesSigner
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.documents.store import FolderStore
-from suyton.demo.keys import PASSWORD, certificate_file, make_demonstration
+from suyton.demo.keys import PASSWORD, build_certificate_path, create_demo_keys_and_ca
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.papers.decision import build_decision_content
 from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
@@ -39,14 +39,15 @@ class PaperTools:
 
     def __init__(self, home: Path) -> None:
         keys, trust = home / "keys", home / "trust"
-        make_demonstration(keys, trust, {SIGNER: "Lê Thị Hạnh", OFFICE_SEAL: "UBND tỉnh"})
-        trusted, drawing = TrustFolder(trust), Appearances(system_fonts=False)
+        create_demo_keys_and_ca(keys, trust, {SIGNER: "Lê Thị Hạnh", OFFICE_SEAL: "UBND tỉnh"})
+        trusted, appearances = TrustFolder(trust), AppearanceRenderer(system_fonts=False)
         self.prints = {
-            holder: (read_certificate(certificate_file(keys, holder)).fingerprint,) for holder in (SIGNER, OFFICE_SEAL)
+            holder: (read_certificate(build_certificate_path(keys, holder)).fingerprint,)
+            for holder in (SIGNER, OFFICE_SEAL)
         }
         self.renderer = TypstRenderer(system_fonts=False)
-        self.fields = NumberFields(drawing)
-        self.signer = PadesSigner(KeyRing(keys), trusted, drawing)
+        self.fields = NumberFields(appearances)
+        self.signer = PadesSigner(KeyRing(keys), trusted, appearances)
         self.checker = PadesChecker(trusted)
         self.store = FolderStore(home / "store", 50)
         self.took: dict[str, list[float]] = defaultdict(list)
@@ -62,14 +63,14 @@ class PaperTools:
         """Take one decision of the target size through every step from rendering to storage."""
         at = datetime.now(UTC)
         kind, content = build_decision_content(
-            decision_for(AIM_RECIPIENTS, nth), OFFICE, RULES, at.date(), address="https://e.vn/v/1"
+            decision_for(AIM_RECIPIENTS, nth), OFFICE, RULES, at.date(), lookup_url="https://e.vn/v/1"
         )
-        drawn = self.timed("draw", lambda: self.renderer.render(kind, content, at))
-        laid = self.timed("lay fields", lambda: self.fields.lay(drawn))
-        signed = self.timed("sign", lambda: self._signed(laid, SIGNER, SIGNATURE, at))
-        self.timed("check", lambda: self._checked(laid, signed, SIGNER, SIGNATURE))
-        number, dated = f"{nth}/QĐ-UBND", OFFICE.dated(at.date())
-        numbered = self.timed("number", lambda: self.fields.fill(signed, number, dated))
+        rendered = self.timed("draw", lambda: self.renderer.render(kind, content, at))
+        with_fields = self.timed("lay fields", lambda: self.fields.add_empty_fields(rendered))
+        signed = self.timed("sign", lambda: self._signed(with_fields, SIGNER, SIGNATURE, at))
+        self.timed("check", lambda: self._checked(with_fields, signed, SIGNER, SIGNATURE))
+        number, dated = f"{nth}/QĐ-UBND", OFFICE.format_place_and_date(at.date())
+        numbered = self.timed("number", lambda: self.fields.fill_number_and_date(signed, number, dated))
         sealed = self.timed("seal", lambda: self._signed(numbered, OFFICE_SEAL, SEAL, at))
         self.timed("check seal", lambda: self._checked(numbered, sealed, OFFICE_SEAL, SEAL))
         self.timed("store", lambda: self._stored(sealed))
@@ -88,14 +89,14 @@ def report() -> None:
     """Print each step's milliseconds: for the process's first paper, and the median of the rest."""
     before = peak_mb()
     with temporary_home() as home:
-        desk = PaperTools(home)
+        tools = PaperTools(home)
         for nth in range(1, PAPERS + 1):
-            desk.issue(nth)
-    first = {step: took[0] for step, took in desk.took.items()}
-    later = {step: median(took[1:]) for step, took in desk.took.items()}
+            tools.issue(nth)
+    first = {step: took[0] for step, took in tools.took.items()}
+    later = {step: median(took[1:]) for step, took in tools.took.items()}
     print(f"A decision for {AIM_RECIPIENTS}, from drawing to the store; {PAPERS} papers\n")
     print(f"{'step':<12} {'first ms':>10} {'median ms':>10}")
-    for step in desk.took:
+    for step in tools.took:
         print(f"{step:<12} {first[step]:>10.1f} {later[step]:>10.1f}")
     print(f"{'whole':<12} {sum(first.values()):>10.1f} {sum(later.values()):>10.1f}")
     print(f"peak memory {peak_mb():.0f} MB ({before:.0f} MB before)")

@@ -11,7 +11,7 @@ from datetime import UTC, datetime, timedelta
 import uvloop
 from sqlalchemy import Engine, create_engine, func, select
 
-from api.services.temporal.repairs import CaseGap, Gap, Repairs
+from api.services.temporal.repairs import CaseGap, Gap, WorkflowRepairer
 from bench import world
 from bench.bare import Workload
 from bench.load import PASSWORD, units_of
@@ -19,11 +19,11 @@ from bench.measuring import MACHINE, temporary_home
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.keeping import KeptRulebooks
+from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks
 from suyton.client import Json
 from suyton.demo import council_story
 from suyton.demo.council_story import COUNCIL, RECORDS_CLERK, SECRETARY, STANDING_OFFICER
-from suyton.demo.player import Player, case_of, from_now
+from suyton.demo.player import StoryPlayer, extract_case_id, format_time_from_now
 from suyton.demo.site import Site
 from suyton.demo.story_file import SittingScript
 from suyton.domain.nomination import nomination
@@ -49,13 +49,13 @@ class Timing:
 
 
 async def enter_appraised(
-    database: Database, rulebooks: Rulebooks, repairs: Repairs, units: Sequence[str], count: int
+    database: Database, rulebooks: Rulebooks, repairs: WorkflowRepairer, units: Sequence[str], count: int
 ) -> list[str]:
     """Record nominations that await the council, start their workflows, and return their ids."""
-    province = database.records.province_of(units[0])
-    rulebook = rulebooks.in_force(province.id).for_year(YEAR)
-    logins = {one.login: one.id for one in database.accounts.accounts()}
-    officers = {unit: database.accounts.actor(logins[unit]) for unit in units}
+    province = database.records.get_province_of_unit(units[0])
+    rulebook = rulebooks.in_force(province.id).select_rulebook_for_year(YEAR)
+    logins = {one.login: one.id for one in database.accounts.list_accounts()}
+    officers = {unit: database.accounts.get_actor(logins[unit]) for unit in units}
     now, ids = datetime.now(UTC), []
     for number in range(count):
         unit, person = units[number % len(units)], f"p{now:%H%M%S%f}-{number:04}"
@@ -72,18 +72,18 @@ async def enter_appraised(
             subject_name=f"Nguyễn Văn An {number}",
             **pack_of(rulebook),
         )
-        step = nomination.step(case, NominationAct.PROPOSE, Act(person, officers[unit], now))
+        step = nomination.apply_nomination_act(case, NominationAct.PROPOSE, Act(person, officers[unit], now))
         appraised = replace(step.state, stage=NominationStage.AWAITING_COUNCIL)
         database.register.record_nomination(replace(step, state=appraised))
         ids.append(case.id)
-    await repairs.mend(CaseGap(f"nomination:{one}", Gap.GONE, 1) for one in ids)
+    await repairs.restart_workflows(CaseGap(f"nomination:{one}", Gap.GONE, 1) for one in ids)
     return ids
 
 
 class Stopwatch:
     """Times acts. A thread polls the audit log to detect when the act commits."""
 
-    def __init__(self, player: Player, engine: Engine) -> None:
+    def __init__(self, player: StoryPlayer, engine: Engine) -> None:
         self.player = player
         self._engine = engine
         self.timings: list[Timing] = []
@@ -95,17 +95,17 @@ class Stopwatch:
         sent_at = time.perf_counter()
         with ThreadPoolExecutor(1) as thread:
             commit = thread.submit(self._wait_for_entry, tag, last)
-            receipt = self.player.act(login, path, name, body, name)
+            receipt = self.player.perform_act(login, path, name, body, name)
             answered_at, committed_at = time.perf_counter(), commit.result()
         self.wait_until_placed(receipt["chain"])
         seconds = (answered_at - committed_at, time.perf_counter() - committed_at)
         self.timings.append(Timing(name, answered_at - sent_at, *seconds))
-        return case_of(receipt)
+        return extract_case_id(receipt)
 
     def wait_until_placed(self, chain: str) -> None:
-        noun, _, case_id = chain.partition(":")
-        asked = STANDING_OFFICER, f"/{noun}s/{case_id}/placing"
-        while (now := self.player.read(*asked))["placed"] < now["total"]:
+        case_type, _, case_id = chain.partition(":")
+        request = STANDING_OFFICER, f"/{case_type}s/{case_id}/placing"
+        while (now := self.player.fetch_json(*request))["placed"] < now["total"]:
             time.sleep(0.25)
 
     def _wait_for_entry(self, tag: str, after: int) -> float:
@@ -120,18 +120,18 @@ class Stopwatch:
 
 def _play(watch: Stopwatch, ids: list[str]) -> None:
     player, signer = watch.player, "chairman"
-    meets_at = from_now(timedelta(minutes=5))
+    meets_at = format_time_from_now(timedelta(minutes=5))
     body: Json = {"council_id": COUNCIL, "meets_at": meets_at, "nomination_ids": ids}
     sitting = watch.time("convene", "council:sitting:convened", SECRETARY, "/sittings", body)
-    seats = tuple(one["account_id"] for one in player.read(SECRETARY, f"/sittings/{sitting}")["seats"])
-    player.sign_in(seats)
+    seats = tuple(one["account_id"] for one in player.fetch_json(SECRETARY, f"/sittings/{sitting}")["seats"])
+    player.sign_in_users(seats)
     council_story.open_vote(player, sitting, seats, timedelta(hours=1))
-    council_story.vote(player, sitting, SittingScript(len(seats), seats, {}, (), {}))
+    council_story.play_council_vote(player, sitting, SittingScript(len(seats), seats, {}, (), {}))
     watch.wait_until_placed(f"sitting:{sitting}")
     body = {"award_id": MERIT, "title": "Bench", "nomination_ids": ids, "signer_id": signer}
     decision = watch.time("draft", "standing:decision:drafted", STANDING_OFFICER, "/decisions", body)
     path, secret = f"/decisions/{decision}", {"secret": council_story.KEY_PASSWORD}
-    player.act(signer, f"{path}/signature", "sign", secret, "sign")
+    player.perform_act(signer, f"{path}/signature", "sign", secret, "sign")
     watch.time("issue", "clerk:decision:issued", RECORDS_CLERK, f"{path}/issue", secret)
 
 
@@ -145,8 +145,8 @@ async def _measure(count: int) -> list[Timing]:
             async with world.serving(home, environ, ("worker", "api"), "/health/ready") as served:
                 with Database.connect(url) as database, Site(served[0], PASSWORD) as site:
                     ids = await _enter_and_start(database, temporal.address, count)
-                    player = Player(site, "lists", lambda _line: None)
-                    player.sign_in((STANDING_OFFICER, SECRETARY, RECORDS_CLERK, "chairman"))
+                    player = StoryPlayer(site, "lists", lambda _line: None)
+                    player.sign_in_users((STANDING_OFFICER, SECRETARY, RECORDS_CLERK, "chairman"))
                     watch = Stopwatch(player, create_engine(url))
                     await asyncio.to_thread(_play, watch, ids)
                     return watch.timings
@@ -154,8 +154,8 @@ async def _measure(count: int) -> list[Timing]:
 
 async def _enter_and_start(database: Database, address: str, count: int) -> list[str]:
     client = await connect(address, rules=database.rulebooks)
-    rulebooks = KeptRulebooks(RulePacks.load(), database.rulebooks)
-    repairs = Repairs(client, database, rulebooks)
+    rulebooks = ArchivedRulebooks(RulePacks.load(), database.rulebooks)
+    repairs = WorkflowRepairer(client, database, rulebooks)
     ids = await enter_appraised(database, rulebooks, repairs, units_of(SHAPE, 0), count)
     for one in ids:  # the query returns once the worker has started the workflow
         await client.get_workflow_handle(f"nomination:{one}").query("known")

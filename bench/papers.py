@@ -9,7 +9,7 @@ from pathlib import Path
 from statistics import median
 
 from bench.measuring import PYTHON
-from suyton.adapters.documents.offices import read_office
+from suyton.adapters.documents.offices import read_office_file
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.rules import RulePacks
 from suyton.domain.decision.decision import Decision, DecisionStage, Recipient
@@ -20,8 +20,8 @@ SIZES = (1, 40, 400, 2_000)
 AIM_RECIPIENTS, AIM_MS, AIM_MB = 400, 1_000, 200
 ROUNDS, MANY = 9, 30
 AT = datetime(2024, 1, 5, tzinfo=UTC)
-OFFICE = read_office("bac-kan")
-RULES = RulePacks.load().for_year(2023)
+OFFICE = read_office_file("bac-kan")
+RULES = RulePacks.load().select_rulebook_for_year(2023)
 TITLE = "Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm 2023"
 EMPTY = blank_decision("d-1", MERIT, TITLE, AT, stage=DecisionStage.IN_SIGNING)
 
@@ -32,10 +32,10 @@ def report() -> None:
     Then print the memory of a process that renders many papers of the target size, and the cost of
     each step of issuing a paper.
     """
-    cost = drawn_in_a_process(MANY)
-    first = {size: _drawn(TypstRenderer(system_fonts=False), size, 0)[0] for size in SIZES}
+    cost = render_in_subprocess(MANY)
+    first = {size: _time_rendering(TypstRenderer(system_fonts=False), size, 0)[0] for size in SIZES}
     renderer = TypstRenderer(system_fonts=False)
-    later = {size: [_drawn(renderer, size, nth) for nth in range(1, ROUNDS + 1)] for size in SIZES}
+    later = {size: [_time_rendering(renderer, size, nth) for nth in range(1, ROUNDS + 1)] for size in SIZES}
     ms = {size: median(took for took, _ in rounds) for size, rounds in later.items()}
     print(f"{PYTHON}; {ROUNDS} rounds, each with other names\n")
     print(f"{'recipients':>10} {'first ms':>10} {'median ms':>10} {'kB':>8} {'to one':>8}")
@@ -62,24 +62,24 @@ class Cost:
     many_mb: float
 
 
-def drawn_in_a_process(papers: int) -> Cost:
+def render_in_subprocess(papers: int) -> Cost:
     """Render this many papers of the target size in a new process, and return the cost."""
-    told = subprocess.run(
-        [sys.executable, "-c", f"from bench.papers import tell_cost; tell_cost({papers})"],
+    process = subprocess.run(
+        [sys.executable, "-c", f"from bench.papers import print_cost; print_cost({papers})"],
         capture_output=True,
         check=True,
         text=True,
     )
-    return Cost(*map(float, told.stdout.split()))
+    return Cost(*map(float, process.stdout.split()))
 
 
-def tell_cost(papers: int) -> None:
+def print_cost(papers: int) -> None:
     """Render this many papers in this process, and print the fields of `Cost`."""
     before, renderer = peak_mb(), TypstRenderer(system_fonts=False)
-    first_ms, _ = _drawn(renderer, AIM_RECIPIENTS, 0)
+    first_ms, _ = _time_rendering(renderer, AIM_RECIPIENTS, 0)
     one = peak_mb()
     for nth in range(1, papers):
-        _drawn(renderer, AIM_RECIPIENTS, nth)
+        _time_rendering(renderer, AIM_RECIPIENTS, nth)
     print(first_ms, before, one, peak_mb())
 
 
@@ -89,13 +89,13 @@ def peak_mb() -> float:
     return int(next(line for line in status.splitlines() if "VmHWM" in line).split()[1]) / 1000
 
 
-def _drawn(renderer: TypstRenderer, recipients: int, nth: int) -> tuple[float, int]:
+def _time_rendering(renderer: TypstRenderer, recipients: int, nth: int) -> tuple[float, int]:
     """Render a decision, and return the milliseconds and the PDF's size in bytes.
 
     ``nth`` varies the content, so that nothing comes from a cache.
     """
     kind, content = build_decision_content(
-        decision_for(recipients, nth), OFFICE, RULES, AT.date(), address=f"https://example.vn/{nth}"
+        decision_for(recipients, nth), OFFICE, RULES, AT.date(), lookup_url=f"https://example.vn/{nth}"
     )
     begun = time.perf_counter()
     pdf = renderer.render(kind, content, AT).pdf

@@ -22,8 +22,8 @@ from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decision_queries import DecisionFilter
 from suyton.adapters.persistence.nomination_queries import Facet, NominationFilter
 from suyton.domain.authority import Actor, Appointment, Role
-from suyton.domain.calendar import end_of
-from suyton.domain.nomination.nomination import step
+from suyton.domain.calendar import end_of_day
+from suyton.domain.nomination.nomination import apply_nomination_act
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from tests.factories.blanks import FLAG, blank_nomination
@@ -52,19 +52,19 @@ def report(entries: int = ENTRIES) -> None:
         begin_province(home, cluster, "past") as database,
     ):
         fill(database.engine, entries // ENTRIES_EACH)
-        size = database.order.last()
-        first = _took(database, database.log.checkpoint, times=0)
+        size = database.order.assign_and_get_last_position()
+        first = _took(database, database.log.ensure_current_checkpoint, times=0)
         print(f"{size:,} entries; {TIMES} times each, the middle one; ms of a processor\n")
         print(" ".join(f"{name:>15}" for name in EVENINGS))
-        for name, asked in ASKED.items():
-            took = [_took(database, partial(asked, database, day)) for day in EVENINGS.values()]
+        for name, query in ASKED.items():
+            took = [_took(database, partial(query, database, day)) for day in EVENINGS.values()]
             print(" ".join(f"{one:15.0f}" for one in took) + f"  {name}")
         print()
         for name, done in OF_THE_ORDER.items():
             print(f"{_took(database, partial(done, database)):15.0f}  {name}")
         print(f"{first:15.0f}  the first checkpoint over all of it, once\n")
-        kept, bare = _acts(database)
-        print(f"an act {kept:.2f} ms, without place and evening {bare:.2f}: {kept / bare:.2f}")
+        with_triggers, bare = _time_acts(database)
+        print(f"an act {with_triggers:.2f} ms, without place and evening {bare:.2f}: {with_triggers / bare:.2f}")
 
 
 def _took(database: Database, done: Callable[[], object], times: int = TIMES) -> float:
@@ -80,9 +80,9 @@ def _took(database: Database, done: Callable[[], object], times: int = TIMES) ->
     return statistics.median(found[1:] or found)
 
 
-def _newest(database: Database, on: date | None, **asked: Any) -> None:
-    database.records.lines(NominationFilter(on=on, **asked), limit=100)
-    database.records.facets(NominationFilter(on=on, **asked), Facet.AWARD)
+def _newest(database: Database, on: date | None, **query: Any) -> None:
+    database.records.list_nomination_rows(NominationFilter(on=on, **query), limit=100)
+    database.records.count_cases_by_facet(NominationFilter(on=on, **query), Facet.AWARD)
 
 
 ASKED: Mapping[str, Callable[[Database, date | None], object]] = {
@@ -90,21 +90,23 @@ ASKED: Mapping[str, Callable[[Database, date | None], object]] = {
     "what lay with the council": partial(_newest, stages=(NominationStage.IN_COUNCIL,)),
     "one unit": partial(_newest, unit_id="xa-007"),
     "one bloc and year": partial(_newest, bloc_id="vhxh", year=2020),
-    "statistics": lambda database, on: database.records.figures(NominationFilter(on=on), end_of(on or LAST)),
-    "decisions": lambda database, on: database.records.as_of(on).decision_lines(DecisionFilter()),
+    "statistics": lambda database, on: database.records.compute_statistics(
+        NominationFilter(on=on), end_of_day(on or LAST)
+    ),
+    "decisions": lambda database, on: database.records.with_past_day(on).list_decision_rows(DecisionFilter()),
 }
 
 
 def _prove(database: Database) -> None:
     """Make a new checkpoint and prove every audit entry of a case, as for a case file."""
     _propose(database)
-    case = database.records.lines(NominationFilter(year=2020), limit=1).items[0]
-    database.log.proofs([case.chain])
+    case = database.records.list_nomination_rows(NominationFilter(year=2020), limit=1).items[0]
+    database.log.build_inclusion_proofs([case.chain])
 
 
 OF_THE_ORDER: Mapping[str, Callable[[Database], object]] = {
-    "the feed, 100 events from the middle": lambda database: database.order.seen(
-        database.order.last() // 2, HistoryFilter(), 100
+    "the feed, 100 events from the middle": lambda database: database.order.list_visible_entries_after(
+        database.order.assign_and_get_last_position() // 2, HistoryFilter(), 100
     ),
     "an act, a checkpoint, and the proof of a case": _prove,
 }
@@ -114,7 +116,7 @@ _KEEPING = "audit_entries_await_place", "nominations_stand"
 """The triggers that queue an audit entry for ordering, and store its case's end-of-day state."""
 
 
-def _acts(database: Database) -> tuple[float, float]:
+def _time_acts(database: Database) -> tuple[float, float]:
     """Return the CPU milliseconds of an act with the `_KEEPING` triggers, and without them."""
     took: dict[str, list[float]] = {"ENABLE": [], "DISABLE": []}
     for _ in range(TIMES * 2):
@@ -123,8 +125,8 @@ def _acts(database: Database) -> tuple[float, float]:
                 for trigger in _KEEPING:
                     connection.execute(text(f"ALTER TABLE audit_entries {does} TRIGGER {trigger}"))
             each.append(_took(database, partial(_act, database), times=0) / ACTS)
-    kept, bare = map(statistics.median, took.values())
-    return kept, bare
+    with_triggers, bare = map(statistics.median, took.values())
+    return with_triggers, bare
 
 
 def _act(database: Database) -> None:
@@ -138,4 +140,4 @@ def _propose(database: Database) -> None:
     officer = Actor(unit, unit, (Appointment(Role.UNIT_OFFICER, unit, now),))
     blank = blank_nomination("2023.vhxh", unit, FLAG, now)
     act = Act("k", officer, now, "", (PAPER,))
-    database.register.record_nomination(step(blank, NominationAct.PROPOSE, act))
+    database.register.record_nomination(apply_nomination_act(blank, NominationAct.PROPOSE, act))

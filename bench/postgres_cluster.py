@@ -14,7 +14,7 @@ from pathlib import Path
 import psycopg
 
 from bench.process_tree import children_of
-from suyton.process import free_port
+from suyton.process import find_free_port
 
 SERVER_ACCOUNT = "postgres"
 """PostgreSQL refuses to run as root, so root starts it as this account."""
@@ -75,7 +75,7 @@ class Cluster:
         if self._account is not None:
             owner = pwd.getpwnam(self._account)
             os.chown(home, owner.pw_uid, owner.pw_gid)
-        self._port = free_port()
+        self._port = find_free_port()
         self.url = f"postgresql://suyton@127.0.0.1:{self._port}"
         """The server's URL, without a database name."""
         if not self._data.exists():

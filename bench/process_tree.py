@@ -17,8 +17,8 @@ def children_of(parent: int) -> list[int]:
 
 def is_alive(pid: int) -> bool:
     """Return whether the process is running; a zombie is not."""
-    asked = ["ps", "-o", "stat=", "-p", str(pid)]
-    state = subprocess.run(asked, capture_output=True, text=True, check=False).stdout.strip()
+    command = ["ps", "-o", "stat=", "-p", str(pid)]
+    state = subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip()
     return bool(state) and not state.startswith("Z")
 
 

@@ -11,7 +11,7 @@ from bench.measuring import seconds_of
 from bench.world import running
 from suyton.client import Json
 from suyton.demo.council_story import KEY_PASSWORD, RECORDS_CLERK, STANDING_OFFICER
-from suyton.demo.player import case_of
+from suyton.demo.player import extract_case_id
 from suyton.demo.site import Site, SiteUser
 from tests.factories.blanks import MERIT
 
@@ -42,46 +42,46 @@ def _compare(base_url: str) -> None:
     with Site(base_url, PASSWORD) as counter:
         alone, listed = (_drafts(counter, bloc) for bloc in range(SHAPE.blocs))
         for act, (login, path) in ACTS.items():
-            person = counter.person(login)
+            person = counter.get_signed_in_user(login)
             one_by_one = seconds_of(partial(_one_by_one, person, path, alone))
-            batch = seconds_of(partial(_in_a_batch, person, act, listed))
+            batch = seconds_of(partial(_run_batch, person, act, listed))
             print(f"{act:<12} {one_by_one:>15.2f} {batch:>15.2f} {batch / one_by_one:>8.2f}")
 
 
 def _drafts(counter: Site, bloc: int) -> list[str]:
     """Draft a decision for each unit of the bloc, and return the decisions' ids."""
-    office = counter.person(STANDING_OFFICER)
-    return [draft(counter.person(unit), office, unit, "chairman") for unit in units_of(SHAPE, bloc)]
+    office = counter.get_signed_in_user(STANDING_OFFICER)
+    return [draft(counter.get_signed_in_user(unit), office, unit, "chairman") for unit in units_of(SHAPE, bloc)]
 
 
 def draft(officer: SiteUser, office: SiteUser, unit: str, signer: str) -> str:
     """Propose and appraise a unit's sudden achievement, and return its draft decision's id."""
-    wanted = {
+    proposal = {
         "unit_id": unit,
         "award_id": MERIT,
         "kind": "sudden",
         "year": datetime.now(UTC).year,
         "achievement": f"Flood at {unit}",
         "ground_id": "collective_sudden",
-        "dossier": [officer.upload(f"{kind}.txt", kind, kind) for kind in KINDS],
+        "dossier": [officer.upload_document(f"{kind}.txt", kind, kind) for kind in KINDS],
     }
-    nomination = case_of(officer.act("/nominations", f"{unit}:propose", wanted))
-    office.act(f"/nominations/{nomination}/appraisal", f"{unit}:appraise", {"remark": "Bench"})
-    laid = {"award_id": MERIT, "title": f"Bench {unit}", "nomination_ids": [nomination], "signer_id": signer}
-    return case_of(office.act("/decisions", f"{unit}:draft", laid))
+    nomination = extract_case_id(officer.post_act("/nominations", f"{unit}:propose", proposal))
+    office.post_act(f"/nominations/{nomination}/appraisal", f"{unit}:appraise", {"remark": "Bench"})
+    draft_body = {"award_id": MERIT, "title": f"Bench {unit}", "nomination_ids": [nomination], "signer_id": signer}
+    return extract_case_id(office.post_act("/decisions", f"{unit}:draft", draft_body))
 
 
 def _one_by_one(person: SiteUser, path: str, decisions: list[str]) -> None:
     for one in decisions:
-        person.act(f"/decisions/{one}/{path}", f"{one}:{path}", {"secret": KEY_PASSWORD})
+        person.post_act(f"/decisions/{one}/{path}", f"{one}:{path}", {"secret": KEY_PASSWORD})
 
 
-def _in_a_batch(person: SiteUser, act: str, decisions: list[str]) -> None:
-    wanted = {"act": act, "decision_ids": decisions, "secret": KEY_PASSWORD}
-    batch: Json = person.act("/signing-batches", f"batch:{act}", wanted)
+def _run_batch(person: SiteUser, act: str, decisions: list[str]) -> None:
+    body = {"act": act, "decision_ids": decisions, "secret": KEY_PASSWORD}
+    batch: Json = person.post_act("/signing-batches", f"batch:{act}", body)
     while batch["ended_at"] is None:
         time.sleep(LOOKS_EACH_SECONDS)
-        batch = person.ask(f"/signing-batches/{batch['id']}")
+        batch = person.fetch_json(f"/signing-batches/{batch['id']}")
     results = {one["standing"] for one in batch["items"]}
     if results != {"done"}:
         raise AssertionError(batch)

@@ -23,7 +23,7 @@ from bench.measuring import MACHINE, row, seconds_of
 from bench.world import World, running
 from suyton.demo.council_story import STANDING_OFFICER
 from suyton.demo.site import Site
-from suyton.process import HOME
+from suyton.process import PROJECT_ROOT
 from workflows.connection import connect
 
 SHAPE = Workload(blocs=4, units=10, members=15)
@@ -130,7 +130,7 @@ class Service:
 
 
 @asynccontextmanager
-async def signed_in(shape: Workload, checkout: Path = HOME) -> AsyncIterator[Service]:
+async def signed_in(shape: Workload, checkout: Path = PROJECT_ROOT) -> AsyncIterator[Service]:
     """Run the service of a checkout with everyone signed in."""
     province = replace(shape, blocs=shape.blocs + 2)
     # Without the overlay's quota of two certificates per bloc, every nomination is awarded.

@@ -26,12 +26,12 @@ from bench.counts import count_writes, fetch_metrics
 from bench.load import PROVINCE, province_toml
 from bench.measuring import temporary_home
 from bench.process_tree import processor_seconds
-from suyton.adapters.documents.offices import OFFICES
+from suyton.adapters.documents.offices import BUILT_IN_OFFICES_DIR
 from suyton.adapters.persistence.database import Database
 from suyton.cli.temporal_server import TemporalServer
 from suyton.demo import province, signing
-from suyton.demo.province_file import read_province
-from suyton.process import HOME, free_port
+from suyton.demo.province_file import read_province_file
+from suyton.process import PROJECT_ROOT, find_free_port
 
 READY_WITHIN_SECONDS = 300
 STOPS_WITHIN_SECONDS = 15
@@ -60,7 +60,7 @@ class MeteredTemporal(TemporalServer):
 
     def __init__(self, home: Path, *, is_durable: bool = True) -> None:
         super().__init__(home / "temporal.db", home / "temporal.log")
-        self.metrics_port = free_port()
+        self.metrics_port = find_free_port()
         self._is_durable = is_durable
 
     def _build_command(self, program: str) -> list[str]:
@@ -131,7 +131,7 @@ class World:
 
 
 @contextlib.asynccontextmanager
-async def running(shape: Workload, checkout: Path = HOME, **changed: str) -> AsyncIterator[World]:
+async def running(shape: Workload, checkout: Path = PROJECT_ROOT, **changed: str) -> AsyncIterator[World]:
     """Run a checkout's service with a new province of this size and ``changed`` settings."""
     with temporary_home() as home:
         environ = settings(home) | changed
@@ -144,7 +144,7 @@ async def running(shape: Workload, checkout: Path = HOME, **changed: str) -> Asy
 
 @contextlib.asynccontextmanager
 async def running_service(
-    home: Path, environ: Mapping[str, str], checkout: Path = HOME, *, is_durable: bool = True
+    home: Path, environ: Mapping[str, str], checkout: Path = PROJECT_ROOT, *, is_durable: bool = True
 ) -> AsyncIterator[World]:
     """Run Temporal, worker and API on a prepared ``home`` until the block ends."""
     async with running_temporal(home, is_durable=is_durable) as temporal:
@@ -167,7 +167,7 @@ async def running_temporal(home: Path, *, is_durable: bool = True) -> AsyncItera
 
 @contextlib.asynccontextmanager
 async def serving(
-    home: Path, environ: Mapping[str, str], commands: Sequence[str], sign: str, checkout: Path = HOME
+    home: Path, environ: Mapping[str, str], commands: Sequence[str], sign: str, checkout: Path = PROJECT_ROOT
 ) -> AsyncIterator[tuple[str, dict[str, Process]]]:
     """Run each command as a process, and yield the API's URL and the processes.
 
@@ -207,7 +207,7 @@ def settings(home: Path) -> dict[str, str]:
         "SUYTON_SIGNING_KEYS_DIR": str(home / "signing-keys"),
         "SUYTON_TRUST_DIR": str(home / "trust"),
         "SUYTON_TEMPLATES_DIR": str(home / "templates"),
-        "SUYTON_API_PORT": str(free_port()),
+        "SUYTON_API_PORT": str(find_free_port()),
         "SUYTON_COOKIE_SECURE": "false",
         "SUYTON_LOG_LEVEL": "WARNING",
     }
@@ -219,13 +219,13 @@ def prepare(home: Path, shape: Workload, database_url: str, hasher: PasswordHash
     file.write_text(province_toml(shape), "utf-8")
     office = home / "templates" / "offices" / f"{PROVINCE}.toml"
     office.parent.mkdir(parents=True)
-    ours = (OFFICES / "bac-kan.toml").read_text("utf-8")
+    ours = (BUILT_IN_OFFICES_DIR / "bac-kan.toml").read_text("utf-8")
     office.write_text(ours.replace('province_id = "bac-kan"', f'province_id = "{PROVINCE}"'), "utf-8")
     with Database.connect(database_url, hasher=hasher) as database:
         database.migrate()
-        province.load(database, path=file)
+        province.load_province_file(database, path=file)
         signing.create_and_bind_demo_keys(
-            read_province(file),
+            read_province_file(file),
             database.accounts,
             database.certificates,
             keys=home / "signing-keys",
@@ -233,18 +233,18 @@ def prepare(home: Path, shape: Workload, database_url: str, hasher: PasswordHash
         )
 
 
-async def _wait_until_ready(address: str, log: Path, started: list["subprocess.Popen[bytes]"]) -> None:
+async def _wait_until_ready(url: str, log: Path, started: list["subprocess.Popen[bytes]"]) -> None:
     """Wait until the API is ready, or raise RuntimeError with the end of its log."""
     async with httpx.AsyncClient() as http:
         for _ in range(READY_WITHIN_SECONDS * 10):
             if any(process.poll() is not None for process in started):
                 break
             with contextlib.suppress(httpx.TransportError):
-                if (await http.get(address)).is_success:
+                if (await http.get(url)).is_success:
                     return
             await asyncio.sleep(0.1)
-    said = await asyncio.to_thread(log.read_text, "utf-8")
-    message = f"the service did not start:\n{said[-2000:]}"
+    log_text = await asyncio.to_thread(log.read_text, "utf-8")
+    message = f"the service did not start:\n{log_text[-2000:]}"
     raise RuntimeError(message)
 
 

@@ -2,4 +2,4 @@
 
 from suyton import moved_modules
 
-moved_modules.install()
+moved_modules.install_moved_module_finder()

@@ -10,7 +10,7 @@ import click
 from click.exceptions import Exit
 
 from suyton.cli.base import CommandGroup, print_error
-from suyton.process import end, find_shadowing_package
+from suyton.process import find_shadowing_package, flush_and_exit
 
 cli = CommandGroup(
     "suyton",
@@ -67,7 +67,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
         status = run(sys.argv[1:] if arguments is None else arguments)
     except KeyboardInterrupt:
         status = 130
-    end(status)
+    flush_and_exit(status)
 
 
 if __name__ == "__main__":

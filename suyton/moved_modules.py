@@ -1,7 +1,7 @@
 """Keep the released import paths of moved modules working.
 
-Programs use these modules to start workflows, or to build the arguments of ``create_app`` and
-``build_worker``. A former path gives the same module object as the current one.
+External code uses these modules to start workflows, or to build the arguments of ``create_app`` and ``build_worker``. A
+former path gives the same module object as the current one.
 """
 
 import sys
@@ -11,12 +11,15 @@ from importlib.machinery import ModuleSpec
 from importlib.util import find_spec
 from types import ModuleType
 
-MOVED = {
+MOVED_MODULES = {
+    "activities.at_length": "activities.long_running",
     "suyton.client.commands": "suyton.cli.client",
     "suyton.documents": "suyton.adapters.documents",
+    "suyton.domain.record.keeping": "suyton.domain.record.fact_acts",
     "suyton.payloads": "suyton.adapters.payloads",
     "suyton.persistence": "suyton.adapters.persistence",
     "suyton.portal": "suyton.adapters.portal",
+    "suyton.ports.register": "suyton.ports.repositories",
     "suyton.rules": "suyton.adapters.rules",
     "suyton.webhooks": "suyton.adapters.webhooks",
     "suyton.post": "suyton.adapters.email",
@@ -35,7 +38,7 @@ MOVED = {
 
 
 def _find_current_path(name: str) -> str | None:
-    for former, current in MOVED.items():
+    for former, current in MOVED_MODULES.items():
         if f"{name}.".startswith(f"{former}."):
             return current + name.removeprefix(former)
     return None
@@ -53,6 +56,6 @@ class _MovedModules(MetaPathFinder, Loader):
             sys.modules[module.__name__] = import_module(module.__spec__.loader_state)
 
 
-def install() -> None:
+def install_moved_module_finder() -> None:
     """Register the finder first, or Python would load a moved package's modules a second time."""
     sys.meta_path.insert(0, _MovedModules())

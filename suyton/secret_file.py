@@ -5,7 +5,7 @@ from pathlib import Path
 
 
 def create_private_file(file: Path, text: str) -> None:
-    """Create a file with mode 0600; raises FileExistsError or another OSError."""
+    """Create the file with mode 0600; raise FileExistsError if it exists."""
     handle = os.open(file, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
     with os.fdopen(handle, "w", encoding="utf-8") as out:
         out.write(text)
@@ -13,8 +13,7 @@ def create_private_file(file: Path, text: str) -> None:
         os.fsync(out.fileno())
 
 
-def replace(file: Path, text: str) -> None:
-    """Replace a file's content atomically; raises OSError."""
+def replace_file_atomically(file: Path, text: str) -> None:
     temporary = file.with_name(f"{file.name}.new")
     temporary.unlink(missing_ok=True)
     create_private_file(temporary, text)

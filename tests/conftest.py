@@ -1,4 +1,4 @@
-"""Fixtures live in ``tests/fixtures``, one file for each kind of world a test may need."""
+"""Fixtures live in ``tests/fixtures``, one file for each kind of test environment."""
 
 import asyncio
 import gc

@@ -20,7 +20,7 @@ from suyton.settings import Settings
 from workflows.base.ids import TASK_QUEUE
 
 FAIL_FAST_RETRY = RetryConfig(max_elapsed_time_millis=3_000)
-"""A user is waiting behind most calls, so fail soon when Temporal is unavailable."""
+"""Gives up soon when Temporal is unavailable, because a user is waiting behind most calls."""
 
 
 async def connect(

@@ -55,7 +55,7 @@ ROUTERS = (
     proposals.router,
     prospects.router,
     honours.router,
-    papers.handed_in_router,
+    papers.uploads_router,
     papers.router,
     ballots.router,
     sittings.router,
@@ -77,10 +77,9 @@ ROUTERS = (
     units.router,
     ballots.receipts_router,
 )
-"""The routers in the order in which a URL is matched against them."""
 
 ROUTES = [route for router in ROUTERS for route in router.routes]
 
-install = sign_in.install
+install = sign_in.install_sign_in_redirects
 
 __all__ = ["ROUTES", "install"]

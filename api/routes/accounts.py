@@ -5,29 +5,30 @@ from fastapi import Request
 from api.errors import ApiFault
 from api.routes.act_endpoints import add_act_routes, add_opening_route
 from api.schemas import examples
-from api.schemas.answers import Listed
 from api.schemas.people import LinkShown, PasswordChange
-from api.services.visibility import check_administers, staffed_province
+from api.schemas.responses import Listed
+from api.services.visibility import check_administers_account, get_staff_province_id
 from api.web.auth.identity import SignedIn, change_password
 from api.web.container import AppContainer
-from api.web.openapi import listing, operation
-from api.web.routing import json_router
+from api.web.openapi import describe_list_route, describe_route
+from api.web.routing import create_json_router
 from suyton.adapters.persistence.transactions import require_found
 from suyton.domain.person import PROCEDURE, REQUESTS, AdmitPerson, Person
 
-router = json_router("/people", tags=["people"])
+router = create_json_router("/people", tags=["people"])
 
 
-@router.get("", **listing("Who works for the province", examples.PERSON, "unknown"))
-def people(caller: SignedIn, container: AppContainer) -> Listed[Person]:
-    """List all staff by name, including those who have left. For the province's centre."""
-    province_id = staffed_province(container.records.provinces(), caller.actor, caller.at)
-    return Listed(items=list(container.database.people.every(province_id)))
+@router.get("", **describe_list_route("Who works for the province", examples.PERSON, "unknown"))
+def list_staff(caller: SignedIn, container: AppContainer) -> Listed[Person]:
+    """List all staff by name, including those who have left. For the province's central offices."""
+    province_id = get_staff_province_id(container.records.list_provinces(), caller.actor, caller.at)
+    return Listed(items=list(container.database.people.list_province_staff(province_id)))
 
 
 @router.get(
     "/{account_id}/link",
-    **operation(
+    name="link",
+    **describe_route(
         "The link to choose a password",
         {"address": "https://thidua.example.vn/join/van-thu.3b1f…", "works_until": "2023-12-30T07:30:00Z"},
         "unknown",
@@ -35,18 +36,15 @@ def people(caller: SignedIn, container: AppContainer) -> Listed[Person]:
         "key_needed",
     ),
 )
-def link(account_id: str, caller: SignedIn, container: AppContainer) -> LinkShown:
-    """Get the single-use link for choosing a password, until it is used.
-
-    For administrators; a read-only token is refused.
-    """
-    person = container.database.people.person(account_id)
-    check_administers(caller.actor, person, caller.at)
+def get_invitation_link(account_id: str, caller: SignedIn, container: AppContainer) -> LinkShown:
+    """Get the unused single-use link for choosing a password. For administrators, but no read-only token."""
+    person = container.database.people.get_person(account_id)
+    check_administers_account(caller.actor, person, caller.at)
     if caller.reads_only:  # the link gives full access to the account
         raise ApiFault("token_reads_only")
     PROCEDURE.check_proved(caller.actor)
-    found = require_found(container.database.credentials.link(person.id), "link", person.id)
-    return LinkShown.of(found, container.settings.public_url)
+    found = require_found(container.database.credentials.find_password_link(person.id), "link", person.id)
+    return LinkShown.from_link(found, container.settings.public_url)
 
 
 add_opening_route(
@@ -54,12 +52,13 @@ add_opening_route(
 )
 add_act_routes(router, REQUESTS)
 
-own_router = json_router(tags=["sign-in"])
+own_router = create_json_router(tags=["sign-in"])
 
 
 @own_router.post(
     "/me/password",
-    **operation(
+    name="choose",
+    **describe_route(
         "Choose another password",
         None,
         "sign_in_refused",
@@ -70,6 +69,6 @@ own_router = json_router(tags=["sign-in"])
         status=204,
     ),
 )
-async def choose(wanted: PasswordChange, request: Request, caller: SignedIn) -> None:
+async def change_own_password(body: PasswordChange, request: Request, caller: SignedIn) -> None:
     """Change the caller's password, and end their other sessions and tokens."""
-    await change_password(request, caller.account, wanted.password, wanted.new_password, caller.at)
+    await change_password(request, caller.account, body.password, body.new_password, caller.at)

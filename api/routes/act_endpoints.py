@@ -33,18 +33,18 @@ from api.schemas.fields import (
     RequestBody,
     Text,
     Year,
-    example,
+    build_example_config,
 )
 from api.services.acts.dispatcher import Acts
-from api.web.auth.identity import Key, SignedIn
+from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import act
+from api.web.openapi import describe_workflow_act
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.decision.decision import CorrectedDetails
 from suyton.domain.documents import DocumentReference
 from suyton.domain.openings import Convening, Correction, Opening
-from suyton.domain.request import Request, kinds, list_input_fields, name_of
+from suyton.domain.request import Request, get_request_name, map_field_kinds, map_input_field_types
 from suyton.domain.sitting.state import Guest
 
 AnyRequest = type[Request[Any]]
@@ -79,15 +79,19 @@ def _add_act_route(router: APIRouter, kind: AnyRequest) -> None:
     case_id = f"{kind.procedure.noun}_id"
 
     async def handle(
-        caller: SignedIn, key: Key, container: AppContainer, expected_revision: ExpectedRevision = None, **inputs: Any
+        caller: SignedIn,
+        key: IdempotencyKey,
+        container: AppContainer,
+        expected_revision: ExpectedRevision = None,
+        **inputs: Any,
     ) -> Receipt:
-        values = read_fields(kind, inputs)
+        values = read_act_fields(kind, inputs)
         request = kind(caller.actor, expected_revision=expected_revision, **values)
         return await container.acts.do(inputs[case_id], key, request)
 
     path = f"/{{{case_id}}}{kind.endpoint.path}"
-    _declare_inputs(handle, kind, path)
-    router.post(path, name=name_of(kind), **_describe(kind, "case_changed"))(handle)
+    _set_handler_signature(handle, kind, path)
+    router.post(path, name=get_request_name(kind), **_build_openapi_arguments(kind, "case_changed"))(handle)
 
 
 def add_opening_route(
@@ -95,7 +99,7 @@ def add_opening_route(
     kind: ActClass,
     schema_name: str = "",
     *,
-    service: Callable[[Acts], OpenCase] = lambda acts: acts.openings.open,
+    service: Callable[[Acts], OpenCase] = lambda acts: acts.openings.open_case,
     location: str = "/{}",
     name: str = "",
 ) -> None:
@@ -105,20 +109,22 @@ def add_opening_route(
     the router. ``name`` is the route's, by default that of the case's first act.
     """
 
-    async def handle(response: Response, caller: SignedIn, key: Key, container: AppContainer, **inputs: Any) -> Receipt:
-        values = read_fields(kind, inputs)
+    async def handle(
+        response: Response, caller: SignedIn, key: IdempotencyKey, container: AppContainer, **inputs: Any
+    ) -> Receipt:
+        values = read_act_fields(kind, inputs)
         request = kind(**values) if issubclass(kind, Opening) else kind(caller.actor, **values)
         receipt = await service(container.acts)(caller.actor, key, request)
         case_id = quote(receipt.chain.partition(":")[2])
         response.headers["Location"] = router.prefix + location.format(case_id)
         return receipt
 
-    _declare_inputs(handle, kind, kind.endpoint.path, schema_name)
-    name = name or name_of(_get_request_class(kind))
-    router.post(kind.endpoint.path, name=name, **_describe(kind, status=201))(handle)
+    _set_handler_signature(handle, kind, kind.endpoint.path, schema_name)
+    name = name or get_request_name(_get_request_class(kind))
+    router.post(kind.endpoint.path, name=name, **_build_openapi_arguments(kind, status=201))(handle)
 
 
-def _declare_inputs(handler: Callable[..., Any], kind: ActClass, path: str, schema_name: str = "") -> None:
+def _set_handler_signature(handler: Callable[..., Any], kind: ActClass, path: str, schema_name: str = "") -> None:
     """Replace ``**inputs`` by path parameters and body in the signature that FastAPI reads."""
     hints: dict[str, Any] = dict.fromkeys(_list_path_parameters(path), str)
     if body := build_body_model(kind, schema_name):
@@ -137,18 +143,17 @@ def _get_request_class(kind: ActClass) -> AnyRequest:
     return kind.first_act if issubclass(kind, Opening) else kind
 
 
-def _describe(kind: ActClass, *error_codes: str, status: int = 200) -> dict[str, Any]:
-    """Return the route's OpenAPI arguments: summary, example receipt and possible errors."""
+def _build_openapi_arguments(kind: ActClass, *error_codes: str, status: int = 200) -> dict[str, Any]:
     request = _get_request_class(kind)
     rows = [row for row in request.procedure.transitions if row.act is request.act]
     codes = {code for base in kind.__mro__ for code in vars(base).get("refusals", "").split()}
     if any(row.needs_reason for row in rows):
         codes.add("reason_missing")
-    if {"files", "file"} & {*kinds(request).values()}:
+    if {"files", "file"} & {*map_field_kinds(request).values()}:
         codes.add("document_missing")
     stage = kind.endpoint.stage or rows[0].to or min(rows[0].at)
     receipt = examples.example_receipt(examples.CHAIN_IDS[request.procedure.noun], rows[0].tag, stage)
-    return act(kind.endpoint.summary, receipt, *codes, *error_codes, status=status)
+    return describe_workflow_act(kind.endpoint.summary, receipt, *codes, *error_codes, status=status)
 
 
 # --- the body ------------------------------------------------------------------------------------
@@ -158,16 +163,16 @@ def build_body_model(kind: ActClass, schema_name: str = "") -> type[BaseModel] |
     """Build the request body's model, or return None if all fields are in the path."""
     in_path = _list_path_parameters(kind.endpoint.path)
     cls: type = kind  # mypy does not take a union of classes as hashable
-    hints = {name: one for name, one in list_input_fields(cls).items() if name not in in_path}
+    hints = {name: one for name, one in map_input_field_types(cls).items() if name not in in_path}
     if not hints:
         return None
     name = schema_name or _get_request_class(kind).procedure.noun.capitalize() + kind.__name__
-    definitions = _define_fields(kind, hints, kind.endpoint.defaults)
-    config = example(**kind.example)
+    definitions = _build_model_fields(kind, hints, kind.endpoint.defaults)
+    config = build_example_config(**kind.example)
     return create_model(name, __config__=config, __doc__=kind.__doc__, **definitions)
 
 
-def _define_fields(kind: type, hints: Mapping[str, Any], defaults: Mapping[str, object]) -> dict[str, Any]:
+def _build_model_fields(kind: type, hints: Mapping[str, Any], defaults: Mapping[str, object]) -> dict[str, Any]:
     """Return the type and default of each field, for ``create_model``."""
     definitions = {}
     for one in (one for one in fields(kind) if one.name in hints):
@@ -221,7 +226,7 @@ _BOUNDED_TYPES: dict[Any, Any] = {
 @cache
 def _build_nested_model(kind: type, name: str) -> type[BaseModel]:
     """Build the model of a nested dataclass, such as a line of a score sheet."""
-    definitions = _define_fields(kind, get_type_hints(kind, include_extras=True), {})
+    definitions = _build_model_fields(kind, get_type_hints(kind, include_extras=True), {})
     model = create_model(name, __base__=RequestBody, __doc__=kind.__doc__, **definitions)
     _DOMAIN_CLASSES[model] = kind
     return model
@@ -231,7 +236,7 @@ _DOMAIN_CLASSES: dict[type[BaseModel], type] = {}
 """The domain class of each nested body model."""
 
 
-def read_fields(kind: ActClass, inputs: Mapping[str, Any]) -> dict[str, Any]:
+def read_act_fields(kind: ActClass, inputs: Mapping[str, Any]) -> dict[str, Any]:
     """Collect the values of an act's fields from the path parameters and the validated ``body``."""
     given = dict(inputs.get("body", ()))  # an inbox event's data also holds the case's id
     given |= {name: inputs[name] for name in _list_path_parameters(kind.endpoint.path)}
@@ -239,7 +244,6 @@ def read_fields(kind: ActClass, inputs: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _to_domain(value: Any) -> Any:
-    """Convert a validated body value to domain objects, recursively."""
     if isinstance(value, BaseModel):
         return _DOMAIN_CLASSES[type(value)](**{name: _to_domain(one) for name, one in value})
     if isinstance(value, tuple):

@@ -7,52 +7,55 @@ from starlette.concurrency import run_in_threadpool
 
 from api.routes.decisions import SIGNING_PROBLEMS
 from api.schemas import examples
-from api.schemas.answers import Listed
 from api.schemas.certificates import BindingReceipt, CertificateProblem, CertificateShown, RevocationFetching
 from api.schemas.request_bodies import Explained, NewCertificate, Signature
+from api.schemas.responses import Listed
 from api.services.papers.sources import PDF
-from api.services.visibility import check_visible, own_certificate
-from api.web.auth.identity import Key, SignedIn, language_of
+from api.services.visibility import check_visible, get_own_certificate
+from api.web.auth.identity import IdempotencyKey, SignedIn, get_request_language
 from api.web.container import AppContainer, Container
-from api.web.files import as_file, file_form, require_form_file
-from api.web.middleware.body_limit import takes_files
-from api.web.openapi import entering, fetching, listing, operation
-from api.web.routing import json_router
+from api.web.files import build_file_response, build_upload_form_schema, require_form_file
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.openapi import describe_database_act, describe_file_route, describe_list_route, describe_route
+from api.web.routing import create_json_router
 from suyton.adapters.documents.signing.trust import Authority
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate
 
-certificates_router = json_router("/certificates", tags=["certificates"])
+certificates_router = create_json_router("/certificates", tags=["certificates"])
 
 _CERTIFICATE = f"certificate:{examples.CERTIFICATE.certificate.fingerprint}"
 _certificate_receipt = partial(examples.example_receipt, _CERTIFICATE)
 
 
-def _describe_problem(request: Request, container: Container, bound: BoundCertificate) -> CertificateProblem | None:
-    problem = container.health.find_problem(bound.certificate) if bound.unbound_at is None else None
+def _find_certificate_problem(
+    request: Request, container: Container, bound: BoundCertificate
+) -> CertificateProblem | None:
+    problem = container.health.find_certificate_problem(bound.certificate) if bound.unbound_at is None else None
     if problem is None:
         return None
-    detail = container.wording.say(language_of(request), f"error.{problem.code}", **problem.facts)
+    detail = container.wording.say(get_request_language(request), f"error.{problem.code}", **problem.facts)
     return CertificateProblem(problem.code, detail, problem.facts)
 
 
-@certificates_router.get("", **listing("Who signs with which certificate", examples.CERTIFICATE))
-def certificates(request: Request, caller: SignedIn, container: AppContainer) -> Listed[CertificateShown]:
-    """List the province's certificates, including ended ones, for its administrator.
-
-    `problem` says why one that is in use cannot sign now.
-    """
-    found = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
-    every = (bound for one in found for bound in container.database.certificates.all_bound(one))
+@certificates_router.get("", **describe_list_route("Who signs with which certificate", examples.CERTIFICATE))
+def list_certificates(request: Request, caller: SignedIn, container: AppContainer) -> Listed[CertificateShown]:
+    """List all the province's certificates, as its administrator. `problem` says why one in use cannot sign."""
+    province_ids = caller.actor.scopes(Role.ADMINISTRATOR, caller.at)
+    all_bound = (bound for one in province_ids for bound in container.database.certificates.all_bound(one))
     return Listed(
-        items=[CertificateShown(**vars(one), problem=_describe_problem(request, container, one)) for one in every]
+        items=[
+            CertificateShown(**vars(one), problem=_find_certificate_problem(request, container, one))
+            for one in all_bound
+        ]
     )
 
 
 @certificates_router.post(
     "",
-    **entering(
+    name="bind",
+    **describe_database_act(
         "Link a signing certificate to its holder",
         _certificate_receipt("administrator:certificate:bound", "bound"),
         "certificate_taken",
@@ -61,66 +64,79 @@ def certificates(request: Request, caller: SignedIn, container: AppContainer) ->
         status=201,
     ),
 )
-async def bind(
-    wanted: NewCertificate, request: Request, caller: SignedIn, key: Key, response: Response, container: AppContainer
+async def link_signing_certificate(
+    body: NewCertificate,
+    request: Request,
+    caller: SignedIn,
+    key: IdempotencyKey,
+    response: Response,
+    container: AppContainer,
 ) -> BindingReceipt:
     """Link a certificate, as the province's administrator.
 
     One that could never sign is refused. One that lacks its authority or a revocation list is
     linked, and `problem` names the cause.
     """
-    bind_, content = container.acts.certificates.bind_certificate, wanted.certificate.encode()
-    receipt = await bind_(caller.actor, key, wanted.holder, content, "PEM")
+    bind_, content = container.acts.certificates.bind_certificate, body.certificate.encode()
+    receipt = await bind_(caller.actor, key, body.holder, content, "PEM")
     response.headers["Location"] = "/api/v1/certificates"
-    listed = await run_in_threadpool(certificates, request, caller, container)
+    listed = await run_in_threadpool(list_certificates, request, caller, container)
     (bound,) = (one for one in listed.items if receipt.chain.endswith(one.certificate.fingerprint))
     return BindingReceipt(**vars(receipt), problem=bound.problem)
 
 
 @certificates_router.post(
     "/{fingerprint}/end",
-    **entering(
+    name="unbind",
+    **describe_database_act(
         "Stop using a signing certificate",
         _certificate_receipt("administrator:certificate:unbound", "unbound"),
         "reason_missing",
         "wrong_stage",
     ),
 )
-def unbind(fingerprint: str, wanted: Explained, caller: SignedIn, key: Key, container: AppContainer) -> Receipt:
+def unlink_signing_certificate(
+    fingerprint: str, body: Explained, caller: SignedIn, key: IdempotencyKey, container: AppContainer
+) -> Receipt:
     """Unlink a certificate, as the administrator. Earlier signatures stay valid."""
-    return container.acts.certificates.unbind_certificate(caller.actor, key, fingerprint, wanted.reason)
+    return container.acts.certificates.unbind_certificate(caller.actor, key, fingerprint, body.reason)
 
 
-@certificates_router.get("/{fingerprint}/test-page", **fetching("The page on which a certificate is tried", "unknown"))
-def test_page(fingerprint: str, caller: SignedIn, container: AppContainer) -> Response:
+@certificates_router.get(
+    "/{fingerprint}/test-page",
+    name="test_page",
+    **describe_file_route("The page on which a certificate is tried", "unknown"),
+)
+def download_signing_test_page(fingerprint: str, caller: SignedIn, container: AppContainer) -> Response:
     """Download the test page, as the certificate's holder or, for the seal, the records clerk.
 
     It has a decision's signature and seal fields, but no legal effect.
     """
-    own = own_certificate(container.database.certificates, caller.actor, fingerprint, caller.at)
-    return as_file(container.papers.papers.lay_test(own), PDF, "trang-thu-ky.pdf")
+    certificate = get_own_certificate(container.database.certificates, caller.actor, fingerprint, caller.at)
+    return build_file_response(container.papers.papers.lay_test(certificate), PDF, "trang-thu-ky.pdf")
 
 
 @certificates_router.post(
     "/{fingerprint}/test",
-    **entering(
+    name="try_certificate",
+    **describe_database_act(
         "Try a certificate on the test page",
         _certificate_receipt("signer:certificate:tried", "bound"),
         *SIGNING_PROBLEMS,
     ),
 )
-async def try_certificate(
-    fingerprint: str, wanted: Signature, caller: SignedIn, key: Key, container: AppContainer
+async def try_signing_certificate(
+    fingerprint: str, body: Signature, caller: SignedIn, key: IdempotencyKey, container: AppContainer
 ) -> Receipt:
     """Sign the test page like a decision, as the holder. The page is verified, not stored."""
     signing, actor, certificates = (container.acts.signing, caller.actor, container.database.certificates)
-    own = await run_in_threadpool(own_certificate, certificates, actor, fingerprint, caller.at)
-    if wanted.document is None:
-        return await signing.try_signing(actor, key, own, wanted.plain_secret)
-    sha256 = wanted.document.sha256
-    with await run_in_threadpool(container.file_access.opened, actor, sha256, caller.at) as content:
+    certificate = await run_in_threadpool(get_own_certificate, certificates, actor, fingerprint, caller.at)
+    if body.document is None:
+        return await signing.sign_test_page(actor, key, certificate, body.plain_secret)
+    sha256 = body.document.sha256
+    with await run_in_threadpool(container.file_access.open_file_for_user, actor, sha256, caller.at) as content:
         signed = await run_in_threadpool(content.read)
-    return await signing.verify_test_page(actor, key, own, signed)
+    return await signing.verify_test_page(actor, key, certificate, signed)
 
 
 _AUTHORITY = {
@@ -151,30 +167,34 @@ _FETCHING = {
 
 @certificates_router.get(
     "/revocation-fetching",
-    **operation("Whether revocation data is fetched, and with what result", _FETCHING, "unknown"),
+    name="revocation_fetching",
+    **describe_route("Whether revocation data is fetched, and with what result", _FETCHING, "unknown"),
 )
-def revocation_fetching(caller: SignedIn, container: AppContainer) -> RevocationFetching:
+def get_revocation_fetch_status(caller: SignedIn, container: AppContainer) -> RevocationFetching:
     """List each source URL with its last attempt and last success. For administrators."""
-    own, store = caller.actor.scopes(Role.ADMINISTRATOR, caller.at), container.database.revocations
-    check_visible(bool(own), "certificate", "")
-    return RevocationFetching(any(one in own for one in store.fetching_provinces()), store.sources())
+    province_ids, store = caller.actor.scopes(Role.ADMINISTRATOR, caller.at), container.database.revocations
+    check_visible(bool(province_ids), "certificate", "")
+    return RevocationFetching(any(one in province_ids for one in store.list_fetching_provinces()), store.list_sources())
 
 
 @certificates_router.get(
-    "/authorities", **listing("Whose certificates are trusted, and until when", _AUTHORITY, "unknown")
+    "/authorities",
+    name="authorities",
+    **describe_list_route("Whose certificates are trusted, and until when", _AUTHORITY, "unknown"),
 )
-def authorities(caller: SignedIn, container: AppContainer) -> Listed[Authority]:
+def list_trusted_authorities(caller: SignedIn, container: AppContainer) -> Listed[Authority]:
     """List the trusted authorities, uploaded or installed on the server. For administrators.
 
     An authority's signatures are rejected if its revocation list is missing or expired.
     """
     check_visible(bool(caller.actor.scopes(Role.ADMINISTRATOR, caller.at)), "certificate", "")
-    return Listed(items=list(container.health.authorities()))
+    return Listed(items=list(container.health.list_trusted_authorities()))
 
 
 @certificates_router.post(
     "/authorities",
-    **entering(
+    name="enter_authority",
+    **describe_database_act(
         "Trust an authority, or enter its list of revoked certificates",
         examples.example_receipt(f"province:{examples.PROVINCE.id}", "administrator:authority:entered", "standing"),
         "authority_unreadable",
@@ -185,16 +205,16 @@ def authorities(caller: SignedIn, container: AppContainer) -> Listed[Authority]:
         "request_too_large",
         status=201,
     ),
-    openapi_extra=file_form(),
+    openapi_extra=build_upload_form_schema(),
 )
-@takes_files
-async def enter_authority(
-    request: Request, caller: SignedIn, key: Key, response: Response, container: AppContainer
+@accepts_uploads
+async def upload_authority_or_crl(
+    request: Request, caller: SignedIn, key: IdempotencyKey, response: Response, container: AppContainer
 ) -> Receipt:
     """Upload a PEM or DER file, as the administrator. A revocation list replaces the last one."""
     async with request.form() as fields:
         file = require_form_file(fields)
         content = await file.read()
-    entered = await container.acts.certificates.add_authority(caller.actor, key, content, file.filename or "")
+    receipt = await container.acts.certificates.add_authority(caller.actor, key, content, file.filename or "")
     response.headers["Location"] = "/api/v1/certificates/authorities"
-    return entered
+    return receipt

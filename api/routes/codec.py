@@ -1,7 +1,4 @@
-"""A Temporal codec server: decrypts payloads for auditors who use the Temporal UI.
-
-Requests and responses are the JSON form of Temporal's protobuf ``Payloads``.
-"""
+"""A Temporal codec server: decrypts protobuf ``Payloads``, sent as JSON, for auditors in the Temporal UI."""
 
 import json
 from dataclasses import MISSING, fields
@@ -17,8 +14,8 @@ from temporalio.converter import PayloadCodec
 
 from activities.ballots import BallotCount
 from api.errors import ApiFault
-from api.services.visibility import may_read_histories
-from api.web.auth.identity import Asking
+from api.services.visibility import may_read_temporal_histories
+from api.web.auth.identity import ReadOnlyCaller
 from api.web.container import AppContainer
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.domain.ballot.ballot import REVEALS_VOTE
@@ -28,7 +25,7 @@ from suyton.domain.sitting.state import Opinion
 PREFIX = "/codec"
 
 
-def _find_vote_fields(*kinds: type) -> dict[str, set[str]]:
+def _find_vote_revealing_fields(*kinds: type) -> dict[str, set[str]]:
     """Map each required field marked ``REVEALS_VOTE`` to all marked fields of its class.
 
     JSON does not name its class, so an object is recognised by such a required field.
@@ -41,7 +38,7 @@ def _find_vote_fields(*kinds: type) -> dict[str, set[str]]:
     return found
 
 
-VOTES = _find_vote_fields(*REQUESTS, Opinion, BallotCount)
+VOTE_REVEALING_FIELDS = _find_vote_revealing_fields(*REQUESTS, Opinion, BallotCount)
 """The fields that reveal a council member's written vote. Secret votes never reach Temporal."""
 
 router = APIRouter(prefix=PREFIX)
@@ -65,8 +62,8 @@ class CodecCorsMiddleware:
         await (self._with_cors if is_codec else self._app)(scope, receive, send)
 
 
-@router.post("/decode")
-async def decode(request: Request, caller: Asking, container: AppContainer) -> Response:
+@router.post("/decode", name="decode")
+async def decrypt_temporal_payloads(request: Request, caller: ReadOnlyCaller, container: AppContainer) -> Response:
     """Decrypt the payloads and mask votes.
 
     A payload with a missing key or invalid JSON is returned unchanged, so that the rest can be
@@ -76,7 +73,7 @@ async def decode(request: Request, caller: Asking, container: AppContainer) -> R
         ApiFault: not_signed_in, request_invalid, or not_found unless the caller may read every
             history.
     """
-    if not await run_in_threadpool(may_read_histories, container.records, caller.actor, caller.at):
+    if not await run_in_threadpool(may_read_temporal_histories, container.records, caller.actor, caller.at):
         raise ApiFault("not_found")
     try:
         encrypted = Parse(await request.body(), Payloads())
@@ -94,14 +91,14 @@ async def _decrypt_payload(codec: PayloadCodec | None, encrypted: Payload) -> Pa
         return encrypted
     if decrypted.metadata.get("encoding") == b"json/plain":
         try:
-            masked = json.loads(decrypted.data, object_hook=_hide_votes)
+            masked = json.loads(decrypted.data, object_hook=_mask_vote_fields)
             decrypted.data = json.dumps(masked, ensure_ascii=False).encode()
         except (ValueError, RecursionError):
             return encrypted
     return decrypted
 
 
-def _hide_votes(part: dict[str, Any]) -> dict[str, Any]:
-    """Mask the fields of a JSON object that reveal a vote, which is secret until the count."""
-    hidden = {name for key in VOTES.keys() & part.keys() for name in VOTES[key]}
-    return {name: "…" if name in hidden else held for name, held in part.items()}
+def _mask_vote_fields(json_object: dict[str, Any]) -> dict[str, Any]:
+    """Mask written votes, which are secret until the count."""
+    hidden = {name for key in VOTE_REVEALING_FIELDS.keys() & json_object.keys() for name in VOTE_REVEALING_FIELDS[key]}
+    return {name: "…" if name in hidden else value for name, value in json_object.items()}

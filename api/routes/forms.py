@@ -11,19 +11,19 @@ from starlette.routing import Match
 from starlette.types import Scope
 
 from api.errors import ApiFault
-from api.routes.nominations import propose
-from api.routes.people import issue_token
+from api.routes.nominations import propose_nomination
+from api.routes.people import issue_api_token
 from api.schemas.fields import check_file_label
 from api.schemas.people import ProgramSignIn
 from api.schemas.request_bodies import Proposal
-from api.web.auth.identity import Key, SignedIn
+from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
-from api.web.middleware.body_limit import takes_files
-from api.web.routing import QuickRoute, json_router
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.routing import QuickRoute, create_json_router
 from suyton.domain.audit import Receipt
 
-FORMS = ("multipart/form-data", "application/x-www-form-urlencoded")
-MOST_FILES = 100
+FORM_CONTENT_TYPES = ("multipart/form-data", "application/x-www-form-urlencoded")
+MAX_FILES = 100
 
 ModelT = TypeVar("ModelT", bound=BaseModel)
 
@@ -32,19 +32,19 @@ class FormRoute(QuickRoute):
     """Matches only form requests, leaving others to the JSON route at the same path."""
 
     def matches(self, scope: Scope) -> tuple[Match, Scope]:
-        found, named = super().matches(scope)
-        sent = "" if found is Match.NONE else Headers(scope=scope).get("content-type", "")
-        return (found if sent.startswith(FORMS) else Match.NONE), named
+        found, child_scope = super().matches(scope)
+        content_type = "" if found is Match.NONE else Headers(scope=scope).get("content-type", "")
+        return (found if content_type.startswith(FORM_CONTENT_TYPES) else Match.NONE), child_scope
 
 
-router = json_router(route_class=FormRoute, include_in_schema=False)
+router = create_json_router(route_class=FormRoute, include_in_schema=False)
 
 
-def read_form(model: type[ModelT], sent: FormData) -> ModelT:
-    """Validate a form's text fields as ``model``; raise RequestValidationError like JSON."""
-    fields: dict[str, object] = {name: given for name, given in sent.items() if isinstance(given, str)}
+def parse_form_as_model(model: type[ModelT], form: FormData) -> ModelT:
+    """Validate the form as `model`; raise RequestValidationError for invalid fields, as for a JSON body."""
+    fields: dict[str, object] = {name: value for name, value in form.items() if isinstance(value, str)}
     if "initiatives" in fields:
-        fields["initiatives"] = sent.getlist("initiatives")
+        fields["initiatives"] = form.getlist("initiatives")
     try:
         return model.model_validate(fields)
     except ValidationError as error:
@@ -52,29 +52,29 @@ def read_form(model: type[ModelT], sent: FormData) -> ModelT:
         raise RequestValidationError(errors) from None
 
 
-@router.post("/tokens")
-async def token_alone(request: Request, response: Response, container: AppContainer) -> PlainTextResponse:
+@router.post("/tokens", name="token_alone")
+async def issue_plain_text_token(request: Request, response: Response, container: AppContainer) -> PlainTextResponse:
     """Issue a token as plain text, for a shell variable."""
-    async with request.form(max_files=0) as sent:
-        body = read_form(ProgramSignIn, sent)
-    issued = await issue_token(body, request, response, container)
+    async with request.form(max_files=0) as form:
+        body = parse_form_as_model(ProgramSignIn, form)
+    issued = await issue_api_token(body, request, response, container)
     return PlainTextResponse(issued.token, 201, {"Location": response.headers["location"]})
 
 
-@router.post("/nominations", status_code=201)
-@takes_files
-async def propose_with_papers(
-    request: Request, caller: SignedIn, key: Key, response: Response, container: AppContainer
+@router.post("/nominations", name="propose_with_papers", status_code=201)
+@accepts_uploads
+async def propose_with_uploads(
+    request: Request, caller: SignedIn, key: IdempotencyKey, response: Response, container: AppContainer
 ) -> Receipt:
     """Propose a nomination with uploads. Each file's field name is its kind of paper."""
-    async with request.form(max_files=MOST_FILES) as sent:
-        proposal = read_form(Proposal, sent)
-        files = [(kind, one) for kind, one in sent.multi_items() if isinstance(one, UploadFile)]
+    async with request.form(max_files=MAX_FILES) as form:
+        proposal = parse_form_as_model(Proposal, form)
+        files = [(kind, one) for kind, one in form.multi_items() if isinstance(one, UploadFile)]
         try:
             for kind, _ in files:
                 check_file_label(kind)
         except ValueError as error:
             raise ApiFault("request_invalid", **{"body.dossier": str(error)}) from None
-        papers = [await container.take_in(one, kind, caller.account.id, caller.at) for kind, one in files]
+        papers = [await container.store_upload(one, kind, caller.account.id, caller.at) for kind, one in files]
     proposal = proposal.model_copy(update={"dossier": tuple(papers)})
-    return await propose(proposal, caller, key, response, container)
+    return await propose_nomination(proposal, caller, key, response, container)

@@ -1,16 +1,13 @@
-"""The public transparency log: immutable tiles and a changing checkpoint.
-
-It follows C2SP's tlog-tiles format, outside the JSON API, so that standard log clients work.
-"""
+"""The public transparency log in C2SP's tlog-tiles format, outside the JSON API, for standard log clients."""
 
 from fastapi import APIRouter, Request, Response
 from fastapi.responses import PlainTextResponse
 
-from api.web.auth.identity import address_of
+from api.web.auth.identity import get_client_ip
 from api.web.container import AppContainer
 from suyton.adapters.persistence.transactions import require_found
 from suyton.domain.errors import Unknown
-from suyton.transparency.tiles import read_path
+from suyton.transparency.tiles import parse_tile_path
 from suyton.transparency.tree import ProofFault
 
 CACHE_FOREVER = "public, max-age=31536000, immutable"
@@ -20,26 +17,26 @@ router = APIRouter(prefix="/log")
 
 
 @router.get("/checkpoint")
-def checkpoint(request: Request, container: AppContainer) -> Response:
+def get_log_checkpoint(request: Request, container: AppContainer) -> Response:
     """Return the newest signed checkpoint: the log's size and root hash."""
-    container.public_limits.questions.take(address_of(request))
-    found = require_found(container.database.log.newest(), "log", "checkpoint")
+    container.public_limits.questions.consume_token(get_client_ip(request))
+    found = require_found(container.database.log.ensure_recent_checkpoint(), "log", "checkpoint")
     return PlainTextResponse(str(found), headers={"Cache-Control": CACHE_BRIEFLY})
 
 
 @router.get("/tile/{path:path}")
-def tile(path: str, request: Request, container: AppContainer) -> Response:
+def get_log_tile(path: str, request: Request, container: AppContainer) -> Response:
     """Return a tile of up to 256 hashes, or under ``entries`` the length-prefixed leaves."""
-    container.public_limits.tiles.take(address_of(request))
+    container.public_limits.tiles.consume_token(get_client_ip(request))
     log, is_entries = container.database.log, path.startswith("entries/")
     try:
-        level, index, width = read_path(path.replace("entries/", "0/", 1) if is_entries else path)
+        level, index, width = parse_tile_path(path.replace("entries/", "0/", 1) if is_entries else path)
     except ProofFault as error:
         raise Unknown(noun="log", id=path[:64]) from error
     if is_entries:
-        found = [len(seal).to_bytes(2) + seal for seal in log.read_entry_hashes(index, width)]
+        found = [len(entry_hash).to_bytes(2) + entry_hash for entry_hash in log.read_entry_hashes(index, width)]
     else:
-        found = [*log.tile(level, index, width)]
+        found = [*log.read_tile_hashes(level, index, width)]
     if len(found) < width:
         raise Unknown(noun="log", id=path[:64])
     headers = {"Cache-Control": CACHE_FOREVER}

@@ -3,20 +3,20 @@
 from api.routes.act_endpoints import add_act_routes, add_opening_route
 from api.routes.query_params import AsOf
 from api.schemas import examples
-from api.schemas.answers import Listed
+from api.schemas.responses import Listed
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import listing
-from api.web.routing import json_router
+from api.web.openapi import describe_list_route
+from api.web.routing import create_json_router
 from suyton.domain.movement.movement import REQUESTS, LaunchMovement, Movement
 
-router = json_router("/movements", tags=["movements"])
+router = create_json_router("/movements", tags=["movements"])
 
 
-@router.get("", **listing("The movements", examples.MOVEMENT))
-def movements(caller: SignedIn, container: AppContainer, on: AsOf = None) -> Listed[Movement]:
+@router.get("", **describe_list_route("The movements", examples.MOVEMENT))
+def list_movements(caller: SignedIn, container: AppContainer, on: AsOf = None) -> Listed[Movement]:
     """List all movements, latest end date first."""
-    return Listed(items=list(container.database.movements.every(on)))
+    return Listed(items=list(container.database.movements.list_movements(on)))
 
 
 add_opening_route(

@@ -7,16 +7,16 @@ from fastapi import Depends, Request, Response
 from pydantic import AwareDatetime
 from starlette.concurrency import run_in_threadpool
 
-from api.routes.query_params import CallerVisibility, WantedPage
+from api.routes.query_params import CallerVisibility, RequestedPage
 from api.schemas import examples
-from api.schemas.answers import Listed, TaskShown
 from api.schemas.people import Me, ProgramJoining, ProgramSignIn, SessionOpened, SignIn, TokenIssued, TokenWanted
+from api.schemas.responses import Listed, TaskShown
 from api.services.queries.explanations import DeadlineSources
-from api.services.queries.recent_acts import RecentAct, find_recent_acts
-from api.web.auth.identity import SignedIn, admit_person, finish_session, start_session
-from api.web.container import AppContainer, Container, container_of
-from api.web.openapi import listing, operation
-from api.web.routing import json_router
+from api.services.queries.recent_acts import RecentAct, list_recent_acts
+from api.web.auth.identity import SignedIn, authenticate_with_password, end_browser_session, start_session
+from api.web.container import AppContainer, Container, get_app_container
+from api.web.openapi import describe_list_route, describe_route
+from api.web.routing import create_json_router
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.credentials import TokenInfo
@@ -24,130 +24,140 @@ from suyton.domain.audit import SealedEntry
 from suyton.domain.errors import KeyNeeded
 from suyton.ports import Notice
 
-router = json_router(tags=["sign-in"])
+router = create_json_router(tags=["sign-in"])
 
-_TOKEN = TokenIssued.of("st_…", examples.TOKEN)
+_TOKEN = TokenIssued.from_token_info("st_…", examples.TOKEN)
 _SESSION = {"account": examples.ACCOUNT, "csrf": "b7c1…", "expires_at": "2023-12-27T19:30:00Z"}
 _ME = {"account": examples.ACCOUNT, "appointments": [examples.APPOINTMENT]}
 
-BY_PASSWORD = ("sign_in_refused", "key_needed", "too_many_attempts")
-"""Problems of signing in by password."""
+PASSWORD_SIGN_IN_PROBLEMS = ("sign_in_refused", "key_needed", "too_many_attempts")
 
 
-async def _by_password(request: Request, credentials: SignIn | ProgramSignIn, now: datetime) -> Account:
-    """Authenticate by password; raise as :func:`admit_person` does.
-
-    Raises KeyNeeded for an account with a passkey, which must sign in on the pages.
-    """
-    account = await admit_person(request, credentials.login, credentials.password, now)
-    if await run_in_threadpool(container_of(request).database.passkeys.has, account.id):
+async def _authenticate_by_password(request: Request, credentials: SignIn | ProgramSignIn, now: datetime) -> Account:
+    """Check login and password; raise KeyNeeded if the account has a passkey, which only the pages accept."""
+    account = await authenticate_with_password(request, credentials.login, credentials.password, now)
+    if await run_in_threadpool(get_app_container(request).database.passkeys.has_passkey, account.id):
         raise KeyNeeded()
     return account
 
 
 @router.post(
-    "/session", **operation("Sign in with a browser's session", _SESSION, *BY_PASSWORD, status=201, public=True)
+    "/session",
+    name="open_session",
+    **describe_route("Sign in with a browser's session", _SESSION, *PASSWORD_SIGN_IN_PROBLEMS, status=201, public=True),
 )
-async def open_session(wanted: SignIn, request: Request, response: Response, container: AppContainer) -> SessionOpened:
+async def sign_in_with_session(
+    body: SignIn, request: Request, response: Response, container: AppContainer
+) -> SessionOpened:
     """Set the session cookie, and return the token that acts must send in X-CSRF-Token."""
     now = datetime.now(UTC)
-    account = await _by_password(request, wanted, now)
+    account = await _authenticate_by_password(request, body, now)
     _, session = await run_in_threadpool(start_session, container, response, account, now)
     response.headers["Location"] = "/api/v1/me"
     return SessionOpened(account=account, csrf=session.csrf, expires_at=session.expires_at)
 
 
-@router.delete("/session", **operation("Sign out of the browser's session", None, "csrf_missing", status=204))
-def end_session(caller: SignedIn, request: Request, response: Response) -> None:
+@router.delete(
+    "/session",
+    name="end_session",
+    **describe_route("Sign out of the browser's session", None, "csrf_missing", status=204),
+)
+def sign_out_of_session(caller: SignedIn, request: Request, response: Response) -> None:
     """End the session and delete its cookie."""
-    finish_session(request, response)
+    end_browser_session(request, response)
 
 
-@router.get("/me", **operation("Who I am, and the appointments I hold now", _ME))
-def me(caller: SignedIn) -> Me:
+@router.get("/me", name="me", **describe_route("Who I am, and the appointments I hold now", _ME))
+def get_current_user(caller: SignedIn) -> Me:
     """Get the caller's account and current appointments."""
-    held = [one for one in caller.actor.appointments if one.is_live(caller.at)]
-    return Me(account=caller.account, appointments=held)
+    appointments = [one for one in caller.actor.appointments if one.is_live(caller.at)]
+    return Me(account=caller.account, appointments=appointments)
 
 
-@router.post("/tokens", **operation("Get a token for a program", _TOKEN, *BY_PASSWORD, status=201, public=True))
-async def issue_token(
-    wanted: ProgramSignIn, request: Request, response: Response, container: AppContainer
+@router.post(
+    "/tokens",
+    name="issue_token",
+    **describe_route("Get a token for a program", _TOKEN, *PASSWORD_SIGN_IN_PROBLEMS, status=201, public=True),
+)
+async def issue_api_token(
+    body: ProgramSignIn, request: Request, response: Response, container: AppContainer
 ) -> TokenIssued:
     """Issue a token, which is shown only once. Send it as `Authorization: Bearer …`.
 
     A form with the same fields returns the token as plain text, for a shell.
     """
     now = datetime.now(UTC)
-    account = await _by_password(request, wanted, now)
-    return await run_in_threadpool(_issue_token, container, response, account, wanted, now)
+    account = await _authenticate_by_password(request, body, now)
+    return await run_in_threadpool(_create_token_response, container, response, account, body, now)
 
 
-def _issue_token(
+def _create_token_response(
     container: Container, response: Response, account: Account, options: TokenWanted, now: datetime
 ) -> TokenIssued:
     expires_at = None if options.days is None else now + timedelta(days=options.days)
-    secret, known = container.database.credentials.issue_token(
+    secret, token_info = container.database.credentials.issue_token(
         account.id, options.name, now, expires_at, reads_only=options.reads_only, only=options.only
     )
-    response.headers["Location"] = f"/api/v1/tokens/{known.id}"
-    return TokenIssued.of(secret, known)
+    response.headers["Location"] = f"/api/v1/tokens/{token_info.id}"
+    return TokenIssued.from_token_info(secret, token_info)
 
 
 @router.post(
     "/tokens/of-programs",
-    **operation("Get the token of a program with its own account", _TOKEN, "link_used", status=201, public=True),
+    name="join_program",
+    **describe_route("Get the token of a program with its own account", _TOKEN, "link_used", status=201, public=True),
 )
-def join_program(wanted: ProgramJoining, response: Response, container: AppContainer) -> TokenIssued:
+def redeem_link_for_api_token(body: ProgramJoining, response: Response, container: AppContainer) -> TokenIssued:
     """Redeem an account's single-use invitation link for an API token.
 
     The account can then no longer sign in with a password. A new link revokes the token.
     """
-    now, code = datetime.now(UTC), wanted.link.rpartition("/")[2]
+    now, code = datetime.now(UTC), body.link.rpartition("/")[2]
     account = container.database.credentials.make_service_account(code, now)
-    return _issue_token(container, response, account, wanted, now)
+    return _create_token_response(container, response, account, body, now)
 
 
-@router.get("/tokens", **listing("My tokens", examples.TOKEN))
-def tokens(caller: SignedIn, container: AppContainer) -> Listed[TokenInfo]:
+@router.get("/tokens", name="tokens", **describe_list_route("My tokens", examples.TOKEN))
+def list_own_tokens(caller: SignedIn, container: AppContainer) -> Listed[TokenInfo]:
     """List the caller's tokens, without their secrets."""
-    return Listed(items=list(container.database.credentials.tokens(caller.account.id)))
+    return Listed(items=list(container.database.credentials.list_tokens(caller.account.id)))
 
 
-@router.delete("/tokens/{token_id}", **operation("End a token", None, "unknown", "csrf_missing", status=204))
+@router.delete("/tokens/{token_id}", **describe_route("End a token", None, "unknown", "csrf_missing", status=204))
 def revoke_token(token_id: str, caller: SignedIn, container: AppContainer) -> None:
     """Revoke one of the caller's tokens immediately."""
     container.database.credentials.revoke_token(caller.account.id, token_id)
 
 
-work_router = json_router(tags=["work"])
+work_router = create_json_router(tags=["work"])
 
 
-@work_router.get("/tasks", **listing("My tasks", examples.TASK))
-def tasks(caller: SignedIn, container: AppContainer) -> Listed[TaskShown]:
-    """List the tasks of the caller's current roles, soonest due first, with their clauses.
-
-    Tasks that are waiting for an opinion come last.
-    """
-    found = {one.task: one.agencies for one in container.records.todos(caller.actor, caller.at)}
+@work_router.get("/tasks", name="tasks", **describe_list_route("My tasks", examples.TASK))
+def list_own_tasks(caller: SignedIn, container: AppContainer) -> Listed[TaskShown]:
+    """List the caller's tasks with their legal clauses, soonest due first; those awaiting an opinion last."""
+    found = {one.task: one.agencies for one in container.records.list_todos(caller.actor, caller.at)}
     dues = DeadlineSources(container.records, container.rulebooks)
-    return Listed(items=TaskShown.every(found, dues, caller.at))
+    return Listed(items=TaskShown.from_tasks(found, dues, caller.at))
 
 
-@work_router.get("/recent-acts", **operation("My recent acts", [RecentAct(examples.AUDIT_ENTRY, "take_back")]))
-def recent_acts(caller: SignedIn, container: AppContainer) -> tuple[RecentAct, ...]:
+@work_router.get(
+    "/recent-acts",
+    name="recent_acts",
+    **describe_route("My recent acts", [RecentAct(examples.AUDIT_ENTRY, "take_back")]),
+)
+def list_own_recent_acts(caller: SignedIn, container: AppContainer) -> tuple[RecentAct, ...]:
     """List the last seven days' acts, newest first. `undone_by` names the act that undoes one."""
-    return tuple(find_recent_acts(container.database, caller.account.id, caller.at))
+    return tuple(list_recent_acts(container.database, caller.account.id, caller.at))
 
 
-@work_router.get("/notices", **listing("My notices", examples.NOTICE))
-def notices(caller: SignedIn, container: AppContainer, page: WantedPage) -> Listed[Notice]:
+@work_router.get("/notices", name="notices", **describe_list_route("My notices", examples.NOTICE))
+def list_own_notices(caller: SignedIn, container: AppContainer, page: RequestedPage) -> Listed[Notice]:
     """List notices, newest first. `code` names a message, and `facts` are its values."""
-    found = container.records.notices(caller.actor, caller.at, page.cursor, page.limit)
-    return Listed.of(found)
+    found = container.records.list_notices(caller.actor, caller.at, page.cursor, page.limit)
+    return Listed.from_page(found)
 
 
-def read_filter(
+def build_audit_filter(
     visibility: CallerVisibility,
     noun: str = "",
     chain: str = "",
@@ -161,7 +171,6 @@ def read_filter(
     before: AwareDatetime | None = None,
     signer_id: str = "",
 ) -> HistoryFilter:
-    """Build the audit log filter from the query parameters and the caller's visibility."""
     return HistoryFilter(
         chain=chain,
         noun=noun,
@@ -178,9 +187,9 @@ def read_filter(
     )
 
 
-@work_router.get("/history", **listing("Search the audit log", examples.AUDIT_ENTRY))
-def history(
-    wanted: Annotated[HistoryFilter, Depends(read_filter)], container: AppContainer, page: WantedPage
+@work_router.get("/history", name="history", **describe_list_route("Search the audit log", examples.AUDIT_ENTRY))
+def search_audit_log(
+    filters: Annotated[HistoryFilter, Depends(build_audit_filter)], container: AppContainer, page: RequestedPage
 ) -> Listed[SealedEntry]:
     """Search the audit log: newest first, or in order for a single chain.
 
@@ -188,4 +197,4 @@ def history(
     signed, whoever entered them: one entry each, none that was corrected or annulled. `signature`
     names the signer of such an entry.
     """
-    return Listed.of(container.records.history(wanted, page.cursor, page.limit))
+    return Listed.from_page(container.records.list_audit_entries(filters, page.cursor, page.limit))

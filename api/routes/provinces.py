@@ -7,73 +7,94 @@ from starlette.responses import StreamingResponse
 from api.routes.act_endpoints import add_act_routes, add_opening_route
 from api.routes.query_params import CallerProvince, CallerVisibility
 from api.schemas import examples
-from api.schemas.answers import AwardsShown, BlocShown, DossierShown, Listed, OfficeShown, SigningShown
 from api.schemas.fields import Year
-from api.services.queries.retention import list_awaiting_handover, list_missing_papers, since, until
-from api.services.visibility import check_centre, check_visible
-from api.web.archive_package import pack_year
+from api.schemas.responses import AwardsShown, BlocShown, DossierShown, Listed, OfficeShown, SigningShown
+from api.services.queries.retention import (
+    get_dossier_end_date,
+    get_dossier_start_date,
+    list_awaiting_handover,
+    list_missing_papers,
+)
+from api.services.visibility import check_is_province_staff, check_visible
+from api.web.archive_package import stream_archive_package
 from api.web.auth.identity import SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import fetching, listing, operation
-from api.web.routing import json_router
+from api.web.openapi import describe_file_route, describe_list_route, describe_route
+from api.web.routing import create_json_router
 from suyton.domain.rules.own import OwnRules
-from suyton.domain.units.centre import REQUESTS, FoundProvince
 from suyton.domain.units.organisation import Bloc, Council, Province
+from suyton.domain.units.province_settings import REQUESTS, FoundProvince
 
-organisation_router = json_router(tags=["organisation"])
+organisation_router = create_json_router(tags=["organisation"])
 
 
-@organisation_router.get("/provinces", **listing("The provinces", examples.PROVINCE))
-def provinces(caller: SignedIn, container: AppContainer) -> Listed[Province]:
+@organisation_router.get("/provinces", name="provinces", **describe_list_route("The provinces", examples.PROVINCE))
+def list_provinces(caller: SignedIn, container: AppContainer) -> Listed[Province]:
     """List all provinces, without pagination."""
-    return Listed(items=list(container.records.provinces()))
+    return Listed(items=list(container.records.list_provinces()))
 
 
-provinces_router = json_router("/provinces", tags=["organisation"])
+provinces_router = create_json_router("/provinces", tags=["organisation"])
 
 
 @provinces_router.get(
-    "/{province_id}/office", **operation("What is printed on a province's documents", examples.OFFICE, "unknown")
+    "/{province_id}/office",
+    name="office",
+    **describe_route("What is printed on a province's documents", examples.OFFICE, "unknown"),
 )
-def office(province_id: str, caller: SignedIn, container: AppContainer) -> OfficeShown:
+def get_office_details(province_id: str, caller: SignedIn, container: AppContainer) -> OfficeShown:
     """Get the office details. To change them, send all of ``own`` with the change applied."""
-    check_centre(container.records.provinces(), caller.actor, province_id, caller.at)
+    check_is_province_staff(container.records.list_provinces(), caller.actor, province_id, caller.at)
     offices = container.papers.office_of
-    return OfficeShown(offices(province_id).said, offices.own(province_id).office)
+    return OfficeShown(offices(province_id).overridable_details, offices.get_document_settings(province_id).office)
 
 
 @provinces_router.get(
-    "/{province_id}/numbers", **operation("The next number of each series", {"QĐ-UBND": 948, "TTr-UBND": 12}, "unknown")
+    "/{province_id}/numbers",
+    name="numbers",
+    **describe_route("The next number of each series", {"QĐ-UBND": 948, "TTr-UBND": 12}, "unknown"),
 )
-def numbers(province_id: str, caller: SignedIn, container: AppContainer) -> Mapping[str, int]:
+def get_next_paper_numbers(province_id: str, caller: SignedIn, container: AppContainer) -> Mapping[str, int]:
     """Get this year's next number of each series, by its symbol."""
-    check_centre(container.records.provinces(), caller.actor, province_id, caller.at)
-    symbols = container.papers.office_of(province_id).symbols
-    return container.database.centres.next_numbers(province_id, caller.today.year, symbols)
+    check_is_province_staff(container.records.list_provinces(), caller.actor, province_id, caller.at)
+    symbols = container.papers.office_of(province_id).number_series_symbols
+    return container.database.centres.peek_next_numbers(province_id, caller.today_in_vietnam.year, symbols)
 
 
-@provinces_router.get("/{province_id}/signing", **operation("How decisions are signed", examples.SIGNING, "unknown"))
-def signing(province_id: str, caller: SignedIn, container: AppContainer) -> SigningShown:
+@provinces_router.get(
+    "/{province_id}/signing", name="signing", **describe_route("How decisions are signed", examples.SIGNING, "unknown")
+)
+def get_signing_mode(province_id: str, caller: SignedIn, container: AppContainer) -> SigningShown:
     """Get the signing mode: digital, on paper, or both. Acts of an unused mode are refused."""
-    check_centre(container.records.provinces(), caller.actor, province_id, caller.at)
-    policy = container.papers.office_of.own(province_id).signing
+    check_is_province_staff(container.records.list_provinces(), caller.actor, province_id, caller.at)
+    policy = container.papers.office_of.get_document_settings(province_id).signing
     return SigningShown(policy.mode, policy.chosen_at, container.has_key(caller.actor.account_id))
 
 
 @provinces_router.get(
-    "/{province_id}/archive", **listing("Dossiers to hand over to the historical archive", examples.DOSSIER, "unknown")
+    "/{province_id}/archive",
+    name="archive",
+    **describe_list_route("Dossiers to hand over to the historical archive", examples.DOSSIER, "unknown"),
 )
-def archive(
+def list_dossiers_to_archive(
     province_id: str, year: Year, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
 ) -> Listed[DossierShown]:
     """List a year's permanently retained dossiers not yet handed over, in package order.
 
     For users who may read the whole province.
     """
-    check_visible(visibility.has_all_of(province_id), "province", container.records.province(province_id).id)
-    found = list_awaiting_handover(container.database, container.rulebooks, province_id, year, caller.today)
+    check_visible(
+        visibility.can_read_whole_province(province_id), "province", container.records.get_province(province_id).id
+    )
+    found = list_awaiting_handover(container.database, container.rulebooks, province_id, year, caller.today_in_vietnam)
     items = [
-        DossierShown(one.chain, one.title, since(one), until(one), list_missing_papers(one, container.rulebooks))
+        DossierShown(
+            one.chain,
+            one.title,
+            get_dossier_start_date(one),
+            get_dossier_end_date(one),
+            list_missing_papers(one, container.rulebooks),
+        )
         for one in found
     ]
     return Listed(items=items)
@@ -81,22 +102,27 @@ def archive(
 
 @provinces_router.get(
     "/{province_id}/archive/package",
-    **fetching(
+    name="archive_package",
+    **describe_file_route(
         "The package for the historical archive", "unknown", "log_unsigned", "nothing_to_hand_over", "exports_busy"
     ),
 )
-def archive_package(
+def download_archive_package(
     province_id: str, year: Year, caller: SignedIn, visibility: CallerVisibility, container: AppContainer
 ) -> StreamingResponse:
     """Stream the dossiers to hand over as one BagIt bag in a ZIP file."""
-    check_visible(visibility.has_all_of(province_id), "province", container.records.province(province_id).id)
-    return pack_year(container, province_id, year, caller.at)
+    check_visible(
+        visibility.can_read_whole_province(province_id), "province", container.records.get_province(province_id).id
+    )
+    return stream_archive_package(container, province_id, year, caller.at)
 
 
-@provinces_router.get("/{province_id}/rules", **operation("Provincial rules", examples.OWN_RULES, "unknown"))
-def own_rules(province_id: str, caller: SignedIn, container: AppContainer) -> OwnRules:
+@provinces_router.get(
+    "/{province_id}/rules", name="own_rules", **describe_route("Provincial rules", examples.OWN_RULES, "unknown")
+)
+def get_provincial_rules(province_id: str, caller: SignedIn, container: AppContainer) -> OwnRules:
     """Get the province's latest own rules. `/rules` has all provisions in force."""
-    return container.database.rulebooks.own(container.records.province(province_id).id)
+    return container.database.rulebooks.get_province_rules(container.records.get_province(province_id).id)
 
 
 add_opening_route(
@@ -105,30 +131,33 @@ add_opening_route(
 add_act_routes(provinces_router, REQUESTS)
 
 
-@organisation_router.get("/blocs", **listing("The blocs", examples.BLOC))
-def blocs(caller: SignedIn, container: AppContainer) -> Listed[Bloc]:
+@organisation_router.get("/blocs", name="blocs", **describe_list_route("The blocs", examples.BLOC))
+def list_blocs(caller: SignedIn, container: AppContainer) -> Listed[Bloc]:
     """List all blocs, without pagination."""
-    return Listed(items=list(container.records.blocs()))
+    return Listed(items=list(container.records.list_blocs()))
 
 
-@organisation_router.get("/blocs/{bloc_id}", **operation("A bloc with its years", examples.BLOC_DETAILS, "unknown"))
-def bloc(bloc_id: str, caller: SignedIn, container: AppContainer) -> BlocShown:
+@organisation_router.get(
+    "/blocs/{bloc_id}", name="bloc", **describe_route("A bloc with its years", examples.BLOC_DETAILS, "unknown")
+)
+def get_bloc(bloc_id: str, caller: SignedIn, container: AppContainer) -> BlocShown:
     """Get a bloc with each year's leaders and members."""
-    return BlocShown.of(container.records.bloc(bloc_id), container.records.bloc_years(bloc_id))
+    return BlocShown.from_bloc(container.records.get_bloc(bloc_id), container.records.list_bloc_years(bloc_id))
 
 
-@organisation_router.get("/councils/{council_id}", **operation("A council with its seats", examples.COUNCIL, "unknown"))
-def council(council_id: str, caller: SignedIn, container: AppContainer) -> Council:
+@organisation_router.get(
+    "/councils/{council_id}", name="council", **describe_route("A council with its seats", examples.COUNCIL, "unknown")
+)
+def get_council(council_id: str, caller: SignedIn, container: AppContainer) -> Council:
     """Get a council with the current holders of its seats."""
-    return container.database.accounts.council(council_id, caller.at)
+    return container.database.accounts.get_council(council_id, caller.at)
 
 
-@organisation_router.get("/awards", **operation("The awards of a year", examples.AWARDS, "rules_missing"))
-def awards(caller: SignedIn, province_id: CallerProvince, container: AppContainer, year: int = 0) -> AwardsShown:
-    """List the awards with their dossier and voting rules, and which rule pack applies and why.
-
-    `year` defaults to this year.
-    """
-    year = year or caller.today.year
-    rulebook = container.rulebooks.in_force(province_id).for_year(year)
+@organisation_router.get(
+    "/awards", name="awards", **describe_route("The awards of a year", examples.AWARDS, "rules_missing")
+)
+def list_awards(caller: SignedIn, province_id: CallerProvince, container: AppContainer, year: int = 0) -> AwardsShown:
+    """List the awards of `year` (default: this one) with dossier and voting rules, and the rule pack and why."""
+    year = year or caller.today_in_vietnam.year
+    rulebook = container.rulebooks.in_force(province_id).select_rulebook_for_year(year)
     return AwardsShown(year, rulebook.pack_id, rulebook.pack_sha256, rulebook.chosen_because, rulebook.awards)

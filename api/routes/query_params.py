@@ -8,33 +8,30 @@ from typing import Annotated, Any
 from fastapi import Depends, Query, Request
 from starlette.concurrency import run_in_threadpool
 
-from api.services.visibility import province_for, visibility_of
-from api.web.auth.identity import SignedIn, address_of
+from api.services.visibility import compute_visibility, get_user_province_id
+from api.web.auth.identity import SignedIn, get_client_ip
 from api.web.container import AppContainer
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
-from suyton.domain.calendar import is_over
+from suyton.domain.calendar import has_day_ended
 
-LIMIT = 50
-MOST = 200
+DEFAULT_PAGE_SIZE = 50
+MAX_PAGE_SIZE = 200
 
 
 @dataclass(frozen=True)
-class Wanted:
-    """Pagination parameters."""
-
+class PageParams:
     cursor: Annotated[str, Query(description="`next_cursor` of the page before.")] = ""
-    limit: Annotated[int, Query(ge=1, le=MOST)] = LIMIT
+    limit: Annotated[int, Query(ge=1, le=MAX_PAGE_SIZE)] = DEFAULT_PAGE_SIZE
 
 
-async def caller_visibility(caller: SignedIn, container: AppContainer) -> Visibility:
-    """Return what the caller may read now."""
+async def get_caller_visibility(caller: SignedIn, container: AppContainer) -> Visibility:
     if caller.visibility is not None:
         return caller.visibility
-    return await run_in_threadpool(visibility_of, container.records, caller.actor, caller.at)
+    return await run_in_threadpool(compute_visibility, container.records, caller.actor, caller.at)
 
 
-async def day_over(
+async def parse_past_day(
     caller: SignedIn,
     on: Annotated[
         date | None,
@@ -42,36 +39,33 @@ async def day_over(
     ] = None,
 ) -> date | None:
     """Return the ``on`` query parameter if that day has ended, else None."""
-    return on if on is not None and is_over(on, caller.at) else None
+    return on if on is not None and has_day_ended(on, caller.at) else None
 
 
-AsOf = Annotated[date | None, Depends(day_over)]
+AsOf = Annotated[date | None, Depends(parse_past_day)]
 
 
-async def records_then(container: AppContainer, on: AsOf) -> RegisterQueries:
-    """Return the database queries, as of the requested day if any."""
-    return container.records.as_of(on)
+async def get_records_as_of(container: AppContainer, on: AsOf) -> RegisterQueries:
+    return container.records.with_past_day(on)
 
 
-def caller_province(caller: SignedIn, container: AppContainer) -> str:
-    """Return the id of the province whose rules apply to the caller."""
-    return province_for(container.records, caller.actor, caller.at)
+def get_caller_province_id(caller: SignedIn, container: AppContainer) -> str:
+    return get_user_province_id(container.records, caller.actor, caller.at)
 
 
-def limit_public_reads(request: Request, container: AppContainer) -> None:
-    """Apply the per-IP rate limit for anonymous reads; raise ApiFault if exceeded."""
-    container.public_limits.questions.take(address_of(request))
+def rate_limit_public_reads(request: Request, container: AppContainer) -> None:
+    container.public_limits.questions.consume_token(get_client_ip(request))
 
 
 def describe_public_operation(
     describe: Callable[..., dict[str, Any]], summary: str, example: Any, *codes: str
 ) -> dict[str, Any]:
-    """Describe a public operation, and add its rate limit."""
+    """Build the route options of a public operation, including its rate limit."""
     described = describe(summary, example, *codes, "too_many_requests", public=True)
-    return described | {"dependencies": [Depends(limit_public_reads)]}
+    return described | {"dependencies": [Depends(rate_limit_public_reads)]}
 
 
-CallerProvince = Annotated[str, Depends(caller_province)]
-TheRecords = Annotated[RegisterQueries, Depends(records_then)]
-WantedPage = Annotated[Wanted, Depends()]
-CallerVisibility = Annotated[Visibility, Depends(caller_visibility)]
+CallerProvince = Annotated[str, Depends(get_caller_province_id)]
+RecordsAsOf = Annotated[RegisterQueries, Depends(get_records_as_of)]
+RequestedPage = Annotated[PageParams, Depends()]
+CallerVisibility = Annotated[Visibility, Depends(get_caller_visibility)]

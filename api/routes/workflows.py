@@ -12,10 +12,15 @@ from temporalio.client import Client, WorkflowExecutionStatus
 from api.routes.query_params import CallerVisibility
 from api.schemas import examples
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
-from api.services.visibility import find_decision, find_round, find_sitting, own_nomination
+from api.services.visibility import (
+    get_unredacted_nomination,
+    get_visible_decision,
+    get_visible_round,
+    get_visible_sitting,
+)
 from api.web.container import AppContainer
-from api.web.openapi import operation
-from api.web.routing import json_router
+from api.web.openapi import describe_route
+from api.web.routing import create_json_router
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries, StoredCase
 from suyton.domain.audit import Receipt
@@ -24,7 +29,7 @@ from suyton.domain.task import Task
 from workflows.connection import RPC_LIMIT
 from workflows.messages import CaseStatus
 
-router = json_router()
+router = create_json_router()
 
 
 @dataclass(frozen=True)
@@ -40,8 +45,8 @@ class WorkflowShown:
     """The result of the workflow's ``status`` query."""
 
 
-async def show_workflow(client: Client, chain: str) -> WorkflowShown:
-    """Describe a case's workflow and query its status; may raise EngineAway."""
+async def describe_case_workflow(client: Client, chain: str) -> WorkflowShown:
+    """Query the workflow's status; raise EngineAway if Temporal is unavailable."""
     handle = client.get_workflow_handle(chain)
     try:
         with translate_temporal_errors():
@@ -72,22 +77,22 @@ _EXAMPLE = WorkflowShown(
 )
 
 
-def _add(noun: str, find: Callable[[RegisterQueries, Visibility, str], StoredCase]) -> None:
-    """Add the workflow status route for one type of case."""
-
-    async def workflow(
-        case_id: Annotated[str, Path(alias=f"{noun}_id")], visibility: CallerVisibility, container: AppContainer
+def _add_workflow_status_route(
+    case_type: str, find_case: Callable[[RegisterQueries, Visibility, str], StoredCase]
+) -> None:
+    async def get_workflow_status(
+        case_id: Annotated[str, Path(alias=f"{case_type}_id")], visibility: CallerVisibility, container: AppContainer
     ) -> WorkflowShown:
         """Get the workflow's own view: its stage, deadline, pending tasks and last act."""
-        case = await run_in_threadpool(find, container.records, visibility, case_id)
-        return await show_workflow(container.client, case.chain)
+        case = await run_in_threadpool(find_case, container.records, visibility, case_id)
+        return await describe_case_workflow(container.client, case.chain)
 
-    documented = operation(f"How the workflow of a {noun} runs", _EXAMPLE, "unknown", "engine_away")
-    path = f"/{noun}s/{{{noun}_id}}/workflow"
-    router.get(path, tags=[f"{noun}s"], **documented)(workflow)
+    documented = describe_route(f"How the workflow of a {case_type} runs", _EXAMPLE, "unknown", "engine_away")
+    path = f"/{case_type}s/{{{case_type}_id}}/workflow"
+    router.get(path, name="workflow", tags=[f"{case_type}s"], **documented)(get_workflow_status)
 
 
-_add("nomination", own_nomination)
-_add("round", find_round)
-_add("sitting", find_sitting)
-_add("decision", find_decision)
+_add_workflow_status_route("nomination", get_unredacted_nomination)
+_add_workflow_status_route("round", get_visible_round)
+_add_workflow_status_route("sitting", get_visible_sitting)
+_add_workflow_status_route("decision", get_visible_decision)

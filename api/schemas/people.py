@@ -5,7 +5,7 @@ from typing import Annotated
 
 from pydantic import BaseModel, Field
 
-from api.schemas.fields import Line, Name, RequestBody, Slug, copy_fields, example
+from api.schemas.fields import Line, Name, RequestBody, Slug, build_example_config, build_from_attributes
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.credentials import Link, TokenInfo
 from suyton.domain.authority import Appointment
@@ -17,7 +17,7 @@ class SignIn(RequestBody):
     login: Line
     password: Password
 
-    model_config = example(login="ban-dan-toc", password="…")  # noqa: S106 (an example)
+    model_config = build_example_config(login="ban-dan-toc", password="…")  # noqa: S106 (an example)
 
 
 class TokenWanted(RequestBody):
@@ -35,7 +35,7 @@ class ProgramSignIn(TokenWanted):
     login: Line
     password: Password
 
-    model_config = example(login="ban-dan-toc", password="…", name="Phần mềm văn thư", days=90)  # noqa: S106
+    model_config = build_example_config(login="ban-dan-toc", password="…", name="Phần mềm văn thư", days=90)  # noqa: S106
 
 
 class ProgramJoining(TokenWanted):
@@ -43,7 +43,7 @@ class ProgramJoining(TokenWanted):
 
     link: Line
 
-    model_config = example(
+    model_config = build_example_config(
         link="https://thidua.example.vn/join/quan-ly-can-bo.3b1f…",
         name="Phần mềm quản lý cán bộ",
         days=365,
@@ -71,8 +71,8 @@ class TokenIssued(BaseModel):
     only: str
 
     @classmethod
-    def of(cls, secret: str, known: TokenInfo) -> "TokenIssued":
-        return copy_fields(cls, known, token=secret)
+    def from_token_info(cls, secret: str, info: TokenInfo) -> "TokenIssued":
+        return build_from_attributes(cls, info, token=secret)
 
 
 class Me(BaseModel):
@@ -88,15 +88,15 @@ class PasswordChange(RequestBody):
     password: Password
     new_password: Password
 
-    model_config = example(password="…", new_password="…")  # noqa: S106 (an example)
+    model_config = build_example_config(password="…", new_password="…")  # noqa: S106 (an example)
 
 
 class LinkShown(BaseModel):
-    """An invitation link. Whoever opens ``address`` chooses the account's password."""
+    """An invitation link. Whoever opens the URL in ``address`` chooses the account's password."""
 
     address: str
     works_until: datetime
 
     @classmethod
-    def of(cls, link: Link, public_url: str) -> "LinkShown":
+    def from_link(cls, link: Link, public_url: str) -> "LinkShown":
         return cls(address=f"{public_url}/join/{link.code}", works_until=link.works_until)

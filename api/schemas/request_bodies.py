@@ -5,7 +5,20 @@ from typing import Annotated, Self
 
 from pydantic import Field, SecretStr, model_validator
 
-from api.schemas.fields import Attachment, Day, Files, Id, Line, Moment, Plain, Reason, RequestBody, Slug, Text, example
+from api.schemas.fields import (
+    Attachment,
+    CleanText,
+    Day,
+    Files,
+    Id,
+    Line,
+    Moment,
+    Reason,
+    RequestBody,
+    Slug,
+    Text,
+    build_example_config,
+)
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID
 from suyton.domain.nomination.candidature import Candidature
@@ -18,10 +31,10 @@ class Proposal(RequestBody):
 
     award_id: Annotated[Id, Field(description="One of `GET /awards`.")]
     unit_id: Annotated[
-        str, Field(max_length=200, description="Left out: the unit that the caller speaks for."), Plain
+        str, Field(max_length=200, description="Left out: the unit that the caller speaks for."), CleanText
     ] = ""
     round_id: Annotated[
-        str, Field(max_length=200, description="Left out: the bloc's round now, if the award needs one."), Plain
+        str, Field(max_length=200, description="Left out: the bloc's round now, if the award needs one."), CleanText
     ] = ""
     year: Annotated[
         int, Field(ge=0, le=9000, description="The emulation year. Left out: the round's, or this one.")
@@ -53,7 +66,7 @@ class Proposal(RequestBody):
     summary: Text = ""
     dossier: Files = ()
 
-    model_config = example(
+    model_config = build_example_config(
         award_id="provincial_emulation_flag",
         summary="Hoàn thành vượt các chỉ tiêu thi đua năm 2023.",
         dossier=[EXAMPLE_FILE],
@@ -93,7 +106,7 @@ class PaperDecision(RequestBody):
     scan: Attachment | None = None
     photos: Annotated[Files, Field(description="One photo per page, in place of `scan`.")] = ()
 
-    model_config = example(number="15/QĐ-UBND", decided_on="2024-01-02", scan=EXAMPLE_FILE)
+    model_config = build_example_config(number="15/QĐ-UBND", decided_on="2024-01-02", scan=EXAMPLE_FILE)
 
 
 class NewAssignment(RequestBody):
@@ -106,7 +119,7 @@ class NewAssignment(RequestBody):
         PaperDecision | None, Field(description="What the Chairman has signed by hand, where his office enters it.")
     ] = None
 
-    model_config = example(
+    model_config = build_example_config(
         signer_id="pho-chu-tich", valid_from="2024-01-01T00:00:00+07:00", valid_to="2025-01-01T00:00:00+07:00"
     )
 
@@ -117,7 +130,7 @@ class NewCertificate(RequestBody):
     holder: Id
     certificate: Annotated[Text, Field(description="PEM (RFC 7468), without its key.")]
 
-    model_config = example(
+    model_config = build_example_config(
         holder="pho-chu-tich", certificate="-----BEGIN CERTIFICATE-----\nMIIB…\n-----END CERTIFICATE-----"
     )
 
@@ -127,7 +140,7 @@ class Explained(RequestBody):
 
     reason: Reason
 
-    model_config = example(reason="Bản kê khai thiếu số quyết định.")
+    model_config = build_example_config(reason="Bản kê khai thiếu số quyết định.")
 
 
 class AssignmentRevocation(Explained):
@@ -144,20 +157,16 @@ class Vote(RequestBody):
     choices: dict[Id, Choice]
     rest: Choice | None = None
 
-    model_config = example(choices={EXAMPLE_ID: "yes"})
+    model_config = build_example_config(choices={EXAMPLE_ID: "yes"})
 
 
 class Signature(RequestBody):
-    """How to sign: give exactly one of the two fields.
-
-    ``secret`` unlocks the caller's server-side key. ``document`` is an uploaded file that was
-    signed elsewhere.
-    """
+    """How to sign: either ``secret``, to unlock the server-side key, or ``document``, signed elsewhere."""
 
     secret: SecretStr | None = None
     document: Attachment | None = None
 
-    model_config = example("document", "secret", document=EXAMPLE_FILE)
+    model_config = build_example_config("document", "secret", document=EXAMPLE_FILE)
 
     @property
     def plain_secret(self) -> str:
@@ -171,8 +180,8 @@ class Signature(RequestBody):
 
 
 class Sealing(Signature):
-    """How it is sealed, and whether the issued paper is put on the public list."""
+    """How to seal a decision, and whether to put the issued paper on the public list."""
 
     publish: bool = False
 
-    model_config = example("document", "secret", document=EXAMPLE_FILE, publish=True)
+    model_config = build_example_config("document", "secret", document=EXAMPLE_FILE, publish=True)

@@ -22,14 +22,13 @@ class ClaimedOffice:
     value: str
     office: str
 
-    def is_in(self, claims: Mapping[str, Any]) -> bool:
-        """Return whether the claim contains the value."""
+    def is_granted_by_claims(self, claims: Mapping[str, Any]) -> bool:
         values = claims.get(self.claim) or ()
         return self.value in ([values] if isinstance(values, str) else values)
 
 
 @dataclass(frozen=True)
-class Attempt:
+class SignInAttempt:
     """A sign-in in progress, stored in the browser until the provider redirects back."""
 
     provider: str
@@ -44,8 +43,8 @@ class Attempt:
         return json.dumps(asdict(self))
 
     @classmethod
-    def read(cls, text: str) -> "Attempt | None":
-        """Parse a serialised attempt; return None if it is empty or malformed."""
+    def parse_json(cls, text: str) -> "SignInAttempt | None":
+        """Parse a stored attempt; return None if the text is empty or malformed."""
         try:
             return cls(**json.loads(text))
         except (ValueError, TypeError):
@@ -53,9 +52,7 @@ class Attempt:
 
 
 @dataclass(frozen=True)
-class Provider:
-    """One provider's configuration."""
-
+class OpenIdProvider:
     id: str
     name: str
     issuer: str
@@ -66,12 +63,11 @@ class Provider:
     """The claim that holds our login. If empty, users link their accounts themselves."""
     offices: tuple[ClaimedOffice, ...]
 
-    def lacking(self, claims: Mapping[str, Any]) -> frozenset[str]:
-        """Return the configured claims that the provider omitted."""
+    def find_missing_claims(self, claims: Mapping[str, Any]) -> frozenset[str]:
         expected = {self.login_claim, *(one.claim for one in self.offices)} - {""}
         return frozenset(one for one in expected if claims.get(one) is None)
 
-    def fill_empty(self, claims: Mapping[str, Any]) -> Mapping[str, Any]:
+    def fill_absent_role_claims(self, claims: Mapping[str, Any]) -> Mapping[str, Any]:
         """Return the claims with an empty list for each role claim that is absent and not withheld.
 
         Keycloak leaves an empty claim out. Entra leaves out a long one, and says so in
@@ -80,43 +76,43 @@ class Provider:
         withheld = {*(claims.get("_claim_names") or ()), self.login_claim}
         if claims.get("hasgroups"):
             withheld.add("groups")
-        return {**claims, **{name: [] for name in self.lacking(claims) - withheld}}
+        return {**claims, **{name: [] for name in self.find_missing_claims(claims) - withheld}}
 
 
-def read_providers(file: Path | None) -> Mapping[str, Provider]:
-    """Read the sign-in providers from their file, by id. Raises DataFileFault."""
+def load_sign_in_providers(file: Path | None) -> Mapping[str, OpenIdProvider]:
+    """Return the providers by id; raise DataFileFault if the file is invalid."""
     if file is None:
         return {}
-    whole = Section.read(file)
-    found = {one.id: one for one in map(_provider, whole.sections("provider"))}
-    whole.finish()
+    root = Section.from_toml_file(file)
+    found = {one.id: one for one in map(_parse_provider, root.get_tables("provider"))}
+    root.check_all_keys_read()
     return found
 
 
-def _provider(section: Section) -> Provider:
-    provider = Provider(
-        id=section.text("id"),
-        name=section.text("name"),
-        issuer=section.text("issuer"),
-        client_id=section.text("client_id"),
-        client_secret=_secret(section),
-        scope=section.text("scope", "openid profile"),
-        login_claim=section.text("login_claim", ""),
-        offices=tuple(_offices(section.sections("office") if section.has("office") else ())),
+def _parse_provider(section: Section) -> OpenIdProvider:
+    provider = OpenIdProvider(
+        id=section.get_text("id"),
+        name=section.get_text("name"),
+        issuer=section.get_text("issuer"),
+        client_id=section.get_text("client_id"),
+        client_secret=_read_client_secret(section),
+        scope=section.get_text("scope", "openid profile"),
+        login_claim=section.get_text("login_claim", ""),
+        offices=tuple(_parse_claimed_offices(section.get_tables("office") if section.has_key("office") else ())),
     )
-    section.finish()
+    section.check_all_keys_read()
     return provider
 
 
-def _secret(section: Section) -> str:
-    file = Path(section.text("client_secret_file"))
+def _read_client_secret(section: Section) -> str:
+    file = Path(section.get_text("client_secret_file"))
     try:
         return file.read_text("utf-8").strip()
     except OSError:
-        section.fault("client_secret_file", f"{file} cannot be read", "a readable file")
+        section.raise_invalid_key("client_secret_file", f"{file} cannot be read", "a readable file")
 
 
-def _offices(sections: Iterable[Section]) -> Iterable[ClaimedOffice]:
+def _parse_claimed_offices(sections: Iterable[Section]) -> Iterable[ClaimedOffice]:
     for one in sections:
-        yield ClaimedOffice(one.text("claim"), one.text("value"), one.text("office"))
-        one.finish()
+        yield ClaimedOffice(one.get_text("claim"), one.get_text("value"), one.get_text("office"))
+        one.check_all_keys_read()

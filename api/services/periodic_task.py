@@ -7,8 +7,7 @@ from collections.abc import Coroutine
 from contextlib import suppress
 from typing import Any, ClassVar
 
-CLOSING_SECONDS = 10.0
-"""How long shutdown waits for running tasks."""
+SHUTDOWN_WAIT_SECONDS = 10.0
 
 
 class PeriodicTask(ABC):
@@ -17,9 +16,9 @@ class PeriodicTask(ABC):
     name: ClassVar[str]
     """The name of its logger."""
     pause_seconds: ClassVar[float]
-    """The interval between runs, unless nudged."""
+    """The interval between runs, unless one is triggered early."""
     retry_seconds: ClassVar[float | None] = None
-    """The delay after a failed run, if different."""
+    """The delay after a failed run; None means ``pause_seconds``."""
 
     def __init__(self) -> None:
         self._nudged = asyncio.Event()
@@ -28,8 +27,7 @@ class PeriodicTask(ABC):
     async def run_once(self) -> object:
         """Run the task once."""
 
-    def nudge(self) -> None:
-        """Wake the task for an immediate run."""
+    def trigger_run_now(self) -> None:
         self._nudged.set()
 
     async def run(self) -> None:
@@ -54,16 +52,15 @@ class RunningTasks:
     def __init__(self) -> None:
         self._running: set[asyncio.Task[None]] = set()
 
-    def begin(self, work: Coroutine[Any, Any, None]) -> asyncio.Task[None]:
-        task = asyncio.create_task(work)
+    def start_task(self, coroutine: Coroutine[Any, Any, None]) -> asyncio.Task[None]:
+        task = asyncio.create_task(coroutine)
         self._running.add(task)
         task.add_done_callback(self._running.discard)
         return task
 
-    async def close(self) -> None:
-        """Wait up to `CLOSING_SECONDS` for the tasks, then cancel the rest."""
+    async def finish_or_cancel_all(self) -> None:
         if self._running:
-            _, slow = await asyncio.wait(self._running, timeout=CLOSING_SECONDS)
+            _, slow = await asyncio.wait(self._running, timeout=SHUTDOWN_WAIT_SECONDS)
             for task in slow:
                 task.cancel()
             await asyncio.gather(*slow, return_exceptions=True)

@@ -16,7 +16,7 @@ from anyio import CapacityLimiter
 
 from api.errors import ApiFault, SignInRefused
 
-REMEMBERED = 10_000
+MAX_TRACKED_CALLERS = 10_000
 """Callers tracked per rate limit; the least recently seen is evicted first."""
 
 _IPV6_PREFIX_BITS = 64
@@ -30,10 +30,7 @@ class _Bucket:
 
 
 class RateLimit:
-    """A token bucket per IP address or name: ``burst`` tokens, one more every ``seconds_each``.
-
-    The state is per process, so n API processes allow up to n times the rate.
-    """
+    """A per-process token bucket for each IP address or name: ``burst`` tokens, one more per ``seconds_each``."""
 
     def __init__(
         self,
@@ -50,46 +47,40 @@ class RateLimit:
         self._lock = threading.Lock()
         self._turns: WeakValueDictionary[str, asyncio.Lock] = WeakValueDictionary()
 
-    def take(self, caller: str) -> None:
+    def consume_token(self, caller: str) -> None:
         """Take a token, or raise the refusal with the seconds until the next one."""
-        seconds = self._wait(rate_limit_key(caller))
+        seconds = self._consume_or_get_wait_seconds(get_rate_limit_key(caller))
         if seconds:
             raise self._refusal(seconds=str(seconds))
 
     @contextmanager
-    def guess(self, caller: str, wrong: type[Exception]) -> Iterator[None]:
-        """Take a token for an attempt, and refund it unless the block raises ``wrong``.
-
-        Charging first keeps concurrent attempts within the limit.
-        """
-        self.take(caller)
+    def count_failed_attempt(self, caller: str, failure_type: type[Exception]) -> Iterator[None]:
+        """Take a token up front, to limit concurrent attempts; refund it unless ``failure_type`` is raised."""
+        self.consume_token(caller)
         is_wrong = False
         try:
             yield
-        except wrong:
+        except failure_type:
             is_wrong = True
             raise
         finally:
             with self._lock:
-                bucket = self._buckets.get(rate_limit_key(caller))
+                bucket = self._buckets.get(get_rate_limit_key(caller))
                 if bucket and not is_wrong:
                     bucket.tokens += 1
 
-    def turn(self, caller: str) -> asyncio.Lock:
-        """Return the lock that serialises a caller's attempts.
-
-        Without it, many concurrent correct attempts would exhaust the limit for wrong ones.
-        """
+    def get_attempt_lock(self, caller: str) -> asyncio.Lock:
+        """Return a caller's lock, without which concurrent correct attempts would exhaust the failure limit."""
         return self._turns.setdefault(caller, asyncio.Lock())
 
-    def _wait(self, caller: str) -> int:
+    def _consume_or_get_wait_seconds(self, caller: str) -> int:
         with self._lock:
             now = self._clock()
             bucket = self._buckets.pop(caller, None) or _Bucket(self._burst, now)
             gained = (now - bucket.filled_at) / self._seconds_each
             bucket = _Bucket(min(self._burst, bucket.tokens + gained), now)
             self._buckets[caller] = bucket
-            while len(self._buckets) > REMEMBERED:
+            while len(self._buckets) > MAX_TRACKED_CALLERS:
                 self._buckets.popitem(last=False)
             if bucket.tokens < 1:
                 # A refused request costs no token, so a retry after the stated delay succeeds.
@@ -98,8 +89,8 @@ class RateLimit:
             return 0
 
 
-def rate_limit_key(address: str) -> str:
-    """Return the rate-limit key of an IP address: itself, or its /64 network for IPv6."""
+def get_rate_limit_key(address: str) -> str:
+    """Return the IP address itself, or its /64 network for IPv6."""
     try:
         found = ipaddress.ip_address(address.partition("%")[0])
     except ValueError:
@@ -111,23 +102,22 @@ def rate_limit_key(address: str) -> str:
     return str(found)
 
 
-EXPORTS_AT_ONCE = 2
+MAX_CONCURRENT_EXPORTS = 2
 """Each export takes a CPU away from page requests."""
-EXPORT_SECONDS = 15
-"""The Retry-After when all export slots are taken."""
+EXPORT_RETRY_AFTER_SECONDS = 15
 
 
 class ExportSlots:
     """Limits how many long lists and packages are exported concurrently."""
 
     def __init__(self) -> None:
-        self._free = threading.BoundedSemaphore(EXPORTS_AT_ONCE)
+        self._free = threading.BoundedSemaphore(MAX_CONCURRENT_EXPORTS)
 
     @contextmanager
-    def take(self) -> Iterator[None]:
-        """Hold a slot; raise ApiFault exports_busy if none is free."""
+    def hold_slot(self) -> Iterator[None]:
+        """Hold an export slot for the ``with`` block; raise ApiFault (exports_busy) if none is free."""
         if not self._free.acquire(blocking=False):
-            raise ApiFault("exports_busy", seconds=str(EXPORT_SECONDS))
+            raise ApiFault("exports_busy", seconds=str(EXPORT_RETRY_AFTER_SECONDS))
         try:
             yield
         finally:
@@ -149,7 +139,7 @@ class PublicLimits:
 MAX_LOGIN_LENGTH = 200
 """No login is longer; the rate-limit key is truncated to this length."""
 
-_guesses = partial(RateLimit, refusal=partial(ApiFault, "too_many_attempts"))
+_make_attempt_limit = partial(RateLimit, refusal=partial(ApiFault, "too_many_attempts"))
 
 
 @dataclass(frozen=True)
@@ -157,20 +147,17 @@ class SignInLimits:
     """Rate limits for wrong passwords. See docs/security.md for the reasons."""
 
     places: CapacityLimiter = field(default_factory=lambda: CapacityLimiter(2))
-    """Limits concurrent password checks, which take a CPU and 64 MB each.
+    """Limits concurrent password checks (a CPU and 64 MB each) without blocking the shared thread pool."""
 
-    Waiting for a slot does not block the shared thread pool.
-    """
-
-    here: RateLimit = field(default_factory=lambda: _guesses(8, 60.0))
+    here: RateLimit = field(default_factory=lambda: _make_attempt_limit(8, 60.0))
     """Per account and device or IP address: a burst of 8, then one a minute."""
-    place: RateLimit = field(default_factory=lambda: _guesses(40, 15.0))
+    place: RateLimit = field(default_factory=lambda: _make_attempt_limit(40, 15.0))
     """Per IP address, for all accounts; a whole office may share one."""
-    account: RateLimit = field(default_factory=lambda: _guesses(40, 60.0))
+    account: RateLimit = field(default_factory=lambda: _make_attempt_limit(40, 60.0))
     """Per account, from unknown devices."""
 
     @asynccontextmanager
-    async def guess(self, login: str, address: str, device: str) -> AsyncIterator[None]:
+    async def limit_password_attempt(self, login: str, ip_address: str, device: str) -> AsyncIterator[None]:
         """Count a password attempt, which is wrong if the block raises SignInRefused.
 
         ``device`` identifies a browser where the account has signed in before. It has its own
@@ -180,11 +167,11 @@ class SignInLimits:
             ApiFault: too_many_attempts, with the seconds to wait.
         """
         login = login[:MAX_LOGIN_LENGTH]
-        here = f"{login} {device or rate_limit_key(address)}"
-        async with self.here.turn(here):
+        caller_key = f"{login} {device or get_rate_limit_key(ip_address)}"
+        async with self.here.get_attempt_lock(caller_key):
             with ExitStack() as counted:
-                counted.enter_context(self.here.guess(here, SignInRefused))
+                counted.enter_context(self.here.count_failed_attempt(caller_key, SignInRefused))
                 if not device:
-                    counted.enter_context(self.place.guess(address, SignInRefused))
-                    counted.enter_context(self.account.guess(login, SignInRefused))
+                    counted.enter_context(self.place.count_failed_attempt(ip_address, SignInRefused))
+                    counted.enter_context(self.account.count_failed_attempt(login, SignInRefused))
                 yield

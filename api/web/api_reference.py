@@ -53,21 +53,17 @@ _GROUP_OF = {name: group for group, names in GROUPS.items() for name in names}
 CHOICES_SHOWN = 12
 
 
-def group_of(operation_id: str) -> str:
-    """Return an operation's section; raise KeyError if it has none."""
+def get_operation_group(operation_id: str) -> str:
     return _GROUP_OF.get(operation_id) or _GROUP_OF[operation_id.partition("-")[0]]
 
 
-def position_in_group(one: "DescribedOperation") -> int:
-    """Return an operation's sort position within its section."""
-    names = GROUPS[group_of(one.id)]
-    return names.index(one.id if one.id in names else one.id.partition("-")[0])
+def get_position_in_group(operation: "DescribedOperation") -> int:
+    names = GROUPS[get_operation_group(operation.id)]
+    return names.index(operation.id if operation.id in names else operation.id.partition("-")[0])
 
 
 @dataclass(frozen=True)
 class DescribedField:
-    """A parameter or body field of an operation."""
-
     name: str
     kind: str
     is_required: bool
@@ -77,8 +73,6 @@ class DescribedField:
 
 @dataclass(frozen=True)
 class DescribedOperation:
-    """An operation as the reference shows it."""
-
     id: str
     method: str
     path: str
@@ -90,35 +84,35 @@ class DescribedOperation:
     answer: str
     """An example response; empty for a file or no content."""
     refusals: tuple[str, ...]
-    """The possible problem codes."""
 
     @property
     def name(self) -> str:
         """The operation id without its tag."""
         return self.id.partition("-")[2]
 
-    def says(self, words: Sequence[str], title: str) -> bool:
-        """Return whether every word occurs in the title, id, path, summary or description."""
+    def matches_search_words(self, words: Sequence[str], title: str) -> bool:
         text = f"{title} {self.id} {self.path} {self.summary} {self.told}".casefold()
         return all(word.casefold() in text for word in words)
 
 
-def operations(document: Json, group: str = "") -> Iterator[DescribedOperation]:
-    """Yield the operations of the OpenAPI document, optionally of one section."""
+def list_api_operations(document: Json, group: str = "") -> Iterator[DescribedOperation]:
     for path, methods in document["paths"].items():
         for method, spec in methods.items():
-            if group in {"", group_of(spec["operationId"])}:
-                yield _read_operation(method.upper(), path, spec, document["components"]["schemas"])
+            if group in {"", get_operation_group(spec["operationId"])}:
+                yield _parse_operation(method.upper(), path, spec, document["components"]["schemas"])
 
 
-def _read_operation(method: str, path: str, spec: Json, schemas: Json) -> DescribedOperation:
-    kind, body = _body(spec, schemas)
+def _parse_operation(method: str, path: str, spec: Json, schemas: Json) -> DescribedOperation:
+    kind, body = _get_request_body_schema(spec, schemas)
     parameters = [one for one in spec.get("parameters", ()) if one["in"] in {"path", "query"}]
     fields = [
-        _field(one["name"], one["schema"], one["required"], one.get("description", ""), schemas) for one in parameters
+        _describe_field(one["name"], one["schema"], one["required"], one.get("description", ""), schemas)
+        for one in parameters
     ]
     needed = body.get("required", ())
-    fields += [_field(name, one, name in needed, "", schemas) for name, one in body.get("properties", {}).items()]
+    fields += [
+        _describe_field(name, one, name in needed, "", schemas) for name, one in body.get("properties", {}).items()
+    ]
     example = next(iter(body.get("examples", ())), None)
     return DescribedOperation(
         spec["operationId"],
@@ -128,12 +122,12 @@ def _read_operation(method: str, path: str, spec: Json, schemas: Json) -> Descri
         " ".join(spec.get("description", "").split()),
         tuple(fields),
         _build_curl_command(method, path, spec, kind, example),
-        _answer(spec),
-        tuple(sorted(_refusals(spec))),
+        _format_example_response(spec),
+        tuple(sorted(_list_problem_codes(spec))),
     )
 
 
-def _body(spec: Json, schemas: Json) -> tuple[str, Json]:
+def _get_request_body_schema(spec: Json, schemas: Json) -> tuple[str, Json]:
     """Return the media type and schema of the first request body."""
     for kind, one in spec.get("requestBody", {}).get("content", {}).items():
         return kind, _resolve_schema(one["schema"].get("oneOf", [one["schema"]])[0], schemas)
@@ -147,7 +141,7 @@ def _resolve_schema(schema: Json, schemas: Json) -> Json:
     return found
 
 
-def _field(name: str, schema: Json, is_required: bool, description: str, schemas: Json) -> DescribedField:
+def _describe_field(name: str, schema: Json, is_required: bool, description: str, schemas: Json) -> DescribedField:
     found = _resolve_schema(schema, schemas)
     inner = _resolve_schema(found.get("items", found), schemas)
     kind = found.get("format") or found.get("type", "string")
@@ -177,14 +171,14 @@ def _build_curl_command(method: str, path: str, spec: Json, kind: str, example: 
     return " ".join(words)
 
 
-def _answer(spec: Json) -> str:
-    for status, answer in spec["responses"].items():
-        example = answer.get("content", {}).get("application/json", {}).get("example")
+def _format_example_response(spec: Json) -> str:
+    for status, response in spec["responses"].items():
+        example = response.get("content", {}).get("application/json", {}).get("example")
         if status.startswith("2") and example is not None:
             return json.dumps(example, ensure_ascii=False, indent=2)
     return ""
 
 
-def _refusals(spec: Json) -> Iterator[str]:
-    for answer in spec["responses"].values():
-        yield from answer.get("content", {}).get("application/problem+json", {}).get("examples", ())
+def _list_problem_codes(spec: Json) -> Iterator[str]:
+    for response in spec["responses"].values():
+        yield from response.get("content", {}).get("application/problem+json", {}).get("examples", ())

@@ -10,9 +10,16 @@ from typing import Any, BinaryIO
 from fastapi.responses import StreamingResponse
 
 from api.errors import ApiFault
-from api.services.queries.retention import Dossier, list_awaiting_handover, list_missing_papers, since, title, until
+from api.services.queries.retention import (
+    Dossier,
+    format_dossier_title,
+    get_dossier_end_date,
+    get_dossier_start_date,
+    list_awaiting_handover,
+    list_missing_papers,
+)
 from api.services.rate_limits import ExportSlots
-from api.web.case_files import case_file, file_name
+from api.web.case_files import build_case_file, build_zip_entry_name
 from api.web.container import Container
 from suyton.adapters.evidence.bag import stream_bagit_zip
 from suyton.adapters.spreadsheets.list_writing import workbook
@@ -23,7 +30,7 @@ from suyton.domain.documents import DocumentReference, make_safe_file_name
 from suyton.domain.errors import NothingToHandOver
 
 
-def pack_year(container: Container, province_id: str, year: int, at: datetime) -> StreamingResponse:
+def stream_archive_package(container: Container, province_id: str, year: int, at: datetime) -> StreamingResponse:
     """Stream a ZIP of the year's dossiers that the archive has not yet received.
 
     Raises:
@@ -34,24 +41,24 @@ def pack_year(container: Container, province_id: str, year: int, at: datetime) -
     dossiers = list_awaiting_handover(container.database, container.rulebooks, province_id, year, today)
     if not dossiers:
         raise NothingToHandOver(year=year)
-    if container.database.log.key is None:
+    if container.database.log.public_key is None:
         raise ApiFault("log_unsigned")
-    package = Package(container, province_id, year, dossiers, at)
-    named = {"Content-Disposition": f'attachment; filename="{package.name}.zip"'}
+    package = ArchivePackage(container, province_id, year, dossiers, at)
+    headers = {"Content-Disposition": f'attachment; filename="{package.name}.zip"'}
     # Start the generator while an error response is still possible. Once started, it always
     # releases its slot.
-    chunks = _hold_export_slot(container.exports, package.written())
-    whole = chain([next(chunks)], chunks)
-    return StreamingResponse(whole, media_type="application/zip", headers=named)
+    chunks = _hold_export_slot(container.exports, package.stream_zip())
+    body = chain([next(chunks)], chunks)
+    return StreamingResponse(body, media_type="application/zip", headers=headers)
 
 
 def _hold_export_slot(slots: ExportSlots, chunks: Iterator[bytes]) -> Iterator[bytes]:
-    with slots.take():
+    with slots.hold_slot():
         yield from chunks
 
 
 @dataclass(frozen=True)
-class Package:
+class ArchivePackage:
     """A BagIt package: one verifiable case file per dossier, plus tables of contents."""
 
     container: Container
@@ -64,67 +71,67 @@ class Package:
     def name(self) -> str:
         return f"nop-luu-{self.province_id}-{self.year}"
 
-    def written(self) -> Iterator[bytes]:
-        province = self.container.records.province(self.province_id)
+    def stream_zip(self) -> Iterator[bytes]:
+        province = self.container.records.get_province(self.province_id)
         info = {
             "Source-Organization": province.standing_body_name,
             "External-Identifier": self.name,
-            "External-Description": self._say("description", year=self.year),
+            "External-Description": self._format_archive_text("description", year=self.year),
             "Bagging-Date": f"{self.at.astimezone(HANOI):%Y-%m-%d}",
         }
-        return stream_bagit_zip(self.name, info, self._payload(), self.at)
+        return stream_bagit_zip(self.name, info, self._generate_payload_files(), self.at)
 
-    def _payload(self) -> Iterator[tuple[str, BinaryIO]]:
+    def _generate_payload_files(self) -> Iterator[tuple[str, BinaryIO]]:
         files: list[Sequence[Value]] = []
         papers: list[Sequence[Value]] = []
         for number, case in enumerate(self.dossiers, start=1):
             path = f"ho-so/{make_safe_file_name(f'{number:04} {case.title}', 'zip')}"
-            yield path, case_file(self.container, case)
-            named = self._papers(case)
-            missing = [paper for _, paper in named if not self.container.store.has(paper.sha256)]
-            files.append(self._line(number, case, path, len(named), missing))
-            for place, (at, paper) in enumerate(named, start=1):
-                kind = self._term("paper", paper.kind)
-                papers.append((number, place, kind, at, paper.size, file_name(paper), paper.sha256))
-        yield "muc-luc-ho-so.xlsx", self._listed("archive_file", files)
-        yield "muc-luc-tai-lieu.xlsx", self._listed("archive_paper", papers)
-        yield "doc-truoc.txt", BytesIO(self._say("read_me", year=self.year).encode("utf-8-sig"))
+            yield path, build_case_file(self.container, case)
+            dated_papers = self._list_dated_papers(case)
+            missing = [paper for _, paper in dated_papers if not self.container.store.has(paper.sha256)]
+            files.append(self._build_dossier_index_row(number, case, path, len(dated_papers), missing))
+            for position, (at, paper) in enumerate(dated_papers, start=1):
+                kind = self._translate_code("paper", paper.kind)
+                papers.append((number, position, kind, at, paper.size, build_zip_entry_name(paper), paper.sha256))
+        yield "muc-luc-ho-so.xlsx", self._build_index_workbook("archive_file", files)
+        yield "muc-luc-tai-lieu.xlsx", self._build_index_workbook("archive_paper", papers)
+        yield "doc-truoc.txt", BytesIO(self._format_archive_text("read_me", year=self.year).encode("utf-8-sig"))
 
-    def _papers(self, case: Dossier) -> list[tuple[date, DocumentReference]]:
+    def _list_dated_papers(self, case: Dossier) -> list[tuple[date, DocumentReference]]:
         """List each paper of a case once, with the date of its first audit entry."""
         found: dict[str, tuple[date, DocumentReference]] = {}
-        for sealed in self.container.records.chain(case.chain):
-            for paper in sealed.entry.attachments:
-                found.setdefault(paper.sha256, (sealed.entry.at.astimezone(HANOI).date(), paper))
+        for audit_entry in self.container.records.list_chain_entries(case.chain):
+            for paper in audit_entry.entry.attachments:
+                found.setdefault(paper.sha256, (audit_entry.entry.at.astimezone(HANOI).date(), paper))
         return list(found.values())
 
-    def _line(
-        self, number: int, case: Dossier, path: str, papers: int, missing: Sequence[DocumentReference]
+    def _build_dossier_index_row(
+        self, number: int, case: Dossier, path: str, paper_count: int, missing: Sequence[DocumentReference]
     ) -> Sequence[Value]:
         kinds = [*list_missing_papers(case, self.container.rulebooks), *(paper.kind for paper in missing)]
-        lacking = ", ".join(self._term("paper", kind) for kind in dict.fromkeys(kinds))
+        lacking = ", ".join(self._translate_code("paper", kind) for kind in dict.fromkeys(kinds))
         is_public = isinstance(case, Decision)
         return (
             number,
             case.chain.partition(":")[2],
-            title(self._term, case),
-            since(case),
-            until(case),
-            self._say("for_ever"),
-            self._say("access_public" if is_public else "access_personal"),
-            self._say("language"),
-            papers,
+            format_dossier_title(self._translate_code, case),
+            get_dossier_start_date(case),
+            get_dossier_end_date(case),
+            self._format_archive_text("for_ever"),
+            self._format_archive_text("access_public" if is_public else "access_personal"),
+            self._format_archive_text("language"),
+            paper_count,
             path,
-            self._say("lacking", papers=lacking) if lacking else "",
+            self._format_archive_text("lacking", papers=lacking) if lacking else "",
         )
 
-    def _listed(self, vocabulary: str, rows: Sequence[Sequence[Value]]) -> BinaryIO:
-        words = self.container.wording.sentences["vi"]
-        headings = [heading for key, heading in words.items() if key.startswith(f"{vocabulary}.")]
-        return BytesIO(workbook(self._term("archive_list", vocabulary), headings, rows))
+    def _build_index_workbook(self, vocabulary: str, rows: Sequence[Sequence[Value]]) -> BinaryIO:
+        sentences = self.container.wording.sentences["vi"]
+        headings = [heading for key, heading in sentences.items() if key.startswith(f"{vocabulary}.")]
+        return BytesIO(workbook(self._translate_code("archive_list", vocabulary), headings, rows))
 
-    def _term(self, vocabulary: str, code: str) -> str:
-        return self.container.wording.term("vi", vocabulary, code)
+    def _translate_code(self, vocabulary: str, code: str) -> str:
+        return self.container.wording.get_label("vi", vocabulary, code)
 
-    def _say(self, key: str, **facts: Any) -> str:
+    def _format_archive_text(self, key: str, **facts: Any) -> str:
         return self.container.wording.say("vi", f"archive.{key}", **facts)

@@ -8,95 +8,95 @@ from fastapi.responses import StreamingResponse
 
 from api.errors import ApiFault
 from api.services.queries.finding_text import format_entry_actor
-from api.services.visibility import check_visible, find_visible_nomination
+from api.services.visibility import check_visible, get_visible_nomination
 from api.web.container import Container
 from api.web.files import stream_file
 from suyton.adapters.ballot_encryption import count_file
-from suyton.adapters.evidence.case_file import pack
+from suyton.adapters.evidence.case_file import build_case_file_zip
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.audit import SealedEntry
 from suyton.domain.ballot.ballot import BallotStage
 from suyton.domain.decision.decision import Decision
 from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference, make_safe_file_name
 from suyton.domain.nomination.nomination import Nomination
-from suyton.papers.case_history import case_history
+from suyton.papers.case_history import build_case_history_paper
 
 
 def stream_nomination_case_file(container: Container, visibility: Visibility, nomination_id: str) -> StreamingResponse:
-    """Stream a nomination's case file to a user who may read the whole province."""
-    case = find_visible_nomination(container.records, visibility, nomination_id)
-    check_visible(visibility.has_all_of(case.province_id), "nomination", nomination_id)
-    return stream_file(case_file(container, case), f"{case.chain.replace(':', '-')}.zip")
+    case = get_visible_nomination(container.records, visibility, nomination_id)
+    check_visible(visibility.can_read_whole_province(case.province_id), "nomination", nomination_id)
+    return stream_file(build_case_file(container, case), f"{case.chain.replace(':', '-')}.zip")
 
 
 def stream_decision_case_file(container: Container, visibility: Visibility, decision_id: str) -> StreamingResponse:
     """Stream a decision's case file, which excludes its nominations' case files."""
-    case = container.records.decision(decision_id)
-    check_visible(visibility.has_all_of(case.province_id), "decision", decision_id)
-    return stream_file(case_file(container, case), f"{case.chain.replace(':', '-')}.zip")
+    case = container.records.get_decision(decision_id)
+    check_visible(visibility.can_read_whole_province(case.province_id), "decision", decision_id)
+    return stream_file(build_case_file(container, case), f"{case.chain.replace(':', '-')}.zip")
 
 
-def case_file(container: Container, case: Nomination | Decision) -> BinaryIO:
-    """Build the ZIP. A nomination's also covers its ballots and its decision.
-
-    Raises ApiFault if the service has no signed transparency log.
-    """
+def build_case_file(container: Container, case: Nomination | Decision) -> BinaryIO:
+    """Build the ZIP, for a nomination with its ballots and decision; raise ApiFault without a signed log."""
     if isinstance(case, Decision):
-        return _pack_case(container, case)
-    owners = {sealed.entry.facts.get("source", "") for sealed in container.records.chain(case.chain)}
+        return _pack_case_zip(container, case)
+    owners = {
+        audit_entry.entry.facts.get("source", "") for audit_entry in container.records.list_chain_entries(case.chain)
+    }
     ballots = [
         found.ballot.id
         for owner in sorted(owners - {""})
-        for found in container.records.ballots(owner)
+        for found in container.records.list_ballot_views(owner)
         if found.stage is BallotStage.COUNTED and any(one.nomination_id == case.id for one in found.ballot.slate)
     ]
-    also = [f"decision:{case.decision_id}"] if case.decision_id else []
-    return _pack_case(container, case, ballots, also)
+    extra_chains = [f"decision:{case.decision_id}"] if case.decision_id else []
+    return _pack_case_zip(container, case, ballots, extra_chains)
 
 
-def _pack_case(
-    container: Container, case: Nomination | Decision, ballots: Collection[str] = (), also: Collection[str] = ()
+def _pack_case_zip(
+    container: Container, case: Nomination | Decision, ballots: Collection[str] = (), extra_chains: Collection[str] = ()
 ) -> BinaryIO:
     log, chain = container.database.log, case.chain
-    key, proofs = log.key, log.proofs([chain, *(f"ballot:{one}" for one in ballots), *also])
+    key, proofs = (
+        log.public_key,
+        log.build_inclusion_proofs([chain, *(f"ballot:{one}" for one in ballots), *extra_chains]),
+    )
     if key is None or not proofs:
         raise ApiFault("log_unsigned")
-    placed = log.placed([chain, *also])
-    content = case_history(
+    entries = log.list_entries_with_positions([chain, *extra_chains])
+    content = build_case_history_paper(
         case.title,
-        [(one.place, _format_entry_author(container, one.sealed), one.sealed.entry) for one in placed],
+        [(one.place, _format_entry_author(container, one.sealed), one.sealed.entry) for one in entries],
         container.papers.office_of(case.province_id),
-        container.papers.term,
+        container.papers.translate_to_vietnamese,
     )
-    at = placed[-1].sealed.entry.at
+    at = entries[-1].sealed.entry.at
     rendered = container.papers.renderer.render(DocumentKind.CASE_HISTORY, content, at)
-    papers = {paper.sha256: paper for one in placed for paper in one.sealed.entry.attachments}
+    papers = {paper.sha256: paper for one in entries for paper in one.sealed.entry.attachments}
 
-    def files() -> Iterator[tuple[str, BinaryIO]]:
+    def list_attached_files() -> Iterator[tuple[str, BinaryIO]]:
         for sha256, paper in papers.items():
             if container.store.has(sha256):
-                yield file_name(paper), container.store.open(sha256)
+                yield build_zip_entry_name(paper), container.store.open(sha256)
         for ballot in ballots:
-            text = count_file.to_text(container.database.box.published(ballot))
+            text = count_file.serialize_count(container.database.box.published(ballot))
             yield f"{ballot}.count.json", BytesIO(text.encode())
-        judged = any("rules_sha256" in one.sealed.entry.facts for one in placed)
+        judged = any("rules_sha256" in one.sealed.entry.facts for one in entries)
         if judged and isinstance(case, Nomination):
             edition, _ = container.rulebooks.read(case.province_id, case.pack_id)
             if edition.text:
                 yield f"{edition.id}.rules.json", BytesIO(edition.text.encode())
 
-    return pack(proofs, key, files(), rendered.pdf)
+    return build_case_file_zip(proofs, key, list_attached_files(), rendered.pdf)
 
 
-def _format_entry_author(container: Container, sealed: SealedEntry) -> str:
-    """Return who is responsible for an audit entry, in Vietnamese like all papers."""
-    return format_entry_actor(container.wording, "vi", sealed) or sealed.entry.account_name
+def _format_entry_author(container: Container, audit_entry: SealedEntry) -> str:
+    return format_entry_actor(container.wording, "vi", audit_entry) or audit_entry.entry.account_name
 
 
-_ENDINGS = {media_type: ending for ending, media_type in MEDIA_TYPES.items()}
+_EXTENSION_BY_MEDIA_TYPE = {media_type: ending for ending, media_type in MEDIA_TYPES.items()}
 
 
-def file_name(paper: DocumentReference) -> str:
+def build_zip_entry_name(paper: DocumentReference) -> str:
     """Return a portable file name with a known extension; the given name is untrusted."""
-    ending = _ENDINGS.get(paper.media_type, "txt")
-    return f"{paper.sha256[:12]}-{make_safe_file_name(paper.name or paper.kind, ending)}"
+    extension = _EXTENSION_BY_MEDIA_TYPE.get(paper.media_type, "txt")
+    return f"{paper.sha256[:12]}-{make_safe_file_name(paper.name or paper.kind, extension)}"

@@ -19,23 +19,23 @@ from api.services.background.revocations import RevocationRefresher
 from api.services.background.service_health import ServiceHealth
 from api.services.background.tasks import (
     BatchSigner,
+    BulkActRunner,
     DepartureWatch,
-    DraftReturner,
-    ManyActsRunner,
+    DraftTaskRefresher,
     SubscriptionStarter,
     TurnoutRelay,
 )
-from api.services.files import FileAccess, PublicChecks, take_in
-from api.services.openid_providers import Provider, read_providers
+from api.services.files import FileAccess, PublicFileVerifier, store_upload
+from api.services.openid_providers import OpenIdProvider, load_sign_in_providers
 from api.services.papers.sources import PaperSources
 from api.services.periodic_task import PeriodicTask
 from api.services.rate_limits import ExportSlots, PublicLimits, SignInLimits
-from api.services.temporal.lost_updates import ForgottenActs
-from api.services.temporal.repairs import Repairs
-from api.web.templating import build_environment
-from suyton.adapters.documents.configured import build_uploads
-from suyton.adapters.documents.drafts.docx_drafts import DocxDrafts
-from suyton.adapters.documents.laid_files import MirroredFiles
+from api.services.temporal.lost_updates import LostUpdateRecovery
+from api.services.temporal.repairs import WorkflowRepairer
+from api.web.templating import get_jinja_environment
+from suyton.adapters.documents.configured import build_upload_service
+from suyton.adapters.documents.drafts.docx_drafts import WordDraftRenderer
+from suyton.adapters.documents.mirrored_files import MirroredFiles
 from suyton.adapters.documents.offices import IssuingOffices
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.documents.signing.binding import CertificateBinder
@@ -47,7 +47,7 @@ from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.register_queries import RegisterQueries
-from suyton.adapters.portal.interface import Access
+from suyton.adapters.portal.interface import PortalConfig
 from suyton.domain.documents import DocumentReference
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import Ground
@@ -62,53 +62,50 @@ class Container:
     database: Database
     rulebooks: Rulebooks
     client: Client
-    """May connect lazily: reads do not need Temporal."""
+    """The Temporal client. It may connect lazily, because reads do not need it."""
     store: DocumentStore
     has_key: Callable[[str], bool]
     """Whether the service holds the signing key of an account or a seal."""
-    checks: PublicChecks
+    checks: PublicFileVerifier
     uploads: Uploads
     previews: PagePreviews
     file_access: FileAccess
     papers: PaperSources
     acts: Acts
     batch_signer: BatchSigner
-    many_acts: ManyActsRunner
-    repairs: Repairs
+    many_acts: BulkActRunner
+    repairs: WorkflowRepairer
     changes: ChangeWatcher
     audit_log_watcher: AuditLogWatcher
     health: ServiceHealth
     background_tasks: tuple[PeriodicTask | ServiceHealth | ChangeWatcher | AuditLogWatcher, ...]
-    """Background tasks that run for the application's lifespan."""
     secrets: Secrets
     """Encrypts and decrypts the secrets stored in the database."""
     wording: Wording
     """Translations, including the names of awards and grounds from the rule packs."""
-    environment: Environment = field(default_factory=build_environment)
+    environment: Environment = field(default_factory=get_jinja_environment)
     sign_in_limits: SignInLimits = field(default_factory=SignInLimits)
     public_limits: PublicLimits = field(default_factory=PublicLimits)
     exports: ExportSlots = field(default_factory=ExportSlots)
-    providers: Mapping[str, Provider] = field(default_factory=dict)
-    """OpenID Connect providers by id."""
+    providers: Mapping[str, OpenIdProvider] = field(default_factory=dict)
 
     @classmethod
     def build(
         cls, settings: Settings, database: Database, paperwork: Paperwork, rulebooks: Rulebooks, client: Client
     ) -> Self:
-        """Build and wire all services."""
-        repairs = Repairs(client, database, rulebooks)
+        repairs = WorkflowRepairer(client, database, rulebooks)
         relay = TurnoutRelay(database.outbox, client, repairs.restart_if_lost)
         file_access = FileAccess(paperwork.store, database)
-        uploads = build_uploads(settings, paperwork.store)
-        wording = Wording.load().with_terms(_rule_names(rulebooks))
+        uploads = build_upload_service(settings, paperwork.store)
+        wording = Wording.load().copy_with_extra_terms(_collect_award_translations(rulebooks))
         papers = PaperSources(
             database.records,
             database.subject_records,
             rulebooks,
             TypstRenderer(settings.templates_dir),
             paperwork.papers,
-            DocxDrafts(settings.templates_dir),
-            IssuingOffices(settings.templates_dir, database.centres.heading),
+            WordDraftRenderer(settings.templates_dir),
+            IssuingOffices(settings.templates_dir, database.centres.find_province_and_settings),
             paperwork.store,
             wording,
             database.register.recipients_on,
@@ -117,10 +114,10 @@ class Container:
             database.paper_entries,
             database.personal,
         )
-        subscribed = SubscriptionStarter(database.subscriptions, client)
-        nudges = relay.nudge, subscribed.nudge
+        subscription_starter = SubscriptionStarter(database.subscriptions, client)
+        triggers = relay.trigger_run_now, subscription_starter.trigger_run_now
         secrets = Secrets(read_payload_keys(settings))
-        uploaded_folder = MirroredFiles(paperwork.store, database.centres.list_uploaded_files).folder
+        uploaded_folder = MirroredFiles(paperwork.store, database.centres.list_uploaded_files).sync_folder
         trust = TrustFolder(settings.trust_dir, uploaded_folder, database.revocations)
         binder = CertificateBinder(trust, database.certificates, database.revocations)
         refresher = RevocationRefresher(trust, database)
@@ -133,17 +130,17 @@ class Container:
             file_access,
             repairs,
             papers,
-            *nudges,
+            *triggers,
             secrets,
             binder,
-            refresher.nudge,
+            refresher.trigger_run_now,
         )
-        forgotten = ForgottenActs(database.records, client, repairs.restart_if_lost)
-        returner = DraftReturner(database.laid_drafts)
+        lost_updates = LostUpdateRecovery(database.records, client, repairs.restart_if_lost)
+        draft_refresher = DraftTaskRefresher(database.laid_drafts)
         departures = DepartureWatch(database.records, client)
         changes = ChangeWatcher(database.watching)
         audit_log_watcher = AuditLogWatcher(database.order)
-        portal_intake = PortalIntake(Access.of(settings), acts, database, uploads, wording)
+        portal_intake = PortalIntake(PortalConfig.from_settings(settings), acts, database, uploads, wording)
         health = ServiceHealth(settings, database, client, lambda: portal_intake.waiting, uploaded_folder)
         return cls(
             settings=settings,
@@ -152,87 +149,94 @@ class Container:
             client=client,
             store=paperwork.store,
             has_key=paperwork.has_key,
-            checks=PublicChecks(database, examiner),
+            checks=PublicFileVerifier(database, examiner),
             uploads=uploads,
             previews=PagePreviews(paperwork.store),
             file_access=file_access,
             papers=papers,
             acts=acts,
             batch_signer=BatchSigner(database, acts.signing),
-            many_acts=ManyActsRunner(database.personal),
+            many_acts=BulkActRunner(database.personal),
             repairs=repairs,
             changes=changes,
             audit_log_watcher=audit_log_watcher,
             health=health,
             background_tasks=(
-                *(relay, subscribed, forgotten, returner, departures, changes, audit_log_watcher, portal_intake),
+                *(
+                    relay,
+                    subscription_starter,
+                    lost_updates,
+                    draft_refresher,
+                    departures,
+                    changes,
+                    audit_log_watcher,
+                    portal_intake,
+                ),
                 refresher,
                 health,
             ),
             secrets=secrets,
             wording=wording,
-            providers=read_providers(settings.sign_in_providers),
+            providers=load_sign_in_providers(settings.sign_in_providers),
         )
 
     @property
     def records(self) -> RegisterQueries:
         return self.database.records
 
-    async def take_in(self, file: UploadFile, kind: str, account_id: str, at: datetime) -> DocumentReference:
-        """Store an upload; raise as :func:`api.services.files.take_in` does."""
+    async def store_upload(self, file: UploadFile, kind: str, account_id: str, at: datetime) -> DocumentReference:
         upload_log, given = (self.database.handed_in, (file.file, file.filename or "", file.size or 0))
-        return await run_in_threadpool(take_in, self.uploads, upload_log, *given, kind, account_id, at)
+        return await run_in_threadpool(store_upload, self.uploads, upload_log, *given, kind, account_id, at)
 
     def close_streams(self) -> None:
         """End event streams and long polls, so that the server can shut down."""
-        self.changes.close()
-        self.audit_log_watcher.close()
+        self.changes.close_streams()
+        self.audit_log_watcher.release_waiters()
 
 
-def _rule_names(rulebooks: Rulebooks) -> dict[Language, dict[str, str]]:
-    named: dict[str, AwardRule | Ground] = {}
+def _collect_award_translations(rulebooks: Rulebooks) -> dict[Language, dict[str, str]]:
+    rules_by_key: dict[str, AwardRule | Ground] = {}
     for award in (award for pack in rulebooks.packs() for award in pack.awards):
-        named[f"award.{award.id}"] = award
-        named |= {f"ground.{ground.id}": ground for ground in award.grounds}
+        rules_by_key[f"award.{award.id}"] = award
+        rules_by_key |= {f"ground.{ground.id}": ground for ground in award.grounds}
     return {
-        "vi": {key: one.name_vi for key, one in named.items()},
-        "en": {key: one.name_en for key, one in named.items()},
+        "vi": {key: one.name_vi for key, one in rules_by_key.items()},
+        "en": {key: one.name_en for key, one in rules_by_key.items()},
     }
 
 
-def container_of(request: Request) -> Container:
-    """Return the container of the request's application."""
+def get_app_container(request: Request) -> Container:
     return cast(Container, request.app.state.container)
 
 
-async def _get_container(request: Request) -> Container:
+async def _inject_container(request: Request) -> Container:
     """Return the container. Async, so that FastAPI does not use its thread pool."""
-    return container_of(request)
+    return get_app_container(request)
 
 
-AppContainer = Annotated[Container, Depends(_get_container)]
+AppContainer = Annotated[Container, Depends(_inject_container)]
 
-READING = frozenset({"GET", "HEAD"})
+READ_METHODS = frozenset({"GET", "HEAD"})
 
 
-_end_moment: ContextVar[list[Callable[[], None]]] = ContextVar("end_moment")
+_end_snapshot_callback: ContextVar[list[Callable[[], None]]] = ContextVar("end_snapshot_callback")
 """Holds the callback that ends the request's read transaction, until it is called."""
 
 
 async def _use_read_snapshot(request: Request) -> AsyncIterator[None]:
-    if request.method not in READING:
+    if request.method not in READ_METHODS:
         yield
         return
-    with container_of(request).database.read_snapshot() as end:
-        _end_moment.set(pending := [end])
+    with get_app_container(request).database.read_snapshot() as end:
+        _end_snapshot_callback.set(pending := [end])
         yield
         if pending:  # ending the transaction blocks, so use a thread
             await run_in_threadpool(end)
 
 
-def end_moment() -> None:
+def end_read_snapshot() -> None:
     """End the request's read transaction, if any. Blocks, so call it in a thread."""
-    if pending := _end_moment.get(None):
+    if pending := _end_snapshot_callback.get(None):
         pending.pop()()
 
 

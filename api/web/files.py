@@ -18,38 +18,36 @@ from suyton.adapters.spreadsheets.sheet_writing import SheetToFill, write
 from suyton.domain.documents import MEDIA_TYPES
 from suyton.domain.errors import Unknown
 from suyton.domain.round.bloc_round import BlocRound
-from suyton.domain.round.scores import table_of
+from suyton.domain.round.scores import get_score_table
 from suyton.wording import Language, Wording
 
-REQUIRED = "Field required"
+MISSING_FIELD_MESSAGE = "Field required"
 """FastAPI's message for a missing field."""
 
 
 def require_form_file(fields: FormData, name: str = "file") -> UploadFile:
-    """Return the form's file `name`; raise ApiFault request_invalid if it is missing."""
-    given = fields.get(name)
-    if not isinstance(given, UploadFile):
-        raise ApiFault("request_invalid", **{f"body.{name}": REQUIRED})
-    return given
+    value = fields.get(name)
+    if not isinstance(value, UploadFile):
+        raise ApiFault("request_invalid", **{f"body.{name}": MISSING_FIELD_MESSAGE})
+    return value
 
 
-def read_form_text(fields: FormData, name: str, default: str, longest: int) -> str:
-    """Return the form's text `name`; raise ApiFault request_invalid if it is too long."""
-    given = fields.get(name, default)
-    if not isinstance(given, str) or len(given) > longest:
-        raise ApiFault("request_invalid", **{f"body.{name}": f"Text of at most {longest} signs"})
-    return given
+def read_form_text(fields: FormData, name: str, default: str, max_length: int) -> str:
+    """Return a form field's text; raise ApiFault (request_invalid) if it is too long."""
+    value = fields.get(name, default)
+    if not isinstance(value, str) or len(value) > max_length:
+        raise ApiFault("request_invalid", **{f"body.{name}": f"Text of at most {max_length} signs"})
+    return value
 
 
-def file_form(**texts: dict[str, Any]) -> dict[str, Any]:
-    """Return the OpenAPI request body of a form with one file and these text fields."""
+def build_upload_form_schema(**text_fields: dict[str, Any]) -> dict[str, Any]:
     file = {"type": "string", "format": "binary"}
-    fields = {name: {"type": "string", **more} for name, more in texts.items()}
+    fields = {name: {"type": "string", **more} for name, more in text_fields.items()}
     schema = {"type": "object", "required": ["file"], "properties": {"file": file, **fields}}
     return {"requestBody": {"required": True, "content": {"multipart/form-data": {"schema": schema}}}}
 
 
-def as_file(content: bytes, media_type: str, name: str, *, is_download: bool = False) -> Response:
+def build_file_response(content: bytes, media_type: str, name: str, *, is_download: bool = False) -> Response:
     """Build the response for a generated file: inline for a PDF, else a download."""
     disposition = "inline" if media_type == PDF and not is_download else "attachment"
     safe_name = re.sub(r"[^A-Za-z0-9.-]+", "-", name)
@@ -60,12 +58,12 @@ def as_file(content: bytes, media_type: str, name: str, *, is_download: bool = F
 def send_paper(paper: RenderedFile, page: int = 0) -> Response:
     """Respond with a rendered paper, or with the image of one page if ``page`` is given."""
     if page:
-        return as_picture(render_page_png(paper.content, page), page)
-    return as_file(paper.content, paper.media_type, paper.name, is_download=paper.is_download)
+        return build_page_image_response(render_page_png(paper.content, page), page)
+    return build_file_response(paper.content, paper.media_type, paper.name, is_download=paper.is_download)
 
 
-def as_picture(png: bytes | None, page: int) -> Response:
-    """Wrap a page image in a response; raise Unknown if there is none."""
+def build_page_image_response(png: bytes | None, page: int) -> Response:
+    """Respond with the PNG; raise Unknown if there is none."""
     if not png:
         raise Unknown(noun="page", id=str(page))
     return Response(png, media_type="image/png")
@@ -73,7 +71,7 @@ def as_picture(png: bytes | None, page: int) -> Response:
 
 def stream_file(content: BinaryIO, name: str, media_type: str = "application/octet-stream") -> StreamingResponse:
     """Stream a file as a download. Uploads get the generic media type."""
-    return StreamingResponse(_chunks(content), media_type=media_type, headers=download_as(name))
+    return StreamingResponse(_iter_file_chunks(content), media_type=media_type, headers=build_download_headers(name))
 
 
 def stream_decision_file(content: BinaryIO, stem: str) -> StreamingResponse:
@@ -84,35 +82,33 @@ def stream_decision_file(content: BinaryIO, stem: str) -> StreamingResponse:
     return stream_file(content, f"{stem}.{kind}", MEDIA_TYPES[kind])
 
 
-def download_as(name: str) -> dict[str, str]:
-    """Return the Content-Disposition header for a download with this name."""
+def build_download_headers(name: str) -> dict[str, str]:
     return {"Content-Disposition": f"attachment; filename*=UTF-8''{quote(name, safe='')}"}
 
 
-def _chunks(content: BinaryIO) -> Iterator[bytes]:
+def _iter_file_chunks(content: BinaryIO) -> Iterator[bytes]:
     with content:
         while chunk := content.read(CHUNK_BYTES):
             yield chunk
 
 
-MEDIA_TYPE = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+XLSX_MEDIA_TYPE = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 _VOCABULARIES = ("sheet_file.", "criterion_kind.")
 
 
-def sheet_to_fill(records: RegisterQueries, round_: BlocRound, unit_id: str) -> SheetToFill:
+def build_sheet_to_fill(records: RegisterQueries, round_: BlocRound, unit_id: str) -> SheetToFill:
     """Return the unit's current self-score sheet; raise NotAMember or NoScoreTable."""
-    line, table = round_.line(unit_id), table_of(round_)
-    own = records.score_sheets(round_)[line.self_sheet.sha256].lines if line.self_sheet else ()
-    return SheetToFill(round_.id, unit_id, table, own)
+    line, table = round_.line(unit_id), get_score_table(round_)
+    sheet_lines = records.get_score_sheets_by_hash(round_)[line.self_sheet.sha256].lines if line.self_sheet else ()
+    return SheetToFill(round_.id, unit_id, table, sheet_lines)
 
 
-def download(sheet: SheetToFill, wording: Wording, language: Language) -> Response:
-    """Return a score sheet as an XLSX download."""
+def build_sheet_xlsx_response(sheet: SheetToFill, wording: Wording, language: Language) -> Response:
     labels = {
         key.removeprefix(prefix): label
         for prefix in _VOCABULARIES
         for key, label in wording.sentences[language].items()
         if key.startswith(prefix)
     }
-    headers = download_as(f"{sheet.round_id}-{sheet.unit_id}.xlsx")
-    return Response(write(sheet, labels), media_type=MEDIA_TYPE, headers=headers)
+    headers = build_download_headers(f"{sheet.round_id}-{sheet.unit_id}.xlsx")
+    return Response(write(sheet, labels), media_type=XLSX_MEDIA_TYPE, headers=headers)

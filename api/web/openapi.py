@@ -9,14 +9,14 @@ from fastapi import FastAPI, Response
 from fastapi.routing import APIRoute
 from pydantic import TypeAdapter
 
-from api.errors import API_ERROR_STATUSES, REFUSALS
-from api.web.api_reference import GROUPS, group_of
+from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES
+from api.web.api_reference import GROUPS, get_operation_group
 from suyton.domain.errors import ALL_ERRORS
-from suyton.domain.event import TYPES, schema_of
+from suyton.domain.event import EVENT_TYPES, build_event_schema
 from suyton.wording import Wording
 
-PROBLEM_TYPE = "application/problem+json"
-PROBLEM = {
+PROBLEM_MEDIA_TYPE = "application/problem+json"
+PROBLEM_SCHEMA = {
     "type": "object",
     "description": "A problem document (RFC 9457).",
     "required": ["type", "title", "status", "detail", "code", "facts", "concerns"],
@@ -25,7 +25,7 @@ PROBLEM = {
         "title": {"type": "string", "description": "The kind of problem, in the caller's language."},
         "status": {"type": "integer", "description": "The HTTP status."},
         "detail": {"type": "string", "description": "What stands in the way and what to do."},
-        "code": {"type": "string", "enum": sorted({*REFUSALS, *API_ERROR_STATUSES})},
+        "code": {"type": "string", "enum": sorted({*REFUSAL_STATUSES, *API_ERROR_STATUSES})},
         "facts": {"type": "object", "additionalProperties": {"type": "string"}},
         "concerns": {
             "type": "array",
@@ -38,11 +38,10 @@ PROBLEM = {
 KEY, KEY_LENGTH = "Idempotency-Key", 200
 KEY_SCHEMA = {"type": "string", "minLength": 1, "maxLength": KEY_LENGTH}
 
-WITH_A_KEY = ("idempotency_key_missing", "idempotency_key_reused", "csrf_missing")
-"""Problems of any request with an idempotency key."""
-DATABASE_ACT_PROBLEMS = (*WITH_A_KEY, "not_authorised", "unknown")
+IDEMPOTENCY_PROBLEMS = ("idempotency_key_missing", "idempotency_key_reused", "csrf_missing")
+DATABASE_ACT_PROBLEMS = (*IDEMPOTENCY_PROBLEMS, "not_authorised", "unknown")
 """Problems of any act, with or without a workflow."""
-EVERY_ACT = (
+WORKFLOW_ACT_PROBLEMS = (
     *DATABASE_ACT_PROBLEMS,
     "token_reads_only",
     "key_needed",
@@ -54,22 +53,17 @@ EVERY_ACT = (
     "engine_away",
     "entered_untold",
 )
-"""Problems of any act that goes through a workflow."""
 
-WITH_A_FILE = ("request_refused", "request_too_large", "request_too_slow", "charset_refused")
-"""Problems of any file upload."""
+UPLOAD_PROBLEMS = ("request_refused", "request_too_large", "request_too_slow", "charset_refused")
 
 _wording = Wording.load()
 _ANYTHING: TypeAdapter[Any] = TypeAdapter(Any)
 
 
-def operation(summary: str, example: Any, *codes: str, status: int = 200, public: bool = False) -> dict[str, Any]:
-    """Return route decorator arguments: a summary, an example and problems by code.
-
-    The example is a value that the route could return. ``public`` operations need no sign-in.
-    """
+def describe_route(summary: str, example: Any, *codes: str, status: int = 200, public: bool = False) -> dict[str, Any]:
+    """Return route decorator arguments: summary, example result and problems. ``public`` means no sign-in."""
     signed_in = () if public else ("not_signed_in", "token_narrow")
-    responses = problems(*codes, *signed_in, "request_invalid", "unrecordable", "register_away")
+    responses = build_problem_responses(*codes, *signed_in, "request_invalid", "unrecordable", "register_away")
     responses[status] = {"description": summary}
     if example is not None:
         example = _ANYTHING.dump_python(example, mode="json")
@@ -80,31 +74,25 @@ def operation(summary: str, example: Any, *codes: str, status: int = 200, public
     return {"summary": summary, "status_code": status, "responses": responses}
 
 
-def listing(summary: str, item: Any, *codes: str, public: bool = False) -> dict[str, Any]:
-    """Describe an operation that answers with a page of such items."""
-    return operation(summary, {"items": [item], "next_cursor": ""}, *codes, public=public)
+def describe_list_route(summary: str, item: Any, *codes: str, public: bool = False) -> dict[str, Any]:
+    return describe_route(summary, {"items": [item], "next_cursor": ""}, *codes, public=public)
 
 
-def fetching(summary: str, *codes: str, public: bool = False) -> dict[str, Any]:
-    """Describe an operation that answers with a file."""
-    return operation(summary, None, *codes, public=public) | {"response_class": Response}
+def describe_file_route(summary: str, *codes: str, public: bool = False) -> dict[str, Any]:
+    return describe_route(summary, None, *codes, public=public) | {"response_class": Response}
 
 
-def entering(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
+def describe_database_act(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
     """Describe an act that is written to the database without a workflow."""
-    return operation(summary, example, *DATABASE_ACT_PROBLEMS, *codes, status=status)
+    return describe_route(summary, example, *DATABASE_ACT_PROBLEMS, *codes, status=status)
 
 
-def act(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
-    """Describe an act on a case for its route's decorator, with the problems of any act."""
-    return operation(summary, example, *EVERY_ACT, *codes, status=status)
+def describe_workflow_act(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
+    return describe_route(summary, example, *WORKFLOW_ACT_PROBLEMS, *codes, status=status)
 
 
-def operation_id(route: APIRoute) -> str:
-    """Build an operation id from tag and route name, such as ``nominations-withdraw``.
-
-    A GET of the tag's collection is named ``list``, and of one item ``get``.
-    """
+def build_operation_id(route: APIRoute) -> str:
+    """Build an id from tag and route name (``nominations-withdraw``); plain GETs are ``list`` and ``get``."""
     group, name = re.sub(r"\W", "_", str(next(iter(route.tags), ""))), route.name
     if route.methods == {"GET"}:
         matched = re.fullmatch(rf"\S*/{group}(/{{\w+}})?", route.path)
@@ -112,29 +100,28 @@ def operation_id(route: APIRoute) -> str:
     return f"{group}-{name}"
 
 
-def problems(*codes: str) -> dict[int | str, dict[str, Any]]:
-    """Return the OpenAPI responses for these codes by status, each with an example."""
+def build_problem_responses(*codes: str) -> dict[int | str, dict[str, Any]]:
     responses: dict[int | str, dict[str, Any]] = {}
     for code in sorted(codes):
-        status = REFUSALS.get(code) or API_ERROR_STATUSES[code]
+        status = REFUSAL_STATUSES.get(code) or API_ERROR_STATUSES[code]
         title = _wording.say("en", f"problem_title.{status}")
-        sentence = _wording.say("en", f"{'error' if code in REFUSALS else 'problem'}.{code}")
+        sentence = _wording.say("en", f"{'error' if code in REFUSAL_STATUSES else 'problem'}.{code}")
         concerns = ALL_ERRORS[code].concerns if code in ALL_ERRORS else ()
-        example = problem_document(code, status, title, sentence, {}, concerns)
-        found = responses.setdefault(status, {"description": title, "content": _content()})
-        found["content"][PROBLEM_TYPE]["examples"][code] = {"value": example}
+        example = build_problem_document(code, status, title, sentence, {}, concerns)
+        found = responses.setdefault(status, {"description": title, "content": _build_empty_problem_content()})
+        found["content"][PROBLEM_MEDIA_TYPE]["examples"][code] = {"value": example}
     return responses
 
 
-def _content() -> dict[str, Any]:
+def _build_empty_problem_content() -> dict[str, Any]:
     schema = {"$ref": "#/components/schemas/Problem"}
-    return {PROBLEM_TYPE: {"schema": schema, "examples": {}}}
+    return {PROBLEM_MEDIA_TYPE: {"schema": schema, "examples": {}}}
 
 
-def problem_document(
+def build_problem_document(
     code: str, status: int, title: str, detail: str, facts: dict[str, str], concerns: Iterable[str]
 ) -> dict[str, Any]:
-    """Build an RFC 9457 problem document."""
+    """Build an error response body in the format of RFC 9457."""
     return {
         "type": f"urn:suyton:problem:{code}",
         "title": title,
@@ -158,22 +145,21 @@ PUBLISHED_AS = {
 """The published schema name and title, by current class name. Generated clients rely on them."""
 
 
-def keep_published_names(document: dict[str, Any]) -> None:
-    """Restore the published names of renamed schemas, including references to them."""
+def restore_published_schema_names(document: dict[str, Any]) -> None:
     schemas = document["components"]["schemas"]
     moved = {}
-    for ours, (published, title) in PUBLISHED_AS.items():
-        if ours in schemas:  # FastAPI caches the document, so it may be renamed already
-            schemas[published] = schemas.pop(ours) | {"title": title}
-            moved[f"#/components/schemas/{ours}"] = f"#/components/schemas/{published}"
+    for current, (published, title) in PUBLISHED_AS.items():
+        if current in schemas:  # FastAPI caches the document, so it may be renamed already
+            schemas[published] = schemas.pop(current) | {"title": title}
+            moved[f"#/components/schemas/{current}"] = f"#/components/schemas/{published}"
     parts: list[Any] = [document] if moved else []
     while parts:
         part = parts.pop()
-        for place, value in part.items() if isinstance(part, dict) else enumerate(part):
+        for key, value in part.items() if isinstance(part, dict) else enumerate(part):
             if isinstance(value, dict | list):
                 parts.append(value)
             elif isinstance(value, str) and value in moved:
-                part[place] = moved[value]
+                part[key] = moved[value]
 
 
 def deduplicate_schema_titles(schemas: dict[str, Any]) -> None:
@@ -184,61 +170,56 @@ def deduplicate_schema_titles(schemas: dict[str, Any]) -> None:
             schema["title"] = name
 
 
-def describe(app: FastAPI) -> None:
-    """Install post-processing of the OpenAPI document: problems, examples, webhooks, tags."""
+def customise_openapi_document(app: FastAPI) -> None:
     generate: Callable[[], dict[str, Any]] = app.openapi
 
-    def openapi() -> dict[str, Any]:
+    def build_document() -> dict[str, Any]:
         document = generate()
-        keep_published_names(document)
+        restore_published_schema_names(document)
         schemas = document.setdefault("components", {}).setdefault("schemas", {})
-        schemas["Problem"] = PROBLEM
+        schemas["Problem"] = PROBLEM_SCHEMA
         deduplicate_schema_titles(schemas)
-        document["webhooks"] = {kind: _webhook(kind) for kinds in TYPES.values() for kind in kinds}
+        document["webhooks"] = {kind: _describe_webhook(kind) for kinds in EVENT_TYPES.values() for kind in kinds}
         document["tags"] = [{"name": _wording.say("en", f"manual.{one}")} for one in GROUPS]
         document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
         for path in document["paths"].values():
             for spec in path.values():
                 _restore_examples(spec)
-                _write_as_3_1(spec)
-                _demand_key(spec)
+                _downgrade_to_openapi_3_1(spec)
+                _mark_idempotency_key_required(spec)
                 _add_implied_problems(spec)
-                spec["tags"] = [_wording.say("en", f"manual.{group_of(spec['operationId'])}")]
+                spec["tags"] = [_wording.say("en", f"manual.{get_operation_group(spec['operationId'])}")]
         return document
 
-    app.openapi = openapi  # type: ignore[method-assign]
+    app.openapi = build_document  # type: ignore[method-assign]
 
 
-def _webhook(kind: str) -> dict[str, Any]:
-    """Return the OpenAPI webhook description of an event type."""
-    body = {"required": True, "content": {"application/json": {"schema": schema_of(kind)}}}
-    taken = {"2XX": {"description": "It was taken."}, "410": {"description": "Send no more."}}
-    summary = _wording.term("en", "tag", kind)
-    return {"post": {"summary": summary, "requestBody": body, "responses": taken}}
+def _describe_webhook(event_type: str) -> dict[str, Any]:
+    body = {"required": True, "content": {"application/json": {"schema": build_event_schema(event_type)}}}
+    responses = {"2XX": {"description": "It was taken."}, "410": {"description": "Send no more."}}
+    summary = _wording.get_label("en", "tag", event_type)
+    return {"post": {"summary": summary, "requestBody": body, "responses": responses}}
 
 
 def _restore_examples(spec: dict[str, Any]) -> None:
     """Restore the examples, from which FastAPI drops null values."""
-    for status, answer in spec["responses"].items():
-        content = answer.get("content", {}).get("application/json", {})
+    for status, response in spec["responses"].items():
+        content = response.get("content", {}).get("application/json", {})
         if "example" in content:
             content["example"] = _examples[spec["summary"], status]
 
 
-def _write_as_3_1(spec: dict[str, Any]) -> None:
+def _downgrade_to_openapi_3_1(spec: dict[str, Any]) -> None:
     """Replace a stream's ``itemSchema``, which OpenAPI has only since 3.2."""
-    for answer in spec["responses"].values():
-        for content in answer.get("content", {}).values():
+    for response in spec["responses"].values():
+        for content in response.get("content", {}).values():
             if "itemSchema" in content:
                 del content["itemSchema"]
                 content["schema"] = {"type": "string"}
 
 
-def _demand_key(spec: dict[str, Any]) -> None:
-    """Mark the Idempotency-Key header as required.
-
-    It is optional to FastAPI, so that :func:`api.web.auth.identity.idempotency_key` can raise our error.
-    """
+def _mark_idempotency_key_required(spec: dict[str, Any]) -> None:
+    """Mark the header as required in the document only, so that `require_idempotency_key` raises our own error."""
     for one in spec.get("parameters", ()):
         if one["name"] == KEY:
             one |= {"required": True, "schema": KEY_SCHEMA}
@@ -248,9 +229,9 @@ def _add_implied_problems(spec: dict[str, Any]) -> None:
     """Add the problems implied by the inputs: an oversized body, an unknown cursor."""
     codes = ["request_too_large"] if "requestBody" in spec else []
     codes += ["unknown" for one in spec.get("parameters", ()) if one["name"] == "cursor"]
-    for status, answer in problems(*codes).items():
-        known = spec["responses"].setdefault(str(status), answer)["content"]
-        known[PROBLEM_TYPE]["examples"] |= answer["content"][PROBLEM_TYPE]["examples"]
+    for status, response in build_problem_responses(*codes).items():
+        known = spec["responses"].setdefault(str(status), response)["content"]
+        known[PROBLEM_MEDIA_TYPE]["examples"] |= response["content"][PROBLEM_MEDIA_TYPE]["examples"]
 
 
 _examples: dict[tuple[str, str], Any] = {}

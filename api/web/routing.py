@@ -15,10 +15,10 @@ from starlette.concurrency import run_in_threadpool
 from starlette.routing import Match
 from starlette.types import Scope
 
-from api.web.container import READ_SNAPSHOT, end_moment
-from api.web.openapi import operation_id
+from api.web.container import READ_SNAPSHOT, end_read_snapshot
+from api.web.openapi import build_operation_id
 
-PREFIX = "/api/v1"
+API_PREFIX = "/api/v1"
 
 
 class QuickRoute(APIRoute):
@@ -27,43 +27,41 @@ class QuickRoute(APIRoute):
     def __init__(self, path: str, endpoint: Callable[..., Any], **options: Any) -> None:
         others = iscoroutinefunction, isasyncgenfunction, isgeneratorfunction
         is_plain = not any(is_kind(endpoint) for is_kind in others)
-        super().__init__(path, _in_one_trip(endpoint) if is_plain else endpoint, **options)
+        super().__init__(path, _wrap_in_single_thread_call(endpoint) if is_plain else endpoint, **options)
 
     @cached_property
-    def _beginning(self) -> str:
+    def _fixed_path_prefix(self) -> str:
         return self.path.partition("{")[0]
 
     def matches(self, scope: Scope) -> tuple[Match, Scope]:
-        return super().matches(scope) if self._beginning in scope["path"] else (Match.NONE, {})
+        return super().matches(scope) if self._fixed_path_prefix in scope["path"] else (Match.NONE, {})
 
 
-def _in_one_trip(endpoint: Callable[..., Any]) -> Callable[..., Any]:
+def _wrap_in_single_thread_call(endpoint: Callable[..., Any]) -> Callable[..., Any]:
     """Run a blocking endpoint and end its transaction in one trip to the thread pool.
 
     FastAPI would make three, the third to validate the answer, and hold a connection between them.
     """
 
-    def run(given: dict[str, Any]) -> Any:
+    def call_then_end_snapshot(kwargs: dict[str, Any]) -> Any:
         try:
-            return endpoint(**given)
+            return endpoint(**kwargs)
         finally:
-            end_moment()
+            end_read_snapshot()
 
     @wraps(endpoint)
     async def handle(**given: Any) -> Any:
-        return await run_in_threadpool(run, given)
+        return await run_in_threadpool(call_then_end_snapshot, given)
 
     return handle
 
 
-def page_router(prefix: str = "") -> APIRouter:
-    """Create a router for HTML pages."""
+def create_page_router(prefix: str = "") -> APIRouter:
     return _make_router(prefix, include_in_schema=False)
 
 
-def json_router(prefix: str = "", **options: Any) -> APIRouter:
-    """Create a router for the JSON API; ``options`` go to ``APIRouter``."""
-    return _make_router(PREFIX + prefix, generate_unique_id_function=operation_id, **options)
+def create_json_router(prefix: str = "", **options: Any) -> APIRouter:
+    return _make_router(API_PREFIX + prefix, generate_unique_id_function=build_operation_id, **options)
 
 
 def _make_router(prefix: str, route_class: type[APIRoute] = QuickRoute, **more: Any) -> APIRouter:

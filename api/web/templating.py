@@ -29,10 +29,7 @@ STATIC = Path(__file__).parents[1] / "static"
 
 
 class CompiledTemplates(FileSystemBytecodeCache):
-    """Caches compiled templates in ``__pycache__`` if writable, as compiling takes seconds.
-
-    The cache key includes Jinja's version and this file's hash.
-    """
+    """Caches slow-to-compile templates in ``__pycache__`` if writable, by Jinja's version and this file's hash."""
 
     def __init__(self) -> None:
         here = Path(__file__)
@@ -45,8 +42,7 @@ class CompiledTemplates(FileSystemBytecodeCache):
 
 
 @cache
-def build_environment() -> Environment:
-    """Return the process's Jinja environment, so that templates are compiled once."""
+def get_jinja_environment() -> Environment:
     environment = Environment(
         loader=FileSystemLoader(TEMPLATES),
         autoescape=True,
@@ -56,26 +52,29 @@ def build_environment() -> Environment:
         auto_reload=False,
         bytecode_cache=CompiledTemplates(),
     )
-    environment.filters.update(field_time=field_time, kept=serialize_paper_reference)
+    environment.filters.update(field_time=format_datetime_input, kept=serialize_paper_reference)
     environment.globals.update(
-        case_address=case_address, gathered=gather_tasks, task_address=task_address, paper_address=paper_address
+        case_address=build_case_url,
+        gathered=group_pending_tasks,
+        task_address=build_task_url,
+        paper_address=build_paper_download_url,
     )
-    environment.globals["static"] = f"/static/{static_version()}"
+    environment.globals["static"] = f"/static/{hash_static_files()}"
     return environment
 
 
-def static_version() -> str:
-    """Hash the static files, for cache busting in their URLs."""
-    every = (file.read_bytes() for file in sorted(STATIC.iterdir()))
-    return sha256(b"".join(every)).hexdigest()[:12]
+def hash_static_files() -> str:
+    """Return a hash for cache busting in the URLs of static files."""
+    contents = (file.read_bytes() for file in sorted(STATIC.iterdir()))
+    return sha256(b"".join(contents)).hexdigest()[:12]
 
 
-def field_time(at: datetime | None) -> str:
+def format_datetime_input(at: datetime | None) -> str:
     """Format a time for a ``datetime-local`` input, in Vietnam time; "" for None."""
     return "" if at is None else at.astimezone(HANOI).strftime("%Y-%m-%dT%H:%M")
 
 
-_FOLDERS = {
+_URL_PREFIX_BY_CASE_TYPE = {
     "nomination": "/nominations",
     "round": "/rounds",
     "ballot": "/ballots",
@@ -91,7 +90,7 @@ _FOLDERS = {
     "subscription": "/subscriptions",
 }
 
-_WHERE_DONE = {
+_ACT_URL_PATTERNS = {
     "submit_self_score": "/rounds/{id}/mine/submit_self_score",
     "cross_check_score": "/rounds/{id}/mine/cross_check_score",
     "adopt_scores": "/rounds/{id}/scores#decide",
@@ -112,37 +111,35 @@ _WHERE_DONE = {
 """URL patterns of acts that are not done on the case's own page."""
 
 
-def case_address(chain: str) -> str:
-    """Return the page URL of ``noun:id``, or "" if it has no page."""
-    noun, _, subject = chain.partition(":")
-    if noun == "assignment":
-        return f"/assignments#{quote(subject)}"
-    return f"{_FOLDERS[noun]}/{quote(subject)}" if noun in _FOLDERS else ""
+def build_case_url(chain: str) -> str:
+    """Return the page URL of the case ``type:id``, or "" if it has no page."""
+    case_type, _, case_id = chain.partition(":")
+    if case_type == "assignment":
+        return f"/assignments#{quote(case_id)}"
+    return f"{_URL_PREFIX_BY_CASE_TYPE[case_type]}/{quote(case_id)}" if case_type in _URL_PREFIX_BY_CASE_TYPE else ""
 
 
-def case_at(path: str) -> str:
-    """Return the ``noun:id`` that a path belongs to, or "". Inverse of `case_address`."""
+def parse_case_from_path(path: str) -> str:
+    """Return the ``type:id`` that a path belongs to, or ""; inverse of `build_case_url`."""
     _, folder, case, *_ = f"{unquote(path)}//".split("/")
-    nouns = {folder: noun for noun, folder in _FOLDERS.items()}
-    return f"{nouns[f'/{folder}']}:{case}" if case and f"/{folder}" in nouns else ""
+    case_types = {folder: case_type for case_type, folder in _URL_PREFIX_BY_CASE_TYPE.items()}
+    return f"{case_types[f'/{folder}']}:{case}" if case and f"/{folder}" in case_types else ""
 
 
-def task_address(task: Task) -> str:
-    """Return the URL at which a task is done. The fragment opens the act's form."""
-    if task.act in _WHERE_DONE:
+def build_task_url(task: Task) -> str:
+    if task.act in _ACT_URL_PATTERNS:
         scope, _, year = task.scope_id.partition("/")
         params = {"id": task.subject.partition(":")[2], "scope": scope, "year": year}
-        return _WHERE_DONE[task.act].format_map({name: quote(value) for name, value in params.items()})
-    return f"{case_address(task.subject)}#{task.act}"
+        return _ACT_URL_PATTERNS[task.act].format_map({name: quote(value) for name, value in params.items()})
+    return f"{build_case_url(task.subject)}#{task.act}"
 
 
-def paper_address(paper: DocumentReference) -> str:
-    """Return a stored paper's download URL, with its original file name."""
+def build_paper_download_url(paper: DocumentReference) -> str:
     query = urlencode({"name": paper.name}) if paper.name else ""
     return f"/papers/{paper.sha256}" + (f"?{query}" if query else "")
 
 
-class Names:
+class DisplayNames:
     """Cached display names of units, blocs, bodies and people. Unknown ids are shown as is."""
 
     def __init__(self, records: RegisterQueries, accounts: Accounts, today: date) -> None:
@@ -151,105 +148,100 @@ class Names:
         self._today = today
 
     @cached_property
-    def histories(self) -> UnitHistories:
-        return self._records.unit_histories()
+    def unit_histories(self) -> UnitHistories:
+        return self._records.get_unit_histories()
 
     @cached_property
-    def units(self) -> dict[str, str]:
-        """Each unit's current name by id; the last name for a unit that has ended."""
-        every = self.histories.by_id.values()
+    def unit_names_by_id(self) -> dict[str, str]:
+        """Current names; a unit that has ended keeps its last name."""
+        every = self.unit_histories.by_id.values()
         return {unit.unit_id: unit.name_on(self._today) for unit in every}
 
     @cached_property
-    def blocs(self) -> dict[str, Bloc]:
-        return {bloc.id: bloc for bloc in self._records.blocs()}
+    def blocs_by_id(self) -> dict[str, Bloc]:
+        return {bloc.id: bloc for bloc in self._records.list_blocs()}
 
     @cached_property
-    def provinces(self) -> dict[str, Province]:
-        return {province.id: province for province in self._records.provinces()}
+    def provinces_by_id(self) -> dict[str, Province]:
+        return {province.id: province for province in self._records.list_provinces()}
 
-    def unit(self, unit_id: str) -> str:
-        return self.units.get(unit_id, unit_id)
+    def get_unit_name(self, unit_id: str) -> str:
+        return self.unit_names_by_id.get(unit_id, unit_id)
 
-    def unit_short(self, unit_id: str) -> str:
+    def get_unit_short_name(self, unit_id: str) -> str:
         """Return the unit's short name, or its full name if it has none."""
-        unit = self.histories.by_id.get(unit_id)
-        return (unit.short_name_on(self._today) if unit else "") or self.unit(unit_id)
+        unit = self.unit_histories.by_id.get(unit_id)
+        return (unit.short_name_on(self._today) if unit else "") or self.get_unit_name(unit_id)
 
-    def to_choose(self, unit_ids: Iterable[str]) -> list[tuple[str, str]]:
-        """Return (id, name) options for a select field."""
-        return [(unit_id, self.unit(unit_id)) for unit_id in unit_ids]
+    def list_unit_options(self, unit_ids: Iterable[str]) -> list[tuple[str, str]]:
+        return [(unit_id, self.get_unit_name(unit_id)) for unit_id in unit_ids]
 
-    def units_listed(self, unit_ids: Iterable[str]) -> str:
-        return ", ".join(map(self.unit, unit_ids))
+    def join_unit_names(self, unit_ids: Iterable[str]) -> str:
+        return ", ".join(map(self.get_unit_name, unit_ids))
 
-    def is_active(self, unit_id: str) -> bool:
-        """Return whether the unit has not ended; True for an unknown id."""
-        unit = self.histories.by_id.get(unit_id)
+    def is_unit_active(self, unit_id: str) -> bool:
+        """Return whether the unit is active; an unknown id counts as active."""
+        unit = self.unit_histories.by_id.get(unit_id)
         return unit is None or unit.is_active_on(self._today)
 
-    def unit_printed(self, unit_id: str) -> str:
-        """Return the current name of the unit, or of its successor."""
-        if unit_id not in self.units:
+    def get_current_or_successor_name(self, unit_id: str) -> str:
+        if unit_id not in self.unit_names_by_id:
             return unit_id
-        return self.histories.printed_on(unit_id, self._today)
+        return self.unit_histories.get_printed_name(unit_id, self._today)
 
-    def bloc(self, bloc_id: str) -> str:
-        return self.blocs[bloc_id].name if bloc_id in self.blocs else bloc_id
+    def get_bloc_name(self, bloc_id: str) -> str:
+        return self.blocs_by_id[bloc_id].name if bloc_id in self.blocs_by_id else bloc_id
 
-    def scope(self, role: str, scope_id: str) -> str:
-        """Return the name of the unit, bloc, body or person that a role's scope refers to."""
+    def get_role_scope_name(self, role: str, scope_id: str) -> str:
         if role in {Role.UNIT_OFFICER, Role.AGENCY_OFFICER}:
-            return self.unit(scope_id)
+            return self.get_unit_name(scope_id)
         if role in BLOC_ROLES:
             bloc_id, _, year = scope_id.partition("/")
-            return f"{self.bloc(bloc_id)}, {year}" if year else self.bloc(bloc_id)
+            return f"{self.get_bloc_name(bloc_id)}, {year}" if year else self.get_bloc_name(bloc_id)
         if scope_id.startswith("sitting:"):
-            return self._records.sitting(scope_id.removeprefix("sitting:")).council_name
-        return self._bodies.get(scope_id) or self.people.get(scope_id, scope_id)
+            return self._records.get_sitting(scope_id.removeprefix("sitting:")).council_name
+        return self._body_names_by_id.get(scope_id) or self.names_by_account_id.get(scope_id, scope_id)
 
     @cached_property
-    def people(self) -> dict[str, str]:
-        """Names by account id."""
-        return self._accounts.names()
+    def names_by_account_id(self) -> dict[str, str]:
+        return self._accounts.list_names_by_id()
 
     @cached_property
-    def _bodies(self) -> dict[str, str]:
+    def _body_names_by_id(self) -> dict[str, str]:
         found: dict[str, str] = {}
-        for province in self.provinces.values():
+        for province in self.provinces_by_id.values():
             found[province.id] = province.name
             found[province.standing_body_id] = province.standing_body_name
             if province.council_id:
-                found[province.council_id] = self._records.council(province.council_id).name
+                found[province.council_id] = self._records.get_council(province.council_id).name
         return found
 
 
 @dataclass(frozen=True)
-class Awaited:
-    """A pending act, with who must do it and by when."""
-
+class PendingAct:
     act: str
     role: str
     since: datetime
     until: datetime | None
     people: tuple[str, ...]
-    """Units, bodies, or persons by name."""
+    """The names of the units, bodies or people who have to act."""
     source: Citation | None = None
     """The clause behind the deadline; None if the deadline was set by hand."""
 
 
-def gather_tasks(tasks: Iterable[Task], names: Names, dues: DeadlineSources) -> list[Awaited]:
+def group_pending_tasks(
+    tasks: Iterable[Task], names: DisplayNames, deadline_sources: DeadlineSources
+) -> list[PendingAct]:
     """Group tasks with the same act, role and times into one row each, keeping the order."""
     groups: dict[tuple[str, str, datetime, datetime | None], list[str]] = {}
     sources: dict[tuple[str, str, datetime, datetime | None], Citation | None] = {}
-    for task, source in dues.behind(tasks).items():
-        who = names.people.get(task.account_id) or names.scope(task.role, task.scope_id)
+    for task, source in deadline_sources.find_clauses_for_tasks(tasks).items():
+        who = names.names_by_account_id.get(task.account_id) or names.get_role_scope_name(task.role, task.scope_id)
         same = (task.act, task.role, task.since, task.until)
         groups.setdefault(same, []).append(who)
         sources.setdefault(same, source)
-    return [Awaited(*same, tuple(dict.fromkeys(people)), sources[same]) for same, people in groups.items()]
+    return [PendingAct(*same, tuple(dict.fromkeys(people)), sources[same]) for same, people in groups.items()]
 
 
 def serialize_paper_reference(paper: DocumentReference) -> str:
-    """Serialise a stored paper's reference for the hidden form field ``kept``."""
     return json.dumps(asdict(paper), ensure_ascii=False)

@@ -21,7 +21,7 @@ from bench.postgres_cluster import DURABLE, lack_of_cluster, running_cluster
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Ballot
-from suyton.process import database_url
+from suyton.process import build_sqlite_url
 
 VOTERS, NAMES = 400, 10
 ROWS = 2_000
@@ -51,7 +51,7 @@ def _databases(home: Path) -> Iterator[Database]:
 def migrated(home: Path, url: str = "") -> Iterator[Database]:
     """Yield the migrated database at ``url`` (default: in ``home``, with the ballot keys)."""
     keys = FolderKeys(home / "ballot-keys")
-    with Database.connect(url or database_url(home), ballot_keys=keys) as database:
+    with Database.connect(url or build_sqlite_url(home), ballot_keys=keys) as database:
         database.migrate()
         yield database
 
@@ -80,16 +80,16 @@ def papers_per_second(database: Database, clients: int) -> float:
 
 
 def seconds_to_cast(
-    database: Database, ballot: Ballot, clients: int, told: Callable[[], object] = lambda: None
+    database: Database, ballot: Ballot, clients: int, on_cast: Callable[[], object] = lambda: None
 ) -> float:
-    """Time every voter on the roll casting a paper, and call ``told`` after each paper."""
+    """Time every voter on the roll casting a paper, and call ``on_cast`` after each paper."""
     waiting = list(papers(ballot))
 
     def cast_share(client: int) -> None:
         for actor, choices in waiting[client::clients]:
             key = f"{actor.account_id}:k"
             database.box.cast(ballot.id, actor, choices, key, datetime.now(UTC))
-            told()
+            on_cast()
 
     return _seconds(cast_share, clients)
 

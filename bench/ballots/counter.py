@@ -65,7 +65,7 @@ class _Voters:
         self._headers = headers
 
     def one_by_one(self, ballot: Ballot) -> list[float]:
-        return [self._press(ballot, place) for place in range(len(ballot.roll))]
+        return [self._cast_paper(ballot, place) for place in range(len(ballot.roll))]
 
     def nothing(self, times: int) -> list[float]:
         return [self._ask() for _ in range(times)]
@@ -76,7 +76,7 @@ class _Voters:
         def press(place: int) -> float:
             self._ask()  # opens the connection
             gate.wait()
-            return self._press(ballot, place)
+            return self._cast_paper(ballot, place)
 
         with ThreadPoolExecutor(len(ballot.roll)) as threads:
             return list(threads.map(press, range(len(ballot.roll))))
@@ -85,10 +85,10 @@ class _Voters:
         """Return the milliseconds of a liveness request, as a baseline."""
         return seconds_of(lambda: self._http.get("/health/live").raise_for_status()) * 1000
 
-    def _press(self, ballot: Ballot, place: int) -> float:
+    def _cast_paper(self, ballot: Ballot, index: int) -> float:
         """Cast one paper, and return the milliseconds until the receipt."""
-        headers = {**self._headers[ballot.roll[place].id], "Idempotency-Key": ballot.id}
-        body = {"choices": {name: said.value for name, said in paper(ballot, place).items()}}
+        headers = {**self._headers[ballot.roll[index].id], "Idempotency-Key": ballot.id}
+        body = {"choices": {name: choice.value for name, choice in paper(ballot, index).items()}}
         cast = partial(self._http.post, f"/ballots/{ballot.id}/papers", json=body, headers=headers)
         return seconds_of(lambda: cast().raise_for_status()) * 1000
 
@@ -101,4 +101,4 @@ def _voters(base_url: str) -> Iterator[_Voters]:
         httpx.Client(base_url=f"{base_url}/api/v1", limits=limits, timeout=60) as http,
     ):
         logins = [f"m{place:02}" for place in range(MEMBERS)]
-        yield _Voters(http, {login: counter.person(login).headers for login in logins})
+        yield _Voters(http, {login: counter.get_signed_in_user(login).headers for login in logins})

@@ -9,7 +9,7 @@ from activities.ballots import BallotCount
 from bench.ballots.slates import AWARD, new_ballot, paper
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
-from suyton.domain.ballot.ballot import Ballot, count
+from suyton.domain.ballot.ballot import Ballot, tally_ballot
 from suyton.domain.sitting.state import Opinion, Sitting, SittingStage
 from suyton.domain.units.organisation import Council, Seat
 from tests.factories.blanks import blank_sitting
@@ -29,19 +29,19 @@ async def report() -> None:
     now = datetime.now(UTC)
     answers = tuple(paper(ballot, place) for place in range(MEMBERS))
     opinions = answers[:ABSENT]
-    wanted = BallotCount(ballot, opinions, (), "count", now)
-    tally = count(ballot, answers)
+    count_input = BallotCount(ballot, opinions, (), "count", now)
+    tally = tally_ballot(ballot, answers)
     sitting = replace(
         _sitting(ballot, now),
         opinions=tuple(
-            Opinion(voter.id, voter.name, said, now) for voter, said in zip(ballot.roll, opinions, strict=False)
+            Opinion(voter.id, voter.name, opinion, now) for voter, opinion in zip(ballot.roll, opinions, strict=False)
         ),
         tally=tally,
     )
-    case = SittingCase(sitting, RulePacks.load().for_year(YEAR).to_vote_on([AWARD]))
+    case = SittingCase(sitting, RulePacks.load().select_rulebook_for_year(YEAR).to_vote_on([AWARD]))
     print(
         f"\na sitting of {MEMBERS} over {ITEMS} items, as payloads (2 MB at most): "
-        f"ballot {await _kb(ballot):.0f} kB, with opinions {await _kb(wanted):.0f} kB, "
+        f"ballot {await _kb(ballot):.0f} kB, with opinions {await _kb(count_input):.0f} kB, "
         f"the case at its end {await _kb(case):.0f} kB"
     )
 

@@ -27,7 +27,7 @@ VOTES, NAMES = 100, 10
 AT_LEAST_PER_CLIENT = 25
 
 
-def _keep(engine: Engine) -> None:
+def _insert_row(engine: Engine) -> None:
     """Insert and commit one row."""
     with closing(engine.raw_connection()) as connection:
         connection.cursor().execute("INSERT INTO bench_rows (what) VALUES ('vote')")
@@ -43,7 +43,7 @@ async def updates_per_second(home: Path, database: Database, clients: int) -> fl
                 client,
                 task_queue=QUEUE,
                 workflows=[VotesAsUpdates],
-                activities=[VoteActivities(partial(_keep, database.engine)).keep_vote],
+                activities=[VoteActivities(partial(_insert_row, database.engine)).keep_vote],
                 activity_executor=threads,
                 workflow_runner=UnsandboxedWorkflowRunner(),
             ):

@@ -12,9 +12,9 @@ from pathlib import Path
 from pydantic import TypeAdapter
 from temporalio.client import Client
 
-from api.services.acts.openings import choose_nomination_rulebook, draft_nomination
-from api.services.temporal.lost_updates import LOOKS_BACK
-from api.services.temporal.starts import Starts
+from api.services.acts.openings import build_initial_nomination, choose_nomination_rulebook
+from api.services.temporal.lost_updates import INITIAL_LOOKBACK
+from api.services.temporal.starts import StartOptionsBuilder
 from bench.december.installation import SHAPE, Installation
 from bench.load import PASSWORD, units_of
 from bench.signing import KINDS
@@ -37,7 +37,7 @@ Dossier = tuple[DocumentReference, ...]
 AT_ONCE = 20
 SUMMARY = "Kịp thời sơ tán và cứu trợ nhân dân trong đợt lũ."
 UNITS = [unit for bloc in range(SHAPE.blocs) for unit in units_of(SHAPE, bloc)]
-AGE = LOOKS_BACK + timedelta(hours=1)
+AGE = INITIAL_LOOKBACK + timedelta(hours=1)
 """The API would suspect that Temporal has lost a more recent act that has no update."""
 
 
@@ -55,8 +55,8 @@ class Proposals:
         self._dossier = dossier
         self._at = datetime.now(UTC) - AGE
         accounts = database.accounts
-        self._actors = {one.login: accounts.actor(one.id) for one in accounts.accounts()}
-        self._province = database.records.province_of(UNITS[0])
+        self._actors = {one.login: accounts.get_actor(one.id) for one in accounts.list_accounts()}
+        self._province = database.records.get_province_of_unit(UNITS[0])
         rulebooks = load_and_store_rulebooks(settings, database)
         rulebook = choose_nomination_rulebook(rulebooks, self._candidature(0), self._province, self._at.date())
         self._rulebook = rulebook.only([MERIT])
@@ -75,18 +75,18 @@ class Proposals:
 
     def record(self, number: int) -> NominationCase:
         """Record a proposal, and return the input of its workflow."""
-        wanted = self._candidature(number)
-        draft = draft_nomination(wanted, self._province, self._rulebook, self._at)
-        draft = replace(draft, route=resolve_candidature_route(wanted, self._rulebook.award(MERIT)))
-        request = Propose(self._actors[wanted.unit_id], SUMMARY, self._dossier)
-        step = request.step(draft, request.to_act(f"december-{number}", self._at), self._rulebook)
+        candidature = self._candidature(number)
+        draft = build_initial_nomination(candidature, self._province, self._rulebook, self._at)
+        draft = replace(draft, route=resolve_candidature_route(candidature, self._rulebook.award(MERIT)))
+        request = Propose(self._actors[candidature.unit_id], SUMMARY, self._dossier)
+        step = request.validate_and_apply(draft, request.to_act(f"december-{number}", self._at), self._rulebook)
         self._database.register.record_nomination(step)
-        return NominationCase(self._database.records.nomination(draft.id), self._rulebook)
+        return NominationCase(self._database.records.get_nomination(draft.id), self._rulebook)
 
 
-async def _start_all(client: Client, starts: Starts, cases: list[NominationCase]) -> None:
+async def _start_all(client: Client, starts: StartOptionsBuilder, cases: list[NominationCase]) -> None:
     """Start the cases' workflows, and wait until the worker has run the last one."""
-    options = [await starts.options(case.nomination.chain, case) for case in cases]
+    options = [await starts.build_options(case.nomination.chain, case) for case in cases]
     *_, last = await asyncio.gather(
         *(
             client.start_workflow("NominationWorkflow", case, **its_options)
@@ -104,7 +104,7 @@ async def fill(installation: Installation, count: int) -> None:
         with Database.connect(settings.database_url) as database:
             proposals = Proposals(settings, database, _upload_dossier(world.base_url))
             client = await connect_from_settings(settings, read_payload_keys(settings), rules=database.rulebooks)
-            starts = Starts(client)
+            starts = StartOptionsBuilder(client)
             for first in range(len(filled_cases(home)), count, AT_ONCE):
                 numbers = range(first, min(first + AT_ONCE, count))
                 cases = [proposals.record(number) for number in numbers]
@@ -119,7 +119,7 @@ async def fill(installation: Installation, count: int) -> None:
 
 def _upload_dossier(base_url: str) -> Dossier:
     with Site(base_url, PASSWORD) as site:
-        uploads = [site.person(UNITS[0]).upload(f"{kind}.txt", kind, kind) for kind in KINDS]
+        uploads = [site.get_signed_in_user(UNITS[0]).upload_document(f"{kind}.txt", kind, kind) for kind in KINDS]
     return TypeAdapter(Dossier).validate_python(uploads)
 
 

@@ -11,8 +11,8 @@ from bench.postgres_cluster import Cluster
 from bench.world import prepare, settings
 from suyton.adapters.payloads.keys import create_key_file
 from suyton.adapters.persistence.database import Database
-from suyton.process import free_port
-from tests.factories.registers import QUICK_HASHER
+from suyton.process import find_free_port
+from tests.factories.databases import QUICK_HASHER
 
 SHAPE = Workload(blocs=17, units=30, members=15)
 KEYS_FILE = "payload.keys"
@@ -49,7 +49,7 @@ def installed(home: Path, postgres_settings: tuple[str, ...]) -> Iterator[Instal
             "SUYTON_DATABASE_URL": url,
             "SUYTON_PAYLOAD_KEYS_FILE": str(keys),
             "SUYTON_PROVINCE_OVERLAY": "",
-            "SUYTON_METRICS_ADDRESS": f"127.0.0.1:{free_port()}",
+            "SUYTON_METRICS_ADDRESS": f"127.0.0.1:{find_free_port()}",
         }
         yield Installation(home, cluster, settings(home) | changed)
     finally:

@@ -31,10 +31,10 @@ from bench.process_tree import processor_seconds
 from bench.world import World, running_service
 from suyton.adapters.payloads.keys import PayloadKeys
 from suyton.demo import bloc_story, council_story
-from suyton.demo.player import Player
+from suyton.demo.player import StoryPlayer
 from suyton.demo.site import Site
 from suyton.demo.story_file import RoundScript
-from suyton.process import CannotStart, Instance
+from suyton.process import CannotStart, StateFolder
 from workflows.connection import connect
 
 CASES = 15_000
@@ -56,17 +56,17 @@ class Acts:
     """The length of the workflow history after each act."""
 
 
-def _score_nearly_all(player: Player, script: RoundScript) -> None:
+def _score_nearly_all(player: StoryPlayer, script: RoundScript) -> None:
     bloc_story.open_round(player, script)
     for candidate in script.candidates:
-        bloc_story.self_score(player, script, candidate)
+        bloc_story.submit_self_score(player, script, candidate)
     for candidate in script.candidates[:-2]:
-        bloc_story.cross_check(player, script, candidate)
+        bloc_story.submit_cross_check(player, script, candidate)
 
 
-def _make_cases(player: Player) -> None:
+def _make_cases(player: StoryPlayer) -> None:
     with ThreadPoolExecutor(2) as threads:
-        year = threads.submit(bloc_story.play_year, player, REPORTED, bloc_story.score_by_totals)
+        year = threads.submit(bloc_story.play_bloc_round, player, REPORTED, bloc_story.score_by_totals)
         list(threads.map(partial(_score_nearly_all, player), SCORED))
         year.result()
 
@@ -95,10 +95,10 @@ async def _fill_cache(installation: Installation, client: Client) -> int:
     return _read_cache(installation)["size"]
 
 
-async def _time_acts(installation: Installation, world: World, client: Client, player: Player) -> dict[str, Acts]:
+async def _time_acts(installation: Installation, world: World, client: Client, player: StoryPlayer) -> dict[str, Acts]:
     """Time acts on cold and warm cases alternately, so that both see the same machine load."""
     pids = world.pids | {"PostgreSQL": installation.cluster.pid}
-    kinds = {f"{noun}, {state}": Acts() for noun in ("nomination", "round") for state in ("cold", "warm")}
+    kinds = {f"{case_type}, {state}": Acts() for case_type in ("nomination", "round") for state in ("cold", "warm")}
 
     async def time_act(acts: Acts, case: str, act: Callable[[], object]) -> None:
         before = processor_seconds(pids)
@@ -108,16 +108,16 @@ async def _time_acts(installation: Installation, world: World, client: Client, p
         acts.events.append((await client.get_workflow_handle(case).describe()).history_length)
 
     # The first act of each kind in a process compiles its SQL statements, and is not counted.
-    for place, nomination in enumerate(bloc_story.nomination_ids(REPORTED)):
+    for place, nomination in enumerate(bloc_story.list_nomination_ids(REPORTED)):
         case, state = f"nomination:{nomination}", ("cold", "warm")[place % 2]
         if state == "warm":
             await client.get_workflow_handle(case).query("known")
         acts = kinds[f"nomination, {state}"] if place >= 2 else Acts()
-        await time_act(acts, case, partial(council_story.appraise, player, nomination))
+        await time_act(acts, case, partial(council_story.pass_appraisal, player, nomination))
     for place, script in enumerate(SCORED):
         for state, candidate in zip(("cold", "warm"), script.candidates[-2:], strict=True):
             acts = kinds[f"round, {state}"] if place else Acts()
-            check = partial(bloc_story.cross_check, player, script, candidate)
+            check = partial(bloc_story.submit_cross_check, player, script, candidate)
             await time_act(acts, f"round:{script.id}", check)
     return kinds
 
@@ -182,13 +182,13 @@ def report(arguments: Sequence[str]) -> None:
     add("--dir", type=Path, default=Path("var/december"), help="keeps the cases (%(default)s)")
     add("--cases", type=at_least(1), default=CASES, help="how many at least (%(default)s)")
     add("--fill-only", action="store_true", help="measure nothing")
-    asked = parser.parse_args(arguments)
+    args = parser.parse_args(arguments)
     if lack := lack_of_cluster():
         sys.exit(f"This needs PostgreSQL: {lack}.")
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # stop the servers on the way out
     try:
-        with Instance.claim(asked.dir.resolve()) as folder:
-            _fill_and_measure(folder.home, asked.cases, fills_only=asked.fill_only)
+        with StateFolder.create_and_lock(args.dir.resolve()) as folder:
+            _fill_and_measure(folder.home, args.cases, fills_only=args.fill_only)
     except CannotStart as error:
         sys.exit(str(error))
     except KeyboardInterrupt:

@@ -19,13 +19,13 @@ from typing import Self, cast
 from urllib.parse import unquote, urlsplit
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.letters import KEPT, Letter
-from suyton.adapters.persistence.transactions import read_all
+from suyton.adapters.persistence.email_store import EMAIL_RETENTION, Letter
+from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.adapters.rules import RulePacks
-from suyton.domain.audit import sum_of
+from suyton.domain.audit import hash_user_input
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import is_working_day
-from suyton.domain.letters import ADDRESS, LetterTopic, MailWish, Rhythm
+from suyton.domain.email_preferences import EMAIL_ADDRESS_PATTERN, EmailFrequency, EmailPreferences, EmailTopic
 from suyton.domain.task import Task
 from suyton.ports import PostAway
 from suyton.settings import Settings
@@ -33,9 +33,9 @@ from suyton.wording import Wording
 
 MAX_ITEMS_PER_TOPIC = 20
 """How many items an e-mail lists per topic; the rest are only counted."""
-SOON = timedelta(days=3)
-PATIENCE_SECONDS = 30
-PLAIN = policy.SMTP.clone(cte_type="7bit")
+DUE_SOON_WINDOW = timedelta(days=3)
+TIMEOUT_SECONDS = 30
+SEVEN_BIT_POLICY = policy.SMTP.clone(cte_type="7bit")
 """7-bit encoding, which also passes servers without 8BITMIME."""
 FREE_TEXT_FACTS = frozenset({"reason", "question", "answer"})
 """The facts of a notice that hold free text, which e-mails leave out."""
@@ -48,34 +48,31 @@ class SmtpServer:
     url: str
     sender: str
 
-    def send(self, letter: EmailMessage) -> None:
-        """Send one e-mail.
-
-        SMTPRecipientsRefused and SMTPDataError concern only this e-mail; other errors affect all.
-        """
+    def send_email(self, message: EmailMessage) -> None:
+        """Send one e-mail. SMTPRecipientsRefused and SMTPDataError concern only it; other errors affect all."""
         parts = urlsplit(self.url)
-        host, port, trusted = parts.hostname or "", parts.port or 0, ssl.create_default_context()
+        host, port, tls_context = parts.hostname or "", parts.port or 0, ssl.create_default_context()
         with (
-            smtplib.SMTP_SSL(host, port, timeout=PATIENCE_SECONDS, context=trusted)
+            smtplib.SMTP_SSL(host, port, timeout=TIMEOUT_SECONDS, context=tls_context)
             if parts.scheme == "smtps"
-            else smtplib.SMTP(host, port, timeout=PATIENCE_SECONDS)
+            else smtplib.SMTP(host, port, timeout=TIMEOUT_SECONDS)
         ) as server:
             server.ehlo()
             if parts.scheme == "smtp" and (parts.username or server.has_extn("starttls")):
                 # Never send a password in clear text: this fails if the server lacks TLS.
-                server.starttls(context=trusted)
+                server.starttls(context=tls_context)
             if parts.username:
                 server.login(unquote(parts.username), unquote(parts.password or ""))
-            server.send_message(letter)
+            server.send_message(message)
 
 
 def _short_hash(*parts: object) -> str:
-    return sum_of(*parts)[:16]
+    return hash_user_input(*parts)[:16]
 
 
-def _task_id(part: LetterTopic, task: Task) -> str:
+def _hash_task(topic: EmailTopic, task: Task) -> str:
     """Hash a task, so that it counts as new if it recurs, gets a new deadline or becomes due."""
-    return _short_hash(part, task.subject, task.act, task.scope_id, task.since, task.until)
+    return _short_hash(topic, task.subject, task.act, task.scope_id, task.since, task.until)
 
 
 class SmtpMailer:
@@ -92,154 +89,154 @@ class SmtpMailer:
         self._mailbox = mailbox
 
     @classmethod
-    def of(cls, settings: Settings, database: Database) -> Self:
-        """Build the mailer from the settings."""
-        mailbox = SmtpServer(settings.smtp_url, settings.mail_from) if settings.smtp_url else None
-        return cls(database, settings.public_url, mailbox, settings.province_overlay)
+    def from_settings(cls, settings: Settings, database: Database) -> Self:
+        smtp_server = SmtpServer(settings.smtp_url, settings.mail_from) if settings.smtp_url else None
+        return cls(database, settings.public_url, smtp_server, settings.province_overlay)
 
     def deliver(self, day: date) -> int:
         """Send this day's morning e-mails and return their number; raises PostAway."""
-        return self._deliver(Rhythm.MORNING, day)
+        return self._send_emails_for_frequency(EmailFrequency.MORNING, day)
 
     def hurry(self, day: date) -> int:
-        """Retry deferred e-mails, send the immediate ones, and return their number.
-
-        Raises PostAway.
-        """
+        """Retry deferred e-mails, send the immediate ones, and return their number; raises PostAway."""
         sent = 0
-        for letter, wish in self._database.letters.put_off(day):
-            again = self._send_email(letter, wish)
-            self._database.letters.note(again)
-            sent += not again.is_put_off
-        return sent + self._deliver(Rhythm.AT_ONCE, day)
+        for email, preferences in self._database.letters.list_deferred_emails(day):
+            retried = self._send_email(email, preferences)
+            self._database.letters.record_sent_email(retried)
+            sent += not retried.is_deferred
+        return sent + self._send_emails_for_frequency(EmailFrequency.AT_ONCE, day)
 
-    def _deliver(self, rhythm: Rhythm, day: date) -> int:
+    def _send_emails_for_frequency(self, rhythm: EmailFrequency, day: date) -> int:
         sent, database = 0, self._database
-        is_open = cache(partial(self._is_working_day, day))
-        for wish in database.letters.wanted(rhythm):
-            if not is_open(database.people.person(wish.account_id).province_id):
+        is_workday = cache(partial(self._is_working_day, day))
+        for preferences in database.letters.list_preferences_by_rhythm(rhythm):
+            if not is_workday(database.people.get_person(preferences.account_id).province_id):
                 continue
-            before = self._database.letters.written(wish.account_id)
-            of_the_day = {one.rhythm for one in before if one.day == day}
-            if rhythm is Rhythm.MORNING and rhythm in of_the_day:
+            earlier_emails = self._database.letters.list_sent_emails(preferences.account_id)
+            rhythms_today = {one.rhythm for one in earlier_emails if one.day == day}
+            if rhythm is EmailFrequency.MORNING and rhythm in rhythms_today:
                 continue
-            if letter := self._compose_email(wish, rhythm, day, before):
-                self._database.letters.note(self._send_email(letter, wish))
+            if email := self._compose_email(preferences, rhythm, day, earlier_emails):
+                self._database.letters.record_sent_email(self._send_email(email, preferences))
                 sent += 1
         return sent
 
     @cached_property
-    def _packs(self) -> RulePacks:
+    def _rule_packs(self) -> RulePacks:
         return RulePacks.load(overlay=self._overlay)
 
     def _is_working_day(self, day: date, province_id: str) -> bool:
-        """Check the day against the current calendar, including the province's own days."""
-        own = self._database.rulebooks.own(self._database.records.province(province_id).id)
-        days = self._packs.calendar.with_own(own.days)
-        rulebook = self._packs.packs()[-1]
+        """Return whether it is a working day in the current calendar, including the province's own days."""
+        own = self._database.rulebooks.get_province_rules(self._database.records.get_province(province_id).id)
+        days = self._rule_packs.calendar.apply_day_overrides(own.days)
+        rulebook = self._rule_packs.packs()[-1]
         return is_working_day(day, replace(rulebook, days_off=days.days_off, days_worked=days.days_worked))
 
-    def _compose_email(self, wish: MailWish, rhythm: Rhythm, day: date, before: Sequence[Letter]) -> Letter | None:
+    def _compose_email(
+        self, preferences: EmailPreferences, rhythm: EmailFrequency, day: date, earlier_emails: Sequence[Letter]
+    ) -> Letter | None:
         """Compose a user's e-mail, or return None if there is nothing to report."""
         now = datetime.now(UTC)
         # An e-mail that was still deferred at the end of its day never arrived.
-        arrived = [one for one in before if one.day == day or not one.is_put_off]
+        arrived = [one for one in earlier_emails if one.day == day or not one.is_deferred]
         reported = {id_ for one in arrived for id_ in one.reported or ()}
         older = (one.text.splitlines() for one in arrived if one.reported is None)
         known_by_text = Counter(line.removeprefix("- ") for lines in older for line in lines)
-        person = self._database.accounts.actor(wish.account_id)
+        person = self._database.accounts.get_actor(preferences.account_id)
 
-        def unreported(part: LetterTopic, items: Mapping[str, str]) -> Iterator[str]:
+        def iter_ids_to_report(topic: EmailTopic, items: Mapping[str, str]) -> Iterator[str]:
             """Yield the ids to report: every task in the morning, anything else once."""
-            is_daily = rhythm is Rhythm.MORNING and part is not LetterTopic.NEWS
+            is_daily = rhythm is EmailFrequency.MORNING and topic is not EmailTopic.NEWS
             for id_, line in items.items():
                 if is_daily or (id_ not in reported and known_by_text[line] <= 0):
                     yield id_
                 elif id_ not in reported:
                     known_by_text[line] -= 1
 
-        news = dict(self._collect_topics(wish, person, wish.of(rhythm), now))
-        ids = {part: [*unreported(part, items)] for part, items in news.items()}
-        parts = {part: [news[part][id_] for id_ in new] for part, new in ids.items()}
+        news = dict(self._collect_lines_by_topic(preferences, person, preferences.list_topics_sent_at(rhythm), now))
+        ids = {topic: [*iter_ids_to_report(topic, items)] for topic, items in news.items()}
+        parts = {topic: [news[topic][id_] for id_ in new] for topic, new in ids.items()}
         if not any(parts.values()):
             return None
-        text = "\n".join(self._lines(wish, person.name, parts))
-        first, lines = next((part, lines) for part, lines in parts.items() if lines)
-        subject = self._wording.say(wish.language, f"mail.subject_{first}", count=len(lines))
-        every = tuple(id_ for new in ids.values() for id_ in new)
-        return Letter(person.account_id, day, subject, text, now, rhythm, reported=every)
+        text = "\n".join(self._format_email_body(preferences, person.name, parts))
+        first, lines = next((topic, lines) for topic, lines in parts.items() if lines)
+        subject = self._wording.say(preferences.language, f"mail.subject_{first}", count=len(lines))
+        all_ids = tuple(id_ for new in ids.values() for id_ in new)
+        return Letter(person.account_id, day, subject, text, now, rhythm, reported=all_ids)
 
-    def _collect_topics(
-        self, wish: MailWish, person: Actor, topics: Collection[LetterTopic], now: datetime
-    ) -> Iterator[tuple[LetterTopic, dict[str, str]]]:
+    def _collect_lines_by_topic(
+        self, preferences: EmailPreferences, person: Actor, topics: Collection[EmailTopic], now: datetime
+    ) -> Iterator[tuple[EmailTopic, dict[str, str]]]:
         """Yield each wanted topic with its lines of text, keyed by the id of the task or notice."""
-        records, say = self._database.records, partial(self._wording.say, wish.language)
-        todos = [one.task for one in records.todos(person, now) if not one.agencies]
-        soon = {one for one in todos if one.until and one.until < now + SOON}
-        if LetterTopic.DUE in topics:
+        records, say = self._database.records, partial(self._wording.say, preferences.language)
+        todos = [one.task for one in records.list_todos(person, now) if not one.agencies]
+        soon = {one for one in todos if one.until and one.until < now + DUE_SOON_WINDOW}
+        if EmailTopic.DUE in topics:
             due = {
-                _task_id(LetterTopic.DUE, one): say(
-                    "mail.by", act=self._act(wish, one), title=one.title, until=one.until
+                _hash_task(EmailTopic.DUE, one): say(
+                    "mail.by", act=self._format_task_label(preferences, one), title=one.title, until=one.until
                 )
                 for one in todos
                 if one in soon
             }
-            yield LetterTopic.DUE, due
-        if LetterTopic.WAITING in topics:
+            yield EmailTopic.DUE, due
+        if EmailTopic.WAITING in topics:
             waiting = {
-                _task_id(LetterTopic.WAITING, one): say(
-                    "mail.until", act=self._act(wish, one), title=one.title, until=one.until
+                _hash_task(EmailTopic.WAITING, one): say(
+                    "mail.until", act=self._format_task_label(preferences, one), title=one.title, until=one.until
                 )
                 if one.until
-                else f"{self._act(wish, one)}: {one.title}"
+                else f"{self._format_task_label(preferences, one)}: {one.title}"
                 for one in todos
-                if one not in soon or LetterTopic.DUE not in topics
-                if wish.waiting is Rhythm.MORNING or one.since > wish.chosen_at
+                if one not in soon or EmailTopic.DUE not in topics
+                if preferences.waiting is EmailFrequency.MORNING or one.since > preferences.chosen_at
             }
-            yield LetterTopic.WAITING, waiting
-        if LetterTopic.NEWS in topics:
-            since = max(wish.chosen_at, now - KEPT)
-            notices = read_all(partial(records.notices, person, now, since=since))
+            yield EmailTopic.WAITING, waiting
+        if EmailTopic.NEWS in topics:
+            since = max(preferences.chosen_at, now - EMAIL_RETENTION)
+            notices = iterate_all_items(partial(records.list_notices, person, now, since=since))
             news = {
-                _short_hash(one.key): say(f"notice.{one.code}", **self._redact_free_text(wish, one.told))
+                _short_hash(one.key): say(f"notice.{one.code}", **self._redact_free_text(preferences, one.told))
                 for one in notices
             }
-            yield LetterTopic.NEWS, news
+            yield EmailTopic.NEWS, news
 
-    def _lines(self, wish: MailWish, name: str, parts: Mapping[LetterTopic, Sequence[str]]) -> Iterator[str]:
-        say = partial(self._wording.say, wish.language)
+    def _format_email_body(
+        self, preferences: EmailPreferences, name: str, lines_by_topic: Mapping[EmailTopic, Sequence[str]]
+    ) -> Iterator[str]:
+        say = partial(self._wording.say, preferences.language)
         yield say("mail.greeting", name=name)
-        for part, lines in parts.items():
+        for topic, lines in lines_by_topic.items():
             if lines:
-                yield from ("", say(f"mail.{part}"), *(f"- {one}" for one in lines[:MAX_ITEMS_PER_TOPIC]))
+                yield from ("", say(f"mail.{topic}"), *(f"- {one}" for one in lines[:MAX_ITEMS_PER_TOPIC]))
             if len(lines) > MAX_ITEMS_PER_TOPIC:
                 yield say("mail.more", count=len(lines) - MAX_ITEMS_PER_TOPIC)
         yield from ("", say("mail.open", address=f"{self._at}/tasks"))
         yield say("mail.change", address=f"{self._at}/account")
 
-    def _act(self, wish: MailWish, one: Task) -> str:
-        short = self._wording.term(wish.language, "todo", one.act)
-        return short if short != one.act else self._wording.term(wish.language, "act", one.act)
+    def _format_task_label(self, preferences: EmailPreferences, task: Task) -> str:
+        short = self._wording.get_label(preferences.language, "todo", task.act)
+        return short if short != task.act else self._wording.get_label(preferences.language, "act", task.act)
 
-    def _redact_free_text(self, wish: MailWish, facts: Mapping[str, str]) -> Mapping[str, str]:
-        inside = self._wording.say(wish.language, "mail.inside")
-        return {name: inside if name in FREE_TEXT_FACTS else value for name, value in facts.items()}
+    def _redact_free_text(self, preferences: EmailPreferences, facts: Mapping[str, str]) -> Mapping[str, str]:
+        placeholder = self._wording.say(preferences.language, "mail.inside")
+        return {name: placeholder if name in FREE_TEXT_FACTS else value for name, value in facts.items()}
 
-    def _send_email(self, letter: Letter, wish: MailWish) -> Letter:
+    def _send_email(self, email: Letter, preferences: EmailPreferences) -> Letter:
         if self._mailbox is None:
-            return letter
-        if not ADDRESS.fullmatch(wish.address):
-            return replace(letter, refusal="553 mailbox name not allowed")
-        message = EmailMessage(PLAIN)
-        message["From"], message["To"] = self._mailbox.sender, wish.address
-        message["Subject"], message["Date"] = letter.subject, format_datetime(letter.sent_at)
+            return email
+        if not EMAIL_ADDRESS_PATTERN.fullmatch(preferences.address):
+            return replace(email, refusal="553 mailbox name not allowed")
+        message = EmailMessage(SEVEN_BIT_POLICY)
+        message["From"], message["To"] = self._mailbox.sender, preferences.address
+        message["Subject"], message["Date"] = email.subject, format_datetime(email.sent_at)
         # A stable Message-ID, so that an e-mail that is sent twice is shown once.
-        host, text = urlsplit(self._at).hostname, _short_hash(letter.text, letter.reported)
-        message["Message-ID"] = f"<{letter.day}.{text}.{letter.account_id}@{host}>"
+        host, text = urlsplit(self._at).hostname, _short_hash(email.text, email.reported)
+        message["Message-ID"] = f"<{email.day}.{text}.{email.account_id}@{host}>"
         message["Auto-Submitted"] = "auto-generated"
-        message.set_content(letter.text)
+        message.set_content(email.text)
         try:
-            self._mailbox.send(message)
+            self._mailbox.send_email(message)
         except smtplib.SMTPRecipientsRefused as refused:
             (code, reply), *_ = refused.recipients.values()
         except smtplib.SMTPDataError as refused:
@@ -247,5 +244,5 @@ class SmtpMailer:
         except (smtplib.SMTPException, OSError) as error:
             raise PostAway(type(error).__name__) from error
         else:
-            return replace(letter, refusal="")
-        return replace(letter, refusal=f"{code} {reply.decode(errors='replace')}")
+            return replace(email, refusal="")
+        return replace(email, refusal=f"{code} {reply.decode(errors='replace')}")

@@ -15,7 +15,7 @@ from ipaddress import IPv6Address, IPv6Network, ip_address
 import anyio
 import httpcore
 
-PATIENCE_SECONDS = 20
+TIMEOUT_SECONDS = 20
 """The timeout of the whole request, however slowly the response arrives."""
 
 NAT64_PREFIX = IPv6Network("64:ff9b::/96")
@@ -34,10 +34,10 @@ class DeliveryResult:
     headers: Mapping[str, str] = field(default_factory=dict)
 
     @property
-    def is_taken(self) -> bool:
+    def is_accepted(self) -> bool:
         return self.said.startswith("2")
 
-    def rest(self, at: datetime) -> timedelta:
+    def parse_retry_after(self, at: datetime) -> timedelta:
         """Return the delay that `Retry-After` asks for, in seconds or as a date (RFC 9110, 10.2.3)."""
         retry_after = self.headers.get("retry-after", "")
         if self.said not in {"429", "503"} or not retry_after:
@@ -56,16 +56,16 @@ class PublicSender:
     def __init__(self, *, inside: bool = False) -> None:
         self._inside = inside
 
-    async def post(self, address: str, headers: Mapping[str, str], body: bytes) -> DeliveryResult:
+    async def post_request(self, url: str, headers: Mapping[str, str], body: bytes) -> DeliveryResult:
         """POST the body and return the outcome. Network errors are returned, not raised."""
-        if not self._inside and not address.lower().startswith("https:"):
+        if not self._inside and not url.lower().startswith("https:"):
             return DeliveryResult("plain")
         backend = None if self._inside else _PublicOnlyBackend()
         try:
             async with (
-                asyncio.timeout(PATIENCE_SECONDS),
+                asyncio.timeout(TIMEOUT_SECONDS),
                 httpcore.AsyncConnectionPool(network_backend=backend) as pool,
-                pool.stream("POST", address, headers=[*headers.items()], content=body) as response,
+                pool.stream("POST", url, headers=[*headers.items()], content=body) as response,
             ):
                 # Headers may contain any byte (RFC 9110, 5.5).
                 response_headers = {
@@ -93,12 +93,12 @@ class _PublicOnlyBackend(httpcore.AnyIOBackend):
     ) -> httpcore.AsyncNetworkStream:
         found = await anyio.getaddrinfo(host, port, proto=6)
         addresses = [str(where[0]) for *_, where in found]
-        if not addresses or not all(map(is_public, addresses)):
+        if not addresses or not all(map(is_public_ip, addresses)):
             raise PrivateAddress(host)
         return await super().connect_tcp(addresses[0], port, timeout, local_address, socket_options)
 
 
-def is_public(address: str) -> bool:
+def is_public_ip(address: str) -> bool:
     """Return whether an IP address is a public unicast address with no IPv4 address embedded."""
     ip = ip_address(address.partition("%")[0])
     if isinstance(ip, IPv6Address) and (ip.ipv4_mapped or ip.sixtofour or ip.teredo or ip in NAT64_PREFIX):

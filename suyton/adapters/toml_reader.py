@@ -8,8 +8,6 @@ from typing import NoReturn
 
 
 class DataFileFault(Exception):
-    """A data file is invalid. Names the file, the key, the problem and what is allowed."""
-
     def __init__(self, file: str, key: str, problem: str, allowed: str) -> None:
         self.file = file
         self.key = key
@@ -19,7 +17,7 @@ class DataFileFault(Exception):
 
 
 class Section:
-    """One table of a TOML file, with typed getters. `finish` rejects keys that were never read."""
+    """A TOML table with typed getters, which raise DataFileFault for an invalid value."""
 
     def __init__(self, file: str, path: str, values: Mapping[str, object]) -> None:
         self.file = file
@@ -28,8 +26,7 @@ class Section:
         self._read_keys: dict[str, None] = {}
 
     @classmethod
-    def read(cls, file: Path) -> "Section":
-        """Read a whole file; raise DataFileFault if it is unreadable or not TOML."""
+    def from_toml_file(cls, file: Path) -> "Section":
         name = f"{file.parent.name}/{file.name}"
         try:
             values = tomllib.loads(file.read_text("utf-8-sig"))
@@ -39,85 +36,80 @@ class Section:
             raise DataFileFault(name, "(file)", "cannot be read", "a readable file") from error
         return cls(name, "", values)
 
-    def key(self, name: str) -> str:
-        """Return the dotted path of a key, for error messages."""
+    def format_key_path(self, name: str) -> str:
         return f"{self.path}.{name}" if self.path else name
 
-    def fault(self, name: str, problem: str, allowed: str) -> NoReturn:
-        """Raise DataFileFault for this key."""
-        raise DataFileFault(self.file, self.key(name), problem, allowed)
+    def raise_invalid_key(self, name: str, problem: str, allowed: str) -> NoReturn:
+        raise DataFileFault(self.file, self.format_key_path(name), problem, allowed)
 
-    def names(self) -> tuple[str, ...]:
-        """List the keys of this table."""
+    def list_keys(self) -> tuple[str, ...]:
         return tuple(self._values)
 
-    def has(self, name: str) -> bool:
+    def has_key(self, name: str) -> bool:
         return name in self._values
 
-    def value(self, name: str, allowed: str) -> object:
-        """Return the raw value of a required key."""
+    def get_raw_value(self, name: str, allowed: str) -> object:
         self._read_keys[name] = None
         if name not in self._values:
-            self.fault(name, "is missing", allowed)
+            self.raise_invalid_key(name, "is missing", allowed)
         return self._values[name]
 
-    def text(self, name: str, default: str | None = None) -> str:
+    def get_text(self, name: str, default: str | None = None) -> str:
         """Return a non-blank string. The key is optional if there is a default."""
         allowed = "a text that is not blank"
-        if default is not None and not self.has(name):
+        if default is not None and not self.has_key(name):
             self._read_keys[name] = None
             return default
-        value = self.value(name, allowed)
+        value = self.get_raw_value(name, allowed)
         if not isinstance(value, str) or not value.strip():
-            self.fault(name, f"is {value!r}", allowed)
+            self.raise_invalid_key(name, f"is {value!r}", allowed)
         return value
 
-    def flag(self, name: str) -> bool:
-        value = self.value(name, "true or false")
+    def get_bool(self, name: str) -> bool:
+        value = self.get_raw_value(name, "true or false")
         if not isinstance(value, bool):
-            self.fault(name, f"is {value!r}", "true or false")
+            self.raise_invalid_key(name, f"is {value!r}", "true or false")
         return value
 
-    def day(self, name: str) -> date:
-        """Return a date without a time, such as 2024-01-01."""
-        value = self.value(name, "a date such as 2024-01-01")
+    def get_date(self, name: str) -> date:
+        value = self.get_raw_value(name, "a date such as 2024-01-01")
         if not isinstance(value, date) or isinstance(value, datetime):
-            self.fault(name, f"is {value!r}", "a date such as 2024-01-01")
+            self.raise_invalid_key(name, f"is {value!r}", "a date such as 2024-01-01")
         return value
 
-    def section(self, name: str) -> "Section":
-        value = self.value(name, "a table")
+    def get_table(self, name: str) -> "Section":
+        value = self.get_raw_value(name, "a table")
         if not isinstance(value, dict):
-            self.fault(name, f"is {value!r}", "a table")
-        return Section(self.file, self.key(name), value)
+            self.raise_invalid_key(name, f"is {value!r}", "a table")
+        return Section(self.file, self.format_key_path(name), value)
 
-    def sections(self, name: str) -> tuple["Section", ...]:
-        """Return the tables of a non-empty array of tables."""
-        value = self.value(name, "one or more tables")
+    def get_tables(self, name: str) -> tuple["Section", ...]:
+        value = self.get_raw_value(name, "one or more tables")
         if not isinstance(value, list) or not value or not all(isinstance(v, dict) for v in value):
-            self.fault(name, f"is {value!r}", "one or more tables")
-        return tuple(Section(self.file, f"{self.key(name)}[{place}]", table) for place, table in enumerate(value, 1))
+            self.raise_invalid_key(name, f"is {value!r}", "one or more tables")
+        return tuple(
+            Section(self.file, f"{self.format_key_path(name)}[{number}]", table)
+            for number, table in enumerate(value, 1)
+        )
 
-    def texts(self, name: str) -> tuple[str, ...]:
+    def get_texts(self, name: str) -> tuple[str, ...]:
         """Return a list of distinct, non-empty strings."""
         allowed = "a list of texts, each once"
-        value = self.value(name, allowed)
+        value = self.get_raw_value(name, allowed)
         if not isinstance(value, list) or not all(isinstance(text, str) and text for text in value):
-            self.fault(name, f"is {value!r}", allowed)
+            self.raise_invalid_key(name, f"is {value!r}", allowed)
         if len(set(value)) != len(value):
-            self.fault(name, "names one twice", allowed)
+            self.raise_invalid_key(name, "names one twice", allowed)
         return tuple(value)
 
-    def count(self, name: str) -> int:
-        """Return a positive integer."""
+    def get_positive_int(self, name: str) -> int:
         allowed = "a whole number from 1"
-        value = self.value(name, allowed)
+        value = self.get_raw_value(name, allowed)
         if not isinstance(value, int) or isinstance(value, bool) or value < 1:
-            self.fault(name, f"is {value!r}", allowed)
+            self.raise_invalid_key(name, f"is {value!r}", allowed)
         return value
 
-    def finish(self) -> None:
-        """Raise DataFileFault if the table has a key that was never read."""
+    def check_all_keys_read(self) -> None:
         for name in self._values:
             if name not in self._read_keys:
-                self.fault(name, "is not known here", ", ".join(self._read_keys) or "nothing")
+                self.raise_invalid_key(name, "is not known here", ", ".join(self._read_keys) or "nothing")

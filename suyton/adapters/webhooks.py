@@ -23,7 +23,7 @@ from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.audit_order import OrderedEntries, OrderedEntry
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.subscriptions import MOST_UNSENT, Receiver
+from suyton.adapters.persistence.subscriptions import MAX_UNSENT, Receiver
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.errors import Unknown
 from suyton.domain.event import Event
@@ -31,7 +31,7 @@ from suyton.domain.subscription import ChangeKey, Subscribe, Subscription, Subsc
 from suyton.ports import SendResult
 from suyton.settings import Settings
 
-AT_ONCE = 50
+EVENTS_PER_BATCH = 50
 GONE = "410"
 """The HTTP status by which a receiver unsubscribes."""
 
@@ -41,41 +41,36 @@ _JSON = TypeAdapter(Event)
 KeyedT = TypeVar("KeyedT", bound=Subscribe | ChangeKey)
 
 
-def with_fresh_key(request: KeyedT, closing: Secrets) -> KeyedT:
+def add_new_signing_key(request: KeyedT, secret_cipher: Secrets) -> KeyedT:
     """Return the request with a new Ed25519 key pair, the private key encrypted."""
-    signing_key = f"{_PRIVATE}{base64.b64encode(secrets.token_bytes(32)).decode()}"
+    signing_key = f"{_PRIVATE_KEY_PREFIX}{base64.b64encode(secrets.token_bytes(32)).decode()}"
     public = WebhookAsymmetricSigner(signing_key).public_key()
-    return replace(request, fresh_key=public, signing_key=closing.encrypt(signing_key))
+    return replace(request, fresh_key=public, signing_key=secret_cipher.encrypt(signing_key))
 
 
-_PRIVATE = "whsk_"
-"""The prefix of a private key.
-
-Older subscriptions hold one in place of the public key, from before signing keys were stored
-separately. It stays valid until it is rotated.
-"""
+_PRIVATE_KEY_PREFIX = "whsk_"
+"""Older subscriptions hold a private key in place of the public one, until rotated."""
 
 
-def public_keys(subscription: Subscription, at: datetime) -> tuple[str, ...]:
-    """List the public keys with which the receiver verifies our messages, newest first."""
+def list_public_keys(subscription: Subscription, at: datetime) -> tuple[str, ...]:
     return tuple(
-        WebhookAsymmetricSigner(one).public_key() if one.startswith(_PRIVATE) else one
-        for one in subscription.keys_at(at)
+        WebhookAsymmetricSigner(one).public_key() if one.startswith(_PRIVATE_KEY_PREFIX) else one
+        for one in subscription.list_valid_keys(at)
     )
 
 
-def shared_secrets(receiver: Receiver, closing: Secrets, at: datetime) -> tuple[str, ...]:
+def list_hmac_secrets(receiver: Receiver, secret_cipher: Secrets, at: datetime) -> tuple[str, ...]:
     """List the HMAC secrets for receivers that cannot verify public keys, newest first.
 
     Each is derived from a signing key. Whoever has it can forge messages to this receiver.
     """
-    return tuple(_shared_secret(one) for one in _decrypt_signing_keys(receiver, closing, at))
+    return tuple(_derive_hmac_secret(one) for one in _decrypt_signing_keys(receiver, secret_cipher, at))
 
 
-def _shared_secret(signing_key: str) -> str:
-    seed = base64.b64decode(signing_key.removeprefix(_PRIVATE), validate=True)
-    made = hmac.digest(seed, b"v1", "sha256")
-    return f"whsec_{base64.b64encode(made).decode()}"
+def _derive_hmac_secret(signing_key: str) -> str:
+    seed = base64.b64decode(signing_key.removeprefix(_PRIVATE_KEY_PREFIX), validate=True)
+    digest = hmac.digest(seed, b"v1", "sha256")
+    return f"whsec_{base64.b64encode(digest).decode()}"
 
 
 def _decrypt_signing_keys(receiver: Receiver, secret_cipher: Secrets, at: datetime) -> Iterator[str]:
@@ -83,65 +78,63 @@ def _decrypt_signing_keys(receiver: Receiver, secret_cipher: Secrets, at: dateti
 
     The receiver then rejects the messages, and an administrator rotates the key.
     """
-    for name in receiver.subscription.keys_at(at):
+    for name in receiver.subscription.list_valid_keys(at):
         with suppress(PayloadUnreadable):
             yield secret_cipher.decrypt(receiver.signing_keys.get(name, name))
 
 
-class Webhooks:
-    """Implements the `Courier` port: finds a subscription's new events and sends them."""
-
+class HttpWebhookSender:
     def __init__(
-        self, database: Database, public_url: str, outside: PublicSender, closing: Secrets | None = None
+        self, database: Database, public_url: str, http_sender: PublicSender, secret_cipher: Secrets | None = None
     ) -> None:
         self._order = database.order
         self._records = database.records
         self._subscriptions = database.subscriptions
         self._at = public_url
-        self._outside = outside
-        self._secret_cipher = closing or Secrets()
+        self._outside = http_sender
+        self._secret_cipher = secret_cipher or Secrets()
 
     @classmethod
-    def of(cls, settings: Settings, database: Database) -> Self:
-        """Build the webhook sender from the settings. Raises KeysFault."""
-        outside, closing = (PublicSender(inside=settings.webhooks_inside), Secrets(read_payload_keys(settings)))
-        return cls(database, settings.public_url, outside, closing)
+    def from_settings(cls, settings: Settings, database: Database) -> Self:
+        http_sender, secret_cipher = (
+            PublicSender(inside=settings.webhooks_inside),
+            Secrets(read_payload_keys(settings)),
+        )
+        return cls(database, settings.public_url, http_sender, secret_cipher)
 
     async def send(self, subscription_id: str) -> SendResult:
-        """Retry the failed deliveries that are due, then send the new events."""
-        receiver = await run_in_threadpool(self._receiver, subscription_id)
+        receiver = await run_in_threadpool(self._load_active_receiver, subscription_id)
         if receiver is None:
             return SendResult.OVER
         if receiver.rests_until and datetime.now(UTC) < receiver.rests_until:
             return SendResult.NOTHING
-        again = await run_in_threadpool(self._subscriptions.due, subscription_id, datetime.now(UTC))
-        for unsent in again:
-            answer = await self._deliver(receiver, unsent)
-            if ends := _find_reason_to_stop(answer):
-                return ends
+        due_retries = await run_in_threadpool(
+            self._subscriptions.list_events_due_for_retry, subscription_id, datetime.now(UTC)
+        )
+        for unsent in due_retries:
+            answer = await self._deliver_and_record(receiver, unsent)
+            if stop_reason := _find_reason_to_stop_sending(answer):
+                return stop_reason
         if receiver.subscription.stage is SubscriptionStage.UNPROVED:
-            return SendResult.SOME if again else SendResult.NOTHING
-        new, held_up = await run_in_threadpool(self._find_new_events, receiver)
-        for line in new.lines:
-            if line.chain in held_up:
+            return SendResult.SOME if due_retries else SendResult.NOTHING
+        new, blocked_chains = await run_in_threadpool(self._find_new_events, receiver)
+        for entry in new.lines:
+            if entry.chain in blocked_chains:
                 now = datetime.now(UTC)
-                await run_in_threadpool(self._subscriptions.queue_behind_earlier, subscription_id, line, now)
+                await run_in_threadpool(self._subscriptions.queue_behind_failed_event, subscription_id, entry, now)
                 continue
-            answer = await self._deliver(receiver, line)
-            if ends := _find_reason_to_stop(answer):
-                return ends
-            if not answer.is_taken:
-                held_up.add(line.chain)
-        await run_in_threadpool(self._subscriptions.passed, subscription_id, new.reached)
-        return SendResult.SOME if again or new.lines else SendResult.NOTHING
+            answer = await self._deliver_and_record(receiver, entry)
+            if stop_reason := _find_reason_to_stop_sending(answer):
+                return stop_reason
+            if not answer.is_accepted:
+                blocked_chains.add(entry.chain)
+        await run_in_threadpool(self._subscriptions.advance_log_position, subscription_id, new.reached)
+        return SendResult.SOME if due_retries or new.lines else SendResult.NOTHING
 
-    def _receiver(self, subscription_id: str) -> Receiver | None:
-        """Load the receiver, or return None if the subscription is unknown or closed.
-
-        Re-encrypts its signing keys with the current payload key, so that old keys can be removed.
-        """
+    def _load_active_receiver(self, subscription_id: str) -> Receiver | None:
+        """Load an open subscription, re-encrypting its signing keys so that old payload keys can be removed."""
         try:
-            receiver = self._subscriptions.receiver(subscription_id)
+            receiver = self._subscriptions.get_delivery_state(subscription_id)
         except Unknown:
             return None
         if receiver.subscription.is_closed:
@@ -158,43 +151,42 @@ class Webhooks:
     def _find_new_events(self, receiver: Receiver) -> tuple[OrderedEntries, set[str]]:
         """Return the receiver's next events, and the audit chains with undelivered events."""
         subscription, reached = receiver.subscription, receiver.reached
-        if reached >= self._order.last_public_position():  # fast path: polled every second
+        if reached >= self._order.get_last_public_position():  # fast path: polled every second
             return OrderedEntries((), reached), set()
-        held_up = self._subscriptions.count_undelivered(subscription.id)
-        if sum(held_up.values()) >= MOST_UNSENT:
-            return OrderedEntries((), reached), set(held_up)
-        visibility = self._records.visibility_of_centre(subscription.province_id)
+        undelivered = self._subscriptions.count_undelivered(subscription.id)
+        if sum(undelivered.values()) >= MAX_UNSENT:
+            return OrderedEntries((), reached), set(undelivered)
+        visibility = self._records.get_provincial_staff_visibility(subscription.province_id)
         filters = HistoryFilter(visible_to=visibility, tags=subscription.types)
-        return self._order.seen(reached, filters, AT_ONCE), set(held_up)
+        return self._order.list_visible_entries_after(reached, filters, EVENTS_PER_BATCH), set(undelivered)
 
-    async def _deliver(self, receiver: Receiver, line: OrderedEntry) -> DeliveryResult:
-        """Send one event, or the initial challenge, and record the result."""
-        id_, is_proof, now = receiver.subscription.id, line.place == 0, datetime.now(UTC)
-        answer = await (self._send_challenge(receiver, line) if is_proof else self._post_event(receiver, line))
+    async def _deliver_and_record(self, receiver: Receiver, entry: OrderedEntry) -> DeliveryResult:
+        id_, is_challenge, now = receiver.subscription.id, entry.place == 0, datetime.now(UTC)
+        answer = await (self._send_challenge(receiver, entry) if is_challenge else self._post_event(receiver, entry))
         if answer.said == GONE:
-            await run_in_threadpool(self._subscriptions.answer, id_, SubscriptionAct.LEAVE, now)
-        elif not answer.is_taken:
+            await run_in_threadpool(self._subscriptions.record_receiver_act, id_, SubscriptionAct.LEAVE, now)
+        elif not answer.is_accepted:
             now = datetime.now(UTC)
-            note, rest = self._subscriptions.record_failed_delivery, answer.rest(now)
-            await run_in_threadpool(note, id_, line, answer.said, now, rest)
-        elif is_proof:
-            await run_in_threadpool(self._subscriptions.answer, id_, SubscriptionAct.PROVE, now)
+            note, rest = self._subscriptions.record_failed_delivery, answer.parse_retry_after(now)
+            await run_in_threadpool(note, id_, entry, answer.said, now, rest)
+        elif is_challenge:
+            await run_in_threadpool(self._subscriptions.record_receiver_act, id_, SubscriptionAct.PROVE, now)
         else:
-            await run_in_threadpool(self._subscriptions.record_delivery, id_, line.place, now)
+            await run_in_threadpool(self._subscriptions.record_delivery, id_, entry.place, now)
         return answer
 
     async def _post_event(
-        self, receiver: Receiver, line: OrderedEntry, more: Mapping[str, str] | None = None
+        self, receiver: Receiver, entry: OrderedEntry, extra_headers: Mapping[str, str] | None = None
     ) -> DeliveryResult:
         subscription = receiver.subscription
-        body = _JSON.dump_json(line.event(self._at))
-        number, now = f"event-{line.place}", datetime.now(UTC)
+        body = _JSON.dump_json(entry.build_event(self._at))
+        number, now = f"event-{entry.place}", datetime.now(UTC)
         signatures = [
             signature
             for key in _decrypt_signing_keys(receiver, self._secret_cipher, now)
             for signature in (
                 WebhookAsymmetricSigner(key).sign(subscription.id, number, now, body),
-                Webhook(_shared_secret(key)).sign(number, now, body),
+                Webhook(_derive_hmac_secret(key)).sign(number, now, body),
             )
         ]
         headers = {
@@ -203,19 +195,19 @@ class Webhooks:
             "webhook-timestamp": str(int(now.timestamp())),
             "webhook-signature": " ".join(signatures),
         }
-        return await self._outside.post(subscription.address, headers | dict(more or {}), body)
+        return await self._outside.post_request(subscription.address, headers | dict(extra_headers or {}), body)
 
-    async def _send_challenge(self, receiver: Receiver, line: OrderedEntry) -> DeliveryResult:
+    async def _send_challenge(self, receiver: Receiver, entry: OrderedEntry) -> DeliveryResult:
         """Send a challenge, and verify that the endpoint answers it with the subscription's key."""
         challenge = base64.b64encode(secrets.token_bytes(32)).decode()
-        answer = await self._post_event(receiver, line, {"webhook-challenge": challenge})
-        if not answer.is_taken:
+        answer = await self._post_event(receiver, entry, {"webhook-challenge": challenge})
+        if not answer.is_accepted:
             return answer
         given, now = answer.headers.get("webhook-challenge-response", ""), datetime.now(UTC)
         subscription = receiver.subscription
         known: tuple[WebhookAsymmetric | Webhook, ...] = (
-            WebhookAsymmetric(subscription.id, list(public_keys(subscription, now))),
-            *map(Webhook, shared_secrets(receiver, self._secret_cipher, now)),
+            WebhookAsymmetric(subscription.id, list(list_public_keys(subscription, now))),
+            *map(Webhook, list_hmac_secrets(receiver, self._secret_cipher, now)),
         )
         for one in known:
             with suppress(WebhookVerificationError):
@@ -224,8 +216,7 @@ class Webhooks:
         return DeliveryResult("unproved")
 
 
-def _find_reason_to_stop(answer: DeliveryResult) -> SendResult | None:
-    """Return a result if sending must stop: the receiver unsubscribed or asked for a delay."""
+def _find_reason_to_stop_sending(answer: DeliveryResult) -> SendResult | None:
     if answer.said == GONE:
         return SendResult.OVER
-    return SendResult.NOTHING if answer.rest(datetime.now(UTC)) else None
+    return SendResult.NOTHING if answer.parse_retry_after(datetime.now(UTC)) else None

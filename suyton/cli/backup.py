@@ -24,7 +24,7 @@ from suyton.adapters.persistence import backup as copying
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import grant_service_role
 from suyton.cli.base import command, exit_on, var_option
-from suyton.process import CannotStart, Instance, database_url
+from suyton.process import CannotStart, StateFolder, build_sqlite_url
 from suyton.settings import Settings, SettingsFault
 
 DOCUMENTS = "documents"
@@ -58,7 +58,7 @@ class Stores:
             database = {MAIN_DATABASE: owner or service}
             return cls(temporal | database, settings.store_dir, service=service if owner else "")
         temporal = {"engine-1": f"sqlite:///{(home / 'temporal.db').absolute()}"}
-        return cls(temporal | {MAIN_DATABASE: database_url(home)}, home / DOCUMENTS, home)
+        return cls(temporal | {MAIN_DATABASE: build_sqlite_url(home)}, home / DOCUMENTS, home)
 
 
 @command
@@ -94,7 +94,7 @@ def create_backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
     """
     backup_dir, damaged = _copy_stores(stores, folder)
     with Database.connect(stores.databases[MAIN_DATABASE]) as database:
-        if database.records.is_ready():  # a database of another version is backed up too
+        if database.records.is_database_ready():  # a database of another version is backed up too
             database.note_backup(datetime.now(UTC))
     if keep_days:
         _prune_backups(folder, timedelta(days=keep_days))
@@ -107,12 +107,12 @@ def _copy_stores(stores: Stores, folder: Path, suffix: str = "") -> tuple[Path, 
     unfinished = backup_dir.with_suffix(UNFINISHED)
     unfinished.mkdir(mode=0o700, parents=True)
     try:
-        (unfinished / ABOUT).write_text(copying.describe(stores.databases[MAIN_DATABASE]), "utf-8")
+        (unfinished / ABOUT).write_text(copying.describe_database_contents(stores.databases[MAIN_DATABASE]), "utf-8")
         for name, url in stores.databases.items():
-            copying.copy(url, unfinished / name)
+            copying.back_up_database(url, unfinished / name)
         damaged: tuple[str, ...] = ()
         if stores.documents is not None:
-            damaged = FolderStore(stores.documents).copy_to(FolderStore(folder / DOCUMENTS))
+            damaged = FolderStore(stores.documents).copy_documents_to(FolderStore(folder / DOCUMENTS))
     except BaseException:  # a partial backup would keep a full disk full
         rmtree(unfinished, ignore_errors=True)
         raise
@@ -141,7 +141,7 @@ def verify_newest_backup(stores: Stores, folder: Path) -> int:
     backup_dir = _find_newest_backup(folder)
     sys.stdout.write(f"Checking {backup_dir}: {_describe_backup(backup_dir)}.\n")
     with (
-        copying.open_copy(backup_dir / MAIN_DATABASE, stores.databases[MAIN_DATABASE]) as url,
+        copying.restore_to_temp_database(backup_dir / MAIN_DATABASE, stores.databases[MAIN_DATABASE]) as url,
         Database.connect(url) as database,
     ):
         return verify_audit_log_and_documents(database, FolderStore(folder / DOCUMENTS))
@@ -167,11 +167,11 @@ def restore_backup(
     if without_temporal:
         stores = replace(stores, databases={MAIN_DATABASE: stores.databases[MAIN_DATABASE]})
     _check_backup_databases(stores, backup_dir, without_temporal=without_temporal)
-    with nullcontext() if stores.home is None else Instance.claim(stores.home):
+    with nullcontext() if stores.home is None else StateFolder.create_and_lock(stores.home):
         for name, url in stores.databases.items():
-            copying.check(backup_dir / name, url)
+            copying.check_backup_restorable(backup_dir / name, url)
         sys.stdout.write(
-            f"Replaces {copying.describe(stores.databases[MAIN_DATABASE])},\nby {_describe_backup(backup_dir)}.\n"
+            f"Replaces {copying.describe_database_contents(stores.databases[MAIN_DATABASE])},\nby {_describe_backup(backup_dir)}.\n"
         )
         if not (is_confirmed or not sys.stdin.isatty() or input("Go on? [y/N] ").lower() == "y"):
             raise CannotStart("Nothing was changed.")
@@ -184,7 +184,7 @@ def restore_backup(
         damaged: tuple[str, ...] = ()
         if stores.documents is not None:
             backed_up = FolderStore(backup_dir.parent / DOCUMENTS)
-            damaged = backed_up.copy_to(FolderStore(stores.documents), anew=True)
+            damaged = backed_up.copy_documents_to(FolderStore(stores.documents), overwrite=True)
         _replace_databases(stores, backup_dir, previous_dir, last_event)
     return _report_copies("Restored", stores, damaged)
 
@@ -207,7 +207,7 @@ def _read_last_event_position(url: str) -> int | None:
     """Return the position of the last event sent to other systems, or None if unreadable."""
     with Database.connect(url) as database:
         try:
-            return database.order.last_public_position()
+            return database.order.get_last_public_position()
         except SQLAlchemyError:
             return None
 

@@ -7,11 +7,11 @@ from pathlib import Path
 
 import click
 
-from suyton.adapters.evidence.case_file import CaseFileReport, NoCaseFile, examine
+from suyton.adapters.evidence.case_file import CaseFileReport, NoCaseFile, verify_case_file
 from suyton.cli.base import command, language_option, print_error
 from suyton.cli.terminal import make_printable
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.signatures import ENTERED_BY_OFFICE
+from suyton.domain.decision.signatures import OFFICE_ENTRY_TAGS
 from suyton.transparency.notes import Verifier
 from suyton.transparency.tree import ProofFault
 from suyton.wording import Language, Wording
@@ -25,9 +25,9 @@ def verify_case(file: Path, log_keys: Sequence[str], language: Language) -> int:
     wording = Wording.load()
     say = partial(wording.say, language)
     try:
-        keys = [Verifier.read(one) for one in log_keys]
+        keys = [Verifier.parse_public_key(one) for one in log_keys]
         with file.open("rb") as stream:
-            report = examine(stream, keys)
+            report = verify_case_file(stream, keys)
     except (NoCaseFile, OSError, ProofFault) as error:
         return print_error(say("case_file.unreadable", file=file, why=error))
     lines = [*_format_audit_entries(report, wording, language)]
@@ -43,11 +43,11 @@ def _format_audit_entries(report: CaseFileReport, wording: Wording, language: La
     yield wording.say(language, "case_file.of", lines=len(report.lines), files=report.files)
     for position, entry in report.lines:
         fields = entry.said
-        what = wording.term(language, "tag", str(fields["tag"]))
+        what = wording.get_label(language, "tag", str(fields["tag"]))
         reason = " ".join(str(fields.get("reason") or "").split())
         why = f": {reason}" if reason else ""
         who = fields.get("account_name") or fields["account_id"]
         facts = fields.get("facts")
-        if fields["tag"] in ENTERED_BY_OFFICE and isinstance(facts, dict):
-            what += f" ({wording.term(language, 'fact', 'signer')}: {facts.get('signer', '')})"
+        if fields["tag"] in OFFICE_ENTRY_TAGS and isinstance(facts, dict):
+            what += f" ({wording.get_label(language, 'fact', 'signer')}: {facts.get('signer', '')})"
         yield f"{position:>9}  {entry.at.astimezone(HANOI):%d/%m/%Y %H:%M}  {who}: {what}{why}"

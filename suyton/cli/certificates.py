@@ -9,8 +9,8 @@ from pathlib import Path
 import click
 
 from suyton.adapters.documents.configured import build_document_store
-from suyton.adapters.documents.laid_files import MirroredFiles
-from suyton.adapters.documents.signing.binding import CertificateBinder, find_problem
+from suyton.adapters.documents.mirrored_files import MirroredFiles
+from suyton.adapters.documents.signing.binding import CertificateBinder, find_certificate_problem
 from suyton.adapters.documents.signing.certificates import read_certificate
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.persistence.database import Database
@@ -20,7 +20,7 @@ from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.errors import DomainError, Unknown
-from suyton.settings import DatabaseSettings, SettingsFault, StoreSettings, name_of
+from suyton.settings import DatabaseSettings, SettingsFault, StoreSettings, to_env_var_name
 
 certificate = CommandGroup()
 province_option = click.option("--province", "province_id", required=True, help="Such as bac-kan.")
@@ -29,7 +29,7 @@ by_option = click.option("--by", "administrator", required=True, help="An admini
 
 @contextmanager
 def _connect_database(environ: Mapping[str, str]) -> Iterator[Database]:
-    """Connect, and exit with 2 on invalid settings or a refusal."""
+    """Connect to the database; exit with status 2 on invalid settings or a refusal."""
     with exit_on(SettingsFault), exit_on(DomainError, describe=format_refusal):
         url = DatabaseSettings.read(environ).database_url
         with Database.connect(url) as database:
@@ -37,9 +37,9 @@ def _connect_database(environ: Mapping[str, str]) -> Iterator[Database]:
 
 
 def _open_trust_store(database: Database, environ: Mapping[str, str]) -> TrustFolder:
-    """Open the store of trusted authorities. Raises SettingsFault if it is not configured."""
-    settings, folder = StoreSettings.read(environ), environ.get(name_of("trust_dir"))
-    uploaded = MirroredFiles(build_document_store(settings), database.centres.list_uploaded_files).folder
+    """Open the store of trusted certificate authorities; raise SettingsFault if it is not configured."""
+    settings, folder = StoreSettings.read(environ), environ.get(to_env_var_name("trust_dir"))
+    uploaded = MirroredFiles(build_document_store(settings), database.centres.list_uploaded_files).sync_folder
     return TrustFolder(Path(folder) if folder else None, uploaded, database.revocations)
 
 
@@ -65,12 +65,12 @@ def bind_certificate(environ: Mapping[str, str], holder: str, file: Path, provin
             trust, unchecked = TrustFolder(None), f"Its path was not validated. {error}"
         binder = CertificateBinder(trust, database.certificates, database.revocations)
         content = file.read_bytes()
-        asyncio.run(binder.bind(bound, content, actor, f"command:{found.fingerprint}"))
+        asyncio.run(binder.validate_and_bind(bound, content, actor, f"command:{found.fingerprint}"))
         until = found.valid_to.astimezone(HANOI)
         click.echo(f"{found.subject}: signs for {holder}, until {until:%Y-%m-%d}.")
         if unchecked:
             click.echo(unchecked)
-        elif problem := find_problem(content, trust):
+        elif problem := find_certificate_problem(content, trust):
             click.echo(f"It cannot sign yet. {format_refusal(problem)}")
 
 
@@ -100,7 +100,7 @@ def list_certificates(environ: Mapping[str, str], province_id: str) -> None:
 
 
 def _find_actor(database: Database, login_or_id: str) -> Actor:
-    for account in database.accounts.accounts():
+    for account in database.accounts.list_accounts():
         if login_or_id in {account.login, account.id}:
-            return database.accounts.actor(account.id)
+            return database.accounts.get_actor(account.id)
     raise Unknown(noun="account", id=login_or_id)

@@ -66,16 +66,16 @@ def client_command(action: Callable[..., int]) -> click.Command:
             ctx.terminal.print_message(str(error))
             return USAGE_ERROR
         except Refused as refusal:
-            ctx.terminal.print_message(say_refusal(refusal))
+            ctx.terminal.print_message(format_api_refusal(refusal))
             return REFUSED
         except NoAnswer as error:
-            ctx.terminal.print_message(ctx.terminal.say("no_answer", address=error.address))
+            ctx.terminal.print_message(ctx.terminal.format_message("no_answer", address=error.address))
             return REFUSED
 
     return run
 
 
-def say_refusal(refusal: Refused) -> str:
+def format_api_refusal(refusal: Refused) -> str:
     """Format a refusal, with a line for each invalid field."""
     field_errors = refusal.facts.items() if refusal.code == "request_invalid" else ()
     return "\n".join([refusal.sentence or str(refusal), *(f"  {at}: {why}" for at, why in field_errors)])
@@ -86,18 +86,18 @@ def _token_file_path(environ: Mapping[str, str]) -> Path:
 
 
 def _read_url_and_token(ctx: ClientContext) -> tuple[str, str]:
-    """Read them from the environment, else from the token file, in which the URL is optional."""
+    """Read the URL and token from the environment, else from the token file, in which the URL is optional."""
     url, token = ctx.url or ctx.environ.get(ADDRESS, ""), ctx.environ.get(TOKEN, "")
     terminal, file = ctx.terminal, _token_file_path(ctx.environ)
     if token:
         return url or LOCAL_URL, token
     if not file.is_file():
-        raise UsageFault(terminal.say("no_token", file=file, variable=TOKEN))
+        raise UsageFault(terminal.format_message("no_token", file=file, variable=TOKEN))
     if file.stat().st_mode & GROUP_AND_OTHER_BITS:
-        raise UsageFault(terminal.say("token_open", file=file))
+        raise UsageFault(terminal.format_message("token_open", file=file))
     words = file.read_text("utf-8").split()
     if not 1 <= len(words) <= 2:
-        raise UsageFault(terminal.say("no_token", file=file, variable=TOKEN))
+        raise UsageFault(terminal.format_message("no_token", file=file, variable=TOKEN))
     return url or (words[0] if len(words) == 2 else LOCAL_URL), words[-1]
 
 
@@ -112,7 +112,7 @@ def sign_in(ctx: ClientContext, login: str) -> int:
         path, body = "/tokens/of-programs", {"link": login}
     else:
         path, body = "/tokens", {"login": login, "days": TOKEN_DAYS}
-        body["password"] = _read_secret(terminal.say("password"))
+        body["password"] = _read_secret(terminal.format_message("password"))
     with ServiceConnection(address) as connection:
         headers = {"Accept-Language": ctx.language}
         response = connection.send("POST", path, json=body | {"name": "suyton"}, headers=headers)
@@ -120,7 +120,7 @@ def sign_in(ctx: ClientContext, login: str) -> int:
     file.unlink(missing_ok=True)
     file.touch(mode=0o600)
     file.write_text(f"{address} {response['token']}\n", "utf-8")
-    terminal.print_message(terminal.say("signed_in", address=address, file=file))
+    terminal.print_message(terminal.format_message("signed_in", address=address, file=file))
     return DONE
 
 
@@ -182,7 +182,7 @@ def submit_nominations(ctx: ClientContext, files: Sequence[Path], again: bool) -
         try:
             outcomes.append({"file": str(file), **_submit_proposal(suyton, proposal, again=again)})
         except Refused as refusal:
-            outcomes.append({"file": str(file), "refused": refusal.code, "why": say_refusal(refusal)})
+            outcomes.append({"file": str(file), "refused": refusal.code, "why": format_api_refusal(refusal)})
     rows = (
         (
             one["file"],
@@ -200,25 +200,22 @@ def _read_proposal(terminal: Terminal, file: Path) -> Json:
     try:
         proposal = tomllib.loads(file.read_text("utf-8-sig"))
     except (OSError, ValueError) as error:
-        raise UsageFault(terminal.say("unreadable", file=file, fault=error)) from error
+        raise UsageFault(terminal.format_message("unreadable", file=file, fault=error)) from error
     dossier = proposal.get("dossier", {})
     if not isinstance(dossier, dict):
-        raise UsageFault(terminal.say("dossier_wrong", file=file))
+        raise UsageFault(terminal.format_message("dossier_wrong", file=file))
     proposal["dossier"] = [
         (kind, file.parent / name)
         for kind, names in dossier.items()
         for name in ([names] if isinstance(names, str) else names)
     ]
     if lacking := [str(paper) for _, paper in proposal["dossier"] if not paper.is_file()]:
-        raise UsageFault(terminal.say("paper_missing", file=file, papers=", ".join(lacking)))
+        raise UsageFault(terminal.format_message("paper_missing", file=file, papers=", ".join(lacking)))
     return proposal
 
 
 def _submit_proposal(suyton: Suyton, proposal: Json, *, again: bool) -> Json:
-    """Upload the dossier, submit the proposal and return the nomination's id, stage and receipt.
-
-    Unless `again` is set, the idempotency key is a hash of the content, so resending is harmless.
-    """
+    """Upload the dossier and submit the proposal; unless `again`, resending the same content is idempotent."""
     papers = [suyton.documents.store(file=file, kind=kind) for kind, file in proposal["dossier"]]
     fields = proposal | {"dossier": papers}
     content_hash = sha256(json.dumps(fields, sort_keys=True, default=str).encode()).hexdigest()
@@ -249,9 +246,9 @@ def sign_decisions(ctx: ClientContext, decision_ids: Sequence[str], folder: Path
         rows.append((decision["id"], decision["title"], str(len(decision["recipients"])), str(file)))
     terminal.print_results(decisions, "decision", "title", "recipients", "file", rows=rows)
     has_key = decisions and suyton.organisation.signing(decisions[0]["province_id"])["has_own_key"]
-    secret = _read_secret(terminal.say("pin")) if has_key else ""
+    secret = _read_secret(terminal.format_message("pin")) if has_key else ""
     if not secret:
-        terminal.print_message(terminal.say("not_signed"))
+        terminal.print_message(terminal.format_message("not_signed"))
         return DONE
     ids = [one["id"] for one in decisions]
     batch = suyton.decisions.begin_batch(act="sign", decision_ids=ids, secret=secret)
@@ -273,7 +270,7 @@ def _report_signing_results(terminal: Terminal, items: Sequence[Json]) -> int:
 
 def _upload_signed_pdf(suyton: Suyton, terminal: Terminal, decision_ids: Sequence[str], file: Path) -> int:
     if len(decision_ids) != 1 or not file.is_file():
-        raise UsageFault(terminal.say("signed_wrong", file=file))
+        raise UsageFault(terminal.format_message("signed_wrong", file=file))
     (decision,) = decision_ids
     document = suyton.documents.store(file=file, kind="signature")
     suyton.decisions.sign(decision, document=document)

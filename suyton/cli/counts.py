@@ -7,11 +7,16 @@ from pathlib import Path
 
 import click
 
-from suyton.adapters.ballot_encryption.count_file import CountFileFault, from_bytes
+from suyton.adapters.ballot_encryption.count_file import CountFileFault, parse_count_bytes
 from suyton.adapters.rules import RulePacks
 from suyton.cli.base import command, language_option, print_error
 from suyton.cli.terminal import load_wording_with_awards, make_printable
-from suyton.domain.ballot.published import CountExamination, PublishedCount, examine, receipt_stands
+from suyton.domain.ballot.published import (
+    CountVerification,
+    PublishedCount,
+    is_receipt_published,
+    verify_published_count,
+)
 from suyton.wording import Language
 from suyton.wording.counts import format_count_finding, format_counted_line
 
@@ -20,17 +25,17 @@ class CountPrinter:
     """Formats the result of a recount in one language, with award names from the rule packs."""
 
     def __init__(self, language: Language) -> None:
-        self._wording = load_wording_with_awards(language, RulePacks.load().sources())
+        self._wording = load_wording_with_awards(language, RulePacks.load().list_source_packs())
         self._language = language
 
-    def say(self, key: str, **facts: object) -> str:
+    def format_message(self, key: str, **facts: object) -> str:
         return self._wording.say(self._language, f"count.{key}", **facts)
 
-    def format_report(self, published: PublishedCount, recount: CountExamination) -> Iterator[str]:
+    def format_report(self, published: PublishedCount, recount: CountVerification) -> Iterator[str]:
         """Yield the report's lines: the ballot, then each check and whether it passed."""
         ballot = published.ballot
-        yield self.say("of", ballot=ballot.id, title=ballot.title)
-        yield self.say(
+        yield self.format_message("of", ballot=ballot.id, title=ballot.title)
+        yield self.format_message(
             "electorate",
             electorate=ballot.electorate,
             roll=len(ballot.roll),
@@ -41,15 +46,19 @@ class CountPrinter:
             yield f"{_format_check_mark(one.holds)} {format_count_finding(self._wording, self._language, one)}"
         for line in ballot.rules:
             if line.rule.quota is not None:
-                yield f"  {self.say('quota', award=line.award_id, quota=line.rule.quota)}"
+                yield f"  {self.format_message('quota', award=line.award_id, quota=line.rule.quota)}"
         for counted in recount.lines:
             text = format_counted_line(self._wording, self._language, ballot, counted)
             yield f"{_format_check_mark(counted.holds)} {text}"
         if not recount.lines:
-            yield self.say("not_counted")
+            yield self.format_message("not_counted")
 
-    def format_verdict(self, recount: CountExamination) -> str:
-        return self.say("not_all_holds", wrong=recount.wrong) if recount.wrong else self.say("all_holds")
+    def format_verdict(self, recount: CountVerification) -> str:
+        return (
+            self.format_message("not_all_holds", wrong=recount.discrepancy_count)
+            if recount.discrepancy_count
+            else self.format_message("all_holds")
+        )
 
 
 @command
@@ -60,20 +69,20 @@ def verify_count(file: Path, receipt: str | None, language: Language) -> int:
     printer = CountPrinter(language)
     try:
         content = file.read_bytes()
-        published = from_bytes(content)
+        published = parse_count_bytes(content)
     except OSError:
-        return print_error(make_printable(printer.say("no_file", file=file)))
+        return print_error(make_printable(printer.format_message("no_file", file=file)))
     except CountFileFault as error:
-        message = printer.say("unreadable", file=file, place=error.place, problem=error.problem)
+        message = printer.format_message("unreadable", file=file, place=error.place, problem=error.problem)
         return print_error(make_printable(message))
-    recount = examine(published)
-    holds = not recount.wrong
-    lines = [printer.say("sum", sum=sha256(content).hexdigest()), *printer.format_report(published, recount)]
+    recount = verify_published_count(published)
+    holds = not recount.discrepancy_count
+    lines = [printer.format_message("sum", sum=sha256(content).hexdigest()), *printer.format_report(published, recount)]
     lines.append(printer.format_verdict(recount))
     if receipt is not None:
-        stands = receipt_stands(published, receipt)
+        stands = is_receipt_published(published, receipt)
         key = "receipt_stands" if stands else "receipt_missing"
-        lines.append(f"{_format_check_mark(stands)} {printer.say(key, paper=receipt)}")
+        lines.append(f"{_format_check_mark(stands)} {printer.format_message(key, paper=receipt)}")
         holds = holds and stands
     sys.stdout.writelines(f"{make_printable(line)}\n" for line in lines)
     return int(not holds)

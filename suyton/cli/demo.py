@@ -8,7 +8,7 @@ import click
 from suyton.cli.base import LANGUAGES, LOCAL_URL, command, print_error, var_option
 from suyton.demo.phases import Phase
 from suyton.domain.calendar import HANOI
-from suyton.process import language_of_console
+from suyton.process import detect_console_language
 from suyton.wording import Language, Wording
 
 url_option = click.option("--at", "url", default=LOCAL_URL, help="The service's URL.")
@@ -16,7 +16,7 @@ locale_option = click.option(
     "--lang",
     "language",
     type=LANGUAGES,
-    default=lambda: language_of_console(click.get_current_context().obj),
+    default=lambda: detect_console_language(click.get_current_context().obj),
     show_default="from LANG",
 )
 
@@ -49,10 +49,10 @@ def serve(language: Language, **options: Any) -> int:
 @click.argument("name", help="Such as bac-kan-2023.")
 @url_option
 def play_story(name: str, url: str) -> int:
-    from suyton.demo.story import STORIES, play
+    from suyton.demo.story import STORY_FILES, play
 
-    if name not in STORIES:
-        return print_error(f"There is no story “{name}”. There is: {', '.join(STORIES)}.")
+    if name not in STORY_FILES:
+        return print_error(f"There is no story “{name}”. There is: {', '.join(STORY_FILES)}.")
     return play(url, name=name)
 
 
@@ -64,6 +64,6 @@ def play_story(name: str, url: str) -> int:
 @url_option
 @locale_option
 def play_demo_year(stage: str, year: int, dossiers: int, seed: int, url: str, language: Language) -> int:
-    from suyton.demo.season import SeasonOptions, play
+    from suyton.demo.season import SeasonOptions, simulate_year
 
-    return play(url, SeasonOptions(year, Phase(stage), dossiers, seed), language=language)
+    return simulate_year(url, SeasonOptions(year, Phase(stage), dossiers, seed), language=language)

@@ -1,14 +1,11 @@
-"""``suyton verify invariants``, ``suyton repair data`` and ``suyton repair accept``.
-
-Each returns its exit status, and needs the database alone.
-"""
+"""``suyton verify invariants``, ``repair data`` and ``repair accept``, which need only the database."""
 
 import sys
 from collections.abc import Iterable
 from datetime import UTC, datetime, timedelta
 from typing import TextIO
 
-from suyton.adapters.persistence.consistency import SETTLING
+from suyton.adapters.persistence.consistency import SETTLING_TIME
 from suyton.adapters.persistence.data_repairs import BrokenChain
 from suyton.adapters.persistence.database import Database
 from suyton.cli.terminal import format_refusal, make_printable
@@ -18,8 +15,8 @@ from suyton.domain.invariants import Violation
 
 
 def verify_invariants(database: Database, *, at_once: bool = False) -> int:
-    """List the violations; 1 if there are any. ``at_once`` includes cases that just changed."""
-    if report_violations(database.consistency.find_violations(timedelta() if at_once else SETTLING)):
+    """Print the violations and return 1 if there are any. ``at_once`` includes cases that just changed."""
+    if report_violations(database.consistency.find_violations(timedelta() if at_once else SETTLING_TIME)):
         return 1
     _print_line("✓ All invariants hold.")
     return 0
@@ -37,7 +34,7 @@ def report_violations(violations: Iterable[Violation], file: TextIO | None = Non
 
 
 def repair_data(database: Database) -> int:
-    """Repair what can be derived, and list the rest; 1 while violations are left."""
+    """Repair derived data and print the other violations; return 1 if any are left."""
     tried: set[str] = set()
     while True:  # a repaired number can call for a notice
         left = [*database.consistency.find_violations()]
@@ -53,7 +50,7 @@ def repair_data(database: Database) -> int:
 
 def _repair_violation(database: Database, violation: Violation) -> None:
     try:
-        database.data_repairs.repair(violation, datetime.now(UTC))
+        database.data_repairs.repair_violation(violation, datetime.now(UTC))
     except (BrokenChain, DomainError) as refusal:
         _print_line(f"✗ {violation.subject}: {_format_repair_error(refusal)}")
     else:
@@ -61,14 +58,14 @@ def _repair_violation(database: Database, violation: Violation) -> None:
 
 
 def accept_violation(database: Database, code: str, reason: str) -> int:
-    """Record that a violation was reviewed, so that it is no longer listed; 2 if it cannot be."""
+    """Mark a violation as reviewed, so that it is no longer listed; return 2 if that is refused."""
     found = next((one for one in database.consistency.find_violations() if one.code == code), None)
     if found is None:
         return _print_error(f"No violation has the code {code}. `suyton verify invariants` lists them.")
     if not reason.strip():
         return _print_error("--reason is empty. Say who reviewed the violation, and with what result.")
     try:
-        database.data_repairs.accept(found, reason.strip(), datetime.now(UTC))
+        database.data_repairs.accept_violation(found, reason.strip(), datetime.now(UTC))
     except (BrokenChain, DomainError) as refusal:
         return _print_error(_format_repair_error(refusal))
     _print_line(f"Accepted: {found.subject}: {found.detail}.")

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import click
 
-from suyton.adapters.documents.signing.evidence import read_proof_and_hashes
+from suyton.adapters.documents.signing.evidence import read_log_proof_and_hashes
 from suyton.cli.base import command, language_option, print_error
 from suyton.transparency.notes import Verifier
 from suyton.transparency.proofs import LoggedEntry, Proof
@@ -22,17 +22,17 @@ from suyton.wording import Language, Wording
 def verify_paper(file: Path, log_keys: Sequence[str], witness_keys: Sequence[str], language: Language) -> int:
     wording = Wording.load()
     try:
-        logs, witnesses = (list(map(Verifier.read, keys)) for keys in (log_keys, witness_keys))
-        written, hashes = read_proof_and_hashes(file.read_bytes())
+        logs, witnesses = (list(map(Verifier.parse_public_key, keys)) for keys in (log_keys, witness_keys))
+        written, hashes = read_log_proof_and_hashes(file.read_bytes())
     except (ProofFault, OSError) as error:
         return print_error(error)
     except Exception:  # a crafted file can make the parser raise anything
         return print_error(wording.say(language, "page.verify.unreadable"))
     try:
-        proof = Proof.read(written)
-        if not proof.covers(hashes):
+        proof = Proof.parse_unverified(written)
+        if not proof.refers_to_file(hashes):
             raise ProofFault("it belongs to another file")
-        entry = proof.check(logs, witnesses)
+        entry = proof.verify_inclusion(logs, witnesses)
     except ProofFault as error:
         sys.stdout.write(f"✗ {wording.say(language, 'page.verify.log_false')}: {error}\n")
         return 1

@@ -12,9 +12,9 @@ from sqlalchemy.exc import SQLAlchemyError
 from temporalio.api.common.v1 import Payload
 from temporalio.client import Client, WorkflowExecutionStatus
 
-from api.services.temporal.errors import NotRunning, missing_workflow
+from api.services.temporal.errors import NotRunning, translate_workflow_not_found
 from suyton.adapters.payloads.codec import KEY_ID
-from suyton.adapters.payloads.keys import KeysFault, add_key, create_key_file, promote_key, read_payload_keys
+from suyton.adapters.payloads.keys import KeysFault, add_key, create_key_file, promote_newest_key, read_payload_keys
 from suyton.adapters.persistence.database import Database
 from suyton.cli.base import CommandGroup, exit_on, print_error
 from suyton.settings import Settings, SettingsFault
@@ -45,7 +45,7 @@ def add_payload_key(file: Path) -> None:
 @exit_on(KeysFault)
 def promote_payload_key(file: Path) -> None:
     """Encrypt with the newest key from the next start on."""
-    click.echo(f"{file}: key {promote_key(file)} encrypts from the next start on.")
+    click.echo(f"{file}: key {promote_newest_key(file)} encrypts from the next start on.")
 
 
 @payload_keys.command("check")
@@ -87,7 +87,7 @@ async def count_key_uses(client: Client, database: Database, key_ids: Collection
             if mark in stored:
                 usage[key_id][what] += 1
     for chain in database.subscriptions.list_active_chains():
-        encrypted = database.subscriptions.receiver(chain.partition(":")[2]).signing_keys.values()
+        encrypted = database.subscriptions.get_delivery_state(chain.partition(":")[2]).signing_keys.values()
         for key_id in usage.keys() & {one.partition(" ")[0] for one in encrypted}:
             usage[key_id]["subscriptions"] += 1
     return usage
@@ -97,7 +97,7 @@ async def _read_histories_and_schedules(client: Client) -> AsyncIterator[tuple[s
     async for run in client.list_workflows():
         is_open = run.status is WorkflowExecutionStatus.RUNNING
         events = client.get_workflow_handle(run.id, run_id=run.run_id).fetch_history_events()
-        with suppress(NotRunning), missing_workflow():  # its retention has just ended
+        with suppress(NotRunning), translate_workflow_not_found():  # its retention has just ended
             history = b"".join([event.SerializeToString() async for event in events])
             yield "open workflows" if is_open else "ended workflows", history
     async for schedule in await client.list_schedules():

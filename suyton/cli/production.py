@@ -17,27 +17,27 @@ import uvloop
 from sqlalchemy.exc import SQLAlchemyError
 
 from suyton.adapters.documents.configured import build_document_store
-from suyton.adapters.documents.offices import IssuingOffices, read_office, render_sample_papers
-from suyton.adapters.documents.paperwork import build_paperwork
+from suyton.adapters.documents.offices import IssuingOffices, read_office_file, render_sample_papers
+from suyton.adapters.documents.paperwork import build_paper_adapters
 from suyton.adapters.documents.rendering import TypstRenderer
-from suyton.adapters.monitoring.logs import start_logging
+from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.payloads.keys import PayloadKeys, read_payload_keys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import grant_service_role
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.keeping import KeptRulebooks, archive_rulebooks
+from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.cli.base import CommandGroup, command, exit_on, reason_option, var_option
 from suyton.cli.invariants import report_violations
 from suyton.cli.terminal import format_refusal
 from suyton.demo import province
-from suyton.demo.province_file import ProvinceFile, read_province
-from suyton.domain.authority import PROCESS, Role
+from suyton.demo.province_file import ProvinceFile, read_province_file
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import DomainError, StoreAway
 from suyton.domain.person import RenewAccess
 from suyton.ports import DocumentStore
-from suyton.process import CannotStart, database_url
+from suyton.process import CannotStart, build_sqlite_url
 from suyton.settings import DatabaseSettings, Settings, SettingsFault, StoreSettings
 from suyton.transparency.configured import load_log_keys
 from suyton.transparency.notes import Checkpoint
@@ -62,7 +62,7 @@ def verify_service_data(
         hash_file = home / "book-sum"
 
     def check(database: Database) -> int:
-        saved = [Checkpoint.read(file.read_text("utf-8")) for file in checkpoints]
+        saved = [Checkpoint.parse_unverified(file.read_text("utf-8")) for file in checkpoints]
         status = verify_audit_log_and_documents(
             database, build_document_store(_locate_stores(environ, home)), hash_file, saved
         )
@@ -73,7 +73,7 @@ def verify_service_data(
 
 
 def run_on_database(environ: Mapping[str, str], home: Path, action: Callable[[Database], int]) -> int:
-    """Return the status of a command on the service's database, or 2 if it cannot be run."""
+    """Run ``action`` on the service's database and return its exit status, or 2 if it cannot be run."""
     try:
         with _open_ready_database(_locate_stores(environ, home)) as database:
             return action(database)
@@ -88,18 +88,18 @@ def run_on_database(environ: Mapping[str, str], home: Path, action: Callable[[Da
 
 
 def _locate_stores(environ: Mapping[str, str], home: Path) -> StoreSettings:
-    """Find the stores in the settings, else of the service in this folder. Raises CannotStart."""
+    """Find the stores in the settings, else those of the embedded service in ``home``; raise CannotStart."""
     if "SUYTON_DATABASE_URL" in environ:
         return StoreSettings.read(environ)
     if (home / "suyton.db").exists():
-        return StoreSettings(database_url=database_url(home), store_dir=home / "documents")
+        return StoreSettings(database_url=build_sqlite_url(home), store_dir=home / "documents")
     raise CannotStart(f"There is no database in {home}. Name its folder with --var, or set SUYTON_DATABASE_URL.")
 
 
 @contextmanager
 def _open_ready_database(settings: StoreSettings) -> Iterator[Database]:
     with Database.connect(settings.database_url) as database:
-        if not database.records.is_ready():
+        if not database.records.is_database_ready():
             raise CannotStart("The database does not answer, or needs `suyton migrate`.")
         yield database
 
@@ -112,12 +112,12 @@ def _open_ready_database(settings: StoreSettings) -> Iterator[Database]:
 @exit_on(SettingsFault, CannotStart)
 @exit_on(DomainError, describe=format_refusal)
 def reset_password(environ: Mapping[str, str], login: str, reason: str, home: Path) -> None:
-    now, renew = datetime.now(UTC), RenewAccess(PROCESS, reason)
+    now, renew = datetime.now(UTC), RenewAccess(SYSTEM_ACTOR, reason)
     with _open_ready_database(_locate_stores(environ, home)) as database:
-        person = database.people.person(database.credentials.id_of(login) or login)
+        person = database.people.get_person(database.credentials.find_id_by_login(login) or login)
         rules = RulePacks.load().packs()[-1]
-        database.people.do(person, renew, f"command:{now.isoformat()}", now, rules)
-        if link := database.credentials.link(person.id):
+        database.people.apply_request(person, renew, f"command:{now.isoformat()}", now, rules)
+        if link := database.credentials.find_password_link(person.id):
             click.echo(f"{login} chooses a password at SUYTON_PUBLIC_URL/join/{link.code}")
 
 
@@ -125,11 +125,11 @@ def verify_audit_log_and_documents(
     database: Database, documents: DocumentStore, hash_file: Path | None = None, checkpoints: Sequence[Checkpoint] = ()
 ) -> int:
     """Verify the whole audit log and the documents. Return 1 if anything is broken."""
-    chains = database.records.chains()
+    chains = database.records.count_audit_chains()
     before = hash_file.read_text().strip() if hash_file and hash_file.exists() else ""
     errors = 0
     progress = partial(_print_progress, chains)
-    for link in database.verifications.walk(documents, before, progress, checkpoints):
+    for link in database.verifications.verify_chains_and_mark(documents, before, progress, checkpoints):
         errors += 1
         click.echo(f"✗ {link.chain}, entry {link.sequence}: {link.fault}")
     log_hash = database.marks.choose_hash_to_store(before)
@@ -154,14 +154,14 @@ def _print_progress(chains: int, done: int) -> None:
 def load_province(environ: Mapping[str, str], file: Path) -> None:
     """Validate and load a province file. Safe to repeat."""
     settings = DatabaseSettings.read(environ)
-    province_file = read_province(file)
+    province_file = read_province_file(file)
     _check_names_printable(settings, province_file, file)
     _check_office_file(settings, province_file.province.id)
     with Database.connect(settings.database_url) as database:
-        loaded = province.load(database, path=file)
-        own = database.rulebooks.own(loaded.province.id)
-        administrators = dict.fromkeys(one.id for one, _ in loaded.holders(Role.ADMINISTRATOR))
-        links = [database.credentials.link(one) for one in administrators]
+        loaded = province.load_province_file(database, path=file)
+        own = database.rulebooks.get_province_rules(loaded.province.id)
+        administrators = dict.fromkeys(one.id for one, _ in loaded.list_role_holders(Role.ADMINISTRATOR))
+        links = [database.credentials.find_password_link(one) for one in administrators]
     click.echo(f"{loaded.province.name}: {len(loaded.units)} units, {len(loaded.officers)} accounts.")
     if own.rules or own.days:
         click.echo(f"Its own {len(own.rules)} rules and {len(own.days)} days stay as they were set.")
@@ -180,7 +180,7 @@ def _check_names_printable(settings: DatabaseSettings, province_file: ProvinceFi
     renderer = TypstRenderer(settings.templates_dir)
     for name in names:
         try:
-            renderer.check_name(name)
+            renderer.check_name_printable(name)
         except DomainError as refusal:
             problem, allowed = f"{name!r} cannot be printed", "one line of printable characters"
             raise DataFileFault(str(file), "name", problem, allowed) from refusal
@@ -189,11 +189,11 @@ def _check_names_printable(settings: DatabaseSettings, province_file: ProvinceFi
 def _check_office_file(settings: DatabaseSettings, province_id: str) -> None:
     """Render sample papers with the province's office file, if any. Raises DataFileFault."""
     folder = settings.templates_dir
-    if not IssuingOffices(folder).has_file(province_id):
+    if not IssuingOffices(folder).has_office_file(province_id):
         return
-    office, wording = read_office(province_id, folder), Wording.load()
+    office, wording = read_office_file(province_id, folder), Wording.load()
     rulebook = RulePacks.load(overlay=settings.province_overlay).packs()[-1]
-    terms = partial(wording.term, "vi")
+    terms = partial(wording.get_label, "vi")
     try:
         render_sample_papers(office, TypstRenderer(folder), rulebook, datetime.now(UTC), terms)
     except DomainError as refusal:
@@ -207,7 +207,7 @@ def _check_office_file(settings: DatabaseSettings, province_id: str) -> None:
 @exit_on(CannotStart, DataFileFault, status=1)
 def run_api(environ: Mapping[str, str]) -> None:
     settings = Settings.read(environ)
-    start_logging(settings.log_level, form=settings.log_format)
+    configure_logging(settings.log_level, log_format=settings.log_format)
     uvloop.run(_serve_api(settings, read_payload_keys(settings)))
 
 
@@ -218,7 +218,7 @@ def run_api(environ: Mapping[str, str]) -> None:
 @exit_on(CannotStart, DataFileFault, status=1)
 def migrate(environ: Mapping[str, str], is_restored: bool) -> None:
     settings = DatabaseSettings.read(environ)
-    start_logging(settings.log_level, form=settings.log_format)
+    configure_logging(settings.log_level, log_format=settings.log_format)
     with Database.connect(settings.owner_database_url or settings.database_url) as database:
         database.migrate()
         if is_restored:
@@ -228,13 +228,13 @@ def migrate(environ: Mapping[str, str], is_restored: bool) -> None:
         load_and_store_rulebooks(settings, database)  # detects a changed pack before serving
 
 
-def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> KeptRulebooks:
+def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> ArchivedRulebooks:
     """Load the rule packs with the province's overlay, and store them. Raises CannotStart."""
     packs = RulePacks.load(overlay=settings.province_overlay)
     try:
         rulebooks = archive_rulebooks(packs, database.rulebooks)
-        for province in database.records.provinces():
-            for rule, why in rulebooks.in_force(province.id).left_out(datetime.now(HANOI).date()).items():
+        for province in database.records.list_provinces():
+            for rule, why in rulebooks.in_force(province.id).list_rejected_rules(datetime.now(HANOI).date()).items():
                 log.warning("rules.left_out %s %s: %s", province.id, rule.rule, why)
         return rulebooks
     except SQLAlchemyError as error:
@@ -246,7 +246,7 @@ def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> 
 
 def build_first_run_message(database: Database, public_url: str, language: Language = "en") -> str:
     """Return the first-run message with its sign-up link; empty once a province exists."""
-    link = database.credentials.first_link(datetime.now(UTC))
+    link = database.credentials.ensure_setup_link(datetime.now(UTC))
     if link is None:
         return ""
     url = f"{public_url}/join/{link.code}"
@@ -281,17 +281,17 @@ async def _serve_api(settings: Settings, keys: PayloadKeys | None) -> None:
         app = create_app(
             settings,
             database=database,
-            paperwork=build_paperwork(
+            paperwork=build_paper_adapters(
                 settings,
                 build_document_store(settings),
-                database.centres.heading,
+                database.centres.find_province_and_settings,
                 database.centres.list_uploaded_files,
                 database.revocations,
             ),
             rulebooks=rulebooks,
             client=client,
         )
-        monitor.follow(app)
+        monitor.trace_requests(app)
         gc.freeze()  # objects created at startup are permanent, so the collector can skip them
         config = uvicorn.Config(
             app,

@@ -10,10 +10,10 @@ from pathlib import Path
 import click
 from temporalio.client import Client
 
-from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, Repairs
-from suyton.adapters.monitoring.logs import start_logging
+from api.services.temporal.repairs import REPAIRABLE_GAPS, CaseGap, Gap, WorkflowRepairer
+from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.payloads.keys import read_payload_keys
-from suyton.adapters.persistence.consistency import SETTLING
+from suyton.adapters.persistence.consistency import SETTLING_TIME
 from suyton.adapters.persistence.database import Database
 from suyton.cli.base import CommandGroup, exit_on, reason_option, var_option
 from suyton.cli.invariants import accept_violation, repair_data
@@ -48,7 +48,7 @@ WORKER_WITHIN_SECONDS = 30
 @exit_on(SettingsFault, CannotStart)
 def repair(ctx: click.Context, dry_run: bool, trust_database: bool) -> int:
     if not ctx.invoked_subcommand:
-        start_logging("ERROR")
+        configure_logging("ERROR")
         return asyncio.run(_repair_workflows(Settings.read(ctx.obj), dry_run, trust_database))
     if dry_run or trust_database:
         raise CannotStart(
@@ -84,24 +84,26 @@ async def _repair_workflows(settings: Settings, dry_run: bool, trust_database: b
             address = settings.temporal_address
             raise CannotStart(f"Temporal does not answer at {address}.") from error
         await _wait_for_worker(client)
-        repairs = Repairs(client, database, load_and_store_rulebooks(settings, database))
-        found = await repairs.compare()
+        repairs = WorkflowRepairer(client, database, load_and_store_rulebooks(settings, database))
+        found = await repairs.list_out_of_sync_cases()
         repaired = [one for one in found if not dry_run and (trust_database or one.gap in REPAIRABLE_GAPS)]
-        await repairs.mend(repaired)
+        await repairs.restart_workflows(repaired)
         # After the urgent part: this reads every case.
         missed = await asyncio.to_thread(find_missed_signals, database, {one.chain for one in found})
         found = (*found, *missed)
         if not dry_run:
-            await repairs.mend(missed)
+            await repairs.restart_workflows(missed)
             repaired += missed
     sys.stdout.writelines(f"{line}\n" for line in report_gaps(found, repaired, dry_run=dry_run))
     return int(len(repaired) < len(found))
 
 
-def find_missed_signals(database: Database, known: Collection[str], settling: timedelta = SETTLING) -> list[CaseGap]:
+def find_missed_signals(
+    database: Database, known: Collection[str], settling: timedelta = SETTLING_TIME
+) -> list[CaseGap]:
     """List the rounds, sittings and decisions whose signal a nomination has missed."""
     senders = {one.sender for one in database.consistency.find_violations(settling) if one.sender}
-    revisions = {one: database.registered.standing(one).revision for one in senders - {*known}}
+    revisions = {one: database.registered.get_stored_progress(one).revision for one in senders - {*known}}
     return [CaseGap(one, Gap.UNHEARD, last, last) for one, last in sorted(revisions.items()) if last]
 
 

@@ -1,7 +1,4 @@
-"""``suyton rules``: check, list, explain and compare the rule packs, without a running service.
-
-``suyton rules acts`` prints the procedures defined in the code: who may do what, at which stage.
-"""
+"""``suyton rules``: check, list, explain and compare rule packs, and list who may do what, offline."""
 
 import os
 import sys
@@ -15,14 +12,14 @@ import click
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import DataFileFault, RulePacks
-from suyton.adapters.rules.fingerprint import fingerprint
+from suyton.adapters.rules.describing import describe_edition, list_award_routes
+from suyton.adapters.rules.fingerprint import hash_rule_pack
 from suyton.adapters.rules.pack import AwardName, Pack
-from suyton.adapters.rules.showing import edition, routes
 from suyton.cli.base import CommandGroup, exit_on, language_option
 from suyton.cli.terminal import load_wording_with_awards
 from suyton.domain.calendar import HANOI
 from suyton.domain.event import PROCEDURES
-from suyton.domain.rules.edition import Difference, Stated, differences
+from suyton.domain.rules.edition import Difference, Stated, list_edition_differences
 from suyton.domain.rules.terms import Ratio
 from suyton.settings import DatabaseSettings, SettingsFault
 from suyton.wording import Language
@@ -73,7 +70,7 @@ class RulePrinter:
 
 
 def print_lines(produce: Callable[P, Iterator[str]]) -> Callable[P, None]:
-    """Print what a command yields, or only its error, with exit status 1."""
+    """Wrap a command to print the lines that it yields, or only its error, with exit status 1."""
 
     @wraps(produce)
     def run(*args: P.args, **kwargs: P.kwargs) -> None:
@@ -96,11 +93,11 @@ def print_lines(produce: Callable[P, Iterator[str]]) -> Callable[P, None]:
 def check_packs(directory: Path | None, overlay: str, province_id: str) -> Iterator[str]:
     """Validate the rule packs, and report the first error."""
     packs = _load_packs(overlay, province_id, directory)
-    for pack in packs.sources():
+    for pack in packs.list_source_packs():
         unread = sum(not found.citation.confirmed for found in pack.provisions.values())
         yield (
-            f"✓ {pack.edition}: from {pack.valid_from}, "
-            f"sha256 {fingerprint(pack)[:SHORT_HASH]}, {len(pack.awards)} awards, "
+            f"✓ {pack.edition_id}: from {pack.valid_from}, "
+            f"sha256 {hash_rule_pack(pack)[:SHORT_HASH]}, {len(pack.awards)} awards, "
             f"{unread} of {len(pack.provisions)} provisions unconfirmed"
         )
     days = packs.calendar
@@ -109,7 +106,7 @@ def check_packs(directory: Path | None, overlay: str, province_id: str) -> Itera
         f"announced; swapped days known to {days.swaps_known_to}, after that a working day is "
         "counted without swaps"
     )
-    for rule, why in packs.left_out(datetime.now(HANOI).date()).items():
+    for rule, why in packs.list_rejected_rules(datetime.now(HANOI).date()).items():
         yield f"✗ {province_id}: {rule.rule} no longer holds: {why}"
 
 
@@ -119,12 +116,12 @@ def check_packs(directory: Path | None, overlay: str, province_id: str) -> Itera
 @print_lines
 def list_awards(overlay: str, province_id: str) -> Iterator[str]:
     """List the awards of each pack, with their routes."""
-    for pack in _load_packs(overlay, province_id).sources():
-        yield f"{pack.edition}: {pack.title}"
+    for pack in _load_packs(overlay, province_id).list_source_packs():
+        yield f"{pack.edition_id}: {pack.title}"
         for award in pack.awards:
             decided_by = pack.provisions[f"award.{award.id}.decided_by"].value
             yield f"  {award.id}: {award.name_vi}; decided by {decided_by}"
-            for kind, stations in routes(pack, award.id):
+            for kind, stations in list_award_routes(pack, award.id):
                 yield f"    {kind}: {' → '.join(stations)}"
 
 
@@ -139,20 +136,20 @@ def explain_award(
     award_id: str, pack_id: str | None, language: Language, overlay: str, province_id: str
 ) -> Iterator[str]:
     """Show an award's provisions, with their sources."""
-    packs = _load_packs(overlay, province_id).sources()
+    packs = _load_packs(overlay, province_id).list_source_packs()
     pack = _get_pack(packs, pack_id) if pack_id else packs[-1]
     printer = RulePrinter(language, (pack,))
-    found = edition(pack).across
-    yield f"{pack.edition}: {pack.title} (from {pack.valid_from})"
+    found = describe_edition(pack).provisions_for_all_awards
+    yield f"{pack.edition_id}: {pack.title} (from {pack.valid_from})"
     if award_id:
         award = _get_award(pack, award_id)
         name = award.name_vi if language == "vi" else award.name_en
         source = printer.format_source(award.citation.source, award.citation.confirmed)
-        found = edition(pack).of_award(award.id)
+        found = describe_edition(pack).list_award_provisions(award.id)
         yield f"{name} [{source}]"
     for one in found:
         inner = "  " * (".condition." in one.path)
-        yield f"{inner}{one.rest}: {printer.format_provision(one)}"
+        yield f"{inner}{one.path_without_prefix}: {printer.format_provision(one)}"
         yield f"{inner}    [{printer.format_source(one.source, one.confirmed)}]"
 
 
@@ -176,7 +173,7 @@ def diff_packs(
     root = f"award.{award_id}" if award_id else ""
     found = [
         one
-        for one in differences(edition(old), edition(new))
+        for one in list_edition_differences(describe_edition(old), describe_edition(new))
         if not root or one.path == root or one.path.startswith(f"{root}.")
     ]
     for difference in sorted(found, key=lambda one: one.path):
@@ -207,18 +204,18 @@ def _load_packs(overlay: str, province_id: str, directory: Path | None = None) -
     if not province_id:
         return packs
     with Database.connect(DatabaseSettings.read(click.get_current_context().obj).database_url) as database:
-        return packs.with_own(database.rulebooks.own(province_id))
+        return packs.apply_province_rules(database.rulebooks.get_province_rules(province_id))
 
 
 def _find_pack(name: str, packs: RulePacks) -> Pack:
     """Find a pack by ``<id>`` or ``<id>+<overlay>``."""
     pack_id, plus, overlay = name.partition("+")
-    return _get_pack((RulePacks.load(overlay=overlay) if plus else packs).sources(), pack_id)
+    return _get_pack((RulePacks.load(overlay=overlay) if plus else packs).list_source_packs(), pack_id)
 
 
 def _get_pack(packs: tuple[Pack, ...], pack_id: str) -> Pack:
     for pack in packs:
-        if pack_id in {pack.id, pack.edition}:
+        if pack_id in {pack.id, pack.edition_id}:
             return pack
     known = ", ".join(pack.id for pack in packs)
     raise NotInPacksError(f"There is no pack “{pack_id}”. There is: {known}.")
@@ -229,4 +226,4 @@ def _get_award(pack: Pack, award_id: str) -> AwardName:
         if award.id == award_id:
             return award
     known = ", ".join(award.id for award in pack.awards)
-    raise NotInPacksError(f"Pack {pack.edition} has no award “{award_id}”. It has: {known}.")
+    raise NotInPacksError(f"Pack {pack.edition_id} has no award “{award_id}”. It has: {known}.")

@@ -18,29 +18,29 @@ import uvloop
 from temporalio.service import RPCError
 
 from api.app import create_app, warm_up
-from api.services.temporal.repairs import REPAIRABLE_GAPS, Repairs
+from api.services.temporal.repairs import REPAIRABLE_GAPS, WorkflowRepairer
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
-from suyton.adapters.documents.paperwork import build_paperwork
+from suyton.adapters.documents.paperwork import build_paper_adapters
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.email import SmtpMailer
-from suyton.adapters.monitoring.logs import start_logging
+from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.monitoring.monitor import monitor_process
 from suyton.adapters.payloads.keys import KeysFault, PayloadKeys, create_key_file
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.keeping import KeptRulebooks, archive_rulebooks
-from suyton.adapters.webhooks import Webhooks
+from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
+from suyton.adapters.webhooks import HttpWebhookSender
 from suyton.cli.base import print_error
 from suyton.cli.production import build_first_run_message
 from suyton.cli.temporal_server import TemporalServer
 from suyton.client import NoAnswer
 from suyton.demo import province, signing, subject_records
-from suyton.demo.province_file import read_province
+from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
-from suyton.demo.tour import Stopped, Tour, list_pages
-from suyton.process import CannotStart, Instance, check_port
+from suyton.demo.tour import DemoTour, Stopped, format_page_urls
+from suyton.process import CannotStart, StateFolder, check_port_free
 from suyton.settings import Settings, SettingsFault
-from suyton.transparency.configured import new_key, read_key
+from suyton.transparency.configured import create_log_key_file, read_log_signing_key
 from suyton.transparency.witnesses import LogKeys
 from suyton.wording import Language, Wording
 from worker import build_worker
@@ -59,47 +59,47 @@ class ServeOptions:
     metrics_address: str = ""
     is_empty: bool = False
     province_id: str = "bac-kan"
-    """The demo to load, a key of ``DEMONSTRATIONS``. A folder that has one keeps it."""
+    """The demo to load, a key of ``DEMO_PROVINCE_FILES``; ignored if the folder already has a province."""
     language: Language = "vi"
 
     @property
     def base_url(self) -> str:
         return f"http://{self.host}:{self.port}"
 
-    def say(self, key: str, **facts: object) -> str:
+    def format_message(self, key: str, **facts: object) -> str:
         return Wording.load().say(self.language, f"console.{key}", **facts)
 
     def print_message(self, key: str, **facts: object) -> None:
-        click.echo(self.say(key, **facts))
+        click.echo(self.format_message(key, **facts))
 
 
 def run_embedded_service(options: ServeOptions) -> int:
     """Run the embedded service until Ctrl-C, and return the exit status."""
     try:
-        check_port(options.host, options.port)
-        with Instance.claim(options.home) as instance:
+        check_port_free(options.host, options.port)
+        with StateFolder.create_and_lock(options.home) as instance:
             return uvloop.run(_start_and_serve(options, instance))
     except CannotStart as error:
-        return print_error(error.said(options.language), status=1)
+        return print_error(error.format_message(options.language), status=1)
 
 
-async def _start_and_serve(options: ServeOptions, instance: Instance) -> int:
-    start_logging("INFO", instance.home / "log" / "suyton.log")
+async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
+    configure_logging("INFO", instance.home / "log" / "suyton.log")
     stop = _stop_on_signals()
     async with contextlib.AsyncExitStack() as stack:
-        keys_of_ballots = FolderKeys(instance.ballot_keys)
+        keys_of_ballots = FolderKeys(instance.ballot_keys_dir)
         database = Database.connect(
             instance.database_url, ballot_keys=keys_of_ballots, log_keys=_load_log_keys(instance, options)
         )
         stack.callback(database.close)
-        store = FolderStore(instance.store, limit_mb=50)
+        store = FolderStore(instance.documents_dir, limit_mb=50)
         demo_id = "" if options.is_empty else options.province_id
         rulebooks = await asyncio.to_thread(prepare_database, database, store, demo_id)
         demonstration = find_demo_province_id(database)
         if demonstration:
             await asyncio.to_thread(_create_demo_signing_keys, database, instance, demonstration)
         keys = _load_payload_keys(instance, database)
-        temporal = TemporalServer(instance.temporal_file, instance.home / "log" / "temporal.log")
+        temporal = TemporalServer(instance.temporal_database_file, instance.home / "log" / "temporal.log")
         stack.push_async_callback(temporal.stop)
         await temporal.start()
         watching = asyncio.create_task(temporal.watch())
@@ -108,10 +108,17 @@ async def _start_and_serve(options: ServeOptions, instance: Instance) -> int:
         client = await connect(temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime)
         await prepare_namespace(client)
         settings = _build_settings(options, instance, temporal, _choose_demo_overlay(demonstration))
-        paperwork = build_paperwork(
-            settings, store, database.centres.heading, database.centres.list_uploaded_files, database.revocations
+        paperwork = build_paper_adapters(
+            settings,
+            store,
+            database.centres.find_province_and_settings,
+            database.centres.list_uploaded_files,
+            database.revocations,
         )
-        mailer, webhooks = SmtpMailer.of(settings, database), Webhooks.of(settings, database)
+        mailer, webhooks = (
+            SmtpMailer.from_settings(settings, database),
+            HttpWebhookSender.from_settings(settings, database),
+        )
         worker = build_worker(client, database, paperwork, mailer, webhooks)
         working = asyncio.create_task(worker.run())
         stack.push_async_callback(_stop_worker, working, worker.shutdown)
@@ -150,24 +157,24 @@ async def _serve_until_stopped(
     return 0
 
 
-async def _restart_lost_workflows(repairs: Repairs) -> None:
+async def _restart_lost_workflows(repairs: WorkflowRepairer) -> None:
     """Restart, in the background, the workflows that Temporal has lost, as after a restore."""
     with contextlib.suppress(RPCError):
-        found = await repairs.compare()
-        await repairs.mend(one for one in found if one.gap in REPAIRABLE_GAPS)
+        found = await repairs.list_out_of_sync_cases()
+        await repairs.restart_workflows(one for one in found if one.gap in REPAIRABLE_GAPS)
 
 
-def prepare_database(database: Database, store: FolderStore, demo_id: str = "bac-kan") -> KeptRulebooks:
+def prepare_database(database: Database, store: FolderStore, demo_id: str = "bac-kan") -> ArchivedRulebooks:
     """Migrate the embedded service's database and store the rule packs. Raises CannotStart.
 
     The ``demo_id`` demo, if any, is loaded unless the database already has another province.
     """
     database.migrate()
-    province_id = find_demo_province_id(database) or ("" if database.records.provinces() else demo_id)
+    province_id = find_demo_province_id(database) or ("" if database.records.list_provinces() else demo_id)
     if province_id:
-        loaded = province.load(database, path=province.DEMONSTRATIONS[province_id])
+        loaded = province.load_province_file(database, path=province.DEMO_PROVINCE_FILES[province_id])
         if province_id == "bac-kan":
-            subject_records.load(database, store, loaded)
+            subject_records.load_demo_records(database, store, loaded)
     try:
         packs = RulePacks.load(overlay=_choose_demo_overlay(province_id))
         return archive_rulebooks(packs, database.rulebooks)
@@ -176,7 +183,7 @@ def prepare_database(database: Database, store: FolderStore, demo_id: str = "bac
 
 
 def find_demo_province_id(database: Database) -> str:
-    there = (one.id for one in database.records.provinces() if one.id in province.DEMONSTRATIONS)
+    there = (one.id for one in database.records.list_provinces() if one.id in province.DEMO_PROVINCE_FILES)
     return next(there, "")
 
 
@@ -189,23 +196,23 @@ def _choose_demo_overlay(demonstration: str) -> str:
     return demonstration if demonstration == "bac-kan" else ""
 
 
-def _create_demo_signing_keys(database: Database, instance: Instance, demonstration: str) -> None:
+def _create_demo_signing_keys(database: Database, instance: StateFolder, demonstration: str) -> None:
     signing.create_and_bind_demo_keys(
-        read_province(province.DEMONSTRATIONS[demonstration]),
+        read_province_file(province.DEMO_PROVINCE_FILES[demonstration]),
         database.accounts,
         database.certificates,
-        keys=instance.signing_keys,
-        trust=instance.trust,
+        keys=instance.signing_keys_dir,
+        trust=instance.trusted_authorities_dir,
     )
 
 
-def _load_payload_keys(instance: Instance, database: Database) -> PayloadKeys | None:
+def _load_payload_keys(instance: StateFolder, database: Database) -> PayloadKeys | None:
     """Read the payload encryption keys, creating them on the first start.
 
     The demo gets none, so that its payloads can be read in Temporal's web UI, unless an earlier
     version has already created the key file.
     """
-    file = instance.payload_keys
+    file = instance.payload_keys_file
     try:
         if not file.exists():
             if find_demo_province_id(database):
@@ -216,26 +223,26 @@ def _load_payload_keys(instance: Instance, database: Database) -> PayloadKeys | 
         raise CannotStart(str(error)) from error
 
 
-def _load_log_keys(instance: Instance, options: ServeOptions) -> LogKeys:
+def _load_log_keys(instance: StateFolder, options: ServeOptions) -> LogKeys:
     """Read or create the transparency log's key. The log keeps the name given at creation."""
     try:
-        if not instance.log_key.exists():
-            new_key(instance.log_key, f"{options.host}:{options.port}/log")
-        return LogKeys(read_key(instance.log_key))
+        if not instance.transparency_log_key_file.exists():
+            create_log_key_file(instance.transparency_log_key_file, f"{options.host}:{options.port}/log")
+        return LogKeys(read_log_signing_key(instance.transparency_log_key_file))
     except SettingsFault as error:
         raise CannotStart(str(error)) from error
 
 
-def _build_settings(options: ServeOptions, instance: Instance, temporal: TemporalServer, overlay: str) -> Settings:
-    keys = instance.payload_keys
+def _build_settings(options: ServeOptions, instance: StateFolder, temporal: TemporalServer, overlay: str) -> Settings:
+    keys = instance.payload_keys_file
     return Settings(
         database_url=instance.database_url,
         temporal_address=temporal.address,
         temporal_ui_url=temporal.web_ui_url,
         province_overlay=overlay,
-        store_dir=instance.store,
-        signing_keys_dir=instance.signing_keys,
-        trust_dir=instance.trust,
+        store_dir=instance.documents_dir,
+        signing_keys_dir=instance.signing_keys_dir,
+        trust_dir=instance.trusted_authorities_dir,
         payload_keys_file=keys if keys.exists() else None,
         public_url=options.base_url,
         api_host=options.host,
@@ -246,7 +253,7 @@ def _build_settings(options: ServeOptions, instance: Instance, temporal: Tempora
 
 def _build_page_urls(options: ServeOptions, temporal: TemporalServer, *, is_encrypted: bool) -> Mapping[str, str]:
     """Return the URLs to open in a browser, by their key in ``console.page``."""
-    note = f"  ({options.say('encrypted')})" if is_encrypted else ""
+    note = f"  ({options.format_message('encrypted')})" if is_encrypted else ""
     return {
         "product": options.base_url,
         "api": f"{options.base_url}/api/v1/docs",
@@ -256,24 +263,29 @@ def _build_page_urls(options: ServeOptions, temporal: TemporalServer, *, is_encr
 
 def _play_demo(
     options: ServeOptions,
-    instance: Instance,
+    instance: StateFolder,
     pages: Mapping[str, str],
     demonstration: str,
     is_stopped: Callable[[], bool],
 ) -> None:
     """Play the 2023 story once, in the Bắc Kạn demo only, and print what to try."""
-    password = read_province(province.DEMONSTRATIONS[demonstration]).initial_password
+    password = read_province_file(province.DEMO_PROVINCE_FILES[demonstration]).initial_password
     has_story = not options.skip_story and demonstration == "bac-kan"
     with contextlib.suppress(Stopped, NoAnswer), Site(options.base_url, password) as site:
-        tour = Tour(site, pages, options.language, is_stopped=is_stopped)
-        if has_story and not instance.story_played.exists() and tour.play():
-            instance.story_played.touch()
+        tour = DemoTour(site, pages, options.language, is_stopped=is_stopped)
+        if has_story and not instance.story_played_marker_file.exists() and tour.play_demo_stories():
+            instance.story_played_marker_file.touch()
         tour.print_demo_guide(has_cases=demonstration == "bac-kan")
 
 
 def _print_first_run_help(options: ServeOptions, pages: Mapping[str, str], database: Database) -> None:
     begin = build_first_run_message(database, options.base_url, options.language)
-    lines = (*list_pages(pages, options.say), *(("", begin) if begin else ()), "", options.say("to_end"))
+    lines = (
+        *format_page_urls(pages, options.format_message),
+        *(("", begin) if begin else ()),
+        "",
+        options.format_message("to_end"),
+    )
     click.echo("\n".join(lines))
 
 
@@ -310,7 +322,7 @@ class ApiServer(uvicorn.Server):
             await asyncio.sleep(0.01)
 
     async def stop(self) -> None:
-        """Finish the requests under way, for some seconds at most."""
+        """Stop the server, waiting a few seconds at most for requests in progress."""
         self.should_exit = True
         done, _ = await asyncio.wait({self.serving}, timeout=STOPS_WITHIN_SECONDS)
         if not done:

@@ -14,11 +14,11 @@ from typing import IO
 
 from temporalio.testing import WorkflowEnvironment
 
-from suyton.process import CannotStart, hold_port
+from suyton.process import CannotStart, reserve_port
 from workflows.connection import connect
 
 VERSION = "1.7.0"
-"""The CLI to download. Its server has the same minor version as the one in docker-compose.yml."""
+"""The Temporal CLI version to download; its server's minor version matches docker-compose.yml."""
 
 PORT, WEB_UI_PORT = 7233, 8233
 """The default ports of Temporal and its Web UI, which the Temporal CLI expects too."""
@@ -76,7 +76,7 @@ class TemporalServer:
         self._process: asyncio.subprocess.Process | None = None
         self._stopping = False
         self._stop_orphaned_server()
-        self._held = hold_port(PORT), hold_port(WEB_UI_PORT)
+        self._held = reserve_port(PORT), reserve_port(WEB_UI_PORT)
         self.port, self.web_ui_port = (one.getsockname()[1] for one in self._held)
 
     @property
@@ -89,7 +89,7 @@ class TemporalServer:
 
     @property
     def pid(self) -> int:
-        """The id of the server's process; 0 while there is none."""
+        """The server's process id, or 0 if it is not running."""
         return self._process.pid if self._process else 0
 
     async def start(self) -> None:

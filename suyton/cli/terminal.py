@@ -18,20 +18,20 @@ class Terminal:
     def __init__(self, language: Language, as_json: bool = False) -> None:
         self._wording, self._language, self._as_json = Wording.load(), language, as_json
 
-    def say(self, key: str, **facts: object) -> str:
+    def format_message(self, key: str, **facts: object) -> str:
         return self._wording.say(self._language, f"client.{key}", **facts)
 
     def translate_term(self, vocabulary: str, code: str) -> str:
-        return self._wording.term(self._language, vocabulary, code)
+        return self._wording.get_label(self._language, vocabulary, code)
 
     def format_time(self, timestamp: str | None) -> str:
-        return self.say("time", at=timestamp) if timestamp else ""
+        return self.format_message("time", at=timestamp) if timestamp else ""
 
     def format_error(self, code: str, facts: Mapping[str, str]) -> str:
         return self._wording.say(self._language, f"error.{code}", **facts)
 
     def format_signature(self, signature: Mapping[str, Any]) -> str:
-        """Name the signer of a decision and whoever entered the signature."""
+        """Format the names of a decision's signer and of whoever entered the signature."""
         say, language = self._wording.say, self._language
         signed = say(language, "cause.signed", **signature)
         return say(language, f"signature.{signature['status']}", signed=signed, **signature)
@@ -51,9 +51,9 @@ class Terminal:
         if self._as_json:
             sys.stdout.write(json.dumps(results, ensure_ascii=False, indent=2) + "\n")
             return
-        table = [[self.say(f"column.{one}") for one in columns], *map(list, rows)]
+        table = [[self.format_message(f"column.{one}") for one in columns], *map(list, rows)]
         if len(table) == 1:
-            self.print_message(self.say("nothing"))
+            self.print_message(self.format_message("nothing"))
             return
         widths = [max(map(len, column)) for column in zip(*table, strict=True)]
         for row in table:
@@ -64,7 +64,7 @@ class Terminal:
 def load_wording_with_awards(language: Language, packs: "Iterable[Pack]") -> Wording:
     awards = (award for pack in packs for award in pack.awards)
     names = {f"award.{one.id}": one.name_vi if language == "vi" else one.name_en for one in awards}
-    return Wording.load().with_terms({language: names})
+    return Wording.load().copy_with_extra_terms({language: names})
 
 
 def format_refusal(refusal: DomainError) -> str:

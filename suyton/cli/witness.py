@@ -14,7 +14,7 @@ from starlette.routing import Route
 
 from suyton.cli.base import command, exit_on, print_error
 from suyton.settings import SettingsFault
-from suyton.transparency.configured import new_key
+from suyton.transparency.configured import create_log_key_file
 from suyton.transparency.tree import ProofFault
 from suyton.transparency.witnessing import WitnessResponse, WitnessState
 
@@ -27,7 +27,7 @@ MAX_CHECKPOINT_BYTES = 64 * 1024
 @click.argument("name", help="The log's permanent name, such as thidua.example.vn/log.")
 @exit_on(SettingsFault)
 def create_log_key(file: Path, name: str) -> None:
-    public_key = new_key(file, name)
+    public_key = create_log_key_file(file, name)
     click.echo(f"{file} signs the log. Its public key, for witnesses and auditors:\n{public_key}")
 
 
@@ -40,10 +40,10 @@ def create_log_key(file: Path, name: str) -> None:
 @click.option("--port", type=int, help="Listen there for checkpoints to cosign.")
 def witness(file: Path, name: str, log_keys: Sequence[str], url: str | None, host: str, port: int | None) -> int:
     try:
-        state = WitnessState.open(file, name, log_keys)
+        state = WitnessState.load_or_create(file, name, log_keys)
     except (ProofFault, OSError, ValueError, KeyError) as error:
         return print_error(f"{file} cannot be used: {error}.")
-    click.echo(f"This witness signs with\n{state.key}")
+    click.echo(f"This witness signs with\n{state.public_key}")
     if url:
         return _check_log_once(state, url)
     if port:
@@ -53,7 +53,7 @@ def witness(file: Path, name: str, log_keys: Sequence[str], url: str | None, hos
 
 def _check_log_once(state: WitnessState, url: str) -> int:
     try:
-        seen = state.look(url.rstrip("/"))
+        seen = state.fetch_and_cosign_checkpoint(url.rstrip("/"))
     except ProofFault as error:
         return print_error(f"✗ This log was rewritten: {error}. Keep this witness's file.", 1)
     except OSError as error:
@@ -74,7 +74,7 @@ def create_witness_app(state: WitnessState) -> Starlette:
         return _make_response(await run_in_threadpool(state.add_checkpoint, body.decode(errors="replace")))
 
     async def get_last_checkpoint(request: Request) -> Response:
-        return _make_response(state.shown(request.path_params["origin"]))
+        return _make_response(state.serve_last_checkpoint(request.path_params["origin"]))
 
     return Starlette(
         routes=[

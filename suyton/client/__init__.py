@@ -1,4 +1,4 @@
-"""The API client: :class:`Suyton` for Python code, and `commands` for the command line."""
+"""The Python client of the API, :class:`Suyton`. Its command line is in ``suyton.cli.client``."""
 
 from suyton.client.connection import Json, NoAnswer, Refused
 from suyton.client.operations import Suyton

@@ -26,10 +26,7 @@ class Refused(Exception):
 
 
 class NoAnswer(Exception):
-    """The service did not answer.
-
-    The act may still have been done. `key` is its idempotency key: resending with it is safe.
-    """
+    """The service did not answer, but may have done the act. Resending with idempotency key `key` is safe."""
 
     def __init__(self, address: str, fault: httpx.TransportError, key: str) -> None:
         self.address, self.key = address, key
@@ -50,7 +47,6 @@ class ServiceConnection:
         self.close()
 
     def close(self) -> None:
-        """Close the connection."""
         self._http.close()
 
     def send(self, method: str, path: str, **content: Any) -> Any:

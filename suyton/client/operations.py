@@ -1,7 +1,4 @@
-"""The API client, whose methods are generated from the service's OpenAPI description.
-
-No operation is hard-coded, so the client never lags behind the service.
-"""
+"""The API client. Its methods are generated from the OpenAPI description, so it never lags behind."""
 
 from collections.abc import Callable, Iterator, Mapping
 from datetime import date
@@ -34,17 +31,14 @@ class Suyton(ServiceConnection):
     def __init__(
         self, address: str, token: str, *, language: str = "vi", transport: httpx.BaseTransport | None = None
     ) -> None:
-        """Connect with an API token; `language`, `vi` or `en`, is that of the messages."""
+        """Connect with an API token; `language` (`vi` or `en`) is the language of the messages."""
         super().__init__(address, transport=transport)
         bearer = {"Authorization": f"Bearer {token}", "Accept-Language": language}
         self._http.headers.update(bearer)
 
     @classmethod
     def by_password(cls, address: str, login: str, password: str, *, days: int = 1, language: str = "vi") -> Self:
-        """Sign in with a password and return a client whose token expires after `days`.
-
-        Raises `Refused` if the sign-in fails.
-        """
+        """Sign in with a password and return a client whose token expires after `days`; raise `Refused`."""
         body = {"login": login, "password": password, "name": "suyton.client", "days": days}
         with ServiceConnection(address) as connection:
             token = connection.send("POST", "/tokens", json=body)["token"]
@@ -57,7 +51,7 @@ class Suyton(ServiceConnection):
         for path, methods in described["paths"].items():
             for method, spec in methods.items():
                 group, _, name = spec["operationId"].partition("-")
-                operation = _build_operation(self, method, path, spec, described["components"]["schemas"])
+                operation = _build_operation_function(self, method, path, spec, described["components"]["schemas"])
                 found.setdefault(group, {})[name] = operation
         return {group: SimpleNamespace(**operations) for group, operations in found.items()}
 
@@ -67,7 +61,7 @@ class Suyton(ServiceConnection):
         return self.groups[group]
 
 
-def _build_operation(
+def _build_operation_function(
     client: Suyton, method: str, path: str, spec: Json, schemas: Mapping[str, Json]
 ) -> Callable[..., Any]:
     """Build a function for an API operation: path parameters first, all others by keyword.
@@ -82,16 +76,16 @@ def _build_operation(
     parameters = {one["name"]: one["in"] for one in spec.get("parameters", ())}
     in_path = [name for name, place in parameters.items() if place == "path"]
     in_query = [name for name, place in parameters.items() if place == "query"]
-    kind, body = _body(spec, schemas)
-    needed = body.get("required", ())
-    takes = [Parameter(name, Parameter.POSITIONAL_OR_KEYWORD) for name in in_path]
-    takes += [_keyword_parameter(name, is_needed=name in needed) for name in body.get("properties", ())]
-    takes += [_keyword_parameter(name) for name in (*in_query, *(["key"] if KEY in parameters else ()))]
-    signature = Signature(takes)
+    kind, body = _find_request_body_schema(spec, schemas)
+    required = body.get("required", ())
+    accepted = [Parameter(name, Parameter.POSITIONAL_OR_KEYWORD) for name in in_path]
+    accepted += [_build_keyword_parameter(name, is_required=name in required) for name in body.get("properties", ())]
+    accepted += [_build_keyword_parameter(name) for name in (*in_query, *(["key"] if KEY in parameters else ()))]
+    signature = Signature(accepted)
 
-    def call(*given: Any, **named: Any) -> Any:
+    def call_operation(*given: Any, **named: Any) -> Any:
         values = signature.bind(*given, **named).arguments
-        place = path.format_map({name: quote(_id(values.pop(name)), "") for name in in_path})
+        url_path = path.format_map({name: quote(_extract_case_id(values.pop(name)), "") for name in in_path})
         query = {name: _to_json_value(client, values.pop(name)) for name in in_query if name in values}
         content: Json = {"params": query}
         if KEY in parameters:
@@ -101,16 +95,16 @@ def _build_operation(
             content |= {"files": {"file": (file.name, file.read_bytes())}, "data": values}
         elif kind:
             content["json"] = {name: _to_json_value(client, value) for name, value in values.items()}
-        return _send_and_paginate(client, method, place.removeprefix(API), content)
+        return _send_and_paginate(client, method, url_path.removeprefix(API), content)
 
-    call.__name__ = spec["operationId"].partition("-")[2]
-    call.__doc__ = f"{spec['summary']}. {spec.get('description', '')}"
-    call.__signature__ = signature  # type: ignore[attr-defined]
-    return call
+    call_operation.__name__ = spec["operationId"].partition("-")[2]
+    call_operation.__doc__ = f"{spec['summary']}. {spec.get('description', '')}"
+    call_operation.__signature__ = signature  # type: ignore[attr-defined]
+    return call_operation
 
 
-def _body(spec: Json, schemas: Mapping[str, Json]) -> tuple[str, Json]:
-    """Return the media type and schema of the request body; both are empty if there is none."""
+def _find_request_body_schema(spec: Json, schemas: Mapping[str, Json]) -> tuple[str, Json]:
+    """Return the request body's media type and schema; both are empty if there is no body."""
     for kind, one in spec.get("requestBody", {}).get("content", {}).items():
         first = one["schema"].get("oneOf", [one["schema"]])[0]  # the variants differ only within their fields
         name = first.get("$ref", "").rpartition("/")[2]
@@ -119,33 +113,31 @@ def _body(spec: Json, schemas: Mapping[str, Json]) -> tuple[str, Json]:
 
 
 def _send_and_paginate(connection: ServiceConnection, method: str, path: str, content: Json) -> Any:
-    """Send a request and return the response, or for a list an iterator over all its pages."""
-    answer = connection.send(method, path, **content)
-    if not (isinstance(answer, dict) and "next_cursor" in answer):
-        return answer
+    response = connection.send(method, path, **content)
+    if not (isinstance(response, dict) and "next_cursor" in response):
+        return response
 
-    def items() -> Iterator[Any]:
-        page = answer
+    def iterate_all_pages() -> Iterator[Any]:
+        page = response
         yield from page["items"]
         while cursor := page["next_cursor"]:
             page = connection.send(method, path, params=content["params"] | {"cursor": cursor})
             yield from page["items"]
 
-    return items()
+    return iterate_all_pages()
 
 
-def _keyword_parameter(name: str, *, is_needed: bool = False) -> Parameter:
-    default = Parameter.empty if is_needed else None
+def _build_keyword_parameter(name: str, *, is_required: bool = False) -> Parameter:
+    default = Parameter.empty if is_required else None
     return Parameter(name, Parameter.KEYWORD_ONLY, default=default)
 
 
-def _id(given: Any) -> str:
-    """Return an id as text; given a receipt, return the id of its case."""
-    return str(given["chain"]).partition(":")[2] if isinstance(given, dict) else str(given)
+def _extract_case_id(id_or_receipt: Any) -> str:
+    return str(id_or_receipt["chain"]).partition(":")[2] if isinstance(id_or_receipt, dict) else str(id_or_receipt)
 
 
 def _to_json_value(client: Suyton, value: Any) -> Any:
-    """Convert a value for JSON: dates to ISO text, and paths, by uploading, to references."""
+    """Convert dates to ISO text; upload paths and replace them with their references."""
     if isinstance(value, date):
         return value.isoformat()
     if isinstance(value, Path):

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 
 from suyton.client import Json
-from suyton.demo.player import Player, case_of, from_now, instant
+from suyton.demo.player import StoryPlayer, extract_case_id, format_time_from_now, parse_utc_timestamp
 from suyton.demo.story_file import DecisionScript, SittingScript
 from suyton.domain.calendar import HANOI
 
@@ -14,17 +14,16 @@ RECORDS_CLERK = "van-thu"
 KEY_PASSWORD = "suyton-demo"  # noqa: S105 (opens the demonstration's own keys, which are worth nothing)
 COUNCIL = "hoi-dong-tdkt"
 
-SITTING_IN = timedelta(minutes=5)
+SITTING_LEAD_TIME = timedelta(minutes=5)
 """A sitting must be convened for a future time, but can be opened at any time on its day."""
 VOTING_TIME = timedelta(seconds=8)
 """Long enough for those present to vote. The sitting then times out with an opinion missing."""
-NEARLY_OVER = timedelta(seconds=4)
-LATER = timedelta(days=7)
+EXTENSION_THRESHOLD = timedelta(seconds=4)
+POSTPONEMENT = timedelta(days=7)
 
 
-def appraise(player: Player, nomination: str) -> None:
-    """Pass the nomination's appraisal, as the standing body."""
-    player.act(
+def pass_appraisal(player: StoryPlayer, nomination: str) -> None:
+    player.perform_act(
         STANDING_OFFICER,
         f"/nominations/{nomination}/appraisal",
         f"{nomination}:appraise",
@@ -33,77 +32,82 @@ def appraise(player: Player, nomination: str) -> None:
     )
 
 
-def convene(player: Player, step: str, nominations: Sequence[str], meets_in: timedelta = SITTING_IN) -> str:
-    """Convene a sitting on these nominations, and return its id."""
+def convene_sitting(
+    player: StoryPlayer, step: str, nominations: Sequence[str], meets_in: timedelta = SITTING_LEAD_TIME
+) -> str:
     for nomination in nominations:
-        player.wait_past(STANDING_OFFICER, f"/nominations/{nomination}", {"in_appraisal"})
-    body = {"council_id": COUNCIL, "meets_at": from_now(meets_in), "nomination_ids": list(nominations)}
+        player.wait_until_past_stages(STANDING_OFFICER, f"/nominations/{nomination}", {"in_appraisal"})
+    body = {"council_id": COUNCIL, "meets_at": format_time_from_now(meets_in), "nomination_ids": list(nominations)}
     message = f"Triệu tập phiên họp Hội đồng về {len(nominations)} đề nghị"
-    receipt = player.act(SECRETARY, "/sittings", f"{step}:convene", body, message)
+    receipt = player.perform_act(SECRETARY, "/sittings", f"{step}:convene", body, message)
     for nomination in nominations:
-        player.wait_past(STANDING_OFFICER, f"/nominations/{nomination}", {"awaiting_council"})
-    return case_of(receipt)
+        player.wait_until_past_stages(STANDING_OFFICER, f"/nominations/{nomination}", {"awaiting_council"})
+    return extract_case_id(receipt)
 
 
-def open_vote(player: Player, sitting: str, present: Sequence[str], voting_time: timedelta = VOTING_TIME) -> None:
-    """Record attendance, which opens the vote."""
-    body = {"present": list(present), "closes_at": from_now(voting_time), "postpone_to": from_now(LATER)}
+def open_vote(player: StoryPlayer, sitting: str, present: Sequence[str], voting_time: timedelta = VOTING_TIME) -> None:
+    body = {
+        "present": list(present),
+        "closes_at": format_time_from_now(voting_time),
+        "postpone_to": format_time_from_now(POSTPONEMENT),
+    }
     message = f"Điểm danh {len(present)} thành viên có mặt, mở bỏ phiếu"
-    player.act(SECRETARY, f"/sittings/{sitting}/presence", f"{sitting}:presence", body, message)
+    player.perform_act(SECRETARY, f"/sittings/{sitting}/presence", f"{sitting}:presence", body, message)
 
 
-def vote(player: Player, sitting: str, script: SittingScript) -> Json:
-    """Cast the votes and written opinions, wait for the vote to end, and return the sitting."""
+def play_council_vote(player: StoryPlayer, sitting: str, script: SittingScript) -> Json:
     path = f"/sittings/{sitting}"
-    case = player.read(SECRETARY, path)
+    case = player.fetch_json(SECRETARY, path)
     agenda = {item["nomination_id"]: item["award_id"] for item in case["agenda"]}
 
-    def answer(login: str, to: str, step: str, message: str) -> None:
-        if case["stage"] == "voting" and _is_nearly_over(case):  # the deadline only moves later
-            _keep_open(player, path)
-        choices = choices_of(script, login, agenda)
-        player.act(login, to, f"{sitting}:{step}:{login}", {"choices": choices}, message)
+    def send_member_choices(login: str, target_path: str, step: str, message: str) -> None:
+        if case["stage"] == "voting" and _is_vote_nearly_over(case):  # the deadline only moves later
+            _extend_vote_if_closing(player, path)
+        choices = build_member_choices(script, login, agenda)
+        player.perform_act(login, target_path, f"{sitting}:{step}:{login}", {"choices": choices}, message)
 
     for login in script.present:
-        answer(login, f"/ballots/{case['ballot_id']}/papers", "paper", "Bỏ phiếu tại Hội đồng")
+        send_member_choices(login, f"/ballots/{case['ballot_id']}/papers", "paper", "Bỏ phiếu tại Hội đồng")
     for login in script.opinions:
-        answer(login, f"{path}/opinions", "opinion", "Gửi ý kiến bằng văn bản")
+        send_member_choices(login, f"{path}/opinions", "opinion", "Gửi ý kiến bằng văn bản")
     missing = len(case["seats"]) - len(script.present) - len(script.opinions)
     if missing and case["stage"] == "voting":
-        closes_at = instant(player.read(SECRETARY, path)["closes_at"])
-        player.note(f"Còn {missing} ý kiến chưa gửi: chờ hết hạn {closes_at.astimezone(HANOI):%H:%M:%S}")
-    return player.wait_past(SECRETARY, path, {"voting"})
+        closes_at = parse_utc_timestamp(player.fetch_json(SECRETARY, path)["closes_at"])
+        player.print_note(f"Còn {missing} ý kiến chưa gửi: chờ hết hạn {closes_at.astimezone(HANOI):%H:%M:%S}")
+    return player.wait_until_past_stages(SECRETARY, path, {"voting"})
 
 
-def recommend_all(
-    player: Player, step: str, nominations: Sequence[str], seats: tuple[str, ...], voting_time: timedelta = VOTING_TIME
+def play_unanimous_sitting(
+    player: StoryPlayer,
+    step: str,
+    nominations: Sequence[str],
+    seats: tuple[str, ...],
+    voting_time: timedelta = VOTING_TIME,
 ) -> None:
-    """Play a sitting in which every member attends and votes for every nomination."""
-    sitting = convene(player, step, nominations)
-    player.sign_in(seats)
+    sitting = convene_sitting(player, step, nominations)
+    player.sign_in_users(seats)
     open_vote(player, sitting, seats, voting_time)
-    vote(player, sitting, SittingScript(len(seats), seats, {}, (), {}))
+    play_council_vote(player, sitting, SittingScript(len(seats), seats, {}, (), {}))
 
 
-def choices_of(script: SittingScript, login: str, agenda: dict[str, str]) -> dict[str, str]:
-    """Return a member's choices: yes for each item, unless the script says otherwise."""
+def build_member_choices(script: SittingScript, login: str, agenda: dict[str, str]) -> dict[str, str]:
     return {
         nomination: "no" if login in script.against.get(award_id, ()) else "yes"
         for nomination, award_id in agenda.items()
     }
 
 
-def _is_nearly_over(sitting: Json) -> bool:
-    return instant(sitting["closes_at"]) - datetime.now(UTC) <= NEARLY_OVER
+def _is_vote_nearly_over(sitting: Json) -> bool:
+    return parse_utc_timestamp(sitting["closes_at"]) - datetime.now(UTC) <= EXTENSION_THRESHOLD
 
 
-def _keep_open(player: Player, path: str) -> None:
-    """Extend the vote if it is about to close, as can happen on a slow machine."""
-    case = player.read(SECRETARY, path)
-    if case["stage"] != "voting" or not _is_nearly_over(case):
+def _extend_vote_if_closing(player: StoryPlayer, path: str) -> None:
+    """Extend a vote that is about to close, since on a slow machine not everyone may have voted yet."""
+    case = player.fetch_json(SECRETARY, path)
+    if case["stage"] != "voting" or not _is_vote_nearly_over(case):
         return
-    until = instant(case["closes_at"]) + VOTING_TIME
-    player.act(
+    until = parse_utc_timestamp(case["closes_at"]) + VOTING_TIME
+    player.perform_act(
         SECRETARY,
         f"{path}/extension",
         f"{path}:extend:{case['closes_at']}",
@@ -112,10 +116,9 @@ def _keep_open(player: Player, path: str) -> None:
     )
 
 
-def draft(player: Player, step: str, script: DecisionScript, nominations: Sequence[str]) -> str:
-    """Draft a decision for its signer, and return its id."""
+def draft_decision(player: StoryPlayer, step: str, script: DecisionScript, nominations: Sequence[str]) -> str:
     for nomination in nominations:
-        player.wait_past(STANDING_OFFICER, f"/nominations/{nomination}", {"in_council"})
+        player.wait_until_past_stages(STANDING_OFFICER, f"/nominations/{nomination}", {"in_council"})
     body = {
         "award_id": script.award_id,
         "title": script.title,
@@ -123,20 +126,20 @@ def draft(player: Player, step: str, script: DecisionScript, nominations: Sequen
         "signer_id": script.signer_login,
     }
     message = f"Trình ký quyết định cho {len(nominations)} đơn vị"
-    return case_of(player.act(STANDING_OFFICER, "/decisions", f"{step}:draft", body, message))
+    return extract_case_id(player.perform_act(STANDING_OFFICER, "/decisions", f"{step}:draft", body, message))
 
 
-def sign(player: Player, decision: str, script: DecisionScript) -> Json:
-    """Sign and issue a decision, and return it once its nominations have been updated."""
+def sign_and_issue_decision(player: StoryPlayer, decision: str, script: DecisionScript) -> Json:
+    """Sign and issue the decision, and return it once its nominations have been updated."""
     path = f"/decisions/{decision}"
     opened = {"secret": KEY_PASSWORD}
-    player.act(script.signer_login, f"{path}/signature", f"{decision}:sign", opened, "Ký quyết định")
+    player.perform_act(script.signer_login, f"{path}/signature", f"{decision}:sign", opened, "Ký quyết định")
     sealed = opened | {"publish": True}
     message = "Cấp số, đóng dấu và ban hành"
-    player.act(RECORDS_CLERK, f"{path}/issue", f"{decision}:issue", sealed, message)
-    signed = player.read(STANDING_OFFICER, path)
-    player.note(f"Quyết định số {signed['number']} ({player.term('capacity', signed['capacity'])})")
+    player.perform_act(RECORDS_CLERK, f"{path}/issue", f"{decision}:issue", sealed, message)
+    signed = player.fetch_json(STANDING_OFFICER, path)
+    player.print_note(f"Quyết định số {signed['number']} ({player.translate_term('capacity', signed['capacity'])})")
     for recipient in signed["recipients"]:
         nomination = f"/nominations/{recipient['nomination_id']}"
-        player.wait_past(STANDING_OFFICER, nomination, {"awaiting_decision", "in_signing"})
+        player.wait_until_past_stages(STANDING_OFFICER, nomination, {"awaiting_decision", "in_signing"})
     return signed

@@ -14,10 +14,10 @@ from suyton.client import Json
 from suyton.demo.subjects import Subjects, UnitSubjects
 
 SURNAMES = "Nguyễn Trần Lê Phạm Hoàng Huỳnh Phan Vũ Võ Đặng Bùi Đỗ Hồ Ngô Dương Lý Nông Triệu"
-MEN = ("Văn Đức Hữu Quang Công Xuân Minh", "An Bình Dũng Đạt Hùng Khánh Nam Phúc Quân Sơn Tâm Tuấn")
-WOMEN = ("Thị Ngọc Thu Hồng Thanh", "An Chi Giang Hà Hạnh Lan Linh Mai Oanh Tâm Trang Yến")
+MALE_NAMES = ("Văn Đức Hữu Quang Công Xuân Minh", "An Bình Dũng Đạt Hùng Khánh Nam Phúc Quân Sơn Tâm Tuấn")
+FEMALE_NAMES = ("Thị Ngọc Thu Hồng Thanh", "An Chi Giang Hà Hạnh Lan Linh Mai Oanh Tâm Trang Yến")
 """Middle and given names."""
-OF_WOMEN = frozenset(WOMEN[0].split())
+FEMALE_MIDDLE_NAMES = frozenset(FEMALE_NAMES[0].split())
 
 
 AWARD_PERCENTAGES = {
@@ -36,7 +36,7 @@ AWARD_PERCENTAGES = {
 
 
 class Fate(StrEnum):
-    """The event scripted for a dossier, which occurs if its route reaches that stage."""
+    """The event scripted for a dossier, which occurs if it reaches that stage."""
 
     NOTHING = "nothing"
     RETURNED = "returned"
@@ -47,7 +47,7 @@ class Fate(StrEnum):
     REFUSED = "refused"
     WITHDRAWN = "withdrawn"
     PUT_OFF = "put_off"
-    """This and the next two are decided by the sitting."""
+    """PUT_OFF, SENT_BACK and HELD_THERE are decided by the sitting."""
     SENT_BACK = "sent_back"
     HELD_THERE = "held_there"
     VOTED_DOWN = "voted_down"
@@ -55,7 +55,7 @@ class Fate(StrEnum):
     """Struck by the signer, before signing."""
     WITHDRAWN_LATE = "withdrawn_late"
     CORRECTED = "corrected"
-    """This and the next one are done by a later decision."""
+    """CORRECTED and CANCELLED are done by a later decision."""
     CANCELLED = "cancelled"
     COMPLAINED_OF = "complained_of"
 
@@ -74,29 +74,28 @@ class PossibleClaim:
 
 @dataclass(frozen=True)
 class Dossier:
-    """One claim of one unit. Without a subject the unit stands for itself."""
+    """A generated nomination. Without a subject name, the unit itself is nominated."""
 
     number: int
     claim: PossibleClaim
     unit_id: str
     subject_name: str
     deed: str
-    """A sentence that describes the achievement."""
     fate: Fate
 
 
-def claims(awards: Iterable[Json]) -> Iterator[PossibleClaim]:
+def cycle_possible_claims(awards: Iterable[Json]) -> Iterator[PossibleClaim]:
     """Yield claims endlessly. Each award comes once first, so a small sample covers all."""
-    ways = {award["id"]: cycle(_claims(award)) for award in awards}
-    often = {award_id: AWARD_PERCENTAGES.get(award_id, 1) for award_id in ways}
-    for turn in cycle(range(max(often.values()))):
-        yield from (next(way) for award_id, way in ways.items() if turn < often[award_id])
+    claims_by_award = {award["id"]: cycle(_list_award_claims(award)) for award in awards}
+    weights = {award_id: AWARD_PERCENTAGES.get(award_id, 1) for award_id in claims_by_award}
+    for turn in cycle(range(max(weights.values()))):
+        yield from (next(way) for award_id, way in claims_by_award.items() if turn < weights[award_id])
 
 
-def _claims(award: Json) -> Iterator[PossibleClaim]:
+def _list_award_claims(award: Json) -> Iterator[PossibleClaim]:
     kinds = dict.fromkeys(one["kind"] for one in award["routes"])
     for kind, subject in product(kinds, award["subjects"]):
-        units_alone = route(award, kind, within=True)["stations"][0] == "bloc"
+        units_alone = get_award_route(award, kind, within=True)["stations"][0] == "bloc"
         if units_alone and subject != "collective":
             continue
         if not award["grounds"]:
@@ -106,34 +105,31 @@ def _claims(award: Json) -> Iterator[PossibleClaim]:
                 yield PossibleClaim(award["id"], kind, subject, ground["id"], units_alone)
 
 
-def route(award: Json, kind: str, *, within: bool) -> Json:
-    """Return the award's route; ``within`` is for a subject other than the unit itself."""
-    ways = {one["within"]: one for one in award["routes"] if one["kind"] == kind}
-    found: Json = ways.get(within, ways[False])
+def get_award_route(award: Json, kind: str, *, within: bool) -> Json:
+    """Return the award's route for this kind; ``within`` prefers the one for subjects inside a unit."""
+    routes = {one["within"]: one for one in award["routes"] if one["kind"] == kind}
+    found: Json = routes.get(within, routes[False])
     return found
 
 
 def generate_dossiers(
-    seed: int, wanted: int, claims: Iterator[PossibleClaim], units: Sequence[str], known: Subjects
+    seed: int, count: int, claims: Iterator[PossibleClaim], units: Sequence[str], known: Subjects
 ) -> list[Dossier]:
-    """Generate ``wanted`` dossiers, every second one with a fate.
-
-    Each claim goes to the unit with the fewest dossiers among those that can still make it.
-    """
+    """Generate dossiers, every second with a scripted event, each for the eligible unit that has fewest."""
     rng = Random(f"season:{seed}")  # noqa: S311 (a game, no secret)
-    names = rng.sample(list(people()), wanted)
+    names = rng.sample(list(generate_person_names()), count)
     fates = cycle(rng.sample(list(Fate)[1:], len(Fate) - 1))
     sent = dict.fromkeys(rng.sample(units, len(units)), 0)
     proposed: set[tuple[str, str, str]] = set()
     found: list[Dossier] = []
     for claim in claims:
         number = len(found)
-        if number == wanted:
+        if number == count:
             break
         free = (
             (unit, subject)
             for unit in sorted(sent, key=sent.__getitem__)
-            for subject in _subjects(claim, known.of(unit), names[number])
+            for subject in _list_nominable_subjects(claim, known.get_unit_subjects(unit), names[number])
             if (claim.award_id, unit, subject) not in proposed
         )
         unit, subject = next(free, ("", ""))
@@ -141,18 +137,15 @@ def generate_dossiers(
             continue  # every possible subject has already been proposed
         sent[unit] += 1
         proposed.add((claim.award_id, unit, subject))
-        deed = _invent_achievement(claim, known.of(unit), subject, f"{seed}:{number}", known)
+        deed = _invent_achievement(claim, known.get_unit_subjects(unit), subject, f"{seed}:{number}", known)
         fate = next(fates) if number % 2 else Fate.NOTHING
         found.append(Dossier(number, claim, unit, subject, deed, fate))
     return found
 
 
-def _subjects(claim: PossibleClaim, unit: UnitSubjects, name: str) -> tuple[str, ...]:
-    """List the names of the subjects that a unit could propose; empty means the unit itself.
-
-    Villages and households are proposed by their commune.
-    """
-    title = "bà" if name.split()[1] in OF_WOMEN else "ông"
+def _list_nominable_subjects(claim: PossibleClaim, unit: UnitSubjects, name: str) -> tuple[str, ...]:
+    """List the names that a unit can nominate for a claim; an empty name means the unit itself."""
+    title = "bà" if name.split()[1] in FEMALE_MIDDLE_NAMES else "ông"
     match claim.subject_kind, claim.award_id:
         case "individual", _:
             return (f"{title.capitalize()} {name}",)
@@ -177,8 +170,7 @@ def _invent_achievement(claim: PossibleClaim, unit: UnitSubjects, subject: str, 
     return known.invent_achievement("collective", seed, unit.unit_id)
 
 
-def people() -> Iterator[str]:
-    """Yield a few thousand invented names of men and women."""
-    for middle, given in (MEN, WOMEN):
+def generate_person_names() -> Iterator[str]:
+    for middle, given in (MALE_NAMES, FEMALE_NAMES):
         for name in product(SURNAMES.split(), middle.split(), given.split()):
             yield " ".join(name)

@@ -3,16 +3,16 @@
 from datetime import timedelta
 
 from suyton.client import Json, Refused
-from suyton.demo.player import Player
+from suyton.demo.player import StoryPlayer
 from suyton.domain.errors import NotAwarded
-from suyton.domain.exemplar.exemplar import exemplar_id
+from suyton.domain.exemplar.exemplar import build_exemplar_id
 
-CASE = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
+NOMINATION_ID = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 OFFICE, UNIT, PERSON = "so-noi-vu", "ban-dan-toc", "Triệu Thị Mai"
 DONE, UNDER_WAY = "so-khoa-hoc", "so-lao-dong"
 """The units that apply it."""
-NAMED: Json = {"title": "Nhận hồ sơ ngay tại chợ phiên", "sector": "administration"}
-METHOD: Json = NAMED | {
+TITLE_AND_SECTOR: Json = {"title": "Nhận hồ sơ ngay tại chợ phiên", "sector": "administration"}
+METHOD: Json = TITLE_AND_SECTOR | {
     "gains": [
         {"what": "Thời gian chờ kết quả", "before": "15", "after": "4", "measure": "ngày"},
         {"what": "Số lần đi lại", "before": "3", "after": "1", "measure": "lần"},
@@ -30,32 +30,33 @@ METHOD: Json = NAMED | {
 }
 
 
-def spread_exemplar(player: Player) -> None:
-    """Play an exemplary model from its selection to the first confirmed result."""
-    here = f"/exemplars/{exemplar_id(CASE)}"
+def play_exemplar_story(player: StoryPlayer) -> None:
+    here = f"/exemplars/{build_exemplar_id(NOMINATION_ID)}"
 
-    def do(login: str, act: str, path: str, body: Json) -> None:
-        player.act(login, path, f"{act}:{login}", body, player.term("act", act))
+    def perform_act(login: str, act: str, path: str, body: Json) -> None:
+        player.perform_act(login, path, f"{act}:{login}", body, player.translate_term("act", act))
 
-    def upload(login: str, kind: str) -> Json:
-        title = player.term("paper", kind)
-        return player.site.person(login).upload(f"{title}.txt", kind, f"{title} (minh họa).\n")
+    def upload_sample_paper(login: str, kind: str) -> Json:
+        title = player.translate_term("paper", kind)
+        return player.site.get_signed_in_user(login).upload_document(f"{title}.txt", kind, f"{title} (minh họa).\n")
 
     try:
-        do(OFFICE, "open_exemplar", "/exemplars", NAMED | {"nomination_id": CASE})
+        perform_act(OFFICE, "open_exemplar", "/exemplars", TITLE_AND_SECTOR | {"nomination_id": NOMINATION_ID})
     except Refused as refusal:
         if refusal.code == NotAwarded.code:  # a demo user has cancelled the award
             return
         raise
-    if player.read(OFFICE, here)["stage"] == "forgotten":
+    if player.fetch_json(OFFICE, here)["stage"] == "forgotten":
         return
-    do(UNIT, "write_exemplar", f"{here}/method", METHOD)
-    do(UNIT, "record_consent", f"{here}/consents", {"person": PERSON, "paper": upload(UNIT, "consent")})
-    read = {"revision": player.read(OFFICE, here)["revision"]}
-    do(OFFICE, "publish_exemplar", f"{here}/publication", read)
-    aims = {"before": "12", "aim": "5", "until": str(player.site.clock().date() + timedelta(90))}
+    perform_act(UNIT, "write_exemplar", f"{here}/method", METHOD)
+    perform_act(
+        UNIT, "record_consent", f"{here}/consents", {"person": PERSON, "paper": upload_sample_paper(UNIT, "consent")}
+    )
+    read = {"revision": player.fetch_json(OFFICE, here)["revision"]}
+    perform_act(OFFICE, "publish_exemplar", f"{here}/publication", read)
+    aims = {"before": "12", "aim": "5", "until": str(player.site.fetch_server_time().date() + timedelta(90))}
     for unit in (DONE, UNDER_WAY):
-        do(unit, "take_up_exemplar", f"{here}/uptakes", aims | {"unit_id": unit})
-    result = {"reached": "5", "proof": upload(DONE, "uptake_proof")}
-    do(DONE, "report_uptake", f"{here}/uptakes/{DONE}/result", result)
-    do(OFFICE, "confirm_uptake", f"{here}/uptakes/{DONE}/confirmation", {"is_confirmed": True})
+        perform_act(unit, "take_up_exemplar", f"{here}/uptakes", aims | {"unit_id": unit})
+    result = {"reached": "5", "proof": upload_sample_paper(DONE, "uptake_proof")}
+    perform_act(DONE, "report_uptake", f"{here}/uptakes/{DONE}/result", result)
+    perform_act(OFFICE, "confirm_uptake", f"{here}/uptakes/{DONE}/confirmation", {"is_confirmed": True})

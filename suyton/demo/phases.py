@@ -1,11 +1,9 @@
-"""How far a province's year has come."""
+"""The phases of a province's year, in order."""
 
 from enum import StrEnum
 
 
 class Phase(StrEnum):
-    """The phases of a province's year, in order."""
-
     PROPOSALS = "proposals"
     VOTING = "voting"
     APPRAISAL = "appraisal"

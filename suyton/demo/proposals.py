@@ -7,46 +7,45 @@ from typing import Any
 
 from suyton.client import Json
 from suyton.demo.bloc_story import SCORING_TIME
-from suyton.demo.dossiers import Dossier, Fate, route
-from suyton.demo.player import case_of, from_now
+from suyton.demo.dossiers import Dossier, Fate, get_award_route
+from suyton.demo.player import extract_case_id, format_time_from_now
 from suyton.demo.staff import Staff
 from suyton.domain.calendar import HANOI
 from suyton.domain.names import fold_for_search
 
-ORDER = "“Huân chương Lao động” hạng Ba"
+STATE_ORDER_NAME = "“Huân chương Lao động” hạng Ba"
 INITIATIVE = "initiative"
 
 
-def open_round(staff: Staff, bloc_id: str) -> list[str]:
-    """Open a bloc's round and assign its cross-checks, as its leader. Return the members."""
-    of_year = _year_of(staff, bloc_id)
-    leader, members = staff.of_unit(of_year["leader_unit_id"]), of_year["member_unit_ids"]
-    body = {"bloc_id": bloc_id, "year": staff.year, "scores_due_at": from_now(SCORING_TIME)}
-    staff.once(leader, "/rounds", bloc_id, body)
+def open_round_and_assign_checks(staff: Staff, bloc_id: str) -> list[str]:
+    """Open the bloc's round, assign the cross-checks, and return the ids of its members."""
+    of_year = _ensure_bloc_year(staff, bloc_id)
+    leader, members = staff.get_unit_officer_login(of_year["leader_unit_id"]), of_year["member_unit_ids"]
+    body = {"bloc_id": bloc_id, "year": staff.year, "scores_due_at": format_time_from_now(SCORING_TIME)}
+    staff.perform_act_once(leader, "/rounds", bloc_id, body)
     ring = zip(members, [*members[1:], members[0]], strict=True)
     checks = [{"unit_id": unit, "by_unit_id": by} for unit, by in ring]
-    staff.once(leader, f"/rounds/{staff.year}.{bloc_id}/checks", "", {"checks": checks})
+    staff.perform_act_once(leader, f"/rounds/{staff.year}.{bloc_id}/checks", "", {"checks": checks})
     return list(members)
 
 
-def _year_of(staff: Staff, bloc_id: str) -> Json:
-    """Return the bloc's members and leaders for the year, rotating the leaders if it has none."""
+def _ensure_bloc_year(staff: Staff, bloc_id: str) -> Json:
+    """Return the year's members and leaders, rotating the leaders if it has none yet."""
     last: Json = {}
-    for last in staff.player.read(staff.office, f"/blocs/{bloc_id}")["years"]:
+    for last in staff.player.fetch_json(staff.office, f"/blocs/{bloc_id}")["years"]:
         if last["year"] == staff.year:
             return last
     others = [one for one in last["member_unit_ids"] if one != last["deputy_unit_id"]]
     leaders = {"leader_unit_id": last["deputy_unit_id"], "deputy_unit_id": others[-1]}
-    staff.once(staff.office, f"/blocs/{bloc_id}/years/{staff.year}/leaders", "", leaders)
+    staff.perform_act_once(staff.office, f"/blocs/{bloc_id}/years/{staff.year}/leaders", "", leaders)
     return last | leaders
 
 
-def propose(staff: Staff, dossier: Dossier) -> str:
-    """Submit a dossier as its unit, and return the nomination's id."""
-    login, claim = staff.of_unit(dossier.unit_id), dossier.claim
+def submit_dossier(staff: Staff, dossier: Dossier) -> str:
+    login, claim = staff.get_unit_officer_login(dossier.unit_id), dossier.claim
     award = staff.awards[claim.award_id]
-    way = route(award, claim.kind, within=bool(dossier.subject_name))
-    is_first_in_bloc = way["stations"][0] == "bloc"
+    award_route = get_award_route(award, claim.kind, within=bool(dossier.subject_name))
+    is_first_in_bloc = award_route["stations"][0] == "bloc"
     body = {
         "unit_id": dossier.unit_id,
         "award_id": claim.award_id,
@@ -55,44 +54,42 @@ def propose(staff: Staff, dossier: Dossier) -> str:
         "kind": claim.kind,
         "subject_kind": claim.subject_kind,
         "ground_id": claim.ground_id,
-        "state_order": ORDER if award["decided_by"] == "president" else "",
+        "state_order": STATE_ORDER_NAME if award["decided_by"] == "president" else "",
         "summary": dossier.deed,
         "dossier": [
-            staff.hand_in_report(login, dossier) if kind == "achievement_report" else staff.paper(login, kind)
-            for kind in _papers(award, way, claim.ground_id)
+            staff.upload_achievement_report(login, dossier)
+            if kind == "achievement_report"
+            else staff.paper(login, kind)
+            for kind in _list_required_papers(award, award_route, claim.ground_id)
         ],
-        **_subject(dossier, by_decision=way["stations"][-1] == "decision"),
-        **_achievement(staff.year, dossier, award),
+        **_build_subject_fields(dossier, by_decision=award_route["stations"][-1] == "decision"),
+        **_build_achievement_fields(staff.year, dossier, award),
     }
-    return case_of(staff.once(login, "/nominations", str(dossier.number), body))
+    return extract_case_id(staff.perform_act_once(login, "/nominations", str(dossier.number), body))
 
 
-def _papers(award: Json, way: Json, ground_id: str) -> Iterator[str]:
+def _list_required_papers(award: Json, award_route: Json, ground_id: str) -> Iterator[str]:
     evidence = [ground["evidence"] for ground in award["grounds"] if ground["id"] == ground_id]
-    yield from dict.fromkeys([*(way["dossier"] or award["dossier"]), *chain(*evidence)])
+    yield from dict.fromkeys([*(award_route["dossier"] or award["dossier"]), *chain(*evidence)])
 
 
-def code_subject(dossier: Dossier) -> str:
-    """Return the id of the dossier's subject; empty for the unit itself."""
+def build_subject_id(dossier: Dossier) -> str:
+    """Build the id of a dossier's subject; it is empty for the unit itself."""
     name = dossier.subject_name
     return "-".join(fold_for_search(f"{dossier.unit_id} {name}").split()) if name else ""
 
 
-def _subject(dossier: Dossier, *, by_decision: bool) -> Json:
-    """Return the subject's fields, or none for the unit itself.
-
-    If a later decision is to correct the name, one character is dropped from it.
-    """
+def _build_subject_fields(dossier: Dossier, *, by_decision: bool) -> Json:
+    """Build the subject's fields, misspelling the name if a later decision is scripted to correct it."""
     name = dossier.subject_name
     # Parts, villages and enterprises have several dossiers, which must agree with their record.
     is_person = dossier.claim.subject_kind in {"individual", "household"}
     is_wrong = by_decision and is_person and dossier.fate is Fate.CORRECTED
     typed = name[:-2] + name[-1:] if is_wrong else name
-    return {"subject_id": code_subject(dossier), "subject_name": typed} if name else {}
+    return {"subject_id": build_subject_id(dossier), "subject_name": typed} if name else {}
 
 
-def _achievement(year: int, dossier: Dossier, award: Json) -> dict[str, Any]:
-    """Return the fields of the achievement: one deed, a movement's period, or initiatives."""
+def _build_achievement_fields(year: int, dossier: Dossier, award: Json) -> dict[str, Any]:
     conditions = [*award["requirements"], *(c for g in award["grounds"] for c in g["conditions"])]
     match dossier.claim.kind:
         case "sudden":

@@ -14,28 +14,27 @@ from functools import partial
 
 from suyton.client import Json, NoAnswer, Refused
 from suyton.demo.council_story import STANDING_OFFICER
-from suyton.demo.dossiers import Dossier, claims, generate_dossiers
+from suyton.demo.dossiers import Dossier, cycle_possible_claims, generate_dossiers
 from suyton.demo.phases import Phase
-from suyton.demo.player import Echo, Overdue, Player, explain_story_failure
-from suyton.demo.proposals import code_subject, open_round, propose
-from suyton.demo.province import BAC_KAN, DEMONSTRATIONS
-from suyton.demo.province_file import read_province
+from suyton.demo.player import Echo, Overdue, StoryPlayer, explain_story_failure
+from suyton.demo.proposals import build_subject_id, open_round_and_assign_checks, submit_dossier
+from suyton.demo.province import BAC_KAN, DEMO_PROVINCE_FILES
+from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
-from suyton.demo.staff import LISTS, TASK_HANDLERS, Staff
+from suyton.demo.staff import TASK_HANDLERS, UNPROMPTED_ACTS, Staff
 from suyton.demo.subjects import read_subjects
 from suyton.domain.errors import EnteredUntold
-from suyton.domain.nomination.procedure import CLOSED
+from suyton.domain.nomination.procedure import CLOSED_STAGES
 from suyton.wording import Language, Wording
 
 CONCURRENT_ACTS = 8
-"""The number of acts performed concurrently."""
-PATIENCE_SECONDS = 120
+STALL_TIMEOUT_SECONDS = 120
 """Give up on a phase after this long without progress. Under load one act can take 30 s."""
 PARTIAL_STALL_TIMEOUT_SECONDS = 3
 """The shorter timeout when half of the tasks are skipped, since cases then stall anyway."""
 PAUSE_SECONDS = 0.3
 
-PASSED: dict[Phase, frozenset[str]] = {
+STAGES_PASSED_BY_PHASE: dict[Phase, frozenset[str]] = {
     Phase.PROPOSALS: frozenset(),
     Phase.VOTING: frozenset({"in_bloc", "in_ballot", "awaiting_fresh_ballot", "acclaimed"}),
     Phase.APPRAISAL: frozenset({"awaiting_unit_decision", "in_appraisal", "returned"}),
@@ -43,44 +42,40 @@ PASSED: dict[Phase, frozenset[str]] = {
     Phase.SIGNING: frozenset({"awaiting_decision", "in_signing"}),
     Phase.CLOSING: frozenset({"in_recovery"}),
 }
-"""The stages that every case has left once a phase is over."""
 
 
 @dataclass(frozen=True)
 class SeasonOptions:
-    """The year to simulate, the phase to stop in, the number of dossiers and the seed."""
-
     year: int
     until: Phase = Phase.CLOSING
     dossiers: int = 400
     seed: int = 1
 
 
-def play(base_url: str, wish: SeasonOptions, *, echo: Echo = print, language: Language = "vi") -> int:
-    """Simulate a year in the demo at ``base_url``. Return 1 if anything failed or got stuck.
-
-    A second run resumes where the year stands, and repeats nothing.
-    """
-    password = read_province(BAC_KAN).initial_password
+def simulate_year(base_url: str, options: SeasonOptions, *, echo: Echo = print, language: Language = "vi") -> int:
+    """Simulate or resume a year in the demo at ``base_url``; return 1 if anything failed or got stuck."""
+    password = read_province_file(BAC_KAN).initial_password
     try:
         with Site(base_url, password) as site:
-            province_ids = {one["id"] for one in site.person(STANDING_OFFICER).ask("/provinces")["items"]}
-            province = read_province(next(DEMONSTRATIONS[one] for one in DEMONSTRATIONS if one in province_ids))
-            player = Player(site, f"season-{wish.year}-{wish.seed}", lambda line: None)
-            season = Season(Staff(player, province, wish.year), wish, echo, language)
-            season.play()
-            return season.tell()
+            province_ids = {
+                one["id"] for one in site.get_signed_in_user(STANDING_OFFICER).fetch_json("/provinces")["items"]
+            }
+            province = read_province_file(
+                next(DEMO_PROVINCE_FILES[one] for one in DEMO_PROVINCE_FILES if one in province_ids)
+            )
+            player = StoryPlayer(site, f"season-{options.year}-{options.seed}", lambda line: None)
+            season = Season(Staff(player, province, options.year), options, echo, language)
+            season.play_phases()
+            return season.print_summary()
     except (Refused, Overdue, NoAnswer) as error:
         echo(f"\n{explain_story_failure(error, Wording.load(), language)}")
     return 1
 
 
 class Season:
-    """The simulation of one year."""
-
-    def __init__(self, staff: Staff, wish: SeasonOptions, echo: Echo, language: Language) -> None:
+    def __init__(self, staff: Staff, options: SeasonOptions, echo: Echo, language: Language) -> None:
         self._staff = staff
-        self._wish = wish
+        self._wish = options
         self._echo = echo
         self._language = language
         self._stages = frozenset[str]()
@@ -89,78 +84,82 @@ class Season:
         self.refusals: dict[str, Refused] = {}
         """The refused acts that have not succeeded since."""
 
-    def play(self) -> None:
-        """Play the phases up to the requested one."""
+    def play_phases(self) -> None:
         staff = self._staff
-        staff.player.sign_in(staff.logins())
+        staff.player.sign_in_users(staff.list_logins())
         for phase in Phase:
             began, done = time.monotonic(), staff.player.done
             is_last = phase is self._wish.until
             if phase is Phase.PROPOSALS:
-                self._begin(half=is_last)
-            self._stages |= PASSED[phase]
-            self._work(phase, half=is_last and phase is not Phase.CLOSING)
+                self._open_rounds_and_propose(half=is_last)
+            self._stages |= STAGES_PASSED_BY_PHASE[phase]
+            self._perform_tasks_until_done(phase, skip_half=is_last and phase is not Phase.CLOSING)
             seconds = round(time.monotonic() - began)
-            self._say("phase", phase=phase, count=staff.player.done - done, seconds=seconds)
+            self._print_message("phase", phase=phase, count=staff.player.done - done, seconds=seconds)
             if is_last:
                 return
 
-    def _begin(self, *, half: bool) -> None:
-        """Open the rounds and submit the dossiers."""
+    def _open_rounds_and_propose(self, *, half: bool) -> None:
         staff, options = self._staff, self._wish
         for bloc in staff.province.blocs:
-            members = open_round(staff, bloc.id)
+            members = open_round_and_assign_checks(staff, bloc.id)
             staff.round_of |= dict.fromkeys(members, f"{options.year}.{bloc.id}")
         dossiers = generate_dossiers(
-            options.seed, options.dossiers, claims(staff.awards.values()), sorted(staff.round_of), read_subjects()
+            options.seed,
+            options.dossiers,
+            cycle_possible_claims(staff.awards.values()),
+            sorted(staff.round_of),
+            read_subjects(),
         )
         sent = dossiers[: len(dossiers) // 2] if half else dossiers
-        existing = {(case["award_id"], case["unit_id"], case["subject_id"]): str(case["id"]) for case in staff.cases()}
-        self._do({f"propose {one}": partial(self._propose, one, existing) for one in sent})
+        existing = {
+            (case["award_id"], case["unit_id"], case["subject_id"]): str(case["id"])
+            for case in staff.list_nominations()
+        }
+        self._perform_acts_concurrently(
+            {f"propose {one}": partial(self._submit_dossier_if_new, one, existing) for one in sent}
+        )
 
-    def _propose(self, dossier: Dossier, there: Mapping[tuple[str, str, str], str]) -> None:
-        whom = dossier.claim.award_id, dossier.unit_id, code_subject(dossier)
-        case_id = there.get(whom) or propose(self._staff, dossier)
+    def _submit_dossier_if_new(self, dossier: Dossier, existing_ids: Mapping[tuple[str, str, str], str]) -> None:
+        subject_key = dossier.claim.award_id, dossier.unit_id, build_subject_id(dossier)
+        case_id = existing_ids.get(subject_key) or submit_dossier(self._staff, dossier)
         self._staff.fates[case_id] = dossier.fate
         self._staff.names[case_id] = dossier.subject_name
 
-    def _work(self, phase: Phase, *, half: bool) -> None:
-        """Perform tasks until none is left. With ``half``, skip every second task."""
+    def _perform_tasks_until_done(self, phase: Phase, *, skip_half: bool) -> None:
         staff = self._staff
         so_far = list(Phase)[: list(Phase).index(phase) + 1]
-        timeout = PARTIAL_STALL_TIMEOUT_SECONDS if half else PATIENCE_SECONDS
+        timeout = PARTIAL_STALL_TIMEOUT_SECONDS if skip_half else STALL_TIMEOUT_SECONDS
         progressed_at = time.monotonic()
         while True:
             done = staff.player.done
-            lists = {str(name): partial(LISTS[name], staff) for name in so_far if name in LISTS}
-            self._do(dict(self._tasks(so_far, half=half)))
-            self._do(lists)
+            lists = {str(name): partial(UNPROMPTED_ACTS[name], staff) for name in so_far if name in UNPROMPTED_ACTS}
+            self._perform_acts_concurrently(dict(self._list_task_handlers(so_far, skip_half=skip_half)))
+            self._perform_acts_concurrently(lists)
             if staff.player.done > done:
                 progressed_at = time.monotonic()
-            elif time.monotonic() - progressed_at > timeout or not self._is_awaited():
+            elif time.monotonic() - progressed_at > timeout or not self._has_cases_in_passed_stages():
                 return
             else:
                 time.sleep(PAUSE_SECONDS)
 
-    def _tasks(self, phases: list[Phase], *, half: bool) -> Iterator[tuple[str, Callable[[], None]]]:
-        """Yield the name and the handler of each open task in these phases."""
-        habits = {act: habit for phase in phases for act, habit in TASK_HANDLERS[phase].items()}
-        for login, task in self._staff.tasks():
+    def _list_task_handlers(self, phases: list[Phase], *, skip_half: bool) -> Iterator[tuple[str, Callable[[], None]]]:
+        handlers = {act: habit for phase in phases for act, habit in TASK_HANDLERS[phase].items()}
+        for login, task in self._staff.list_open_tasks():
             act, name = task["act"], f"{task['act']} {task['subject']} {login}"
-            if act in habits and not (half and self._is_left(act, name)):
-                yield name, partial(habits[act], self._staff, login, task)
+            if act in handlers and not (skip_half and self._should_skip_task(act, name)):
+                yield name, partial(handlers[act], self._staff, login, task)
 
-    def _is_left(self, act: str, name: str) -> bool:
-        """Return whether to skip this task: every second task of each kind is skipped."""
+    def _should_skip_task(self, act: str, name: str) -> bool:
         if name not in self._left:
             self._left[name] = self._seen[act] % 2 == 1
             self._seen[act] += 1
         return self._left[name]
 
-    def _do(self, acts: Mapping[str, Callable[[], None]]) -> None:
-        """Perform the acts concurrently. Refused ones are retried on the next pass if still due."""
+    def _perform_acts_concurrently(self, acts: Mapping[str, Callable[[], None]]) -> None:
+        """Perform the acts in threads and record refusals; a refused act is retried on the next pass if still due."""
 
-        def attempt(name: str) -> None:
+        def try_act(name: str) -> None:
             try:
                 acts[name]()
                 self.refusals.pop(name, None)
@@ -169,37 +168,33 @@ class Season:
                     self.refusals[name] = refusal
 
         with ThreadPoolExecutor(CONCURRENT_ACTS) as pool:
-            list(pool.map(attempt, acts))
+            list(pool.map(try_act, acts))
 
-    def _is_awaited(self) -> bool:
-        """Return whether any case is still at a stage that it should have left."""
-        return any(True for _ in self._staff.cases(*self._stages)) if self._stages else False
+    def _has_cases_in_passed_stages(self) -> bool:
+        return any(True for _ in self._staff.list_nominations(*self._stages)) if self._stages else False
 
-    def _say(self, key: str, **facts: object) -> None:
+    def _print_message(self, key: str, **facts: object) -> None:
         self._echo(self._staff.player.wording.say(self._language, f"console.season.{key}", **facts))
 
-    def _stage(self, case: Json) -> str:
-        return self._staff.player.wording.term(self._language, "stage.office", case["stage"])
+    def _format_stage_label(self, case: Json) -> str:
+        return self._staff.player.wording.get_label(self._language, "stage.office", case["stage"])
 
-    def tell(self) -> int:
-        """Print the outcomes by award.
-
-        For a complete year, return 1 if any case is stuck or refused.
-        """
-        cases = list(self._staff.cases())
-        standing: dict[str, Counter[str]] = defaultdict(Counter)
+    def print_summary(self) -> int:
+        """Print the cases by award and stage; return 1 if a complete year has stuck cases or refused acts."""
+        cases = list(self._staff.list_nominations())
+        stage_counts: dict[str, Counter[str]] = defaultdict(Counter)
         for case in cases:
-            standing[case["award_id"]][self._stage(case)] += 1
-        for award_id, stages in standing.items():
+            stage_counts[case["award_id"]][self._format_stage_label(case)] += 1
+        for award_id, stages in stage_counts.items():
             self._echo(f"\n{self._staff.awards[award_id][f'name_{self._language}']}: {stages.total()}")
             for stage, count in stages.most_common():
                 self._echo(f"  {count:4} {stage}")
         if self._wish.until is not Phase.CLOSING:
             return 0
-        stuck = [one for one in cases if one["stage"] not in CLOSED]
+        stuck = [one for one in cases if one["stage"] not in CLOSED_STAGES]
         for case in stuck:
-            self._say("stuck", case=case["id"], stage=self._stage(case))
+            self._print_message("stuck", case=case["id"], stage=self._format_stage_label(case))
         alike = Counter(one.code for one in self.refusals.values())
         for name, refusal in {one.code: (name, one) for name, one in self.refusals.items()}.values():
-            self._say("refused", count=alike[refusal.code], code=refusal.code, name=name, fault=refusal)
+            self._print_message("refused", count=alike[refusal.code], code=refusal.code, name=name, fault=refusal)
         return 1 if stuck or self.refusals else 0

@@ -1,11 +1,11 @@
-"""A second year, left open so that everyone who signs in finds something that waits for them."""
+"""A second year, left unfinished so that every demo user has tasks to do."""
 
 from datetime import timedelta
 from decimal import Decimal
 
 from suyton.demo import bloc_story, council_story, score_table_story
-from suyton.demo.exemplar_story import spread_exemplar
-from suyton.demo.player import Player
+from suyton.demo.exemplar_story import play_exemplar_story
+from suyton.demo.player import StoryPlayer
 from suyton.demo.province_file import ProvinceFile
 from suyton.demo.story_file import CandidateScript, DecisionScript, RoundScript
 
@@ -19,9 +19,8 @@ IN_A_WEEK = timedelta(days=7)
 # Everything below is invented: no source tells how this year went.
 
 
-def _candidate(unit_id: str, award_id: str, score: str, votes: int, own: str = "") -> CandidateScript:
-    """Build a candidate; ``own`` is the self-score, if it differs from the checked score."""
-    return CandidateScript(unit_id, award_id, Decimal(own or score), Decimal(score), votes)
+def _build_candidate(unit_id: str, award_id: str, score: str, votes: int, self_score: str = "") -> CandidateScript:
+    return CandidateScript(unit_id, award_id, Decimal(self_score or score), Decimal(score), votes)
 
 
 ECONOMY = RoundScript(
@@ -29,10 +28,10 @@ ECONOMY = RoundScript(
     YEAR,
     "so-tai-chinh",
     (
-        _candidate("so-tai-chinh", FLAG, "97.0", 4, own="98.0"),
-        _candidate("so-xay-dung", CERTIFICATE, "94.0", 1),
-        _candidate("so-nong-nghiep", CERTIFICATE, "96.0", 4),
-        _candidate("so-cong-thuong", CERTIFICATE, "95.5", 3),
+        _build_candidate("so-tai-chinh", FLAG, "97.0", 4, self_score="98.0"),
+        _build_candidate("so-xay-dung", CERTIFICATE, "94.0", 1),
+        _build_candidate("so-nong-nghiep", CERTIFICATE, "96.0", 4),
+        _build_candidate("so-cong-thuong", CERTIFICATE, "95.5", 3),
     ),
 )
 INTERNAL_AFFAIRS = RoundScript(
@@ -40,9 +39,9 @@ INTERNAL_AFFAIRS = RoundScript(
     YEAR,
     "van-phong",
     (
-        _candidate("thanh-tra", CERTIFICATE, "95.0", 3),
-        _candidate("so-tu-phap", FLAG, "96.5", 3),
-        _candidate("van-phong", CERTIFICATE, "94.5", 1),
+        _build_candidate("thanh-tra", CERTIFICATE, "95.0", 3),
+        _build_candidate("so-tu-phap", FLAG, "96.5", 3),
+        _build_candidate("van-phong", CERTIFICATE, "94.5", 1),
     ),
 )
 CULTURE = RoundScript(
@@ -50,42 +49,38 @@ CULTURE = RoundScript(
     YEAR,
     "pho-khoi",
     (
-        _candidate("so-y-te", FLAG, "97.0", 10),
-        _candidate("ban-dan-toc", CERTIFICATE, "96.5", 9),
-        _candidate("so-giao-duc", CERTIFICATE, "96.0", 9),
-        _candidate("so-van-hoa", CERTIFICATE, "95.5", 3),
+        _build_candidate("so-y-te", FLAG, "97.0", 10),
+        _build_candidate("ban-dan-toc", CERTIFICATE, "96.5", 9),
+        _build_candidate("so-giao-duc", CERTIFICATE, "96.0", 9),
+        _build_candidate("so-van-hoa", CERTIFICATE, "95.5", 3),
     ),
 )
 
 
-def leave_open(player: Player, province: ProvinceFile) -> None:
-    """Play each bloc's year up to the point where tasks wait for demo users.
-
-    Running it again changes nothing, whatever users have done in the meantime.
-    """
-    player.step("next_exemplar")
-    spread_exemplar(player)
-    player.step("next_scoring")
-    _culture(player)
-    player.step("next_blocs")
-    bloc_story.play_year(player, ECONOMY, score_table_story.score_by_table)
-    bloc_story.play_year(player, INTERNAL_AFFAIRS, bloc_story.score_by_totals)
-    player.step("next_province")
-    _sittings_and_decisions(player, province)
+def play_unfinished_year(player: StoryPlayer, province: ProvinceFile) -> None:
+    """Play each bloc's year until tasks wait for demo users. Idempotent, whatever users have done since."""
+    player.print_step_heading("next_exemplar")
+    play_exemplar_story(player)
+    player.print_step_heading("next_scoring")
+    _play_culture_bloc(player)
+    player.print_step_heading("next_blocs")
+    bloc_story.play_bloc_round(player, ECONOMY, score_table_story.score_by_table)
+    bloc_story.play_bloc_round(player, INTERNAL_AFFAIRS, bloc_story.score_by_totals)
+    player.print_step_heading("next_province")
+    _play_sittings_and_drafts(player, province)
 
 
-def _culture(player: Player) -> None:
-    """Play the bloc of ten units: four proposals, one of them returned, and some scores."""
+def _play_culture_bloc(player: StoryPlayer) -> None:
     bloc_story.open_round(player, CULTURE)
-    bloc_story.propose_all(player, CULTURE)
-    table = score_table_story.review_table(player, CULTURE)
-    if score_table_story.adopt_table(player, CULTURE, table):
+    bloc_story.submit_all_nominations(player, CULTURE)
+    table = score_table_story.revise_last_years_table(player, CULTURE)
+    if score_table_story.adopt_score_table(player, CULTURE, table):
         for candidate in CULTURE.candidates:
-            score_table_story.fill_sheet(player, CULTURE, candidate)
-        score_table_story.check_sheet(player, CULTURE, CULTURE.candidates[0])
-    returned = bloc_story.nomination_id(CULTURE, CULTURE.candidates[3])
+            score_table_story.submit_self_score_sheet(player, CULTURE, candidate)
+        score_table_story.submit_cross_check_sheet(player, CULTURE, CULTURE.candidates[0])
+    returned = bloc_story.build_nomination_id(CULTURE, CULTURE.candidates[3])
     reason = "Báo cáo thành tích thiếu số liệu về cải cách hành chính; đề nghị bổ sung."
-    player.act(
+    player.perform_act(
         CULTURE.leader_login,
         f"/nominations/{returned}/return",
         f"{returned}:return",
@@ -94,21 +89,21 @@ def _culture(player: Player) -> None:
     )
 
 
-def _sittings_and_decisions(player: Player, province: ProvinceFile) -> None:
+def _play_sittings_and_drafts(player: StoryPlayer, province: ProvinceFile) -> None:
     """Leave three sittings: one over with decisions to sign, one voting, one yet to open."""
     seats = tuple(seat.account_id for seat in province.council.seats)
-    flag, _, agriculture, industry = bloc_story.nomination_ids(ECONOMY)
-    inspectorate, _, _ = bloc_story.nomination_ids(INTERNAL_AFFAIRS)
+    flag, _, agriculture, industry = bloc_story.list_nomination_ids(ECONOMY)
+    inspectorate, _, _ = bloc_story.list_nomination_ids(INTERNAL_AFFAIRS)
     for nomination in (flag, agriculture, industry, inspectorate):
-        council_story.appraise(player, nomination)
+        council_story.pass_appraisal(player, nomination)
 
-    council_story.recommend_all(player, f"{YEAR}.a", [agriculture, inspectorate], seats)
+    council_story.play_unanimous_sitting(player, f"{YEAR}.a", [agriculture, inspectorate], seats)
     given = f"Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh năm {YEAR} cho Khối thi đua"
     for_vice = DecisionScript(CERTIFICATE, f"{given} Kinh tế", "pho-chu-tich")
-    council_story.draft(player, f"{YEAR}.a1", for_vice, [agriculture])
+    council_story.draft_decision(player, f"{YEAR}.a1", for_vice, [agriculture])
     for_chairman = DecisionScript(CERTIFICATE, f"{given} Nội chính", "chu-tich")
-    council_story.draft(player, f"{YEAR}.a2", for_chairman, [inspectorate])
+    council_story.draft_decision(player, f"{YEAR}.a2", for_chairman, [inspectorate])
 
-    voting = council_story.convene(player, f"{YEAR}.b", [industry])
+    voting = council_story.convene_sitting(player, f"{YEAR}.b", [industry])
     council_story.open_vote(player, voting, seats[:12], FOR_WEEKS)
-    council_story.convene(player, f"{YEAR}.c", [flag], IN_A_WEEK)
+    council_story.convene_sitting(player, f"{YEAR}.c", [flag], IN_A_WEEK)

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from suyton.adapters.documents.signing.certificates import read_certificate
 from suyton.adapters.persistence.accounts import Accounts
-from suyton.demo.keys import certificate_file, make_demonstration
+from suyton.demo.keys import build_certificate_path, create_demo_keys_and_ca
 from suyton.demo.province_file import ProvinceFile
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
@@ -15,16 +15,15 @@ from suyton.ports import Certificates
 def create_and_bind_demo_keys(
     province: ProvinceFile, accounts: Accounts, certificates: Certificates, *, keys: Path, trust: Path
 ) -> None:
-    """Create keys for each signer and the seal, and bind their certificates. Idempotent."""
     province_id = province.province.id
-    holders = {one.id: one.name for one, _ in province.holders(Role.CHAIRMAN, Role.VICE_CHAIRMAN)}
+    holders = {one.id: one.name for one, _ in province.list_role_holders(Role.CHAIRMAN, Role.VICE_CHAIRMAN)}
     holders[seal_holder_id(province_id)] = f"Ủy ban nhân dân {province.province.name}"
-    make_demonstration(keys, trust, holders)
+    create_demo_keys_and_ca(keys, trust, holders)
     # Backdated, so that a process with a slow clock also finds them valid.
     since = datetime.now(UTC) - timedelta(hours=1)
-    administrator = accounts.actor(province.holder(Role.ADMINISTRATOR))
+    administrator = accounts.get_actor(province.get_role_holder_login(Role.ADMINISTRATOR))
     for holder in holders:
-        file = certificate_file(keys, holder)
+        file = build_certificate_path(keys, holder)
         found = read_certificate(file)
         certificates.bind(
             BoundCertificate(holder, province_id, found, since),

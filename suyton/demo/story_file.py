@@ -10,7 +10,7 @@ from suyton.adapters.toml_reader import Section
 
 @dataclass(frozen=True)
 class CandidateScript:
-    """One unit's nomination, its scores, and how many papers of its bloc say yes to it."""
+    """A unit's scripted nomination: its scores, and the yes votes it gets in its bloc."""
 
     unit_id: str
     award_id: str
@@ -30,10 +30,9 @@ class RoundScript:
     def id(self) -> str:
         return f"{self.year}.{self.bloc_id}"
 
-    def checker_of(self, candidate: CandidateScript) -> str:
-        """Return the unit that cross-checks the candidate: the next one in the list."""
-        place = self.candidates.index(candidate)
-        return self.candidates[(place + 1) % len(self.candidates)].unit_id
+    def get_cross_checker_id(self, candidate: CandidateScript) -> str:
+        index = self.candidates.index(candidate)
+        return self.candidates[(index + 1) % len(self.candidates)].unit_id
 
 
 @dataclass(frozen=True)
@@ -85,99 +84,97 @@ class Story:
 
 
 def read_story(file: Path) -> Story:
-    """Parse a story file. Raises DataFileFault at the first error."""
-    whole = Section.read(file)
+    root = Section.from_toml_file(file)
     story = Story(
-        id=whole.text("id"),
-        title=whole.text("title"),
-        article=_article(whole.section("article")),
-        round=_round(whole.section("round")),
-        sitting=_sitting(whole.section("sitting")),
-        decisions=tuple(_decision(section) for section in whole.sections("decision")),
+        id=root.get_text("id"),
+        title=root.get_text("title"),
+        article=_parse_article(root.get_table("article")),
+        round=_parse_round_script(root.get_table("round")),
+        sitting=_parse_sitting_script(root.get_table("sitting")),
+        decisions=tuple(_parse_decision_script(section) for section in root.get_tables("decision")),
     )
-    whole.finish()
+    root.check_all_keys_read()
     return story
 
 
-def _article(section: Section) -> Article:
+def _parse_article(section: Section) -> Article:
     outcomes = []
-    for item in section.sections("outcome"):
-        outcomes.append(ReportedResult(item.text("unit"), item.text("award"), item.text("wording")))
-        item.finish()
-    bodies = tuple(section.text(f"{body}_wording") for body in ("bloc", "leader", "deputy"))
+    for item in section.get_tables("outcome"):
+        outcomes.append(ReportedResult(item.get_text("unit"), item.get_text("award"), item.get_text("wording")))
+        item.check_all_keys_read()
+    bodies = tuple(section.get_text(f"{body}_wording") for body in ("bloc", "leader", "deputy"))
     article = Article(
-        source=section.text("source"),
-        members=section.count("members"),
-        leader_unit_id=section.text("leader"),
-        deputy_unit_id=section.text("deputy"),
+        source=section.get_text("source"),
+        members=section.get_positive_int("members"),
+        leader_unit_id=section.get_text("leader"),
+        deputy_unit_id=section.get_text("deputy"),
         outcomes=tuple(outcomes),
         wordings=bodies + tuple(outcome.wording for outcome in outcomes),
     )
-    section.finish()
+    section.check_all_keys_read()
     return article
 
 
-def _round(section: Section) -> RoundScript:
+def _parse_round_script(section: Section) -> RoundScript:
     round_ = RoundScript(
-        bloc_id=section.text("bloc_id"),
-        year=section.count("year"),
-        leader_login=section.text("leader_login"),
-        candidates=tuple(_candidate(item) for item in section.sections("candidate")),
+        bloc_id=section.get_text("bloc_id"),
+        year=section.get_positive_int("year"),
+        leader_login=section.get_text("leader_login"),
+        candidates=tuple(_parse_candidate_script(item) for item in section.get_tables("candidate")),
     )
-    section.finish()
+    section.check_all_keys_read()
     return round_
 
 
-def _candidate(section: Section) -> CandidateScript:
-    _must_be_marked(section)
+def _parse_candidate_script(section: Section) -> CandidateScript:
+    _check_marked_as_invented(section)
     candidate = CandidateScript(
-        unit_id=section.text("unit"),
-        award_id=section.text("award"),
-        self_score=_score(section, "self_score"),
-        checked_score=_score(section, "checked_score"),
-        votes=_votes(section, "votes"),
+        unit_id=section.get_text("unit"),
+        award_id=section.get_text("award"),
+        self_score=_parse_score(section, "self_score"),
+        checked_score=_parse_score(section, "checked_score"),
+        votes=_parse_vote_count(section, "votes"),
     )
-    section.finish()
+    section.check_all_keys_read()
     return candidate
 
 
-def _sitting(section: Section) -> SittingScript:
-    _must_be_marked(section)
-    against, votes = section.section("against"), section.section("votes")
+def _parse_sitting_script(section: Section) -> SittingScript:
+    _check_marked_as_invented(section)
+    against, votes = section.get_table("against"), section.get_table("votes")
     sitting = SittingScript(
-        members=section.count("members"),
-        present=section.texts("present"),
-        against={award_id: against.texts(award_id) for award_id in against.names()},
-        opinions=section.texts("opinions"),
-        votes={award_id: _votes(votes, award_id) for award_id in votes.names()},
+        members=section.get_positive_int("members"),
+        present=section.get_texts("present"),
+        against={award_id: against.get_texts(award_id) for award_id in against.list_keys()},
+        opinions=section.get_texts("opinions"),
+        votes={award_id: _parse_vote_count(votes, award_id) for award_id in votes.list_keys()},
     )
-    section.finish()
+    section.check_all_keys_read()
     return sitting
 
 
-def _decision(section: Section) -> DecisionScript:
-    _must_be_marked(section)
-    decision = DecisionScript(section.text("award"), section.text("title"), section.text("signer"))
-    section.finish()
+def _parse_decision_script(section: Section) -> DecisionScript:
+    _check_marked_as_invented(section)
+    decision = DecisionScript(section.get_text("award"), section.get_text("title"), section.get_text("signer"))
+    section.check_all_keys_read()
     return decision
 
 
-def _must_be_marked(section: Section) -> None:
-    """Raise DataFileFault unless the section, which has no source, is marked as invented."""
-    if not section.flag("invented"):
-        section.fault("invented", "is false", "true: the article gives no such figure")
+def _check_marked_as_invented(section: Section) -> None:
+    if not section.get_bool("invented"):
+        section.raise_invalid_key("invented", "is false", "true: the article gives no such figure")
 
 
-def _score(section: Section, key: str) -> Decimal:
+def _parse_score(section: Section, key: str) -> Decimal:
     """Parse a score, which is written as a string because a float would round it."""
     try:
-        return Decimal(section.text(key))
+        return Decimal(section.get_text(key))
     except InvalidOperation:
-        section.fault(key, f"is {section.text(key)!r}", 'a score such as "97.5"')
+        section.raise_invalid_key(key, f"is {section.get_text(key)!r}", 'a score such as "97.5"')
 
 
-def _votes(section: Section, key: str) -> int:
-    value = section.value(key, "a whole number from 0")
+def _parse_vote_count(section: Section, key: str) -> int:
+    value = section.get_raw_value(key, "a whole number from 0")
     if not isinstance(value, int) or isinstance(value, bool) or value < 0:
-        section.fault(key, f"is {value!r}", "a whole number from 0")
+        section.raise_invalid_key(key, f"is {value!r}", "a whole number from 0")
     return value

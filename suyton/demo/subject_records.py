@@ -1,4 +1,4 @@
-"""Load what the demonstration province has on record. Loading it again changes nothing."""
+"""Load the demo province's subject records. Loading them again changes nothing."""
 
 import io
 from collections.abc import Iterator
@@ -19,8 +19,6 @@ BAC_KAN_RECORDS = Path(__file__).with_name("bac_kan_records.toml")
 
 @dataclass(frozen=True)
 class UnitFacts:
-    """The facts about one unit."""
-
     unit_id: str
     facts: tuple[Fact, ...]
     confirmed: bool
@@ -34,58 +32,61 @@ class RecordsFile:
     units: tuple[UnitFacts, ...]
 
 
-def read_records(file: Path = BAC_KAN_RECORDS) -> RecordsFile:
-    """Parse a records file. Raises DataFileFault at the first error."""
-    whole = Section.read(file)
-    if not whole.flag("invented"):
-        whole.fault("invented", "is false", "true: no real fact belongs into a demonstration")
-    units = tuple(_unit(section) for section in whole.sections("record"))
-    found = RecordsFile(whole.text("paper"), units)
-    whole.finish()
+def read_records_file(file: Path = BAC_KAN_RECORDS) -> RecordsFile:
+    root = Section.from_toml_file(file)
+    if not root.get_bool("invented"):
+        root.raise_invalid_key("invented", "is false", "true: no real fact belongs into a demonstration")
+    units = tuple(_parse_unit_facts(section) for section in root.get_tables("record"))
+    found = RecordsFile(root.get_text("paper"), units)
+    root.check_all_keys_read()
     return found
 
 
-def load(database: Database, store: DocumentStore, province: ProvinceFile, at: datetime | None = None) -> None:
+def load_demo_records(
+    database: Database, store: DocumentStore, province: ProvinceFile, at: datetime | None = None
+) -> None:
     """Declare each unit's facts as its officer, and confirm them as the standing body."""
     now = at or datetime.now(UTC)
     records, accounts = database.subject_records, database.accounts
-    file = read_records()
+    file = read_records_file()
     paper = io.BytesIO(file.paper.encode())
-    proof = store.put(paper, "text/plain", "giay-xac-nhan.txt", "evidence")
-    standing = accounts.actor(province.holder(Role.STANDING_OFFICER))
+    evidence = store.put(paper, "text/plain", "giay-xac-nhan.txt", "evidence")
+    standing_officer = accounts.get_actor(province.get_role_holder_login(Role.STANDING_OFFICER))
     for unit in file.units:
-        officer = accounts.actor(province.holder(Role.UNIT_OFFICER, unit.unit_id))
+        officer = accounts.get_actor(province.get_role_holder_login(Role.UNIT_OFFICER, unit.unit_id))
         existing = {one.id for one in records.file(unit.unit_id).facts}
         for number, fact in enumerate(unit.facts, start=1):
             fact_id = f"{unit.unit_id}-{number}"
             key = f"records-file:{fact_id}"
             if fact_id not in existing:
-                records.declare(unit.unit_id, fact_id, fact, proof, officer, key, now)
+                records.declare(unit.unit_id, fact_id, fact, evidence, officer, key, now)
             if unit.confirmed:
-                records.confirm(unit.unit_id, fact_id, standing, f"{key}:confirm", now)
+                records.confirm(unit.unit_id, fact_id, standing_officer, f"{key}:confirm", now)
 
 
-def _unit(section: Section) -> UnitFacts:
-    facts: tuple[Fact, ...] = (*_ratings(section), *_attestations(section))
-    unit = UnitFacts(section.text("unit"), facts, not (section.has("unconfirmed") and section.flag("unconfirmed")))
-    section.finish()
+def _parse_unit_facts(section: Section) -> UnitFacts:
+    facts: tuple[Fact, ...] = (*_parse_ratings(section), *_parse_attestations(section))
+    unit = UnitFacts(
+        section.get_text("unit"), facts, not (section.has_key("unconfirmed") and section.get_bool("unconfirmed"))
+    )
+    section.check_all_keys_read()
     return unit
 
 
-def _ratings(section: Section) -> Iterator[Rating]:
-    ratings = section.section("ratings")
+def _parse_ratings(section: Section) -> Iterator[Rating]:
+    ratings = section.get_table("ratings")
     levels = tuple(level.value for level in RatingLevel)
-    for year in ratings.names():
-        level = ratings.text(year)
+    for year in ratings.list_keys():
+        level = ratings.get_text(year)
         if level not in levels:
-            ratings.fault(year, f"is {level!r}", ", ".join(levels))
+            ratings.raise_invalid_key(year, f"is {level!r}", ", ".join(levels))
         yield Rating(int(year), RatingLevel(level))
 
 
-def _attestations(section: Section) -> Iterator[Attestation]:
-    if not section.has("attested"):
+def _parse_attestations(section: Section) -> Iterator[Attestation]:
+    if not section.has_key("attested"):
         return
-    attested = section.section("attested")
-    for year in attested.names():
-        for what in attested.texts(year):
+    attested = section.get_table("attested")
+    for year in attested.list_keys():
+        for what in attested.get_texts(year):
             yield Attestation(int(year), what)

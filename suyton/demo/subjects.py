@@ -1,4 +1,4 @@
-"""Whom the units of a demonstration put forward besides themselves, and for which deeds."""
+"""The people, teams and places that demo units nominate, and their invented achievements."""
 
 import re
 from collections.abc import Mapping
@@ -9,8 +9,8 @@ from random import Random
 
 from suyton.adapters.toml_reader import Section
 
-FILE = Path(__file__).with_name("subjects.toml")
-SPAN = re.compile(r"\{(\d+)-(\d+)\}")
+SUBJECTS_FILE = Path(__file__).with_name("subjects.toml")
+NUMBER_RANGE_PATTERN = re.compile(r"\{(\d+)-(\d+)\}")
 
 
 @dataclass(frozen=True)
@@ -31,32 +31,36 @@ class Subjects:
     units: Mapping[str, UnitSubjects]
     deeds: Mapping[str, tuple[str, ...]]
 
-    def of(self, unit_id: str) -> UnitSubjects:
-        """Return a unit's subjects; a unit missing from the file has only itself and its people."""
+    def get_unit_subjects(self, unit_id: str) -> UnitSubjects:
         return self.units.get(unit_id, UnitSubjects(unit_id))
 
     def invent_achievement(self, kind: str, seed: str, unit_id: str = "") -> str:
-        """Invent a sentence on an achievement, with figures. The same seed gives the same text."""
+        """Invent a sentence that describes an achievement; the same seed gives the same sentence."""
         rng = Random(seed)  # noqa: S311 (a game, no secret)
-        template = rng.choice((kind == "collective" and self.of(unit_id).deeds) or self.deeds[kind])
-        return SPAN.sub(lambda span: str(rng.randint(int(span[1]), int(span[2]))), template)
+        template = rng.choice((kind == "collective" and self.get_unit_subjects(unit_id).deeds) or self.deeds[kind])
+        return NUMBER_RANGE_PATTERN.sub(lambda span: str(rng.randint(int(span[1]), int(span[2]))), template)
 
 
 @cache
 def read_subjects() -> Subjects:
-    """Parse the subjects file. Raises DataFileFault at the first error."""
-    whole = Section.read(FILE)
-    units = tuple(map(_unit, whole.sections("unit")))
-    deeds = whole.section("deeds")
-    found = Subjects({one.unit_id: one for one in units}, {kind: deeds.texts(kind) for kind in deeds.names()})
-    whole.finish()
+    root = Section.from_toml_file(SUBJECTS_FILE)
+    units = tuple(map(_parse_unit_subjects, root.get_tables("unit")))
+    deeds = root.get_table("deeds")
+    found = Subjects({one.unit_id: one for one in units}, {kind: deeds.get_texts(kind) for kind in deeds.list_keys()})
+    root.check_all_keys_read()
     return found
 
 
-def _unit(section: Section) -> UnitSubjects:
-    def texts(name: str) -> tuple[str, ...]:
-        return section.texts(name) if section.has(name) else ()
+def _parse_unit_subjects(section: Section) -> UnitSubjects:
+    def get_optional_texts(name: str) -> tuple[str, ...]:
+        return section.get_texts(name) if section.has_key(name) else ()
 
-    unit = UnitSubjects(section.text("id"), texts("parts"), texts("villages"), texts("enterprises"), texts("deeds"))
-    section.finish()
+    unit = UnitSubjects(
+        section.get_text("id"),
+        get_optional_texts("parts"),
+        get_optional_texts("villages"),
+        get_optional_texts("enterprises"),
+        get_optional_texts("deeds"),
+    )
+    section.check_all_keys_read()
     return unit

@@ -7,28 +7,30 @@ from functools import partial
 from suyton.client import Json, NoAnswer, Refused
 from suyton.demo import second_round
 from suyton.demo.council_story import RECORDS_CLERK
-from suyton.demo.player import Echo, Overdue, Player, explain_story_failure
+from suyton.demo.player import Echo, Overdue, StoryPlayer, explain_story_failure
 from suyton.demo.province import BAC_KAN
-from suyton.demo.province_file import read_province
+from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
-from suyton.demo.story import STORIES, play_and_compare_story
+from suyton.demo.story import STORY_FILES, play_and_compare_story
 from suyton.demo.story_file import Story, read_story
 from suyton.wording import Language, Wording
 
 SUBMITS, SIGNS, AUDITS = "so-van-hoa", "pho-chu-tich", "kiem-toan"
-PEOPLE = (SUBMITS, "pho-khoi", "so-noi-vu", "thu-ky", "uy-vien-01", SIGNS, AUDITS)
+FEATURED_LOGINS = (SUBMITS, "pho-khoi", "so-noi-vu", "thu-ky", "uy-vien-01", SIGNS, AUDITS)
 """Logins worth a look, in the order in which a case comes to them."""
 
-TO_TRY = {"submit": {"unit": SUBMITS}, "sign": {"signer": SIGNS, "clerk": RECORDS_CLERK}, "audit": {"auditor": AUDITS}}
+SUGGESTED_ACTIONS = {
+    "submit": {"unit": SUBMITS},
+    "sign": {"signer": SIGNS, "clerk": RECORDS_CLERK},
+    "audit": {"auditor": AUDITS},
+}
 
 
 class Stopped(Exception):
     """The user pressed Ctrl-C during the story, which resumes on the next start."""
 
 
-class Tour:
-    """Leads a newcomer through the demonstration, in the console's language."""
-
+class DemoTour:
     def __init__(
         self,
         site: Site,
@@ -38,97 +40,91 @@ class Tour:
         is_stopped: Callable[[], bool] = lambda: False,
         echo: Echo = partial(print, flush=True),
     ) -> None:
-        """Set up the tour; ``pages`` is as in :func:`list_pages`."""
         self._site = site
         self._pages = pages
         self._language = language
         self._is_stopped = is_stopped
         self._echo = echo
         self._wording = Wording.load()
-        self._province = read_province(BAC_KAN)
+        self._province = read_province_file(BAC_KAN)
 
-    def play(self) -> bool:
-        """Play the 2023 conference and the open next year; return whether all went as expected.
-
-        Raises:
-            Stopped: the service is shutting down.
-        """
-        self._print_line(self._say("early", login=SUBMITS, password=self._province.initial_password))
-        self._print_line(f"\n{self._say('playing')}")
-        self._print_line(self._say("watch", address=self._pages["temporal"]))
-        story = read_story(STORIES["bac-kan-2023"])
+    def play_demo_stories(self) -> bool:
+        """Play the stories and return whether all went as expected; raise Stopped during a shutdown."""
+        self._print_line(self._format_console_text("early", login=SUBMITS, password=self._province.initial_password))
+        self._print_line(f"\n{self._format_console_text('playing')}")
+        self._print_line(self._format_console_text("watch", address=self._pages["temporal"]))
+        story = read_story(STORY_FILES["bac-kan-2023"])
         began = time.monotonic()
 
         def print_step(step: str) -> None:
             minutes, seconds = divmod(round(time.monotonic() - began), 60)
-            self._print_line(f"  {minutes}:{seconds:02}  {self._say(f'step.{step}')}")
+            self._print_line(f"  {minutes}:{seconds:02}  {self._format_console_text(f'step.{step}')}")
 
-        def player(story_id: str) -> Player:
-            return Guided(self._site, story_id, self._raise_if_stopped, print_step)
+        def create_story_player(story_id: str) -> StoryPlayer:
+            return StepOnlyPlayer(self._site, story_id, self._raise_if_stopped, print_step)
 
         try:
-            found = play_and_compare_story(player(story.id), story)
-            second_round.leave_open(player(second_round.STORY_ID), self._province)
+            differences = play_and_compare_story(create_story_player(story.id), story)
+            second_round.play_unfinished_year(create_story_player(second_round.STORY_ID), self._province)
         except (Refused, Overdue, NoAnswer) as error:
             self._print_line(explain_story_failure(error, self._wording, self._language))
             return False
-        for line in self._outcome(story, found):
+        for line in self._format_story_result(story, differences):
             self._print_line(line)
-        return not found
+        return not differences
 
     def print_demo_guide(self, *, has_cases: bool = True) -> None:
-        """Print the URLs, the demo logins, and what to try or, without cases, how to add some.
-
-        Raises:
-            Stopped: the service is shutting down.
-        """
-        people = list(self._people())
-        tries = (self._say(f"try.{name}", **who) for name, who in TO_TRY.items())
+        """Print the URLs, logins and things to try; raise Stopped during a shutdown."""
+        people = list(self._describe_demo_users())
+        tries = (self._format_console_text(f"try.{name}", **who) for name, who in SUGGESTED_ACTIONS.items())
         for line in (
-            *list_pages(self._pages, self._say),
-            f"\n{self._say('people', password=self._province.initial_password)}",
-            *_table(people),
+            *format_page_urls(self._pages, self._format_console_text),
+            f"\n{self._format_console_text('people', password=self._province.initial_password)}",
+            *_format_aligned_columns(people),
             *(
                 (
-                    f"\n{self._say('to_try')}",
+                    f"\n{self._format_console_text('to_try')}",
                     *(f"  {number}. {one}" for number, one in enumerate(tries, start=1)),
-                    f"  {self._say('try.watch')}",
+                    f"  {self._format_console_text('try.watch')}",
                 )
                 if has_cases
-                else (f"\n{self._say('to_fill')}",)
+                else (f"\n{self._format_console_text('to_fill')}",)
             ),
-            f"\n{self._say('to_end')}",
+            f"\n{self._format_console_text('to_end')}",
         ):
             self._print_line(line)
 
-    def _outcome(self, story: Story, differing: list[str]) -> Iterator[str]:
-        """Yield the differences from the article or, if there are none, the awards it reports."""
-        if differing:
-            yield from (self._say("differs", difference=one) for one in differing)
+    def _format_story_result(self, story: Story, differences: list[str]) -> Iterator[str]:
+        if differences:
+            yield from (self._format_console_text("differs", difference=one) for one in differences)
             return
-        awards = self._site.person(story.round.leader_login).ask("/awards", year=story.round.year)
+        awards = self._site.get_signed_in_user(story.round.leader_login).fetch_json("/awards", year=story.round.year)
         names = {one["id"]: one[f"name_{self._language}"] for one in awards["awards"]}
         units = {one.id: one.name for one in self._province.units}
-        yield f"\n✓ {self._say('as_told', source=story.article.source.partition(', ')[2])}"
-        yield from _table((names[one.award_id], units[one.unit_id]) for one in story.article.outcomes)
+        yield f"\n✓ {self._format_console_text('as_told', source=story.article.source.partition(', ')[2])}"
+        yield from _format_aligned_columns((names[one.award_id], units[one.unit_id]) for one in story.article.outcomes)
 
-    def _people(self) -> Iterator[tuple[str, str, str]]:
-        """Yield each login with its description and tasks, skipping users with a changed password."""
-        for login in PEOPLE:
+    def _describe_demo_users(self) -> Iterator[tuple[str, str, str]]:
+        """Yield login, description and tasks, skipping users who changed their password."""
+        for login in FEATURED_LOGINS:
             try:
-                tasks = self._site.person(login).ask("/tasks")["items"]
+                tasks = self._site.get_signed_in_user(login).fetch_json("/tasks")["items"]
             except Refused:
                 continue
-            waits = ", ".join(dict.fromkeys(map(self._task, tasks)))
+            task_labels = ", ".join(dict.fromkeys(map(self._format_task_label, tasks)))
             idle = AUDITS if login == AUDITS else "nothing"
-            yield login, self._say(f"who.{login}"), waits or self._say(f"waits.{idle}")
+            yield (
+                login,
+                self._format_console_text(f"who.{login}"),
+                task_labels or self._format_console_text(f"waits.{idle}"),
+            )
 
-    def _task(self, task: Json) -> str:
+    def _format_task_label(self, task: Json) -> str:
         act = task["act"]
-        short = self._wording.term(self._language, "todo", act)
-        return short if short != act else self._wording.term(self._language, "act", act)
+        short = self._wording.get_label(self._language, "todo", act)
+        return short if short != act else self._wording.get_label(self._language, "act", act)
 
-    def _say(self, key: str, **facts: object) -> str:
+    def _format_console_text(self, key: str, **facts: object) -> str:
         return self._wording.say(self._language, f"console.{key}", **facts)
 
     def _print_line(self, line: str) -> None:
@@ -140,25 +136,23 @@ class Tour:
             raise Stopped
 
 
-class Guided(Player):
+class StepOnlyPlayer(StoryPlayer):
     """A player that prints each step of a story, but not the individual acts."""
 
-    def __init__(self, site: Site, story_id: str, heed: Echo, told: Echo) -> None:
-        super().__init__(site, story_id, heed)
-        self._told = told
+    def __init__(self, site: Site, story_id: str, on_line: Echo, on_step: Echo) -> None:
+        super().__init__(site, story_id, on_line)
+        self._told = on_step
 
-    def step(self, name: str) -> None:
+    def print_step_heading(self, name: str) -> None:
         self._told(name)
 
 
-def list_pages(pages: Mapping[str, str], say: Callable[..., str]) -> Iterator[str]:
-    """Yield the lines that list the URLs, labelled by their keys in ``console.page``."""
+def format_page_urls(pages: Mapping[str, str], say: Callable[..., str]) -> Iterator[str]:
     yield f"\n{say('to_open')}"
-    yield from _table((say(f"page.{name}"), url) for name, url in pages.items())
+    yield from _format_aligned_columns((say(f"page.{name}"), url) for name, url in pages.items())
 
 
-def _table(rows: Iterable[tuple[str, ...]]) -> Iterator[str]:
-    """Format rows as aligned columns, blanking repeated values in the first."""
+def _format_aligned_columns(rows: Iterable[tuple[str, ...]]) -> Iterator[str]:
     lines = list(rows)
     widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
     before = ""

@@ -5,23 +5,22 @@ from datetime import UTC, date, datetime, time
 from functools import cache
 from pathlib import Path
 
-from suyton.adapters.documents.offices import read_office
+from suyton.adapters.documents.offices import read_office_file
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.demo.province_file import ProvinceFile
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.units.organisation import Unit
-from suyton.papers.phrases import unit_body
+from suyton.papers.phrases import build_unit_issuing_body
 
 TEMPLATES = Path(__file__).with_name("papers")
-HANDED_IN_ON = (12, 15)
-"""Month and day: a year's dossiers come when it is nearly over."""
+SUBMISSION_MONTH_AND_DAY = (12, 15)
 
-ALL_OF_THEM = "các tập thể, cá nhân có thành tích xuất sắc"
+ALL_NOMINEES_PHRASE = "các tập thể, cá nhân có thành tích xuất sắc"
 """The subject named in a paper that a unit shares among all its nominations."""
 SYMBOLS = {"submission_letter": "TTr", "selection_minutes": "BB"}
-PARTS = {
+SECTIONS_BY_KIND = {
     "submission_letter": (
         ("I. ĐỀ NGHỊ", "{unit} đề nghị xét khen thưởng {honoured} năm {year}."),
         ("II. TÓM TẮT THÀNH TÍCH", "{deed}"),
@@ -33,8 +32,7 @@ PARTS = {
         ("III. KẾT QUẢ", "9/9 phiếu đồng ý, đạt 100%."),
     ),
 }
-"""The sections by kind of paper. Other kinds use those of the report."""
-OF_A_REPORT = (
+DEFAULT_SECTIONS = (
     ("I. NỘI DUNG ĐỀ NGHỊ", "Đề nghị khen thưởng {honoured}."),
     ("II. THÀNH TÍCH ĐẠT ĐƯỢC", "{deed}"),
     ("III. CAM KẾT", "{unit} chịu trách nhiệm về nội dung trên./."),
@@ -43,8 +41,6 @@ OF_A_REPORT = (
 
 @dataclass(frozen=True)
 class UnitPaper:
-    """The kind and content of a paper."""
-
     kind: str
     title: str
     year: int
@@ -52,33 +48,34 @@ class UnitPaper:
     honoured: str
 
 
-def find_unit(province: ProvinceFile, login: str) -> Unit:
-    """Return the unit of which ``login`` is an officer. Raises LookupError if there is none."""
-    scopes = {there for one, there in province.holders(Role.UNIT_OFFICER) if one.login == login}
+def get_officers_unit(province: ProvinceFile, login: str) -> Unit:
+    """Return the unit of the officer with this login; raise LookupError if there is none."""
+    scopes = {there for one, there in province.list_role_holders(Role.UNIT_OFFICER) if one.login == login}
     found = [one for one in province.units if one.id in scopes]
     return found[0]
 
 
 def render_unit_paper(province: ProvinceFile, unit: Unit, paper: UnitPaper) -> bytes:
-    """Render the paper as PDF. The same content gives the same bytes on the same day."""
-    office = read_office(province.province.id)
-    body = unit_body(unit, office)
-    on = min(date(paper.year, *HANDED_IN_ON), datetime.now(HANOI).date())
+    """Render a unit's paper as PDF; the same content gives the same bytes on the same day."""
+    office = read_office_file(province.province.id)
+    body = build_unit_issuing_body(unit, office)
+    on = min(date(paper.year, *SUBMISSION_MONTH_AND_DAY), datetime.now(HANOI).date())
     values = {"unit": body.name, "honoured": paper.honoured, "year": paper.year, "deed": paper.deed}
     content = {
         "title": f"{paper.title} năm {paper.year}: {unit.name}",
-        "letterhead": office.letterhead(body, SYMBOLS.get(paper.kind, "BC"), on=on),
+        "letterhead": office.build_letterhead(body, SYMBOLS.get(paper.kind, "BC"), on=on),
         "heading": {"kind": paper.title.upper(), "subject": f"Đề nghị khen thưởng năm {paper.year}"},
         "parts": [
-            {"title": title, "text": text.format_map(values)} for title, text in PARTS.get(paper.kind, OF_A_REPORT)
+            {"title": title, "text": text.format_map(values)}
+            for title, text in SECTIONS_BY_KIND.get(paper.kind, DEFAULT_SECTIONS)
         ],
         "note": "Tài liệu minh họa, không có giá trị thật.",
         "signatures": [{"post": [body.head.upper()], "name": "", "note": "(Đã ký, đóng dấu)"}],
     }
     at = datetime.combine(on, time(12), HANOI).astimezone(UTC)
-    return _renderer().render(DocumentKind.ACHIEVEMENT_REPORT, content, at).pdf
+    return _get_typst_renderer().render(DocumentKind.ACHIEVEMENT_REPORT, content, at).pdf
 
 
 @cache
-def _renderer() -> TypstRenderer:
+def _get_typst_renderer() -> TypstRenderer:
     return TypstRenderer(TEMPLATES, system_fonts=False)

@@ -3,25 +3,24 @@
 from collections.abc import Iterator
 
 from suyton.client import Json
-from suyton.demo.bloc_story import nomination_id
-from suyton.demo.player import Player
+from suyton.demo.bloc_story import build_nomination_id
+from suyton.demo.player import StoryPlayer
 from suyton.demo.story_file import Story
 
 FOR_THE_CHAIRMAN = "for_the_chairman"
 
 
-def differences(player: Player, story: Story, sitting: Json, signed: list[Json]) -> Iterator[str]:
-    """Yield a sentence for each result that differs from what is expected."""
-    round_ = player.read(story.round.leader_login, f"/rounds/{story.round.id}")
-    yield from _bloc(story, round_)
-    yield from _bloc_votes(story, round_)
-    yield from _council(story, sitting)
-    yield from _awards(player, story)
-    yield from _decisions(story, signed)
-    yield from _notices(player, story)
+def list_story_differences(player: StoryPlayer, story: Story, sitting: Json, signed: list[Json]) -> Iterator[str]:
+    round_ = player.fetch_json(story.round.leader_login, f"/rounds/{story.round.id}")
+    yield from _compare_bloc_with_article(story, round_)
+    yield from _compare_bloc_votes(story, round_)
+    yield from _compare_council_votes(story, sitting)
+    yield from _compare_awards_with_article(player, story)
+    yield from _compare_decisions_with_script(story, signed)
+    yield from _list_missing_notices(player, story)
 
 
-def _bloc(story: Story, round_: Json) -> Iterator[str]:
+def _compare_bloc_with_article(story: Story, round_: Json) -> Iterator[str]:
     article = story.article
     pairs = {
         "số đơn vị": (article.members, len(round_["scores"])),
@@ -33,18 +32,18 @@ def _bloc(story: Story, round_: Json) -> Iterator[str]:
             yield f"{what}: bài báo nêu {expected}, hệ thống có {found}"
 
 
-def _bloc_votes(story: Story, round_: Json) -> Iterator[str]:
+def _compare_bloc_votes(story: Story, round_: Json) -> Iterator[str]:
     if round_["tally"] is None:
         yield "khối chưa có kết quả kiểm phiếu"
         return
     counted = {line["nomination_id"]: line["yes"] for line in round_["tally"]["lines"]}
     for candidate in story.round.candidates:
-        found = counted.get(nomination_id(story.round, candidate))
+        found = counted.get(build_nomination_id(story.round, candidate))
         if found != candidate.votes:
             yield f"phiếu của khối cho {candidate.unit_id}: cần {candidate.votes}, có {found}"
 
 
-def _council(story: Story, sitting: Json) -> Iterator[str]:
+def _compare_council_votes(story: Story, sitting: Json) -> Iterator[str]:
     if sitting["tally"] is None:
         yield f"phiên họp Hội đồng chưa kết thúc: {sitting['stage']}"
         return
@@ -60,12 +59,11 @@ def _council(story: Story, sitting: Json) -> Iterator[str]:
             yield f"Hội đồng, {line['unit_name']}: cần {expected} phiếu thuận, có {line['yes']}"
 
 
-def _awards(player: Player, story: Story) -> Iterator[str]:
-    """Check, as each unit, that exactly those named in the article were awarded."""
+def _compare_awards_with_article(player: StoryPlayer, story: Story) -> Iterator[str]:
     named = {(outcome.unit_id, outcome.award_id): outcome for outcome in story.article.outcomes}
     for candidate in story.round.candidates:
-        nomination = nomination_id(story.round, candidate)
-        stage = player.read(candidate.unit_id, f"/nominations/{nomination}")["stage"]
+        nomination = build_nomination_id(story.round, candidate)
+        stage = player.fetch_json(candidate.unit_id, f"/nominations/{nomination}")["stage"]
         outcome = named.pop((candidate.unit_id, candidate.award_id), None)
         expected = "not_acclaimed" if outcome is None else "awarded"
         if stage != expected:
@@ -75,7 +73,7 @@ def _awards(player: Player, story: Story) -> Iterator[str]:
         yield f"{unit_id}: không có đề nghị {award_id} như bài báo nêu"
 
 
-def _decisions(story: Story, signed: list[Json]) -> Iterator[str]:
+def _compare_decisions_with_script(story: Story, signed: list[Json]) -> Iterator[str]:
     for script, decision in zip(story.decisions, signed, strict=True):
         if decision["stage"] != "issued" or not decision["number"]:
             yield f"quyết định {decision['id']} chưa ban hành: {decision['stage']}"
@@ -88,12 +86,11 @@ def _decisions(story: Story, signed: list[Json]) -> Iterator[str]:
         yield f"hai quyết định cùng số: {', '.join(numbers)}"
 
 
-def _notices(player: Player, story: Story) -> Iterator[str]:
-    """Check that every unit was notified of its nomination's outcome."""
+def _list_missing_notices(player: StoryPlayer, story: Story) -> Iterator[str]:
     for candidate in story.round.candidates:
-        nomination = nomination_id(story.round, candidate)
-        stage = player.read(candidate.unit_id, f"/nominations/{nomination}")["stage"]
-        notices = player.read(candidate.unit_id, "/notices", limit=200)["items"]
+        nomination = build_nomination_id(story.round, candidate)
+        stage = player.fetch_json(candidate.unit_id, f"/nominations/{nomination}")["stage"]
+        notices = player.fetch_json(candidate.unit_id, "/notices", limit=200)["items"]
         received = {(notice["subject"], notice["code"]) for notice in notices}
         if (f"nomination:{nomination}", f"nomination_{stage}") not in received:
             yield f"{candidate.unit_id}: chưa nhận thông báo kết quả {stage}"

@@ -9,20 +9,20 @@ import re
 import unicodedata
 from functools import lru_cache
 
-from suyton.domain.names import strip_namesake_suffix, without_courtesy
+from suyton.domain.names import strip_honorific, strip_namesake_suffix
 
-_VARIANTS = {"\u0306": "1", "\u0302": "2", "\u031b": "3"}
+_LETTER_VARIANT_RANKS = {"\u0306": "1", "\u0302": "2", "\u031b": "3"}
 """Breve, circumflex and horn make other letters: ă comes after a, â after ă, ơ after ô."""
-_TONES = {"\u0300": "1", "\u0309": "2", "\u0303": "3", "\u0301": "4", "\u0323": "5"}
+_TONE_RANKS = {"\u0300": "1", "\u0309": "2", "\u0303": "3", "\u0301": "4", "\u0323": "5"}
 
 
 @lru_cache(maxsize=10_000)
 def vietnamese_sort_key(name: str, *, is_person: bool = False) -> str:
     """Return a name's sort key. People sort by given name, which is the last word."""
-    called = unicodedata.normalize("NFC", name).casefold()
+    normalized = unicodedata.normalize("NFC", name).casefold()
     if is_person:
-        called = without_courtesy(strip_namesake_suffix(called))
-    words = re.findall(r"[^\W_]+", called)
+        normalized = strip_honorific(strip_namesake_suffix(normalized))
+    words = re.findall(r"[^\W_]+", normalized)
     if is_person:
         words = words[-1:] + words[:-1]
     return "".join(map(_word_sort_key, words))
@@ -33,10 +33,10 @@ def _word_sort_key(word: str) -> str:
     letters: list[str] = []
     tone = "0"
     for char in unicodedata.normalize("NFD", word.replace("đ", "d\u0306")):
-        if char in _VARIANTS and letters:
-            letters[-1] = letters[-1][0] + _VARIANTS[char]
-        elif char in _TONES:
-            tone = _TONES[char]
+        if char in _LETTER_VARIANT_RANKS and letters:
+            letters[-1] = letters[-1][0] + _LETTER_VARIANT_RANKS[char]
+        elif char in _TONE_RANKS:
+            tone = _TONE_RANKS[char]
         elif not unicodedata.combining(char):
             letters.append(_char_sort_key(char))
     return "".join(letters) + "0" + tone

@@ -8,12 +8,12 @@ from suyton.domain.documents import DocumentReference
 
 
 class Role(StrEnum):
-    """What an appointment lets an account do; the scope says where."""
+    """The permissions that an appointment gives an account; the appointment's scope says where they apply."""
 
     UNIT_OFFICER = "unit_officer"
     """Acts for a member unit (scope: unit id)."""
     BLOC_LEADER = "bloc_leader"
-    """Acts for the leader unit of a bloc (scope: :func:`bloc_year_scope`, or the bloc for every year)."""
+    """Acts for the leader unit of a bloc (scope: :func:`build_bloc_year_scope`, or the bloc for every year)."""
     BLOC_DEPUTY = "bloc_deputy"
     """Acts for the deputy leader unit of a bloc (scope: as for the leader)."""
     STANDING_OFFICER = "standing_officer"
@@ -29,7 +29,7 @@ class Role(StrEnum):
     VICE_CHAIRMAN = "vice_chairman"
     """Signs for the Chairman under a live assignment (scope: province id)."""
     RECORDS_CLERK = "records_clerk"
-    """Numbers what is signed, puts the office's seal on it and issues it (scope: province id)."""
+    """Numbers signed decisions, puts the office's seal on them and issues them (scope: province id)."""
     AUDITOR = "auditor"
     """Reads every audit history, but cannot act (scope: province id)."""
     ADMINISTRATOR = "administrator"
@@ -41,13 +41,12 @@ class Role(StrEnum):
 BLOC_ROLES = frozenset({Role.BLOC_LEADER, Role.BLOC_DEPUTY})
 
 
-def bloc_year_scope(bloc_id: str, year: int) -> str:
-    """Return the scope of a bloc role for one year's cases, whenever they end."""
+def build_bloc_year_scope(bloc_id: str, year: int) -> str:
+    """Build the scope id in which a bloc's leader or deputy acts on one year's cases."""
     return f"{bloc_id}/{year}" if bloc_id else ""
 
 
-def bloc_of(scope_id: str) -> str:
-    """Return the bloc id in a bloc role's scope, which may or may not name a year."""
+def extract_bloc_id(scope_id: str) -> str:
     return scope_id.partition("/")[0]
 
 
@@ -66,16 +65,16 @@ class Appointment:
         return self.valid_from <= at and (self.valid_to is None or at < self.valid_to)
 
     def covers(self, role: Role, scope_id: str) -> bool:
-        """Return whether this grants the role at the scope. A bloc role without a year covers all."""
+        """Return whether this grants the role. A bloc role without a year covers all years."""
         if self.role is not role:
             return False
-        whole_bloc = role in BLOC_ROLES and self.scope_id != "" and self.scope_id == bloc_of(scope_id)
+        whole_bloc = role in BLOC_ROLES and self.scope_id != "" and self.scope_id == extract_bloc_id(scope_id)
         return self.scope_id == scope_id or whole_bloc
 
 
 @dataclass(frozen=True)
 class Actor:
-    """The person (or the process) behind an act, with the appointments they hold."""
+    """The person, or the system, behind an act, with the appointments they hold."""
 
     account_id: str
     name: str
@@ -87,10 +86,7 @@ class Actor:
         return self.held(role, scope_id, at) is not None
 
     def held(self, role: Role, scope_id: str, at: datetime) -> Appointment | None:
-        """Return the appointment that gives the actor a role, or None.
-
-        Their own appointment takes precedence over one held as a stand-in.
-        """
+        """Find the appointment that gives the role, preferring their own to a stand-in's."""
         found = (one for one in self.appointments if one.covers(role, scope_id) and one.is_live(at))
         return min(found, key=lambda one: one.in_place_of != "", default=None)
 
@@ -109,7 +105,7 @@ class Actor:
 
 @dataclass(frozen=True)
 class Capacity:
-    """In which role, and for which unit, bloc or body, an act was done."""
+    """The role in which, and the unit, bloc or body for which, an act was done."""
 
     role: Role
     scope_id: str
@@ -147,12 +143,12 @@ class Assignment:
 
     @property
     def is_void(self) -> bool:
-        """Whether it was ended before it began, and so never applied."""
+        """Whether the assignment was ended before it began, and so never applied."""
         return self.valid_to is not None and self.valid_to <= self.valid_from
 
     def is_live(self, at: datetime) -> bool:
         return self.valid_from <= at and (self.valid_to is None or at < self.valid_to)
 
 
-PROCESS = Actor(account_id="process", name="Suy Tôn")
+SYSTEM_ACTOR = Actor(account_id="process", name="Suy Tôn")
 """The actor of automatic acts: an expired timer, a count, the effect of another case's act."""

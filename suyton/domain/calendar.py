@@ -14,7 +14,7 @@ CLOSE_OF_BUSINESS = time(17, 0)
 _DAY = timedelta(days=1)
 
 
-def end_of(day: date) -> datetime:
+def end_of_day(day: date) -> datetime:
     """Return the last instant of a day in Vietnam's time zone."""
     return datetime.combine(day, time.max, HANOI)
 
@@ -25,8 +25,7 @@ def format_official_date(on: date) -> str:
     return f"ngày {on.day:02} tháng {month} năm {on.year}"
 
 
-def is_over(day: date, at: datetime) -> bool:
-    """Return whether ``day`` has ended in Vietnam by the time ``at``."""
+def has_day_ended(day: date, at: datetime) -> bool:
     return day < at.astimezone(HANOI).date()
 
 
@@ -36,7 +35,7 @@ def is_working_day(day: date, rulebook: Rulebook) -> bool:
     return day.weekday() < 5 and day not in rulebook.days_off
 
 
-def working_days_after(start: datetime, days: int, rulebook: Rulebook) -> datetime:
+def deadline_in_working_days(start: datetime, days: int, rulebook: Rulebook) -> datetime:
     """Return close of business, in UTC, on the ``days``-th working day after ``start``.
 
     The day of ``start`` is not counted (Civil Code 2015 Art. 147.2, from general knowledge,
@@ -46,14 +45,13 @@ def working_days_after(start: datetime, days: int, rulebook: Rulebook) -> dateti
     return datetime.combine(day, CLOSE_OF_BUSINESS, HANOI).astimezone(UTC)
 
 
-def days_after(start: datetime, days: int) -> datetime:
+def deadline_in_calendar_days(start: datetime, days: int) -> datetime:
     """Return close of business, in UTC, on the ``days``-th calendar day after ``start``."""
     day = start.astimezone(HANOI).date() + timedelta(days=days)
     return datetime.combine(day, CLOSE_OF_BUSINESS, HANOI).astimezone(UTC)
 
 
-def working_days_before(end: datetime, days: int, rulebook: Rulebook) -> datetime:
-    """Return the same time of day ``days`` working days before ``end``, in UTC."""
+def subtract_working_days(end: datetime, days: int, rulebook: Rulebook) -> datetime:
     local = end.astimezone(HANOI)
     day = _add_working_days(local.date(), days, -_DAY, rulebook)
     return datetime.combine(day, local.time(), HANOI).astimezone(UTC)
@@ -66,33 +64,23 @@ def _add_working_days(day: date, days: int, stride: timedelta, rulebook: Ruleboo
     return day
 
 
-def working_days_between(start: datetime, end: datetime, rulebook: Rulebook) -> int:
-    """Count the working days after the day of ``start``, up to and including that of ``end``.
-
-    This is the inverse of ``working_days_after``. It gives the rest of a time limit that a hold
-    pauses.
-    """
+def count_working_days(start: datetime, end: datetime, rulebook: Rulebook) -> int:
+    """Count the working days after the day of ``start``, up to and including the day of ``end``."""
     day, last = start.astimezone(HANOI).date(), end.astimezone(HANOI).date()
-    left = 0
+    total = 0
     while day < last:
         day += _DAY
-        left += is_working_day(day, rulebook)
-    return left
+        total += is_working_day(day, rulebook)
+    return total
 
 
-def check_future(deadline: datetime, now: datetime) -> None:
-    """Raise DeadlineInPast unless the deadline is after ``now``."""
+def check_deadline_in_future(deadline: datetime, now: datetime) -> None:
     if deadline <= now:
         raise DeadlineInPast(given=deadline.isoformat())
 
 
-def check_extension(until: datetime, present: datetime | None, now: datetime) -> None:
-    """Check that an extended deadline is after both the present one and ``now``.
-
-    Raises:
-        DeadlineNotLater: it is not after the present deadline.
-        DeadlineInPast: it has already passed.
-    """
-    if present is not None and until <= present:
-        raise DeadlineNotLater(present=present.isoformat())
-    check_future(until, now)
+def check_deadline_extension(until: datetime, current_deadline: datetime | None, now: datetime) -> None:
+    """Raise DeadlineNotLater or DeadlineInPast unless ``until`` is after both times."""
+    if current_deadline is not None and until <= current_deadline:
+        raise DeadlineNotLater(present=current_deadline.isoformat())
+    check_deadline_in_future(until, now)

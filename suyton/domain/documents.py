@@ -15,7 +15,7 @@ class DocumentReference:
     media_type: str
     name: str = ""
     kind: str = "other"
-    """What the paper is in the dossier: a key of the award's dossier list in the rule pack."""
+    """The paper's kind in the dossier: a key of the award's dossier list in the rule pack."""
 
 
 class DocumentKind(StrEnum):
@@ -31,7 +31,7 @@ class DocumentKind(StrEnum):
     """The standing body's submission of the council's recommendation to the Chairman."""
     DECISION = "decision"
     SUBMISSION_TO_GOVERNMENT = "submission_to_government"
-    """What the Chairman signs where a higher authority decides."""
+    """The submission that the Chairman signs if a higher authority decides."""
     CORRECTION_DECISION = "correction_decision"
     CANCELLATION_DECISION = "cancellation_decision"
     CERTIFICATE = "certificate"
@@ -55,20 +55,17 @@ class DraftPaper(StrEnum):
     DECISION = DocumentKind.DECISION.value
 
 
-ALLOWED = ("txt", "rtf", "doc", "docx", "odt", "pdf", "csv", "xls", "xlsx", "ods", "png", "jpg")
+ALLOWED_FILE_TYPES = ("txt", "rtf", "doc", "docx", "odt", "pdf", "csv", "xls", "xlsx", "ods", "png", "jpg")
 """File types that can be detected from their content, each by its usual extension."""
 
 MAX_NAME_LENGTH = 50
 
-UNUSED_MB = 500
-UNUSED_DAYS = 30
+UNUSED_UPLOAD_QUOTA_MB = 500
+UNUSED_UPLOAD_DAYS = 30
 """How long an upload that no case uses counts against the uploader's quota."""
 
 MAX_ORIGINAL_NAME_LENGTH = 150
-"""Maximum characters of an original file name.
-
-Some file systems allow only 255 bytes, and accented letters take several.
-"""
+"""In characters. Some file systems allow only 255 bytes, and an accented letter takes several."""
 
 MEDIA_TYPES = {
     "txt": "text/plain",
@@ -88,34 +85,35 @@ MEDIA_TYPES = {
 _EXTENSION_ALIASES = {"jpeg": "jpg", "jpe": "jpg", "jfif": "jpg"}
 _MAX_EXTENSION_LENGTH = 5
 """A longer suffix after the last dot is part of the name, not an extension."""
-_NAMELESS = "tep"
-_DEVICES = frozenset({"con", "prn", "aux", "nul"} | {f"{port}{n}" for port in ("com", "lpt") for n in range(10)})
-"""File names that Windows reserves, whatever the extension."""
+_FALLBACK_FILE_STEM = "tep"
+_WINDOWS_RESERVED_NAMES = frozenset(
+    {"con", "prn", "aux", "nul"} | {f"{port}{n}" for port in ("com", "lpt") for n in range(10)}
+)
 
 
 @dataclass(frozen=True)
 class UploadRule:
-    """A province's limits on uploads. ``name_letters`` is the longest name, extension included."""
+    """A province's upload limits. ``name_letters`` is the maximum file name length, with the extension."""
 
-    kinds: tuple[str, ...] = ALLOWED
+    kinds: tuple[str, ...] = ALLOWED_FILE_TYPES
     name_letters: int = MAX_NAME_LENGTH
-    unused_mb: int = UNUSED_MB
-    """How many megabytes one account may upload that no case uses yet."""
+    unused_mb: int = UNUSED_UPLOAD_QUOTA_MB
+    """Each account's quota, in megabytes, for uploads that no case uses yet."""
 
 
-def is_list(paper: str) -> bool:
+def is_table_paper_kind(paper_kind: str) -> bool:
     """Return whether this kind of paper is a table that the service parses."""
-    return paper.endswith("_list")
+    return paper_kind.endswith("_list")
 
 
-def is_scan(paper: str) -> bool:
+def is_scan_paper_kind(paper_kind: str) -> bool:
     """Return whether this kind of paper is a scanned decision: a PDF, or a photo of each page."""
-    return paper in {"paper_original", "assignment_scan"}
+    return paper_kind in {"paper_original", "assignment_scan"}
 
 
 def get_file_extension(name: str) -> str:
     """Return a file name's normalized lower-case extension, or "" if it has none."""
-    _, dot, ending = _without_folders(name).rpartition(".")
+    _, dot, ending = _strip_folders(name).rpartition(".")
     ending = ending.strip().lower()
     # “Tờ trình số 15.2026” has no extension.
     if not dot or not ending.isalnum() or ending.isdigit() or len(ending) > _MAX_EXTENSION_LENGTH:
@@ -123,28 +121,28 @@ def get_file_extension(name: str) -> str:
     return _EXTENSION_ALIASES.get(ending, ending)
 
 
-def make_safe_file_name(given: str, kind: str, letters: int = MAX_NAME_LENGTH) -> str:
-    """Return a safe ASCII file name of at most ``letters`` characters.
+def make_safe_file_name(name: str, extension: str, max_length: int = MAX_NAME_LENGTH) -> str:
+    """Return a safe ASCII file name of at most ``max_length`` characters.
 
-    Diacritics are removed (``Đề nghị.PDF`` becomes ``De-nghi.pdf``) and other special characters
-    become hyphens. The extension is always ``kind``, so that the name cannot claim another type.
+    Diacritics are removed (``Đề nghị.PDF`` becomes ``De-nghi.pdf``) and other special characters become hyphens. It
+    always ends in ``extension``, so that it cannot claim another type.
     """
-    own = _without_folders(given)
-    stem = own.rpartition(".")[0] if get_file_extension(own) else own
-    stem = _slugify(stem)[: letters - len(kind) - 1].rstrip("-")
-    if not stem or stem.lower() in _DEVICES:
-        stem = f"{_NAMELESS}-{stem}".rstrip("-")
-    return f"{stem}.{kind}"
+    base_name = _strip_folders(name)
+    stem = base_name.rpartition(".")[0] if get_file_extension(base_name) else base_name
+    stem = _slugify(stem)[: max_length - len(extension) - 1].rstrip("-")
+    if not stem or stem.lower() in _WINDOWS_RESERVED_NAMES:
+        stem = f"{_FALLBACK_FILE_STEM}-{stem}".rstrip("-")
+    return f"{stem}.{extension}"
 
 
-def clean_name(name: str) -> str:
+def sanitize_file_name(name: str) -> str:
     """Strip folders, control characters and bidirectional marks from a file name.
 
     Long names are truncated. The result is NFC-normalized, since some systems send Vietnamese
     letters decomposed.
     """
-    own = _without_folders(unicodedata.normalize("NFC", name))
-    cleaned = "".join(letter for letter in own if unicodedata.category(letter)[0] != "C").strip()
+    base_name = _strip_folders(unicodedata.normalize("NFC", name))
+    cleaned = "".join(char for char in base_name if unicodedata.category(char)[0] != "C").strip()
     stem, dot, ending = cleaned.rpartition(".")
     if len(cleaned) <= MAX_ORIGINAL_NAME_LENGTH or not dot or len(ending) > 10:
         return cleaned[:MAX_ORIGINAL_NAME_LENGTH]
@@ -157,18 +155,17 @@ def make_download_name(name: str) -> str:
     Names come from references and URLs, which anyone can forge: text uploaded as ``a.txt`` must not
     reach a colleague as ``a.bat``. ``.txt`` is appended to any extension that is not allowed.
     """
-    cleaned = clean_name(name)
+    cleaned = sanitize_file_name(name)
     _, dot, ending = cleaned.rpartition(".")
     ending = ending.lower()
-    return cleaned if not dot or _EXTENSION_ALIASES.get(ending, ending) in ALLOWED else f"{cleaned}.txt"
+    return cleaned if not dot or _EXTENSION_ALIASES.get(ending, ending) in ALLOWED_FILE_TYPES else f"{cleaned}.txt"
 
 
-def _without_folders(name: str) -> str:
+def _strip_folders(name: str) -> str:
     return re.split(r"[\\/]", name)[-1]
 
 
 def _slugify(text: str) -> str:
-    """Return a slug: ASCII letters and digits, joined by single hyphens."""
     decomposed = unicodedata.normalize("NFKD", text.replace("đ", "d").replace("Đ", "D"))
     without_marks = "".join(char for char in decomposed if not unicodedata.combining(char))
     return "-".join(re.findall("[A-Za-z0-9]+", without_marks))

@@ -1,4 +1,4 @@
-"""What an act's class declares about its JSON endpoint. It is plain data that the API reads."""
+"""The plain data with which an act's class declares its JSON endpoint to the API."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -27,11 +27,11 @@ class Endpoint:
 
 
 class HasEndpoint:
-    """Base class of requests and openings."""
+    """Base class of the inputs that have a JSON endpoint: requests and openings."""
 
     endpoint: ClassVar[Endpoint]
-    """Not set if the act has a hand-written route."""
+    """The generated route; not set if the act has a hand-written one."""
     example: ClassVar[Mapping[str, object]] = {}
-    """A JSON body. OpenAPI shows it, and the tests and the simulation send it."""
+    """An example JSON body, which OpenAPI shows and the tests and the simulation send."""
     refusals: ClassVar[str] = ""
     """The error codes to document besides those of the base classes, separated by spaces."""

@@ -1,6 +1,6 @@
-"""What must hold after any sequence of acts, by name.
+"""The named invariants that must hold after any sequence of acts.
 
-docs/invariants.md says where each invariant is enforced and how a violation is repaired.
+docs/invariants.md says where each is enforced and how a violation is repaired.
 """
 
 import hashlib
@@ -29,7 +29,7 @@ class Invariant(StrEnum):
     VISIBILITY = "visibility"
 
     @property
-    def statement(self) -> str:
+    def description(self) -> str:
         return _STATEMENTS[self]
 
 
@@ -56,13 +56,11 @@ _STATEMENTS = {
 
 @dataclass(frozen=True)
 class Violation:
-    """One place where an invariant does not hold."""
-
     invariant: Invariant
     subject: str
     """The audit chain of the case, record or account, such as ``nomination:3f2a``."""
     detail: str
-    """What disagrees, for an operator. It names ids, numbers and days, and no person."""
+    """The inconsistency, described for an operator with ids, numbers and dates but no personal names."""
     repair: str = ""
     """The command or act that repairs it."""
     sender: str = ""

@@ -28,12 +28,9 @@ from suyton.domain.units.organisation import Council, Province
 class Opening(HasEndpoint):
     first_act: ClassVar[type[Request[Any]]]
 
-    def to_request(self, actor: Actor) -> Request[Any]:
-        """Return the first act, carrying the hash of this input.
-
-        The audit log stores the hash, so the fields that it covers must not change.
-        """
-        return self.first_act(actor).with_content_sum(self)
+    def to_first_request(self, actor: Actor) -> Request[Any]:
+        """Return the first act, with this input's hash. The audit log stores it: never change the hashed fields."""
+        return self.first_act(actor).with_input_hash(self)
 
 
 # --- a bloc's year -------------------------------------------------------------------------------
@@ -41,7 +38,7 @@ class Opening(HasEndpoint):
 
 @dataclass(frozen=True)
 class YearWithScores(Opening):
-    """The bloc's leader or deputy for that year begins the year with a deadline for scores."""
+    """The bloc's leader or deputy for that year opens its round with a deadline for scores."""
 
     bloc_id: str
     year: Year
@@ -51,14 +48,13 @@ class YearWithScores(Opening):
     example = {"bloc_id": "vhxh", "year": 2023, "scores_due_at": "2023-12-10T17:00:00+07:00"}
     refusals = "round_exists rules_missing deadline_in_past plan_needed"
 
-    def to_request(self, actor: Actor) -> OpenRound:
-        return OpenRound(actor).with_content_sum(self.scores_due_at)
+    def to_first_request(self, actor: Actor) -> OpenRound:
+        return OpenRound(actor).with_input_hash(self.scores_due_at)
 
 
 @dataclass(frozen=True)
 class YearWithPlan(Opening):
-    """The bloc's leader or deputy of that year begins it with a plan, under which its units register.
-    Scoring is opened later, when the year ends."""
+    """The bloc's leader or deputy opens the year with a plan that units register under; scoring comes later."""
 
     bloc_id: str
     year: Year
@@ -74,8 +70,8 @@ class YearWithPlan(Opening):
     def scores_due_at(self) -> datetime:
         return datetime(self.year, 12, 31, 17, tzinfo=HANOI)
 
-    def to_request(self, actor: Actor) -> LaunchYear:
-        return LaunchYear(actor, self.plan, self.papers).with_content_sum()
+    def to_first_request(self, actor: Actor) -> LaunchYear:
+        return LaunchYear(actor, self.plan, self.papers).with_input_hash()
 
 
 # --- a sitting -----------------------------------------------------------------------------------
@@ -102,16 +98,15 @@ class Convening(Opening):
     refusals = """no_candidates nomination_not_ready case_held mixed_rules rules_missing
         not_for_this_body no_seats voting_form_fixed deadline_in_past"""
 
-    def sitting(self, id_: str, council: Council, province: Province, at: datetime) -> Sitting:
-        """Build the new sitting, with an empty agenda."""
+    def build_empty_sitting(self, sitting_id: str, council: Council, province: Province, at: datetime) -> Sitting:
         return Sitting(
-            id=id_,
+            id=sitting_id,
             council_id=council.id,
             council_name=council.name,
             province_id=council.province_id,
             standing_body_id=province.standing_body_id,
             founding_decision=council.founding_decision,
-            seats=council.seats_of(self.body),
+            seats=council.list_seats(self.body),
             body=self.body,
             agenda=(),
             stage=SittingStage.NEW,
@@ -135,10 +130,9 @@ class Drafting(Opening):
     refusals = """no_candidates nomination_not_ready no_live_assignment chairman_alone
         drafter_cannot_sign"""
 
-    def decision(self, id_: str, award_id: str, province: Province, at: datetime) -> Decision:
-        """Build the new draft decision, without recipients."""
+    def build_empty_draft(self, decision_id: str, award_id: str, province: Province, at: datetime) -> Decision:
         return Decision(
-            id=id_,
+            id=decision_id,
             award_id=award_id,
             title=self.title,
             province_id=province.id,
@@ -153,8 +147,7 @@ class Drafting(Opening):
 
 @dataclass(frozen=True)
 class Granting(Drafting):
-    """The standing body drafts a decision over nominations that the council has recommended;
-    `proposal` is the submission that it follows."""
+    """The standing body drafts a decision on recommended nominations, following the submission `proposal`."""
 
     award_id: str
     nomination_ids: tuple[str, ...]
@@ -162,7 +155,7 @@ class Granting(Drafting):
     effective_on: date | None = None
     copies_to: tuple[Text, ...] = ()
     sent_back: Annotated[str, LookedUp] = ""
-    """An earlier draft. The recipients that it names keep the merit that it states."""
+    """The id of an earlier draft, whose recipients keep the merit that it states."""
     endpoint = Endpoint("", "Send a draft decision for signature")
     example = {"award_id": "provincial_emulation_flag",
                "title": "Tặng Cờ thi đua của UBND tỉnh năm 2023", "nomination_ids": [EXAMPLE_ID],
@@ -174,9 +167,9 @@ class Granting(Drafting):
         """The decision's content other than its recipients."""
         return {name: getattr(self, name) for name in ("proposal", "effective_on", "copies_to")}
 
-    def to_request(self, actor: Actor) -> Draft:
+    def to_first_request(self, actor: Actor) -> Draft:
         names = ("award_id", "title", "nomination_ids", "signer_id", "terms")
-        return Draft(actor).with_content_sum({name: getattr(self, name) for name in names})
+        return Draft(actor).with_input_hash({name: getattr(self, name) for name in names})
 
 
 @dataclass(frozen=True)
@@ -203,14 +196,13 @@ class Correction(Drafting):
     def nomination_ids(self) -> tuple[str, ...]:
         return tuple(dict.fromkeys([*self.names, *self.corrections]))
 
-    def to_request(self, actor: Actor) -> Draft:
-        return _draft_change(actor, self)
+    def to_first_request(self, actor: Actor) -> Draft:
+        return _build_change_draft_request(actor, self)
 
 
 @dataclass(frozen=True)
 class Cancellation(Drafting):
-    """The standing body cancels awards of an issued decision, on one of the four grounds of Law
-    06/2022/QH15 Art. 93.2."""
+    """The standing body cancels awards of an issued decision, on a ground of Law 06/2022/QH15 Art. 93.2."""
 
     decision_id: str
     reason: Reason
@@ -225,11 +217,11 @@ class Cancellation(Drafting):
                "signer_id": "pho-chu-tich"}  # fmt: skip
     refusals = "not_a_grant not_a_recipient already_cancelled dossier_destroyed reason_missing"
 
-    def to_request(self, actor: Actor) -> Draft:
-        return _draft_change(actor, self)
+    def to_first_request(self, actor: Actor) -> Draft:
+        return _build_change_draft_request(actor, self)
 
 
-def _draft_change(actor: Actor, change: Correction | Cancellation) -> Draft:
+def _build_change_draft_request(actor: Actor, change: Correction | Cancellation) -> Draft:
     names = ("kind", "title", "signer_id", "reason", "nomination_ids", "names", "ground")
-    given = {name: getattr(change, name) for name in (*names, "corrections")}
-    return Draft(actor, change.reason).with_content_sum(change.decision_id, given)
+    inputs = {name: getattr(change, name) for name in (*names, "corrections")}
+    return Draft(actor, change.reason).with_input_hash(change.decision_id, inputs)

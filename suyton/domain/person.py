@@ -16,9 +16,9 @@ from typing import Any, ClassVar
 from suyton.domain import errors
 from suyton.domain.audit import Entry
 from suyton.domain.authority import Appointment, Role
-from suyton.domain.calendar import HANOI, check_future
+from suyton.domain.calendar import HANOI, check_deadline_in_future
 from suyton.domain.endpoint import Endpoint
-from suyton.domain.procedure import Act, Change, Permit, Procedure, Scopes, row
+from suyton.domain.procedure import Act, Change, Permit, Procedure, Scopes, define_transition
 from suyton.domain.request import Reason, Remark, Request, find_requests
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.organisation import Province
@@ -45,10 +45,8 @@ class PersonAct(StrEnum):
 _S = PersonStage
 _A = PersonAct
 _ADMINISTRATOR = (Role.ADMINISTRATOR,)
-_GIVING = (Role.ADMINISTRATOR, Role.PROCESS)
-"""The system assigns the roles that an identity provider reports, and resets a password that nobody
-else can reset, see ``suyton access``.
-"""
+_APPOINTING_ROLES = (Role.ADMINISTRATOR, Role.PROCESS)
+"""PROCESS assigns an identity provider's roles, and resets passwords for ``suyton access``."""
 STAND_IN_ROLES = (
     Role.UNIT_OFFICER,
     Role.AGENCY_OFFICER,
@@ -56,36 +54,32 @@ STAND_IN_ROLES = (
     Role.COUNCIL_SECRETARY,
     Role.RECORDS_CLERK,
 )
-"""Roles that pass to a stand-in.
-
-Personal ones never do: voting in the council, signing, auditing, managing accounts.
-"""
-_ONESELF = (Role.ADMINISTRATOR, *STAND_IN_ROLES)
-ABSENCE = "account:absence:entered"
-DISMISSED = "administrator:account:closed"
-APPOINTED = "administrator:office:given"
+"""Roles that pass to a stand-in. Personal ones never do: council votes, signing, auditing, administration."""
+_ABSENCE_ENTERING_ROLES = (Role.ADMINISTRATOR, *STAND_IN_ROLES)
+ABSENCE_TAG = "account:absence:entered"
+DISMISSED_TAG = "administrator:account:closed"
+APPOINTED_TAG = "administrator:office:given"
 SINGLE_HOLDER_ROLES = frozenset({Role.CHAIRMAN})
-"""Offices that one person holds at a time."""
 
 # fmt: off
 PROCEDURE: Procedure[PersonAct, PersonStage] = Procedure(
     "account",
     (
-        row(_A.ADMIT, {_S.NEW}, _S.AT_WORK, _ADMINISTRATOR, "administrator:account:admitted"),
-        row(_A.RENAME, {_S.AT_WORK}, None, _ADMINISTRATOR, "administrator:account:renamed"),
-        row(_A.APPOINT, {_S.AT_WORK}, None, _GIVING, APPOINTED),
-        row(_A.RELIEVE, {_S.AT_WORK}, None, _GIVING, "administrator:office:ended", True),
-        row(_A.RENEW_ACCESS, {_S.AT_WORK}, None, _GIVING, "administrator:access:renewed", True),
-        row(_A.LEAVE, {_S.AT_WORK}, None, _ONESELF, ABSENCE, True),
-        row(_A.COME_BACK, {_S.AT_WORK}, None, _ONESELF, "account:absence:ended"),
-        row(_A.DISMISS, {_S.AT_WORK}, _S.GONE, _ADMINISTRATOR, DISMISSED, True),
-        row(_A.READMIT, {_S.GONE, _S.AT_WORK}, _S.AT_WORK, _ADMINISTRATOR, "administrator:account:reopened", True),
+        define_transition(_A.ADMIT, {_S.NEW}, _S.AT_WORK, _ADMINISTRATOR, "administrator:account:admitted"),
+        define_transition(_A.RENAME, {_S.AT_WORK}, None, _ADMINISTRATOR, "administrator:account:renamed"),
+        define_transition(_A.APPOINT, {_S.AT_WORK}, None, _APPOINTING_ROLES, APPOINTED_TAG),
+        define_transition(_A.RELIEVE, {_S.AT_WORK}, None, _APPOINTING_ROLES, "administrator:office:ended", True),
+        define_transition(_A.RENEW_ACCESS, {_S.AT_WORK}, None, _APPOINTING_ROLES, "administrator:access:renewed", True),
+        define_transition(_A.LEAVE, {_S.AT_WORK}, None, _ABSENCE_ENTERING_ROLES, ABSENCE_TAG, True),
+        define_transition(_A.COME_BACK, {_S.AT_WORK}, None, _ABSENCE_ENTERING_ROLES, "account:absence:ended"),
+        define_transition(_A.DISMISS, {_S.AT_WORK}, _S.GONE, _ADMINISTRATOR, DISMISSED_TAG, True),
+        define_transition(_A.READMIT, {_S.GONE, _S.AT_WORK}, _S.AT_WORK, _ADMINISTRATOR, "administrator:account:reopened", True),
     ),
     binds=True,
 )
 # fmt: on
 
-LOGIN = re.compile(r"[a-z0-9](?:[a-z0-9.@_-]{1,62}[a-z0-9])")
+LOGIN_PATTERN = re.compile(r"[a-z0-9](?:[a-z0-9.@_-]{1,62}[a-z0-9])")
 """A login that can be typed on any keyboard and is safe in a URL."""
 
 
@@ -99,12 +93,11 @@ class Office:
     def __str__(self) -> str:
         return f"{self.role.value}/{self.scope_id}"
 
-    def matches(self, one: Appointment) -> bool:
-        return (one.role, one.scope_id) == (self.role, self.scope_id)
+    def matches_appointment(self, appointment: Appointment) -> bool:
+        return (appointment.role, appointment.scope_id) == (self.role, self.scope_id)
 
 
-def offices(province: Province, unit_ids: Iterable[str]) -> Iterator[Office]:
-    """Yield every office that an administrator of the province can assign."""
+def list_assignable_offices(province: Province, unit_ids: Iterable[str]) -> Iterator[Office]:
     for role in (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.RECORDS_CLERK):
         yield Office(role, province.id)
     yield Office(Role.STANDING_OFFICER, province.standing_body_id)
@@ -119,7 +112,7 @@ def offices(province: Province, unit_ids: Iterable[str]) -> Iterator[Office]:
 
 @dataclass(frozen=True)
 class Substitute:
-    """Who holds one of a person's offices during an absence, and for which period."""
+    """The person who holds one of an absent person's offices, and for which period."""
 
     account_id: str
     held: Appointment
@@ -127,7 +120,7 @@ class Substitute:
 
 @dataclass(frozen=True)
 class Successor:
-    """Who holds an office after somebody who leaves."""
+    """The person who takes over an office from somebody who leaves."""
 
     office: str
     account_id: str
@@ -155,60 +148,53 @@ class Person:
 
     @property
     def chain(self) -> str:
-        return chain_of(self.id)
+        return account_chain_id(self.id)
 
-    def held(self, at: datetime) -> tuple[Appointment, ...]:
-        """List the person's current and future appointments."""
-        return tuple(one for one in self.offices if not _is_over(one, at))
+    def list_unexpired_appointments(self, at: datetime) -> tuple[Appointment, ...]:
+        return tuple(one for one in self.offices if not _has_appointment_ended(one, at))
 
     def may_stand_in_for(self, absent: "Person", at: datetime) -> bool:
-        """Return whether this person may stand in for another of the same province.
-
-        Auditors and administrators may not: they do nothing to cases.
-        """
+        """Return whether this person may stand in; auditors and administrators, who handle no cases, may not."""
         return (
             (self.id != absent.id and self.province_id == absent.province_id)
             and self.stage is PersonStage.AT_WORK
-            and not any(one.role in {Role.AUDITOR, Role.ADMINISTRATOR} for one in self.held(at))
+            and not any(one.role in {Role.AUDITOR, Role.ADMINISTRATOR} for one in self.list_unexpired_appointments(at))
         )
 
-    def is_away_during(self, begins: datetime, ends: datetime) -> bool:
+    def is_absent_during(self, begins: datetime, ends: datetime) -> bool:
         """Return whether the person is absent, or has left, at any time in this period."""
         has_left = self.closes_at is not None and self.closes_at < ends
-        return has_left or any(_overlap(one.held, begins, ends) for one in self.stand_ins)
+        return has_left or any(_overlaps_period(one.held, begins, ends) for one in self.stand_ins)
 
-    def away(self, at: datetime) -> tuple[Substitute, ...]:
-        """List the person's current and future substitutes."""
-        return tuple(one for one in self.stand_ins if not _is_over(one.held, at))
+    def list_unexpired_substitutes(self, at: datetime) -> tuple[Substitute, ...]:
+        return tuple(one for one in self.stand_ins if not _has_appointment_ended(one.held, at))
 
 
-def chain_of(account_id: str) -> str:
-    """Return the name of an account's audit chain."""
+def account_chain_id(account_id: str) -> str:
     return f"account:{account_id}"
 
 
 class OnPerson(Request[Person]):
-    """What an administrator does to an account."""
+    """Base class of an administrator's acts on an account."""
 
     procedure = PROCEDURE
     by_oneself: ClassVar[bool] = False
     """Whether users may also do this to their own account."""
 
-    def scopes(self, case: Person) -> Scopes:
+    def get_role_scopes(self, case: Person) -> Scopes:
         own = self.by_oneself and self.actor.account_id == case.id
         held = {one.role: one.scope_id for one in case.offices if own}
         return {**held, Role.ADMINISTRATOR: case.province_id}
 
-    def follow(self, case: Person, at: datetime) -> Iterator[tuple[str, "OnPerson"]]:
+    def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, "OnPerson"]]:
         """Yield the follow-up acts on other accounts, which are recorded together with this one."""
         return iter(())
 
-    def ends_access(self, before: Person, after: Person) -> bool:
-        """Return whether the act invalidates the current password."""
+    def invalidates_password(self, before: Person, after: Person) -> bool:
         return False
 
-    def permit(self, case: Person, at: datetime) -> Permit[Any, Any]:
-        permission = super().permit(case, at)
+    def require_permission(self, case: Person, at: datetime) -> Permit[Any, Any]:
+        permission = super().require_permission(case, at)
         if self.actor.account_id == case.id and not self.by_oneself:
             raise errors.OwnAccount()
         return permission
@@ -233,17 +219,16 @@ class AdmitPerson(OnPerson):
     refusals = """name_has_line_break login_unfit login_taken office_unknown period_reversed
         deadline_in_past"""
 
-    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        if not LOGIN.fullmatch(self.login):
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        if not LOGIN_PATTERN.fullmatch(self.login):
             raise errors.LoginUnfit(login=self.login)
         change = _add_office(case, self.office, self.begins_on, self.ends_on, act.at)
         return replace(change, facts={"login": case.login, "name": case.name, **change.facts})
 
-    def follow(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
-        return _relieve_former(self, case)
+    def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
+        return _relieve_previous_holder(self, case)
 
-    def person(self, province_id: str, at: datetime) -> Person:
-        """Build the new account, before the act is applied."""
+    def build_new_account(self, province_id: str, at: datetime) -> Person:
         return Person(self.login, self.login, self.name, province_id, PersonStage.NEW, at)
 
 
@@ -261,11 +246,11 @@ class Appoint(OnPerson):
                "ends_on": "2026-12-31"}  # fmt: skip
     refusals = "own_account office_unknown office_held period_reversed deadline_in_past"
 
-    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         return _add_office(case, self.office, self.begins_on, self.ends_on, act.at)
 
-    def follow(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
-        return _relieve_former(self, case)
+    def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
+        return _relieve_previous_holder(self, case)
 
 
 class Relieve(OnPerson):
@@ -278,11 +263,11 @@ class Relieve(OnPerson):
     example = {"office": "records_clerk/bac-kan", "reason": "Chuyển công tác"}
     refusals = "own_account office_not_held"
 
-    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         office = parse_office(self.office)
-        if not any(office.matches(one) for one in case.held(act.at)):
+        if not any(office.matches_appointment(one) for one in case.list_unexpired_appointments(act.at)):
             raise errors.OfficeNotHeld(name=case.name)
-        ends, end_facts = _end_after(self.last_day, act.at)
+        ends, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
         return Change(_end_offices(case, ends, office), {"office": self.office, **end_facts})
 
 
@@ -303,28 +288,28 @@ class EnterAbsence(OnPerson):
     refusals = """nothing_to_pass_on substitute_unfit own_substitute substitute_away period_reversed
         deadline_in_past"""
 
-    def period(self, at: datetime) -> tuple[datetime, datetime]:
+    def compute_period(self, at: datetime) -> tuple[datetime, datetime]:
         """Return the start of the absence (not before ``at``) and its end."""
-        return max(midnight(self.begins_on), at), midnight(self.ends_on + _DAY)
+        return max(start_of_day(self.begins_on), at), start_of_day(self.ends_on + _DAY)
 
-    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         if self.substitute == act.actor.account_id != case.id:
             raise errors.OwnSubstitute()
         if self.ends_on < self.begins_on:
             first, last = self.begins_on.isoformat(), self.ends_on.isoformat()
             raise errors.PeriodReversed(first=first, last=last)
-        begins, ends = self.period(act.at)
-        check_future(ends, begins)
+        begins, ends = self.compute_period(act.at)
+        check_deadline_in_future(ends, begins)
         passed = tuple(
             Substitute(self.substitute, replace(one, valid_from=first, valid_to=last, in_place_of=case.id))
-            for one in case.held(begins)
+            for one in case.list_unexpired_appointments(begins)
             if one.role in STAND_IN_ROLES and not one.in_place_of
             for first, last in [(max(one.valid_from, begins), min(one.valid_to or ends, ends))]
             if first < last
         )
         if not passed:
             raise errors.NothingToPassOn(name=case.name)
-        before = _make_room(case.stand_ins, begins, ends, act.at)
+        before = _trim_overlapping_absences(case.stand_ins, begins, ends, act.at)
         facts = {
             "substitute": self.substitute,
             "begins_on": self.begins_on.isoformat(),
@@ -334,15 +319,14 @@ class EnterAbsence(OnPerson):
 
 
 class EndAbsence(OnPerson):
-    """The person is back, and their stand-in's authority ends. Later absences stay; if none has
-    begun, they are called off."""
+    """End the current absence and its stand-in's authority or, if none has begun, cancel the future ones."""
 
     remark: Remark = ""
     by_oneself = True
     endpoint = Endpoint("/absences/end", "End an absence now")
     example = {"remark": "Trở lại sớm"}
 
-    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         is_away = any(one.held.is_live(act.at) for one in case.stand_ins)
         later = (one for one in case.stand_ins if is_away and one.held.valid_from > act.at)
         return Change(replace(case, stand_ins=(*_end_stand_ins(case.stand_ins, act.at), *later)))
@@ -356,7 +340,7 @@ class RenewAccess(OnPerson):
     example = {"reason": "Quên mật khẩu"}
     refusals = "own_account"
 
-    def ends_access(self, before: Person, after: Person) -> bool:
+    def invalidates_password(self, before: Person, after: Person) -> bool:
         return True
 
 
@@ -368,7 +352,7 @@ class RenamePerson(OnPerson):
     example = {"name": "Nguyễn Thị Lan"}
     refusals = "own_account name_has_line_break"
 
-    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         facts = {"former_name": case.name, "new_name": self.name}
         return Change(replace(case, name=self.name), facts)
 
@@ -388,20 +372,20 @@ class DismissPerson(OnPerson):
                "successors": [{"office": "records_clerk/bac-kan", "account_id": "van-thu"}]}  # fmt: skip
     refusals = "own_account unknown office_not_held office_held"
 
-    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
-        held = {str(Office(one.role, one.scope_id)) for one in case.held(act.at)}
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+        held = {str(Office(one.role, one.scope_id)) for one in case.list_unexpired_appointments(act.at)}
         if any(one.office not in held for one in self.successors):
             raise errors.OfficeNotHeld(name=case.name)
-        ends, end_facts = _end_after(self.last_day, act.at)
+        ends, end_facts = _compute_end_time_and_facts(self.last_day, act.at)
         after = replace(_end_offices(case, ends), closes_at=ends if ends > act.at else None)
         return Change(after, end_facts)
 
-    def follow(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
+    def list_follow_up_requests(self, case: Person, at: datetime) -> Iterator[tuple[str, OnPerson]]:
         for one in self.successors:
             first = self.last_day + _DAY if self.last_day else at.astimezone(HANOI).date()
             yield one.account_id, Appoint(self.actor, one.office, first, remark=f"← {case.name}")
 
-    def ends_access(self, before: Person, after: Person) -> bool:
+    def invalidates_password(self, before: Person, after: Person) -> bool:
         return after.closes_at is None
 
 
@@ -417,115 +401,120 @@ class ReadmitPerson(OnPerson):
     example = {"reason": "Trở lại làm việc"}
     refusals = "own_account"
 
-    def on(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
+    def apply_change(self, case: Person, act: Act, rulebook: Rulebook) -> Change[Person]:
         return Change(replace(case, closes_at=None))
 
-    def ends_access(self, before: Person, after: Person) -> bool:
+    def invalidates_password(self, before: Person, after: Person) -> bool:
         return before.stage is PersonStage.GONE
 
 
 REQUESTS = find_requests(globals(), OnPerson, exclude=AdmitPerson)
-"""The acts on an existing account."""
 
 
-def parse_office(written: str) -> Office:
-    """Parse the output of ``str(office)``. Raise OfficeNotHeld for anything else."""
-    role, _, scope_id = written.partition("/")
+def parse_office(text: str) -> Office:
+    """Parse the output of ``str(office)``; raise OfficeNotHeld for anything else."""
+    role, _, scope_id = text.partition("/")
     if role not in set(Role) or not scope_id:
-        raise errors.OfficeNotHeld(name=written)
+        raise errors.OfficeNotHeld(name=text)
     return Office(Role(role), scope_id)
 
 
 _DAY = timedelta(days=1)
 
 
-def midnight(day: date) -> datetime:
+def start_of_day(day: date) -> datetime:
     """Return the start of a day in Vietnam's time zone."""
     return datetime.combine(day, time(), HANOI)
 
 
-def was_entered(stand_in: Substitute, entries: Iterable[Entry]) -> bool:
+def is_absence_in_audit_log(stand_in: Substitute, entries: Iterable[Entry]) -> bool:
     """Return whether the absent person's audit entries cover the substitute's whole period."""
-    held = stand_in.held
+    appointment = stand_in.held
     return any(
-        one.tag == ABSENCE
+        one.tag == ABSENCE_TAG
         and one.facts.get("substitute") == stand_in.account_id
-        and midnight(date.fromisoformat(one.facts["begins_on"])) <= held.valid_from
-        and held.valid_to is not None
-        and held.valid_to <= midnight(date.fromisoformat(one.facts["ends_on"]) + _DAY)
+        and start_of_day(date.fromisoformat(one.facts["begins_on"])) <= appointment.valid_from
+        and appointment.valid_to is not None
+        and appointment.valid_to <= start_of_day(date.fromisoformat(one.facts["ends_on"]) + _DAY)
         for one in entries
     )
 
 
-def _add_office(case: Person, written: str, first: date, last: date | None, at: datetime) -> Change[Person]:
-    if last is not None and last < first:
-        raise errors.PeriodReversed(first=first.isoformat(), last=last.isoformat())
+def _add_office(case: Person, office_text: str, first_day: date, last_day: date | None, at: datetime) -> Change[Person]:
+    if last_day is not None and last_day < first_day:
+        raise errors.PeriodReversed(first=first_day.isoformat(), last=last_day.isoformat())
     # Never backdate an office: that would contradict the audit log.
-    office, begins = parse_office(written), max(midnight(first), at)
-    ends = None if last is None else midnight(last + _DAY)
+    office, begins = parse_office(office_text), max(start_of_day(first_day), at)
+    ends = None if last_day is None else start_of_day(last_day + _DAY)
     if ends is not None:
-        check_future(ends, begins)
-    if any(office.matches(one) and _overlap(one, begins, ends) for one in case.offices):
+        check_deadline_in_future(ends, begins)
+    if any(office.matches_appointment(one) and _overlaps_period(one, begins, ends) for one in case.offices):
         raise errors.OfficeHeld(name=case.name)
-    given = Appointment(office.role, office.scope_id, begins, ends)
-    facts = {"office": written, "begins_on": first.isoformat()}
-    facts |= {} if last is None else {"ends_on": last.isoformat()}
-    return Change(replace(case, offices=(*case.offices, given)), facts)
+    appointment = Appointment(office.role, office.scope_id, begins, ends)
+    facts = {"office": office_text, "begins_on": first_day.isoformat()}
+    facts |= {} if last_day is None else {"ends_on": last_day.isoformat()}
+    return Change(replace(case, offices=(*case.offices, appointment)), facts)
 
 
-def _relieve_former(given: AdmitPerson | Appoint, case: Person) -> Iterator[tuple[str, OnPerson]]:
+def _relieve_previous_holder(request: AdmitPerson | Appoint, case: Person) -> Iterator[tuple[str, OnPerson]]:
     """Yield the act that ends the previous holder's office the day before the new one begins."""
-    if given.replaces:
-        eve = given.begins_on - _DAY
-        yield given.replaces, Relieve(given.actor, given.office, f"→ {case.name}", eve)
+    if request.replaces:
+        eve = request.begins_on - _DAY
+        yield request.replaces, Relieve(request.actor, request.office, f"→ {case.name}", eve)
 
 
-def _end_after(last_day: date | None, at: datetime) -> tuple[datetime, dict[str, str]]:
+def _compute_end_time_and_facts(last_day: date | None, at: datetime) -> tuple[datetime, dict[str, str]]:
     """Return the end time for a last day (not before ``at``), and the audit facts for it."""
-    ends = at if last_day is None else max(midnight(last_day + _DAY), at)
+    ends = at if last_day is None else max(start_of_day(last_day + _DAY), at)
     return ends, {"ends_on": last_day.isoformat()} if last_day and ends > at else {}
 
 
 def _end_offices(case: Person, at: datetime, office: Office | None = None) -> Person:
-    """End ``office``, or all offices, at ``at``, along with their substitutes.
-
-    Appointments that have not begun by then are removed.
-    """
-    kept = (_cut(one, at) if office is None or office.matches(one) else one for one in case.offices)
-    return replace(case, offices=tuple(filter(None, kept)), stand_ins=_end_stand_ins(case.stand_ins, at, office))
+    """End ``office`` (or all) and its substitutes at ``at``; remove appointments that have not begun by then."""
+    remaining = (
+        _end_appointment_at(one, at) if office is None or office.matches_appointment(one) else one
+        for one in case.offices
+    )
+    return replace(case, offices=tuple(filter(None, remaining)), stand_ins=_end_stand_ins(case.stand_ins, at, office))
 
 
 def _end_stand_ins(
     stand_ins: Iterable[Substitute], at: datetime, office: Office | None = None
 ) -> tuple[Substitute, ...]:
-    """Return the substitutes, with those for ``office`` (or all) ended at ``at``."""
-    cut = ((one, _cut(one.held, at) if office is None or office.matches(one.held) else one.held) for one in stand_ins)
+    cut = (
+        (one, _end_appointment_at(one.held, at) if office is None or office.matches_appointment(one.held) else one.held)
+        for one in stand_ins
+    )
     return tuple(replace(one, held=held) for one, held in cut if held)
 
 
-def _make_room(stand_ins: Iterable[Substitute], begins: datetime, ends: datetime, at: datetime) -> Iterator[Substitute]:
+def _trim_overlapping_absences(
+    stand_ins: Iterable[Substitute], begins: datetime, ends: datetime, at: datetime
+) -> Iterator[Substitute]:
     """Yield the substitutes that remain when a new absence is added.
 
     An overlapping one runs until the new absence begins, or is dropped if it has not begun at
     ``at``.
     """
     for one in stand_ins:
-        if not _overlap(one.held, begins, ends):
+        if not _overlaps_period(one.held, begins, ends):
             yield one
         elif one.held.valid_from < at:
             yield replace(one, held=replace(one.held, valid_to=begins))
 
 
-def _cut(one: Appointment, at: datetime) -> Appointment | None:
+def _end_appointment_at(appointment: Appointment, at: datetime) -> Appointment | None:
     """Return the appointment ended by ``at``, or None if it has not begun by then."""
-    if _is_over(one, at):
-        return one
-    return replace(one, valid_to=at) if one.valid_from < at else None
+    if _has_appointment_ended(appointment, at):
+        return appointment
+    return replace(appointment, valid_to=at) if appointment.valid_from < at else None
 
 
-def _is_over(one: Appointment, at: datetime) -> bool:
-    return one.valid_to is not None and one.valid_to <= at
+def _has_appointment_ended(appointment: Appointment, at: datetime) -> bool:
+    return appointment.valid_to is not None and appointment.valid_to <= at
 
 
-def _overlap(one: Appointment, begins: datetime, ends: datetime | None) -> bool:
-    return (ends is None or one.valid_from < ends) and (one.valid_to is None or begins < one.valid_to)
+def _overlaps_period(appointment: Appointment, begins: datetime, ends: datetime | None) -> bool:
+    return (ends is None or appointment.valid_from < ends) and (
+        appointment.valid_to is None or begins < appointment.valid_to
+    )

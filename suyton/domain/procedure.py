@@ -1,7 +1,7 @@
 """State machines: tables of which role may do which act at which stage, and the next stage.
 
 Each transition carries its own permissions. The API and the workflow's update validator both call
-:meth:`Procedure.permit`; pages call :meth:`Procedure.open_acts` to choose their buttons.
+:meth:`Procedure.require_permission`; pages call :meth:`Procedure.list_allowed_acts` to choose their buttons.
 """
 
 from collections.abc import Callable, Mapping
@@ -12,8 +12,8 @@ from enum import StrEnum
 from typing import Any, ClassVar, Generic, Protocol, TypeVar
 
 from suyton.domain import errors
-from suyton.domain.audit import IN_PLACE_OF, INPUT_HASH_FACT, Entry
-from suyton.domain.authority import PROCESS, Actor, Capacity, Role
+from suyton.domain.audit import IN_PLACE_OF_FACT, INPUT_HASH_FACT, Entry
+from suyton.domain.authority import SYSTEM_ACTOR, Actor, Capacity, Role
 from suyton.domain.documents import DocumentReference
 
 ActT = TypeVar("ActT", bound=StrEnum)
@@ -22,7 +22,7 @@ StateT = TypeVar("StateT")
 
 
 class Case(Protocol):
-    """What the states of all types of case have in common. Each is a frozen dataclass."""
+    """The fields that the states of all types of case share. Each state is a frozen dataclass."""
 
     __dataclass_fields__: ClassVar[dict[str, Field[Any]]]
 
@@ -38,13 +38,13 @@ class Case(Protocol):
 
 CaseT = TypeVar("CaseT", bound=Case)
 
-TAKING_BACK = frozenset({"take_back", "take_back_sitting_act", "take_back_round_act"})
+STATE_RESTORING_ACTS = frozenset({"take_back", "take_back_sitting_act", "take_back_round_act"})
 """The acts that restore a case to the state before its last act."""
-UNDOING = TAKING_BACK | {"take_back_draft"}
+UNDO_ACTS = STATE_RESTORING_ACTS | {"take_back_draft"}
 """The acts by which users undo their last act. They need no reason."""
 
 Scopes = Mapping[Role, str]
-"""For one case: the scope at which each role must be held, such as a unit officer's unit."""
+"""For one case, the id of the unit, bloc or body at which each role must be held."""
 
 
 @dataclass(frozen=True)
@@ -71,7 +71,7 @@ class LastAct:
 
 
 class Undoable(Case, Protocol):
-    """A case that remembers its last act where that can be taken back."""
+    """A case that stores its last act, if that act can be undone."""
 
     @property
     def last_act(self) -> LastAct | None: ...
@@ -96,7 +96,7 @@ class Change(Generic[StateT]):
     facts: Mapping[str, str] = field(default_factory=dict)
 
 
-Brings = Callable[[StateT], Change[StateT]]
+ApplyEffects = Callable[[StateT], Change[StateT]]
 """A function that applies an act's remaining changes to a case whose stage is already set."""
 
 
@@ -118,7 +118,7 @@ class Transition(Generic[ActT, StageT]):
     """The act that reverses this one if it was a mistake."""
 
 
-def row(
+def define_transition(
     act: ActT,
     at: AbstractSet[StageT],
     to: StageT | None,
@@ -127,13 +127,12 @@ def row(
     needs_reason: bool = False,
     back: ActT | None = None,
 ) -> Transition[ActT, StageT]:
-    """Build a transition from a plain set of stages."""
     return Transition(act, frozenset(at), to, roles, tag, needs_reason, back)
 
 
 @dataclass(frozen=True)
 class Permit(Generic[ActT, StageT]):
-    """Permission to act: the transition that applies and the capacity in which the actor does it."""
+    """A permission to act: the transition that applies, and the capacity in which the actor acts."""
 
     transition: Transition[ActT, StageT]
     capacity: Capacity
@@ -162,17 +161,19 @@ class Procedure(Generic[ActT, StageT]):
             ReasonMissing: the act needs a reason and has none.
         """
         rows = [row for row in self.transitions if row.act is act]
-        held = [(row, capacity) for row in rows if (capacity := self._capacity(row, actor, scopes, at)) is not None]
-        if not held:
+        authorised = [
+            (row, capacity) for row in rows if (capacity := self._find_acting_role(row, actor, scopes, at)) is not None
+        ]
+        if not authorised:
             roles = sorted({role.value for row in rows for role in row.roles})
             raise errors.NotAuthorised(act=act.value, roles=", ".join(roles))
         self.check_proved(actor)
-        for row, capacity in held:
+        for row, capacity in authorised:
             if stage in row.at:
                 if row.needs_reason and not reason.strip():
                     raise errors.ReasonMissing(act=act.value)
                 return Permit(row, capacity)
-        allowed = sorted({stage_at.value for row, _ in held for stage_at in row.at})
+        allowed = sorted({stage_at.value for row, _ in authorised for stage_at in row.at})
         raise errors.WrongStage(stage=stage.value, act=act.value, allowed=", ".join(allowed))
 
     def check_proved(self, actor: Actor) -> None:
@@ -185,34 +186,35 @@ class Procedure(Generic[ActT, StageT]):
         found = (
             row.act
             for row in self.transitions
-            if stage in row.at and self._capacity(row, actor, scopes, at) is not None
+            if stage in row.at and self._find_acting_role(row, actor, scopes, at) is not None
         )
         return tuple(dict.fromkeys(found))
 
     @staticmethod
-    def _capacity(row: Transition[ActT, StageT], actor: Actor, scopes: Scopes, at: datetime) -> Capacity | None:
-        for role in row.roles:
+    def _find_acting_role(
+        transition: Transition[ActT, StageT], actor: Actor, scopes: Scopes, at: datetime
+    ) -> Capacity | None:
+        for role in transition.roles:
             if role is Role.PROCESS:
-                if actor == PROCESS:
+                if actor == SYSTEM_ACTOR:
                     return Capacity(role, "")
-            elif role in scopes and (held := actor.held(role, scopes[role], at)):
-                return Capacity(role, scopes[role], held.in_place_of)
+            elif role in scopes and (appointment := actor.held(role, scopes[role], at)):
+                return Capacity(role, scopes[role], appointment.in_place_of)
         return None
 
 
-def find_last_act(permission: Permit[ActT, StageT]) -> LastAct | None:
-    """Return what the case remembers of an act that can be taken back, or None."""
-    if permission.transition.back not in TAKING_BACK:
+def build_undoable_last_act(permission: Permit[ActT, StageT]) -> LastAct | None:
+    if permission.transition.back not in STATE_RESTORING_ACTS:
         return None
     capacity = permission.capacity
     return LastAct(permission.transition.act.value, capacity.role, capacity.scope_id)
 
 
-def without_empty(facts: Mapping[str, str]) -> dict[str, str]:
+def drop_empty_values(facts: Mapping[str, str]) -> dict[str, str]:
     return {name: value for name, value in facts.items() if value}
 
 
-def make_entry(
+def build_audit_entry(
     permit: Permit[ActT, StageT],
     act: Act,
     chain: str,
@@ -227,7 +229,7 @@ def make_entry(
     An act is done on behalf of the unit, bloc or body where the role is held, unless
     ``on_behalf_of`` names another (the Chairman, for whom a vice-chairman signs).
     """
-    noted = {INPUT_HASH_FACT: act.asked, IN_PLACE_OF: permit.capacity.in_place_of}
+    noted = {INPUT_HASH_FACT: act.asked, IN_PLACE_OF_FACT: permit.capacity.in_place_of}
     return Entry(
         chain=chain,
         key=act.key,
@@ -242,11 +244,11 @@ def make_entry(
         reason=act.reason,
         on_behalf_of=on_behalf_of or permit.capacity.scope_id,
         attachments=act.attachments,
-        facts=(facts or {}) | without_empty(noted),
+        facts=(facts or {}) | drop_empty_values(noted),
     )
 
 
-def make_step(
+def build_case_step(
     before: CaseT,
     after: CaseT,
     permission: Permit[ActT, StageT],
@@ -261,20 +263,22 @@ def make_step(
     Pass ``to`` if the act's code, not the table, chooses the next stage.
     """
     stage = to or permission.transition.to or before.stage
-    entry = make_entry(permission, act, before.chain, before.stage, stage, facts, on_behalf_of=on_behalf_of)
+    entry = build_audit_entry(permission, act, before.chain, before.stage, stage, facts, on_behalf_of=on_behalf_of)
     since = after.stage_since if stage is before.stage else act.at
     if "last_act" in after.__dataclass_fields__:
-        after = replace(after, last_act=find_last_act(permission))
+        after = replace(after, last_act=build_undoable_last_act(permission))
     return Step(replace(after, stage=stage, stage_since=since, revision=before.revision + 1), entry)
 
 
-def may_take_back(case: Undoable, actor: Actor, at: datetime) -> bool:
+def may_undo_last_act(case: Undoable, actor: Actor, at: datetime) -> bool:
     """Return whether the actor holds the office that did the case's last undoable act."""
     last = case.last_act
     return last is not None and actor.holds(last.role, last.scope_id, at)
 
 
-def step_back(case: UndoableT, before: UndoableT | None, permission: Permit[ActT, StageT], act: Act) -> Step[UndoableT]:
+def undo_last_act(
+    case: UndoableT, before: UndoableT | None, permission: Permit[ActT, StageT], act: Act
+) -> Step[UndoableT]:
     """Build the step that undoes a case's last act.
 
     ``before`` is the state to restore, or None until it has been loaded.
@@ -282,11 +286,11 @@ def step_back(case: UndoableT, before: UndoableT | None, permission: Permit[ActT
     Raises:
         ActedOnSince: somebody else acted last, or the case changed while ``before`` was loaded.
     """
-    if case.last_act is None or not may_take_back(case, act.actor, act.at):
+    if case.last_act is None or not may_undo_last_act(case, act.actor, act.at):
         raise errors.ActedOnSince()
     if before is not None and before.revision != case.revision - 1:
         raise errors.ActedOnSince()
     before = before or case
     facts = {"taken_back": case.last_act.act}
-    entry = make_entry(permission, act, case.chain, case.stage, before.stage, facts)
+    entry = build_audit_entry(permission, act, case.chain, case.stage, before.stage, facts)
     return Step(replace(before, revision=case.revision + 1, last_act=None), entry)

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from suyton.domain.names import canonicalize_name
 from suyton.domain.rules.terms import Occupation
 
-SHORT_FORMS = {
+ABBREVIATIONS = {
     "bk": "bằng khen",
     "cstđ": "chiến sĩ thi đua",
     "cstđcs": "chiến sĩ thi đua cơ sở",
@@ -25,7 +25,7 @@ SHORT_FORMS = {
 }
 """Abbreviations within the name of an award or office. Elsewhere they may mean something else."""
 
-ALSO_CALLED: Mapping[str, tuple[str, ...]] = {
+ALIASES_BY_CODE: Mapping[str, tuple[str, ...]] = {
     "provincial_certificate_of_merit": (
         "Bằng khen",
         "Bằng khen UBND tỉnh",
@@ -46,29 +46,28 @@ ALSO_CALLED: Mapping[str, tuple[str, ...]] = {
     "leader": ("Trưởng khối",),
     "deputy": ("Phó khối", "Phó trưởng khối", "Phó Khối trưởng"),
 }
-"""Other names of awards and offices, by their codes."""
 
-_MARKS = re.compile('[“”"«»]|^danh hiệu |^đề nghị (?:tặng|xét) ')
-_Y = re.compile("(?<=[bcdđghklmnpqrstvx])y(?=[\u0300\u0309\u0303\u0301\u0323]?\\b)")
+_QUOTES_AND_PREFIXES = re.compile('[“”"«»]|^danh hiệu |^đề nghị (?:tặng|xét) ')
+_FINAL_Y_PATTERN = re.compile("(?<=[bcdđghklmnpqrstvx])y(?=[\u0300\u0309\u0303\u0301\u0323]?\\b)")
 
 
 def canonicalize_award_name(name: str) -> str:
     """Return the canonical form of an award's or office's name, for comparison only."""
-    words = _MARKS.sub("", name.strip().casefold()).replace("&", " và ").split()
-    return _Y.sub("i", canonicalize_name(" ".join(SHORT_FORMS.get(one, one) for one in words)))
+    words = _QUOTES_AND_PREFIXES.sub("", name.strip().casefold()).replace("&", " và ").split()
+    return _FINAL_Y_PATTERN.sub("i", canonicalize_name(" ".join(ABBREVIATIONS.get(one, one) for one in words)))
 
 
 def index_name_variants(known: Mapping[str, str]) -> dict[str, str]:
     """Map the canonical form of each ``known`` name, and of its aliases, to its code."""
-    also = {other: code for code in known.values() for other in ALSO_CALLED.get(code, ())}
-    return {canonicalize_award_name(words): code for words, code in (also | dict(known)).items()}
+    aliases = {other: code for code in known.values() for other in ALIASES_BY_CODE.get(code, ())}
+    return {canonicalize_award_name(words): code for words, code in (aliases | dict(known)).items()}
 
 
-_LEADS = re.compile(
+_LEADER_POST_PATTERN = re.compile(
     r"(phó )?(trưởng|trạm trưởng|đội trưởng|hiệu trưởng|viện trưởng|chi cục trưởng|chánh văn phòng)\b"
     r"|phó (trưởng )?(phòng|khoa|ban|trạm)\b|phó hiệu trưởng\b"
 )
-_WORKS = re.compile(
+_WORKER_POST_PATTERN = re.compile(
     r"(chuyên viên|nhân viên|cán bộ|công chức|viên chức|giáo viên|giảng viên|bác sĩ|y sĩ|dược sĩ"
     r"|điều dưỡng|hộ sinh|kỹ sư|kỹ thuật viên|kế toán|văn thư|thủ quỹ|lái xe|bảo vệ|công nhân|nông dân"
     r"|học sinh|sinh viên|tổ trưởng|tổ phó)\b"
@@ -81,6 +80,6 @@ def guess_occupation(post: str) -> str:
     Return the title unchanged if it is ambiguous: a director may head a department or a company.
     """
     words = re.sub(r"\bsỹ\b", "sĩ", " ".join(post.casefold().split()))
-    if _WORKS.match(words):
+    if _WORKER_POST_PATTERN.match(words):
         return Occupation.WORKER
-    return Occupation.OTHER_LEADER if _LEADS.match(words) else post
+    return Occupation.OTHER_LEADER if _LEADER_POST_PATTERN.match(words) else post

@@ -12,10 +12,10 @@ from enum import StrEnum
 from typing import Annotated
 from urllib.parse import urlsplit
 
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.endpoint import Endpoint
 from suyton.domain.errors import AddressUnfit
-from suyton.domain.procedure import Act, Change, Procedure, Scopes, Step, make_step, row
+from suyton.domain.procedure import Act, Change, Procedure, Scopes, Step, build_case_step, define_transition
 from suyton.domain.request import LookedUp, Reason, Request, find_requests
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.task import Task
@@ -41,18 +41,18 @@ _S = SubscriptionStage
 _A = SubscriptionAct
 _ADMINISTRATOR = (Role.ADMINISTRATOR,)
 _BY_PROCESS = (Role.PROCESS,)
-_GOES_ON = {_S.UNPROVED, _S.LIVE}
+_ACTIVE_STAGES = {_S.UNPROVED, _S.LIVE}
 
 # fmt: off
 PROCEDURE: Procedure[SubscriptionAct, SubscriptionStage] = Procedure(
     "subscription",
     (
-        row(_A.SUBSCRIBE, {_S.NEW}, _S.UNPROVED, _ADMINISTRATOR, "administrator:subscription:begun"),
-        row(_A.PROVE, {_S.UNPROVED}, _S.LIVE, _BY_PROCESS, "receiver:subscription:proved"),
-        row(_A.CHANGE_KEY, _GOES_ON, None, _ADMINISTRATOR, "administrator:subscription:key_changed"),
-        row(_A.SEND_AGAIN, _GOES_ON, None, _ADMINISTRATOR, "administrator:subscription:sent_again"),
-        row(_A.END, _GOES_ON, _S.ENDED, _ADMINISTRATOR, "administrator:subscription:ended", True),
-        row(_A.LEAVE, _GOES_ON, _S.ENDED, _BY_PROCESS, "receiver:subscription:left"),
+        define_transition(_A.SUBSCRIBE, {_S.NEW}, _S.UNPROVED, _ADMINISTRATOR, "administrator:subscription:begun"),
+        define_transition(_A.PROVE, {_S.UNPROVED}, _S.LIVE, _BY_PROCESS, "receiver:subscription:proved"),
+        define_transition(_A.CHANGE_KEY, _ACTIVE_STAGES, None, _ADMINISTRATOR, "administrator:subscription:key_changed"),
+        define_transition(_A.SEND_AGAIN, _ACTIVE_STAGES, None, _ADMINISTRATOR, "administrator:subscription:sent_again"),
+        define_transition(_A.END, _ACTIVE_STAGES, _S.ENDED, _ADMINISTRATOR, "administrator:subscription:ended", True),
+        define_transition(_A.LEAVE, _ACTIVE_STAGES, _S.ENDED, _BY_PROCESS, "receiver:subscription:left"),
     ),
     binds=True,
 )
@@ -61,7 +61,7 @@ PROCEDURE: Procedure[SubscriptionAct, SubscriptionStage] = Procedure(
 KEY_ROTATION_OVERLAP = timedelta(days=7)
 """How long messages are also signed with the previous key, so that the receiver can switch."""
 
-RETRIES = (
+RETRY_DELAYS = (
     timedelta(seconds=5),
     timedelta(minutes=5),
     timedelta(minutes=30),
@@ -74,7 +74,7 @@ RETRIES = (
 )
 """The delay after each failed delivery, as in Standard Webhooks: three days in all."""
 
-MAX_RETRY_AFTER = RETRIES[-1]
+MAX_RETRY_AFTER = RETRY_DELAYS[-1]
 """The longest ``Retry-After`` that is honoured."""
 
 
@@ -105,18 +105,18 @@ class Subscription:
     def is_closed(self) -> bool:
         return self.stage is SubscriptionStage.ENDED
 
-    def keys_at(self, at: datetime) -> tuple[str, ...]:
-        """Return the public keys valid at ``at``, the newest first."""
-        both = self.both_until is not None and at < self.both_until
-        return (self.key, self.key_before) if both else (self.key,)
+    def list_valid_keys(self, at: datetime) -> tuple[str, ...]:
+        """List the public keys valid at ``at``, the newest first."""
+        is_in_overlap = self.both_until is not None and at < self.both_until
+        return (self.key, self.key_before) if is_in_overlap else (self.key,)
 
 
 class OnSubscription(Request[Subscription]):
-    """What an administrator does to a subscription."""
+    """Base class of an administrator's acts on a subscription."""
 
     procedure = PROCEDURE
 
-    def scopes(self, case: Subscription) -> Scopes:
+    def get_role_scopes(self, case: Subscription) -> Scopes:
         return {Role.ADMINISTRATOR: case.province_id}
 
 
@@ -138,13 +138,12 @@ class Subscribe(OnSubscription):
                "types": ["decision:nomination:awarded"]}  # fmt: skip
     refusals = "address_unfit event_type_unknown"
 
-    def on(self, case: Subscription, act: Act, rulebook: Rulebook) -> Change[Subscription]:
+    def apply_change(self, case: Subscription, act: Act, rulebook: Rulebook) -> Change[Subscription]:
         check_webhook_url(self.address)
         after = replace(case, key=self.fresh_key)
         return Change(after, {"title": self.name, "address": self.address})
 
-    def subscription(self, id_: str, province_id: str, at: datetime) -> Subscription:
-        """Build the new subscription, before the act is applied."""
+    def build_subscription(self, id_: str, province_id: str, at: datetime) -> Subscription:
         stage = SubscriptionStage.NEW
         return Subscription(id_, province_id, self.name, self.address, "", stage, at, types=self.types)
 
@@ -156,7 +155,7 @@ class ChangeKey(OnSubscription):
     signing_key: Annotated[str, LookedUp] = ""
     endpoint = Endpoint("/key", "Sign with a new key", stage="live")
 
-    def on(self, case: Subscription, act: Act, rulebook: Rulebook) -> Change[Subscription]:
+    def apply_change(self, case: Subscription, act: Act, rulebook: Rulebook) -> Change[Subscription]:
         until = act.at + KEY_ROTATION_OVERLAP
         after = replace(case, key=self.fresh_key, key_before=case.key, both_until=until)
         return Change(after, {"until": until.isoformat()})
@@ -180,25 +179,25 @@ REQUESTS = find_requests(globals(), OnSubscription, exclude=Subscribe)
 """The acts on an existing subscription."""
 
 
-def enter_answer(case: Subscription, act: SubscriptionAct, at: datetime) -> Step[Subscription]:
+def record_receiver_act(case: Subscription, act: SubscriptionAct, at: datetime) -> Step[Subscription]:
     """Record an act of the receiver: it proved that it has the key, or it unsubscribed."""
-    permission = PROCEDURE.permit(act, case.stage, PROCESS, {}, at)
-    return make_step(case, case, permission, Act(f"{act}:{case.revision}", PROCESS, at), {})
+    permission = PROCEDURE.permit(act, case.stage, SYSTEM_ACTOR, {}, at)
+    return build_case_step(case, case, permission, Act(f"{act}:{case.revision}", SYSTEM_ACTOR, at), {})
 
 
-def check_webhook_url(address: str) -> None:
+def check_webhook_url(url: str) -> None:
     """Raise AddressUnfit unless this is a valid HTTP(S) URL without credentials."""
     try:
-        parts = urlsplit(address)
-        is_fit = parts.scheme in {"http", "https"} and parts.hostname and parts.port != 0
-        is_fit = is_fit and not re.search(r"\s|^\.|\.\.", parts.hostname or "")
+        parts = urlsplit(url)
+        is_valid = parts.scheme in {"http", "https"} and parts.hostname and parts.port != 0
+        is_valid = is_valid and not re.search(r"\s|^\.|\.\.", parts.hostname or "")
     except ValueError:
-        is_fit = False
-    if not is_fit or "@" in parts.netloc or not address.isascii() or not address.isprintable():
-        raise AddressUnfit(given=address)
+        is_valid = False
+    if not is_valid or "@" in parts.netloc or not url.isascii() or not url.isprintable():
+        raise AddressUnfit(given=url)
 
 
-def awaited_tasks(case: Subscription, since: datetime) -> tuple[Task, ...]:
+def list_resend_tasks(case: Subscription, since: datetime) -> tuple[Task, ...]:
     """Return the administrators' task to resend, for when all retries have failed."""
     act, role = SubscriptionAct.SEND_AGAIN.value, Role.ADMINISTRATOR
     return (Task(case.chain, act, role, case.province_id, since, title=case.name),)

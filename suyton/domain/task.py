@@ -6,18 +6,18 @@ from datetime import datetime
 from suyton.domain.authority import Role
 
 SETTLED_TOGETHER = frozenset({"record_unit_decision"})
-"""Acts by which one paper settles every case that waits for it in the same place."""
+"""Acts where one paper settles all cases that wait for it in the same scope."""
 
 
 @dataclass(frozen=True)
 class Task:
-    """``act`` on ``subject`` waits for whoever holds ``role`` at ``scope_id``.
+    """An open task: the holder of ``role`` at ``scope_id`` must do ``act`` on ``subject``.
 
     Where only one person may act (a council member's vote), ``account_id`` names them.
     """
 
     subject: str
-    """``noun:id``, as in an entry's chain."""
+    """The case's type and id (``type:id``), which is also the name of its audit chain."""
     act: str
     role: Role
     scope_id: str

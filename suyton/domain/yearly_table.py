@@ -15,9 +15,7 @@ from suyton.domain.rules.terms import Citation, CommendationKind, Occupation, Su
 
 
 @dataclass(frozen=True)
-class Sort:
-    """The attributes by which the tables classify an honour."""
-
+class HonourCategory:
     award_id: str
     kind: CommendationKind
     subject_kind: SubjectKind
@@ -25,7 +23,7 @@ class Sort:
 
 
 class Reach(StrEnum):
-    """Whom a movement covers."""
+    """The area that a movement covers."""
 
     COUNTRY = "country"
     PROVINCE = "province"
@@ -34,7 +32,7 @@ class Reach(StrEnum):
 
 
 class Length(StrEnum):
-    """How long a movement lasts, in years."""
+    """The duration of a movement, in years."""
 
     UNDER_ONE = "under_one"
     ONE = "one"
@@ -44,26 +42,24 @@ class Length(StrEnum):
 
 
 @dataclass(frozen=True)
-class MovementSort:
-    """The attributes by which the tables classify a movement."""
-
+class MovementCategory:
     reach: Reach
     length: Length
 
 
-def sort_of(launched: Movement | BlocRound) -> MovementSort:
-    """Return the reach and length of a thematic movement, or of the year that a bloc launched."""
-    if isinstance(launched, BlocRound):
-        return MovementSort(Reach.BLOC, Length.ONE)
-    return MovementSort(Reach.PROVINCE, length_of(launched.begins_on, launched.ends_on))
+def classify_movement(movement: Movement | BlocRound) -> MovementCategory:
+    """Return the reach and length of a thematic movement, or of a bloc's yearly round."""
+    if isinstance(movement, BlocRound):
+        return MovementCategory(Reach.BLOC, Length.ONE)
+    return MovementCategory(Reach.PROVINCE, classify_movement_length(movement.begins_on, movement.ends_on))
 
 
-def length_of(first: date, last: date) -> Length:
-    """Return the length of a movement from its first day to its last, both included."""
+def classify_movement_length(first_day: date, last_day: date) -> Length:
+    """Classify a movement by its length, counting both its first and its last day."""
     day = timedelta(days=1)
-    after = min(last, date.max - day) + day
-    months = 12 * (after.year - first.year) + after.month - first.month
-    years = (months + (after.day - first.day) / 31) / 12
+    after = min(last_day, date.max - day) + day
+    months = 12 * (after.year - first_day.year) + after.month - first_day.month
+    years = (months + (after.day - first_day.day) / 31) / 12
     if years <= 1:
         return Length.ONE if years == 1 else Length.UNDER_ONE
     if years < 3:
@@ -71,8 +67,7 @@ def length_of(first: date, last: date) -> Length:
     return Length.UNDER_FIVE if years < 5 else Length.FIVE_OR_MORE
 
 
-Counted = Mapping[Sort, int] | Mapping[MovementSort, int]
-"""The number of honours or movements in each category."""
+CategoryCounts = Mapping[HonourCategory, int] | Mapping[MovementCategory, int]
 
 
 @dataclass(frozen=True)
@@ -98,16 +93,16 @@ class TableLine:
     @property
     def narrows(self) -> Mapping[str, tuple[str, ...]]:
         """The accepted values of each field that it filters on."""
-        named = ("award_id", "kind", "subject_kind", "occupation", "reach", "length")
-        return {name: getattr(self, name) for name in named if getattr(self, name)}
+        field_names = ("award_id", "kind", "subject_kind", "occupation", "reach", "length")
+        return {name: getattr(self, name) for name in field_names if getattr(self, name)}
 
-    def counts(self, sort: Sort | MovementSort) -> bool:
-        return self.number != "" and all(getattr(sort, name) in values for name, values in self.narrows.items())
+    def matches_category(self, category: HonourCategory | MovementCategory) -> bool:
+        return self.number != "" and all(getattr(category, name) in values for name, values in self.narrows.items())
 
 
 @dataclass(frozen=True)
 class YearlyTable:
-    """One table; its first column counts all that the table is about."""
+    """One of the ministry's tables; its first column is the total."""
 
     code: str
     name_vi: str
@@ -117,19 +112,18 @@ class YearlyTable:
     rows: tuple[TableLine, ...]
 
     @property
-    def is_of_movements(self) -> bool:
+    def is_about_movements(self) -> bool:
         """Whether the table counts movements rather than honours."""
         return not self.columns[0].award_id
 
-    def figures(self, there: Counted, row: TableLine) -> tuple[int, ...]:
-        """Return the count in each column of a row."""
-        counted = {sort: count for sort, count in there.items() if row.counts(sort)}
-        return tuple(sum(count for sort, count in counted.items() if column.counts(sort)) for column in self.columns)
+    def count_row_by_column(self, counts: CategoryCounts, row: TableLine) -> tuple[int, ...]:
+        row_counts = {category: count for category, count in counts.items() if row.matches_category(category)}
+        return tuple(
+            sum(count for category, count in row_counts.items() if column.matches_category(category))
+            for column in self.columns
+        )
 
 
-def period_of(year: int) -> tuple[date, date]:
-    """Return the first and last day of a reporting year.
-
-    December belongs to the following year (Circular 02/2023/TT-BNV).
-    """
+def get_reporting_period(year: int) -> tuple[date, date]:
+    """Return a reporting year's first and last day; December counts for the next (Circular 02/2023/TT-BNV)."""
     return date(year - 1, 12, 1), date(year, 11, 30)

@@ -8,21 +8,20 @@ from suyton.papers.office import IssuingOffice
 from suyton.papers.phrases import Content
 
 
-def case_history(
+def build_case_history_paper(
     title: str, entries: Iterable[tuple[int, str, Entry]], office: IssuingOffice, term: Callable[[str, str], str]
 ) -> Content:
-    """Build the content: each audit entry with its position in the log and its actor."""
     return {
         "title": title,
-        "letterhead": office.letterhead(office.standing, ""),
+        "letterhead": office.build_letterhead(office.standing, ""),
         "lines": [
             {
-                "place": str(place),
+                "place": str(position),
                 "at": f"{entry.at.astimezone(HANOI):%H:%M %d/%m/%Y}",
                 "who": who,
                 "what": term("tag", entry.tag),
                 "reason": entry.reason,
             }
-            for place, who, entry in entries
+            for position, who, entry in entries
         ],
     }

@@ -13,43 +13,42 @@ from suyton.domain.decision.decision import Decision, Recipient
 from suyton.domain.names import strip_namesake_suffix
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import SubjectKind
-from suyton.papers.award_names import award_facts, award_name, award_verb
+from suyton.papers.award_names import build_award_fields, format_award_name, format_granting_verb
 from suyton.papers.office import IssuingOffice
-from suyton.papers.phrases import Content, posts, recipient_facts, verification_facts
+from suyton.papers.phrases import Content, build_recipient_fields, build_verification_fields, list_signer_title_lines
 
 
-def certificates_of(
-    decision: Decision, office: IssuingOffice, rulebook: Rulebook, on: date, *, address: str = ""
+def build_certificate_pages(
+    decision: Decision, office: IssuingOffice, rulebook: Rulebook, on: date, *, verification_url: str = ""
 ) -> Content:
-    """Build one certificate page per recipient of an issued decision, dated ``on``."""
     award = rulebook.award(decision.award_id)
     return {
         "title": decision.title,
         "authority": office.authority,
         "province": office.province,
-        "award": award_facts(award, decision.standing),
+        "award": build_award_fields(award, decision.standing),
         "decision": {"number": decision.number, "dated": format_official_date(on)},
-        "dated": office.dated(on),
-        "posts": posts(decision, office),
+        "dated": office.format_place_and_date(on),
+        "posts": list_signer_title_lines(decision, office),
         "signer": decision.signer_name,
         "recipients": [
             {
-                **recipient_facts(one),
-                "name": _name_alone(one),
-                "granting": award_verb([one]),
-                "award": award_name(award, [one]),
+                **build_recipient_fields(one),
+                "name": _format_name_without_suffix(one),
+                "granting": format_granting_verb([one]),
+                "award": format_award_name(award, [one]),
                 "golden_number": f"{one.golden_number or place:02}",
             }
             for place, one in enumerate(decision.standing, 1)
         ],
         "spots": {name: asdict(spot) for name, spot in office.overprint.items()},
-        "stock": asdict(office.stock_of(decision.award_id)),
-        **verification_facts(address),
+        "stock": asdict(office.get_certificate_stock(decision.award_id)),
+        **build_verification_fields(verification_url),
     }
 
 
-def _name_alone(one: Recipient) -> str:
-    """Return the recipient's name without the mark that distinguishes namesakes."""
-    is_person = one.subject_kind is SubjectKind.INDIVIDUAL
-    name = strip_namesake_suffix(one.honoured_name) if is_person else one.honoured_name
-    return one.particulars.name(name)
+def _format_name_without_suffix(recipient: Recipient) -> str:
+    """Return the name without the suffix that distinguishes namesakes."""
+    is_person = recipient.subject_kind is SubjectKind.INDIVIDUAL
+    name = strip_namesake_suffix(recipient.honoured_name) if is_person else recipient.honoured_name
+    return recipient.particulars.name(name)

@@ -12,18 +12,18 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.organisation import Unit
-from suyton.papers.certificate import certificates_of
+from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.decision import build_decision_content
-from suyton.papers.flag_order import flag_order_of
-from suyton.papers.money_table import money_table_of
+from suyton.papers.flag_order import build_flag_order_sheet
+from suyton.papers.money_table import build_prize_money_table
 from suyton.papers.office import IssuingOffice
 from suyton.papers.phrases import Content, TermLookup
-from suyton.papers.submission_letter import submission_letter
+from suyton.papers.submission_letter import build_submission_letter
 
-AT = datetime(2024, 1, 5, 1, 30, tzinfo=UTC)
-UNIT = Unit("so-mau", "Sở Mẫu", "Sở M")
+SAMPLE_TIME = datetime(2024, 1, 5, 1, 30, tzinfo=UTC)
+SAMPLE_UNIT = Unit("so-mau", "Sở Mẫu", "Sở M")
 
-SAMPLED = (
+KINDS_WITH_SAMPLES = (
     DocumentKind.DECISION,
     DocumentKind.CERTIFICATE,
     DocumentKind.MONEY_TABLE,
@@ -31,60 +31,57 @@ SAMPLED = (
     DocumentKind.CERTIFICATE_OVERPRINT,
     DocumentKind.FLAG_ORDER_SHEET,
 )
-"""The kinds that have a sample. The first three together show all of an office's details."""
+"""The first three together show all of an office's details."""
 
 
 def build_sample_content(
     kind: DocumentKind, office: IssuingOffice, rulebook: Rulebook, on: date, terms: TermLookup
 ) -> Content:
-    """Build the content of a sample paper about fictitious people."""
-    decision = sample_decision(rulebook)
+    decision = build_sample_decision(rulebook)
     match kind:
         case DocumentKind.SUBMISSION_LETTER:
             at = datetime.combine(on, time(12), HANOI)
-            nomination = replace(sample_nomination(rulebook), proposed_at=at)
-            return submission_letter(nomination, UNIT, _award(rulebook), office, terms)
+            nomination = replace(build_sample_nomination(rulebook), proposed_at=at)
+            return build_submission_letter(nomination, SAMPLE_UNIT, _pick_sample_award(rulebook), office, terms)
         case DocumentKind.DECISION:
             return build_decision_content(decision, office, rulebook, on)[1]
         case DocumentKind.MONEY_TABLE:
-            return money_table_of(decision, office, rulebook, on, on)
+            return build_prize_money_table(decision, office, rulebook, on, on)
         case DocumentKind.FLAG_ORDER_SHEET:
-            return flag_order_of(decision, office, rulebook, on)
-    return certificates_of(decision, office, rulebook, on)
+            return build_flag_order_sheet(decision, office, rulebook, on)
+    return build_certificate_pages(decision, office, rulebook, on)
 
 
-def ruled_certificate(office: IssuingOffice, rulebook: Rulebook, award_id: str, on: date) -> Content:
+def build_alignment_test_page(office: IssuingOffice, rulebook: Rulebook, award_id: str, on: date) -> Content:
     """Build a sample certificate with rulers, to align the printer with preprinted stock."""
-    decision = sample_decision(rulebook)
+    decision = build_sample_decision(rulebook)
     decision = replace(decision, award_id=award_id, recipients=decision.recipients[:1])
-    return {**certificates_of(decision, office, rulebook, on), "ruled": True}
+    return {**build_certificate_pages(decision, office, rulebook, on), "ruled": True}
 
 
-def _award(rulebook: Rulebook) -> AwardRule:
-    """Return the first award open to both individuals and collectives."""
+def _pick_sample_award(rulebook: Rulebook) -> AwardRule:
     both = {SubjectKind.INDIVIDUAL, SubjectKind.COLLECTIVE}
     return next(one for one in rulebook.awards if both <= set(one.subjects))
 
 
-def sample_nomination(rulebook: Rulebook) -> Nomination:
-    """Make a nomination of a fictitious person."""
-    award = _award(rulebook)
+def build_sample_nomination(rulebook: Rulebook) -> Nomination:
+    award = _pick_sample_award(rulebook)
     return Nomination(
         id="mau",
         round_id="2023.mau",
         bloc_id="mau",
         province_id="",
         standing_body_id="",
-        unit_id=UNIT.id,
-        unit_name=UNIT.name,
+        unit_id=SAMPLE_UNIT.id,
+        unit_name=SAMPLE_UNIT.name,
         award_id=award.id,
         year=2023,
         pack_id=rulebook.pack_id,
         pack_sha256=rulebook.pack_sha256,
         pack_reason="",
         stage=NominationStage.IN_BLOC,
-        stage_since=AT,
-        proposed_at=AT,
+        stage_since=SAMPLE_TIME,
+        proposed_at=SAMPLE_TIME,
         dossier=tuple(DocumentReference("", 0, "", kind=kind) for kind in award.dossier),
         summary="Hoàn thành xuất sắc nhiệm vụ năm 2023.",
         subject_kind=SubjectKind.INDIVIDUAL,
@@ -94,32 +91,31 @@ def sample_nomination(rulebook: Rulebook) -> Nomination:
     )
 
 
-def sample_decision(rulebook: Rulebook) -> Decision:
-    """Make a decision, with prize money, for a fictitious person and a renamed unit."""
+def build_sample_decision(rulebook: Rulebook) -> Decision:
     return Decision(
         id="mau",
-        award_id=_award(rulebook).id,
+        award_id=_pick_sample_award(rulebook).id,
         title="Tặng thưởng thành tích năm 2023",
         province_id="",
         standing_body_id="",
         recipients=(
             Recipient(
                 "mau-1",
-                UNIT.id,
-                UNIT.name,
+                SAMPLE_UNIT.id,
+                SAMPLE_UNIT.name,
                 name="Ông Nguyễn Văn Mẫu",
                 subject_kind=SubjectKind.INDIVIDUAL,
                 name_at_achievement="Sở Mẫu cũ",
                 prize_vnd=2_700_000,
                 merit="Đã hoàn thành xuất sắc nhiệm vụ năm 2023",
             ),
-            Recipient("mau-2", UNIT.id, UNIT.name, prize_vnd=5_400_000),
+            Recipient("mau-2", SAMPLE_UNIT.id, SAMPLE_UNIT.name, prize_vnd=5_400_000),
         ),
         signer_id="",
         signer_name="Trần Thị Mẫu",
         signer_role=Role.VICE_CHAIRMAN,
         stage=DecisionStage.IN_SIGNING,
-        stage_since=AT,
+        stage_since=SAMPLE_TIME,
         total_vnd=8_100_000,
         fund="Quỹ thi đua, khen thưởng của tỉnh",
     )

@@ -4,22 +4,21 @@ from datetime import date
 
 from suyton.domain.decision.decision import Decision
 from suyton.domain.rules.rulebook import Rulebook
-from suyton.papers.award_names import award_facts
+from suyton.papers.award_names import build_award_fields
 from suyton.papers.office import IssuingOffice
-from suyton.papers.phrases import Content, decision_facts, recipient_facts
+from suyton.papers.phrases import Content, build_decision_reference, build_recipient_fields
 
 
-def flag_order_of(decision: Decision, office: IssuingOffice, rulebook: Rulebook, on: date) -> Content:
-    """Build the order sheet, with one row per recipient of a decision dated ``on``."""
+def build_flag_order_sheet(decision: Decision, office: IssuingOffice, rulebook: Rulebook, on: date) -> Content:
     standing = decision.standing
     return {
         "title": f"Phiếu đặt thêu cờ theo {decision.title}",
-        "letterhead": office.letterhead(office.standing, ""),
-        "award": award_facts(rulebook.award(decision.award_id), standing),
-        "decision": decision_facts(decision, on),
+        "letterhead": office.build_letterhead(office.standing, ""),
+        "award": build_award_fields(rulebook.award(decision.award_id), standing),
+        "decision": build_decision_reference(decision, on),
         "committee": office.committee.name,
         "province": office.province,
-        "recipients": [recipient_facts(one) for one in standing],
+        "recipients": [build_recipient_fields(one) for one in standing],
         "total": f"{len(standing):02}",
         "signer": {"post": office.standing.head, "name": office.standing.head_name},
     }

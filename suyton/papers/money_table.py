@@ -3,44 +3,48 @@
 from datetime import date
 
 from suyton.domain.decision.decision import Decision, Recipient
-from suyton.domain.decision.issue import wage_on
+from suyton.domain.decision.issue import find_base_wage
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import SubjectKind
-from suyton.papers.award_names import award_facts
+from suyton.papers.award_names import build_award_fields
 from suyton.papers.office import IssuingOffice
-from suyton.papers.phrases import Content, decision_facts, in_figures, in_words, number, recipient_facts
+from suyton.papers.phrases import (
+    Content,
+    build_decision_reference,
+    build_recipient_fields,
+    format_decimal,
+    format_vnd_digits,
+    spell_vnd_amount,
+)
 
 
-def money_table_of(decision: Decision, office: IssuingOffice, rulebook: Rulebook, priced_on: date, on: date) -> Content:
-    """Build the table of each recipient's wage multiple and amount, for a decision dated ``on``.
-
-    Amounts and base wage are those fixed at signing. Older decisions did not record the wage, so
-    the wage on ``priced_on``, the day of signing, is shown.
-    """
+def build_prize_money_table(
+    decision: Decision, office: IssuingOffice, rulebook: Rulebook, priced_on: date, on: date
+) -> Content:
+    """Build the table with the base wage fixed at signing; for older decisions, that on ``priced_on``."""
     rule = rulebook.award(decision.award_id)
-    known = wage_on(rulebook.base_wages, priced_on)
+    known = find_base_wage(rulebook.base_wages, priced_on)
     wage = decision.wage_vnd or (known.vnd if known else 0)
 
-    def row(one: Recipient) -> Content:
-        return {**recipient_facts(one), "multiple": _multiple(rule, one.subject_kind)}
+    def build_recipient_row(recipient: Recipient) -> Content:
+        return {**build_recipient_fields(recipient), "multiple": _format_wage_multiple(rule, recipient.subject_kind)}
 
     return {
         "title": f"Bảng kê tiền thưởng theo {decision.title}",
-        "letterhead": office.letterhead(office.standing, ""),
-        "award": award_facts(rule, decision.standing),
-        "decision": decision_facts(decision, on),
+        "letterhead": office.build_letterhead(office.standing, ""),
+        "award": build_award_fields(rule, decision.standing),
+        "decision": build_decision_reference(decision, on),
         "committee": office.committee.name,
-        "wage": in_figures(wage) if wage else "",
-        "recipients": [row(one) for one in decision.standing],
-        "rounded_to": in_figures(rulebook.prize_rounding) if rulebook.prize_rounding > 1 else "",
+        "wage": format_vnd_digits(wage) if wage else "",
+        "recipients": [build_recipient_row(one) for one in decision.standing],
+        "rounded_to": format_vnd_digits(rulebook.prize_rounding) if rulebook.prize_rounding > 1 else "",
         "pays_highest": any(one.paid_before_vnd for one in decision.standing),
-        "total": in_figures(decision.total_vnd),
-        "in_words": in_words(decision.total_vnd),
+        "total": format_vnd_digits(decision.total_vnd),
+        "in_words": spell_vnd_amount(decision.total_vnd),
         "fund": decision.fund,
         "signer": {"post": office.standing.head, "name": office.standing.head_name},
     }
 
 
-def _multiple(rule: AwardRule, subject: SubjectKind) -> str:
-    """Format the multiple of the base wage, such as ``1,5``; empty if there is no prize."""
-    return next((number(one.multiple) for one in rule.prizes if one.subject is subject), "")
+def _format_wage_multiple(rule: AwardRule, subject: SubjectKind) -> str:
+    return next((format_decimal(one.multiple) for one in rule.prizes if one.subject is subject), "")

@@ -2,7 +2,7 @@
 
 from datetime import date
 
-from suyton.domain.yearly_table import Counted, YearlyTable, period_of
+from suyton.domain.yearly_table import CategoryCounts, YearlyTable, get_reporting_period
 from suyton.papers.office import IssuingOffice
 from suyton.papers.phrases import Content
 
@@ -13,22 +13,23 @@ MOVEMENTS = {
 }
 
 
-def yearly_table_of(table: YearlyTable, counted: Counted, year: int, office: IssuingOffice, on: date) -> Content:
-    """Build a year's table. ``on`` is the day its honours or movements were counted."""
-    first, last = period_of(year)
+def build_yearly_table_paper(
+    table: YearlyTable, counted: CategoryCounts, year: int, office: IssuingOffice, counted_on: date
+) -> Content:
+    first, last = get_reporting_period(year)
     return {
         "title": f"{table.name_vi}, năm {year}",
-        "letterhead": office.letterhead(office.standing, "BC", on=on),
+        "letterhead": office.build_letterhead(office.standing, "BC", on=counted_on),
         "number": f"{table.code}.N/BNV-TĐKT",
         "source": table.citation.source,
         "period": f"{first:%d/%m/%Y} đến {last:%d/%m/%Y}",
-        **(MOVEMENTS if table.is_of_movements else HONOURS),
+        **(MOVEMENTS if table.is_about_movements else HONOURS),
         "columns": [one.name_vi for one in table.columns],
         "rows": [
             {
                 "name": row.name_vi,
                 "number": row.number,
-                "figures": [str(one or "") for one in table.figures(counted, row)],
+                "figures": [str(one or "") for one in table.count_row_by_column(counted, row)],
             }
             for row in table.rows
         ],

@@ -26,27 +26,19 @@ class BallotBox(Protocol):
     """Stores votes outside the workflow, with the voter roll separate from the papers."""
 
     def open(self, ballot: Ballot, act_key: str, at: datetime) -> None:
-        """Create the box, the roll and each voter's task; idempotent."""
+        """Create the box, the voter roll and each voter's task; idempotent."""
         ...
 
     def extend(self, ballot_id: str, closes_at: datetime, act_key: str, at: datetime) -> None:
-        """Change the closing time; raises `BallotClosed` once the box is closed."""
+        """Move the closing time; raise `BallotClosed` if the box is closed."""
         ...
 
     def change_roll(self, ballot: Ballot, act_key: str, at: datetime) -> None:
-        """Replace the roll of an open box with that of `ballot`; idempotent.
-
-        Raises:
-            BallotClosed: the box takes no more papers.
-            AlreadyVoted: a voter who is to be removed has voted.
-        """
+        """Replace the voter roll; idempotent. Raise BallotClosed, or AlreadyVoted if a removed voter has voted."""
         ...
 
     def call_off(self, ballot_id: str, act_key: str, at: datetime) -> None:
-        """Remove a box that was opened by mistake; idempotent.
-
-        Raises `ActedOnSince` if a vote was cast or the box is closed.
-        """
+        """Cancel the ballot; idempotent. Raise `ActedOnSince` if a vote was cast or the box is closed."""
         ...
 
     def cast(
@@ -65,7 +57,7 @@ class BallotBox(Protocol):
         ...
 
     def close(self, ballot_id: str, act_key: str, at: datetime) -> Turnout:
-        """Close the box, under the same row lock as `cast`, and return the turnout; idempotent."""
+        """Close the box under the same row lock as `cast`; idempotent."""
         ...
 
     def papers(self, ballot_id: str) -> OpenedBox:
@@ -78,10 +70,7 @@ class BallotBox(Protocol):
         ...
 
     def record_count(self, published: PublishedCount, act_key: str, at: datetime) -> None:
-        """Store the published count with its audit entry, and delete the encrypted papers.
-
-        Runs in one transaction and is idempotent.
-        """
+        """Store the count and its audit entry and delete the encrypted papers, in one idempotent transaction."""
         ...
 
     def record_missed_quorum(self, tally: Tally, act_key: str, at: datetime) -> None:
@@ -89,7 +78,7 @@ class BallotBox(Protocol):
         ...
 
     def list_voters(self, ballot_id: str) -> tuple[str, ...]:
-        """List who has cast a paper."""
+        """List who has voted, not everyone on the roll."""
         ...
 
     def tally(self, ballot_id: str) -> Tally | None:
@@ -97,7 +86,7 @@ class BallotBox(Protocol):
         ...
 
     def drop_key(self, ballot_id: str) -> None:
-        """Destroy a counted ballot's key; idempotent. Raises `WrongStage` before the count."""
+        """Destroy the ballot's key; idempotent. Raise `WrongStage` if the ballot is not counted yet."""
         ...
 
     def void(self, ballot_id: str, act_key: str, at: datetime) -> Tally | None:
@@ -109,11 +98,9 @@ class BallotBox(Protocol):
         ...
 
     def published(self, ballot_id: str) -> PublishedCount:
-        """Return the published count of a ballot.
+        """Return the published count; raise WrongStage before the count.
 
-        Raises:
-            WrongStage: it is not counted yet.
-            Unknown: there is no such ballot, or it was counted before papers were encrypted.
+        Raise Unknown if there is no such ballot, or it was counted before papers were encrypted.
         """
         ...
 
@@ -128,12 +115,7 @@ class BallotKeys(Protocol):
         ...
 
     def unseal(self, ballot_id: str, sealed: Sequence[bytes]) -> list[bytes]:
-        """Decrypt ballot papers, keeping their order.
-
-        Raises:
-            BallotKeyMissing: the key is not stored here.
-            PaperUnreadable: some papers cannot be decrypted with it.
-        """
+        """Decrypt the papers, keeping their order. Raise BallotKeyMissing or PaperUnreadable."""
         ...
 
     def destroy(self, ballot_id: str) -> None:

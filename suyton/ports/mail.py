@@ -12,12 +12,9 @@ class Post(Protocol):
     """Sends users e-mail about their tasks and notices."""
 
     def deliver(self, day: date) -> int:
-        """Send the day's morning e-mail to everyone who opted in, and return how many were sent.
-
-        A second call for the same day sends only what has not gone out. Raises `PostAway`.
-        """
+        """Send the day's e-mails and return how many were sent. A second call sends only what is left."""
         ...
 
     def hurry(self, day: date) -> int:
-        """E-mail each new item once to those who want it immediately; raises `PostAway`."""
+        """E-mail each new task or notice once to the users who want it immediately."""
         ...

@@ -11,9 +11,9 @@ class Portal(Protocol):
     """The public-service portal, on which people track their dossiers."""
 
     def tell(self, place: int) -> int:
-        """Report a batch of audit entries after position `place`, and return the new position.
+        """Report a batch of audit entries after position ``place``, and return the new position.
 
-        An update that the portal rejects for one dossier is set aside and retried. Resending does
-        not duplicate anything that has its own number. Raises `PortalAway`.
+        An update that the portal rejects for one dossier is set aside and retried. Resending does not duplicate
+        anything that has its own number. Raises `PortalAway`.
         """
         ...

@@ -17,7 +17,7 @@ from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 from cryptography.hazmat.primitives.asymmetric.mldsa import MLDSA44PublicKey
 
-from suyton.transparency.tree import ProofFault, Tree
+from suyton.transparency.tree import MerkleTree, ProofFault
 
 LOG, WITNESS, NEWER_WITNESS = 1, 4, 6
 """Key types. A log signs the text (Ed25519).
@@ -27,11 +27,11 @@ A witness signs the text with a timestamp (Ed25519, or ML-DSA-44, which is only 
 
 _KEY_BYTES = {LOG: 32, WITNESS: 32, NEWER_WITNESS: 1312}
 
-MOST_SIGNATURES = 100
+MAX_SIGNATURES = 100
 
 _NAME = re.compile(r"[^\s+]+")
 _NUMBER = re.compile(r"0|[1-9][0-9]{0,17}")
-_SECRET = "PRIVATE+KEY+"  # noqa: S105 (how such a line begins)
+_PRIVATE_KEY_PREFIX = "PRIVATE+KEY+"
 
 
 @dataclass(frozen=True)
@@ -43,20 +43,19 @@ class Verifier:
     key: bytes
 
     @classmethod
-    def read(cls, written: str) -> Self:
-        """Parse ``name+id+key``. Raises ProofFault."""
-        name, _, rest = written.strip().partition("+")
+    def parse_public_key(cls, text: str) -> Self:
+        name, _, rest = text.strip().partition("+")
         key_id, _, encoded = rest.partition("+")
-        body = decode_body(encoded)
+        body = decode_base64_or_empty(encoded)
         found = cls(name, body[0] if body else 0, body[1:])
         if not _NAME.fullmatch(name) or _KEY_BYTES.get(found.kind) != len(found.key):
-            raise ProofFault(f"“{written[:100]}” is no key in the form name+id+key")
+            raise ProofFault(f"“{text[:100]}” is no key in the form name+id+key")
         if found.id.hex() != key_id:
             raise ProofFault(f"the key of {name} has another id than it says")
         return found
 
     def __str__(self) -> str:
-        return f"{self.name}+{self.id.hex()}+{encode_body(bytes([self.kind]) + self.key)}"
+        return f"{self.name}+{self.id.hex()}+{encode_base64(bytes([self.kind]) + self.key)}"
 
     @property
     def id(self) -> bytes:
@@ -67,76 +66,70 @@ class Verifier:
 
 @dataclass(frozen=True)
 class SigningKey:
-    """A private key with its holder's name, stored as one line that ``read`` parses."""
+    """A private key with its holder's name."""
 
     name: str
     kind: int
     seed: bytes
 
     @classmethod
-    def new(cls, name: str, kind: int) -> Self:
-        """Generate a key. Raises ProofFault if the name is not valid in a note."""
+    def generate_key(cls, name: str, kind: int) -> Self:
         if not _NAME.fullmatch(name):
             raise ProofFault(f"“{name}” is no name of a key: it has a blank, a plus, or nothing")
         return cls(name, kind, secrets.token_bytes(32))
 
     @classmethod
-    def read(cls, written: str) -> Self:
-        """Parse a private key. Raises ProofFault."""
-        name, _, rest = written.strip().removeprefix(_SECRET).partition("+")
+    def parse_private_key(cls, text: str) -> Self:
+        name, _, rest = text.strip().removeprefix(_PRIVATE_KEY_PREFIX).partition("+")
         key_id, _, encoded = rest.partition("+")
-        body = decode_body(encoded)
-        if not written.startswith(_SECRET) or len(body) != 33 or body[0] not in (LOG, WITNESS):
+        body = decode_base64_or_empty(encoded)
+        if not text.startswith(_PRIVATE_KEY_PREFIX) or len(body) != 33 or body[0] not in (LOG, WITNESS):
             raise ProofFault("this is no private key for notes")
         found = cls(name, body[0], body[1:])
-        if found.verifier.id.hex() != key_id:
+        if found.public_key.id.hex() != key_id:
             raise ProofFault(f"the private key of {name} was changed")
         return found
 
-    def written(self) -> str:
-        """Serialize the private key as one line, which must be kept secret."""
-        body = encode_body(bytes([self.kind]) + self.seed)
-        return f"{_SECRET}{self.name}+{self.verifier.id.hex()}+{body}"
+    def serialize_private_key(self) -> str:
+        body = encode_base64(bytes([self.kind]) + self.seed)
+        return f"{_PRIVATE_KEY_PREFIX}{self.name}+{self.public_key.id.hex()}+{body}"
 
     @property
-    def verifier(self) -> Verifier:
-        return Verifier(self.name, self.kind, self._private.public_key().public_bytes_raw())
+    def public_key(self) -> Verifier:
+        return Verifier(self.name, self.kind, self._ed25519_private_key.public_key().public_bytes_raw())
 
     @property
-    def _private(self) -> Ed25519PrivateKey:
+    def _ed25519_private_key(self) -> Ed25519PrivateKey:
         return Ed25519PrivateKey.from_private_bytes(self.seed)
 
-    def sign(self, text: str, at: datetime) -> "NoteSignature":
-        """Sign the text. A witness's signature also covers the time ``at``."""
+    def sign_note(self, text: str, at: datetime) -> "NoteSignature":
+        """Sign a note's text; a witness's signature also covers the time ``at``."""
         seconds = int(at.timestamp())
-        signature = self._private.sign(_message(self.kind, text, seconds))
+        signature = self._ed25519_private_key.sign(_build_ed25519_message(self.kind, text, seconds))
         time = seconds.to_bytes(8) if self.kind == WITNESS else b""
-        return NoteSignature(self.name, self.verifier.id, time + signature)
+        return NoteSignature(self.name, self.public_key.id, time + signature)
 
 
 @dataclass(frozen=True)
 class NoteSignature:
-    """One signature line of a note."""
-
     name: str
     key_id: bytes
     body: bytes
 
     @classmethod
-    def read(cls, line: str) -> Self:
-        """Parse a signature line. Raises ProofFault."""
+    def parse_line(cls, line: str) -> Self:
         mark, _, rest = line.partition(" ")
         name, _, encoded = rest.partition(" ")
-        body = decode_body(encoded)
+        body = decode_base64_or_empty(encoded)
         if mark != "—" or not _NAME.fullmatch(name) or len(body) < 5:
             raise ProofFault("a signature of the note is not written as one")
         return cls(name, body[:4], body[4:])
 
     def __str__(self) -> str:
-        return f"— {self.name} {encode_body(self.key_id + self.body)}\n"
+        return f"— {self.name} {encode_base64(self.key_id + self.body)}\n"
 
-    def is_by(self, key: Verifier) -> bool:
-        """Return whether the signature names this key. It is not verified."""
+    def has_name_and_id_of(self, key: Verifier) -> bool:
+        """Compare the key's name and id only; the signature is not verified."""
         return (self.name, self.key_id) == (key.name, key.id)
 
 
@@ -148,58 +141,57 @@ class Note:
     signatures: tuple[NoteSignature, ...]
 
     @classmethod
-    def read(cls, written: str) -> Self:
-        """Parse a note without verifying its signatures. Raises ProofFault."""
-        text, _, signature_block = written.rpartition("\n\n")
+    def parse_unverified(cls, text_with_signatures: str) -> Self:
+        text, _, signature_block = text_with_signatures.rpartition("\n\n")
         lines = signature_block.removesuffix("\n").split("\n")
-        has_control_chars = any(char < " " and char != "\n" for char in written)
-        if not text or has_control_chars or not signature_block.endswith("\n") or len(lines) > MOST_SIGNATURES:
+        has_control_chars = any(char < " " and char != "\n" for char in text_with_signatures)
+        if not text or has_control_chars or not signature_block.endswith("\n") or len(lines) > MAX_SIGNATURES:
             raise ProofFault("this is no signed note")
-        return cls(f"{text}\n", tuple(map(NoteSignature.read, lines)))
+        return cls(f"{text}\n", tuple(map(NoteSignature.parse_line, lines)))
 
     def __str__(self) -> str:
         return f"{self.text}\n{''.join(map(str, self.signatures))}"
 
-    def signed_at(self, key: Verifier) -> datetime | None:
+    def verify_and_get_signing_time(self, key: Verifier) -> datetime | None:
         """Verify this key's signature and return its time, or None if there is none.
 
         A log's signature has no time and gives the Unix epoch. An invalid signature under the key's
         name is a forgery, and raises ProofFault.
         """
         for one in self.signatures:
-            if one.is_by(key):
-                return _check_signature(self.text, one, key)
+            if one.has_name_and_id_of(key):
+                return _verify_note_signature(self.text, one, key)
         return None
 
 
-def _check_signature(text: str, signature: NoteSignature, key: Verifier) -> datetime:
+def _verify_note_signature(text: str, signature: NoteSignature, key: Verifier) -> datetime:
     split = 0 if key.kind == LOG else 8
     seconds, raw_signature = int.from_bytes(signature.body[:split]), signature.body[split:]
     try:
         if key.kind == NEWER_WITNESS:
             newer = MLDSA44PublicKey.from_public_bytes(key.key)
-            newer.verify(raw_signature, _newer_message(key.name, text, seconds))
+            newer.verify(raw_signature, _build_mldsa_message(key.name, text, seconds))
         else:
             known = Ed25519PublicKey.from_public_bytes(key.key)
-            known.verify(raw_signature, _message(key.kind, text, seconds))
+            known.verify(raw_signature, _build_ed25519_message(key.kind, text, seconds))
         return datetime.fromtimestamp(seconds, UTC)
     except (InvalidSignature, ValueError, OverflowError) as error:
         raise ProofFault(f"the signature of {key.name} is not good") from error
 
 
-def _message(kind: int, text: str, seconds: int) -> bytes:
+def _build_ed25519_message(kind: int, text: str, seconds: int) -> bytes:
     head = f"cosignature/v1\ntime {seconds}\n" if kind == WITNESS else ""
     return f"{head}{text}".encode()
 
 
-def _newer_message(witness: str, text: str, seconds: int) -> bytes:
+def _build_mldsa_message(witness: str, text: str, seconds: int) -> bytes:
     """Build C2SP tlog-cosignature's ``cosigned_message`` for a whole tree.
 
     Raises ValueError or ProofFault if the text is not a checkpoint.
     """
     origin, size, root, *_ = text.split("\n")
     names = [len(one.encode()).to_bytes(1) + one.encode() for one in (witness, origin)]
-    whole = bytes(8) + number(size).to_bytes(8) + decode_body(root)
+    whole = bytes(8) + parse_unsigned_int(size).to_bytes(8) + decode_base64_or_empty(root)
     return b"subtree/v1\n\0" + names[0] + seconds.to_bytes(8) + names[1] + whole
 
 
@@ -213,57 +205,50 @@ class Checkpoint:
     note: Note
 
     @classmethod
-    def read(cls, written: str) -> Self:
-        """Parse a checkpoint without verifying its signatures. Raises ProofFault."""
-        note = Note.read(written)
+    def parse_unverified(cls, text: str) -> Self:
+        note = Note.parse_unverified(text)
         origin, size, root, *_ = [*note.text.removesuffix("\n").split("\n"), "", ""]
-        if not origin or len(decode_body(root)) != 32:
+        if not origin or len(decode_base64_or_empty(root)) != 32:
             raise ProofFault("this note is no checkpoint")
-        return cls(origin, number(size), decode_body(root), note)
+        return cls(origin, parse_unsigned_int(size), decode_base64_or_empty(root), note)
 
     @classmethod
-    def signed(cls, key: SigningKey, tree: Tree, at: datetime) -> Self:
-        """Create and sign the tree's checkpoint. The key's name is the log's origin."""
-        root = tree.root()
-        text = f"{key.name}\n{tree.size}\n{encode_body(root)}\n"
-        return cls(key.name, tree.size, root, Note(text, (key.sign(text, at),)))
+    def create_signed(cls, key: SigningKey, tree: MerkleTree, at: datetime) -> Self:
+        """Sign a checkpoint of the tree, with the key's name as the log's origin."""
+        root = tree.compute_root_hash()
+        text = f"{key.name}\n{tree.size}\n{encode_base64(root)}\n"
+        return cls(key.name, tree.size, root, Note(text, (key.sign_note(text, at),)))
 
     def __str__(self) -> str:
         return str(self.note)
 
-    def signed_by(self, signatures: Iterable[NoteSignature]) -> "Checkpoint":
-        """Return the checkpoint with its signatures replaced by these."""
+    def replace_signatures(self, signatures: Iterable[NoteSignature]) -> "Checkpoint":
         return replace(self, note=replace(self.note, signatures=tuple(signatures)))
 
 
-def number(written: str) -> int:
-    """Parse a non-negative integer without leading zeros. Raises ProofFault."""
-    if not _NUMBER.fullmatch(written):
-        raise ProofFault(f"“{written[:30]}” is no number")
-    return int(written)
+def parse_unsigned_int(text: str) -> int:
+    if not _NUMBER.fullmatch(text):
+        raise ProofFault(f"“{text[:30]}” is no number")
+    return int(text)
 
 
-def hash_lines(hashes: Iterable[bytes]) -> str:
-    """Encode hashes in base64, one per line."""
-    return "".join(f"{encode_body(one)}\n" for one in hashes)
+def encode_hash_lines(hashes: Iterable[bytes]) -> str:
+    return "".join(f"{encode_base64(one)}\n" for one in hashes)
 
 
-def read_hashes(lines: Iterable[str]) -> list[bytes]:
-    """Read the hashes of a proof from their lines. Raises ProofFault."""
-    hashes = [decode_body(line) for line in lines]
+def decode_hash_lines(lines: Iterable[str]) -> list[bytes]:
+    hashes = [decode_base64_or_empty(line) for line in lines]
     if len(hashes) > 63 or any(len(one) != 32 for one in hashes):
         raise ProofFault("the hashes of the proof are not written as such")
     return hashes
 
 
-def encode_body(body: bytes) -> str:
-    """Encode bytes in base64."""
+def encode_base64(body: bytes) -> str:
     return base64.b64encode(body).decode("ascii")
 
 
-def decode_body(written: str) -> bytes:
-    """Decode base64, or return empty bytes if it is invalid."""
+def decode_base64_or_empty(text: str) -> bytes:
     try:
-        return base64.b64decode(written, validate=True)
+        return base64.b64decode(text, validate=True)
     except ValueError:
         return b""

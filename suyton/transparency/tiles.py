@@ -2,7 +2,7 @@
 
 import re
 
-from suyton.transparency.tree import TILE, Hashes, ProofFault, ReadTile
+from suyton.transparency.tree import HASHES_PER_TILE, Hashes, ProofFault, ReadTile
 from suyton.transparency.web import send_http_request
 
 HASH_BYTES = 32
@@ -10,39 +10,37 @@ HASH_BYTES = 32
 _PATH = re.compile(r"([0-9]|[1-5][0-9]|6[0-3])/((?:x[0-9]{3}/){0,4}[0-9]{3})(?:\.p/([1-9][0-9]{0,2}))?")
 
 
-def path_of(level: int, index: int, width: int) -> str:
-    """Format a tile's path: ``0/x001/x234/067``, or ``0/000.p/17`` for a partial tile."""
+def format_tile_path(level: int, index: int, width: int) -> str:
+    """Format a tile's path, such as ``0/x001/x234/067``, or ``0/000.p/17`` for a partial tile."""
     groups = f"{index:,}".split(",")
     folders = "".join(f"x{int(group):03}/" for group in groups[:-1])
-    part = "" if width == TILE else f".p/{width}"
+    part = "" if width == HASHES_PER_TILE else f".p/{width}"
     return f"{level}/{folders}{int(groups[-1]):03}{part}"
 
 
-def read_path(path: str) -> tuple[int, int, int]:
-    """Parse a tile's path into level, index and width. Raises ProofFault."""
+def parse_tile_path(path: str) -> tuple[int, int, int]:
+    """Return level, index and width; raise ProofFault for an invalid path."""
     found = _PATH.fullmatch(path)
     level, index, width = found.groups() if found else ("0", "0", "0")
-    tile = int(level), int(re.sub("[x/]", "", index)), int(width or TILE)
-    if path_of(*tile) != path or not 0 < tile[2] <= TILE:
+    tile = int(level), int(re.sub("[x/]", "", index)), int(width or HASHES_PER_TILE)
+    if format_tile_path(*tile) != path or not 0 < tile[2] <= HASHES_PER_TILE:
         raise ProofFault(f"no tile has the path {path[:100]}")
     return tile
 
 
 def fetch_url(url: str) -> bytes:
-    """Return the body of a GET request. Raises OSError unless the status is 200."""
+    """Return the response body; raise OSError unless the status is 200."""
     status, body = send_http_request("GET", url)
     if status != 200:
         raise OSError(f"{url} answers with {status}")
     return body
 
 
-def tiles_at(url: str) -> ReadTile:
-    """Return a function that fetches tiles from the log at this URL."""
-
-    def read(level: int, index: int, width: int) -> Hashes:
-        body = fetch_url(f"{url}/tile/{path_of(level, index, width)}")
+def make_tile_fetcher(url: str) -> ReadTile:
+    def fetch_tile(level: int, index: int, width: int) -> Hashes:
+        body = fetch_url(f"{url}/tile/{format_tile_path(level, index, width)}")
         if len(body) != width * HASH_BYTES:
             raise ProofFault("a tile of the log has another length than it should")
         return [body[start : start + HASH_BYTES] for start in range(0, len(body), HASH_BYTES)]
 
-    return read
+    return fetch_tile

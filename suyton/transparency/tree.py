@@ -11,14 +11,12 @@ from functools import lru_cache, reduce
 Hashes = Sequence[bytes]
 
 TILE_LEVELS = 8
-TILE = 1 << TILE_LEVELS
-"""How many hashes a full tile holds."""
+HASHES_PER_TILE = 1 << TILE_LEVELS
 
 ReadTile = Callable[[int, int, int], Hashes]
-"""``(level, index, width)``: the first ``width`` hashes of a tile."""
+"""A function from ``(level, index, width)`` to the first ``width`` hashes of that tile."""
 
 EMPTY_ROOT = hashlib.sha256().digest()
-"""The root of a tree without leaves."""
 
 
 class ProofFault(Exception):
@@ -26,82 +24,79 @@ class ProofFault(Exception):
 
 
 def hash_leaf(record: bytes) -> bytes:
-    """Hash a leaf."""
     return hashlib.sha256(b"\x00" + record).digest()
 
 
 def hash_node(left: bytes, right: bytes) -> bytes:
-    """Hash two sibling nodes into their parent."""
     return hashlib.sha256(b"\x01" + left + right).digest()
 
 
-def fold_hashes(hashes: Hashes) -> bytes:
-    """Return the root of a full subtree. The number of hashes must be a power of two."""
+def compute_subtree_root(hashes: Hashes) -> bytes:
+    """Compute the root of a full subtree; the number of hashes must be a power of two."""
     while len(hashes) > 1:
         hashes = [hash_node(*hashes[one : one + 2]) for one in range(0, len(hashes), 2)]
     return hashes[0]
 
 
-def width_of(size: int, level: int, index: int) -> int:
-    """Return the number of hashes in a tile; 0 or less if the tree has no such tile."""
-    return min(TILE, (size >> TILE_LEVELS * level) - index * TILE)
+def count_tile_hashes(tree_size: int, level: int, index: int) -> int:
+    """Return how many hashes a tile holds; 0 or less if the tree has no such tile."""
+    return min(HASHES_PER_TILE, (tree_size >> TILE_LEVELS * level) - index * HASHES_PER_TILE)
 
 
-class Tree:
+class MerkleTree:
     """A tree of ``size`` leaves, read from its tiles. Raises ProofFault for an incomplete tile."""
 
     def __init__(self, size: int, read_tile: ReadTile) -> None:
         self.size = size
         self._tile = lru_cache(read_tile)
 
-    def root(self) -> bytes:
-        return self._range(0, self.size) if self.size else EMPTY_ROOT
+    def compute_root_hash(self) -> bytes:
+        return self._hash_leaf_range(0, self.size) if self.size else EMPTY_ROOT
 
-    def inclusion(self, index: int) -> list[bytes]:
-        """Prove that the leaf ``index`` (from 0) is in this tree: RFC 6962, 2.1.1."""
+    def build_inclusion_proof(self, index: int) -> list[bytes]:
+        """Build the audit path of the leaf at ``index``, counted from 0 (RFC 6962, 2.1.1)."""
         start, end, path = 0, self.size, []
         while end - start > 1:
-            middle = start + _split(end - start)
+            middle = start + _compute_left_subtree_size(end - start)
             if index < middle:
-                path.append(self._range(middle, end))
+                path.append(self._hash_leaf_range(middle, end))
                 end = middle
             else:
-                path.append(self._range(start, middle))
+                path.append(self._hash_leaf_range(start, middle))
                 start = middle
         return path[::-1]
 
-    def consistency(self, size: int) -> list[bytes]:
-        """Prove that this tree begins with the one of ``size`` leaves: RFC 6962, 2.1.2."""
-        if size in (0, self.size):
+    def build_consistency_proof(self, old_size: int) -> list[bytes]:
+        """Build the proof that this tree extends its first ``old_size`` leaves (RFC 6962, 2.1.2)."""
+        if old_size in (0, self.size):
             return []
         start, end, path = 0, self.size, []
-        while end != size:
-            middle = start + _split(end - start)
-            if size <= middle:
-                path.append(self._range(middle, end))
+        while end != old_size:
+            middle = start + _compute_left_subtree_size(end - start)
+            if old_size <= middle:
+                path.append(self._hash_leaf_range(middle, end))
                 end = middle
             else:
-                path.append(self._range(start, middle))
+                path.append(self._hash_leaf_range(start, middle))
                 start = middle
-        return path[::-1] if start == 0 else [self._range(start, end), *path[::-1]]
+        return path[::-1] if start == 0 else [self._hash_leaf_range(start, end), *path[::-1]]
 
-    def _range(self, start: int, end: int) -> bytes:
-        """Return the root hash of the leaves from ``start``, a subtree boundary, to ``end``."""
+    def _hash_leaf_range(self, start: int, end: int) -> bytes:
+        """Hash the leaves from ``start``, which must be a subtree boundary, up to ``end``."""
         height = (end - start).bit_length() - 1
         if end - start == 1 << height:
-            return self._full(height, start >> height)
-        middle = start + _split(end - start)
-        return hash_node(self._range(start, middle), self._range(middle, end))
+            return self._hash_full_subtree(height, start >> height)
+        middle = start + _compute_left_subtree_size(end - start)
+        return hash_node(self._hash_leaf_range(start, middle), self._hash_leaf_range(middle, end))
 
-    def _full(self, height: int, index: int) -> bytes:
-        """Return the hash of the ``index``-th full subtree of 2**height leaves."""
+    def _hash_full_subtree(self, height: int, index: int) -> bytes:
         level, inner = divmod(height, TILE_LEVELS)
-        tile, first = divmod(index << inner, TILE)
-        width = width_of(self.size, level, tile)
+        tile, first = divmod(index << inner, HASHES_PER_TILE)
+        width = count_tile_hashes(self.size, level, tile)
         hashes = self._tile(level, tile, width)
         if len(hashes) != width:
             raise ProofFault(f"the log lacks hashes of its level {level}")
-        return fold_hashes(hashes[first : first + (1 << inner)])
+        return compute_subtree_root(hashes[first : first + (1 << inner)])
 
 
 class StreamedTree:
@@ -112,41 +107,38 @@ class StreamedTree:
         self._full: list[bytes] = []
         """The roots of the full subtrees, largest first."""
 
-    def add(self, leaf: bytes) -> None:
-        """Append a leaf hash."""
+    def append_leaf_hash(self, leaf: bytes) -> None:
         beside = self.size
         while beside & 1:
             leaf, beside = hash_node(self._full.pop(), leaf), beside >> 1
         self._full.append(leaf)
         self.size += 1
 
-    def root(self) -> bytes:
+    def compute_root_hash(self) -> bytes:
         if not self._full:
             return EMPTY_ROOT
         return reduce(lambda right, left: hash_node(left, right), reversed(self._full))
 
 
-def check_inclusion(leaf: bytes, index: int, size: int, path: Hashes, root: bytes) -> None:
-    """Raise ProofFault unless ``path`` proves the leaf at ``index`` of this tree."""
+def check_inclusion_proof(leaf: bytes, index: int, size: int, path: Hashes, root: bytes) -> None:
     if not 0 <= index < size:
         raise ProofFault(f"a tree of {size} leaves has no leaf {index}")
-    if _climb_path(leaf, index, size, path) != root:
+    if _compute_root_from_path(leaf, index, size, path) != root:
         raise ProofFault("the proof does not lead from the leaf to the root")
 
 
-def _climb_path(leaf: bytes, index: int, size: int, path: Hashes) -> bytes:
+def _compute_root_from_path(leaf: bytes, index: int, size: int, path: Hashes) -> bytes:
     if size == 1 and not path:
         return leaf
     if size == 1 or not path:
         raise ProofFault("the proof has another length than the tree")
-    split = _split(size)
+    split = _compute_left_subtree_size(size)
     if index < split:
-        return hash_node(_climb_path(leaf, index, split, path[:-1]), path[-1])
-    return hash_node(path[-1], _climb_path(leaf, index - split, size - split, path[:-1]))
+        return hash_node(_compute_root_from_path(leaf, index, split, path[:-1]), path[-1])
+    return hash_node(path[-1], _compute_root_from_path(leaf, index - split, size - split, path[:-1]))
 
 
-def check_consistency(old_size: int, old_root: bytes, size: int, root: bytes, path: Hashes) -> None:
-    """Raise ProofFault unless ``path`` proves that the old tree is a prefix of the new."""
+def check_consistency_proof(old_size: int, old_root: bytes, size: int, root: bytes, path: Hashes) -> None:
     if not 0 <= old_size <= size:
         raise ProofFault(f"a tree of {size} leaves does not follow one of {old_size}")
     if old_size in (0, size):
@@ -154,26 +146,25 @@ def check_consistency(old_size: int, old_root: bytes, size: int, root: bytes, pa
         if path or is_false or (old_size == size and old_root != root):
             raise ProofFault("the same number of leaves comes to another root")
         return
-    if _rebuilt(old_size, size, path, old_root) != (old_root, root):
+    if _compute_old_and_new_roots(old_size, size, path, old_root) != (old_root, root):
         raise ProofFault("the later tree does not begin with the earlier one")
 
 
-def _rebuilt(old: int, size: int, path: Hashes, known: bytes | None) -> tuple[bytes, bytes]:
-    """Recompute both roots. ``known`` is the old root while this subtree holds all its leaves."""
-    if old == size and known is None and len(path) == 1:
+def _compute_old_and_new_roots(old_size: int, size: int, path: Hashes, old_root: bytes | None) -> tuple[bytes, bytes]:
+    """Compute both roots from a proof. Pass ``old_root`` only while this subtree holds all old leaves."""
+    if old_size == size and old_root is None and len(path) == 1:
         return path[0], path[0]
-    if old == size and known is not None and not path:
-        return known, known
-    if old == size or not path:
+    if old_size == size and old_root is not None and not path:
+        return old_root, old_root
+    if old_size == size or not path:
         raise ProofFault("the proof has another length than the trees")
-    split, sibling = _split(size), path[-1]
-    if old <= split:
-        before, after = _rebuilt(old, split, path[:-1], known)
+    split, sibling = _compute_left_subtree_size(size), path[-1]
+    if old_size <= split:
+        before, after = _compute_old_and_new_roots(old_size, split, path[:-1], old_root)
         return before, hash_node(after, sibling)
-    before, after = _rebuilt(old - split, size - split, path[:-1], None)
+    before, after = _compute_old_and_new_roots(old_size - split, size - split, path[:-1], None)
     return hash_node(sibling, before), hash_node(sibling, after)
 
 
-def _split(size: int) -> int:
-    """Return the size of the left subtree: the largest power of two below ``size``."""
+def _compute_left_subtree_size(size: int) -> int:
     return 1 << (size - 1).bit_length() - 1

@@ -5,30 +5,31 @@ from urllib.parse import urlsplit
 
 from suyton.transparency.tree import ProofFault
 
-SECONDS = 30.0
-"""The default timeout."""
+DEFAULT_TIMEOUT_SECONDS = 30.0
 
-MOST_BYTES = 256 * 1024
-"""The most bytes read of a response. A tile has 8 KB, and a checkpoint less than 64 KB."""
+MAX_RESPONSE_BYTES = 256 * 1024
+"""Ample, since a tile has 8 KB and a checkpoint less than 64 KB."""
 
 
 def check_http_url(url: str) -> str:
-    """Return the URL without a trailing slash. Raises ProofFault unless it is HTTP(S)."""
+    """Return the URL without a trailing slash; raise ProofFault unless it is HTTP(S)."""
     parts = urlsplit(url)
     if parts.scheme not in ("http", "https") or not parts.hostname:
         raise ProofFault(f"“{url[:200]}” is no web address")
     return url.rstrip("/")
 
 
-def send_http_request(method: str, address: str, body: str = "", seconds: float = SECONDS) -> tuple[int, bytes]:
-    """Send an HTTP request and return the status and body. Raises OSError on failure."""
-    parts = urlsplit(address)
+def send_http_request(
+    method: str, url: str, body: str = "", timeout: float = DEFAULT_TIMEOUT_SECONDS
+) -> tuple[int, bytes]:
+    """Return the status and the body; raise OSError on failure."""
+    parts = urlsplit(url)
     kind = http.client.HTTPSConnection if parts.scheme == "https" else http.client.HTTPConnection
-    connection = kind(str(parts.hostname), parts.port, timeout=seconds)
+    connection = kind(str(parts.hostname), parts.port, timeout=timeout)
     try:
         connection.request(method, parts.path, body.encode())
         response = connection.getresponse()
-        return response.status, response.read(MOST_BYTES)
+        return response.status, response.read(MAX_RESPONSE_BYTES)
     except http.client.HTTPException as error:
         raise OSError(f"it answers in no form that is known ({type(error).__name__})") from error
     finally:

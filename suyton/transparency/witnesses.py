@@ -10,85 +10,87 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Self
 
-from suyton.transparency.notes import LOG, Checkpoint, Note, NoteSignature, SigningKey, Verifier, hash_lines, number
-from suyton.transparency.tree import ProofFault, Tree
+from suyton.transparency.notes import (
+    LOG,
+    Checkpoint,
+    Note,
+    NoteSignature,
+    SigningKey,
+    Verifier,
+    encode_hash_lines,
+    parse_unsigned_int,
+)
+from suyton.transparency.tree import MerkleTree, ProofFault
 from suyton.transparency.web import check_http_url, send_http_request
 
-SECONDS = 3.0
-"""The timeout per request. An act may be waiting, and a checkpoint is valid without a witness."""
+WITNESS_TIMEOUT_SECONDS = 3.0
+"""Short, since an act may be waiting and a checkpoint is valid without a witness."""
 
 log = logging.getLogger("suyton.log")
 
 
 @dataclass(frozen=True)
 class Witness:
-    """A witness's public key and URL."""
-
     key: Verifier
     address: str
 
     @classmethod
-    def read(cls, written: str) -> Self:
-        """Read a witness from ``name+id+key=https://…``. Raises ProofFault."""
-        end = written.find("=http")  # a base64 key may also end with "="
-        found = cls(Verifier.read(written[:end]), check_http_url(written[end + 1 :]))
+    def parse_key_and_url(cls, text: str) -> Self:
+        """Parse ``name+id+key=https://…``; raise ProofFault if it is invalid."""
+        end = text.find("=http")  # a base64 key may also end with "="
+        found = cls(Verifier.parse_public_key(text[:end]), check_http_url(text[end + 1 :]))
         if found.key.kind == LOG:
             raise ProofFault(f"the key of {found.key.name} is no witness's")
         return found
 
-    def confirm(self, checkpoint: Checkpoint, tree: Tree, since: int) -> NoteSignature | None:
-        """Request the witness's cosignature, or log the failure and return None.
-
-        ``since`` is the tree size that the witness is believed to have seen last.
-        """
+    def request_cosignature(
+        self, checkpoint: Checkpoint, tree: MerkleTree, last_seen_size: int
+    ) -> NoteSignature | None:
+        """Ask the witness to cosign the checkpoint; on failure, log it and return None."""
         log_fields = {"witness": self.key.name, "entries": tree.size}
         try:
-            status, body = self._ask(checkpoint, tree, since)
+            status, body = self._post_checkpoint(checkpoint, tree, last_seen_size)
             if status == 409:
-                status, body = self._ask(checkpoint, tree, number(body.strip()))
+                status, body = self._post_checkpoint(checkpoint, tree, parse_unsigned_int(body.strip()))
             if status != 200:
                 raise ProofFault(f"it answers with {status}: {body[:200].strip()}")
-            answer = Note.read(f"{checkpoint.note.text}\n{body}")
-            if answer.signed_at(self.key) is None:
+            answer = Note.parse_unverified(f"{checkpoint.note.text}\n{body}")
+            if answer.verify_and_get_signing_time(self.key) is None:
                 raise ProofFault("it signs with another key")
-            return next(one for one in answer.signatures if one.is_by(self.key))
+            return next(one for one in answer.signatures if one.has_name_and_id_of(self.key))
         except ProofFault as error:
             log.error("witness.refuses", extra=log_fields | {"fault": str(error)})
         except (OSError, ValueError) as error:
             log.warning("witness.unavailable", extra=log_fields | {"fault": str(error)})
         return None
 
-    def _ask(self, checkpoint: Checkpoint, tree: Tree, since: int) -> tuple[int, str]:
-        if since > tree.size:
-            raise ProofFault(f"it has seen {since} entries: this log was put back")
-        path = hash_lines(tree.consistency(since))
-        request_body = f"old {since}\n{path}\n{checkpoint}"
-        status, body = send_http_request("POST", f"{self.address}/add-checkpoint", request_body, SECONDS)
+    def _post_checkpoint(self, checkpoint: Checkpoint, tree: MerkleTree, last_seen_size: int) -> tuple[int, str]:
+        if last_seen_size > tree.size:
+            raise ProofFault(f"it has seen {last_seen_size} entries: this log was put back")
+        path = encode_hash_lines(tree.build_consistency_proof(last_seen_size))
+        request_body = f"old {last_seen_size}\n{path}\n{checkpoint}"
+        status, body = send_http_request(
+            "POST", f"{self.address}/add-checkpoint", request_body, WITNESS_TIMEOUT_SECONDS
+        )
         return status, body.decode()
 
 
 @dataclass(frozen=True)
 class LogKeys:
-    """A log's signing key and its witnesses."""
-
     own: SigningKey
     witnesses: tuple[Witness, ...] = ()
 
 
-def ask_witnesses(
-    checkpoint: Checkpoint, tree: Tree, witnesses: Sequence[Witness], last: Checkpoint | None
+def collect_cosignatures(
+    checkpoint: Checkpoint, tree: MerkleTree, witnesses: Sequence[Witness], previous: Checkpoint | None
 ) -> Checkpoint:
-    """Request cosignatures in parallel, and return the checkpoint with those received.
-
-    ``last`` is the previous checkpoint.
-    """
     if not witnesses:
         return checkpoint
 
-    def cosign(witness: Witness) -> NoteSignature | None:
-        has_seen = last is not None and any(one.is_by(witness.key) for one in last.note.signatures)
-        return witness.confirm(checkpoint, tree, last.size if last and has_seen else 0)
+    def fetch_cosignature(witness: Witness) -> NoteSignature | None:
+        has_seen = previous is not None and any(one.has_name_and_id_of(witness.key) for one in previous.note.signatures)
+        return witness.request_cosignature(checkpoint, tree, previous.size if previous and has_seen else 0)
 
     with ThreadPoolExecutor(len(witnesses), "witness") as pool:
-        signatures = filter(None, pool.map(cosign, witnesses))
-        return checkpoint.signed_by((*checkpoint.note.signatures, *signatures))
+        signatures = filter(None, pool.map(fetch_cosignature, witnesses))
+        return checkpoint.replace_signatures((*checkpoint.note.signatures, *signatures))

@@ -13,15 +13,22 @@ from pathlib import Path
 from typing import Any, Self
 
 from suyton import secret_file
-from suyton.transparency.notes import LOG, WITNESS, Checkpoint, SigningKey, Verifier, hash_lines, number, read_hashes
-from suyton.transparency.tiles import fetch_url, tiles_at
-from suyton.transparency.tree import EMPTY_ROOT, Hashes, ProofFault, Tree, check_consistency
+from suyton.transparency.notes import (
+    LOG,
+    WITNESS,
+    Checkpoint,
+    SigningKey,
+    Verifier,
+    decode_hash_lines,
+    encode_hash_lines,
+    parse_unsigned_int,
+)
+from suyton.transparency.tiles import fetch_url, make_tile_fetcher
+from suyton.transparency.tree import EMPTY_ROOT, Hashes, MerkleTree, ProofFault, check_consistency_proof
 
 
 @dataclass(frozen=True)
 class WitnessResponse:
-    """A witness's HTTP response (C2SP, tlog-witness)."""
-
     status: int
     body: str = ""
     kind: str = "text/plain; charset=utf-8"
@@ -39,101 +46,89 @@ class WitnessState:
         self._lock = threading.Lock()
 
     @classmethod
-    def open(cls, file: Path, name: str = "", follow: Iterable[str] = ()) -> Self:
-        """Load the state from ``file``, or create it for a new witness called ``name``.
-
-        ``follow`` adds public keys of logs to follow. Raises ProofFault, OSError.
-        """
+    def load_or_create(cls, file: Path, name: str = "", log_keys_to_add: Iterable[str] = ()) -> Self:
         stored: dict[str, Any] = {"logs": [], "seen": []}
         if file.exists():
             stored = json.loads(file.read_text("utf-8"))
-            witness = cls(file, SigningKey.read(stored["key"]))
+            witness = cls(file, SigningKey.parse_private_key(stored["key"]))
         else:
-            witness = cls(file, SigningKey.new(name, WITNESS))
-        witness._logs = {Verifier.read(one) for one in (*stored["logs"], *follow)}
+            witness = cls(file, SigningKey.generate_key(name, WITNESS))
+        witness._logs = {Verifier.parse_public_key(one) for one in (*stored["logs"], *log_keys_to_add)}
         if wrong := next((one for one in witness._logs if one.kind != LOG), None):
             raise ProofFault(f"the key of {wrong.name} is no log's")
-        seen = map(Checkpoint.read, stored["seen"])
+        seen = map(Checkpoint.parse_unverified, stored["seen"])
         witness._seen = {checkpoint.origin: checkpoint for checkpoint in seen}
-        witness._keep()
+        witness._save_to_file()
         return witness
 
-    def _keep(self) -> None:
+    def _save_to_file(self) -> None:
         stored = {
-            "key": self._key.written(),
+            "key": self._key.serialize_private_key(),
             "logs": sorted(map(str, self._logs)),
             "seen": list(map(str, self._seen.values())),
         }
-        secret_file.replace(self._file, json.dumps(stored, ensure_ascii=False, indent=1))
+        secret_file.replace_file_atomically(self._file, json.dumps(stored, ensure_ascii=False, indent=1))
 
     @property
-    def key(self) -> Verifier:
-        """The public key with which others verify the witness's signatures."""
-        return self._key.verifier
+    def public_key(self) -> Verifier:
+        return self._key.public_key
 
-    def last(self, origin: str) -> Checkpoint | None:
-        """Return the checkpoint of a log that the witness saw last, signed by both."""
+    def find_last_checkpoint(self, origin: str) -> Checkpoint | None:
         return self._seen.get(origin)
 
-    def shown(self, origin_hash: str) -> WitnessResponse:
-        """Respond with the last checkpoint of the log whose name has this SHA-256."""
+    def serve_last_checkpoint(self, origin_hash: str) -> WitnessResponse:
         for origin, checkpoint in self._seen.items():
             if sha256(origin.encode()).hexdigest() == origin_hash:
                 return WitnessResponse(200, str(checkpoint))
         return WitnessResponse(404, "nothing was seen of such a log\n")
 
-    def add_checkpoint(self, asked: str) -> WitnessResponse:
+    def add_checkpoint(self, request_body: str) -> WitnessResponse:
         """Handle ``add-checkpoint``: cosign a checkpoint that extends the last one seen."""
-        head, _, note = asked.partition("\n\n")
+        head, _, note = request_body.partition("\n\n")
         old, *path = head.split("\n")
         try:
-            since, hashes = number(old.removeprefix("old ")), read_hashes(path)
-            checkpoint = Checkpoint.read(note)
+            since, hashes = parse_unsigned_int(old.removeprefix("old ")), decode_hash_lines(path)
+            checkpoint = Checkpoint.parse_unverified(note)
         except ProofFault as error:
             return WitnessResponse(400, f"{error}\n")
         with self._lock:
-            return self._answer(checkpoint, since, hashes)
+            return self._verify_and_cosign(checkpoint, since, hashes)
 
-    def _answer(self, checkpoint: Checkpoint, since: int, path: Hashes) -> WitnessResponse:
+    def _verify_and_cosign(self, checkpoint: Checkpoint, old_size: int, path: Hashes) -> WitnessResponse:
         logs = [log for log in self._logs if log.name == checkpoint.origin]
         if not logs:
             return WitnessResponse(404, f"this witness does not follow {checkpoint.origin}\n")
         try:
-            signed = [checkpoint.note.signed_at(log) for log in logs]  # also rejects a forged one
+            signed = [checkpoint.note.verify_and_get_signing_time(log) for log in logs]  # also rejects a forged one
             if not any(signed):
                 return WitnessResponse(403, "this log has not signed it\n")
         except ProofFault as error:
             return WitnessResponse(403, f"{error}\n")
-        if since > checkpoint.size:
+        if old_size > checkpoint.size:
             return WitnessResponse(400, "the old size is above the new one\n")
-        last = self.last(checkpoint.origin)
+        last = self.find_last_checkpoint(checkpoint.origin)
         size, root = (last.size, last.root) if last else (0, EMPTY_ROOT)
-        if since != size:
+        if old_size != size:
             return WitnessResponse(409, f"{size}\n", "text/x.tlog.size")
         try:
-            check_consistency(size, root, checkpoint.size, checkpoint.root, path)
+            check_consistency_proof(size, root, checkpoint.size, checkpoint.root, path)
         except ProofFault as error:
             return WitnessResponse(422, f"{error}\n")
-        cosignature = self._key.sign(checkpoint.note.text, datetime.now(UTC))
-        by_log = (one for one in checkpoint.note.signatures if any(map(one.is_by, logs)))
-        self._seen[checkpoint.origin] = checkpoint.signed_by((*by_log, cosignature))
-        self._keep()
+        cosignature = self._key.sign_note(checkpoint.note.text, datetime.now(UTC))
+        by_log = (one for one in checkpoint.note.signatures if any(map(one.has_name_and_id_of, logs)))
+        self._seen[checkpoint.origin] = checkpoint.replace_signatures((*by_log, cosignature))
+        self._save_to_file()
         return WitnessResponse(200, str(cosignature))
 
-    def look(self, address: str) -> Checkpoint:
-        """Fetch, verify, cosign and store the current checkpoint of the log at this URL.
-
-        Raises:
-            ProofFault: it does not extend the last checkpoint, or the log is not followed.
-            OSError: the log is unreachable.
-        """
-        checkpoint = Checkpoint.read(fetch_url(f"{address}/checkpoint").decode())
-        last = self.last(checkpoint.origin)
+    def fetch_and_cosign_checkpoint(self, log_url: str) -> Checkpoint:
+        """Cosign a log's checkpoint. Raise ProofFault if the log is unknown or rewritten, OSError if down."""
+        checkpoint = Checkpoint.parse_unverified(fetch_url(f"{log_url}/checkpoint").decode())
+        last = self.find_last_checkpoint(checkpoint.origin)
         since = last.size if last else 0
         if since > checkpoint.size:
             raise ProofFault(f"it has {checkpoint.size} entries, and had {since}")
-        path = Tree(checkpoint.size, tiles_at(address)).consistency(since)
-        answer = self.add_checkpoint(f"old {since}\n{hash_lines(path)}\n{checkpoint}")
+        path = MerkleTree(checkpoint.size, make_tile_fetcher(log_url)).build_consistency_proof(since)
+        answer = self.add_checkpoint(f"old {since}\n{encode_hash_lines(path)}\n{checkpoint}")
         if answer.status != 200:
             raise ProofFault(answer.body.strip())
         return self._seen[checkpoint.origin]

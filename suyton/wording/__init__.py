@@ -19,7 +19,7 @@ How a new one is written, in both languages:
 - Capitals by Decree 30/2020, Annex II: Hội đồng, Chủ tịch, Khối trưởng; but tỉnh, xã, ông, bà.
 """
 
-from suyton.wording.figures import Language
+from suyton.wording.locale_formats import Language
 from suyton.wording.wording import LANGUAGES, Wording
 
 __all__ = ["LANGUAGES", "Language", "Wording"]

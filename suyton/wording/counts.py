@@ -1,43 +1,41 @@
 """Messages about a published vote count, shared by the command line and the pages."""
 
 from suyton.domain.ballot.ballot import Ballot, TallyLine
-from suyton.domain.ballot.published import CountedLine, CountFinding
-from suyton.wording.figures import Language
+from suyton.domain.ballot.published import CountFinding, RecountedLine
+from suyton.wording.locale_formats import Language
 from suyton.wording.wording import Wording
 
 
-def format_count_finding(wording: Wording, language: Language, found: CountFinding) -> str:
-    """Format the result of one check of a count."""
-    outcome = "holds" if found.holds else "fails"
-    return wording.say(language, f"count.{outcome}.{found.code}", **found.facts)
+def format_count_finding(wording: Wording, language: Language, finding: CountFinding) -> str:
+    outcome = "holds" if finding.holds else "fails"
+    return wording.say(language, f"count.{outcome}.{finding.code}", **finding.facts)
 
 
 def format_vote_arithmetic(wording: Wording, language: Language, ballot: Ballot, line: TallyLine) -> str:
-    """Format how a candidate's votes add up to the electorate, the threshold and the result."""
     facts: dict[str, object] = {
         "uncast": ballot.electorate - line.yes - line.no - line.abstain - line.recused,
         "electorate": ballot.electorate,
         "threshold": ballot.rule(line.award_id).threshold,
     }
     if not line.recused:
-        return wording.say(language, "count.arithmetic", **_figures(line), **facts)
+        return wording.say(language, "count.arithmetic", **_build_vote_facts(line), **facts)
     (candidate,) = (one for one in ballot.slate if one.nomination_id == line.nomination_id)
     facts |= {"recused": line.recused, "base": ballot.base(candidate)}
-    return wording.say(language, "count.arithmetic_recused", **_figures(line), **facts)
+    return wording.say(language, "count.arithmetic_recused", **_build_vote_facts(line), **facts)
 
 
-def format_counted_line(wording: Wording, language: Language, ballot: Ballot, line: CountedLine) -> str:
-    """Format a candidate's votes, showing published and recounted totals if they differ."""
+def format_counted_line(wording: Wording, language: Language, ballot: Ballot, line: RecountedLine) -> str:
+    """Format a candidate's count, with the published and recounted totals side by side if they differ."""
     named = {"name": line.counted.unit_name, "award": line.counted.award_id}
     if line.holds:
         arithmetic = format_vote_arithmetic(wording, language, ballot, line.counted)
         return wording.say(language, "count.line", **named, arithmetic=arithmetic)
     totals = {
-        whose: wording.say(language, "count.figures", **_figures(one))
+        whose: wording.say(language, "count.figures", **_build_vote_facts(one))
         for whose, one in (("published", line.published), ("counted", line.counted))
     }
     return wording.say(language, "count.line_differs", **named, **totals)
 
 
-def _figures(line: TallyLine) -> dict[str, object]:
+def _build_vote_facts(line: TallyLine) -> dict[str, object]:
     return {"yes": line.yes, "no": line.no, "abstain": line.abstain, "needed": line.needed, "result": line.result}

@@ -1,14 +1,13 @@
 """Formatting of the provisions of rule packs for the command line."""
 
 from suyton.domain.rules.edition import Stated
-from suyton.wording.figures import Language
+from suyton.wording.locale_formats import Language
 from suyton.wording.wording import Wording
 
 
-def format_provision(wording: Wording, language: Language, one: Stated) -> str:
-    """Format a provision's value, with the name of its ground and the required papers."""
-    words = wording.say(language, f"provision.{one.code}", **dict(one.facts))
-    papers = ", ".join(wording.term(language, "paper", kind) for kind in one.papers)
-    name = one.name_vi if language == "vi" else one.name_en
+def format_provision(wording: Wording, language: Language, provision: Stated) -> str:
+    words = wording.say(language, f"provision.{provision.code}", **dict(provision.facts))
+    papers = ", ".join(wording.get_label(language, "paper", kind) for kind in provision.papers)
+    name = provision.name_vi if language == "vi" else provision.name_en
     named = f"{name} ({words})" if name else words
     return f"{named}; {wording.say(language, 'provision.papers', papers=papers)}" if papers else named

@@ -22,8 +22,15 @@ from functools import cache, cached_property
 from importlib.resources import files
 from typing import Any
 
-from suyton.wording.figures import Language, shown_clock, shown_day, shown_full_day, shown_number, shown_time
-from suyton.wording.retelling import match_service_text
+from suyton.wording.locale_formats import (
+    Language,
+    format_date_with_weekday,
+    format_local_date,
+    format_local_number,
+    format_local_time,
+    format_time_with_weekday,
+)
+from suyton.wording.stored_reasons import match_service_text
 
 LANGUAGES: tuple[Language, ...] = ("vi", "en")
 """Vietnamese comes first because it is the default."""
@@ -36,22 +43,19 @@ class Wording:
     """All sentences of all languages, by dotted key such as ``error.reason_missing``."""
 
     sentences: Mapping[Language, Terms]
-    _speakers: dict[Language, "_Speaker"] = field(default_factory=dict, compare=False, repr=False)
+    _speakers: dict[Language, "_MessageFormatter"] = field(default_factory=dict, compare=False, repr=False)
 
     @staticmethod
     @cache
     def load() -> "Wording":
-        """Load and cache the messages that ship with the package."""
-        return Wording({language: dict(read_sentences(language)) for language in LANGUAGES})
+        return Wording({language: dict(read_message_files(language)) for language in LANGUAGES})
 
-    def with_terms(self, terms: Mapping[Language, Terms]) -> "Wording":
-        """Return the wording with further terms, such as award names from the rule packs."""
+    def copy_with_extra_terms(self, terms: Mapping[Language, Terms]) -> "Wording":
         return Wording(
             {language: {**sentences, **terms.get(language, {})} for language, sentences in self.sentences.items()}
         )
 
-    def has(self, language: Language, key: str) -> bool:
-        """Return whether there is a message under this key."""
+    def has_message(self, language: Language, key: str) -> bool:
         return key in self.sentences[language]
 
     def say(self, language: Language, key: str, /, **facts: object) -> str:
@@ -68,27 +72,26 @@ class Wording:
             sentence = self.sentences[language].get(f"variant.{key}.{facts['variant']}", sentence)
         if "{" not in sentence:
             return sentence
-        return self._speaker(language).vformat(sentence, (), facts)
+        return self._get_formatter(language).vformat(sentence, (), facts)
 
-    def retold(self, language: Language, written: str) -> str:
-        """Translate a text from a case if the service wrote it; otherwise return it unchanged."""
-        return self._speaker(language).format_field(written, "retold")
+    def translate_stored_reason(self, language: Language, text: str) -> str:
+        """Translate a reason that the service itself wrote; return any other text unchanged."""
+        return self._get_formatter(language).format_field(text, "retold")
 
-    def cited(self, language: Language, source: str) -> str:
-        """Translate a legal citation, leaving names and numbers unchanged."""
-        return self._speaker(language).format_field(source, "cited")
+    def translate_citation(self, language: Language, source: str) -> str:
+        return self._get_formatter(language).format_field(source, "cited")
 
-    def _speaker(self, language: Language) -> "_Speaker":
+    def _get_formatter(self, language: Language) -> "_MessageFormatter":
         if language not in self._speakers:
-            self._speakers[language] = _Speaker(self.sentences[language], language)
+            self._speakers[language] = _MessageFormatter(self.sentences[language], language)
         return self._speakers[language]
 
-    def term(self, language: Language, vocabulary: str, code: str) -> str:
-        """Return the label of a code, or the code itself if it has no label."""
+    def get_label(self, language: Language, vocabulary: str, code: str) -> str:
+        """Return a code's label, or the code itself if it has none."""
         return self.sentences[language].get(f"{vocabulary}.{code}", code)
 
 
-class _Speaker(string.Formatter):
+class _MessageFormatter(string.Formatter):
     """Fills placeholders from facts only; the format after the colon names a vocabulary."""
 
     def __init__(self, terms: Terms, language: Language) -> None:
@@ -103,16 +106,18 @@ class _Speaker(string.Formatter):
             return str(value)
         if "|" in vocabulary:
             one, many = vocabulary.split("|")
-            count = shown_number(value, self._language) if isinstance(value, int) else value
+            count = format_local_number(value, self._language) if isinstance(value, int) else value
             return f"{count} {one if str(value) == '1' else many}"
         if vocabulary == "inside":
-            small = _SMALL_INSIDE.sub(lambda found: found[0].lower(), str(value))
+            small = _LOWERCASE_PREFIXES.sub(lambda found: found[0].lower(), str(value))
             return small if self._language == "vi" else str(value)
         if vocabulary == "retold":
-            return self._retold(str(value))
+            return self._translate_stored_reason(str(value))
         if vocabulary == "cited":
-            return self._phrases.sub(lambda found: self._terms[f"{_CITED}{found[0]}"], str(value))
-        if vocabulary in _WRITTEN:
+            return self._citation_phrase_pattern.sub(
+                lambda found: self._terms[f"{_CITATION_KEY_PREFIX}{found[0]}"], str(value)
+            )
+        if vocabulary in _NUMBER_AND_DATE_FORMATS:
             return self._format_number_or_date(value, vocabulary)
         if vocabulary == "share":
             bound = "more_than" if str(value).startswith(">") else "at_least"
@@ -123,53 +128,50 @@ class _Speaker(string.Formatter):
         return ", ".join(self._terms.get(f"{vocabulary}.{code}", code) for code in codes)
 
     @cached_property
-    def _phrases(self) -> re.Pattern[str]:
-        """A pattern that matches the translatable phrases of citations, longest first."""
-        known = [key.removeprefix(_CITED) for key in self._terms if key.startswith(_CITED)]
+    def _citation_phrase_pattern(self) -> re.Pattern[str]:
+        known = [key.removeprefix(_CITATION_KEY_PREFIX) for key in self._terms if key.startswith(_CITATION_KEY_PREFIX)]
         longest_first = sorted(map(re.escape, known), key=len, reverse=True)
         return re.compile(rf"\b(?:{'|'.join(longest_first)})\b")
 
-    def _retold(self, written: str) -> str:
-        found = match_service_text(written)
-        return self.vformat(self._terms[f"retold.{found[0]}"], (), found[1]) if found else written
+    def _translate_stored_reason(self, text: str) -> str:
+        found = match_service_text(text)
+        return self.vformat(self._terms[f"retold.{found[0]}"], (), found[1]) if found else text
 
-    def _format_number_or_date(self, value: Any, how: str) -> str:
-        """Format a number, date or time, given as a value or text; return other text as it is."""
-        if how in {"number", "amount"}:
-            if isinstance(value, str) and not _FIGURE.fullmatch(value):
+    def _format_number_or_date(self, value: Any, format_name: str) -> str:
+        if format_name in {"number", "amount"}:
+            if isinstance(value, str) and not _NUMBER_PATTERN.fullmatch(value):
                 return value.replace("None", "–")
-            return shown_number(Decimal(str(value)).normalize(), self._language)
+            return format_local_number(Decimal(str(value)).normalize(), self._language)
         try:
-            if how == "full_day":
-                return shown_full_day(date.fromisoformat(str(value)), self._language)
-            if how == "day":
-                return shown_day(date.fromisoformat(str(value)), self._language)
+            if format_name == "full_day":
+                return format_date_with_weekday(date.fromisoformat(str(value)), self._language)
+            if format_name == "day":
+                return format_local_date(date.fromisoformat(str(value)), self._language)
             at = value if isinstance(value, datetime) else datetime.fromisoformat(str(value))
         except ValueError:
             return str(value)
-        write = shown_clock if how == "clock" else shown_time
+        write = format_time_with_weekday if format_name == "clock" else format_local_time
         return write(at, self._language)
 
 
-_WRITTEN = frozenset({"time", "clock", "day", "full_day", "number", "amount"})
-_FIGURE = re.compile(r"-?\d{1,18}(\.\d{1,9})?(E\+\d)?")
+_NUMBER_AND_DATE_FORMATS = frozenset({"time", "clock", "day", "full_day", "number", "amount"})
+_NUMBER_PATTERN = re.compile(r"-?\d{1,18}(\.\d{1,9})?(E\+\d)?")
 
 
-_SMALL_INSIDE = re.compile(r"^(?:(?:Ông|Bà|Hộ gia đình|Thôn|Tổ dân phố) |(?:Xã|Phường|Đặc khu) (?!\d))")
+_LOWERCASE_PREFIXES = re.compile(r"^(?:(?:Ông|Bà|Hộ gia đình|Thôn|Tổ dân phố) |(?:Xã|Phường|Đặc khu) (?!\d))")
 """Name prefixes that are lower case inside a sentence (Decree 30/2020/NĐ-CP, Annex II).
 
 `award_words.typ` applies the same rule on papers.
 """
 
-_CITED = "citation."
+_CITATION_KEY_PREFIX = "citation."
 
 
 class _MissingFact(str):
     """Marks the placeholder of a fact that was not given."""
 
 
-def read_sentences(language: Language) -> Iterator[tuple[str, str]]:
-    """Yield (dotted key, message) from the TOML files of one language."""
+def read_message_files(language: Language) -> Iterator[tuple[str, str]]:
     folder = files("suyton.wording") / language
     for file in sorted(folder.iterdir(), key=lambda entry: entry.name):
         if file.name.endswith(".toml"):

@@ -1,4 +1,4 @@
-"""A box is opened only if enough have voted, and nobody twice."""
+"""A ballot is counted only if enough have voted and nobody has voted twice."""
 
 from dataclasses import replace
 
@@ -6,7 +6,7 @@ import pytest
 from temporalio.exceptions import ApplicationError
 
 from activities.ballots import BallotActivities, BallotCount
-from activities.failures import refusal_in
+from activities.failures import find_refusal_in_causes
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import BallotStage, Choice
 from suyton.domain.errors import TooManyVotes, WrongStage
@@ -32,12 +32,12 @@ def test_too_few_papers_are_destroyed_unopened(database, ballot_keys):
     assert (tally.cast, tally.quorum_met, tally.facts()) == (1, False, {})
     assert [line.no for line in tally.lines] == [0, 0]
     assert activities.count_box(WANTED) == tally
-    view = database.records.ballot(BALLOT.id)
+    view = database.records.get_ballot_view(BALLOT.id)
     assert (view.stage, view.tally) == (BallotStage.VOID, None)
     with pytest.raises(WrongStage):
         database.box.published(BALLOT.id)
-    assert not ballot_keys.file_of(BALLOT.id).exists()
-    assert list(database.records.broken_links()) == []
+    assert not ballot_keys.get_key_path(BALLOT.id).exists()
+    assert list(database.records.find_broken_audit_links()) == []
 
 
 @pytest.mark.parametrize(
@@ -47,5 +47,5 @@ def test_nobody_is_counted_twice_and_no_count_exceeds_the_electorate(database, a
     activities = fill_box(database, "u0", "u1", "u2")
     with pytest.raises(ApplicationError) as failure:
         activities.count_box(replace(WANTED, opinions=(PAPER,) * len(authors), authors=authors))
-    assert isinstance(refusal_in(failure.value), TooManyVotes)
+    assert isinstance(find_refusal_in_causes(failure.value), TooManyVotes)
     assert database.box.tally(BALLOT.id) is None

@@ -1,4 +1,4 @@
-"""The count is killed at each of its steps; delivered again, it ends as if nothing had been."""
+"""A count that is killed at any step gives the same result when it is retried."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -31,12 +31,12 @@ def closed(database: Database) -> Iterator[Database]:
         database.box.cast(BALLOT.id, officer(voter), PAPER, f"{voter}:k", NOW)
     database.box.close(BALLOT.id, "close", NOW)
     yield database
-    assert list(database.records.broken_links()) == []
+    assert list(database.records.find_broken_audit_links()) == []
 
 
-def counts(database: Database) -> int:
-    entries = database.records.chain(f"ballot:{BALLOT.id}")
-    return sum(sealed.entry.tag == "process:ballot:counted" for sealed in entries)
+def count_counted_entries(database: Database) -> int:
+    entries = database.records.list_chain_entries(f"ballot:{BALLOT.id}")
+    return sum(hashed.entry.tag == "process:ballot:counted" for hashed in entries)
 
 
 @pytest.mark.parametrize("step", ["papers", "record_count", "drop_key"])
@@ -56,14 +56,14 @@ def test_a_count_cut_off_is_taken_up(closed, ballot_keys, monkeypatch, step, don
     tally = BallotActivities(closed.box).count_box(WANTED)
     assert (tally.cast, tally.line(FIRST).yes, tally.line(SECOND).yes) == (3, 3, 0)
     assert closed.box.published(BALLOT.id).tally == tally
-    assert counts(closed) == 1
-    assert not ballot_keys.file_of(BALLOT.id).exists()
+    assert count_counted_entries(closed) == 1
+    assert not ballot_keys.get_key_path(BALLOT.id).exists()
 
 
-def test_a_second_delivery_that_finds_key_and_papers_gone_says_what_the_first_counted(closed, monkeypatch):
-    """A worker that was slow, not dead, ends the count between two steps of the other's."""
+def test_a_second_delivery_that_finds_key_and_papers_gone_returns_what_the_first_counted(closed, monkeypatch):
+    """A slow worker finishes the count between two steps of the retry."""
     first = BallotActivities(closed.box)
-    told = closed.box.tally(BALLOT.id)
+    tally = closed.box.tally(BALLOT.id)
     true = closed.box.papers
 
     def overtaken(ballot_id: str) -> OpenedBox:
@@ -72,30 +72,31 @@ def test_a_second_delivery_that_finds_key_and_papers_gone_says_what_the_first_co
         return true(ballot_id)
 
     monkeypatch.setattr(closed.box, "papers", overtaken)
-    assert told is None
+    assert tally is None
     assert BallotActivities(closed.box).count_box(WANTED).cast == 3
-    assert counts(closed) == 1
+    assert count_counted_entries(closed) == 1
 
 
 def test_without_its_key_nothing_is_counted(closed, ballot_keys):
-    ballot_keys.file_of(BALLOT.id).unlink()
+    ballot_keys.get_key_path(BALLOT.id).unlink()
     with pytest.raises(BallotKeyMissing):
         closed.box.papers(BALLOT.id)
-    assert closed.records.ballot(BALLOT.id).stage is BallotStage.CLOSED
+    assert closed.records.get_ballot_view(BALLOT.id).stage is BallotStage.CLOSED
 
 
 def test_with_another_key_nothing_is_counted(closed, ballot_keys):
     ballot_keys.destroy(BALLOT.id)
     ballot_keys.make(BALLOT.id)
-    with pytest.raises(PaperUnreadable) as fault:
+    with pytest.raises(PaperUnreadable) as error:
         closed.box.papers(BALLOT.id)
-    assert fault.value.facts["papers"] == "3"
+    assert error.value.facts["papers"] == "3"
 
 
-def test_a_sealed_text_that_is_no_paper_stops_the_count(closed, ballot_keys, monkeypatch):
+def test_a_ciphertext_that_is_not_a_paper_stops_the_count(closed, ballot_keys, monkeypatch):
     public = ballot_keys.make(BALLOT.id)
     monkeypatch.setattr(
-        "suyton.adapters.persistence.ballot_box.papers_in", lambda *_: {"ab" * 32: encrypt_paper(public, b"no paper")}
+        "suyton.adapters.persistence.ballot_box.read_encrypted_papers",
+        lambda *_: {"ab" * 32: encrypt_paper(public, b"no paper")},
     )
     with pytest.raises(PaperUnreadable):
         closed.box.papers(BALLOT.id)
@@ -104,21 +105,21 @@ def test_a_sealed_text_that_is_no_paper_stops_the_count(closed, ballot_keys, mon
 def test_the_key_of_a_ballot_that_is_not_counted_is_kept(closed, ballot_keys):
     with pytest.raises(WrongStage):
         closed.box.drop_key(BALLOT.id)
-    assert ballot_keys.file_of(BALLOT.id).exists()
+    assert ballot_keys.get_key_path(BALLOT.id).exists()
 
 
 def test_a_void_ballot_leaves_neither_papers_nor_key_and_is_not_counted(closed, ballot_keys):
     for _ in range(2):
         assert closed.box.void(BALLOT.id, "void", NOW) is None
-    assert closed.records.ballot(BALLOT.id).stage is BallotStage.VOID
-    assert not ballot_keys.file_of(BALLOT.id).exists()
+    assert closed.records.get_ballot_view(BALLOT.id).stage is BallotStage.VOID
+    assert not ballot_keys.get_key_path(BALLOT.id).exists()
     for ask in (closed.box.papers, closed.box.published):
         with pytest.raises(WrongStage):
             ask(BALLOT.id)
 
 
 def test_a_ballot_that_was_counted_after_all_keeps_its_count(closed):
-    """A delivery that the process gave up on may end just before it does away with the box."""
+    """An attempt that the workflow gave up on may finish just before the box is discarded."""
     acts = BallotActivities(closed.box)
     tally = acts.count_box(WANTED)
     assert acts.void_box(BoxAct(BALLOT.id, "void", NOW)) == tally

@@ -1,4 +1,4 @@
-"""What the book says is destroyed goes from the store, whatever stands in the way meanwhile."""
+"""Files that the audit log records as destroyed are removed from the store, despite failures."""
 
 import io
 from dataclasses import replace
@@ -33,8 +33,8 @@ class Stubborn(HeldFiles):
             raise StoreAway
         super().remove(sha256)
 
-    def keep(self, *texts: str) -> list[DocumentReference]:
-        """Files that say this, by their sums."""
+    def put_texts(self, *texts: str) -> list[DocumentReference]:
+        """Store these texts as files, and return their hashes."""
         files = [self.put(io.BytesIO(one.encode()), "text/plain", one, "x") for one in texts]
         return sorted(files, key=lambda one: one.sha256)
 
@@ -42,20 +42,20 @@ class Stubborn(HeldFiles):
 def refused(database: Database, unit_id: str, *files: DocumentReference) -> Nomination:
     """A case that is over, with these files."""
     proposing = Act("k1", samples.officer(unit_id), NOW, attachments=files)
-    step = nomination.step(samples.new_nomination(unit_id), NominationAct.PROPOSE, proposing)
+    step = nomination.apply_nomination_act(samples.new_nomination(unit_id), NominationAct.PROPOSE, proposing)
     step = replace(step, state=replace(step.state, stage=NominationStage.REFUSED))
     database.register.record_nomination(step)
     return step.state
 
 
 def destroy(database: Database, case: Nomination) -> None:
-    asked = DestroyDossier(samples.CLERK, "Hết thời hạn lưu", date.min)
-    database.register.record_nomination(done(case, asked, "destroy"))
+    request = DestroyDossier(samples.CLERK, "Hết thời hạn lưu", date.min)
+    database.register.record_nomination(done(case, request, "destroy"))
 
 
-def test_a_file_that_stays_keeps_no_other(database):
+def test_a_file_that_cannot_be_removed_does_not_block_the_others(database):
     store = Stubborn()
-    first, *others = store.keep("1", "2", "3")
+    first, *others = store.put_texts("1", "2", "3")
     case = refused(database, "so-y-te", first, *others)
     destroy(database, case)
     activities = DocumentActivities(plain_paperwork(store), database.certificates, database.register, database.log)
@@ -69,20 +69,20 @@ def test_a_file_that_stays_keeps_no_other(database):
 
 
 def test_a_file_of_several_dossiers_goes_with_the_last(database):
-    (shared,) = Stubborn().keep("Tờ trình chung")
+    (shared,) = Stubborn().put_texts("Tờ trình chung")
     first, last = (refused(database, unit, shared) for unit in ("so-y-te", "ban-dan-toc"))
     destroy(database, first)
     assert database.register.documents_of(first.chain) == ()
     destroy(database, last)
     assert database.register.documents_of(last.chain) == (shared.sha256,)
-    database.handed_in.note(shared, "so-y-te", "to-trinh.pdf", NOW)
+    database.handed_in.record_upload(shared, "so-y-te", "to-trinh.pdf", NOW)
     assert database.register.documents_of(last.chain) == (), "it was handed in anew"
 
 
 async def test_every_night_what_came_back_goes_and_what_stays_is_named(database, tmp_path):
     """A restore puts back every file that the backups have."""
     store = Stubborn()
-    first, last = store.keep("1", "2")
+    first, last = store.put_texts("1", "2")
     case = refused(database, "so-y-te", first, last)
     destroy(database, case)
     store.stays = first.sha256
@@ -90,7 +90,7 @@ async def test_every_night_what_came_back_goes_and_what_stays_is_named(database,
     assert (found.broken, found.undestroyed) == (0, (f"{case.chain}: {first.sha256}",))
     assert [store.has(one.sha256) for one in (first, last)] == [True, False]
     health = ServiceHealth(settings_for(tmp_path), database, await connect(NO_SERVER, lazy=True))
-    named = {one.code: one.named for one in await health.troubles()}
+    named = {one.code: one.named for one in await health.list_failed_checks()}
     assert named["files_undestroyed"] == found.undestroyed
     store.stays = ""
     assert database.verifications.verify("second night", store).undestroyed == ()

@@ -1,4 +1,4 @@
-"""A worker that stops waits for what its threads are at."""
+"""A worker that stops waits for its threads to finish."""
 
 import importlib
 import inspect

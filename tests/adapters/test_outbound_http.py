@@ -1,4 +1,4 @@
-"""A message to a stranger never ends up in the own network, whatever its address says."""
+"""A request to a third party never reaches the internal network, whatever its URL."""
 
 import asyncio
 import socket
@@ -7,7 +7,7 @@ from typing import Any
 import anyio
 import pytest
 
-from suyton.adapters.outbound_http import PublicSender, is_public
+from suyton.adapters.outbound_http import PublicSender, is_public_ip
 
 
 @pytest.mark.parametrize(
@@ -19,22 +19,22 @@ from suyton.adapters.outbound_http import PublicSender, is_public
     ],
 )  # fmt: skip
 def test_the_own_network_is_known_in_every_disguise(address):
-    assert not is_public(address)
+    assert not is_public_ip(address)
 
 
 @pytest.mark.parametrize("address", ["8.8.8.8", "2001:4860:4860::8888"])
 def test_the_internet_is_open(address):
-    assert is_public(address)
+    assert is_public_ip(address)
 
 
-async def test_the_very_address_that_was_looked_at_is_connected_to(monkeypatch):
+async def test_the_connection_goes_to_the_ip_address_that_was_checked(monkeypatch):
     """A name that is public when it is looked up may be private a moment later."""
-    asked: list[str] = []
+    looked_up: list[str] = []
     connected: list[str] = []
 
     async def resolved(host: str, port: int, **_: Any) -> list[Any]:
-        asked.append(host)
-        first = "8.8.8.8" if len(asked) == 1 else "127.0.0.1"
+        looked_up.append(host)
+        first = "8.8.8.8" if len(looked_up) == 1 else "127.0.0.1"
         return [(socket.AF_INET, socket.SOCK_STREAM, 6, "", (first, port))]
 
     async def connect(remote_host: str, remote_port: int, **_: Any) -> None:
@@ -44,9 +44,9 @@ async def test_the_very_address_that_was_looked_at_is_connected_to(monkeypatch):
     monkeypatch.setattr(anyio, "getaddrinfo", resolved)
     monkeypatch.setattr(anyio, "connect_tcp", connect)
     outside = PublicSender()
-    assert (await outside.post("https://vanthu.example.vn/", {}, b"")).said == "unreachable"
-    assert (await outside.post("https://vanthu.example.vn/", {}, b"")).said == "inside"
-    assert (asked, connected) == (["vanthu.example.vn"] * 2, ["8.8.8.8"])
+    assert (await outside.post_request("https://vanthu.example.vn/", {}, b"")).said == "unreachable"
+    assert (await outside.post_request("https://vanthu.example.vn/", {}, b"")).said == "inside"
+    assert (looked_up, connected) == (["vanthu.example.vn"] * 2, ["8.8.8.8"])
 
 
 @pytest.mark.parametrize(
@@ -54,10 +54,10 @@ async def test_the_very_address_that_was_looked_at_is_connected_to(monkeypatch):
     [("http://vanthu.example.vn", "plain"), ("https://127.0.0.1:1/", "inside"), ("https://[::1]/", "inside")],
 )
 async def test_other_ways_in_are_closed(address, said):
-    assert (await PublicSender().post(address, {}, b"")).said == said
+    assert (await PublicSender().post_request(address, {}, b"")).said == said
 
 
-async def test_an_answer_counts_whatever_letters_stand_in_its_head():
+async def test_a_response_counts_whatever_characters_are_in_its_head():
     async def answer(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         await reader.readuntil(b"\r\n\r\n")
         writer.write("HTTP/1.1 204 Ok\r\nServer: café\r\n\r\n".encode("latin-1"))
@@ -65,5 +65,5 @@ async def test_an_answer_counts_whatever_letters_stand_in_its_head():
 
     async with await asyncio.start_server(answer, "127.0.0.1", 0) as server:
         port = server.sockets[0].getsockname()[1]
-        told = await PublicSender(inside=True).post(f"http://127.0.0.1:{port}/", {}, b"")
-    assert (told.said, told.headers["server"]) == ("204", "café")
+        outcome = await PublicSender(inside=True).post_request(f"http://127.0.0.1:{port}/", {}, b"")
+    assert (outcome.said, outcome.headers["server"]) == ("204", "café")

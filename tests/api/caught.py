@@ -1,4 +1,4 @@
-"""Cases caught on their way to the engine, to see what would be opened."""
+"""Intercept cases on their way to Temporal, to see what would be opened."""
 
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
@@ -18,7 +18,7 @@ from tests.support.plain_papers import HeldFiles
 
 
 class Caught:
-    """Stands where the engine stands and keeps the case that would be opened."""
+    """A fake Temporal that records the case that would be opened."""
 
     def __init__(self) -> None:
         self.case: Any = None
@@ -26,29 +26,29 @@ class Caught:
     def find_receipt(self, sending: SentAct) -> None:
         """Nothing was done before."""
 
-    async def wait_for_placing(self, sending: SentAct, nomination_ids: object = ()) -> None:
+    async def wait_for_pending_updates(self, sending: SentAct, nomination_ids: object = ()) -> None:
         """No list is being placed."""
 
     @asynccontextmanager
-    async def settled(self, sending: SentAct) -> AsyncIterator[None]:
+    async def mask_temporary_refusal(self, sending: SentAct) -> AsyncIterator[None]:
         """Every refusal is final."""
         yield
 
-    async def start(self, sending: SentAct, opening: WorkflowStart) -> Receipt:
+    async def send_opening_act(self, sending: SentAct, opening: WorkflowStart) -> Receipt:
         self.case = opening.case
         return Receipt(sending.chain, 1, sending.key, "", datetime.now(UTC), "", "")
 
 
 def caught(database: Database) -> tuple[Caught, CaseOpener]:
-    """Openings over this register, and where what they open is caught."""
-    engine = Caught()
+    """Return the service that opens cases in this database, and the fake that catches them."""
+    temporal = Caught()
     files = FileAccess(HeldFiles(), database)
     packs = rule_packs()
-    return engine, CaseOpener(
-        cast(ActSender, engine),
+    return temporal, CaseOpener(
+        cast(ActSender, temporal),
         database,
         packs,
         files,
-        IssuingOffices(None, database.centres.heading),
+        IssuingOffices(None, database.centres.find_province_and_settings),
         TypstRenderer(system_fonts=False).check_printable,
     )

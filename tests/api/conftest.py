@@ -1,29 +1,29 @@
-"""Whom many tests of the API need."""
+"""API clients that many tests need."""
 
 import pytest
 
-from tests.api.callers import program
+from tests.api.callers import sign_in_client
 
 
 @pytest.fixture
-async def keeper(without_engine):
-    """The administrator's program."""
-    return await program(without_engine, "quan-tri")
+async def admin(without_temporal):
+    """Return the administrator's API client."""
+    return await sign_in_client(without_temporal, "quan-tri")
 
 
 @pytest.fixture
-async def unit(without_engine):
-    """That of the unit ``ban-dan-toc``."""
-    return await program(without_engine, "ban-dan-toc")
+async def unit(without_temporal):
+    """Return the API client of the unit ``ban-dan-toc``."""
+    return await sign_in_client(without_temporal, "ban-dan-toc")
 
 
 @pytest.fixture
-async def office(without_engine):
-    """The standing body's."""
-    return await program(without_engine, "so-noi-vu")
+async def office(without_temporal):
+    """Return the standing body's API client."""
+    return await sign_in_client(without_temporal, "so-noi-vu")
 
 
 @pytest.fixture
-async def auditor(without_engine):
-    """The auditor's."""
-    return await program(without_engine, "kiem-toan")
+async def auditor(without_temporal):
+    """Return the auditor's API client."""
+    return await sign_in_client(without_temporal, "kiem-toan")

@@ -4,22 +4,22 @@ from datetime import datetime
 from unicodedata import normalize
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import Program, code, program
+from tests.api.callers import ApiClient, code, sign_in_client
 
 UNIT = "so-thong-tin"
 TODAY = datetime.now(HANOI).date()
 RECORD = f"/subjects/{UNIT}"
 
 
-async def proposed(unit: Program, deed: str) -> str:
-    """The address of a case that goes straight to its appraisal."""
+async def proposed(unit: ApiClient, deed: str) -> str:
+    """Propose a case that goes straight to appraisal, and return its path."""
     case = await unit.open_case("/nominations", await unit.sudden_proposal(UNIT, deed))
     return f"/nominations/{case}"
 
 
 async def test_only_an_agency_with_somebody_to_answer_is_consulted(caller):
-    where = await proposed(await program(caller, UNIT), "Chữa cháy")
-    body = await program(caller, "so-noi-vu")
+    where = await proposed(await sign_in_client(caller, UNIT), "Chữa cháy")
+    body = await sign_in_client(caller, "so-noi-vu")
     asked = {"question": "Đã nộp đủ chưa?"}
     nobody = await body.act(f"{where}/consultations", asked | {"agency_id": "so-y-te"})
     assert code(nobody) == (409, "nobody_answers")
@@ -27,7 +27,7 @@ async def test_only_an_agency_with_somebody_to_answer_is_consulted(caller):
 
 
 async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struck(caller):
-    unit, body = await program(caller, UNIT), await program(caller, "so-noi-vu")
+    unit, body = await sign_in_client(caller, UNIT), await sign_in_client(caller, "so-noi-vu")
     where = await proposed(unit, "Cứu hộ trong lũ")
     matter = {"kind": "hold", "content": {"cause": "inspection", "since": TODAY.isoformat()}}
     await unit.do(f"{RECORD}/facts", matter, 201)
@@ -44,7 +44,7 @@ async def test_a_matter_under_way_on_record_stops_an_appraisal_until_it_is_struc
 
 
 async def test_one_deed_typed_otherwise_is_the_same_deed(caller):
-    unit = await program(caller, UNIT)
+    unit = await sign_in_client(caller, UNIT)
     proposal = await unit.sudden_proposal(UNIT, "Chữa cháy rừng")
     deed = proposal.pop("achievement")
     unknown = await unit.act("/nominations", {**proposal, "achievement_id": "chay-rung"})

@@ -1,4 +1,4 @@
-"""Each operation is called as the description says, and answers as the description says."""
+"""Each operation is called as the OpenAPI description says, and responds as it says."""
 
 import sqlite3
 from collections.abc import AsyncIterator
@@ -14,8 +14,8 @@ from openapi_python_client import generate
 from openapi_python_client.config import Config, ConfigFile, MetaType
 
 from suyton.adapters.persistence.database import Database
-from tests.api.callers import API, FLAG, Json, Program, fresh_key, program
-from tests.factories.registers import LOG_KEYS, QUICK_HASHER
+from tests.api.callers import API, FLAG, ApiClient, Json, fresh_key, sign_in_client
+from tests.factories.databases import LOG_KEYS, QUICK_HASHER
 from tests.fixtures.service import NO_SERVER, Service, application
 from tests.support.plain_papers import pdf
 from workflows.connection import connect
@@ -58,10 +58,10 @@ class Operation:
         return f"{self.method} {self.path}"
 
     @property
-    def needed(self) -> set[str]:
-        """The headers and questions that are said to be required."""
-        asked = self.told.get("parameters", ())
-        return {one["name"] for one in asked if one["required"] and one["in"] != "path"}
+    def required_parameters(self) -> set[str]:
+        """The headers and query parameters that are described as required."""
+        parameters = self.told.get("parameters", ())
+        return {one["name"] for one in parameters if one["required"] and one["in"] != "path"}
 
     @property
     def body(self) -> Json:
@@ -80,27 +80,27 @@ class Operation:
         found: Json = self.schemas[one["$ref"].rpartition("/")[2]] if "$ref" in one else one
         return found
 
-    def address(self) -> str:
-        """With the ids of a case that is there, else any; the first of what may be chosen."""
+    def example_url(self) -> str:
+        """The URL with an existing case's ids if there are any, and the first of each choice."""
         path = self.path
         for one in self.told.get("parameters", ()):
             chosen = self.schema(one["schema"]).get("enum", ["none"])[0]
             path = path.replace(f"{{{one['name']}}}", str(self.ids.get(one["name"], chosen)))
         return path
 
-    async def answer(self, caller: Program, body: Json, *, without: str = "") -> httpx.Response:
+    async def answer(self, caller: ApiClient, body: Json, *, without: str = "") -> httpx.Response:
         """What it says to ``body`` and to whatever is required besides, but for one thing."""
-        sent = {name: self.ids.get(name, fresh_key()) for name in self.needed - {without}}
+        sent = {name: self.ids.get(name, fresh_key()) for name in self.required_parameters - {without}}
         headers = {KEY: sent.pop(KEY)} if KEY in sent else {}
         content: Json = {"json": body} if self.body else {}
         if "multipart/form-data" in self.told.get("requestBody", {}).get("content", {}) and not body:
             content = {"files": {"file": ("a.pdf", pdf())}}
         return await caller.client.request(
-            self.method, self.address(), params=sent, headers=caller.headers | headers, **content
+            self.method, self.example_url(), params=sent, headers=caller.headers | headers, **content
         )
 
     def check(self, answer: httpx.Response) -> None:
-        """The status, its problem or the content are those that are described."""
+        """Assert that the status, and the problem or the content, are as described."""
         described = self.told["responses"].get(str(answer.status_code))
         assert described, f"{self.name}: {answer.status_code} {answer.text[:200]}"
         kind = answer.headers.get("content-type", "").partition(";")[0]
@@ -110,14 +110,16 @@ class Operation:
             assert problem in content[kind]["examples"], f"{self.name}: {problem}"
         if kind.endswith("json") and answer.content:
             schema = content[kind]["schema"] | {"components": {"schemas": self.schemas}}
-            faults = jsonschema.Draft202012Validator(schema).iter_errors(answer.json())
-            assert [fault.message for fault in faults] == [], self.name
+            errors = jsonschema.Draft202012Validator(schema).iter_errors(answer.json())
+            assert [error.message for error in errors] == [], self.name
 
 
 @pytest.fixture(scope="module")
-async def caller(played: Service, tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Program]:
-    """The standing body at a copy of the played year. Its engine is away, so that nothing that is done
-    here is seen elsewhere."""
+async def caller(played: Service, tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[ApiClient]:
+    """Return the standing body's client on a copy of the played year.
+
+    Temporal is unavailable, so nothing done here is visible elsewhere.
+    """
     file = tmp_path_factory.mktemp("described") / "suyton.db"
     there = played.app.state.container.settings
     with (
@@ -130,17 +132,17 @@ async def caller(played: Service, tmp_path_factory: pytest.TempPathFactory) -> A
         app = application(settings, database, await connect(NO_SERVER, lazy=True))
         transport = httpx.ASGITransport(app, raise_app_exceptions=False)
         async with httpx.AsyncClient(transport=transport, base_url="http://api.test") as client:
-            yield await program(client, "so-noi-vu")
+            yield await sign_in_client(client, "so-noi-vu")
 
 
 @pytest.fixture(scope="module")
-async def operations(caller: Program, played: Service) -> list[Operation]:
+async def operations(caller: ApiClient, played: Service) -> list[Operation]:
     """Every operation; those that only read come first, and see the year as it was played."""
     document = (await caller.client.get(f"{API}/openapi.json")).json()
     records = played.database.records
-    case = records.nomination(f"2023.vhxh.ban-dan-toc.{FLAG}")
-    decision = records.decision(case.decision_id)
-    (ballot,) = records.ballots("round:2023.vhxh")
+    case = records.get_nomination(f"2023.vhxh.ban-dan-toc.{FLAG}")
+    decision = records.get_decision(case.decision_id)
+    (ballot,) = records.list_ballot_views("round:2023.vhxh")
     ids = {
         "nomination_id": case.id,
         "round_id": case.round_id,
@@ -164,9 +166,9 @@ async def operations(caller: Program, played: Service) -> list[Operation]:
         "b": case.pack_id,
     }
     found = [
-        Operation(method, path, told, document["components"]["schemas"], ids)
+        Operation(method, path, spec, document["components"]["schemas"], ids)
         for path, methods in document["paths"].items()
-        for method, told in methods.items()
+        for method, spec in methods.items()
         if path != FOR_EVER
     ]
     return sorted(found, key=lambda one: one.method != "get")
@@ -174,7 +176,7 @@ async def operations(caller: Program, played: Service) -> list[Operation]:
 
 async def test_what_it_calls_required_is_required(caller, operations):
     for one in operations:
-        for name in {*one.needed, *one.body.get("required", ())}:
+        for name in {*one.required_parameters, *one.body.get("required", ())}:
             body = {field: value for field, value in one.example.items() if field != name}
             answer = await one.answer(caller, body, without=name)
             problem = answer.json()
@@ -199,7 +201,7 @@ async def test_what_it_calls_optional_is_optional(caller, operations):
 async def test_it_says_what_any_list_and_any_body_may_be_refused_for(caller, operations):
     long = {"Content-Type": "application/json"}
     for one in operations:
-        if "cursor" in {asked["name"] for asked in one.told.get("parameters", ())}:
+        if "cursor" in {parameter["name"] for parameter in one.told.get("parameters", ())}:
             lost = {"cursor": "none", "owner": "none"}
             one.check(await caller.client.get(one.path, params=lost, headers=caller.headers))
     (session,) = [one for one in operations if one.told["operationId"] == "sign_in-open_session"]
@@ -209,7 +211,7 @@ async def test_it_says_what_any_list_and_any_body_may_be_refused_for(caller, ope
 
 
 async def test_it_answers_as_it_says(caller, operations):
-    keeper = await program(caller.client, "quan-tri")
+    keeper = await sign_in_client(caller.client, "quan-tri")
     done = set()
     for one in operations:
         for who in (caller, keeper):
@@ -227,10 +229,10 @@ async def test_a_client_that_is_generated_from_it_reads_the_answers(caller, tmp_
     answer = await caller.client.get(f"{API}/openapi.json")
     openapi_spec_validator.validate(answer.json())
     (document := tmp_path / "openapi.json").write_bytes(answer.content)
-    wanted = Config.from_sources(
+    generator_config = Config.from_sources(
         ConfigFile(post_hooks=[]), MetaType.NONE, document, "utf-8", False, tmp_path / "theirs"
     )
-    assert generate(config=wanted) == []
+    assert generate(config=generator_config) == []
     monkeypatch.syspath_prepend(tmp_path)
     theirs = import_module("theirs")
     nominations = import_module("theirs.api.follow_cases.nominations_list")

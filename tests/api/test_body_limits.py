@@ -1,4 +1,4 @@
-"""Nobody sends without end: what is too long is cut off while it arrives, on real connections."""
+"""Oversized request bodies are cut off while they arrive, tested on real connections."""
 
 import asyncio
 import select
@@ -12,11 +12,11 @@ from urllib.parse import urlsplit
 import httpx
 import pytest
 
-from api.services.files import LIMIT_MB as CHECKED_FILE_MB
+from api.services.files import MAX_VERIFIED_FILE_MB as CHECKED_FILE_MB
 from api.services.rate_limits import PublicLimits, RateLimit
-from api.web.middleware.body_limit import BYTES_PER_MB, UNREAD_BYTES, allowance
+from api.web.middleware.body_limit import BYTES_PER_MB, MAX_DRAIN_BYTES, get_body_size_limit
 from suyton.adapters.persistence.database import Database
-from tests.api.callers import API, program
+from tests.api.callers import API, sign_in_client
 from tests.fixtures.browser import served
 from tests.fixtures.province import settle
 from tests.fixtures.service import UPLOAD_LIMIT_MB
@@ -31,8 +31,8 @@ GRACE = 3.0
 
 
 @pytest.fixture
-async def address(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[str]:
-    """A server of this test's own, which hears nobody out for long; two files may be checked."""
+async def server_url(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[str]:
+    """Run a server with a short read timeout, on which two files may be checked."""
     settle(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
     limits = PublicLimits(checks=RateLimit(2, 3_600))
@@ -45,7 +45,7 @@ async def address(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[st
 
 
 def send_without_end(address: str, path: str, *headers: str) -> tuple[str, int]:
-    """Send a file that never ends until something is answered: the answer, and how much was sent."""
+    """Send an endless file until a response comes; return it and how much was sent."""
     place = urlsplit(address)
     head = (
         f"POST {path} HTTP/1.1",
@@ -68,10 +68,10 @@ def send_without_end(address: str, path: str, *headers: str) -> tuple[str, int]:
     return answer.decode("utf-8", "replace"), sent
 
 
-async def test_a_file_without_end_is_answered_and_cut_off(address, tmp_path):
-    async with httpx.AsyncClient(base_url=address, timeout=60) as client:
-        token = (await program(client, "ban-dan-toc")).headers["Authorization"]
-    answer, sent = await asyncio.to_thread(send_without_end, address, f"{API}/documents", f"Authorization: {token}")
+async def test_a_file_without_end_is_answered_and_cut_off(server_url, tmp_path):
+    async with httpx.AsyncClient(base_url=server_url, timeout=60) as client:
+        token = (await sign_in_client(client, "ban-dan-toc")).headers["Authorization"]
+    answer, sent = await asyncio.to_thread(send_without_end, server_url, f"{API}/documents", f"Authorization: {token}")
     assert " 413 " in answer
     assert '"file_too_large"' in answer
     assert f'"limit":"{UPLOAD_LIMIT_MB}"' in answer
@@ -81,22 +81,22 @@ async def test_a_file_without_end_is_answered_and_cut_off(address, tmp_path):
 
 
 @pytest.mark.parametrize(("path", "status"), [(f"{API}/documents", "401"), ("/assignments", "303")])
-async def test_a_stranger_is_refused_before_their_file_is_read(address, path, status):
-    answer, sent = await asyncio.to_thread(send_without_end, address, path)
+async def test_an_unauthenticated_caller_is_refused_before_their_file_is_read(server_url, path, status):
+    answer, sent = await asyncio.to_thread(send_without_end, server_url, path)
     assert f" {status} " in answer
     assert "connection: close" in answer
-    assert sent < UNREAD_BYTES + ON_THE_WAY
+    assert sent < MAX_DRAIN_BYTES + ON_THE_WAY
 
 
 @pytest.mark.parametrize("path", [f"{API}/verify", "/verify"])
-async def test_whoever_has_asked_too_often_is_refused_before_their_file_is_read(address, path):
+async def test_a_rate_limited_caller_is_refused_before_their_file_is_read(server_url, path):
     for _ in range(2):
-        answer, sent = await asyncio.to_thread(send_without_end, address, path)
+        answer, sent = await asyncio.to_thread(send_without_end, server_url, path)
         assert " 413 " in answer
         assert sent < 2 * (CHECKED_FILE_MB + 1) * BYTES_PER_MB + ON_THE_WAY
-    answer, sent = await asyncio.to_thread(send_without_end, address, path)
+    answer, sent = await asyncio.to_thread(send_without_end, server_url, path)
     assert " 429 " in answer
-    assert sent < UNREAD_BYTES + ON_THE_WAY
+    assert sent < MAX_DRAIN_BYTES + ON_THE_WAY
 
 
 UNFINISHED = (
@@ -120,9 +120,9 @@ async def answer_to_a_part(address: str, path: str, kind: str, *pieces: bytes) -
     return answer.decode()
 
 
-async def test_bodies_that_do_not_come_on_are_told_so_and_cut_off(address):
+async def test_stalled_bodies_are_refused_and_cut_off(server_url):
     """300 of them were all still open after 75 seconds."""
-    begun = [answer_to_a_part(address, *one, b"--b") for one in UNFINISHED for _ in "ab"]
+    begun = [answer_to_a_part(server_url, *one, b"--b") for one in UNFINISHED for _ in "ab"]
     async with asyncio.timeout(60):
         for answer in await asyncio.gather(*begun):
             assert answer.startswith("HTTP/1.1 408 ")
@@ -130,8 +130,8 @@ async def test_bodies_that_do_not_come_on_are_told_so_and_cut_off(address):
             assert "Hãy kiểm tra đường truyền rồi gửi lại" in answer
 
 
-async def test_whoever_gives_up_while_sending_is_no_fault_of_ours(address, caplog):
-    place = urlsplit(address)
+async def test_a_client_that_disconnects_while_sending_is_not_a_server_error(server_url, caplog):
+    place = urlsplit(server_url)
     for path, kind in UNFINISHED:
         _, writer = await asyncio.open_connection(place.hostname, place.port)
         head = f"POST {path} HTTP/1.1\r\nHost: a\r\nContent-Type: {kind}\r\nContent-Length: 100000"
@@ -142,20 +142,20 @@ async def test_whoever_gives_up_while_sending_is_no_fault_of_ours(address, caplo
     assert not [one for one in caplog.records if one.levelname == "ERROR"]
 
 
-async def test_a_trickle_keeps_no_connection_and_a_slow_line_is_heard_out(address):
+async def test_a_trickle_is_cut_off_but_a_slow_connection_is_read_to_the_end(server_url):
     trickle = [b"x"] * 5
-    assert (await answer_to_a_part(address, *UNFINISHED[0], *trickle)).startswith("HTTP/1.1 408 ")
+    assert (await answer_to_a_part(server_url, *UNFINISHED[0], *trickle)).startswith("HTTP/1.1 408 ")
     slow = [b"x" * 20_000] * 5
     assert len(slow) > GRACE
     async with asyncio.timeout(30):
-        answer = await answer_to_a_part(address, *UNFINISHED[2], *slow)
+        answer = await answer_to_a_part(server_url, *UNFINISHED[2], *slow)
     assert answer.startswith("HTTP/1.1 422 ")
 
 
-async def test_whoever_sends_a_little_too_much_reads_the_answer(address):
+async def test_whoever_sends_a_little_too_much_reads_the_answer(server_url):
     longer = b"%PDF-" + b"x" * ((UPLOAD_LIMIT_MB + 1) * BYTES_PER_MB)
-    async with httpx.AsyncClient(base_url=address, timeout=60) as client:
-        unit = await program(client, "ban-dan-toc")
+    async with httpx.AsyncClient(base_url=server_url, timeout=60) as client:
+        unit = await sign_in_client(client, "ban-dan-toc")
         answer = await unit.upload("a.pdf", "other", longer)
         assert (answer.status_code, answer.json()["code"]) == (413, "file_too_large")
         assert "connection" not in answer.headers
@@ -174,23 +174,23 @@ async def test_whoever_sends_a_little_too_much_reads_the_answer(address):
     ],
 )
 def test_each_request_has_the_limit_of_what_it_may_carry(path, with_files, megabytes, code):
-    allowed = allowance(path, with_files, 50)
+    allowed = get_body_size_limit(path, with_files, 50)
     assert (allowed.limit_mb, allowed.code) == (megabytes, code)
 
 
-def a_form(letters: int, headers: str = "") -> bytes:
+def a_form(chars: int, headers: str = "") -> bytes:
     return (
         f'--b\r\nContent-Disposition: form-data; name="login"{headers}\r\n\r\n'.encode()
-        + b"a" * letters
+        + b"a" * chars
         + b"\r\n--b--\r\n"
     )
 
 
 @pytest.mark.parametrize("charset", ["punycode", "unicode_escape", "idna", "undefined", "latin-1", '"PunyCode"'])
-async def test_a_form_in_another_encoding_is_refused_before_it_is_read(without_engine, charset):
-    """Read as punycode, these letters stopped the whole service for 38 seconds."""
+async def test_a_form_in_another_encoding_is_refused_before_it_is_read(without_temporal, charset):
+    """Decoding this input as punycode blocked the whole service for 38 seconds."""
     for language, words in {"vi": "bảng mã UTF-8", "en": "in UTF-8 only"}.items():
-        answer = await without_engine.post(
+        answer = await without_temporal.post(
             "/sign-in",
             content=a_form(1_000_000),
             headers={
@@ -213,9 +213,9 @@ async def test_a_form_in_another_encoding_is_refused_before_it_is_read(without_e
     ],
     ids=["too long", "with a file", "a long header", "many headers", "many fields"],
 )
-async def test_a_form_without_files_stays_small(without_engine, status, body):
+async def test_a_form_without_files_stays_small(without_temporal, status, body):
     kind = {"Content-Type": "multipart/form-data; boundary=b; charset=UTF-8"}
-    answer = await without_engine.post("/sign-in", content=body, headers=kind)
+    answer = await without_temporal.post("/sign-in", content=body, headers=kind)
     assert answer.status_code == status
     assert "<html" in answer.text
-    assert (await without_engine.post("/sign-in", content=a_form(10), headers=kind)).status_code == 401
+    assert (await without_temporal.post("/sign-in", content=a_form(10), headers=kind)).status_code == 401

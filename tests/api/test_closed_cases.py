@@ -1,4 +1,4 @@
-"""After the story: every case is closed, and everyone who knocks is told why, by role."""
+"""After the demonstration story every case is closed, and each role gets the fitting refusal."""
 
 from datetime import UTC, datetime
 from io import BytesIO
@@ -6,11 +6,11 @@ from zipfile import ZipFile
 
 import pytest
 
-from suyton.adapters.evidence.case_file import examine
+from suyton.adapters.evidence.case_file import verify_case_file
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.domain.nomination.procedure import NominationAct
-from tests.api.callers import FLAG, code, in_days, program
-from tests.factories.registers import LOG_KEYS
+from tests.api.callers import FLAG, code, in_days, sign_in_client
+from tests.factories.databases import LOG_KEYS
 from tests.factories.registrar import Registrar
 from tests.fixtures.province import rule_packs
 from tests.fixtures.service import Service
@@ -20,7 +20,7 @@ NOMINATION = f"2023.vhxh.ban-dan-toc.{FLAG}"
 
 async def ids(played: Service) -> dict[str, str]:
     """The story's only sitting and its decision on the flag."""
-    case = played.database.records.nomination(NOMINATION)
+    case = played.database.records.get_nomination(NOMINATION)
     return {"sitting": case.sitting_id, "decision": case.decision_id, "round": case.round_id}
 
 
@@ -78,43 +78,43 @@ CLOSED = [
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize(("login", "path", "body", "expected"), CLOSED)
 async def test_a_closed_case_refuses_by_role_first_and_by_stage_then(played, caller, login, path, body, expected):
-    person = await program(caller, login)
+    person = await sign_in_client(caller, login)
     answer = await person.act(path.format(**await ids(played)), body)
     assert code(answer) == (403 if expected == "not_authorised" else 409, expected)
 
 
 async def test_a_bloc_has_one_round_a_year(played, caller):
-    leader = await program(caller, "truong-khoi")
+    leader = await sign_in_client(caller, "truong-khoi")
     again = {"bloc_id": "vhxh", "year": 2023, "scores_due_at": in_days(1)}
     assert code(await leader.act("/rounds", again)) == (409, "round_exists")
 
 
 async def test_lists_take_only_cases_that_are_ready(played, caller):
-    secretary = await program(caller, "thu-ky")
+    secretary = await sign_in_client(caller, "thu-ky")
     sitting = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(1), "nomination_ids": []}
     assert code(await secretary.act("/sittings", sitting)) == (422, "no_candidates")
     sitting["nomination_ids"] = [NOMINATION]
     assert code(await secretary.act("/sittings", sitting)) == (409, "nomination_not_ready")
-    unit = await program(caller, "ban-dan-toc")
+    unit = await sign_in_client(caller, "ban-dan-toc")
     assert code(await unit.act("/sittings", sitting)) == (403, "not_authorised")
-    officer = await program(caller, "so-noi-vu")
+    officer = await sign_in_client(caller, "so-noi-vu")
     draft = {"award_id": FLAG, "title": "x", "nomination_ids": [NOMINATION], "signer_id": "thu-ky"}
     assert code(await officer.act("/decisions", draft)) == (409, "nomination_not_ready")
     assert code(await unit.act("/decisions", draft)) == (403, "not_authorised")
 
 
 async def test_a_body_is_only_convened_over_what_its_route_gives_it(played, caller):
-    there = Registrar(played.database, rule_packs().for_year(2023), datetime.now(UTC))
+    there = Registrar(played.database, rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
     records = played.database.records
-    proposed = records.nominations(NominationFilter(round_id="2023.vhxh"), limit=200).items
+    proposed = records.list_nominations(NominationFilter(round_id="2023.vhxh"), limit=200).items
     taken = {one.unit_id for one in proposed if one.award_id == FLAG}
-    round_ = records.round("2023.vhxh")
+    round_ = records.get_round("2023.vhxh")
     unit = next(line.unit_id for line in round_.scores if line.unit_id not in taken)
     case = there.proposed(round_, unit, FLAG)
     ways = (NominationAct.PLACE_ON_SLATE, NominationAct.ACCLAIM, NominationAct.REPORT)
     reported = there.process(case, *ways)
     there.moved(reported, NominationAct.PASS_APPRAISAL, there.act(there.actor("so-noi-vu"), "Đạt"))
-    secretary = await program(caller, "thu-ky")
+    secretary = await sign_in_client(caller, "thu-ky")
     sitting = {
         "council_id": "hoi-dong-tdkt",
         "meets_at": in_days(1),
@@ -129,21 +129,21 @@ async def test_a_body_is_only_convened_over_what_its_route_gives_it(played, call
 
 
 async def test_a_counted_ballot_shows_its_arithmetic_and_takes_no_paper(played, caller):
-    unit = await program(caller, "ban-dan-toc")
+    unit = await sign_in_client(caller, "ban-dan-toc")
     ballot = await unit.read("/ballots/2023.vhxh.b1")
     assert (ballot["stage"], ballot["secret"]) == ("counted", True)
     assert ballot["tally"]["cast"] == ballot["turnout"]["cast"]
     paper = {"choices": {one["nomination_id"]: "yes" for one in ballot["slate"]}}
-    address = "/ballots/2023.vhxh.b1/papers"
-    assert code(await unit.act(address, paper))[0] == 409
-    stranger = await program(caller, "so-tai-chinh")
-    assert code(await stranger.act(address, paper)) == (404, "unknown")
-    assert code(await stranger.ask("/ballots/2023.vhxh.b1")) == (404, "unknown")
+    path = "/ballots/2023.vhxh.b1/papers"
+    assert code(await unit.act(path, paper))[0] == 409
+    outsider = await sign_in_client(caller, "so-tai-chinh")
+    assert code(await outsider.act(path, paper)) == (404, "unknown")
+    assert code(await outsider.ask("/ballots/2023.vhxh.b1")) == (404, "unknown")
 
 
 async def test_sittings_and_drafts_are_the_centres_own(played, caller):
     known = await ids(played)
-    unit = await program(caller, "ban-dan-toc")
+    unit = await sign_in_client(caller, "ban-dan-toc")
     assert await unit.read_list("/sittings") == []
     assert code(await unit.ask(f"/sittings/{known['sitting']}")) == (404, "unknown")
     issued = await unit.ask(f"/decisions/{known['decision']}")
@@ -152,14 +152,14 @@ async def test_sittings_and_drafts_are_the_centres_own(played, caller):
 
 async def test_an_inspector_takes_a_case_along_and_needs_the_service_no_more(played, caller):
     decision = (await ids(played))["decision"]
-    auditor, unit = await program(caller, "kiem-toan"), await program(caller, "ban-dan-toc")
+    auditor, unit = await sign_in_client(caller, "kiem-toan"), await sign_in_client(caller, "ban-dan-toc")
     for case, judged in ((f"/nominations/{NOMINATION}", 1), (f"/decisions/{decision}", 0)):
         taken = await auditor.ask(f"{case}/case-file")
         assert taken.status_code == 200, taken.text
-        found = examine(BytesIO(taken.content), [LOG_KEYS.own.verifier])
+        found = verify_case_file(BytesIO(taken.content), [LOG_KEYS.own.public_key])
         assert (found.faults, found.files > 0) == ((), True)
         names = ZipFile(BytesIO(taken.content)).namelist()
         assert sum(name.endswith(".rules.json") for name in names) == judged
         assert code(await unit.ask(f"{case}/case-file")) == (404, "unknown")
-    told = {entry.said["tag"] for _, entry in found.lines}
-    assert "clerk:decision:issued" in told
+    tags = {entry.said["tag"] for _, entry in found.lines}
+    assert "clerk:decision:issued" in tags

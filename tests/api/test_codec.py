@@ -1,4 +1,4 @@
-"""Temporal's own page can be read by those who keep the service, and by nobody else."""
+"""Only those who operate the service can decode payloads in the Temporal Web UI."""
 
 import base64
 import json
@@ -19,7 +19,7 @@ from suyton.domain.ballot.ballot import REVEALS_VOTE, Choice
 from suyton.domain.documents import DocumentReference
 from suyton.domain.sitting.requests import REQUESTS, GiveOpinion, RecordOpinion
 from suyton.domain.sitting.state import Opinion
-from tests.api.callers import Json, code, program
+from tests.api.callers import Json, code, sign_in_client
 from tests.domain.cases import NOW
 from tests.domain.sitting_cases import SECRETARY
 from tests.fixtures.province import PASSWORD, settle
@@ -36,8 +36,8 @@ def keys_in(folder: Path, name: str) -> PayloadKeys:
     return PayloadKeys.read(folder / name)
 
 
-async def closed(keys: PayloadKeys, held: object = SECRET) -> Json:
-    """A payload as Temporal's page sends it."""
+async def encrypt_payloads(keys: PayloadKeys, held: object = SECRET) -> Json:
+    """Encrypt a payload, and return it as the Temporal Web UI sends it."""
     plain = Payload(metadata={"encoding": b"json/plain"}, data=json.dumps(held).encode())
     found: Json = MessageToDict(Payloads(payloads=await AesGcmCodec(keys).encode([plain])))
     return found
@@ -50,42 +50,42 @@ def keys(tmp_path: Path) -> PayloadKeys:
 
 @pytest.fixture
 async def site(sqlite_database: Database, tmp_path: Path, keys: PayloadKeys) -> httpx.AsyncClient:
-    """The service with encrypted payloads, and Temporal's page beside it."""
+    """Run the service with encrypted payloads, configured for the Temporal Web UI."""
     settle(sqlite_database)
     settings = settings_for(tmp_path, temporal_ui_url=UI)
     app = application(settings, sqlite_database, await connect(NO_SERVER, lazy=True, keys=keys))
     return visit(app)
 
 
-def said(payload: Json) -> Any:
+def payload_json(payload: Json) -> Any:
     return json.loads(base64.b64decode(payload["data"]))
 
 
-async def test_an_auditor_reads_what_is_encrypted_and_what_has_lost_its_key_stays_closed(site, keys, tmp_path):
-    (own,) = (await closed(keys))["payloads"]
-    (foreign,) = (await closed(keys_in(tmp_path, "lost.keys")))["payloads"]
-    headers = (await program(site, "kiem-toan")).headers
-    asked = {"payloads": [own, foreign]}
-    answer = await site.post("/codec/decode", json=asked, headers=headers)
+async def test_an_auditor_reads_what_is_encrypted_and_what_has_lost_its_key_stays_unreadable(site, keys, tmp_path):
+    (own,) = (await encrypt_payloads(keys))["payloads"]
+    (foreign,) = (await encrypt_payloads(keys_in(tmp_path, "lost.keys")))["payloads"]
+    headers = (await sign_in_client(site, "kiem-toan")).headers
+    body = {"payloads": [own, foreign]}
+    answer = await site.post("/codec/decode", json=body, headers=headers)
     opened, still_closed = answer.json()["payloads"]
-    assert (said(opened), still_closed) == (SECRET, foreign)
+    assert (payload_json(opened), still_closed) == (SECRET, foreign)
 
 
-async def test_how_members_voted_in_writing_is_not_said(site, keys):
+async def test_how_members_voted_in_writing_is_not_revealed(site, keys):
     sitting = {"id": "s-1", "opinions": [{"choices": {"n-1": "no"}, "remark": SECRET}]}
     opinion = {"request": {"choices": {"n-1": "no"}, "remark": SECRET}, "key": "k"}
-    headers = (await program(site, "kiem-toan")).headers
+    headers = (await sign_in_client(site, "kiem-toan")).headers
     for held in (sitting, opinion, {"ballot": "b-1", "opinions": [{"n-1": "no"}]}):
-        asked = await closed(keys, held)
-        answer = await site.post("/codec/decode", json=asked, headers=headers)
+        body = await encrypt_payloads(keys, held)
+        answer = await site.post("/codec/decode", json=body, headers=headers)
         (opened,) = answer.json()["payloads"]
-        assert set(said(opened)) == set(held)
-        assert not {"no", SECRET} & set(re.findall(r'"([^"]*)"', json.dumps(said(opened))))
+        assert set(payload_json(opened)) == set(held)
+        assert not {"no", SECRET} & set(re.findall(r'"([^"]*)"', json.dumps(payload_json(opened))))
 
 
-async def decode(site: httpx.AsyncClient, asked: Json) -> Json:
-    headers = (await program(site, "kiem-toan")).headers
-    answer = await site.post("/codec/decode", json=asked, headers=headers)
+async def decode(site: httpx.AsyncClient, body: Json) -> Json:
+    headers = (await sign_in_client(site, "kiem-toan")).headers
+    answer = await site.post("/codec/decode", json=body, headers=headers)
     assert answer.status_code == 200
     return answer.json()["payloads"][0]
 
@@ -98,10 +98,10 @@ async def test_neither_the_rest_of_an_opinion_nor_its_scan_is_shown(site, keys):
         Opinion("uy-vien-14", "A", {"n-1": Choice.NO}, NOW, SECRET, scan),
     ):
         plain = json.loads(json.dumps({"first_opinions": [asdict(held)]}, default=str))
-        shown = json.dumps(said(await decode(site, await closed(keys, plain))), ensure_ascii=False)
-        assert [one for one in ('"no"', SECRET, scan.sha256, "{}") if one in shown] == []
+        decoded = json.dumps(payload_json(await decode(site, await encrypt_payloads(keys, plain))), ensure_ascii=False)
+        assert [one for one in ('"no"', SECRET, scan.sha256, "{}") if one in decoded] == []
     appointment = {"member_id": "uy-vien-14", "paper": asdict(scan)}
-    assert said(await decode(site, await closed(keys, appointment))) == appointment
+    assert payload_json(await decode(site, await encrypt_payloads(keys, appointment))) == appointment
 
 
 def test_every_field_of_a_request_that_holds_a_choice_is_marked():
@@ -112,22 +112,22 @@ def test_every_field_of_a_request_that_holds_a_choice_is_marked():
 
 @pytest.mark.parametrize("data", [b"", b"no", b"\xff", b'"\\ud800"', b"[" * 100_000], ids=lambda data: str(data[:9]))
 async def test_a_plain_payload_that_is_no_json_comes_back_as_it_was(site, data):
-    asked = MessageToDict(Payloads(payloads=[Payload(metadata={"encoding": b"json/plain"}, data=data)]))
-    assert await decode(site, asked) == asked["payloads"][0]
+    body = MessageToDict(Payloads(payloads=[Payload(metadata={"encoding": b"json/plain"}, data=data)]))
+    assert await decode(site, body) == body["payloads"][0]
 
 
 async def test_nobody_else_reads_it(site, keys):
-    asked = await closed(keys)
-    assert code(await site.post("/codec/decode", json=asked)) == (401, "not_signed_in")
+    body = await encrypt_payloads(keys)
+    assert code(await site.post("/codec/decode", json=body)) == (401, "not_signed_in")
     for login in ("ban-dan-toc", "so-noi-vu", "quan-tri"):
-        headers = (await program(site, login)).headers
-        answer = await site.post("/codec/decode", json=asked, headers=headers)
+        headers = (await sign_in_client(site, login)).headers
+        answer = await site.post("/codec/decode", json=body, headers=headers)
         assert code(answer) == (404, "not_found")
 
 
-async def test_a_browser_lets_only_temporals_page_ask_and_only_this(site, keys):
-    wanted = {"login": "kiem-toan", "password": PASSWORD}
-    assert (await site.post("/api/v1/session", json=wanted)).status_code == 201
+async def test_a_browser_lets_only_the_temporal_ui_call_and_only_this_route(site, keys):
+    credentials = {"login": "kiem-toan", "password": PASSWORD}
+    assert (await site.post("/api/v1/session", json=credentials)).status_code == 201
     asking = {"Access-Control-Request-Method": "POST", "Access-Control-Request-Headers": "content-type,x-namespace"}
     for origin, path, may in (
         (UI, "/codec/decode", True),
@@ -136,14 +136,14 @@ async def test_a_browser_lets_only_temporals_page_ask_and_only_this(site, keys):
     ):
         before = await site.options(path, headers={"Origin": origin, **asking})
         assert before.headers.get("access-control-allow-origin") == (origin if may else None)
-    answer = await site.post("/codec/decode", json=await closed(keys), headers={"Origin": UI})
-    assert said(answer.json()["payloads"][0]) == SECRET
+    answer = await site.post("/codec/decode", json=await encrypt_payloads(keys), headers={"Origin": UI})
+    assert payload_json(answer.json()["payloads"][0]) == SECRET
     assert answer.headers["access-control-allow-origin"] == UI
     assert answer.headers["access-control-allow-credentials"] == "true"
 
 
 async def test_what_is_no_payload_is_refused(site):
-    headers = (await program(site, "kiem-toan")).headers
+    headers = (await sign_in_client(site, "kiem-toan")).headers
     for body in (b"", b"[1]", b'{"payloads": "x"}', b"\xff"):
         answer = await site.post("/codec/decode", content=body, headers=headers)
         assert code(answer) == (422, "request_invalid"), body

@@ -1,4 +1,4 @@
-"""Readiness tells the truth: what is amiss, whom it hits, and 503 only where nobody can be served."""
+"""Readiness reports what is wrong and whom it affects, with 503 only if nobody can be served."""
 
 import shutil
 import socket
@@ -20,7 +20,7 @@ from tests.fixtures.province import actor, settle
 from tests.fixtures.service import NO_SERVER, application, running, settings_for
 from tests.fixtures.temporal import running_dev_server
 from tests.support.in_process import visit
-from tests.support.pki import Authority, lay_trust
+from tests.support.pki import Authority, write_trust
 from tests.support.waiting import until
 from workflows.connection import connect
 
@@ -29,7 +29,7 @@ SIGNER = "Chứng thư của văn phòng"
 
 
 async def readiness(settings: Settings, database: Database, address: str) -> httpx.Response:
-    """What a new API process answers."""
+    """Return the readiness response of a new API process."""
     app = application(settings, database, await connect(address, lazy=True))
     async with visit(app) as caller:
         return await caller.get("/health/ready", headers={"Accept-Language": "en"})
@@ -41,7 +41,7 @@ def troubles(answer: httpx.Response) -> dict[str, str]:
 
 async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(tmp_path, monkeypatch):
     # Its certificates are plain ones, of no authority.
-    monkeypatch.setattr(service_health, "is_by_known_authority", lambda *_: True)
+    monkeypatch.setattr(service_health, "has_trusted_issuer", lambda *_: True)
     async with running_dev_server() as server:
         address = server.client.service_client.config.target_host
         settings = replace(settings_for(tmp_path), temporal_address=address)
@@ -58,7 +58,7 @@ async def test_a_whole_service_has_no_troubles_and_a_worker_is_missed(tmp_path, 
     assert "everything else waits" in found["worker_away"]
 
 
-async def test_a_silent_engine_keeps_nobody_from_asking(sqlite_database, tmp_path):
+async def test_an_unresponsive_temporal_blocks_no_queries(sqlite_database, tmp_path):
     with socket.create_server(("127.0.0.1", 0)) as silent:
         address = f"127.0.0.1:{silent.getsockname()[1]}"
         began = time.monotonic()
@@ -76,17 +76,17 @@ async def test_workers_that_are_given_no_work_are_no_workers(sqlite_database, tm
     assert "set-current-version" in found["version_not_current"]
 
 
-async def test_each_trouble_is_named_while_questions_are_still_answered(sqlite_database, tmp_path, monkeypatch):
+async def test_each_trouble_is_named_while_queries_are_still_answered(sqlite_database, tmp_path, monkeypatch):
     settle(sqlite_database)
     authority = Authority.root("Cơ quan chứng thực")
-    trust = lay_trust(tmp_path / "trust", authority)
+    trust = write_trust(tmp_path / "trust", authority)
     ended = authority.crl(until=NOW - timedelta(hours=1))
     (trust / "crls" / "0.crl").write_bytes(ended)
     seal = authority.issue(SIGNER, valid_to=NOW + timedelta(days=9)).described
     bound = BoundCertificate(seal_holder_id("bac-kan"), "bac-kan", seal, NOW)
     sqlite_database.certificates.bind(bound, actor("quan-tri"), "bind", NOW)
-    stranger = Authority.root("Nơi chưa được tin cậy").issue("Chủ tịch").described
-    theirs = BoundCertificate("chu-tich", "bac-kan", stranger, NOW)
+    untrusted = Authority.root("Nơi chưa được tin cậy").issue("Chủ tịch").described
+    theirs = BoundCertificate("chu-tich", "bac-kan", untrusted, NOW)
     sqlite_database.certificates.bind(theirs, actor("quan-tri"), "bind another", NOW)
     with sqlite_database.engine.begin() as connection:
         connection.execute(text("UPDATE audit_chains SET length = 9"))
@@ -98,46 +98,46 @@ async def test_each_trouble_is_named_while_questions_are_still_answered(sqlite_d
     found = troubles(answer)
     assert (answer.status_code, answer.json()["status"]) == (200, "degraded")
     assert (answer.json()["register"], answer.json()["engine"]) == ("ok", "away")
-    wanted = {"engine_away", "disk_full", "revocations_ended", "certificates_end", "book_broken"}
-    wanted |= {"authority_unknown"}
-    assert set(found) == wanted
+    expected = {"engine_away", "disk_full", "revocations_ended", "certificates_end", "book_broken"}
+    expected |= {"authority_unknown"}
+    assert set(found) == expected
     assert "signatures under that authority are refused" in found["revocations_ended"]
     assert SIGNER not in answer.text
 
     # A newer list beside the old one is enough.
     (trust / "crls" / "new.crl").write_bytes(authority.crl())
     again = await readiness(settings, sqlite_database, NO_SERVER)
-    assert set(troubles(again)) == wanted - {"revocations_ended"}
+    assert set(troubles(again)) == expected - {"revocations_ended"}
 
 
-async def test_a_process_without_its_register_serves_nobody(tmp_path):
+async def test_a_process_without_its_database_serves_nobody(tmp_path):
     with Database.connect(f"sqlite:///{tmp_path}/blank.sqlite") as blank:
         answer = await readiness(settings_for(tmp_path), blank, NO_SERVER)
     assert (answer.status_code, answer.json()["register"]) == (503, "away")
     assert "suyton migrate" in troubles(answer)["register_away"]
 
 
-async def test_dossiers_that_wait_for_the_public_service_portal_are_told_of(sqlite_database, tmp_path):
+async def test_dossiers_that_wait_for_the_public_service_portal_are_reported(sqlite_database, tmp_path):
     untold = PortalBacklogItem("nomination:x", 7, "DongBoHoSoMC: error_code 99", NOW)
-    sqlite_database.untold.keep(untold)
+    sqlite_database.untold.save_item(untold)
     client = await connect(NO_SERVER, lazy=True)
     filed = {"H03-5": "unknown, noun: unit"}
     looked_at = service_health.ServiceHealth(settings_for(tmp_path), sqlite_database, client, lambda: filed)
-    named = {one.code: one.named for one in await looked_at.troubles()}["portal_waits"]
+    named = {one.code: one.named for one in await looked_at.list_failed_checks()}["portal_waits"]
     assert named == ("nomination:x: DongBoHoSoMC: error_code 99", "H03-5: unknown, noun: unit")
 
 
-async def test_asking_often_costs_the_register_nothing(sqlite_database, tmp_path, monkeypatch):
-    monkeypatch.setattr(service_health, "KEPT_SECONDS", 600)
-    asked: list[str] = []
+async def test_polling_often_costs_the_database_nothing(sqlite_database, tmp_path, monkeypatch):
+    monkeypatch.setattr(service_health, "CACHE_SECONDS", 600)
+    queries: list[str] = []
     event.listen(
         sqlite_database.engine,
         "before_cursor_execute",
-        lambda _connection, _cursor, statement, *_: asked.append(statement),
+        lambda _connection, _cursor, statement, *_: queries.append(statement),
     )
     client = await connect(NO_SERVER, lazy=True)
     looked_at = service_health.ServiceHealth(settings_for(tmp_path), sqlite_database, client)
-    first = await looked_at.troubles()
-    once = len(asked)
-    assert [await looked_at.troubles() for _ in range(50)] == [first] * 50
-    assert len(asked) == once > 0
+    first = await looked_at.list_failed_checks()
+    once = len(queries)
+    assert [await looked_at.list_failed_checks() for _ in range(50)] == [first] * 50
+    assert len(queries) == once > 0

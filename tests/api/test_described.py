@@ -5,9 +5,9 @@ from collections.abc import Iterator
 import jsonschema
 import pytest
 
-from api.errors import API_ERROR_STATUSES, REFUSALS
+from api.errors import API_ERROR_STATUSES, REFUSAL_STATUSES
 from suyton.adapters.persistence.database import Database
-from suyton.domain.event import TYPES
+from suyton.domain.event import EVENT_TYPES
 from tests.api.callers import API, Json
 from tests.fixtures.service import settings_for
 from tests.support.in_process import build_app, visit
@@ -42,7 +42,7 @@ FILES = {
 
 @pytest.fixture(scope="module")
 async def described(tmp_path_factory: pytest.TempPathFactory) -> Json:
-    """What the API says of itself, asked once: to write it takes the service a second."""
+    """Fetch the OpenAPI description once, because generating it takes a second."""
     folder = tmp_path_factory.mktemp("described")
     with Database.connect(settings_for(folder).database_url) as database:
         async with visit(await build_app(database, folder)) as client:
@@ -85,7 +85,7 @@ def test_every_operation_has_a_summary_an_example_and_its_problems(described):
             for code in answer.get("content", {}).get("application/problem+json", {}).get("examples", {})
         ]
         assert problems, name
-        assert set(problems) <= {*REFUSALS, *API_ERROR_STATUSES}, name
+        assert set(problems) <= {*REFUSAL_STATUSES, *API_ERROR_STATUSES}, name
 
 
 def test_every_act_on_a_case_takes_a_key(described):
@@ -109,7 +109,7 @@ def test_every_example_fits_its_own_schema(described):
             continue
         schema = content["schema"] | {"components": described["components"]}
         validator = jsonschema.Draft202012Validator(schema)
-        assert [fault.message for fault in validator.iter_errors(content["example"])] == [], name
+        assert [error.message for error in validator.iter_errors(content["example"])] == [], name
 
 
 def test_every_problem_is_documented_somewhere(described):
@@ -121,14 +121,14 @@ def test_every_problem_is_documented_somewhere(described):
     at_the_portal = {"bloc_takes_none"}  # where whoever filed there reads it
     as_template_failed = {"word_template_faulty", "word_template_unfit"}
     exempt = everywhere | at_the_count | by_command | by_page | at_the_portal | as_template_failed
-    wanted = {*REFUSALS, *API_ERROR_STATUSES} - exempt
-    assert {code for code in wanted if f"problem:{code}'" not in text} == set()
+    expected = {*REFUSAL_STATUSES, *API_ERROR_STATUSES} - exempt
+    assert {code for code in expected if f"problem:{code}'" not in text} == set()
 
 
 def test_every_event_is_described_and_the_example_is_one(described):
-    kinds = {kind for of_noun in TYPES.values() for kind in of_noun}
+    kinds = {kind for of_case_type in EVENT_TYPES.values() for kind in of_case_type}
     assert described["webhooks"].keys() == kinds
-    heard = success(described["paths"][f"{API}/events"]["get"])
-    (event,) = heard["content"]["application/json"]["example"]["items"]
+    feed_response = success(described["paths"][f"{API}/events"]["get"])
+    (event,) = feed_response["content"]["application/json"]["example"]["items"]
     body = described["webhooks"][event["type"]]["post"]["requestBody"]["content"]
     jsonschema.validate(event, body["application/json"]["schema"])

@@ -4,7 +4,7 @@ import hashlib
 from collections.abc import AsyncIterator
 from urllib.parse import quote
 
-from tests.api.callers import API, code, program
+from tests.api.callers import API, code, sign_in_client
 from tests.fixtures.province import settle
 from tests.fixtures.service import NO_SERVER, UPLOAD_LIMIT_MB
 from tests.support.in_process import build_app, visit
@@ -13,7 +13,7 @@ from tests.support.plain_papers import pdf
 MEGABYTE = 1024 * 1024
 
 
-async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(without_engine, unit):
+async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(without_temporal, unit):
     content = "Báo cáo thành tích".encode()
     stored = await unit.upload("../../Báo cáo.TXT", "achievement_report", content)
     assert stored.status_code == 201, stored.text
@@ -21,7 +21,7 @@ async def test_a_document_comes_back_as_it_was_sent_and_never_as_a_page(without_
     assert reference["sha256"] == hashlib.sha256(content).hexdigest()
     assert (reference["name"], reference["size"]) == ("Bao-cao.txt", len(content))
     assert reference["media_type"] == "text/plain"
-    fetched = await without_engine.get(stored.headers["location"], headers=unit.headers)
+    fetched = await without_temporal.get(stored.headers["location"], headers=unit.headers)
     assert fetched.content == content
     assert fetched.headers["content-type"] == "application/octet-stream"
     disposition = fetched.headers["content-disposition"]
@@ -35,8 +35,8 @@ async def test_a_page_under_the_name_of_a_paper_is_refused_for_what_it_is(unit):
     assert code(refused) == (422, "file_kind_refused")
     assert "một trang web" in refused.json()["detail"]
     assert "pdf, csv, xls" in refused.json()["detail"]
-    sum_ = hashlib.sha256(content).hexdigest()
-    assert code(await unit.ask(f"/documents/{sum_}")) == (404, "unknown")
+    digest = hashlib.sha256(content).hexdigest()
+    assert code(await unit.ask(f"/documents/{digest}")) == (404, "unknown")
     misnamed = await unit.upload("bao-cao.docx", "achievement_report", pdf())
     assert code(misnamed) == (422, "file_misnamed")
 
@@ -49,29 +49,29 @@ async def test_a_document_over_the_limit_is_refused(unit):
     assert longer.json()["facts"] == {"limit": str(UPLOAD_LIMIT_MB)}
 
 
-async def test_a_body_far_over_the_limit_is_cut_off_while_it_arrives(without_engine):
+async def test_a_body_far_over_the_limit_is_cut_off_while_it_arrives(without_temporal):
     # No file, so that the store's own limit is not what answers; and no word of its length.
     async def body() -> AsyncIterator[bytes]:
         for _ in range(UPLOAD_LIMIT_MB * 6):
             yield b" " * MEGABYTE
 
     headers = {"Content-Type": "application/json"}
-    answer = await without_engine.post(f"{API}/session", content=body(), headers=headers)
+    answer = await without_temporal.post(f"{API}/session", content=body(), headers=headers)
     assert code(answer) == (413, "request_too_large")
 
 
-async def test_documents_are_for_those_who_have_signed_in(without_engine, unit):
-    address = f"{API}/documents/{'0' * 64}"
-    assert code(await without_engine.get(address)) == (401, "not_signed_in")
+async def test_documents_are_for_those_who_have_signed_in(without_temporal, unit):
+    url = f"{API}/documents/{'0' * 64}"
+    assert code(await without_temporal.get(url)) == (401, "not_signed_in")
     assert code(await unit.ask(f"/documents/{'0' * 64}")) == (404, "unknown")
     assert code(await unit.ask("/documents/..%2F..%2Fetc%2Fpasswd"))[0] == 404
 
 
-async def test_while_the_virus_scanner_is_away_nothing_is_taken_in(sqlite_database, tmp_path):
+async def test_while_the_virus_scanner_is_unavailable_nothing_is_accepted(sqlite_database, tmp_path):
     settle(sqlite_database)
     app = await build_app(sqlite_database, tmp_path, clamav_address=NO_SERVER)
     async with visit(app) as client:
-        unit = await program(client, "ban-dan-toc")
+        unit = await sign_in_client(client, "ban-dan-toc")
         answer = await unit.upload("a.pdf", "other", pdf())
     assert code(answer) == (503, "scanner_away")
     assert answer.headers["retry-after"]
@@ -83,7 +83,7 @@ async def test_an_account_hands_in_so_much_until_cases_use_it(sqlite_database, t
     settle(sqlite_database)
     app = await build_app(sqlite_database, tmp_path, upload_unused_mb=1)
     async with visit(app) as client:
-        unit, other = await program(client, "ban-dan-toc"), await program(client, "so-y-te")
+        unit, other = await sign_in_client(client, "ban-dan-toc"), await sign_in_client(client, "so-y-te")
         proof = (await unit.upload("a.pdf", "evidence", half)).json()
         assert code(await unit.upload("b.pdf", "other", half + b"b")) == (413, "files_unused")
         assert (await other.upload("b.pdf", "other", half + b"b")).status_code == 201

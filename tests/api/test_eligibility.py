@@ -8,7 +8,7 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.persistence import samples
-from tests.api.callers import MERIT, Json, code, program
+from tests.api.callers import MERIT, Json, code, sign_in_client
 from tests.factories.blanks import pack_of
 from tests.fixtures.province import rule_packs
 
@@ -16,20 +16,20 @@ RATING: Json = {"kind": "rating", "content": {"year": 2023, "level": "excellent"
 
 
 @pytest.fixture
-def case(without_engine: httpx.AsyncClient, sqlite_database: Database) -> str:
-    """A unit's case in appraisal, judged by the pack of its year; where it is found."""
-    pack = pack_of(rule_packs().for_year(2023))
+def case(without_temporal: httpx.AsyncClient, sqlite_database: Database) -> str:
+    """Return the path of a unit's case in appraisal, under the rule pack of its year."""
+    pack = pack_of(rule_packs().select_rulebook_for_year(2023))
     case = samples.store(sqlite_database, NominationStage.IN_APPRAISAL, award_id=MERIT, **pack)
     return f"/nominations/{case.id}/eligibility"
 
 
-async def test_the_unit_and_the_centre_read_every_rule_with_its_source(without_engine, case):
+async def test_the_unit_and_the_central_bodies_read_every_rule_with_its_source(without_temporal, case):
     for login in ("ban-dan-toc", "so-noi-vu", "kiem-toan"):
-        reader = await program(without_engine, login)
-        shown = await reader.read(case)
-        assert shown["answer"] in {"eligible", "not_eligible", "cannot_tell"}
-        assert shown["findings"]
-        assert all(one["source"] and one["sentence"] for one in shown["findings"])
+        reader = await sign_in_client(without_temporal, login)
+        view = await reader.read(case)
+        assert view["answer"] in {"eligible", "not_eligible", "cannot_tell"}
+        assert view["findings"]
+        assert all(one["source"] and one["sentence"] for one in view["findings"])
 
 
 async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(unit, office, case):
@@ -48,10 +48,10 @@ async def test_a_confirmed_fact_is_used_and_a_declared_one_is_not(unit, office, 
     assert rated in await used()
 
 
-async def test_the_record_of_a_unit_is_not_told_to_its_bloc(without_engine, case):
+async def test_the_record_of_a_unit_is_not_disclosed_to_its_bloc(without_temporal, case):
     for login in ("truong-khoi", "so-van-hoa", "quan-tri"):
-        stranger = await program(without_engine, login)
-        assert code(await stranger.ask(case)) == (404, "unknown"), login
+        outsider = await sign_in_client(without_temporal, login)
+        assert code(await outsider.ask(case)) == (404, "unknown"), login
 
 
 FINDINGS = (
@@ -61,14 +61,14 @@ FINDINGS = (
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_a_refusal_says_in_one_breath_what_fails(language):
+def test_a_refusal_says_in_one_message_what_fails(language):
     wording = Wording.load()
-    said = wording.say(
+    message = wording.say(
         language, "error.not_eligible", **format_refusal_facts(wording, language, {"findings": FINDINGS})
     )
-    assert "2023" in said
-    assert "{" not in said
-    assert said.count(". ") <= 1
+    assert "2023" in message
+    assert "{" not in message
+    assert message.count(". ") <= 1
 
 
 SAID = {
@@ -81,17 +81,17 @@ SAID = {
 
 
 @pytest.mark.parametrize("used", SAID)
-def test_a_fact_that_a_rule_looked_at_is_said_in_the_readers_words(used):
+def test_a_fact_that_a_rule_looked_at_is_described_in_the_readers_words(used):
     assert SAID[used] in format_used_fact(Wording.load(), "vi", used)
 
 
-async def test_a_unit_is_not_told_that_somebody_has_denounced_it(without_engine, office, case):
+async def test_a_unit_is_not_told_that_somebody_has_denounced_it(without_temporal, office, case):
     record = "/subjects/ban-dan-toc"
     matter = {"kind": "hold", "content": {"cause": "complaint", "since": "2023-05-01"}}
     await office.act(f"{record}/facts", matter)
     (fact,) = [one for one in (await office.read(record))["facts"] if one["kind"] == "hold"]
     await office.act(f"{record}/facts/{fact['id']}/confirm", {})
-    for login, is_told in (("ban-dan-toc", False), ("so-noi-vu", True)):
-        reader = await program(without_engine, login)
-        for address in (record, case):
-            assert ("complaint" in (await reader.ask(address)).text) is is_told, address
+    for login, is_disclosed in (("ban-dan-toc", False), ("so-noi-vu", True)):
+        reader = await sign_in_client(without_temporal, login)
+        for path in (record, case):
+            assert ("complaint" in (await reader.ask(path)).text) is is_disclosed, path

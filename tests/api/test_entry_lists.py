@@ -1,4 +1,4 @@
-"""Lists of units and people, from the file to the register."""
+"""Importing lists of units and people from a file into the database."""
 
 import asyncio
 import re
@@ -15,9 +15,9 @@ HEADS = ["Tên đơn vị", "Khối", "Vai trò trong khối"]
 
 
 @pytest.fixture
-async def keeper(without_engine):
-    await sign_in(without_engine, "quan-tri")
-    return without_engine
+async def admin(without_temporal):
+    await sign_in(without_temporal, "quan-tri")
+    return without_temporal
 
 
 async def send(keeper, content, name="don-vi.xlsx", what="units", **more):
@@ -27,7 +27,7 @@ async def send(keeper, content, name="don-vi.xlsx", what="units", **more):
 
 
 def names_in(database):
-    return {one.name for one in database.records.units()}
+    return {one.name for one in database.records.list_units()}
 
 
 def repacked(content, change, **more):
@@ -40,32 +40,32 @@ def repacked(content, change, **more):
     return out.getvalue()
 
 
-async def test_a_long_list_that_does_not_say_its_size_is_entered_to_its_end(keeper, sqlite_database):
+async def test_a_long_list_that_does_not_say_its_size_is_entered_to_its_end(admin, sqlite_database):
     names = [f"Trường Tiểu học số {nth}" for nth in range(1600)]
     whole = table(HEADS, *([one] for one in names))
-    answer = await send(keeper, repacked(whole, lambda part: re.sub(b"<dimension.*?>", b"", part)))
+    answer = await send(admin, repacked(whole, lambda part: re.sub(b"<dimension.*?>", b"", part)))
     assert answer.headers["location"].startswith("/lists/units/")
-    while "refresh" in (page := await keeper.get(answer.headers["location"])).headers:
+    while "refresh" in (page := await admin.get(answer.headers["location"])).headers:
         assert "trên 8 phần" in page.text
         await asyncio.sleep(0.5)
     assert page.headers["location"] == "/tasks"
     assert names_in(sqlite_database) >= {*names}
 
 
-async def test_a_workbook_with_macros_is_read_and_kept_without_them(keeper, sqlite_database, tmp_path):
+async def test_a_workbook_with_macros_is_read_and_stored_without_them(admin, sqlite_database, tmp_path):
     usual = b"openxmlformats-officedocument.spreadsheetml.sheet.main"
     content = repacked(
         table(HEADS, ["Sở Ngoại vụ"]),
         lambda part: part.replace(usual, b"ms-excel.sheet.macroEnabled.main"),
         vbaProject=b"Sub Auto_Open()",
     )
-    assert (await send(keeper, content, "don-vi.xlsm")).status_code == 303
+    assert (await send(admin, content, "don-vi.xlsm")).status_code == 303
     assert "Sở Ngoại vụ" in names_in(sqlite_database)
-    [kept] = (tmp_path / "documents").glob("??/*")
-    assert b"vbaProject" not in kept.read_bytes()
+    [stored] = (tmp_path / "documents").glob("??/*")
+    assert b"vbaProject" not in stored.read_bytes()
 
 
-async def test_a_strict_workbook_with_a_cover_and_far_borders_is_read(keeper):
+async def test_a_strict_workbook_with_a_cover_and_far_borders_is_read(admin):
     def fill(book):
         book.active.append(["Báo cáo năm 2026"])
         page = book.create_sheet("Đơn vị")
@@ -76,16 +76,16 @@ async def test_a_strict_workbook_with_a_cover_and_far_borders_is_read(keeper):
     usual = b"http://schemas.openxmlformats.org/spreadsheetml/2006/main"
     strict = b"http://purl.oclc.org/ooxml/spreadsheetml/main"
     content = repacked(written(fill), lambda part: part.replace(usual, strict))
-    said = (await send(keeper, content, review="first")).text
-    assert "Thêm đơn vị (1)" in said
-    assert "Bỏ qua dòng tổng cộng (1)" in said
-    assert "Bỏ qua trang tính không có các cột cần thiết (1)" in said
+    page_html = (await send(admin, content, review="first")).text
+    assert "Thêm đơn vị (1)" in page_html
+    assert "Bỏ qua dòng tổng cộng (1)" in page_html
+    assert "Bỏ qua trang tính không có các cột cần thiết (1)" in page_html
 
 
 @pytest.mark.parametrize("language", ["vi", "en"])
-async def test_the_template_sent_back_leaves_nothing_out(keeper, language):
-    template = await keeper.get("/lists/units.xlsx", headers={"Accept-Language": language})
-    answer = await send(keeper, template.content, review="first")
+async def test_the_template_sent_back_leaves_nothing_out(admin, language):
+    template = await admin.get("/lists/units.xlsx", headers={"Accept-Language": language})
+    answer = await send(admin, template.content, review="first")
     assert (answer.status_code, "Bỏ qua" in read_page(answer.text).text) == (200, False)
 
 
@@ -100,43 +100,43 @@ async def test_the_template_sent_back_leaves_nothing_out(keeper, language):
         (["Sở Ngoại vụ", None, "Trưởng khối"], 422, "chưa ghi khối thi đua"),
     ],
 )
-async def test_a_row_in_doubt_founds_no_unit(keeper, sqlite_database, row, status, said):
+async def test_a_row_in_doubt_founds_no_unit(admin, sqlite_database, row, status, said):
     before = names_in(sqlite_database)
-    answer = await send(keeper, table(HEADS, row))
+    answer = await send(admin, table(HEADS, row))
     assert (answer.status_code, said in answer.text) == (status, True)
     assert names_in(sqlite_database) == before
 
 
-async def test_a_bloc_is_known_wherever_its_tone_stands(keeper):
+async def test_a_bloc_is_known_wherever_its_tone_stands(admin):
     bloc = "Khối thi đua Văn hoá - Xã hội"
     rows = ["Sở Y tế", bloc, "Khối trưởng"], ["Ban Dân tộc", bloc, "Khối phó"]
-    said = (await send(keeper, table(HEADS, *rows), review="first")).text
-    assert ("Ghi thành viên của khối (1)" in said, "Thêm khối" in said) == (True, False)
+    page_html = (await send(admin, table(HEADS, *rows), review="first")).text
+    assert ("Ghi thành viên của khối (1)" in page_html, "Thêm khối" in page_html) == (True, False)
 
 
-async def test_who_would_leave_a_bloc_is_named_beforehand(keeper):
+async def test_who_would_leave_a_bloc_is_named_beforehand(admin):
     rows = [["Trường A", "Khối Trường", "Khối trưởng"], ["Trường B", "Khối Trường", "Khối phó"]]
-    assert (await send(keeper, table(HEADS, *rows, ["Trường C", "Khối Trường"]))).status_code == 303
-    said = (await send(keeper, table(HEADS, *rows), review="first")).text
-    assert "không còn trong khối: Trường C" in said
+    assert (await send(admin, table(HEADS, *rows, ["Trường C", "Khối Trường"]))).status_code == 303
+    page_html = (await send(admin, table(HEADS, *rows), review="first")).text
+    assert "không còn trong khối: Trường C" in page_html
 
 
-async def test_a_name_in_doubt_is_asked_about_before_its_abbreviation_is_refused(keeper):
-    answer = await send(keeper, table(["Tên đơn vị", "Viết tắt"], ["Sở GDĐT", "Sở GD&ĐT"]))
+async def test_a_name_in_doubt_is_asked_about_before_its_abbreviation_is_refused(admin):
+    answer = await send(admin, table(["Tên đơn vị", "Viết tắt"], ["Sở GDĐT", "Sở GD&ĐT"]))
     assert "gần giống tên đã có" in answer.text
 
 
-async def test_a_login_is_shown_as_the_spreadsheet_kept_it(keeper):
+async def test_a_login_is_shown_as_the_spreadsheet_stored_it(admin):
     listed = table(["Họ và tên", "Tài khoản", "Vai trò"], ["Trần Văn Số", 912345678, "Cán bộ đơn vị, Sở Y tế"])
-    assert "Trần Văn Số (912345678)" in (await send(keeper, listed, what="people", review="first")).text
+    assert "Trần Văn Số (912345678)" in (await send(admin, listed, what="people", review="first")).text
 
 
-async def test_a_list_with_a_name_that_no_paper_can_show_enters_nothing(keeper, sqlite_database):
-    answer = await send(keeper, table(HEADS, ["Sở Ngoại vụ"], ["Sở Vui vẻ 😀"]))
+async def test_a_list_with_a_name_that_no_paper_can_show_enters_nothing(admin, sqlite_database):
+    answer = await send(admin, table(HEADS, ["Sở Ngoại vụ"], ["Sở Vui vẻ 😀"]))
     assert answer.status_code == 422
     assert "A3: Không in được ký tự “😀”" in read_page(answer.text).words
     assert "Sở Ngoại vụ" not in names_in(sqlite_database)
-    assert (await send(keeper, table(HEADS, ["Sở\nNgoại vụ"]))).status_code == 303
+    assert (await send(admin, table(HEADS, ["Sở\nNgoại vụ"]))).status_code == 303
     assert "Sở Ngoại vụ" in names_in(sqlite_database)
 
 
@@ -144,27 +144,27 @@ PEOPLE = ["Họ và tên", "Tài khoản", "Vai trò"]
 OFFICER = "Cán bộ đơn vị, Sở Y tế"
 
 
-async def preview(keeper, *rows):
-    shown = await send(keeper, table(PEOPLE, *rows), what="people", review="first")
-    return read_page(shown.text).form("enter_people")
+async def preview(admin, *rows):
+    response = await send(admin, table(PEOPLE, *rows), what="people", review="first")
+    return read_page(response.text).form("enter_people")
 
 
-async def test_a_known_login_under_another_name_is_a_fault_that_names_its_owner(keeper):
-    answer = await send(keeper, table(PEOPLE, ["Sằm Văn Quý", "so-van-hoa", OFFICER]), what="people")
+async def test_a_known_login_under_another_name_is_an_error_that_names_its_owner(admin):
+    answer = await send(admin, table(PEOPLE, ["Sằm Văn Quý", "so-van-hoa", OFFICER]), what="people")
     assert (answer.status_code, "là của Hoàng Thu Giang" in answer.text) == (422, True)
     twice = table(PEOPLE, ["Nông Thị Lan", "lan.nt", OFFICER], ["Nguyễn Thị Lan", "lan.nt", OFFICER])
-    assert "là của Nông Thị Lan" in (await send(keeper, twice, what="people")).text
+    assert "là của Nông Thị Lan" in (await send(admin, twice, what="people")).text
 
 
-async def test_a_plan_that_changed_since_its_preview_is_shown_again(keeper, sqlite_database):
-    form = await preview(keeper, ["Nông Thị Lan", "lan.nt", OFFICER])
+async def test_a_plan_that_changed_since_its_preview_is_shown_again(admin, sqlite_database):
+    form = await preview(admin, ["Nông Thị Lan", "lan.nt", OFFICER])
     assert f"Nông Thị Lan (lan.nt): {OFFICER}" in form.text
     other = table(PEOPLE, ["Nông Thị Lan", "lan.nt", "Cán bộ đơn vị, Ban Dân tộc"])
-    assert (await send(keeper, other, what="people")).status_code == 303
-    again = await keeper.post(form.action, data=form.fields)
+    assert (await send(admin, other, what="people")).status_code == 303
+    again = await admin.post(form.action, data=form.fields)
     assert (again.status_code, "đã khác lần xem trước" in again.text) == (200, True)
-    assert len(sqlite_database.accounts.actor("lan.nt").appointments) == 1
+    assert len(sqlite_database.accounts.get_actor("lan.nt").appointments) == 1
     form = read_page(again.text).form("enter_people")
     for _ in range(2):
-        assert (await keeper.post(form.action, data=form.fields)).status_code == 303
-    assert len(sqlite_database.accounts.actor("lan.nt").appointments) == 2
+        assert (await admin.post(form.action, data=form.fields)).status_code == 303
+    assert len(sqlite_database.accounts.get_actor("lan.nt").appointments) == 2

@@ -1,4 +1,4 @@
-"""However an act is sent, again, twice, late or into a dead line: it is done once, or refused."""
+"""An act is done once or refused, even if it is retried, late, or its connection is lost."""
 
 import asyncio
 import json
@@ -12,9 +12,9 @@ import pytest
 from api.services.acts.dispatcher import Acts
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import BallotReceipt, Choice
-from suyton.domain.round.bloc_round import round_id
+from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.units.organisation import BlocYear
-from tests.api.callers import API, FLAG, Json, Program, code, fresh_key, in_days, program
+from tests.api.callers import API, FLAG, ApiClient, Json, code, fresh_key, in_days, sign_in_client
 from tests.fixtures.browser import served
 from tests.support.hall import Hall, open_hall
 from tests.support.in_process import visit
@@ -37,14 +37,14 @@ def paper(hall: Hall, choice: Choice = Choice.YES) -> Json:
     return {"choices": {one.nomination_id: choice for one in hall.ballot.slate}}
 
 
-async def own(voter: Program, hall: Hall) -> list[Json]:
+async def own(voter: ApiClient, hall: Hall) -> list[Json]:
     """The voter's receipts as they can fetch them at any time."""
     return await voter.read_list("/receipts", ballot_id=hall.ballot.id)
 
 
 async def test_a_paper_sent_again_is_the_same_paper(hall, client):
-    voter, key = await program(client, VOTER), fresh_key()
-    where = f"{hall.address}/papers"
+    voter, key = await sign_in_client(client, VOTER), fresh_key()
+    where = f"{hall.ballot_path}/papers"
     first = await voter.act(where, paper(hall), key=key)
     # Also with other choices on it: what is in is in, and the receipt tells nothing of it.
     again = await voter.act(where, paper(hall, Choice.NO), key=key)
@@ -56,8 +56,8 @@ async def test_a_paper_sent_again_is_the_same_paper(hall, client):
 
 
 async def test_a_paper_sent_many_times_at_once_is_one_paper(hall, client):
-    voter, key = await program(client, VOTER), fresh_key()
-    sending = (voter.act(f"{hall.address}/papers", paper(hall), key=key) for _ in range(8))
+    voter, key = await sign_in_client(client, VOTER), fresh_key()
+    sending = (voter.act(f"{hall.ballot_path}/papers", paper(hall), key=key) for _ in range(8))
     answers = await asyncio.gather(*sending)
     assert {answer.status_code for answer in answers} == {200}
     assert len({answer.text for answer in answers}) == 1
@@ -65,8 +65,8 @@ async def test_a_paper_sent_many_times_at_once_is_one_paper(hall, client):
 
 
 async def test_of_two_tabs_the_second_is_refused_and_finds_the_receipt_of_the_first(hall, client):
-    voter = await program(client, VOTER)
-    sending = (voter.act(f"{hall.address}/papers", paper(hall)) for _ in range(6))
+    voter = await sign_in_client(client, VOTER)
+    sending = (voter.act(f"{hall.ballot_path}/papers", paper(hall)) for _ in range(6))
     answers = await asyncio.gather(*sending)
     (taken,) = [answer for answer in answers if answer.status_code == 200]
     assert [code(one) for one in answers if one is not taken] == [(409, "already_voted")] * 5
@@ -86,42 +86,42 @@ async def test_a_paper_whose_answer_was_lost_is_in_and_sending_it_again_gives_it
         return receipt
 
     async with served(hall.app) as site, httpx.AsyncClient(base_url=site, timeout=30) as line:
-        voter, key = await program(line, VOTER), fresh_key()
+        voter, key = await sign_in_client(line, VOTER), fresh_key()
         monkeypatch.setattr(acts.votes, "cast_vote", answering_nobody)
-        request = _request(voter, f"{API}{hall.address}/papers", paper(hall), key)
+        request = _request(voter, f"{API}{hall.ballot_path}/papers", paper(hall), key)
         await _hang_up(site, request, after=committed)
         hung_up.set()
         monkeypatch.undo()
-        (sealed,) = hall.casts()
-        again = await voter.act(f"{hall.address}/papers", paper(hall), key=key)
+        (hashed,) = hall.casts()
+        again = await voter.act(f"{hall.ballot_path}/papers", paper(hall), key=key)
         assert again.status_code == 200
-        assert again.json()["paper"] == sealed.entry.facts["paper"]
+        assert again.json()["paper"] == hashed.entry.facts["paper"]
         # And for whoever no longer knows the key: refused, and the receipt is there to fetch.
-        anew = await voter.act(f"{hall.address}/papers", paper(hall))
-        assert code(anew) == (409, "already_voted")
+        resent = await voter.act(f"{hall.ballot_path}/papers", paper(hall))
+        assert code(resent) == (409, "already_voted")
         assert await own(voter, hall) == [again.json()]
     assert hall.check_agreement() == 1
 
 
 async def test_a_paper_cut_off_on_its_way_is_not_in_and_can_be_sent_again(hall):
     async with served(hall.app) as site, httpx.AsyncClient(base_url=site, timeout=30) as line:
-        voter, key = await program(line, VOTER), fresh_key()
-        request = _request(voter, f"{API}{hall.address}/papers", paper(hall), key)
+        voter, key = await sign_in_client(line, VOTER), fresh_key()
+        request = _request(voter, f"{API}{hall.ballot_path}/papers", paper(hall), key)
         sent = asyncio.Event()
         sent.set()
         await _hang_up(site, request[:-20], after=sent)
         assert hall.casts() == []
-        await voter.do(f"{hall.address}/papers", paper(hall), key=key)
+        await voter.do(f"{hall.ballot_path}/papers", paper(hall), key=key)
     assert hall.check_agreement() == 1
 
 
 async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_both(hall, client):
-    voters = [await program(client, voter) for voter in hall.voters]
+    voters = [await sign_in_client(client, voter) for voter in hall.voters]
 
     one_is_in = asyncio.Event()
 
-    async def sending(voter: Program) -> httpx.Response:
-        answer = await voter.act(f"{hall.address}/papers", paper(hall))
+    async def sending(voter: ApiClient) -> httpx.Response:
+        answer = await voter.act(f"{hall.ballot_path}/papers", paper(hall))
         one_is_in.set()
         return answer
 
@@ -141,15 +141,15 @@ async def test_racing_with_the_closing_each_paper_is_in_or_refused_and_never_bot
 
 
 async def test_who_may_not_vote_gets_neither_a_paper_in_nor_a_receipt(hall, client):
-    for told, logins in {
+    for expected, logins in {
         (403, "not_on_roll"): ("so-noi-vu", "chu-tich", "kiem-toan"),
         (404, "unknown"): ("quan-tri", "so-cong-thuong"),
     }.items():
         for login in logins:
-            stranger = await program(client, login)
-            answer = await stranger.act(f"{hall.address}/papers", paper(hall))
-            assert code(answer) == told, login
-            assert await own(stranger, hall) == []
+            outsider = await sign_in_client(client, login)
+            answer = await outsider.act(f"{hall.ballot_path}/papers", paper(hall))
+            assert code(answer) == expected, login
+            assert await own(outsider, hall) == []
     assert hall.check_agreement() == 0
 
 
@@ -157,25 +157,25 @@ async def test_an_opening_that_is_written_while_it_is_sent_again_does_not_stand_
     units = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
     year = BlocYear("noi-chinh", 2022, units[0], units[1], units)
     service.database.organisation.save_bloc_year(year)
-    unit = await program(caller, units[0])
+    unit = await sign_in_client(caller, units[0])
     opening = {"bloc_id": year.bloc_id, "year": year.year, "scores_due_at": in_days(5)}
     proposal = {
-        "round_id": round_id(year.bloc_id, year.year),
+        "round_id": build_round_id(year.bloc_id, year.year),
         "unit_id": units[0],
         "award_id": FLAG,
         "summary": "Hoàn thành nhiệm vụ năm",
         "dossier": await unit.dossier(),
     }
     records = service.database.records
-    for path, asked in (("/rounds", opening), ("/nominations", proposal)):
+    for path, body in (("/rounds", opening), ("/nominations", proposal)):
         key = fresh_key()
-        receipt = await unit.do(path, asked, 201, key=key)
-        written_meanwhile = Mock(wraps=records.receipt, side_effect=[None, DEFAULT])
-        with patch.object(records, "receipt", written_meanwhile):
-            assert await unit.do(path, asked, 201, key=key) == receipt
+        receipt = await unit.do(path, body, 201, key=key)
+        written_meanwhile = Mock(wraps=records.find_act_receipt, side_effect=[None, DEFAULT])
+        with patch.object(records, "find_act_receipt", written_meanwhile):
+            assert await unit.do(path, body, 201, key=key) == receipt
 
 
-def _request(voter: Program, path: str, body: Json, key: str) -> bytes:
+def _request(voter: ApiClient, path: str, body: Json, key: str) -> bytes:
     content = json.dumps(body).encode()
     headers = voter.headers | {
         "Host": "hall.test",

@@ -3,7 +3,7 @@
 import httpx
 import pytest
 
-from tests.api.callers import code, fresh_key, program
+from tests.api.callers import code, fresh_key, sign_in_client
 from tests.api.test_inbox import joined
 from tests.api.test_many_acts import UNITS, proposed
 from tests.api.test_taking_back import stage_of
@@ -36,7 +36,7 @@ async def review_many(caller, act, cases):
 
 async def return_and_resubmit(caller, colleague, case):
     await colleague.do(f"/nominations/{case}/return", WHY)
-    unit = await program(caller, UNITS[0])
+    unit = await sign_in_client(caller, UNITS[0])
     await unit.do(f"/nominations/{case}/resubmission", {"summary": "Thành tích khác"})
 
 
@@ -57,15 +57,15 @@ async def test_an_undo_left_open_does_not_take_back_a_later_act(caller, colleagu
 
 async def test_an_undo_is_refused_after_an_act_that_keeps_the_stage(caller, colleague, service):
     case = await proposed(caller, UNITS[0], "Giữ cầu")
-    office = await program(caller, "so-noi-vu")
+    office = await sign_in_client(caller, "so-noi-vu")
     await office.do(f"/nominations/{case}/consultations", QUESTION)
     await sign_in(caller, "so-noi-vu")
     undo = (await open_page(caller, f"/nominations/{case}")).form("take_back")
-    (asked,) = service.database.records.nomination(case).consultations
-    await colleague.do(f"/nominations/{case}/consultations/{asked.id}/closing", WHY)
+    (consultation,) = service.database.records.get_nomination(case).consultations
+    await colleague.do(f"/nominations/{case}/consultations/{consultation.id}/closing", WHY)
     answer = await send(caller, undo)
     assert (answer.status_code, "hồ sơ đã thay đổi" in answer.text) == (409, True)
-    assert service.database.records.nomination(case).last_act.act == "close_consultation"
+    assert service.database.records.get_nomination(case).last_act.act == "close_consultation"
 
 
 async def test_the_undo_of_a_batch_leaves_what_a_colleague_did(caller, colleague, service):
@@ -103,12 +103,12 @@ async def test_the_review_of_a_grave_act_is_refused_after_a_change(caller, colle
 
 async def test_the_api_takes_a_revision_and_notifies_whose_act_is_undone(caller, colleague, service):
     case = await proposed(caller, UNITS[0], "Giữ rừng")
-    office = await program(caller, "so-noi-vu")
+    office = await sign_in_client(caller, "so-noi-vu")
     seen = (await office.do(f"/nominations/{case}/return", WHY))["sequence"]
     undo = f"/nominations/{case}/taking-back?expected_revision="
     assert code(await colleague.act(f"{undo}{seen - 1}", {})) == (409, "case_changed")
-    stranger = await program(caller, UNITS[1])
-    assert code(await stranger.act(f"{undo}{seen - 1}", {}))[0] in {403, 404}
+    outsider = await sign_in_client(caller, UNITS[1])
+    assert code(await outsider.act(f"{undo}{seen - 1}", {}))[0] in {403, 404}
     key = fresh_key()
     receipt = await colleague.do(f"{undo}{seen}", {}, key=key)
     assert await colleague.do(f"{undo}{seen}", {}, key=key) == receipt
@@ -116,8 +116,8 @@ async def test_the_api_takes_a_revision_and_notifies_whose_act_is_undone(caller,
 
     await office.do(f"/nominations/{case}/return", WHY)
     await office.do(f"/nominations/{case}/taking-back", {})
-    told = [one for one in await office.read_list("/notices") if one["subject"].endswith(case)]
-    assert [one["code"] for one in told].count("your_act_undone") == 1
+    notices = [one for one in await office.read_list("/notices") if one["subject"].endswith(case)]
+    assert [one["code"] for one in notices].count("your_act_undone") == 1
 
 
 async def test_the_button_that_stays_on_the_case_names_its_act(caller):

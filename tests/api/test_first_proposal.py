@@ -1,11 +1,11 @@
-"""From nothing to a proposal: whoever sends too little is told the one thing that lacks."""
+"""On the way to a first proposal, each incomplete request is answered with what is missing."""
 
 from datetime import datetime
 
 import pytest
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import API, KINDS, MERIT, code, fresh_key, program
+from tests.api.callers import API, KINDS, MERIT, code, fresh_key, sign_in_client
 from tests.fixtures.province import PASSWORD
 from tests.support.plain_papers import pdf
 
@@ -15,16 +15,16 @@ LABOUR = "excellent_labour_collective"
 SIGN_IN = {"login": "so-y-te", "password": PASSWORD}
 
 
-async def test_the_way_to_a_token_is_told_by_those_who_ask_for_one(without_engine):
-    stranger = await without_engine.post(f"{API}/nominations", headers=ENGLISH)
-    assert code(stranger) == (401, "not_signed_in")
-    assert "POST /api/v1/tokens" in stranger.json()["detail"]
-    unnamed = await without_engine.post(f"{API}/session", content=b"{}", headers=ENGLISH)
+async def test_routes_that_require_a_token_explain_how_to_get_one(without_temporal):
+    anonymous = await without_temporal.post(f"{API}/nominations", headers=ENGLISH)
+    assert code(anonymous) == (401, "not_signed_in")
+    assert "POST /api/v1/tokens" in anonymous.json()["detail"]
+    unnamed = await without_temporal.post(f"{API}/session", content=b"{}", headers=ENGLISH)
     assert "Content-Type: application/json" in unnamed.json()["detail"]
-    half = await without_engine.post(f"{API}/tokens", json={"login": "a"}, headers=ENGLISH)
+    half = await without_temporal.post(f"{API}/tokens", json={"login": "a"}, headers=ENGLISH)
     assert half.json()["detail"] == "Missing: password. Add it and send again."
-    token = (await without_engine.post(f"{API}/tokens", data=SIGN_IN)).text
-    me = await without_engine.get(f"{API}/me", headers={"Authorization": f"Bearer {token}"})
+    token = (await without_temporal.post(f"{API}/tokens", data=SIGN_IN)).text
+    me = await without_temporal.get(f"{API}/me", headers={"Authorization": f"Bearer {token}"})
     assert me.json()["account"]["login"] == "so-y-te"
 
 
@@ -48,8 +48,8 @@ async def test_the_way_to_a_token_is_told_by_those_who_ask_for_one(without_engin
         ({"award_id": LABOUR, "is_posthumous": True}, "particular_unfit", "Posthumous award"),
     ],
 )
-async def test_each_refusal_names_what_lacks(without_engine, sent, refused, told):
-    unit = await program(without_engine, "so-y-te")
+async def test_each_refusal_names_what_lacks(without_temporal, sent, refused, told):
+    unit = await sign_in_client(without_temporal, "so-y-te")
     answer = await unit.act("/nominations", sent)
     assert code(answer)[1] == refused
     assert told in answer.text  # the sentence says names, the facts beside it the codes to send
@@ -63,7 +63,7 @@ async def test_who_speaks_for_no_unit_is_asked_for_which(office):
 
 async def test_an_award_and_its_papers_are_enough(caller):
     """As one form; sent again, in whichever form, it is the same act."""
-    unit = await program(caller, "so-giao-duc")
+    unit = await sign_in_client(caller, "so-giao-duc")
     papers = {kind: (f"{kind}.pdf", pdf(kind)) for kind in KINDS}
     headers = unit.headers | {"Idempotency-Key": fresh_key()}
     first, again = [
@@ -78,7 +78,7 @@ async def test_an_award_and_its_papers_are_enough(caller):
 
 
 async def test_a_person_is_put_forward_by_name(caller):
-    unit = await program(caller, "so-giao-duc")
+    unit = await sign_in_client(caller, "so-giao-duc")
     printed = {"honorific": "mr", "post": "Bác sĩ", "address": "Bệnh viện tỉnh"}
     proposed = {"award_id": "advanced_worker", "subject_name": "Nguyễn Văn A", **printed}
     sent = await unit.act("/nominations", proposed | {"dossier": await unit.dossier()})

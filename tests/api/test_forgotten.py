@@ -1,4 +1,4 @@
-"""The watch over the book: which acts it asks for, and what it does while Temporal is away."""
+"""The check of the audit log against Temporal: which acts it covers, and what an outage does."""
 
 import asyncio
 from dataclasses import dataclass, field
@@ -13,12 +13,12 @@ from temporalio.service import RPCStatusCode
 from temporalio.worker import Worker
 
 from api.services.temporal.errors import translate_temporal_errors
-from api.services.temporal.lost_updates import LOOKS_BACK, SETTLED_AFTER, ForgottenActs
+from api.services.temporal.lost_updates import INITIAL_LOOKBACK, SETTLED_AFTER, LostUpdateRecovery
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.transactions import Page
 from suyton.domain.audit import Entry, SealedEntry
-from suyton.domain.authority import PROCESS
+from suyton.domain.authority import SYSTEM_ACTOR
 from workflows.messages import UnknownAct
 
 NOW = datetime(2023, 12, 1, 8, tzinfo=UTC)
@@ -30,34 +30,32 @@ def act(chain: str, key: str, by: str = "truong-ban") -> SealedEntry:
 
 
 @dataclass
-class Book:
-    """Stands where the register stands; newest first, one on a page."""
+class FakeAuditLog:
+    """A fake audit log that returns one entry per page, newest first."""
 
     acts: list[SealedEntry]
     asked: list[HistoryFilter] = field(default_factory=list)
 
-    def history(self, wanted: HistoryFilter, cursor: str, limit: int) -> Page[SealedEntry]:
-        self.asked.append(wanted)
+    def list_audit_entries(self, filters: HistoryFilter, cursor: str, limit: int) -> Page[SealedEntry]:
+        self.asked.append(filters)
         place = int(cursor or "0")
         more = str(place + 1) if place + 1 < len(self.acts) else ""
         return Page(tuple(self.acts[place : place + 1]), more)
 
 
 @dataclass
-class Engine:
-    """Stands where the Temporal client stands."""
-
+class FakeTemporal:
     known: set[str] = field(default_factory=set)
     over: set[str] = field(default_factory=set)
     away: bool = False
     told: list[str] = field(default_factory=list)
     _at: str = ""
 
-    def get_workflow_handle(self, workflow_id: str) -> "Engine":
+    def get_workflow_handle(self, workflow_id: str) -> "FakeTemporal":
         self._at = workflow_id
         return self
 
-    def get_update_handle(self, key: str) -> "Engine":
+    def get_update_handle(self, key: str) -> "FakeTemporal":
         self._at = key
         return self
 
@@ -77,42 +75,42 @@ class Engine:
         return chain not in self.over
 
 
-def watch(book: Book, engine: Engine) -> ForgottenActs:
-    return ForgottenActs(cast(RegisterQueries, book), cast(Client, engine), engine.restart_if_lost)
+def watch(audit_log: FakeAuditLog, temporal: FakeTemporal) -> LostUpdateRecovery:
+    return LostUpdateRecovery(cast(RegisterQueries, audit_log), cast(Client, temporal), temporal.restart_if_lost)
 
 
-async def test_only_a_persons_latest_act_that_its_running_case_does_not_know_is_told():
-    book = Book(
+async def test_only_a_persons_latest_act_that_its_running_case_does_not_know_is_reported():
+    audit_log = FakeAuditLog(
         [
             act("decision:known", "k1"),
             act("decision:forgotten", "k2"),
             act("decision:forgotten", "k3"),
-            act("round:moved-on", "k4", PROCESS.account_id),
+            act("round:moved-on", "k4", SYSTEM_ACTOR.account_id),
             act("round:moved-on", "k5"),
             act("nomination:over", "k6"),
             act("unit:so-tai-chinh", "k7"),
         ]
     )
-    engine = Engine(known={"k1"}, over={"nomination:over"})
-    assert await watch(book, engine).look(NOW) == 1
-    assert engine.told == ["decision:forgotten k2"]
+    temporal = FakeTemporal(known={"k1"}, over={"nomination:over"})
+    assert await watch(audit_log, temporal).recover_lost_acts(NOW) == 1
+    assert temporal.told == ["decision:forgotten k2"]
 
 
-async def test_what_was_not_looked_at_while_temporal_was_away_is_looked_at_later():
-    book, engine = Book([act("sitting:s", "k")]), Engine(away=True)
-    looking = watch(book, engine)
+async def test_what_was_not_checked_while_temporal_was_unavailable_is_checked_later():
+    audit_log, temporal = FakeAuditLog([act("sitting:s", "k")]), FakeTemporal(away=True)
+    looking = watch(audit_log, temporal)
     with pytest.raises(RPCError):
-        await looking.look(NOW)
-    engine.away = False
+        await looking.recover_lost_acts(NOW)
+    temporal.away = False
     later = NOW + SETTLED_AFTER
-    assert await looking.look(later) == 1
-    await looking.look(later + SETTLED_AFTER)
-    assert [one.since for one in book.asked] == [
-        NOW - SETTLED_AFTER - LOOKS_BACK,
-        later - SETTLED_AFTER - LOOKS_BACK,
+    assert await looking.recover_lost_acts(later) == 1
+    await looking.recover_lost_acts(later + SETTLED_AFTER)
+    assert [one.since for one in audit_log.asked] == [
+        NOW - SETTLED_AFTER - INITIAL_LOOKBACK,
+        later - SETTLED_AFTER - INITIAL_LOOKBACK,
         later - SETTLED_AFTER,
     ]
-    assert [one.before for one in book.asked][-1] == later
+    assert [one.before for one in audit_log.asked][-1] == later
 
 
 @workflow.defn(sandboxed=False)
@@ -137,7 +135,7 @@ async def test_a_service_that_stops_while_it_waits_for_temporal_does_stop(dev_se
             with translate_temporal_errors():
                 await sent.result()
 
-        looking = ForgottenActs(Book([act(chain, "k")]), client, Engine().restart_if_lost)
+        looking = LostUpdateRecovery(FakeAuditLog([act(chain, "k")]), client, FakeTemporal().restart_if_lost)
         for wait in (looking.run_once, await_answer):
             task = asyncio.create_task(wait())
             await asyncio.sleep(0.5)

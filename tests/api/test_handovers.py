@@ -8,13 +8,13 @@ from zipfile import ZipFile
 import bagit
 from openpyxl import load_workbook
 
-from suyton.adapters.evidence.case_file import examine
+from suyton.adapters.evidence.case_file import verify_case_file
 from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from tests.adapters.persistence import samples
-from tests.api.callers import code, program
-from tests.factories.registers import LOG_KEYS
+from tests.api.callers import code, sign_in_client
+from tests.factories.databases import LOG_KEYS
 from tests.factories.registrar import Registrar
 from tests.fixtures.province import rule_packs
 
@@ -25,7 +25,7 @@ ARCHIVE = "/provinces/bac-kan/archive"
 
 def sent_to_the_state(database: Database, unit_id: str) -> Nomination:
     """A case of 2025 that the province has sent to the Government."""
-    step, rules = samples.proposed(unit_id, 2025), rule_packs().for_year(2025)
+    step, rules = samples.proposed(unit_id, 2025), rule_packs().select_rulebook_for_year(2025)
     state = replace(
         step.state,
         award_id=STATE_AWARD,
@@ -39,20 +39,20 @@ def sent_to_the_state(database: Database, unit_id: str) -> Nomination:
 
 
 async def test_what_ended_in_a_year_is_packed_checked_and_taken(
-    without_engine, unit, keeper, sqlite_database, tmp_path
+    without_temporal, unit, admin, sqlite_database, tmp_path
 ):
-    there = Registrar(sqlite_database, rule_packs().for_year(2025), ENDED)
+    there = Registrar(sqlite_database, rule_packs().select_rulebook_for_year(2025), ENDED)
     ready = samples.store(sqlite_database, NominationStage.AWAITING_DECISION)
     decision = there.issued(there.decision("d-1", (ready,)))
     case = sent_to_the_state(sqlite_database, "so-y-te")
-    clerk = await program(without_engine, "van-thu")
+    clerk = await sign_in_client(without_temporal, "van-thu")
 
     awaited = await clerk.read_list(ARCHIVE, year=2025)
     assert [one["chain"] for one in awaited] == [decision.chain, case.chain]
     assert "achievement_report" in awaited[1]["lacks"]
-    for stranger in (unit, keeper):  # an administrator keeps accounts, and reads no dossier
-        for asked in (ARCHIVE, f"{ARCHIVE}/package"):
-            assert code(await stranger.ask(asked, year=2025)) == (404, "unknown")
+    for unauthorized in (unit, admin):  # an administrator keeps accounts, and reads no dossier
+        for path in (ARCHIVE, f"{ARCHIVE}/package"):
+            assert code(await unauthorized.ask(path, year=2025)) == (404, "unknown")
     taken = await clerk.ask(f"{ARCHIVE}/package", year=2025)
     ZipFile(BytesIO(taken.content)).extractall(tmp_path)
     folder = tmp_path / "nop-luu-bac-kan-2025"
@@ -64,7 +64,7 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     title = f"Bằng khen của Thủ tướng Chính phủ: {case.title}"
     assert line[titles["Tiêu đề hồ sơ"]] == title
     with (folder / "data" / str(line[titles["Tệp tin hồ sơ"]])).open("rb") as file:
-        found = examine(file, [LOG_KEYS.own.verifier])
+        found = verify_case_file(file, [LOG_KEYS.own.public_key])
     assert {entry.said["chain"] for _, entry in found.lines} == {case.chain}
 
     receipt = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-03-02"}
@@ -75,4 +75,4 @@ async def test_what_ended_in_a_year_is_packed_checked_and_taken(
     assert left["chain"] == decision.chain
     other = await clerk.act("/provinces/bac-kan/handovers", receipt)
     assert code(other) == (409, "nothing_to_hand_over")
-    assert list(sqlite_database.records.broken_links()) == []
+    assert list(sqlite_database.records.find_broken_audit_links()) == []

@@ -1,4 +1,4 @@
-"""Questions as people type them, and what is understood of each."""
+"""How search queries are parsed, as people type them."""
 
 from datetime import date
 
@@ -87,7 +87,7 @@ def test_days_without_a_year_are_the_latest_that_have_begun(question):
 @pytest.mark.parametrize(
     "question", ["số 03/QĐ-UBND", "Quyết định số 03/QĐ–UBND ngày 24/12/2026", "ai ký 03 / QĐ-UBND?"]
 )
-def test_a_decision_is_asked_for_by_its_number_as_printed(question):
+def test_a_decision_is_searched_for_by_its_number_as_printed(question):
     assert parse_question(question, KNOWN, today=TODAY).number == "03/QĐ-UBND"
 
 

@@ -1,4 +1,4 @@
-"""Programs with an account of their own, and what other systems tell by them."""
+"""Service accounts, and the events that other systems send through them."""
 
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime
@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 import httpx
 import pytest
 
-from tests.api.callers import API, Json, Program, code, fresh_key, program
+from tests.api.callers import API, ApiClient, Json, code, fresh_key, sign_in_client
 from tests.fixtures.service import Service
 from tests.pages.signing_in import sign_in
 
@@ -20,52 +20,52 @@ async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
         yield client
 
 
-async def joined(client: httpx.AsyncClient, login: str, office: str, **wanted: str) -> Program:
-    """A program for which the administrator has made an account."""
-    keeper = await program(client, "quan-tri")
+async def joined(client: httpx.AsyncClient, login: str, office: str, **fields: str) -> ApiClient:
+    """Return a client for a service account that the administrator has created."""
+    keeper = await sign_in_client(client, "quan-tri")
     today = datetime.now(UTC).date().isoformat()
     person = {"login": login, "name": "Phần mềm quản lý cán bộ", "office": office}
     await keeper.do("/people", person | {"begins_on": today}, 201)
     link = (await keeper.read(f"/people/{login}/link"))["address"]
-    given = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "máy chủ", **wanted})
+    given = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "máy chủ", **fields})
     assert given.status_code == 201, given.text
     again = await client.post(f"{API}/tokens/of-programs", json={"link": link, "name": "khác"})
     assert code(again) == (409, "link_used")
-    return Program(client, given.json()["token"])
+    return ApiClient(client, given.json()["token"])
 
 
 @pytest.fixture(scope="module")
-async def staff(client: httpx.AsyncClient) -> Program:
-    """The system that keeps a unit's staff."""
+async def staff(client: httpx.AsyncClient) -> ApiClient:
+    """Return the client of a unit's personnel system."""
     return await joined(client, "phan-mem-can-bo", f"unit_officer/{UNIT}", only="inbox")
 
 
 @pytest.fixture(scope="module")
-async def office(client: httpx.AsyncClient) -> Program:
+async def office(client: httpx.AsyncClient) -> ApiClient:
     """A system of the standing body."""
     return await joined(client, "phan-mem-so-noi-vu", "standing_officer/so-noi-vu")
 
 
-async def tell(told_by: Program, type_: str, id_: str, data: Json, **more: str) -> httpx.Response:
-    """What a system sends: an event, and no other key than its id."""
+async def send_event(told_by: ApiClient, type_: str, id_: str, data: Json, **more: str) -> httpx.Response:
+    """Send an event as another system does, with its id as the only key."""
     event = {"specversion": "1.0", "source": "/can-bo", "id": id_, "type": type_, "data": data}
     return await told_by.client.post(f"{API}/inbox", json=event | more, headers=told_by.headers)
 
 
-async def test_a_rating_is_told_once_and_keeps_where_it_came_from(client, staff):
+async def test_a_rating_is_recorded_once_with_its_source(client, staff):
     rating = {"subject_id": UNIT, **RATING}
     more = {"time": "2025-01-10T08:00:00Z", "datacontenttype": "application/json"}
-    first = await tell(staff, "unit:fact:declared", "2024-1", rating, **more)
+    first = await send_event(staff, "unit:fact:declared", "2024-1", rating, **more)
     assert first.status_code == 200, first.text
-    assert (await tell(staff, "unit:fact:declared", "2024-1", rating)).json() == first.json()
-    reader = await program(client, "so-noi-vu")
+    assert (await send_event(staff, "unit:fact:declared", "2024-1", rating)).json() == first.json()
+    reader = await sign_in_client(client, "so-noi-vu")
     (fact,) = (await reader.read(f"/subjects/{UNIT}"))["facts"]
     assert (fact["source"], fact["standing"]) == ("/can-bo 2024-1", "declared")
     async with httpx.AsyncClient(base_url=client.base_url, timeout=30) as browser:
         await sign_in(browser, "so-noi-vu")
         assert "Theo hệ thống khác: /can-bo 2024-1" in (await browser.get(f"/subjects/{UNIT}")).text
     other = RATING | {"subject_id": UNIT, "content": {"year": 2024, "level": "good"}}
-    changed = await tell(staff, "unit:fact:declared", "2024-1", other)
+    changed = await send_event(staff, "unit:fact:declared", "2024-1", other)
     assert code(changed) == (409, "idempotency_key_reused")
 
 
@@ -85,7 +85,7 @@ async def test_a_rating_is_told_once_and_keeps_where_it_came_from(client, staff)
     ],
 )
 async def test_what_refuses_the_act_refuses_the_event(staff, type_, data, refused):
-    assert code(await tell(staff, type_, fresh_key(), data)) == refused
+    assert code(await send_event(staff, type_, fresh_key(), data)) == refused
 
 
 async def test_a_token_for_the_inbox_opens_nothing_else(staff):
@@ -93,28 +93,28 @@ async def test_a_token_for_the_inbox_opens_nothing_else(staff):
     assert code(await staff.act(f"/subjects/{UNIT}/facts", RATING)) == (403, "token_narrow")
 
 
-async def test_nobody_signs_in_where_a_program_has_its_account(client, staff):
-    wanted = {"login": "phan-mem-can-bo", "password": "program"}
-    assert code(await client.post(f"{API}/session", json=wanted)) == (401, "sign_in_refused")
-    keeper = await program(client, "quan-tri")
+async def test_nobody_signs_in_to_a_service_account(client, staff):
+    credentials = {"login": "phan-mem-can-bo", "password": "program"}
+    assert code(await client.post(f"{API}/session", json=credentials)) == (401, "sign_in_refused")
+    keeper = await sign_in_client(client, "quan-tri")
     assert code(await keeper.ask("/people/phan-mem-can-bo/link")) == (404, "unknown")
 
 
-async def test_a_system_opens_and_closes_a_hold_and_strikes_what_it_told(client, office):
-    unit = await program(client, UNIT)
+async def test_a_system_opens_and_closes_a_hold_and_strikes_what_it_reported(client, office):
+    unit = await sign_in_client(client, UNIT)
     proposal = await unit.sudden_proposal(UNIT, "Bắt cướp")
     case = {"nomination_id": await unit.open_case("/nominations", proposal)}
     held = {"cause": "discipline", "reason": "Đang xem xét kỷ luật."}
-    opened = await tell(office, "standing:hold:opened", "kl-1", case | held)
+    opened = await send_event(office, "standing:hold:opened", "kl-1", case | held)
     assert opened.status_code == 200, opened.text
     (hold,) = (await unit.read(f"/nominations/{case['nomination_id']}"))["holds"]
     ended = {"hold_id": hold["id"], "conclusion": "no_fault", "reason": "Không có vi phạm."}
-    closed = await tell(office, "standing:hold:closed", "kl-2", case | ended)
+    closed = await send_event(office, "standing:hold:closed", "kl-2", case | ended)
     assert closed.status_code == 200, closed.text
     measure = {"level": "warning", "since": "2024-03-01"}
     fact = {"subject_id": UNIT, "kind": "discipline", "content": measure}
-    assert (await tell(office, "unit:fact:declared", "kl-3", fact)).status_code == 200
+    assert (await send_event(office, "unit:fact:declared", "kl-3", fact)).status_code == 200
     struck = {"subject_id": UNIT, "fact_id": "kl-3", "reason": "Đã hết thời hạn kỷ luật."}
-    assert (await tell(office, "standing:fact:struck", "kl-4", struck)).status_code == 200
+    assert (await send_event(office, "standing:fact:struck", "kl-4", struck)).status_code == 200
     facts = (await office.read(f"/subjects/{UNIT}"))["facts"]
     assert [one["standing"] for one in facts if one["kind"] == "discipline"] == ["struck"]

@@ -9,7 +9,7 @@ from api.services.temporal import placing, sender
 from api.web.auth.identity import LANGUAGE_COOKIE
 from bench.long_lists import enter_appraised
 from suyton.domain.nomination.procedure import NominationAct
-from tests.api.callers import MERIT, code, fresh_key, in_days, program
+from tests.api.callers import MERIT, code, fresh_key, in_days, sign_in_client
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.signing_in import sign_in
@@ -34,9 +34,9 @@ def waits(monkeypatch):
 
     def wait(count):
         begun.append(count)
-        return placing.wait_until_placed(count)
+        return placing.wait_for_nomination_updates(count)
 
-    monkeypatch.setattr(sender, "wait_until_placed", wait)
+    monkeypatch.setattr(sender, "wait_for_nomination_updates", wait)
     monkeypatch.setattr(placing, "STALLED_SECONDS", 60)
     return begun
 
@@ -48,7 +48,7 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(s
     container = service.app.state.container
     ids = await enter_appraised(service.database, container.rulebooks, container.repairs, [UNIT], NAMES)
     logins = ("thu-ky", "so-noi-vu", "pho-chu-tich", "van-thu", UNIT)
-    secretary, office, signer, clerk, unit = [await program(caller, one) for one in logins]
+    secretary, office, signer, clerk, unit = [await sign_in_client(caller, one) for one in logins]
 
     async def after(path, act, next_act):
         """Send the next act while the list is held, and see that it waits and is then done."""
@@ -57,8 +57,8 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(s
         before, sent = len(waits), asyncio.create_task(next_act)
         await until(lambda: len(waits) > before or sent.done())
         assert not sent.done(), sent.result()
-        noun, _, case_id = path[1:].partition("s/")
-        await release(service.client, f"{noun}:{case_id}", act)
+        case_type, _, case_id = path[1:].partition("s/")
+        await release(service.client, f"{case_type}:{case_id}", act)
         return await sent
 
     async def sign_and_issue(path):
@@ -80,7 +80,7 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(s
     await after(sitting, A.PLACE_ON_AGENDA, secretary.do(f"{sitting}/presence", presence))
     ballot = (await secretary.read(sitting))["ballot_id"]
     for seat in seats:
-        member = await program(caller, seat)
+        member = await sign_in_client(caller, seat)
         paper = await member.act(f"/ballots/{ballot}/papers", {"choices": dict.fromkeys(ids, "yes")})
         assert paper.is_success, paper.text
     await until(lambda: secretary.read(sitting), lambda now: now["stage"] == "concluded")
@@ -104,10 +104,10 @@ async def test_a_client_that_never_waits_takes_a_long_list_to_its_cancellation(s
 
 
 async def check_page(service, path):
-    said = {"en": f"{BATCH} of {NAMES} placed", "vi": f"Đã cập nhật {BATCH}/{NAMES} hồ sơ"}
+    texts = {"en": f"{BATCH} of {NAMES} placed", "vi": f"Đã cập nhật {BATCH}/{NAMES} hồ sơ"}
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as browser:
         await sign_in(browser, "so-noi-vu")
-        for language, progress in said.items():
+        for language, progress in texts.items():
             browser.cookies.set(LANGUAGE_COOKIE, language)
             assert progress in (await browser.get(path)).text
 
@@ -117,20 +117,20 @@ async def test_an_act_waits_only_while_the_placing_advances(monkeypatch, counts,
     clock = iter(range(0, 1000, 4))
     monkeypatch.setattr(placing, "POLL_SECONDS", 0)
     monkeypatch.setattr(placing, "monotonic", lambda: next(clock))
-    assert await placing.wait_until_placed(iter(counts).__next__) is is_placed
+    assert await placing.wait_for_nomination_updates(iter(counts).__next__) is is_placed
 
 
 async def test_an_act_is_not_sent_if_its_caller_was_dismissed_while_it_waited(service, caller, monkeypatch):
     container = service.app.state.container
     ids = await enter_appraised(service.database, container.rulebooks, container.repairs, [UNIT], 1)
-    secretary, administrator = [await program(caller, one) for one in ("thu-ky", "quan-tri")]
+    secretary, administrator = [await sign_in_client(caller, one) for one in ("thu-ky", "quan-tri")]
 
     async def dismiss(_):
         await administrator.do("/people/thu-ky/dismissal", {"reason": "Nghỉ việc"})
         return True
 
-    monkeypatch.setattr(type(service.database.records), "count_unplaced", lambda *_: 1)
-    monkeypatch.setattr(sender, "wait_until_placed", dismiss)
+    monkeypatch.setattr(type(service.database.records), "count_pending_nominations", lambda *_: 1)
+    monkeypatch.setattr(sender, "wait_for_nomination_updates", dismiss)
     body = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(1), "nomination_ids": ids}
     assert code(await secretary.act("/sittings", body)) == (503, "unsettled")
-    assert service.database.records.nomination(ids[0]).stage == "awaiting_council"
+    assert service.database.records.get_nomination(ids[0]).stage == "awaiting_council"

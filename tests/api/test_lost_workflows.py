@@ -1,4 +1,4 @@
-"""A case whose workflow is gone is no dead end: the act that meets the gap closes it."""
+"""An act on a case whose workflow is lost restores the workflow."""
 
 import asyncio
 from datetime import UTC, datetime
@@ -10,35 +10,35 @@ from temporalio.api.workflowservice.v1 import ResetWorkflowExecutionRequest
 from temporalio.client import Client
 
 from api.services.temporal.sender import ActSender, SentAct
-from suyton.domain.authority import PROCESS
+from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.errors import ScoreMissing, Unsettled, WrongStage
-from suyton.domain.round.bloc_round import round_id
+from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.round.requests import ExtendScoring
 from suyton.domain.units.organisation import BlocYear
-from tests.api.callers import FLAG, Program, code, fresh_key, in_days, program
+from tests.api.callers import FLAG, ApiClient, code, fresh_key, in_days, sign_in_client
 from tests.fixtures.service import Service
 
 UNITS = ("so-tai-chinh", "so-cong-thuong", "so-xay-dung")
 MORE_TIME = {"until": in_days(6), "reason": "Chờ hai đơn vị"}
 
 
-async def opened(service: Service, leader: Program, year: int) -> str:
+async def opened(service: Service, leader: ApiClient, year: int) -> str:
     """A bloc's year of this test's own."""
     service.database.organisation.save_bloc_year(BlocYear("kinh-te", year, UNITS[0], UNITS[1], UNITS))
     opening = {"bloc_id": "kinh-te", "year": year, "scores_due_at": in_days(5)}
     await leader.do("/rounds", opening, 201)
-    return round_id("kinh-te", year)
+    return build_round_id("kinh-te", year)
 
 
 async def test_an_act_on_a_case_whose_workflow_was_ended_by_mistake_is_done(service, caller):
-    leader = await program(caller, UNITS[0])
+    leader = await sign_in_client(caller, UNITS[0])
     name = await opened(service, leader, 2019)
     await service.client.get_workflow_handle(f"round:{name}").terminate("by mistake")
     await leader.do(f"/rounds/{name}/scoring-extension", MORE_TIME)
 
 
 async def test_many_who_meet_the_same_gap_start_one_workflow(service, caller):
-    leader = await program(caller, UNITS[0])
+    leader = await sign_in_client(caller, UNITS[0])
     name = await opened(service, leader, 2018)
     await service.client.get_workflow_handle(f"round:{name}").terminate("by mistake")
     path, key = f"/rounds/{name}/scoring-extension", fresh_key()
@@ -46,17 +46,17 @@ async def test_many_who_meet_the_same_gap_start_one_workflow(service, caller):
     assert {one.status_code for one in answers} == {200}, [one.text for one in answers]
     runs = [run async for run in service.client.list_workflows(f"WorkflowId = 'round:{name}'")]
     assert len(runs) == 2  # the one that was ended, and the one that goes on
-    assert len(service.database.records.chain(f"round:{name}")) == 2
+    assert len(service.database.records.list_chain_entries(f"round:{name}")) == 2
 
 
-async def test_a_list_that_names_a_lost_case_is_told_to_come_back(service, caller):
-    name = await opened(service, await program(caller, UNITS[0]), 2017)
-    unit = await program(caller, UNITS[2])
-    wanted = {"round_id": name, "unit_id": UNITS[2], "award_id": FLAG, "summary": "x"}
-    await unit.do("/nominations", wanted | {"dossier": await unit.dossier()}, 201)
+async def test_a_list_that_names_a_lost_case_must_be_retried_later(service, caller):
+    name = await opened(service, await sign_in_client(caller, UNITS[0]), 2017)
+    unit = await sign_in_client(caller, UNITS[2])
+    body = {"round_id": name, "unit_id": UNITS[2], "award_id": FLAG, "summary": "x"}
+    await unit.do("/nominations", body | {"dossier": await unit.dossier()}, 201)
     nomination = f"{name}.{UNITS[2]}.{FLAG}"
     await service.client.get_workflow_handle(f"nomination:{nomination}").terminate("by mistake")
-    secretary = await program(caller, "thu-ky")
+    secretary = await sign_in_client(caller, "thu-ky")
     sitting = {"council_id": "hoi-dong-tdkt", "meets_at": in_days(1), "nomination_ids": [nomination]}
     lost = await secretary.act("/sittings", sitting)
     assert code(lost) == (503, "unsettled")
@@ -64,33 +64,33 @@ async def test_a_list_that_names_a_lost_case_is_told_to_come_back(service, calle
     assert code(await secretary.act("/sittings", sitting)) == (409, "nomination_not_ready")
 
 
-async def test_a_case_that_the_engine_has_put_back_does_not_deny_what_it_has_forgotten(service, caller):
-    leader = await program(caller, UNITS[0])
+async def test_a_case_that_temporal_has_rolled_back_does_not_deny_what_it_has_forgotten(service, caller):
+    leader = await sign_in_client(caller, UNITS[0])
     path = f"/rounds/{await opened(service, leader, 2020)}"
     for unit in UNITS:
         score = {"unit_id": unit, "score": "90"}
-        await (await program(caller, unit)).do(f"{path}/self-scores", score)
+        await (await sign_in_client(caller, unit)).do(f"{path}/self-scores", score)
     await put_back(service.client, f"round:{path.rpartition('/')[2]}")
     finals = {"finals": [{"unit_id": unit, "score": "90"} for unit in UNITS]}
     await leader.do(f"{path}/adoption", finals)
 
 
-async def test_a_refusal_by_a_state_that_the_case_has_left_is_none(service, caller):
-    """A case that the engine put back refuses by what it remembers, and has caught up when we look."""
-    name = await opened(service, await program(caller, UNITS[0]), 2022)
+async def test_a_refusal_based_on_a_stale_state_does_not_count(service, caller):
+    """A case that Temporal rolled back refuses on its old state, and has caught up when read."""
+    name = await opened(service, await sign_in_client(caller, UNITS[0]), 2022)
     records = service.database.records
-    request = ExtendScoring(PROCESS, datetime.now(UTC), "Chờ hai đơn vị")
-    engine = ActSender(service.client, service.database, service.app.state.container.repairs)
-    for stage, told in (("launched", Unsettled), (records.round(name).stage.value, WrongStage)):
-        with pytest.raises(told):
-            async with engine.settled(SentAct(name, request, "key")):
+    request = ExtendScoring(SYSTEM_ACTOR, datetime.now(UTC), "Chờ hai đơn vị")
+    sender = ActSender(service.client, service.database, service.app.state.container.repairs)
+    for stage, expected in (("launched", Unsettled), (records.get_round(name).stage.value, WrongStage)):
+        with pytest.raises(expected):
+            async with sender.mask_temporary_refusal(SentAct(name, request, "key")):
                 raise WrongStage(stage=stage, act=request.act.value, allowed="")
-    revision = records.round(name).revision
-    for judged, told in ((revision - 1, Unsettled), (revision, ScoreMissing)):
+    revision = records.get_round(name).revision
+    for judged, expected in ((revision - 1, Unsettled), (revision, ScoreMissing)):
         refusal = ScoreMissing(units=UNITS[1])
         refusal.revision = judged
-        with pytest.raises(told):
-            async with engine.settled(SentAct(name, request, "key")):
+        with pytest.raises(expected):
+            async with sender.mask_temporary_refusal(SentAct(name, request, "key")):
                 raise refusal
 
 

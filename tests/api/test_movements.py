@@ -1,6 +1,6 @@
-"""A thematic movement from its launch to its review, as programs see it."""
+"""A thematic movement from its launch to its review, through the API."""
 
-from tests.api.callers import MERIT, code, program
+from tests.api.callers import MERIT, code, sign_in_client
 
 LAUNCH = {
     "name": "Chuyển đổi số 2026-2030",
@@ -12,14 +12,14 @@ HERE = "/movements/chuyen-doi-so-2026-2030"
 AIMS = {"unit_id": "ban-dan-toc", "award_ids": [MERIT], "targets": "100% hồ sơ trực tuyến"}
 
 
-async def test_the_standing_body_launches_a_movement_and_units_join_it(without_engine, unit, office, sqlite_database):
+async def test_the_standing_body_launches_a_movement_and_units_join_it(without_temporal, unit, office, sqlite_database):
     assert code(await unit.act("/movements", LAUNCH)) == (403, "not_authorised")
     reversed_ = {**LAUNCH, "ends_on": "2025-12-31"}
     assert code(await office.act("/movements", reversed_)) == (422, "period_reversed")
     await office.do_twice("/movements", LAUNCH, 201)
     assert code(await office.act("/movements", LAUNCH)) == (409, "wrong_stage")
-    for told in ("ban-dan-toc", "so-y-te"):
-        notices = await (await program(without_engine, told)).read_list("/notices")
+    for notified in ("ban-dan-toc", "so-y-te"):
+        notices = await (await sign_in_client(without_temporal, notified)).read_list("/notices")
         assert [one["code"] for one in notices] == ["movement_launched"], "each unit, once"
 
     assert code(await office.act(f"{HERE}/registrations", AIMS)) == (403, "not_authorised")
@@ -29,11 +29,11 @@ async def test_the_standing_body_launches_a_movement_and_units_join_it(without_e
 
     reviewed = await office.act(f"{HERE}/review", {"findings": "Ba mươi đơn vị đạt chỉ tiêu."})
     assert reviewed.json()["stage"] == "reviewed"
-    assert list(sqlite_database.records.broken_links()) == []
+    assert list(sqlite_database.records.find_broken_audit_links()) == []
 
 
 async def test_a_unit_is_put_forward_for_a_movement_by_its_name(office, sqlite_database):
     await office.act("/movements", LAUNCH)
-    (deed,) = sqlite_database.records.achievements_of("ban-dan-toc")
+    (deed,) = sqlite_database.records.list_unit_achievements("ban-dan-toc")
     assert (deed.id, deed.name) == ("chuyen-doi-so-2026-2030", LAUNCH["name"])
     assert [str(deed.first), str(deed.last)] == [LAUNCH["begins_on"], LAUNCH["ends_on"]]

@@ -5,7 +5,7 @@ from collections.abc import AsyncIterator
 import httpx
 import pytest
 
-from tests.api.callers import API, FLAG, MERIT, Json, Program, code, fresh_key, in_days, program
+from tests.api.callers import API, FLAG, MERIT, ApiClient, Json, code, fresh_key, in_days, sign_in_client
 from tests.fixtures.service import Service
 
 ROUND = "2024.vhxh"
@@ -15,7 +15,7 @@ ROUND = "2024.vhxh"
 async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
     """A round of 2024 is open."""
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
-        leader = await program(client, "pho-khoi")
+        leader = await sign_in_client(client, "pho-khoi")
         opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(5)}
         opened = await leader.act("/rounds", opening, key="open-2024")
         assert opened.status_code == 201, opened.text
@@ -23,7 +23,7 @@ async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
         yield client
 
 
-async def proposal(unit: Program, unit_id: str, award: str = MERIT) -> Json:
+async def proposal(unit: ApiClient, unit_id: str, award: str = MERIT) -> Json:
     return {
         "round_id": ROUND,
         "unit_id": unit_id,
@@ -34,7 +34,7 @@ async def proposal(unit: Program, unit_id: str, award: str = MERIT) -> Json:
 
 
 async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service):
-    unit = await program(client, "so-y-te")
+    unit = await sign_in_client(client, "so-y-te")
     body, key = await proposal(unit, "so-y-te", FLAG), fresh_key()
     first = await unit.act("/nominations", body, key=key)
     second = await unit.act("/nominations", body, key=key)
@@ -61,9 +61,9 @@ async def test_a_proposal_sent_twice_is_one_act_with_one_receipt(client, service
     ],
 )
 async def test_a_refusal_names_what_there_is_in_words(client, given, refusal, words):
-    unit = await program(client, "so-y-te")
-    wanted = await proposal(unit, "so-y-te", "provincial_certificate_of_merit") | given
-    answer = await unit.act("/nominations", wanted, language="vi")
+    unit = await sign_in_client(client, "so-y-te")
+    body = await proposal(unit, "so-y-te", "provincial_certificate_of_merit") | given
+    answer = await unit.act("/nominations", body, language="vi")
     assert code(answer) == (422, refusal)
     problem = answer.json()
     assert not [one for one in words if one not in problem["detail"]], problem["detail"]
@@ -73,7 +73,7 @@ async def test_a_refusal_names_what_there_is_in_words(client, given, refusal, wo
 
 
 async def test_a_key_used_for_another_act_on_the_case_is_refused(client):
-    unit = await program(client, "ban-dan-toc")
+    unit = await sign_in_client(client, "ban-dan-toc")
     key = fresh_key()
     body = await proposal(unit, "ban-dan-toc")
     assert (await unit.act("/nominations", body, key=key)).status_code == 201
@@ -84,7 +84,7 @@ async def test_a_key_used_for_another_act_on_the_case_is_refused(client):
 
 
 async def test_a_key_used_again_with_other_content_is_refused_and_nothing_is_dropped_in_silence(client):
-    unit, key, withdrawing = await program(client, "so-thong-tin"), fresh_key(), fresh_key()
+    unit, key, withdrawing = await sign_in_client(client, "so-thong-tin"), fresh_key(), fresh_key()
     body = await proposal(unit, "so-thong-tin")
     first = await unit.act("/nominations", body, key=key)
     other = await unit.act("/nominations", body | {"summary": "Nội dung khác"}, key=key)
@@ -99,7 +99,7 @@ async def test_a_key_used_again_with_other_content_is_refused_and_nothing_is_dro
 
 
 async def test_an_act_without_a_key_is_not_done(client):
-    unit = await program(client, "so-van-hoa")
+    unit = await sign_in_client(client, "so-van-hoa")
     body = await proposal(unit, "so-van-hoa")
     answer = await client.post("/api/v1/nominations", json=body, headers=unit.headers)
     assert code(answer) == (400, "idempotency_key_missing")
@@ -108,7 +108,7 @@ async def test_an_act_without_a_key_is_not_done(client):
 
 
 async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(client):
-    unit = await program(client, "so-lao-dong")
+    unit = await sign_in_client(client, "so-lao-dong")
     body, key = await proposal(unit, "so-lao-dong"), fresh_key()
     first = await unit.act("/nominations", body, key=key)
     where = f"/nominations/{ROUND}.so-lao-dong.{MERIT}"
@@ -119,8 +119,8 @@ async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(client):
     assert again.json() == gone.json(), "the workflow has ended; the book has not"
     assert code(await unit.act(f"{where}/withdrawal", withdrawal)) == (409, "wrong_stage")
     assert (await unit.act("/nominations", body, key=key)).json() == first.json()
-    anew = await unit.act("/nominations", body | {"ground_id": "collective_contribution"})
-    assert (anew.status_code, anew.json()["sequence"]) == (201, 3)
+    proposed_again = await unit.act("/nominations", body | {"ground_id": "collective_contribution"})
+    assert (proposed_again.status_code, proposed_again.json()["sequence"]) == (201, 3)
     # A late repetition of the first withdrawal must not withdraw the new proposal.
     late = await unit.act(f"{where}/withdrawal", withdrawal, key=withdrawing)
     assert late.json() == gone.json()
@@ -142,38 +142,38 @@ async def test_a_withdrawn_nomination_says_so_and_may_be_proposed_again(client):
     ],
 )
 async def test_a_proposal_that_may_not_be_made_is_refused_by_name(client, login, changed, expected):
-    unit = await program(client, login)
+    unit = await sign_in_client(client, login)
     body = await proposal(unit, "so-van-hoa") | changed
     assert code(await unit.act("/nominations", body)) == expected
 
 
 async def test_a_paper_that_was_never_handed_in_is_refused(client):
-    unit = await program(client, "so-van-hoa")
+    unit = await sign_in_client(client, "so-van-hoa")
     body = await proposal(unit, "so-van-hoa")
     body["dossier"][0]["sha256"] = "0" * 64
     assert code(await unit.act("/nominations", body)) == (422, "document_missing")
 
 
-async def test_only_those_who_are_in_sight_of_a_case_read_it(client):
-    unit = await program(client, "so-khoa-hoc")
+async def test_a_case_is_read_only_by_those_to_whom_it_is_visible(client):
+    unit = await sign_in_client(client, "so-khoa-hoc")
     body = await proposal(unit, "so-khoa-hoc")
     await unit.do("/nominations", body, 201)
     where = f"/nominations/{ROUND}.so-khoa-hoc.{MERIT}"
     for login in ("so-y-te", "kiem-toan", "so-noi-vu", "chu-tich"):
-        assert (await (await program(client, login)).ask(where)).status_code == 200, login
-    stranger = await program(client, "so-tai-chinh")
-    assert code(await stranger.ask(where)) == (404, "unknown")
-    assert code(await stranger.ask(f"{where}/history")) == (404, "unknown")
-    assert code(await stranger.ask(f"/rounds/{ROUND}")) == (404, "unknown")
-    found = await stranger.read_list("/nominations", round_id=ROUND)
+        assert (await (await sign_in_client(client, login)).ask(where)).status_code == 200, login
+    outsider = await sign_in_client(client, "so-tai-chinh")
+    assert code(await outsider.ask(where)) == (404, "unknown")
+    assert code(await outsider.ask(f"{where}/history")) == (404, "unknown")
+    assert code(await outsider.ask(f"/rounds/{ROUND}")) == (404, "unknown")
+    found = await outsider.read_list("/nominations", round_id=ROUND)
     assert found == []
     chain = f"nomination:{ROUND}.so-khoa-hoc.{MERIT}"
-    assert await stranger.read_list("/history", chain=chain) == []
+    assert await outsider.read_list("/history", chain=chain) == []
     assert await unit.read_list("/history", chain=chain) != []
 
 
 async def test_a_list_is_given_in_pages_that_miss_nothing(client):
-    reader = await program(client, "kiem-toan")
+    reader = await sign_in_client(client, "kiem-toan")
     whole = await reader.read_list("/history")
     assert len(whole) > 3
     cursor, seen = "", []
@@ -189,30 +189,30 @@ async def test_a_list_is_given_in_pages_that_miss_nothing(client):
 
 
 async def test_scores_are_refused_by_name(client):
-    unit = await program(client, "ban-dan-toc")
-    address = f"/rounds/{ROUND}/self-scores"
+    unit = await sign_in_client(client, "ban-dan-toc")
+    path = f"/rounds/{ROUND}/self-scores"
     for body, expected in (
         ({"unit_id": "ban-dan-toc", "score": "900"}, (422, "score_out_of_range")),
         ({"unit_id": "so-y-te", "score": "90"}, (403, "not_authorised")),
         ({"unit_id": "ban-dan-toc", "score": "NaN"}, (422, "request_invalid")),
         ({"unit_id": "ban-dan-toc", "score": "9", "sorce": 1}, (422, "request_invalid")),
     ):
-        assert code(await unit.act(address, body)) == expected, body
-    await unit.do(address, {"unit_id": "ban-dan-toc", "score": "96.5"})
+        assert code(await unit.act(path, body)) == expected, body
+    await unit.do(path, {"unit_id": "ban-dan-toc", "score": "96.5"})
     lines = (await unit.read(f"/rounds/{ROUND}"))["scores"]
     assert {"96.5"} == {one["self_score"] for one in lines if one["unit_id"] == "ban-dan-toc"}
 
 
 async def test_outside_a_bloc_the_year_must_have_begun(client):
-    unit = await program(client, "so-y-te")
+    unit = await sign_in_client(client, "so-y-te")
     body = await proposal(unit, "so-y-te", "excellent_labour_collective")
     del body["round_id"]
     ahead = await unit.act("/nominations", body | {"year": 8999})
     assert code(ahead) == (422, "year_ahead")
 
 
-async def test_the_workflow_of_a_case_tells_where_it_stands(client):
-    unit, stranger = await program(client, "bao-hiem"), await program(client, "so-tai-chinh")
+async def test_the_workflow_of_a_case_reports_where_it_stands(client):
+    unit, outsider = await sign_in_client(client, "bao-hiem"), await sign_in_client(client, "so-tai-chinh")
     sent = await unit.act("/nominations", await proposal(unit, "bao-hiem"))
     where = f"{sent.headers['location'].removeprefix(API)}/workflow"
     found = await unit.read(where)
@@ -221,6 +221,6 @@ async def test_the_workflow_of_a_case_tells_where_it_stands(client):
     assert found["run_id"]
     assert found["status"]["stage"] == "in_bloc"
     assert found["status"]["last_act"]["hash"] == sent.json()["hash"]
-    assert code(await stranger.ask(where)) == (404, "unknown")
+    assert code(await outsider.ask(where)) == (404, "unknown")
     bloc = await unit.read(f"/rounds/{ROUND}/workflow")
     assert bloc["status"]["stage"] == "scoring"

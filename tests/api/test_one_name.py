@@ -2,15 +2,15 @@
 
 from dataclasses import replace
 
-from api.services.acts.proposal_defaults import whom
+from api.services.acts.proposal_defaults import resolve_subject_by_name
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.requests import already_proposed_error
+from suyton.domain.nomination.requests import build_already_proposed_error
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.rules.terms import SubjectKind
 from suyton.wording import Wording
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import store
-from tests.api.callers import code, program
+from tests.api.callers import code, sign_in_client
 from tests.fixtures.province import rule_packs, settle
 
 UNIT, UNIT_NAME = "ban-dan-toc", "Ban Dân tộc"
@@ -20,7 +20,7 @@ def test_a_person_is_found_however_their_name_is_typed(sqlite_database):
     settle(sqlite_database)
 
     def meant(typed: str) -> tuple[str, str]:
-        return whom(sqlite_database, UNIT, UNIT_NAME, typed)
+        return resolve_subject_by_name(sqlite_database, UNIT, UNIT_NAME, typed)
 
     id_, _ = meant("Vũ Thị Thuỷ")
     assert meant("Bà Vũ Thị Thủy")[0] == id_
@@ -34,12 +34,12 @@ def test_nobody_is_told_to_withdraw_somebody_elses_nomination(sqlite_database):
     lan = {"subject_id": "lan", "subject_name": "Nguyễn Thị Lan"}
     person = store(sqlite_database, NominationStage.IN_BLOC, **lan)
     unit = store(sqlite_database, NominationStage.IN_BLOC, id="n-2")
-    said = [
-        Wording.load().say("vi", "error.already_proposed", **already_proposed_error(one).facts)
+    messages = [
+        Wording.load().say("vi", "error.already_proposed", **build_already_proposed_error(one).facts)
         for one in (person, unit)
     ]
-    assert ["năm sinh" in one for one in said] == [True, False]
-    assert ["rút" in one for one in said] == [False, True]
+    assert ["năm sinh" in one for one in messages] == [True, False]
+    assert ["rút" in one for one in messages] == [False, True]
 
 
 async def test_units_and_blocs_are_known_by_either_spelling_and_never_taken_for_another(office):
@@ -54,8 +54,8 @@ async def test_units_and_blocs_are_known_by_either_spelling_and_never_taken_for_
     assert code(again) == (409, "name_taken")
 
 
-async def test_a_unit_has_a_kind_that_whoever_keeps_units_says(without_engine, office):
-    unit = await program(without_engine, "so-y-te")
+async def test_a_units_kind_is_set_by_whoever_manages_units(without_temporal, office):
+    unit = await sign_in_client(without_temporal, "so-y-te")
     title = {"award_id": "exemplary_commune"}
     refused = await unit.act("/nominations", title)
     assert code(refused) == (422, "award_for_others")
@@ -76,9 +76,9 @@ async def test_two_units_at_work_have_two_abbreviations(office):
 
 async def test_a_unit_aims_at_what_its_kind_is_given(unit, sqlite_database):
     step = samples.opened_round(2023)
-    rules, line = rule_packs().for_year(2023), replace(step.state.scores[0], unit_id="ban-dan-toc")
-    kept_by = {"pack_id": rules.pack_id, "pack_sha256": rules.pack_sha256}
-    launched = replace(step.state, stage=RoundStage.LAUNCHED, scores=(line,), **kept_by)
+    rules, line = rule_packs().select_rulebook_for_year(2023), replace(step.state.scores[0], unit_id="ban-dan-toc")
+    pack_fields = {"pack_id": rules.pack_id, "pack_sha256": rules.pack_sha256}
+    launched = replace(step.state, stage=RoundStage.LAUNCHED, scores=(line,), **pack_fields)
     sqlite_database.register.record_round(replace(step, state=launched))
     aims = {"unit_id": "ban-dan-toc", "award_ids": ["exemplary_commune"], "targets": "Dẫn đầu"}
     where = f"/rounds/{launched.id}/registrations"

@@ -3,19 +3,19 @@
 from datetime import datetime
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import Json, Program, code, program
+from tests.api.callers import ApiClient, Json, code, sign_in_client
 
 YEAR = datetime.now(HANOI).year
 PERSON = "hoang-thi-b"
 
 
-async def proposal(unit: Program, unit_id: str) -> Json:
+async def proposal(unit: ApiClient, unit_id: str) -> Json:
     person = {"subject_kind": "individual", "subject_id": PERSON, "subject_name": "Hoàng Thị B"}
     return await unit.sudden_proposal(unit_id, "Cứu người") | person
 
 
-async def test_a_person_put_forward_has_a_record_that_their_unit_keeps(caller):
-    unit, other = await program(caller, "bao-hiem"), await program(caller, "cao-dang")
+async def test_a_person_put_forward_has_a_record_that_their_unit_manages(caller):
+    unit, other = await sign_in_client(caller, "bao-hiem"), await sign_in_client(caller, "cao-dang")
     assert code(await unit.ask(f"/subjects/{PERSON}")) == (404, "unknown")
     before = {one["id"] for one in await unit.read_list("/subjects", unit_id="bao-hiem")}
     proposed = await unit.act("/nominations", await proposal(unit, "bao-hiem"))

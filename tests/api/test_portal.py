@@ -1,4 +1,4 @@
-"""Dossiers that came from the public-service portal, and what it is told of them and of others."""
+"""Dossiers from the public-service portal, and the progress that is reported to it."""
 
 import asyncio
 from copy import copy
@@ -8,12 +8,12 @@ from pathlib import Path
 import pytest
 
 from api.services.background.portal_intake import PortalIntake
-from suyton.adapters.portal.interface import SOURCE, Access
-from suyton.adapters.portal.telling import PublicServicePortal
+from suyton.adapters.portal.interface import SOURCE, PortalConfig
+from suyton.adapters.portal.progress_reporter import PublicServicePortal
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.units.organisation import Unit
 from suyton.ports import PortalAway
-from tests.api.callers import API, KINDS, program
+from tests.api.callers import API, KINDS, sign_in_client
 from tests.fixtures.browser import served
 from tests.support.plain_papers import pdf
 from tests.support.small_portal import SmallPortal
@@ -38,22 +38,24 @@ provincial_certificate_of_merit = "1.000898"
 """
 
 
-def access(folder: Path, address: str) -> Access:
+def access(folder: Path, url: str) -> PortalConfig:
     password, file = folder / "password", folder / "portal.toml"
     password.write_text("secret\n", "utf-8")
-    file.write_text(FILE.format(address=address, password=password), "utf-8")
-    return Access.read(file, "https://t.vn")
+    file.write_text(FILE.format(address=url, password=password), "utf-8")
+    return PortalConfig.from_file(file, "https://t.vn")
 
 
-async def told(portal: PublicServicePortal, place: int = 0) -> int:
-    """Up to where it is told, until there is nothing more."""
-    while (next_ := await asyncio.to_thread(portal.tell, place)) != place:
-        place = next_
-    return place
+async def report_all(portal: PublicServicePortal, position: int = 0) -> int:
+    """Report progress until nothing is left, and return the position reached."""
+    while (next_ := await asyncio.to_thread(portal.tell, position)) != position:
+        position = next_
+    return position
 
 
-async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(service, caller, tmp_path, monkeypatch):
-    unit, office = await program(caller, UNIT), await program(caller, STANDING)
+async def test_the_portal_is_notified_of_each_move_of_its_own_dossiers_and_of_ours(
+    service, caller, tmp_path, monkeypatch
+):
+    unit, office = await sign_in_client(caller, UNIT), await sign_in_client(caller, STANDING)
     filed = {
         "specversion": "1.0",
         "source": "dichvucong.gov.vn",
@@ -69,18 +71,18 @@ async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(ser
     held = {"cause": "discipline", "reason": "Đang xem xét kỷ luật."}
     await office.do(f"{where}/holds", held)
     small = SmallPortal()
-    async with served(small.app) as address:
-        portal = PublicServicePortal(service.database, access(tmp_path, address))
-        monkeypatch.setattr("suyton.adapters.portal.telling.AGAIN_AFTER", timedelta())
+    async with served(small.app) as url:
+        portal = PublicServicePortal(service.database, access(tmp_path, url))
+        monkeypatch.setattr("suyton.adapters.portal.progress_reporter.RETRY_DELAY", timedelta())
         small.stumbles_over = NUMBER
-        place = await told(portal)
-        assert place == service.database.order.last(), "one that is refused holds up no other"
+        place = await report_all(portal)
+        assert place == service.database.order.assign_and_get_last_position(), "one that is refused holds up no other"
         assert NUMBER not in small.dossiers
-        (waits,) = service.database.untold.all().values()
+        (waits,) = service.database.untold.list_items_by_chain().values()
         assert (waits.chain, waits.reason) == (f"nomination:{case}", "TraCuuHoSo: HTTP 500")
         small.stumbles_over = ""
-        await told(portal, place)
-        assert not service.database.untold.all()
+        await report_all(portal, place)
+        assert not service.database.untold.list_items_by_chain()
         assert small.dossiers[NUMBER]["TrangThaiHoSo"] == "4"
         assert small.dossiers[NUMBER]["MaTTHC"] == "1.000898"
         assert small.dossiers[NUMBER]["ChuHoSo"] == "Sở Công Thương"
@@ -88,18 +90,18 @@ async def test_the_portal_hears_of_each_move_of_its_own_dossiers_and_of_ours(ser
         assert len(ours) == 2
         back = {"reason": "Thiếu số liệu về thiệt hại."}
         await office.do(f"{where}/return", back)
-        await told(portal, place)
+        await report_all(portal, place)
         assert small.dossiers[NUMBER]["TrangThaiHoSo"] == "5"
-    heard = [one for one in small.progress if one["MaHoSo"] == NUMBER]
-    assert [one["TrangThai"] for one in heard] == ["4", "5"]
-    assert "kỷ luật" not in str(heard), "what the office notes on the way is not told"
-    assert back["reason"] not in str(heard)
+    received = [one for one in small.progress if one["MaHoSo"] == NUMBER]
+    assert [one["TrangThai"] for one in received] == ["4", "5"]
+    assert "kỷ luật" not in str(received), "what the office notes on the way is not told"
+    assert back["reason"] not in str(received)
     with pytest.raises(PortalAway):
         await asyncio.to_thread(portal.tell, place)
 
 
 async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(service, caller, tmp_path):
-    small, container, office = (SmallPortal(), service.app.state.container, await program(caller, STANDING))
+    small, container, office = (SmallPortal(), service.app.state.container, await sign_in_client(caller, STANDING))
     # In no bloc, so that none takes its proposals, whatever other tests have begun.
     service.database.organisation.save_unit(Unit("ban-quan-ly", "Ban Quản lý dự án", province_id="bac-kan"))
     small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa")
@@ -109,20 +111,20 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
     small.file("H03-5", "G22.9", *KINDS)
     small.file("H03-6", "G22.1")
     small.dossiers["H03-6"]["TaiLieuNop"] = "?"
-    async with served(small.app) as address:
-        portal = PublicServicePortal(service.database, access(tmp_path, address))
+    async with served(small.app) as url:
+        portal = PublicServicePortal(service.database, access(tmp_path, url))
         # As the service has put it together, but for where the portal is.
-        desk = copy(next(one for one in container.background_tasks if isinstance(one, PortalIntake)))
-        desk._access = access(tmp_path, address)
-        place = service.database.order.last()
+        intake = copy(next(one for one in container.background_tasks if isinstance(one, PortalIntake)))
+        intake._access = access(tmp_path, url)
+        place = service.database.order.assign_and_get_last_position()
         for _ in range(2):
-            await desk.run_once()
-        service.database.order.last()
-        entered = [one.sealed.entry for one in service.database.order.after(place, 99)]
+            await intake.run_once()
+        service.database.order.assign_and_get_last_position()
+        entered = [one.sealed.entry for one in service.database.order.list_entries_after(place, 99)]
         (entry,) = [one for one in entered if one.account_id.startswith(SOURCE)]
         assert (entry.tag, entry.on_behalf_of) == ("unit:nomination:proposed", "so-y-te")
         assert [paper.kind for paper in entry.attachments] == [*KINDS]
-        place = await told(portal, place)
+        place = await report_all(portal, place)
         refused = {one["MaHoSo"]: one["NoiDungXuLy"] for one in small.progress}
         assert "Báo cáo thành tích" in refused["H03-2"]
         assert "chương trình" in refused["H03-3"]
@@ -130,22 +132,22 @@ async def test_a_dossier_filed_at_the_portal_is_proposed_once_answered_or_waits(
         standing = [one["TrangThaiHoSo"] for one in small.dossiers.values()]
         assert standing == ["4", "3", "3", "3", "1", "1"]
         waits = {"H03-5": "unknown, noun: unit, id: G22.9", "H03-6": "ValidationError"}
-        assert desk.waiting == waits
+        assert intake.waiting == waits
 
         case = entry.chain.removeprefix("nomination:")
         await office.do(f"/nominations/{case}/return", {"reason": "Thiếu số liệu."})
-        place = await told(portal, place)
+        place = await report_all(portal, place)
         small.file("H03-1", "G22.1", *KINDS, person="Nguyễn Thị Hoa", content=pdf("more"))
         for _ in range(2):
-            await desk.run_once()
-        await told(portal, place)
+            await intake.run_once()
+        await report_all(portal, place)
     steps = [one["TrangThai"] for one in small.progress if one["MaHoSo"] == "H03-1"]
     assert steps == ["4", "5", "4"]
 
 
-def test_a_fault_in_the_file_is_told_with_its_key(tmp_path):
+def test_an_error_in_the_file_is_reported_with_its_key(tmp_path):
     access(tmp_path, "https://lgsp.example.vn")
     file = tmp_path / "portal.toml"
     file.write_text(file.read_text("utf-8").replace("since = 2020-01-01", "since = 2020"), "utf-8")
     with pytest.raises(DataFileFault, match="since"):
-        Access.read(file, "https://t.vn")
+        PortalConfig.from_file(file, "https://t.vn")

@@ -1,10 +1,10 @@
-"""Files that anyone sends to be checked take a few places of their own, and hold up nobody."""
+"""Public file checks have a few slots of their own, and block no other requests."""
 
 import asyncio
 import threading
 from pathlib import Path
 
-from suyton.adapters.documents.sandbox import AT_ONCE
+from suyton.adapters.documents.sandbox import MAX_CONCURRENT
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.domain.decision.signing import Examination
 from tests.api.callers import API, code
@@ -13,7 +13,7 @@ from tests.api.test_sign_in import someone_at
 FILE = {"file": ("a.pdf", b"%PDF-1.7", "application/pdf")}
 
 
-async def test_of_fifty_files_at_once_few_are_examined_and_the_others_told_to_come_back(without_engine, monkeypatch):
+async def test_of_fifty_files_at_once_few_are_examined_and_the_others_must_retry_later(without_temporal, monkeypatch):
     over, examined = threading.Event(), threading.Semaphore(0)
 
     def slowly(_: SandboxedExaminer, file: Path) -> Examination:
@@ -21,11 +21,11 @@ async def test_of_fifty_files_at_once_few_are_examined_and_the_others_told_to_co
         assert over.wait(60)
         return Examination("", readable=False)
 
-    monkeypatch.setattr(SandboxedExaminer, "examine", slowly)
-    senders = [someone_at(f"198.51.100.{one}", without_engine) for one in range(50)]
+    monkeypatch.setattr(SandboxedExaminer, "examine_signatures", slowly)
+    senders = [someone_at(f"198.51.100.{one}", without_temporal) for one in range(50)]
     sent = [asyncio.create_task(one.post(f"{API}/verify", files=FILE)) for one in senders]
     try:
-        for _ in range(AT_ONCE):
+        for _ in range(MAX_CONCURRENT):
             await asyncio.to_thread(examined.acquire)
         refused = 0
         async with asyncio.timeout(30):
@@ -34,14 +34,14 @@ async def test_of_fifty_files_at_once_few_are_examined_and_the_others_told_to_co
                 assert code(answer) == (503, "checker_busy")
                 assert int(answer.headers["retry-after"]) > 0
                 refused += 1
-                if refused == len(sent) - AT_ONCE:
+                if refused == len(sent) - MAX_CONCURRENT:
                     break
-        page = await without_engine.post("/verify", files=FILE)
+        page = await without_temporal.post("/verify", files=FILE)
         assert page.status_code == 503
         assert int(page.headers["retry-after"]) > 0
-        assert (await without_engine.get("/sign-in")).status_code == 200
+        assert (await without_temporal.get("/sign-in")).status_code == 200
     finally:
         over.set()
     answers = [(await one).status_code for one in sent]
-    assert sorted(answers) == [200] * AT_ONCE + [503] * (50 - AT_ONCE)
-    assert (await without_engine.post("/verify", files=FILE)).status_code == 200
+    assert sorted(answers) == [200] * MAX_CONCURRENT + [503] * (50 - MAX_CONCURRENT)
+    assert (await without_temporal.post("/verify", files=FILE)).status_code == 200

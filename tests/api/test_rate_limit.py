@@ -1,11 +1,11 @@
-"""Who asks too much waits, and whoever else asks does not."""
+"""A caller over the rate limit must wait, and other callers are unaffected."""
 
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from api.errors import ApiFault
-from api.services.rate_limits import REMEMBERED, RateLimit, rate_limit_key
+from api.services.rate_limits import MAX_TRACKED_CALLERS, RateLimit, get_rate_limit_key
 
 
 class Clock:
@@ -17,7 +17,7 @@ class Clock:
 
 def refused_for(limit: RateLimit, address: str) -> int:
     try:
-        limit.take(address)
+        limit.consume_token(address)
     except ApiFault as error:
         return int(error.facts["seconds"]) if error.code == "too_many_requests" else -1
     return 0
@@ -49,9 +49,9 @@ def test_a_long_rest_does_not_gather_more_than_the_burst():
 
 def test_only_so_many_callers_are_remembered():
     limit = RateLimit(1, 1_000.0, Clock())
-    for one in range(REMEMBERED + 500):
+    for one in range(MAX_TRACKED_CALLERS + 500):
         refused_for(limit, f"caller-{one}")
-    assert len(limit._buckets) == REMEMBERED
+    assert len(limit._buckets) == MAX_TRACKED_CALLERS
 
 
 @pytest.mark.parametrize(
@@ -64,12 +64,12 @@ def test_only_so_many_callers_are_remembered():
         ("testclient", "testclient", True),
     ],
 )
-def test_the_addresses_of_one_line_are_one_caller(one, other, same):
-    assert (rate_limit_key(one) == rate_limit_key(other)) is same
+def test_the_addresses_of_one_subnet_are_one_caller(one, other, same):
+    assert (get_rate_limit_key(one) == get_rate_limit_key(other)) is same
 
 
-def test_questions_at_the_same_instant_are_each_counted():
+def test_requests_at_the_same_instant_are_each_counted():
     limit = RateLimit(50, 1_000.0, Clock())
     with ThreadPoolExecutor(8) as pool:
-        heard = list(pool.map(lambda _: refused_for(limit, "a") == 0, range(200)))
-    assert heard.count(True) == 50
+        admitted = list(pool.map(lambda _: refused_for(limit, "a") == 0, range(200)))
+    assert admitted.count(True) == 50

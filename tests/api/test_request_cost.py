@@ -1,6 +1,6 @@
 """What the commonest requests cost the API: SQL statements, and trips to the thread pool.
 
-BEGIN and COMMIT count as statements. Lower a figure when a change saves one.
+BEGIN and COMMIT count as statements. Lower a limit when a change saves one.
 """
 
 from collections import Counter, defaultdict
@@ -11,7 +11,7 @@ from anyio import to_thread
 from sqlalchemy import event
 
 from suyton.adapters.monitoring.logs import request_id
-from tests.api.callers import program
+from tests.api.callers import sign_in_client
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 
@@ -37,8 +37,8 @@ async def service(tmp_path):
 @pytest.fixture
 def cost(service, monkeypatch):
     """Give the statements and the trips of the request that got this answer."""
-    monkeypatch.setattr("suyton.adapters.rules.keeping.SECONDS", 3600)
-    monkeypatch.setattr("api.web.auth.identity.NOTED_EVERY", timedelta(days=1))
+    monkeypatch.setattr("suyton.adapters.rules.archived_rulebooks.CACHE_MAX_AGE_SECONDS", 3600)
+    monkeypatch.setattr("api.web.auth.identity.LAST_USE_UPDATE_INTERVAL", timedelta(days=1))
     counts, run_sync, engine = defaultdict(Counter), to_thread.run_sync, service.database.engine
 
     def count_statement(*_):
@@ -63,7 +63,7 @@ def cost(service, monkeypatch):
 
 @pytest.mark.proof
 async def test_the_commonest_requests_cost_no_more_than_they_did(caller, cost):
-    unit, office = await program(caller, "so-y-te"), await program(caller, "so-noi-vu")
+    unit, office = await sign_in_client(caller, "so-y-te"), await sign_in_client(caller, "so-noi-vu")
     await unit.read("/tasks")
     first_use = await office.ask("/me")
     # The first proposal stores the rules that it names.

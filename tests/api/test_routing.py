@@ -1,4 +1,4 @@
-"""Quick routes answer as FastAPI's own do."""
+"""The fast route lookup gives the same results as FastAPI's own."""
 
 import httpx
 import pytest
@@ -27,7 +27,7 @@ def saying(word: str):
 
 
 @pytest.mark.parametrize("root", ["", "/behind"])
-async def test_every_address_finds_the_route_that_it_would_find_slowly(root):
+async def test_every_path_finds_the_route_that_it_would_find_slowly(root):
     slowly = await answers(APIRoute, root)
     assert {status for status, _ in slowly} == {200, 404, 405}
     assert await answers(QuickRoute, root) == slowly

@@ -8,7 +8,7 @@ import pytest
 from openpyxl import load_workbook
 
 from suyton.domain.units.organisation import BlocYear
-from tests.api.callers import Json, Program, code, fresh_key, in_days, program
+from tests.api.callers import ApiClient, Json, code, fresh_key, in_days, sign_in_client
 from tests.fixtures.service import Service
 from tests.pages.files import saved
 from tests.support.plain_papers import pdf
@@ -30,7 +30,7 @@ async def client(service: Service) -> AsyncIterator[httpx.AsyncClient]:
     year = BlocYear("kinh-te", 2023, LEADER, DEPUTY, (LEADER, DEPUTY, UNIT, OTHER))
     service.database.organisation.save_bloc_year(year)
     async with httpx.AsyncClient(base_url=service.base_url, timeout=30) as client:
-        leader = await program(client, LEADER)
+        leader = await sign_in_client(client, LEADER)
         opening = {"bloc_id": "kinh-te", "year": 2023, "scores_due_at": in_days(5)}
         opened = await leader.act("/rounds", opening, key="open-2023.kinh-te")
         assert opened.status_code == 201, opened.text
@@ -50,7 +50,7 @@ PROOF = pdf("sheets")
 
 
 async def test_a_year_is_scored_by_the_table_from_adoption_to_the_conference(client):
-    leader, unit, other = [await program(client, one) for one in (LEADER, UNIT, OTHER)]
+    leader, unit, other = [await sign_in_client(client, one) for one in (LEADER, UNIT, OTHER)]
     proof = (await unit.upload("minh-chung.pdf", "evidence", PROOF)).json()
     await the_table_is_adopted(leader, unit, proof)
     await the_unit_sends_a_file(unit, other, proof)
@@ -60,7 +60,7 @@ async def test_a_year_is_scored_by_the_table_from_adoption_to_the_conference(cli
     await three_sheets_are_shown(unit, proof)
 
 
-async def the_table_is_adopted(leader: Program, unit: Program, proof: Json) -> None:
+async def the_table_is_adopted(leader: ApiClient, unit: ApiClient, proof: Json) -> None:
     own = {"unit_id": UNIT, "table_version": 1, "lines": sheet(proof)}
     assert code(await unit.act(f"{ROUND}/self-sheets", own)) == (409, "no_score_table")
 
@@ -70,7 +70,7 @@ async def the_table_is_adopted(leader: Program, unit: Program, proof: Json) -> N
     await leader.do_twice(f"{ROUND}/score-table", TABLE)
 
 
-async def the_unit_sends_a_file(unit: Program, other: Program, proof: Json) -> None:
+async def the_unit_sends_a_file(unit: ApiClient, other: ApiClient, proof: Json) -> None:
     where = f"/api/v1{ROUND}/self-sheets/{UNIT}/file"
     taken = await unit.ask(f"{ROUND}/self-sheets/{UNIT}/file")
     assert taken.headers["content-type"].endswith("spreadsheetml.sheet")
@@ -78,7 +78,7 @@ async def the_unit_sends_a_file(unit: Program, other: Program, proof: Json) -> N
     points, evidence = workbook.worksheets
     points["E4"], points["E5"] = 61, "nhiều"
 
-    async def send(person: Program, language: str = "vi", key: str = "") -> httpx.Response:
+    async def send(person: ApiClient, language: str = "vi", key: str = "") -> httpx.Response:
         headers = {"Idempotency-Key": key or fresh_key(), "Accept-Language": language}
         files = {"file": ("phieu.xlsx", saved(workbook))}
         return await unit.client.post(where, files=files, headers=person.headers | headers)
@@ -108,7 +108,7 @@ async def the_unit_sends_a_file(unit: Program, other: Program, proof: Json) -> N
     assert sheet_["lines"][0]["evidence"][0]["sha256"] == proof["sha256"]
 
 
-async def the_unit_scores_itself(unit: Program, other: Program, proof: Json) -> None:
+async def the_unit_scores_itself(unit: ApiClient, other: ApiClient, proof: Json) -> None:
     own = {"unit_id": UNIT, "table_version": 1, "lines": sheet(proof)}
     typed = {"unit_id": UNIT, "score": "99"}
     assert code(await unit.act(f"{ROUND}/self-scores", typed)) == (409, "scored_by_table")
@@ -124,7 +124,7 @@ async def the_unit_scores_itself(unit: Program, other: Program, proof: Json) -> 
     await unit.do(f"{ROUND}/self-sheets", own)
 
 
-async def another_unit_checks(other: Program) -> None:
+async def another_unit_checks(other: ApiClient) -> None:
     check: Json = {"unit_id": UNIT, "by_unit_id": OTHER, "table_version": 1, "lines": sheet(None, "57")}
     bare_check = await other.act(f"{ROUND}/sheet-checks", check)
     assert code(bare_check) == (422, "criterion_unexplained")
@@ -137,7 +137,7 @@ async def another_unit_checks(other: Program) -> None:
     await other.do(f"{ROUND}/sheet-checks", check)
 
 
-async def the_conference_adopts(leader: Program, other: Program) -> None:
+async def the_conference_adopts(leader: ApiClient, other: ApiClient) -> None:
     finals: Json = {"table_version": 1, "finals": [{"unit_id": UNIT}]}
     assert code(await leader.act(f"{ROUND}/sheet-adoption", finals)) == (409, "score_missing")
     assert code(await other.act(f"{ROUND}/sheet-adoption", finals)) == (403, "not_authorised")
@@ -148,7 +148,7 @@ async def the_conference_adopts(leader: Program, other: Program) -> None:
     assert code(late) == (409, "wrong_stage")
 
 
-async def three_sheets_are_shown(unit: Program, proof: Json) -> None:
+async def three_sheets_are_shown(unit: ApiClient, proof: Json) -> None:
     round_ = await unit.read(ROUND)
     line = next(one for one in round_["scores"] if one["unit_id"] == UNIT)
     scores = line["self_score"], line["cross_score"], line["final_score"]
@@ -161,5 +161,5 @@ async def three_sheets_are_shown(unit: Program, proof: Json) -> None:
 
 
 async def test_the_sheets_of_another_bloc_are_as_if_they_did_not_exist(client):
-    stranger = await program(client, "so-y-te")
-    assert code(await stranger.ask(f"{ROUND}/sheets")) == (404, "unknown")
+    outsider = await sign_in_client(client, "so-y-te")
+    assert code(await outsider.ask(f"{ROUND}/sheets")) == (404, "unknown")

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from temporalio.service import RPCError, RPCStatusCode
 
 from api.schemas.examples import NOMINATION
-from api.services.temporal.starts import RECHECK_SECONDS, Starts
+from api.services.temporal.starts import RECHECK_SECONDS, StartOptionsBuilder
 from tests.fixtures.province import rule_packs
 from workflows.base.search_attributes import ALL
 from workflows.messages import NominationCase
@@ -27,14 +27,14 @@ class Visibility:
 
 
 async def attributes(starts):
-    case = NominationCase(NOMINATION, rule_packs().for_year(2023))
-    return (await starts.options(NOMINATION.chain, case))["search_attributes"]
+    case = NominationCase(NOMINATION, rule_packs().select_rulebook_for_year(2023))
+    return (await starts.build_options(NOMINATION.chain, case))["search_attributes"]
 
 
-async def test_missing_attributes_are_asked_for_once_a_minute(monkeypatch):
+async def test_missing_attributes_are_checked_once_a_minute(monkeypatch):
     monkeypatch.setattr("api.services.temporal.starts.monotonic", lambda: 1000)
     server = Visibility(RPCStatusCode.INVALID_ARGUMENT)
-    starts = Starts(server)
+    starts = StartOptionsBuilder(server)
     assert not any(await asyncio.gather(*(attributes(starts) for _ in range(16))))
     server.status = None  # somebody adds them
     assert not await attributes(starts)
@@ -45,7 +45,7 @@ async def test_missing_attributes_are_asked_for_once_a_minute(monkeypatch):
 
 async def test_a_case_starts_without_attributes_when_the_query_fails():
     server = Visibility(RPCStatusCode.RESOURCE_EXHAUSTED)
-    starts = Starts(server)
+    starts = StartOptionsBuilder(server)
     assert not any(await asyncio.gather(*(attributes(starts) for _ in range(16))))
     assert server.asked == 1
     server.status = None

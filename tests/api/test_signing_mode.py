@@ -9,12 +9,12 @@ import httpx
 import pytest
 
 from suyton.adapters.documents.configured import build_document_store
-from suyton.adapters.documents.paperwork import build_paperwork
+from suyton.adapters.documents.paperwork import build_paper_adapters
 from suyton.adapters.email import SmtpMailer
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.certificates import seal_holder_id
-from suyton.domain.letters import MailWish
-from tests.api.callers import MERIT, code, fresh_key, program
+from suyton.domain.email_preferences import EmailPreferences
+from tests.api.callers import MERIT, code, fresh_key, sign_in_client
 from tests.fixtures.province import settle
 from tests.fixtures.service import running, settings_for
 from tests.fixtures.temporal import running_dev_server
@@ -52,7 +52,7 @@ class Province:
         self.api, self.browser, self.drafts = api, browser, []
 
     async def act(self, login, path, body):
-        return await (await program(self.api, login)).act(path, body)
+        return await (await sign_in_client(self.api, login)).act(path, body)
 
     async def do(self, login, path, body):
         for _ in range(100):  # a nomination reaches its next stage a moment after the receipt
@@ -67,23 +67,23 @@ class Province:
         await self.do("quan-tri", MODE, {"signing_mode": mode})
 
     async def draft(self, signer):
-        unit = await program(self.api, "so-y-te")
+        unit = await sign_in_client(self.api, "so-y-te")
         proposal = await unit.sudden_proposal("so-y-te", f"Cứu nạn {fresh_key()}")
         case = await unit.open_case("/nominations", proposal)
         await self.do("so-noi-vu", f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
-        wanted = {"title": "Tặng Bằng khen", "award_id": MERIT, "nomination_ids": [case]}
-        id_ = await self.do("so-noi-vu", "/decisions", wanted | {"signer_id": signer})
+        body = {"title": "Tặng Bằng khen", "award_id": MERIT, "nomination_ids": [case]}
+        id_ = await self.do("so-noi-vu", "/decisions", body | {"signer_id": signer})
         self.drafts.append(f"/decisions/{id_}")
         return self.drafts[-1]
 
     async def sheet(self):
-        clerk = await program(self.api, CLERK)
+        clerk = await sign_in_client(self.api, CLERK)
         scan = (await clerk.upload("scan.pdf", "paper_original", pdf(fresh_key()))).json()
         today = datetime.now(HANOI).date().isoformat()
         return {"number": int(fresh_key()[-5:]) + 1000, "signed_on": today, "scan": scan}
 
     async def listed(self, login, path, draft):
-        every = await (await program(self.api, login)).read_list(path)
+        every = await (await sign_in_client(self.api, login)).read_list(path)
         return [one for one in every if one["subject"] == f"decision:{draft.rpartition('/')[2]}"]
 
     async def tasks(self, login, draft):
@@ -123,32 +123,32 @@ def acts_on(page):
     return {one.value("act") for one in page.forms if "act" in one.fields}
 
 
-async def test_the_set_up_list_asks_for_the_mode_and_on_paper_for_no_certificates(without_engine):
-    home = await open_as(without_engine, "quan-tri", "/tasks")
+async def test_the_set_up_list_asks_for_the_mode_and_on_paper_for_no_certificates(without_temporal):
+    home = await open_as(without_temporal, "quan-tri", "/tasks")
     assert "Hãy chọn ký số, ký trên giấy hay cả hai" in home.text
     certificates = "Chữ ký số của người ký và của cơ quan", "Nơi cấp chứng thư"
     assert all(one in home.text for one in certificates)
-    form = (await open_as(without_engine, "quan-tri", MODE)).form("choose_signing_mode")
-    assert (await send(without_engine, form, {"signing_mode": "paper"})).status_code == 303
-    home = await open_as(without_engine, "quan-tri", "/tasks")
+    form = (await open_as(without_temporal, "quan-tri", MODE)).form("choose_signing_mode")
+    assert (await send(without_temporal, form, {"signing_mode": "paper"})).status_code == 303
+    home = await open_as(without_temporal, "quan-tri", "/tasks")
     assert "Hãy chọn ký số" not in home.text
     assert not any(one in home.text for one in certificates)
-    history = await open_as(without_engine, "quan-tri", "/provinces/bac-kan")
+    history = await open_as(without_temporal, "quan-tri", "/provinces/bac-kan")
     assert "Chọn cách ký quyết định" in history.text
 
 
-async def test_only_the_administrator_chooses_and_until_then_both_ways_work(without_engine, keeper, unit):
-    clerk = await program(without_engine, CLERK)
-    shown = await clerk.read(MODE)
-    assert (shown["signing_mode"], shown["chosen_at"]) == ("both", None)
+async def test_only_the_administrator_chooses_and_until_then_both_ways_work(without_temporal, admin, unit):
+    clerk = await sign_in_client(without_temporal, CLERK)
+    view = await clerk.read(MODE)
+    assert (view["signing_mode"], view["chosen_at"]) == ("both", None)
     assert code(await clerk.act(MODE, {"signing_mode": "paper"})) == (403, "not_authorised")
-    assert (await keeper.act(MODE, {"signing_mode": "fax"})).status_code == 422
+    assert (await admin.act(MODE, {"signing_mode": "fax"})).status_code == 422
     assert (await unit.ask(MODE)).status_code == 404
-    receipt = await keeper.do_twice(MODE, {"signing_mode": "digital"})
+    receipt = await admin.do_twice(MODE, {"signing_mode": "digital"})
     assert receipt["tag"] == "administrator:signing_mode:chosen"
     chosen = await clerk.read(MODE)
     assert chosen["signing_mode"] == "digital"
-    await keeper.do(MODE, {"signing_mode": "digital"})
+    await admin.do(MODE, {"signing_mode": "digital"})
     assert await clerk.read(MODE) == chosen, "choosing it again reopens paper for no draft"
 
 
@@ -162,7 +162,7 @@ async def test_on_paper_the_clerk_prints_and_nobody_signs_digitally(province):
     (notice,) = await province.listed(CLERK, "/notices", draft)
     assert notice["code"] == "decision_to_print"
 
-    signed = await (await program(province.api, CERTIFIED)).hand_in("signed_paper")
+    signed = await (await sign_in_client(province.api, CERTIFIED)).hand_in("signed_paper")
     for path, body in (("signature", {"secret": SECRET}), ("signature", {"document": signed}), ("preparation", {})):
         refused = await province.act(CERTIFIED, f"{draft}/{path}", body)
         assert code(refused) == (409, "signs_on_paper")
@@ -185,12 +185,12 @@ async def test_on_paper_the_clerk_prints_and_nobody_signs_digitally(province):
 
 async def test_the_clerks_e_mail_names_the_draft_to_print_and_its_limit(province, site):
     await province.choose("paper")
-    site.database.letters.choose(MailWish(CLERK, "van-thu@example.vn", "vi", datetime.now(UTC)))
+    site.database.letters.save_preferences(EmailPreferences(CLERK, "van-thu@example.vn", "vi", datetime.now(UTC)))
     await province.draft(CERTIFIED)
     SmtpMailer(site.database).deliver(date(2024, 3, 5))  # a working day
-    (letter,) = site.database.letters.written(CLERK)
-    assert re.search(r"In dự thảo, ghi văn bản đã ký: Tặng Bằng khen, hạn .*\d", letter.text)
-    assert "ký tay, rồi ghi văn bản đã ký" in letter.text
+    (message,) = site.database.letters.list_sent_emails(CLERK)
+    assert re.search(r"In dự thảo, ghi văn bản đã ký: Tặng Bằng khen, hạn .*\d", message.text)
+    assert "ký tay, rồi ghi văn bản đã ký" in message.text
 
 
 async def test_a_digital_province_takes_no_sheet_of_a_new_draft(province):
@@ -278,5 +278,5 @@ async def test_whoever_has_a_key_in_the_service_is_asked_for_its_pin(province):
 def test_the_service_has_the_keys_that_are_in_its_folder(tmp_path):
     (tmp_path / "seal_bac-kan.p12").touch()
     settings = settings_for(tmp_path, signing_keys_dir=tmp_path)
-    has_key = build_paperwork(settings, build_document_store(settings)).has_key
+    has_key = build_paper_adapters(settings, build_document_store(settings)).has_key
     assert (has_key(seal_holder_id("bac-kan")), has_key(CERTIFIED)) == (True, False)

@@ -1,11 +1,11 @@
-"""Whoever is absent is stood in for: in their offices, for that time, and under both names."""
+"""A substitute holds an absent person's offices for that period, and acts under both names."""
 
 from datetime import UTC, datetime, timedelta
 
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.person import midnight
-from tests.api.callers import Json, Program, code, program
+from suyton.domain.person import start_of_day
+from tests.api.callers import ApiClient, Json, code, sign_in_client
 
 TODAY = datetime.now(UTC).astimezone(HANOI).date()
 AWAY = {
@@ -22,12 +22,12 @@ MOVEMENT = {
 }
 
 
-async def offices(person: Program) -> list[Json]:
+async def offices(person: ApiClient) -> list[Json]:
     return (await person.read("/me"))["appointments"]
 
 
-async def test_a_substitute_acts_under_both_names_until_the_other_is_back(without_engine, office, auditor, keeper):
-    other = await program(without_engine, "so-y-te")
+async def test_a_substitute_acts_under_both_names_until_the_other_is_back(without_temporal, office, auditor, admin):
+    other = await sign_in_client(without_temporal, "so-y-te")
     assert code(await other.act("/movements", MOVEMENT)) == (403, "not_authorised")
     await office.do("/people/so-noi-vu/absences", AWAY)
 
@@ -41,31 +41,31 @@ async def test_a_substitute_acts_under_both_names_until_the_other_is_back(withou
     assert code(await other.act("/movements", again)) == (403, "not_authorised")
 
 
-async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(without_engine, keeper):
+async def test_nobody_gains_what_the_absent_person_lacks_or_must_do_alone(without_temporal, admin):
     for alone in ("chu-tich", "pho-chu-tich", "uy-vien-06", "kiem-toan"):
-        refused = await keeper.act(f"/people/{alone}/absences", AWAY)
+        refused = await admin.act(f"/people/{alone}/absences", AWAY)
         assert code(refused) == (409, "nothing_to_pass_on"), alone
-    await keeper.do("/people/van-thu/absences", AWAY)
-    other = await program(without_engine, "so-y-te")
+    await admin.do("/people/van-thu/absences", AWAY)
+    other = await sign_in_client(without_temporal, "so-y-te")
     lent = {"role": "records_clerk", "scope_id": "bac-kan", "in_place_of": "van-thu"}
     assert any(lent.items() <= one.items() for one in await offices(other))
 
     handed_on = AWAY | {"substitute": "ban-dan-toc"}
     await other.do("/people/so-y-te/absences", handed_on)
-    third = await offices(await program(without_engine, "ban-dan-toc"))
+    third = await offices(await sign_in_client(without_temporal, "ban-dan-toc"))
     assert "records_clerk" not in {one["role"] for one in third}, "what is lent is not lent on"
 
     leaves = {"office": "records_clerk/bac-kan", "reason": "Chuyển công tác"}
-    await keeper.do("/people/van-thu/relief", leaves)
+    await admin.do("/people/van-thu/relief", leaves)
     assert "records_clerk" not in {one["role"] for one in await offices(other)}
 
 
-async def test_only_oneself_and_the_administrator_enter_an_absence(without_engine, keeper):
-    stranger = await program(without_engine, "ban-dan-toc")
-    refused = await stranger.act("/people/van-thu/absences", AWAY | {"substitute": "ban-dan-toc"})
+async def test_only_oneself_and_the_administrator_enter_an_absence(without_temporal, admin):
+    other_user = await sign_in_client(without_temporal, "ban-dan-toc")
+    refused = await other_user.act("/people/van-thu/absences", AWAY | {"substitute": "ban-dan-toc"})
     assert code(refused) == (404, "unknown"), "nobody learns who signs in by which name"
     for unfit in ("van-thu", "nobody"):
-        refused = await keeper.act("/people/van-thu/absences", AWAY | {"substitute": unfit})
+        refused = await admin.act("/people/van-thu/absences", AWAY | {"substitute": unfit})
         assert code(refused) == (422, "substitute_unfit")
 
 
@@ -74,15 +74,15 @@ def days(first: int, last: int) -> Json:
 
 
 def is_clerk(database, account_id: str, *days_ahead: int) -> list[bool]:
-    actor = database.accounts.actor(account_id)
-    moments = (max(midnight(TODAY + timedelta(one)), datetime.now(UTC)) for one in days_ahead)
+    actor = database.accounts.get_actor(account_id)
+    moments = (max(start_of_day(TODAY + timedelta(one)), datetime.now(UTC)) for one in days_ahead)
     return [actor.holds(Role.RECORDS_CLERK, "bac-kan", at) for at in moments]
 
 
-async def test_the_administrator_cannot_name_themselves_as_a_substitute(keeper):
-    refused = await keeper.act("/people/van-thu/absences", AWAY | {"substitute": "quan-tri"})
+async def test_the_administrator_cannot_name_themselves_as_a_substitute(admin):
+    refused = await admin.act("/people/van-thu/absences", AWAY | {"substitute": "quan-tri"})
     assert code(refused) == (403, "own_substitute")
-    assert {one["role"] for one in await offices(keeper)} == {"administrator"}
+    assert {one["role"] for one in await offices(admin)} == {"administrator"}
 
 
 async def test_nobody_names_the_administrator_as_their_substitute(office):
@@ -90,9 +90,9 @@ async def test_nobody_names_the_administrator_as_their_substitute(office):
     assert code(refused) == (422, "substitute_unfit")
 
 
-async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts(without_engine, keeper, office):
-    await keeper.do_twice("/people/so-noi-vu/absences", AWAY)
-    other = await program(without_engine, "so-y-te")
+async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts(without_temporal, admin, office):
+    await admin.do_twice("/people/so-noi-vu/absences", AWAY)
+    other = await sign_in_client(without_temporal, "so-y-te")
     assert [one["code"] for one in await other.read_list("/notices")] == ["named_substitute"]
     for name in ("Chuyển đổi số", "Cải cách hành chính"):
         await other.do("/movements", MOVEMENT | {"name": name}, 201)
@@ -100,53 +100,53 @@ async def test_the_absent_person_is_notified_of_the_substitute_and_of_their_acts
     assert notices == ["acted_in_your_place", "substitute_named"]
 
 
-async def test_only_overlapping_absences_replace_each_other(keeper, sqlite_database):
-    await keeper.do("/people/van-thu/absences", AWAY | days(0, 5))
-    await keeper.do("/people/van-thu/absences", AWAY | days(40, 45))
+async def test_only_overlapping_absences_replace_each_other(admin, sqlite_database):
+    await admin.do("/people/van-thu/absences", AWAY | days(0, 5))
+    await admin.do("/people/van-thu/absences", AWAY | days(40, 45))
     assert is_clerk(sqlite_database, "so-y-te", 0, 5, 6, 40) == [True, True, False, True]
 
-    await keeper.do("/people/van-thu/absences", AWAY | days(3, 8) | {"substitute": "ban-dan-toc"})
-    await keeper.do("/people/van-thu/absences", AWAY | days(42, 47))
+    await admin.do("/people/van-thu/absences", AWAY | days(3, 8) | {"substitute": "ban-dan-toc"})
+    await admin.do("/people/van-thu/absences", AWAY | days(42, 47))
     assert is_clerk(sqlite_database, "so-y-te", 2, 3, 40, 47) == [True, False, False, True]
 
-    await keeper.do("/people/van-thu/absences/end", {})
+    await admin.do("/people/van-thu/absences/end", {})
     assert is_clerk(sqlite_database, "so-y-te", 0, 47) == [False, True]
-    await keeper.do("/people/van-thu/absences/end", {})
+    await admin.do("/people/van-thu/absences/end", {})
     assert is_clerk(sqlite_database, "so-y-te", 47) == [False]
-    assert list(sqlite_database.records.broken_links()) == []
+    assert list(sqlite_database.records.find_broken_audit_links()) == []
 
 
-async def test_a_substitute_who_is_away_too_is_refused(keeper):
-    await keeper.do("/people/so-y-te/absences", AWAY | days(2, 4) | {"substitute": "ban-dan-toc"})
-    assert code(await keeper.act("/people/van-thu/absences", AWAY)) == (409, "substitute_away")
-    await keeper.do("/people/van-thu/absences", AWAY | days(0, 1))
+async def test_a_substitute_who_is_absent_too_is_refused(admin):
+    await admin.do("/people/so-y-te/absences", AWAY | days(2, 4) | {"substitute": "ban-dan-toc"})
+    assert code(await admin.act("/people/van-thu/absences", AWAY)) == (409, "substitute_away")
+    await admin.do("/people/van-thu/absences", AWAY | days(0, 1))
 
 
-async def test_roles_and_successors_follow_a_last_day_that_is_moved_or_called_off(keeper, sqlite_database):
+async def test_roles_and_successors_follow_a_last_day_that_is_moved_or_called_off(admin, sqlite_database):
     clerk, unit = "records_clerk/bac-kan", "unit_officer/ban-dan-toc"
-    await keeper.do("/people", {"login": "lan", "name": "Lan", "office": clerk} | days(0, 30), 201)
-    await keeper.do("/people/lan/offices", {"office": unit, "begins_on": f"{TODAY}"})
+    await admin.do("/people", {"login": "lan", "name": "Lan", "office": clerk} | days(0, 30), 201)
+    await admin.do("/people/lan/offices", {"office": unit, "begins_on": f"{TODAY}"})
     successors = [{"office": one, "account_id": "so-y-te"} for one in (clerk, unit)]
 
     def leaves(days_ahead: int) -> Json:
         return {"reason": "Nghỉ hưu", "last_day": f"{TODAY + timedelta(days_ahead)}"}
 
-    await keeper.do_twice("/people/lan/dismissal", leaves(3) | {"successors": successors})
-    await keeper.do_twice("/people/lan/dismissal", leaves(20))
+    await admin.do_twice("/people/lan/dismissal", leaves(3) | {"successors": successors})
+    await admin.do_twice("/people/lan/dismissal", leaves(20))
     assert is_clerk(sqlite_database, "lan", 20, 21) == [True, False]
     assert is_clerk(sqlite_database, "so-y-te", 20, 21) == [False, True]
 
-    await keeper.do_twice("/people/lan/return", {"reason": "Ở lại"})
+    await admin.do_twice("/people/lan/return", {"reason": "Ở lại"})
     assert is_clerk(sqlite_database, "lan", 30, 31) == [True, False], "its own end stays"
     assert is_clerk(sqlite_database, "so-y-te", 21) == [False]
-    assert list(sqlite_database.records.broken_links()) == []
+    assert list(sqlite_database.records.find_broken_audit_links()) == []
 
 
-async def test_a_chairman_who_stays_does_not_regain_a_role_given_to_another(keeper, sqlite_database):
+async def test_a_chairman_who_stays_does_not_regain_a_role_given_to_another(admin, sqlite_database):
     why = {"reason": "Nghỉ hưu"}
-    await keeper.do("/people/chu-tich/dismissal", why | {"last_day": f"{TODAY + timedelta(3)}"})
-    await keeper.do("/people/pho-chu-tich/offices", {"office": "chairman/bac-kan"} | days(4, 90))
-    await keeper.do("/people/chu-tich/return", why)
-    at = midnight(TODAY + timedelta(5))
-    held = sqlite_database.accounts.holders({Role.CHAIRMAN}, "bac-kan", at)
+    await admin.do("/people/chu-tich/dismissal", why | {"last_day": f"{TODAY + timedelta(3)}"})
+    await admin.do("/people/pho-chu-tich/offices", {"office": "chairman/bac-kan"} | days(4, 90))
+    await admin.do("/people/chu-tich/return", why)
+    at = start_of_day(TODAY + timedelta(5))
+    held = sqlite_database.accounts.list_role_holders({Role.CHAIRMAN}, "bac-kan", at)
     assert [account.id for account, _ in held] == ["pho-chu-tich"]

@@ -1,4 +1,4 @@
-"""A list asks the database as often for thirty rows as for one."""
+"""A list runs as many SQL statements for thirty rows as for one."""
 
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
@@ -30,15 +30,15 @@ MOST = 24
 
 def judged(step: Step[CaseT]) -> Step[CaseT]:
     """By a pack that is there; the samples name one that is gone."""
-    pack = rule_packs().for_year(2023)
+    pack = rule_packs().select_rulebook_for_year(2023)
     pack_of = {"pack_id": pack.pack_id, "pack_sha256": pack.pack_sha256}
     known = {name: value for name, value in pack_of.items() if hasattr(step.state, name)}
     return replace(step, state=replace(step.state, **known))
 
 
 def add_cases(database: Database, numbers: range) -> None:
-    """For each number a case at each station that a list shows, a sitting, a decision."""
-    register = database.register
+    """For each number, add a case at each listed stage, a sitting and a decision."""
+    repository = database.register
     for number in numbers:
         appraised, council, signing = (
             judged(samples.at_stage(stage, f"so-{number}-{stage.value}"))
@@ -49,18 +49,18 @@ def add_cases(database: Database, numbers: range) -> None:
             )
         )
         for one in (appraised, council, signing):
-            register.record_nomination(one)
-        register.record_sitting(judged(samples.convened((council.state,), f"s-{number}")))
-        register.record_decision(samples.drafted((signing.state,), f"d-{number}"))
+            repository.record_nomination(one)
+        repository.record_sitting(judged(samples.convened((council.state,), f"s-{number}")))
+        repository.record_decision(samples.drafted((signing.state,), f"d-{number}"))
 
 
 @pytest.mark.parametrize("login", LISTS)
 async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(sqlite_database, tmp_path, login, monkeypatch):
     # A province's own rules are read anew after some seconds, which a busy machine takes here.
-    monkeypatch.setattr("suyton.adapters.rules.keeping.SECONDS", 3600)
+    monkeypatch.setattr("suyton.adapters.rules.archived_rulebooks.CACHE_MAX_AGE_SECONDS", 3600)
     settle(sqlite_database)
     now = datetime.now(UTC)
-    secret, _ = sqlite_database.credentials.open_session(login, now, now + timedelta(hours=1))
+    secret, _ = sqlite_database.credentials.create_session(login, now, now + timedelta(hours=1))
     app = await build_app(sqlite_database, tmp_path)
     counts: dict[str, list[int]] = {}
     async with visit(app, cookies={SESSION_COOKIE: secret}) as caller:
@@ -70,9 +70,9 @@ async def test_a_list_of_thirty_takes_no_more_statements_than_one_of_one(sqlite_
                 with sent_to(sqlite_database.engine) as sent:
                     assert (await caller.get(path)).status_code == 200, path
                 if login != "so-y-te":  # a unit's bloc is looked up by itself
-                    asked = [one for one in sent if "FROM provinces" in one or "JOIN provinces" in one]
+                    requests = [one for one in sent if "FROM provinces" in one or "JOIN provinces" in one]
                     # What one province says of its papers is read whenever a paper is drawn.
-                    assert sum("own_papers" not in one for one in asked) == 1, path
+                    assert sum("own_papers" not in one for one in requests) == 1, path
                 counts.setdefault(path, []).append(len(sent))
     assert {path: many for path, (few, many) in counts.items() if many > few} == {}
     assert max(many for _, many in counts.values()) <= MOST, counts

@@ -1,8 +1,8 @@
-"""Facts through the API: who may say, confirm and read them, and what cannot be said."""
+"""Facts through the API: who may declare, confirm and read them, and what is invalid."""
 
 import pytest
 
-from tests.api.callers import Json, code, fresh_key, program
+from tests.api.callers import Json, code, fresh_key, sign_in_client
 
 UNIT = "/subjects/ban-dan-toc"
 RATING: Json = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
@@ -20,21 +20,21 @@ async def test_a_unit_declares_and_the_standing_body_confirms_each_once(unit, of
     facts = (await unit.read(UNIT))["facts"]
     (fact,) = [one for one in facts if one not in before]
     assert (fact["standing"], fact["content"]["level"]) == ("declared", "excellent")
-    address = f"{UNIT}/facts/{fact['id']}"
-    assert code(await unit.act(f"{address}/confirm", {})) == (403, "not_authorised")
-    confirmed = await office.act(f"{address}/confirm", {})
+    path = f"{UNIT}/facts/{fact['id']}"
+    assert code(await unit.act(f"{path}/confirm", {})) == (403, "not_authorised")
+    confirmed = await office.act(f"{path}/confirm", {})
     assert confirmed.json()["stage"] == "confirmed"
-    assert code(await office.act(f"{address}/confirm", {})) == (409, "wrong_stage")
-    assert code(await office.act(f"{address}/strike", {"reason": " "})) == (422, "reason_missing")
-    struck = await office.act(f"{address}/strike", {"reason": "Nhầm năm"})
+    assert code(await office.act(f"{path}/confirm", {})) == (409, "wrong_stage")
+    assert code(await office.act(f"{path}/strike", {"reason": " "})) == (422, "reason_missing")
+    struck = await office.act(f"{path}/strike", {"reason": "Nhầm năm"})
     assert struck.json()["stage"] == "struck"
 
 
 async def test_only_the_standing_body_closes_a_year_and_only_once(unit, office):
-    address = f"{UNIT}/years/2019/close"
-    assert code(await unit.act(address, {})) == (403, "not_authorised")
-    assert (await office.act(address, {})).json()["stage"] == "year_closed"
-    assert code(await office.act(address, {})) == (409, "wrong_stage")
+    path = f"{UNIT}/years/2019/close"
+    assert code(await unit.act(path, {})) == (403, "not_authorised")
+    assert (await office.act(path, {})).json()["stage"] == "year_closed"
+    assert code(await office.act(path, {})) == (409, "wrong_stage")
     assert code(await office.act(f"{UNIT}/years/1800/close", {})) == (422, "fact_invalid")
     assert code(await office.act(f"{UNIT}/years/{10**25}/close", {})) == (422, "unrecordable")
 
@@ -52,18 +52,18 @@ IMPOSSIBLE: dict[str, Json] = {
 
 
 @pytest.mark.parametrize("field", IMPOSSIBLE)
-async def test_what_cannot_be_said_is_refused_by_its_field(unit, field):
+async def test_an_invalid_fact_is_refused_by_its_field(unit, field):
     refused = await unit.act(f"{UNIT}/facts", IMPOSSIBLE[field])
     assert code(refused) == (422, "fact_invalid")
     assert refused.json()["facts"]["field"] == field
 
 
-async def test_nobody_speaks_for_another_unit_or_reads_its_record(without_engine):
+async def test_nobody_speaks_for_another_unit_or_reads_its_record(without_temporal):
     for login in ("so-y-te", "truong-khoi", "quan-tri"):
-        stranger = await program(without_engine, login)
-        assert code(await stranger.act(f"{UNIT}/facts", RATING)) == (404, "unknown"), login
-        assert code(await stranger.ask(UNIT)) == (404, "unknown"), login
-        assert code(await stranger.ask("/subjects", unit_id="ban-dan-toc")) == (404, "unknown")
+        outsider = await sign_in_client(without_temporal, login)
+        assert code(await outsider.act(f"{UNIT}/facts", RATING)) == (404, "unknown"), login
+        assert code(await outsider.ask(UNIT)) == (404, "unknown"), login
+        assert code(await outsider.ask("/subjects", unit_id="ban-dan-toc")) == (404, "unknown")
 
 
 async def test_a_subject_a_fact_and_a_paper_must_be_there(office):

@@ -1,4 +1,4 @@
-"""An administrator subscribes another system, as programs see it."""
+"""An administrator subscribes another system to events, through the API."""
 
 from datetime import UTC, datetime
 
@@ -9,61 +9,63 @@ from tests.fixtures.province import PASSWORD
 WANTED = {"name": "Phần mềm văn thư", "address": "https://vanthu.example.vn/suyton"}
 
 
-async def test_administrators_alone_keep_subscriptions(without_engine, auditor, keeper, sqlite_database):
+async def test_administrators_alone_manage_subscriptions(without_temporal, auditor, admin, sqlite_database):
     assert code(await auditor.act("/subscriptions", WANTED)) == (403, "not_authorised")
     for address in ("vanthu.example.vn", "ftp://vanthu.example.vn", "https://a:b@vanthu.example.vn"):
-        refused = await keeper.act("/subscriptions", {**WANTED, "address": address})
+        refused = await admin.act("/subscriptions", {**WANTED, "address": address})
         assert code(refused) == (422, "address_unfit")
 
-    refused = await keeper.act("/subscriptions", {**WANTED, "types": ["unit:nomination:proposd"]})
+    refused = await admin.act("/subscriptions", {**WANTED, "types": ["unit:nomination:proposd"]})
     assert code(refused) == (422, "event_type_unknown"), "it would never hear anything"
 
     key = fresh_key()
-    begun = await keeper.act("/subscriptions", WANTED, key=key)
+    begun = await admin.act("/subscriptions", WANTED, key=key)
     assert begun.status_code == 201, begun.text
-    assert (await keeper.act("/subscriptions", WANTED, key=key)).json() == begun.json()
+    assert (await admin.act("/subscriptions", WANTED, key=key)).json() == begun.json()
     here = begun.headers["location"].removeprefix("/api/v1")
-    (shown,) = await keeper.read_list("/subscriptions")
-    assert await keeper.read(here) == shown
-    assert shown["stage"] == "unproved"
-    assert "whsk_" not in str(shown), "what signs never leaves the service"
-    (secret,) = await keeper.read_list(f"{here}/secrets")
+    (listed,) = await admin.read_list("/subscriptions")
+    assert await admin.read(here) == listed
+    assert listed["stage"] == "unproved"
+    assert "whsk_" not in str(listed), "what signs never leaves the service"
+    (secret,) = await admin.read_list(f"{here}/secrets")
     assert secret.startswith("whsec_")
-    assert secret not in str(shown), "whoever may only read learns no secret"
-    await without_engine.post("/sign-in", data={"login": "quan-tri", "password": PASSWORD})
-    page = await without_engine.get(here)
+    assert secret not in str(listed), "whoever may only read learns no secret"
+    await without_temporal.post("/sign-in", data={"login": "quan-tri", "password": PASSWORD})
+    page = await without_temporal.get(here)
     assert secret in page.text, page.text
-    without_engine.cookies.clear()
+    without_temporal.cookies.clear()
     for path in (here, f"{here}/unsent", f"{here}/secrets"):
         assert code(await auditor.ask(path)) == (404, "unknown")
     assert code(await auditor.act(f"{here}/key", {})) == (404, "unknown")
 
-    await keeper.do(f"{here}/key", {})
-    assert (await keeper.read(here))["keys"][1:] == shown["keys"]
-    ended = await keeper.act(f"{here}/end", {"reason": "Ngừng dùng"})
+    await admin.do(f"{here}/key", {})
+    assert (await admin.read(here))["keys"][1:] == listed["keys"]
+    ended = await admin.act(f"{here}/end", {"reason": "Ngừng dùng"})
     assert ended.json()["stage"] == "ended"
-    assert list(sqlite_database.records.broken_links()) == []
+    assert list(sqlite_database.records.find_broken_audit_links()) == []
 
 
-async def test_what_has_not_arrived_is_searched_and_sent_again(keeper, sqlite_database):
+async def test_what_has_not_arrived_is_searched_and_sent_again(admin, sqlite_database):
     now = datetime.now(UTC)
-    begun = (await keeper.act("/subscriptions", WANTED)).json()
+    begun = (await admin.act("/subscriptions", WANTED)).json()
     id_ = begun["chain"].partition(":")[2]
-    here, kept = f"/subscriptions/{id_}", sqlite_database.subscriptions
+    here, subscription_store = f"/subscriptions/{id_}", sqlite_database.subscriptions
     lost = OrderedEntry(7, "unit:nomination:proposed", now, "nomination:x")
     for _ in range(10):
-        kept.record_failed_delivery(id_, lost, "500", now)
-    kept.queue_behind_earlier(id_, OrderedEntry(8, "unit:nomination:withdrawn", now, "nomination:x"), now)
+        subscription_store.record_failed_delivery(id_, lost, "500", now)
+    subscription_store.queue_behind_failed_event(
+        id_, OrderedEntry(8, "unit:nomination:withdrawn", now, "nomination:x"), now
+    )
 
-    found = await keeper.read_list(f"{here}/unsent", case="nomination:x")
+    found = await admin.read_list(f"{here}/unsent", case="nomination:x")
     assert [(one["place"], one["answer"], one["tries"]) for one in found] == [(7, "500", 10), (8, "", 0)]
     assert found[0]["due_at"] is None
-    (task,) = await keeper.read_list("/tasks")
+    (task,) = await admin.read_list("/tasks")
     assert (task["act"], task["subject"]) == ("send_again", begun["chain"])
 
-    await keeper.do(f"{here}/unsent/retry", {})
-    (again,) = await keeper.read_list(f"{here}/unsent", tag="unit:nomination:proposed")
+    await admin.do(f"{here}/unsent/retry", {})
+    (again,) = await admin.read_list(f"{here}/unsent", tag="unit:nomination:proposed")
     assert again["due_at"] is not None
-    assert await keeper.read_list("/tasks") == []
-    due = kept.due(id_, datetime.now(UTC))
+    assert await admin.read_list("/tasks") == []
+    due = subscription_store.list_events_due_for_retry(id_, datetime.now(UTC))
     assert [one.place for one in due] == [0, 7], "the next of the case waits behind the first"

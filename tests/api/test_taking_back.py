@@ -1,4 +1,4 @@
-"""A wrong click is taken back where its receipt stands, for one case or for many."""
+"""A wrong click is undone from its receipt, for one case or for many."""
 
 import httpx
 
@@ -10,13 +10,13 @@ from tests.pages.signing_in import sign_in
 
 
 def stage_of(service: Service, case: str) -> str:
-    return service.database.records.nomination(case).stage
+    return service.database.records.get_nomination(case).stage
 
 
-async def send_return(caller: httpx.AsyncClient, case: str, said: Json) -> httpx.Response:
-    """Return a case by the form on its page; the page that follows, with the receipt."""
+async def send_return(caller: httpx.AsyncClient, case: str, typed: Json) -> httpx.Response:
+    """Return a case through its page's form, and give the next page with the receipt."""
     form = (await open_page(caller, f"/nominations/{case}")).form("return_for_supplement")
-    return await caller.post(form.action, data=form.fields | said, follow_redirects=True)
+    return await caller.post(form.action, data=form.fields | typed, follow_redirects=True)
 
 
 async def test_the_receipt_of_a_wrong_return_takes_it_back(caller, service):
@@ -55,7 +55,7 @@ async def test_what_one_wrote_last_is_chosen_instead_of_typed(caller, service):
     assert "Thiếu chữ ký" in page.form("return_for_supplement").text  # offered to be chosen
     await send_return(caller, second, {"reason": "", "reason.phrase": "Thiếu chữ ký"})
     for case in (first, second):
-        assert service.database.records.nomination(case).reason == "Thiếu chữ ký"
+        assert service.database.records.get_nomination(case).reason == "Thiếu chữ ký"
 
 
 async def test_a_wrong_act_is_found_among_the_last_ones_and_undone_there(caller, service):

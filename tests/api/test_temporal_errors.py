@@ -1,4 +1,4 @@
-"""Temporal's faults are told apart by their status, whatever words the server chooses."""
+"""Temporal's errors are distinguished by their status, whatever their message."""
 
 import pytest
 from temporalio.service import RPCError, RPCStatusCode

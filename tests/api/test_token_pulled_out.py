@@ -1,4 +1,4 @@
-"""A token that is pulled out, or a wrong PIN, over HTTP: told apart, and nothing has happened."""
+"""An unplugged token and a wrong PIN give different errors over HTTP, and change nothing."""
 
 from collections.abc import AsyncIterator
 from dataclasses import dataclass, replace
@@ -9,23 +9,23 @@ import pytest
 from temporalio.testing import WorkflowEnvironment
 
 from api.app import create_app
-from suyton.adapters.documents.paperwork import build_paperwork
+from suyton.adapters.documents.paperwork import build_paper_adapters
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence.database import Database
 from suyton.domain.decision.certificates import BoundCertificate, seal_holder_id
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import StoreFull
-from tests.api.callers import Json, Program, code, fresh_key, program
+from tests.api.callers import ApiClient, Json, code, fresh_key, sign_in_client
 from tests.fixtures.offices import office_on
 from tests.fixtures.province import rule_packs, settle
 from tests.fixtures.service import settings_for
 from tests.support.in_process import visit
 from tests.support.not_run import needs_softhsm
 from tests.support.people import ADMINISTRATOR, LONG_AGO
-from tests.support.pki import Authority, lay_trust
+from tests.support.pki import Authority, write_trust
 from tests.support.softhsm import PIN, SoftTokens
-from tests.workflows.test_real_papers import laid_before_the_signer
+from tests.workflows.test_real_papers import submit_for_signature
 
 pytestmark = needs_softhsm
 
@@ -43,7 +43,7 @@ class Counter:
 
     @property
     def now(self) -> Decision:
-        return self.database.records.decision(self.decision_id)
+        return self.database.records.get_decision(self.decision_id)
 
     @property
     def stands(self) -> tuple[DecisionStage, str]:
@@ -51,15 +51,15 @@ class Counter:
         return self.now.stage, self.now.number
 
     @property
-    def book(self) -> list[str]:
-        """What was done with the decision."""
-        chain = self.database.records.chain(f"decision:{self.decision_id}")
-        return [sealed.entry.tag for sealed in chain]
+    def audit_tags(self) -> list[str]:
+        """The tags of the decision's audit entries."""
+        chain = self.database.records.list_chain_entries(f"decision:{self.decision_id}")
+        return [hashed.entry.tag for hashed in chain]
 
-    async def act(self, who: Program, act: str, secret: str, key: str) -> httpx.Response:
+    async def act(self, who: ApiClient, act: str, secret: str, key: str) -> httpx.Response:
         return await who.act(f"/decisions/{self.decision_id}/{act}", {"secret": secret}, key=key)
 
-    async def do(self, who: Program, act: str, key: str) -> Json:
+    async def do(self, who: ApiClient, act: str, key: str) -> Json:
         return await who.do(f"/decisions/{self.decision_id}/{act}", {"secret": PIN}, key=key)
 
 
@@ -71,9 +71,9 @@ async def counter(
     keys, trust = tmp_path / "keys", tmp_path / "trust"
     _plug_in(tokens, sqlite_database, keys, trust)
     settings = replace(settings_for(tmp_path), signing_keys_dir=keys, trust_dir=trust)
-    paperwork = build_paperwork(settings, FolderStore(tmp_path / "documents", 5))
+    paperwork = build_paper_adapters(settings, FolderStore(tmp_path / "documents", 5))
     async with office_on(dev_server, sqlite_database, paperwork=paperwork) as office:
-        decision = await laid_before_the_signer(office)
+        decision = await submit_for_signature(office)
         app = create_app(
             settings, database=sqlite_database, paperwork=paperwork, rulebooks=rule_packs(), client=office.client
         )
@@ -84,7 +84,7 @@ async def counter(
 def _plug_in(tokens: SoftTokens, database: Database, keys: Path, trust: Path) -> None:
     """A token for the signer and one for the seal, their certificates bound and trusted."""
     authority = Authority.root("CA thử nghiệm")
-    lay_trust(trust, authority)
+    write_trust(trust, authority)
     keys.mkdir()
     for holder in (SIGNER, SEAL):
         label = holder.replace(":", "_")
@@ -97,9 +97,9 @@ def _plug_in(tokens: SoftTokens, database: Database, keys: Path, trust: Path) ->
         database.certificates.bind(bound, ADMINISTRATOR, f"token:{holder}", LONG_AGO)
 
 
-async def refused_twice(counter: Counter, who: Program, act: str, key: str) -> None:
-    """Without its token, then with a wrong PIN; the decision and its book are as before."""
-    before = counter.now, counter.book
+async def refused_twice(counter: Counter, who: ApiClient, act: str, key: str) -> None:
+    """Try without the token, then with a wrong PIN; decision and audit log must not change."""
+    before = counter.now, counter.audit_tags
     counter.tokens.pull_out()
     try:
         absent = await counter.act(who, act, PIN, key)
@@ -109,7 +109,7 @@ async def refused_twice(counter: Counter, who: Program, act: str, key: str) -> N
     wrong = await counter.act(who, act, "000000", key)
     assert code(wrong) == (422, "wrong_secret")
     assert PIN not in absent.text + wrong.text
-    assert (counter.now, counter.book) == before
+    assert (counter.now, counter.audit_tags) == before
 
 
 def _no_room(*_: object) -> DocumentReference:
@@ -117,7 +117,7 @@ def _no_room(*_: object) -> DocumentReference:
 
 
 async def test_a_key_out_of_reach_signs_nothing_and_spends_no_number(counter, monkeypatch):
-    signer, clerk = [await program(counter.client, login) for login in (SIGNER, "van-thu")]
+    signer, clerk = [await sign_in_client(counter.client, login) for login in (SIGNER, "van-thu")]
     # The paper is drawn once, so that what is compared is signing alone.
     await signer.do(f"/decisions/{counter.decision_id}/preparation", {})
 

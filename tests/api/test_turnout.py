@@ -1,4 +1,4 @@
-"""The relay of turnout: at least once, the latest count, and no paper lost while Temporal is away."""
+"""The turnout relay sends the latest count at least once, and survives a Temporal outage."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
@@ -20,24 +20,22 @@ from workflows.messages import VotersLeft
 class Outbox:
     words: list[TurnoutUpdate]
 
-    def pending(self, limit: int) -> tuple[TurnoutUpdate, ...]:
+    def list_pending_updates(self, limit: int) -> tuple[TurnoutUpdate, ...]:
         return tuple(self.words[:limit])
 
-    def sent(self, ids: Sequence[int]) -> None:
+    def delete_sent_updates(self, ids: Sequence[int]) -> None:
         self.words = [word for word in self.words if word.id not in ids]
 
 
 @dataclass
-class Engine:
-    """Stands where the Temporal client stands."""
-
+class FakeTemporal:
     status: RPCStatusCode | None = None
     told: list[tuple[str, int]] = field(default_factory=list)
     asked: list[str] = field(default_factory=list)
     """Of which cases it was asked whether they are over by right."""
     _workflow: str = ""
 
-    def get_workflow_handle(self, workflow_id: str) -> "Engine":
+    def get_workflow_handle(self, workflow_id: str) -> "FakeTemporal":
         self._workflow = workflow_id
         return self
 
@@ -52,36 +50,36 @@ class Engine:
         return False
 
 
-def relay(outbox: Outbox, engine: Engine) -> TurnoutRelay:
-    return TurnoutRelay(cast(TurnoutOutbox, outbox), cast(Client, engine), engine.restart_if_lost)
+def relay(outbox: Outbox, temporal: FakeTemporal) -> TurnoutRelay:
+    return TurnoutRelay(cast(TurnoutOutbox, outbox), cast(Client, temporal), temporal.restart_if_lost)
 
 
 def word(number: int, ballot: str, papers: int) -> TurnoutUpdate:
     return TurnoutUpdate(number, f"round:{ballot}", Turnout(ballot, papers, 10))
 
 
-async def test_each_ballots_workflow_hears_the_latest_count():
+async def test_each_ballots_workflow_receives_the_latest_count():
     outbox = Outbox([word(1, "a", 1), word(2, "b", 1), word(3, "a", 2)])
-    engine = Engine()
-    assert await relay(outbox, engine).tell() == 3
-    assert sorted(engine.told) == [("round:a", 2), ("round:b", 1)]
+    temporal = FakeTemporal()
+    assert await relay(outbox, temporal).send_outbox_batch() == 3
+    assert sorted(temporal.told) == [("round:a", 2), ("round:b", 1)]
     assert outbox.words == []
 
 
-async def test_words_stay_in_the_outbox_while_temporal_is_away():
+async def test_updates_stay_in_the_outbox_while_temporal_is_unavailable():
     outbox = Outbox([word(1, "a", 1)])
-    engine = Engine(RPCStatusCode.UNAVAILABLE)
+    temporal = FakeTemporal(RPCStatusCode.UNAVAILABLE)
     with pytest.raises(RPCError):
-        await relay(outbox, engine).tell()
+        await relay(outbox, temporal).send_outbox_batch()
     assert len(outbox.words) == 1
-    engine.status = None
-    await relay(outbox, engine).tell()
-    assert (engine.told, outbox.words) == ([("round:a", 1)], [])
+    temporal.status = None
+    await relay(outbox, temporal).send_outbox_batch()
+    assert (temporal.told, outbox.words) == ([("round:a", 1)], [])
 
 
 @dataclass
 class Members:
-    """Stands where the register stands: whom each sitting awaits in vain."""
+    """A fake repository of the members who have left each sitting that awaits them."""
 
     left: dict[str, tuple[str, ...]]
 
@@ -89,7 +87,7 @@ class Members:
         return self.left
 
 
-async def test_a_sitting_hears_once_who_has_left_and_who_is_back():
+async def test_a_sitting_is_signalled_once_who_has_left_and_who_is_back():
     members, heard = Members({"sitting:s": ("uv-1",)}), []
 
     class Sitting:
@@ -101,14 +99,14 @@ async def test_a_sitting_hears_once_who_has_left_and_who_is_back():
 
     watch = DepartureWatch(cast(RegisterQueries, members), cast(Client, Sitting()))
     for _ in range(2):
-        await watch.look(datetime.now(UTC))
+        await watch.signal_departed_voters(datetime.now(UTC))
     members.left = {}
-    await watch.look(datetime.now(UTC))
+    await watch.signal_departed_voters(datetime.now(UTC))
     assert heard == [("voters_left", ("uv-1",)), ("voters_left", ())]
 
 
-async def test_a_workflow_that_has_gone_needs_no_word():
+async def test_a_workflow_that_has_gone_needs_no_update():
     outbox = Outbox([word(1, "a", 1)])
-    engine = Engine(RPCStatusCode.NOT_FOUND)
-    await relay(outbox, engine).tell()
-    assert (outbox.words, engine.asked) == ([], ["round:a"])
+    temporal = FakeTemporal(RPCStatusCode.NOT_FOUND)
+    await relay(outbox, temporal).send_outbox_batch()
+    assert (outbox.words, temporal.asked) == ([], ["round:a"])

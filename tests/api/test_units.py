@@ -1,4 +1,4 @@
-"""Units over time, and who leads a bloc in a year, as programs see them."""
+"""Units over time, and who leads a bloc in a year, through the API."""
 
 from datetime import UTC, date, datetime, timedelta
 
@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.openings import YearWithScores
 from suyton.domain.units.organisation import UnitEnding
-from tests.api.callers import MERIT, Program, code, fresh_key, in_days, program
+from tests.api.callers import MERIT, ApiClient, code, fresh_key, in_days, sign_in_client
 from tests.api.caught import caught
 from tests.fixtures.province import settle
 
@@ -24,22 +24,22 @@ LEADERS = {"leader_unit_id": "so-lao-dong", "deputy_unit_id": "so-van-hoa"}
 STRANGERS = {"ban-dan-toc", "truong-khoi", "pho-khoi", "thu-ky", "chu-tich", "pho-chu-tich", "quan-tri"}
 
 
-async def proposal(person: Program, **changed: str) -> dict[str, object]:
-    wanted = {"unit_id": "ban-dan-toc", "award_id": MERIT, "year": TODAY.year}
-    return {**wanted, "dossier": await person.dossier(), **changed}
+async def proposal(person: ApiClient, **changed: str) -> dict[str, object]:
+    body = {"unit_id": "ban-dan-toc", "award_id": MERIT, "year": TODAY.year}
+    return {**body, "dossier": await person.dossier(), **changed}
 
 
-async def test_a_mistyped_name_is_mended_without_a_decision(office, keeper, sqlite_database):
-    address, mended = "/units/so-y-te/spelling", {"name": "Sở Y tế tỉnh", "short_name": "SYT"}
-    assert (await keeper.act(address, mended)).is_success
+async def test_a_mistyped_name_is_fixed_without_a_decision(office, admin, sqlite_database):
+    path, corrected = "/units/so-y-te/spelling", {"name": "Sở Y tế tỉnh", "short_name": "SYT"}
+    assert (await admin.act(path, corrected)).is_success
     assert (await office.act("/units/so-y-te/names", NAME)).is_success
     taken = {"name": "Ban Dân tộc"}
-    assert code(await keeper.act(address, taken)) == (409, "name_taken")
-    assert (await keeper.act(address, {"name": "Sở Y tế và Dân số"})).is_success
-    unit = sqlite_database.records.unit_histories().of("so-y-te")
+    assert code(await admin.act(path, taken)) == (409, "name_taken")
+    assert (await admin.act(path, {"name": "Sở Y tế và Dân số"})).is_success
+    unit = sqlite_database.records.get_unit_histories().get_history("so-y-te")
     before = date.fromisoformat(NAME["valid_from"]) - timedelta(days=1)
     assert [unit.name_on(before), unit.name_on(TODAY)] == ["Sở Y tế tỉnh", "Sở Y tế và Dân số"]
-    assert list(sqlite_database.records.broken_links()) == []
+    assert list(sqlite_database.records.find_broken_audit_links()) == []
 
 
 @pytest.mark.parametrize("renamed_before", [False, True])
@@ -49,9 +49,9 @@ async def test_mending_todays_name_leaves_one_that_is_to_come(office, sqlite_dat
         await office.do(f"{here}/names", NAME, 201)
     await office.do(f"{here}/names", NAME | {"name": "Sở ngày mai", "valid_from": f"{ahead}"}, 201)
     await office.do(f"{here}/spelling", {"name": "Sở hôm nay"})
-    unit = sqlite_database.records.unit_histories().of("so-y-te")
+    unit = sqlite_database.records.get_unit_histories().get_history("so-y-te")
     assert (unit.name_on(TODAY), unit.name_on(ahead)) == ("Sở hôm nay", "Sở ngày mai")
-    assert list(sqlite_database.records.broken_links()) == []
+    assert list(sqlite_database.records.find_broken_audit_links()) == []
 
 
 @pytest.mark.parametrize(
@@ -63,9 +63,9 @@ async def test_mending_todays_name_leaves_one_that_is_to_come(office, sqlite_dat
         ("/blocs/vhxh/years/2025/leaders", LEADERS, STRANGERS - {"quan-tri"}),
     ],
 )
-async def test_only_the_standing_body_enters_a_change_and_each_once(without_engine, office, address, body, strangers):
+async def test_only_the_standing_body_enters_a_change_and_each_once(without_temporal, office, address, body, strangers):
     for login in sorted(strangers):
-        person = await program(without_engine, login)
+        person = await sign_in_client(without_temporal, login)
         assert code(await person.act(address, body)) == (403, "not_authorised"), login
     key = fresh_key()
     entered = await office.act(address, body, key=key)
@@ -79,9 +79,9 @@ async def test_a_renamed_unit_is_shown_under_the_name_of_the_day_with_all_its_na
     ahead = (TODAY + timedelta(days=9)).isoformat()
     later = {**NAME, "name": "Sở của ngày mai", "valid_from": ahead}
     await office.act("/units/ban-dan-toc/names", later)
-    shown = await office.read("/units/ban-dan-toc")
-    assert (shown["name"], shown["founding_name"]) == ("Sở Dân tộc và Tôn giáo", "Ban Dân tộc")
-    assert [one["name"] for one in shown["names"]] == [NAME["name"], "Sở của ngày mai"]
+    view = await office.read("/units/ban-dan-toc")
+    assert (view["name"], view["founding_name"]) == ("Sở Dân tộc và Tôn giáo", "Ban Dân tộc")
+    assert [one["name"] for one in view["names"]] == [NAME["name"], "Sở của ngày mai"]
     listed = {one["id"]: one["name"] for one in await office.read_list("/units")}
     assert listed["ban-dan-toc"] == "Sở Dân tộc và Tôn giáo"
 
@@ -103,11 +103,11 @@ async def test_changes_that_cannot_be_are_refused_by_name(office):
     assert code(await office.act("/units/cao-dang/merger", into_ended)) == (409, "unit_merged")
 
 
-async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(without_engine, office):
+async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(without_temporal, office):
     await office.act("/units/ban-dan-toc/merger", MERGER)
     await office.act("/units/cao-dang/dissolution", DISSOLUTION)
-    merged = await program(without_engine, "ban-dan-toc")
-    dissolved = await program(without_engine, "cao-dang")
+    merged = await sign_in_client(without_temporal, "ban-dan-toc")
+    dissolved = await sign_in_client(without_temporal, "cao-dang")
     sudden = {"kind": "sudden", "achievement": "Bão lũ", "ground_id": "collective_sudden"}
     refused = await merged.act("/nominations", await proposal(merged, **sudden))
     assert code(refused) == (409, "unit_merged")
@@ -116,29 +116,29 @@ async def test_an_ended_unit_proposes_nothing_new_and_is_told_who_carries_on(wit
     assert code(await dissolved.act("/nominations", ended)) == (409, "unit_dissolved")
 
 
-async def test_a_years_round_is_opened_by_that_years_leaders_alone(without_engine, office):
-    last = await program(without_engine, "truong-khoi")
-    this = await program(without_engine, "pho-khoi")
-    wanted = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(9)}
-    assert code(await last.act("/rounds", wanted)) == (403, "not_authorised")
+async def test_a_years_round_is_opened_by_that_years_leaders_alone(without_temporal, office):
+    last = await sign_in_client(without_temporal, "truong-khoi")
+    this = await sign_in_client(without_temporal, "pho-khoi")
+    body = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(9)}
+    assert code(await last.act("/rounds", body)) == (403, "not_authorised")
     # Whoever may do it gets as far as the engine, which is away here.
-    assert code(await this.act("/rounds", wanted)) == (503, "engine_away")
+    assert code(await this.act("/rounds", body)) == (503, "engine_away")
     rotated = {"leader_unit_id": "so-giao-duc", "deputy_unit_id": "so-y-te"}
     await office.act("/blocs/vhxh/years/2024/leaders", rotated)
-    assert code(await this.act("/rounds", wanted)) == (403, "not_authorised")
-    assert code(await last.act("/rounds", wanted)) == (503, "engine_away")
+    assert code(await this.act("/rounds", body)) == (403, "not_authorised")
+    assert code(await last.act("/rounds", body)) == (503, "engine_away")
 
 
 async def test_the_next_year_takes_over_the_members_that_still_are(office):
     await office.act("/units/cao-dang/dissolution", DISSOLUTION)
-    address = "/blocs/vhxh/years/2025/leaders"
+    path = "/blocs/vhxh/years/2025/leaders"
     alike = {"leader_unit_id": "so-y-te", "deputy_unit_id": "so-y-te"}
-    assert code(await office.act(address, alike)) == (422, "leaders_alike")
+    assert code(await office.act(path, alike)) == (422, "leaders_alike")
     ended = {"leader_unit_id": "so-y-te", "deputy_unit_id": "cao-dang"}
-    assert code(await office.act(address, ended)) == (409, "unit_dissolved")
+    assert code(await office.act(path, ended)) == (409, "unit_dissolved")
     foreign = {"leader_unit_id": "so-y-te", "deputy_unit_id": "so-tai-chinh"}
-    assert code(await office.act(address, foreign)) == (422, "not_a_member")
-    await office.do(address, LEADERS)
+    assert code(await office.act(path, foreign)) == (422, "not_a_member")
+    await office.do(path, LEADERS)
     years = {one["year"]: one for one in (await office.read("/blocs/vhxh"))["years"]}
     assert years[2025]["leader_unit_id"] == "so-lao-dong"
     assert "cao-dang" not in years[2025]["member_unit_ids"]
@@ -147,16 +147,16 @@ async def test_the_next_year_takes_over_the_members_that_still_are(office):
 
 async def test_a_round_opens_over_the_members_that_still_are_under_their_names_of_today(sqlite_database):
     settle(sqlite_database)
-    office = sqlite_database.accounts.actor("so-noi-vu")
+    office = sqlite_database.accounts.get_actor("so-noi-vu")
     now = datetime.now(UTC)
     ending = UnitEnding(TODAY - timedelta(days=1), "9/QĐ-UBND")
-    sqlite_database.units.end("so-cong-thuong", ending, office, "end", now)
+    sqlite_database.units.merge_or_dissolve("so-cong-thuong", ending, office, "end", now)
     ahead = UnitEnding(TODAY + timedelta(days=9), "10/QĐ-UBND")
-    sqlite_database.units.end("so-xay-dung", ahead, office, "end", now)
-    engine, openings = caught(sqlite_database)
-    leader = sqlite_database.accounts.actor("so-tai-chinh")
-    await openings.open(leader, "k1", YearWithScores("kinh-te", 2024, now + timedelta(days=9)))
-    assert [line.unit_name for line in engine.case.round.scores] == [
+    sqlite_database.units.merge_or_dissolve("so-xay-dung", ahead, office, "end", now)
+    temporal, openings = caught(sqlite_database)
+    leader = sqlite_database.accounts.get_actor("so-tai-chinh")
+    await openings.open_case(leader, "k1", YearWithScores("kinh-te", 2024, now + timedelta(days=9)))
+    assert [line.unit_name for line in temporal.case.round.scores] == [
         "Sở Tài chính",
         "Sở Xây dựng",
         "Sở Nông nghiệp và Môi trường",

@@ -18,9 +18,9 @@ NAMED = [
 ]  # fmt: skip
 
 
-async def test_a_name_that_no_paper_can_show_is_refused_wherever_it_is_entered(office, keeper):
+async def test_a_name_that_no_paper_can_show_is_refused_wherever_it_is_entered(office, admin):
     for number, (login, path, body) in enumerate(NAMED):
-        caller = office if login == "so-noi-vu" else keeper
+        caller = office if login == "so-noi-vu" else admin
         for typed, refusal in (
             ("Ban 😀", "sign_unprintable"),
             ("Ban\r\nMới", "name_has_line_break"),
@@ -35,11 +35,11 @@ async def test_a_name_that_no_paper_can_show_is_refused_wherever_it_is_entered(o
 
 
 @pytest.mark.parametrize("holder", ["pho-chu-tich", "seal:bac-kan"])
-async def test_a_picture_that_cannot_be_drawn_is_refused(keeper, holder):
+async def test_a_picture_that_cannot_be_rendered_is_refused(admin, holder):
     async def use(content):
-        uploaded = await keeper.upload("ky.png", "signature_picture", content)
-        wanted = {"holder": holder, "picture": uploaded.json()}
-        return await keeper.act("/provinces/bac-kan/pictures", wanted)
+        uploaded = await admin.upload("ky.png", "signature_picture", content)
+        body = {"holder": holder, "picture": uploaded.json()}
+        return await admin.act("/provinces/bac-kan/pictures", body)
 
     for content, refusal in BAD_PICTURES:
         assert code(await use(content)) == (422, refusal)

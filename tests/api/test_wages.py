@@ -7,7 +7,7 @@ import httpx
 import pytest
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import MERIT, Json, Program, code, fresh_key, program
+from tests.api.callers import MERIT, ApiClient, Json, code, fresh_key, sign_in_client
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.files import text_of
@@ -32,15 +32,15 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as client,
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
     ):
-        keeper, office = await program(client, "quan-tri"), await program(client, "so-noi-vu")
-        signer, clerk = await program(client, "chu-tich"), await program(client, "van-thu")
+        keeper, office = await sign_in_client(client, "quan-tri"), await sign_in_client(client, "so-noi-vu")
+        signer, clerk = await sign_in_client(client, "chu-tich"), await sign_in_client(client, "van-thu")
         await enter_wage(keeper, "2530000")
-        cases = await propose(await program(client, "so-y-te"))
+        cases = await propose(await sign_in_client(client, "so-y-te"))
         for case in cases:
             await settled(office, f"/nominations/{case}/appraisal", {"remark": "Đủ hồ sơ"})
-        wanted = {"title": "Tặng Bằng khen", "award_id": MERIT, "signer_id": "chu-tich"}
-        laid = await settled(office, "/decisions", wanted | {"nomination_ids": cases}, 201)
-        draft = "/decisions/" + laid.json()["chain"].removeprefix("decision:")
+        body = {"title": "Tặng Bằng khen", "award_id": MERIT, "signer_id": "chu-tich"}
+        submitted = await settled(office, "/decisions", body | {"nomination_ids": cases}, 201)
+        draft = "/decisions/" + submitted.json()["chain"].removeprefix("decision:")
 
         await sign_in(browser, "chu-tich")
         await settled(signer, f"{draft}/preparation", {})
@@ -66,12 +66,12 @@ async def test_a_mixed_list_is_paid_by_the_wage_of_the_day_until_they_are_signed
         paid = await office.read(draft)
         assert paid["total_vnd"] == 43_330_000
         table = await office.ask(f"{draft}/drawn/money_table")
-        told = text_of(table.content)
+        table_text = text_of(table.content)
         for sum_vnd in ("8.250.000", "4.130.000", "6.190.000", "43.330.000", "2.750.000"):
-            assert sum_vnd in told
+            assert sum_vnd in table_text
 
 
-async def settled(person: Program, path: str, body: Json, status: int = 200) -> httpx.Response:
+async def settled(person: ApiClient, path: str, body: Json, status: int = 200) -> httpx.Response:
     """The answer to an act, which is sent again as long as its result is still being recorded."""
     key = fresh_key()
     for _ in range(60):
@@ -93,7 +93,7 @@ async def note_read(browser: httpx.AsyncClient, decision_id: str, form: FormRead
     assert noted.status_code == 303, noted.text
 
 
-async def enter_wage(keeper: Program, vnd: str) -> None:
+async def enter_wage(keeper: ApiClient, vnd: str) -> None:
     today = datetime.now(HANOI).date()
     wage: Json = {
         "rule": "money.base_wage",
@@ -105,12 +105,12 @@ async def enter_wage(keeper: Program, vnd: str) -> None:
     await keeper.ask("/rules")  # pages ask for the rules now and then; this has them asked now
 
 
-async def propose(unit: Program) -> list[str]:
+async def propose(unit: ApiClient) -> list[str]:
     """Everyone of the list, each for a deed of their own."""
     dossier = [await unit.hand_in(one) for one in PAPERS]
     cases = []
     for number, kind in enumerate(KINDS):
-        wanted = {
+        body = {
             "award_id": MERIT,
             "kind": "sudden",
             "subject_kind": kind,
@@ -119,6 +119,6 @@ async def propose(unit: Program) -> list[str]:
             "summary": "Cứu hộ trong lũ.",
             "dossier": dossier,
         }
-        answer = await settled(unit, "/nominations", wanted, 201)
+        answer = await settled(unit, "/nominations", body, 201)
         cases.append(answer.json()["chain"].removeprefix("nomination:"))
     return cases

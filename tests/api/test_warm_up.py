@@ -1,4 +1,4 @@
-"""The first visitor of a page finds it compiled."""
+"""Templates are compiled before a page's first visitor arrives."""
 
 from dataclasses import replace
 
@@ -6,13 +6,13 @@ import httpx
 from jinja2 import DictLoader, Environment, FileSystemLoader
 
 from api.app import warm_up
-from api.web.templating import TEMPLATES, CompiledTemplates, build_environment
+from api.web.templating import TEMPLATES, CompiledTemplates, get_jinja_environment
 from tests.support.in_process import build_app
 
 
 async def test_no_template_is_read_once_the_application_is_warm(sqlite_database, tmp_path):
     app = await build_app(sqlite_database, tmp_path)
-    environment = build_environment().overlay()
+    environment = get_jinja_environment().overlay()
     app.state.container = replace(app.state.container, environment=environment)
     environment.loader = FileSystemLoader(TEMPLATES)
     await warm_up(app)
@@ -21,11 +21,11 @@ async def test_no_template_is_read_once_the_application_is_warm(sqlite_database,
         assert (await visitor.get("http://pages.test/sign-in")).status_code == 200
 
 
-def test_a_template_is_compiled_anew_when_it_changed_or_nothing_can_be_kept(tmp_path):
+def test_a_template_is_compiled_again_when_it_changed_or_nothing_can_be_cached(tmp_path):
     def render(source, folder):
-        kept = CompiledTemplates()
-        kept.directory = folder
-        environment = Environment(loader=DictLoader({"page": source}), bytecode_cache=kept)
+        cache = CompiledTemplates()
+        cache.directory = folder
+        environment = Environment(loader=DictLoader({"page": source}), bytecode_cache=cache)
         return environment.get_template("page").render()
 
     assert [render(said, tmp_path) for said in ("một", "một", "hai")] == ["một", "một", "hai"]

@@ -11,7 +11,7 @@ from pypdfium2 import PdfDocument
 from suyton.__main__ import run
 from suyton.cli.terminal import Terminal
 from suyton.domain.calendar import HANOI
-from tests.api.callers import MERIT, Program, program
+from tests.api.callers import MERIT, ApiClient, sign_in_client
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 from tests.support.plain_papers import pdf
@@ -28,14 +28,14 @@ class Paper:
     id: str
     nomination: str
     entry: dict
-    clerk: Program
+    clerk: ApiClient
     clerk_name: str
 
     async def correct(self, records, **right):
         body = self.entry | right | {"scan": None, "reason": "Ghi nhầm"}
         await self.clerk.do(f"/decisions/{self.id}/paper-original/correction", body)
         number = f"{body['number']}/QĐ-UBND"
-        await until(lambda: records.nomination(self.nomination).decision_number == number)
+        await until(lambda: records.get_nomination(self.nomination).decision_number == number)
 
 
 @pytest.fixture
@@ -44,19 +44,19 @@ def records(service):
 
 
 async def enter_paper(caller, service, unit_id, name):
-    unit, office = await program(caller, unit_id), await program(caller, "so-noi-vu")
+    unit, office = await sign_in_client(caller, unit_id), await sign_in_client(caller, "so-noi-vu")
     person = {"subject_kind": "individual", "occupation": "worker", "subject_name": name}
     proposal = await unit.sudden_proposal(unit_id, f"Cứu người ({name})") | person
     case = await unit.open_case("/nominations", proposal)
     await office.do(f"/nominations/{case}/appraisal", {"remark": "Đã đối chiếu"})
     draft = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": "pho-chu-tich"}
     id_ = await office.open_case("/decisions", draft | {"nomination_ids": [case]})
-    clerk = await program(caller, "van-thu")
+    clerk = await sign_in_client(caller, "van-thu")
     scan = (await clerk.upload("quet.pdf", "paper_original", pdf(id_))).json()
     entry = {"number": next(NUMBERS), "signed_on": f"{datetime.now(HANOI):%Y-%m-%d}", "scan": scan}
     await clerk.do(f"/decisions/{id_}/paper-original", entry)
-    await until(lambda: service.database.records.nomination(case).stage == "awarded")
-    return Paper(id_, case, entry, clerk, service.database.accounts.account("van-thu").name)
+    await until(lambda: service.database.records.get_nomination(case).stage == "awarded")
+    return Paper(id_, case, entry, clerk, service.database.accounts.get_account("van-thu").name)
 
 
 async def ask(caller, question):
@@ -67,7 +67,7 @@ async def ask(caller, question):
     return read_page(answer).words, read_page(html).words
 
 
-async def test_the_auditor_is_told_the_signer_and_who_entered_the_paper(caller, service):
+async def test_the_auditor_sees_the_signer_and_who_entered_the_paper(caller, service):
     paper = await enter_paper(caller, service, "so-y-te", "Giàng A Sử")
     number, clerk = f"{paper.entry['number']}/QĐ-UBND", paper.clerk_name
     await sign_in(caller, "kiem-toan")
@@ -88,8 +88,8 @@ async def test_the_auditor_is_told_the_signer_and_who_entered_the_paper(caller, 
     issued, _ = await ask(caller, f"Ai ban hành {number}?")
     assert issued.startswith(f"{clerk} ban hành")
     assert CHAIRMAN not in issued
-    for address in ("/history?act=signed", "/history.csv?act=signed", f"/decisions/{paper.id}/history"):
-        assert f"{SIGNER} ký thay Chủ tịch; người ghi: {clerk}" in (await caller.get(address)).text
+    for path in ("/history?act=signed", "/history.csv?act=signed", f"/decisions/{paper.id}/history"):
+        assert f"{SIGNER} ký thay Chủ tịch; người ghi: {clerk}" in (await caller.get(path)).text
     await sign_in(caller, "van-thu")
     assert f"{SIGNER} ký thay Chủ tịch; người ghi" in (await open_page(caller, "/recent")).text
 
@@ -117,9 +117,9 @@ async def test_after_a_correction_the_corrected_signer_is_named_once(caller, ser
 async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(caller, service, records):
     paper = await enter_paper(caller, service, "so-xay-dung", "Bàn Văn Lộc")
     here, question = f"/decisions/{paper.id}/paper-original", "Ai ký cho Bàn Văn Lộc"
-    signer = await program(caller, "pho-chu-tich")
+    signer = await sign_in_client(caller, "pho-chu-tich")
     await signer.do(f"{here}/annulment", {"reason": "Tôi chưa ký"})
-    await until(lambda: records.nomination(paper.nomination).stage == "in_signing")
+    await until(lambda: records.get_nomination(paper.nomination).stage == "in_signing")
     await sign_in(caller, "kiem-toan")
     assert (await ask(caller, question))[0] == "Không có ai ký"
     assert (await ask(caller, f"Ai ký {paper.entry['number']}/QĐ-UBND"))[0] == "Không có ai ký"
@@ -134,10 +134,10 @@ async def test_an_annulled_entry_is_no_signature_and_a_new_entry_is(caller, serv
     assert SIGNER not in answer
 
 
-async def test_programs_find_signatures_by_their_signer(caller, service, records):
+async def test_api_clients_find_signatures_by_their_signer(caller, service, records):
     paper = await enter_paper(caller, service, "bao-hiem", "Hà Văn Tú")
     await paper.correct(records, number=paper.entry["number"] + 1, signer_id="chu-tich")
-    auditor, chain = await program(caller, "kiem-toan"), f"decision:{paper.id}"
+    auditor, chain = await sign_in_client(caller, "kiem-toan"), f"decision:{paper.id}"
     *_, first, second = await auditor.read_list("/history", chain=chain)
     assert first["entry"]["account_id"] == second["entry"]["account_id"] == "van-thu"
     assert (first["signature"]["name"], first["signature"]["status"]) == (SIGNER, "corrected")
@@ -154,22 +154,22 @@ async def test_programs_find_signatures_by_their_signer(caller, service, records
         assert await auditor.read_list("/history", chain=chain, signer_id=signer) == signed
     lines = await auditor.read_list(f"/nominations/{paper.nomination}/history")
     assert [one["caused_by"]["account_id"] for one in lines[-2:]] == ["chu-tich"] * 2
-    said = Terminal("en").format_signature(second["signature"])
-    assert said == f"Signed by {CHAIRMAN}; entered by {paper.clerk_name}"
+    formatted = Terminal("en").format_signature(second["signature"])
+    assert formatted == f"Signed by {CHAIRMAN}; entered by {paper.clerk_name}"
 
 
 async def test_events_and_the_case_file_name_the_signer(caller, service, tmp_path, capsys):
     paper = await enter_paper(caller, service, "so-lao-dong", "Nông Thị Huệ")
-    auditor = await program(caller, "kiem-toan")
-    wanted = {"case": f"decision:{paper.id}", "type": "clerk:decision:issued_on_paper", "wait": 20}
-    (event,) = (await auditor.read("/events", **wanted))["items"]
+    auditor = await sign_in_client(caller, "kiem-toan")
+    params = {"case": f"decision:{paper.id}", "type": "clerk:decision:issued_on_paper", "wait": 20}
+    (event,) = (await auditor.read("/events", **params))["items"]
     assert (await auditor.read(f"/events/{event['place']}"))["signature"]["name"] == SIGNER
 
     file = tmp_path / "case.zip"
     file.write_bytes((await auditor.ask(f"/decisions/{paper.id}/case-file")).content)
-    with ZipFile(file) as parts:
-        (name,) = [one for one in parts.namelist() if one.endswith(".pdf") and "quet" not in one]
-        pages = PdfDocument(parts.read(name))
+    with ZipFile(file) as archive:
+        (name,) = [one for one in archive.namelist() if one.endswith(".pdf") and "quet" not in one]
+        pages = PdfDocument(archive.read(name))
     text = " ".join(" ".join(one.get_textpage().get_text_range() for one in pages).split())
     assert f"{SIGNER} ký thay Chủ tịch; người ghi: {paper.clerk_name}" in text
     assert run(["verify", "case", str(file), "--lang", "vi"]) == 0
@@ -177,7 +177,7 @@ async def test_events_and_the_case_file_name_the_signer(caller, service, tmp_pat
 
 
 async def test_an_officials_name_means_the_nominee_after_for(caller, service):
-    clerk = service.database.accounts.account("van-thu").name
+    clerk = service.database.accounts.get_account("van-thu").name
     await enter_paper(caller, service, "so-giao-duc", clerk)
     await sign_in(caller, "kiem-toan")
     assert (await ask(caller, f"Ai ký cho bà {clerk}?"))[0].startswith(f"{SIGNER} ký")

@@ -1,4 +1,4 @@
-"""Guesses at a signing key are few, also many at once, and nobody waits for another's."""
+"""PIN guesses at a signing key are limited, even concurrent ones, and block no other user."""
 
 import asyncio
 from collections import Counter
@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from api.services.acts.signing import WRONG_SECRETS, SigningActs
+from api.services.acts.signing import MAX_WRONG_SECRETS, SigningActs
 from suyton.adapters.persistence.database import Database
 from suyton.domain.errors import DomainError
 from tests.fixtures.province import settle
@@ -31,7 +31,7 @@ async def tried(signing: SigningActs, person: str, secret: str, times: int) -> C
 
     async def once() -> str:
         try:
-            await signing.check_ready(person, SEAL, secret, datetime.now(UTC))
+            await signing.check_key_usable(person, SEAL, secret, datetime.now(UTC))
         except DomainError as refusal:
             return refusal.code
         return "opened"
@@ -41,13 +41,13 @@ async def tried(signing: SigningActs, person: str, secret: str, times: int) -> C
 
 async def test_of_many_wrong_pins_at_once_only_some_reach_the_key(signing, caplog):
     caplog.set_level("INFO")
-    heard = await tried(signing, "van-thu", "0000", 30)
-    assert heard == {"wrong_secret": WRONG_SECRETS, "key_resting": 30 - WRONG_SECRETS}
+    outcomes = await tried(signing, "van-thu", "0000", 30)
+    assert outcomes == {"wrong_secret": MAX_WRONG_SECRETS, "key_resting": 30 - MAX_WRONG_SECRETS}
     assert await tried(signing, "van-thu", SECRET, 1) == {"key_resting": 1}
     assert await tried(signing, "van-thu-2", SECRET, 1) == {"opened": 1}
     logged = [vars(one) for one in caplog.records if one.message == "key.refused"]
-    assert [(one["account"], one["key"]) for one in logged] == [("van-thu", SEAL)] * WRONG_SECRETS
+    assert [(one["account"], one["key"]) for one in logged] == [("van-thu", SEAL)] * MAX_WRONG_SECRETS
 
 
-async def test_right_pins_at_the_same_instant_are_all_heard(signing):
+async def test_right_pins_at_the_same_instant_are_all_accepted(signing):
     assert await tried(signing, "van-thu", SECRET, 20) == {"opened": 20}

@@ -1,4 +1,4 @@
-"""Lists everything that an act still lacks, and the file to write it in."""
+"""An act is defined once, as a request class. These tests name whatever else it needs."""
 
 import inspect
 import re
@@ -13,12 +13,12 @@ from pydantic import ValidationError
 
 from api.routes.act_endpoints import build_body_model
 from suyton.domain.nomination.requests import OnNomination
-from suyton.domain.request import Request, kinds, list_input_fields, name_of
+from suyton.domain.request import Request, get_request_name, map_field_kinds, map_input_field_types
 from suyton.wording import LANGUAGES, Wording
 from tests.architecture.wire_fields import MUST_BE_GIVEN, list_required_fields
 from tests.domain import cases
 from tests.domain.authority_table import TABLES
-from tests.domain.nouns import NOUNS
+from tests.domain.case_types import CASE_TYPES
 from tests.factories.act_samples import (
     ALL_REQUESTS,
     FINAL_ACTS,
@@ -50,11 +50,11 @@ def path_of(kind: type) -> str:
 
 
 def full_name(kind: Kind) -> str:
-    return f"{kind.procedure.noun}.{name_of(kind)}"
+    return f"{kind.procedure.noun}.{get_request_name(kind)}"
 
 
 def act_name(kind: Kind) -> str:
-    return kind.act.value if "act" in vars(kind) else name_of(kind)
+    return kind.act.value if "act" in vars(kind) else get_request_name(kind)
 
 
 def list_rows(kind: Kind) -> list[Any]:
@@ -83,7 +83,7 @@ def check_class(kind: Kind) -> Iterator[str]:
 
 def check_procedure(kind: Kind) -> Iterator[str]:
     noun, act = kind.procedure.noun, act_name(kind)
-    acts = NOUNS[noun].acts
+    acts = CASE_TYPES[noun].acts
     if not list_rows(kind):
         yield f'{path_of(acts)}: a member "{act}" of `{acts.__name__}`, and its row in `PROCEDURE`'
     is_undoable = noun in UNDOABLE_NOUNS and act not in FINAL_ACTS
@@ -97,14 +97,14 @@ def check_procedure(kind: Kind) -> Iterator[str]:
 
 def check_wording(kind: Kind) -> Iterator[str]:
     keys = {f"act.{act_name(kind)}", *(f"tag.{row.tag}" for row in list_rows(kind))}
-    if kind.told is not None:
-        keys.add(f"notice.{kind.told[1]}")
-    for field in list_input_fields(kind).keys() - FIELDS_WITHOUT_LABEL:
-        if kinds(kind).get(field) not in {"file", "files"}:
-            own = f"field_of.{name_of(kind)}.{field}"
-            keys.add(own if WORDING.has("vi", own) else f"field.{field}")
+    if kind.notice is not None:
+        keys.add(f"notice.{kind.notice[1]}")
+    for field in map_input_field_types(kind).keys() - FIELDS_WITHOUT_LABEL:
+        if map_field_kinds(kind).get(field) not in {"file", "files"}:
+            own = f"field_of.{get_request_name(kind)}.{field}"
+            keys.add(own if WORDING.has_message("vi", own) else f"field.{field}")
     for language in LANGUAGES:
-        if missing := sorted(key for key in keys if not WORDING.has(language, key)):
+        if missing := sorted(key for key in keys if not WORDING.has_message(language, key)):
             yield f"suyton/wording/{language}/acts.toml: {', '.join(missing)}"
 
 
@@ -119,7 +119,7 @@ def check_samples(kind: Kind) -> Iterator[str]:
     if issubclass(kind, OnNomination) and not is_offered(kind, cases.nomination()):
         if not is_offered(kind, prepare_case(kind, cases.nomination())):
             yield f"{SAMPLES_FILE}: a `Sample` that prepares a case for which it `is_called_for`"
-        if not re.search(rf'"(nomination\.)?{name_of(kind)}"', read_openings()):
+        if not re.search(rf'"(nomination\.)?{get_request_name(kind)}"', read_openings()):
             yield f'tests/simulation/openings.py: a script that leads to "{full_name(kind)}"'
 
 

@@ -1,4 +1,4 @@
-"""What ``make faults`` stands on: a plan that its seed alone decides, and an examiner that sees."""
+"""``make faults`` relies on a plan that only its seed decides, and a checker that detects errors."""
 
 import ast
 import hashlib
@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from suyton.domain.audit import GENESIS, Entry, seal, with_personal_data_hash
+from suyton.domain.audit import GENESIS_HASH, Entry, compute_entry_hash, with_personal_data_hash
 from suyton.domain.documents import DocumentReference
 from tests.architecture.source import PRODUCT, sources
 from tests.faults.checker import QUESTIONS, Evidence, Row, examine
@@ -50,7 +50,7 @@ SUM = hashlib.sha256(PAPER).hexdigest()
 
 @pytest.fixture
 def evidence(tmp_path: Path) -> Evidence:
-    """A nomination with a paper, a ballot of one voter, two decisions; and all is well."""
+    """Return consistent evidence: a nomination with a paper, a one-voter ballot, two decisions."""
     stored = tmp_path / "documents" / SUM[:2] / SUM
     stored.parent.mkdir(parents=True)
     stored.write_bytes(PAPER)
@@ -60,23 +60,23 @@ def evidence(tmp_path: Path) -> Evidence:
         _acknowledged(proposed, "/nominations", {"chain": proposed.chain}),
         _acknowledged(cast, "/ballots/b/papers", {"ballot_id": "b", "paper": "sealed"}),
     ]
-    book = [_row(entry) for entry in (cast, proposed)]
+    audit_rows = [_row(entry) for entry in (cast, proposed)]
     line = {"nomination_id": "n", "yes": 1, "no": 0, "abstain": 0}
     ballot = {"id": "b", "tally": {"cast": 1, "lines": [line]}, "published": "sealed"}
     numbered = [{"number": f"{n}/QĐ-UBND", "dated_on": proposed.at.date()} for n in (1, 2)]
-    heads = [{"chain": row["chain"], "length": 1, "hash": row["hash"]} for row in book]
+    heads = [{"chain": row["chain"], "length": 1, "hash": row["hash"]} for row in audit_rows]
     awarded = {"id": "n", "stage": "awarded", "decision_number": "1/QĐ-UBND"} | numbered[0]
     honour = {"decision_number": "1/QĐ-UBND", "decided_on": "2026-12-18"}
     answers: dict[str, list[Row]] = {
         "FROM notices": [],
         "JOIN facts": [awarded | {"standing": "decided", "content": honour}],
-        "FROM audit_entries": book,
+        "FROM audit_entries": audit_rows,
         "FROM audit_chains": heads,
         "FROM ballots": [ballot],
         "FROM nominations": [],
         "FROM decisions": numbered,
     }
-    return Evidence(receipts, lambda sql: next(answers[told] for told in answers if told in sql), tmp_path)
+    return Evidence(receipts, lambda sql: next(answers[fragment] for fragment in answers if fragment in sql), tmp_path)
 
 
 def _entry(chain: str) -> Entry:
@@ -88,16 +88,16 @@ def _entry(chain: str) -> Entry:
 
 
 def _row(entry: Entry) -> Row:
-    """As it stands in the register."""
-    place = {"sequence": 1, "previous_hash": GENESIS, "hash": seal(GENESIS, 1, entry)}
+    """Return the entry as a database row."""
+    place = {"sequence": 1, "previous_hash": GENESIS_HASH, "hash": compute_entry_hash(GENESIS_HASH, 1, entry)}
     return asdict(entry) | place
 
 
-def _acknowledged(entry: Entry, path: str, told: Row) -> Row:
-    """As it stands in the journal."""
-    told |= {"sequence": 1, "hash": seal(GENESIS, 1, entry)}
+def _acknowledged(entry: Entry, path: str, receipt: Row) -> Row:
+    """Return the entry as a journal line."""
+    receipt |= {"sequence": 1, "hash": compute_entry_hash(GENESIS_HASH, 1, entry)}
     choices = {"choices": {"n": "yes"}}
-    return {"by": "u", "key": path, "path": path, "asked": choices, "status": 200, "told": told}
+    return {"by": "u", "key": path, "path": path, "asked": choices, "status": 200, "told": receipt}
 
 
 def test_the_examiner_finds_nothing_where_all_is_well(evidence):
@@ -111,10 +111,10 @@ PLANTED: dict[str, Callable[[Evidence], object]] = {
     "unannounced": lambda there: there.ask("FROM notices").append({"id": "n", "stage": "refused"}),
     "disagreeing": lambda there: there.ask("JOIN facts")[0].update(number="2/QĐ-UBND"),
     "lost": lambda there: there.journal[0]["told"].update(sequence=2),
-    "doubled": lambda there: there.book.append(there.book[0] | {"key": "u:2", "sequence": 2}),
+    "doubled": lambda there: there.audit_entries.append(there.audit_entries[0] | {"key": "u:2", "sequence": 2}),
     "misnumbered": lambda there: there.ask("FROM decisions").pop(0),
     "miscounted": lambda there: there.ask("FROM ballots")[0]["tally"].update(cast=2),
-    "unsealed": lambda there: there.book[0].update(reason="Changed"),
+    "unsealed": lambda there: there.audit_entries[0].update(reason="Changed"),
     "missing papers": lambda there: (there.folder / "documents" / SUM[:2] / SUM).write_text(""),
     "left keys": lambda there: (there.folder / "ballot-keys" / "b").touch(),
     "refused": lambda there: there.journal[0].update(status=500),

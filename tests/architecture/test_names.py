@@ -1,4 +1,4 @@
-"""Names say what a thing is in the business; a few say nothing and are not used."""
+"""Names say what a thing is in the business, and a few meaningless names are banned."""
 
 import ast
 from collections.abc import Iterator

@@ -1,4 +1,4 @@
-"""The domain and the workflows ask no clock, no dice and no disk; votes are counted in integers."""
+"""The domain and the workflows use no clock, randomness or disk; votes are counted in integers."""
 
 import ast
 
@@ -86,7 +86,7 @@ CHANGING |= {"setdefault", "sort", "update"}
 
 
 def changed(node: ast.AST) -> set[str]:
-    """Names of what a piece of code changes in place, or takes from its module to set it anew."""
+    """List the names that the code mutates in place or rebinds in its module."""
     if isinstance(node, ast.Global):
         return set(node.names)
     if isinstance(node, ast.Subscript | ast.Attribute) and not isinstance(node.ctx, ast.Load):
@@ -97,7 +97,7 @@ def changed(node: ast.AST) -> set[str]:
 
 
 def held_by(source: Source) -> set[str]:
-    """What the module itself holds, beside functions, classes and what it imports."""
+    """List the module's own variables, other than functions, classes and imports."""
     targets = (
         target
         for node in source.tree.body

@@ -1,7 +1,8 @@
-"""Every review goes through ``check_reviewed``, which compares its hash on confirmation."""
+"""Every review goes through ``require_review_confirmed``, which compares its hash on confirmation."""
 
 import ast
 
+from api.pages.base.reviews import require_review_confirmed
 from tests.architecture.source import sources
 
 COMPARING = {
@@ -30,6 +31,8 @@ def test_no_page_skips_the_comparison_on_confirmation():
         source.place(node)
         for source in sources("api")
         for node in source.walk()
-        if isinstance(node, ast.If) and "review" in ast.unparse(node.test) and "check_reviewed(" in ast.unparse(node)
+        if isinstance(node, ast.If)
+        and "review" in ast.unparse(node.test)
+        and f"{require_review_confirmed.__name__}(" in ast.unparse(node)
     ]
     assert skipping == []

@@ -1,4 +1,4 @@
-"""What a run of the tests promises: its status is theirs, and it names what it could not run."""
+"""A test run exits with the tests' status, and names what it could not run."""
 
 import os
 import subprocess
@@ -24,16 +24,16 @@ SIDE_BY_SIDE = ("-p", "xdist", "-n", "2", "--dist", "loadfile")
 
 
 def run_of(folder: Path, body: str, *arguments: str, **environment: str) -> "subprocess.CompletedProcess[str]":
-    """A session of its own over one file, with these plugins and no others."""
+    """Run a separate pytest session on one file, with only these plugins."""
     test = folder / "test_it.py"
     test.write_text(body, encoding="utf-8")
     (folder / "without_postgresql.py").write_text(WITHOUT_POSTGRESQL)
-    kept = {name: value for name, value in os.environ.items() if not name.startswith(("SUYTON_", "PYTEST_"))}
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith(("SUYTON_", "PYTEST_"))}
     own = {"PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1", "PYTHONPATH": f"{HOME}{os.pathsep}{folder}"}
     return subprocess.run(
         [sys.executable, "-m", "pytest", "-q", *arguments, str(test)],
         cwd=folder,
-        env=kept | own | environment,
+        env=inherited | own | environment,
         capture_output=True,
         text=True,
         timeout=60,

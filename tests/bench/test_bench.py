@@ -1,4 +1,4 @@
-"""The benchmark's counting and waiting, on which its figures rest."""
+"""The benchmark's counting and waiting, on which its results depend."""
 
 import os
 import subprocess
@@ -17,7 +17,7 @@ from bench import launcher
 from bench.against import checked_out
 from bench.counts import Histories, count_writes
 from bench.load import LEFT_BY, EventFeed
-from suyton.domain.event import check_types
+from suyton.domain.event import check_event_types
 
 A_VERSION = """
 import sys, time
@@ -75,7 +75,7 @@ def test_reads_are_not_counted_as_writes():
 
 
 def test_players_wait_for_events_that_exist():
-    check_types(LEFT_BY.values())
+    check_event_types(LEFT_BY.values())
 
 
 def test_waiting_players_share_one_long_poll():
@@ -84,7 +84,7 @@ def test_waiting_players_share_one_long_poll():
             self.asked_after = []
             self.has_events = threading.Event()
 
-        def ask(self, path, *, after, **_):
+        def fetch_json(self, path, *, after, **_):
             self.asked_after.append(after)
             self.has_events.wait()
             return {"items": [{"case": f"round:{after}", "type": "t"}], "reached": after + 1}

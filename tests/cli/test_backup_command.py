@@ -13,7 +13,7 @@ from api.services.temporal.repairs import CaseGap, Gap
 from suyton.__main__ import run
 from suyton.adapters.documents.store import FolderStore
 from suyton.cli.repair import report_gaps
-from suyton.process import Instance
+from suyton.process import StateFolder
 
 DATABASES = ("temporal.db", "suyton.db")
 
@@ -50,7 +50,7 @@ def back_up(home: Path, folder: Path) -> Path:
 def test_everything_comes_back_but_the_keys_of_ballots(home, tmp_path):
     store = FolderStore(home / "documents")
     paper = store.put(io.BytesIO(b"paper"), "", "paper", "").sha256
-    with Instance.claim(home):  # while it serves
+    with StateFolder.create_and_lock(home):  # while it serves
         taken = back_up(home, tmp_path / "backups")
     assert sorted(file.name for file in taken.iterdir()) == ["about.txt", "engine-1", "register"]
     for name in DATABASES:
@@ -65,7 +65,7 @@ def test_everything_comes_back_but_the_keys_of_ballots(home, tmp_path):
 
 def test_nothing_is_put_back_under_a_running_service(home, tmp_path, capsys):
     taken = back_up(home, tmp_path)
-    with Instance.claim(home):
+    with StateFolder.create_and_lock(home):
         assert run(["restore", str(taken), "--var", str(home)]) == 2
     assert "already running" in capsys.readouterr().err
 

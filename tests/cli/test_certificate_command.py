@@ -7,9 +7,9 @@ import pytest
 from suyton.__main__ import run
 from suyton.adapters.persistence.database import Database
 from suyton.demo import province
-from suyton.demo.keys import certificate_file, make_demonstration
-from tests.factories.registers import QUICK_HASHER
-from tests.support.pki import VALID_FROM, Authority, lay_trust
+from suyton.demo.keys import build_certificate_path, create_demo_keys_and_ca
+from tests.factories.databases import QUICK_HASHER
+from tests.support.pki import VALID_FROM, Authority, write_trust
 
 WHO = ["--by", "quan-tri"]
 WHERE = ["--province", "bac-kan"]
@@ -20,11 +20,11 @@ def file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     url = f"sqlite:///{tmp_path / 'register.db'}"
     with Database.connect(url, hasher=QUICK_HASHER) as database:
         database.migrate()
-        province.load(database)
+        province.load_province_file(database)
     monkeypatch.setenv("SUYTON_DATABASE_URL", url)
     keys = tmp_path / "keys"
-    make_demonstration(keys, tmp_path / "trust", {"pho-chu-tich": "Phó Chủ tịch"})
-    return certificate_file(keys, "pho-chu-tich")
+    create_demo_keys_and_ca(keys, tmp_path / "trust", {"pho-chu-tich": "Phó Chủ tịch"})
+    return build_certificate_path(keys, "pho-chu-tich")
 
 
 def test_a_certificate_is_bound_listed_and_ended(file, capsys):
@@ -61,7 +61,7 @@ def test_binding_names_why_a_certificate_cannot_sign(file, tmp_path, monkeypatch
     status, said = bind(waiting)
     assert status == 0
     assert "“CA mới” issued it and has not been added" in said
-    monkeypatch.setenv("SUYTON_TRUST_DIR", str(lay_trust(tmp_path / "new", authority)))
+    monkeypatch.setenv("SUYTON_TRUST_DIR", str(write_trust(tmp_path / "new", authority)))
     status, said = bind(revoked)
     assert (status, "was revoked on" in said) == (2, True)
     status, said = bind(good)

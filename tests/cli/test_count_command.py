@@ -13,10 +13,10 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from suyton.__main__ import run
-from suyton.adapters.ballot_encryption.count_file import CountFileFault, from_text, to_text
-from suyton.domain.ballot.published import PublishedCount, examine
+from suyton.adapters.ballot_encryption.count_file import CountFileFault, parse_count_text, serialize_count
+from suyton.domain.ballot.published import PublishedCount, verify_published_count
 from suyton.wording import LANGUAGES
-from tests.support.counts import published, sealed_sum, with_votes
+from tests.support.counts import fake_paper_hash, published, with_votes
 from tests.support.processes import suyton
 
 COUNT = published()
@@ -29,7 +29,7 @@ def _file(folder: Path, content: bytes) -> str:
 
 
 def _verify(folder: Path, count: PublishedCount, *options: str) -> int:
-    return run(["verify", "count", _file(folder, to_text(count).encode()), *options])
+    return run(["verify", "count", _file(folder, serialize_count(count).encode()), *options])
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
@@ -56,14 +56,14 @@ def test_an_altered_total_is_shown_beside_what_the_papers_come_to(tmp_path, caps
 
 
 def test_a_receipt_is_looked_for_when_it_is_given(tmp_path, capsys):
-    assert _verify(tmp_path, COUNT, "--receipt", sealed_sum(2)) == 0
-    assert f"✓ Phiếu có mã {sealed_sum(2)} nằm trong hòm." in capsys.readouterr().out
-    assert _verify(tmp_path, COUNT, "--receipt", sealed_sum(77)) == 1
+    assert _verify(tmp_path, COUNT, "--receipt", fake_paper_hash(2)) == 0
+    assert f"✓ Phiếu có mã {fake_paper_hash(2)} nằm trong hòm." in capsys.readouterr().out
+    assert _verify(tmp_path, COUNT, "--receipt", fake_paper_hash(77)) == 1
     assert "✗ Không có phiếu nào" in capsys.readouterr().out
 
 
 def test_a_broken_file_gives_one_line_that_names_the_place(tmp_path, capsys):
-    document = json.loads(to_text(COUNT))
+    document = json.loads(serialize_count(COUNT))
     del document["papers"][4]["choices"]
     file = _file(tmp_path, json.dumps(document).encode())
     assert run(["verify", "count", file]) == 2
@@ -110,7 +110,7 @@ def _places(value: Any, *place: Any) -> Iterator[tuple[Any, ...]]:
             yield from _places(one, *place, name)
 
 
-DOCUMENT = to_text(COUNT)
+DOCUMENT = serialize_count(COUNT)
 PLACES = list(_places(json.loads(DOCUMENT)))
 ODD = st.one_of(st.none(), st.booleans(), st.integers(-3, 20), st.text(max_size=3), st.just([]), st.just({}))
 
@@ -124,14 +124,14 @@ def test_whatever_is_put_anywhere_is_examined_or_refused_and_never_breaks_it(pla
         at = at[name]
     at[place[-1]] = odd
     try:
-        count = from_text(json.dumps(document))
+        count = parse_count_text(json.dumps(document))
     except CountFileFault:
         return
-    examine(count)
+    verify_published_count(count)
 
 
 def test_a_count_saved_by_notepad_is_told_on_a_console_of_windows(tmp_path):
-    command = suyton("verify", "count", _file(tmp_path, to_text(COUNT).encode("utf-8-sig")))
+    command = suyton("verify", "count", _file(tmp_path, serialize_count(COUNT).encode("utf-8-sig")))
     console = os.environ | {"PYTHONIOENCODING": "cp1258"}
     ended = subprocess.run([*command, "--lang", "en"], env=console, capture_output=True)
     assert (ended.returncode, ended.stdout.splitlines()[-1]) == (0, b"Everything agrees.")

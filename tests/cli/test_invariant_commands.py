@@ -8,7 +8,7 @@ from sqlalchemy import update
 
 from suyton.__main__ import run
 from suyton.adapters.persistence.tables.records import FactRow
-from suyton.domain.record.keeping import FactStanding
+from suyton.domain.record.fact_acts import FactStanding
 from tests.adapters.persistence.wrong_data import PERSON, Awards
 from tests.fixtures.province import settle
 from tests.support.tampering import tamper
@@ -27,7 +27,7 @@ def suyton(sqlite_url, tmp_path, monkeypatch, capsys):
     monkeypatch.setenv("SUYTON_DATABASE_URL", sqlite_url)
     monkeypatch.setenv("SUYTON_STORE_DIR", str(tmp_path))
     # The scans of these decisions are in no store.
-    monkeypatch.setattr("suyton.adapters.persistence.audit_verification._examining", lambda _: lambda _: "")
+    monkeypatch.setattr("suyton.adapters.persistence.audit_verification._make_document_checker", lambda _: lambda _: "")
 
     def command(*words):
         status, printed = run(list(words)), capsys.readouterr()
@@ -42,7 +42,7 @@ def strike_honour(awards):
 
 
 def change_print(awards, **changes):
-    (named,) = awards.database.records.decision("d-7").recipients
+    (named,) = awards.database.records.get_decision("d-7").recipients
     awards.rewrite("decision:d-7", recipients=(replace(named, **changes),))
 
 
@@ -68,7 +68,7 @@ def test_what_cannot_be_derived_is_listed_until_it_is_accepted(awards, suyton):
     (code,) = re.findall(r"\[(\w+)\] decision:d-7: paper_matches_print", out)
     assert suyton("repair", "accept", code, "--reason", " ")[0] == 2
     assert suyton("repair", "accept", code, "--reason", "Đã đối chiếu bản gốc")[0] == 0
-    entry = awards.database.records.chain("province:bac-kan")[-1].entry
+    entry = awards.database.records.list_chain_entries("province:bac-kan")[-1].entry
     assert (entry.tag, entry.reason) == ("process:violation:accepted", "Đã đối chiếu bản gốc")
     assert suyton("verify")[::2] == (0, "")
 
@@ -96,4 +96,4 @@ def test_the_nightly_run_keeps_violations_apart_from_broken_chains(awards):
     found = awards.database.verifications.verify("tonight")
     assert (found.broken, found.violated) == (0, 1)
     assert [one.subject for one in found.violations] == ["nomination:n1"]
-    assert awards.database.verifications.latest() == (found,)
+    assert awards.database.verifications.list_latest_results() == (found,)

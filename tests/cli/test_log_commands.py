@@ -4,25 +4,25 @@ import shutil
 
 from suyton.__main__ import run
 from suyton.adapters.persistence.database import Database
-from suyton.transparency.configured import read_key
+from suyton.transparency.configured import read_log_signing_key
 from suyton.transparency.witnesses import LogKeys
-from tests.adapters.documents.signing.desk import DATED, FIELDS, NUMBER_GIVEN, OFFICE, Desk
+from tests.adapters.documents.signing.kit import DATED, FIELDS, NUMBER_GIVEN, OFFICE, SigningKit
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.test_transparency_log import EDITED
-from tests.factories.registers import LOG_KEYS
-from tests.support.tampering import seal_anew, tamper
+from tests.factories.databases import LOG_KEYS
+from tests.support.tampering import rehash_audit_log, tamper
 
-LOG = str(LOG_KEYS.own.verifier)
+LOG = str(LOG_KEYS.own.public_key)
 
 
 def test_a_key_is_made_once_and_says_what_others_need(tmp_path, capsys):
     file = tmp_path / "log.key"
     assert run(["log-key", str(file), "thidua.example.vn/log"]) == 0
-    key = read_key(file)
-    assert str(key.verifier) in capsys.readouterr().out
+    key = read_log_signing_key(file)
+    assert str(key.public_key) in capsys.readouterr().out
     assert file.stat().st_mode & 0o077 == 0
     assert run(["log-key", str(file), "thidua.example.vn/log"]) == 2
-    assert read_key(file) == key
+    assert read_log_signing_key(file) == key
     assert run(["log-key", str(tmp_path / "other"), "two words"]) == 2
 
 
@@ -44,10 +44,10 @@ def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(tmp_path, sqlite_te
     with Database.connect(url, log_keys=LogKeys(LOG_KEYS.own)) as database:
         for year in (2023, 2024):
             database.register.record_round(samples.opened_round(year))
-        kept.write_text(str(database.log.checkpoint()), "utf-8")
+        kept.write_text(str(database.log.ensure_current_checkpoint()), "utf-8")
         assert run([*asked, str(kept)]) == 0
         tamper(database, EDITED)
-        seal_anew(database)
+        rehash_audit_log(database)
     (tmp_path / "book-sum").unlink()
     assert run(["verify", "--var", str(tmp_path)]) == 0
     assert run([*asked, str(kept)]) == 1
@@ -57,12 +57,12 @@ def test_a_kept_checkpoint_tells_a_book_that_was_sealed_anew(tmp_path, sqlite_te
 
 
 def test_a_paper_without_its_own_proof_proves_nothing(tmp_path, capsys):
-    desk, file = Desk(tmp_path), tmp_path / "paper.pdf"
+    desk, file = SigningKit(tmp_path), tmp_path / "paper.pdf"
     asked = ["verify", "paper", str(file), "--log", LOG, "--lang", "en"]
     file.write_bytes(desk.sealed)
     assert run(asked) == 1
     foreign = "c2sp.org/tlog-proof@v1\nindex 0\n\nx\n1\n\n— x x\n"
-    file.write_bytes(desk.signed_by(OFFICE, FIELDS.fill(desk.signed, NUMBER_GIVEN, DATED, foreign)))
+    file.write_bytes(desk.signed_by(OFFICE, FIELDS.fill_number_and_date(desk.signed, NUMBER_GIVEN, DATED, foreign)))
     assert run(asked) == 1
     assert "is not valid" in capsys.readouterr().out
     file.write_bytes(b"no PDF")

@@ -6,7 +6,7 @@ import pytest
 
 from suyton.__main__ import run
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.showing import edition
+from suyton.adapters.rules.describing import describe_edition
 from suyton.cli.rules import RulePrinter
 from suyton.wording import LANGUAGES
 from tests.factories.blanks import FLAG
@@ -77,10 +77,10 @@ def test_explain_tells_an_award_with_votes_at_n_and_the_source_of_each_thing(cap
 @pytest.mark.parametrize("language", LANGUAGES)
 @pytest.mark.parametrize("overlay", ["", "bac-kan", "son-ha"])
 def test_every_award_of_every_pack_can_be_explained(language, overlay):
-    for pack in RulePacks.load(overlay=overlay).sources():
+    for pack in RulePacks.load(overlay=overlay).list_source_packs():
         telling = RulePrinter(language, (pack,))
         for award in pack.awards:
-            told = [telling.format_provision(one) for one in edition(pack).of_award(award.id)]
+            told = [telling.format_provision(one) for one in describe_edition(pack).list_award_provisions(award.id)]
             text = "\n".join(told)
             assert all(told), (pack.id, award.id)
             assert "{" not in text, (pack.id, award.id)

@@ -1,4 +1,4 @@
-"""The first lines that the documentation gives to programs do what it says, word for word."""
+"""The documentation's first API examples work exactly as written."""
 
 import asyncio
 import json
@@ -15,7 +15,7 @@ ADDRESS = "http://127.0.0.1:8080"
 
 
 async def typed(service: Service, program: list[str], lines: str) -> str:
-    """What the lines print, at the address of this service."""
+    """Run the lines against this service, and return their output."""
     assert ADDRESS in lines
     here = lines.replace(ADDRESS, service.base_url)
     done = await asyncio.to_thread(
@@ -33,12 +33,12 @@ async def typed(service: Service, program: list[str], lines: str) -> str:
 
 @needs_curl
 async def test_a_shell_proposes_and_reads_the_case(service):
-    said = await typed(service, ["sh", "-ec"], blocks(PAGE, HEADING)["sh"])
+    output = await typed(service, ["sh", "-ec"], blocks(PAGE, HEADING)["sh"])
     answers, decoder = [], json.JSONDecoder()
-    while said:
-        answer, end = decoder.raw_decode(said)
+    while output:
+        answer, end = decoder.raw_decode(output)
         answers.append(answer)
-        said = said[end:].strip()
+        output = output[end:].strip()
     receipt, case, history, workflow = answers
     assert receipt["chain"] == f"nomination:{case['id']}"
     assert [one["entry"]["tag"] for one in history["items"]] == ["unit:nomination:proposed"]
@@ -46,7 +46,7 @@ async def test_a_shell_proposes_and_reads_the_case(service):
 
 
 async def test_python_proposes_and_reads_the_case(service):
-    said = await typed(service, [sys.executable, "-c"], blocks(PAGE, HEADING)["python"])
-    stage, history, waits_for = said.splitlines()
+    output = await typed(service, [sys.executable, "-c"], blocks(PAGE, HEADING)["python"])
+    stage, history, waits_for = output.splitlines()
     assert (stage, history) == ("in_appraisal", "unit:nomination:proposed")
     assert waits_for

@@ -35,10 +35,10 @@ def papers(tmp_path: Path) -> Path:
     return folder
 
 
-def token(address: str, login: str) -> str:
-    wanted = {"login": login, "password": PASSWORD, "name": "test", "days": 1}
-    with ServiceConnection(address) as line:
-        return str(line.send("POST", "/tokens", json=wanted)["token"])
+def token(url: str, login: str) -> str:
+    credentials = {"login": login, "password": PASSWORD, "name": "test", "days": 1}
+    with ServiceConnection(url) as line:
+        return str(line.send("POST", "/tokens", json=credentials)["token"])
 
 
 async def test_the_example_goes_from_the_proposal_to_the_issued_decision(service, papers):
@@ -52,11 +52,11 @@ async def test_the_example_goes_from_the_proposal_to_the_issued_decision(service
     assert (await asyncio.to_thread(honoured)).endswith("/QĐ-UBND")
 
 
-class Desk:
-    """A machine that is not the service's, with one person at it."""
+class Workstation:
+    """A machine other than the service's, with one user."""
 
-    def __init__(self, address: str, monkeypatch: pytest.MonkeyPatch, home: Path) -> None:
-        self._address, self._monkeypatch = address, monkeypatch
+    def __init__(self, url: str, monkeypatch: pytest.MonkeyPatch, home: Path) -> None:
+        self._address, self._monkeypatch = url, monkeypatch
         self.file = home / "token"
         monkeypatch.setenv("SUYTON_CLIENT_FILE", str(self.file))
 
@@ -69,114 +69,114 @@ class Desk:
 
 
 @pytest.fixture
-def desk(service: Service, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Desk:
-    return Desk(service.base_url, monkeypatch, tmp_path)
+def workstation(service: Service, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Workstation:
+    return Workstation(service.base_url, monkeypatch, tmp_path)
 
 
 def proposal(folder: Path, **more: str) -> Path:
     file = folder.parent / "proposal.toml"
     fields = {"unit_id": "so-y-te", "award_id": MERIT, "kind": "sudden", "achievement": "Dập dịch"}
-    lines = [f'{name} = "{said}"' for name, said in (fields | more).items()]
+    lines = [f'{name} = "{value}"' for name, value in (fields | more).items()]
     dossier = [f'{kind} = "papers/{kind}.pdf"' for kind in KINDS]
     file.write_text("\n".join([*lines, f"year = {YEAR}", "[dossier]", *dossier]), "utf-8-sig")  # as Notepad
     return file
 
 
-async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(desk, papers, capsys):
-    await desk.sign_in("so-y-te")
-    assert desk.file.stat().st_mode & 0o777 == 0o600
+async def test_a_unit_submits_the_office_sees_it_and_everyone_reads_the_history(workstation, papers, capsys):
+    await workstation.sign_in("so-y-te")
+    assert workstation.file.stat().st_mode & 0o777 == 0o600
     file = proposal(papers)
     for _ in range(2):  # sent again it is the same proposal
-        assert await desk.run("submit", file) == 0
+        assert await workstation.run("submit", file) == 0
     capsys.readouterr()
-    assert await desk.run("submit", file, "--json") == 0
+    assert await workstation.run("submit", file, "--json") == 0
     (sent,) = json.loads(capsys.readouterr().out)
     case = sent["nomination_id"]
     assert sent["stage"] == "in_appraisal"
-    await desk.sign_in("so-noi-vu")
-    assert await desk.run("tasks") == 0
+    await workstation.sign_in("so-noi-vu")
+    assert await workstation.run("tasks") == 0
     assert case in capsys.readouterr().out
-    assert await desk.run("history", case) == 0
-    told = capsys.readouterr().out
-    assert told.count("Đơn vị đề nghị khen thưởng") == 1
+    assert await workstation.run("history", case) == 0
+    output = capsys.readouterr().out
+    assert output.count("Đơn vị đề nghị khen thưởng") == 1
 
 
 @pytest.mark.parametrize(
     ("changed", "status", "said"),
     [({"unit_id": "so-giao-duc"}, 1, "✗"), ({"award": "nobel"}, 1, "award"), ({"summary": 'a"b'}, 2, "Không đọc được")],
 )
-async def test_what_is_wrong_with_a_file_is_said_in_a_sentence(desk, papers, capsys, changed, status, said):
-    await desk.sign_in("so-y-te")
-    assert await desk.run("submit", proposal(papers, **changed)) == status
-    told = capsys.readouterr()
-    assert said in told.out + told.err
+async def test_what_is_wrong_with_a_file_is_reported_in_a_sentence(workstation, papers, capsys, changed, status, said):
+    await workstation.sign_in("so-y-te")
+    assert await workstation.run("submit", proposal(papers, **changed)) == status
+    output = capsys.readouterr()
+    assert said in output.out + output.err
 
 
-async def test_a_missing_paper_is_named_before_anything_is_sent(desk, papers, capsys):
-    await desk.sign_in("so-y-te")
+async def test_a_missing_paper_is_named_before_anything_is_sent(workstation, papers, capsys):
+    await workstation.sign_in("so-y-te")
     file = proposal(papers)
     (papers / "achievement_report.pdf").unlink()
-    assert await desk.run("submit", file) == 2
+    assert await workstation.run("submit", file) == 2
     assert "achievement_report.pdf" in capsys.readouterr().err
 
 
-async def test_without_a_token_or_with_one_that_others_can_read_nothing_is_asked(desk, capsys):
-    assert await desk.run("tasks") == 2
+async def test_without_a_token_or_with_one_that_others_can_read_nothing_is_sent(workstation, capsys):
+    assert await workstation.run("tasks") == 2
     assert "suyton sign-in" in capsys.readouterr().err
-    await desk.sign_in("so-y-te")
-    desk.file.chmod(0o644)
-    assert await desk.run("tasks") == 2
-    assert f"chmod 600 {desk.file}" in capsys.readouterr().err
+    await workstation.sign_in("so-y-te")
+    workstation.file.chmod(0o644)
+    assert await workstation.run("tasks") == 2
+    assert f"chmod 600 {workstation.file}" in capsys.readouterr().err
 
 
-async def test_a_program_signs_in_by_the_link_to_its_account(desk, service, capsys):
+async def test_an_api_client_signs_in_by_the_link_to_its_account(workstation, service, capsys):
     def admitted() -> str:
-        with Suyton(service.base_url, token(service.base_url, "quan-tri")) as keeper:
+        with Suyton(service.base_url, token(service.base_url, "quan-tri")) as admin:
             office = {"office": "unit_officer/so-y-te", "begins_on": datetime.now(HANOI).date()}
-            keeper.people.admit_person(login="phan-mem-y-te", name="Phần mềm", **office)
-            address = str(keeper.people.link("phan-mem-y-te")["address"])
-            return service.base_url + address[address.index("/join/") :]
+            admin.people.admit_person(login="phan-mem-y-te", name="Phần mềm", **office)
+            url = str(admin.people.link("phan-mem-y-te")["address"])
+            return service.base_url + url[url.index("/join/") :]
 
-    assert await desk.run("sign-in", await asyncio.to_thread(admitted)) == 0
-    assert await desk.run("tasks", "--json") == 0
+    assert await workstation.run("sign-in", await asyncio.to_thread(admitted)) == 0
+    assert await workstation.run("tasks", "--json") == 0
     assert isinstance(json.loads(capsys.readouterr().out), list)
 
 
-async def test_a_service_that_is_not_there_is_told_by_its_address(desk, capsys):
-    await desk.sign_in("so-y-te")
-    assert await desk.run("tasks", "--at", "http://127.0.0.1:1", "--lang", "en") == 1
+async def test_an_unreachable_service_is_reported_with_its_url(workstation, capsys):
+    await workstation.sign_in("so-y-te")
+    assert await workstation.run("tasks", "--at", "http://127.0.0.1:1", "--lang", "en") == 1
     assert "http://127.0.0.1:1 does not answer" in capsys.readouterr().err
 
 
-def drafted(address: str, papers: Path) -> str:
-    """A decision that lies before its signer."""
-    with Suyton(address, token(address, "so-y-te")) as unit, Suyton(address, token(address, "so-noi-vu")) as office:
+def drafted(url: str, papers: Path) -> str:
+    """Create a decision that awaits its signer."""
+    with Suyton(url, token(url, "so-y-te")) as unit, Suyton(url, token(url, "so-noi-vu")) as office:
         dossier = [unit.documents.store(file=papers / f"{kind}.pdf", kind=kind) for kind in KINDS]
         deed = {"kind": "sudden", "achievement": "Chống hạn", "year": YEAR, "dossier": dossier}
         proposed = unit.nominations.propose(unit_id="so-y-te", award_id=MERIT, **deed)
         case = proposed["chain"].partition(":")[2]
         office.nominations.pass_appraisal(case, remark="Đã xem bản giấy.")
-        wanted = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": "pho-chu-tich"}
-        receipt = office.decisions.draft(nomination_ids=[case], **wanted)
+        body = {"award_id": MERIT, "title": "Tặng Bằng khen", "signer_id": "pho-chu-tich"}
+        receipt = office.decisions.draft(nomination_ids=[case], **body)
     return str(receipt["chain"].partition(":")[2])
 
 
-async def test_a_signer_gets_the_paper_and_then_signs_that_very_paper(desk, papers, tmp_path, service, capsys):
+async def test_a_signer_gets_the_paper_and_then_signs_that_very_paper(workstation, papers, tmp_path, service, capsys):
     decision = await asyncio.to_thread(drafted, service.base_url, papers)
-    await desk.sign_in("pho-chu-tich")
+    await workstation.sign_in("pho-chu-tich")
     sign = ("sign", decision, "--papers", tmp_path)
-    assert await desk.run(*sign) == 0
+    assert await workstation.run(*sign) == 0
     assert "Chưa ký gì" in capsys.readouterr().err
     assert (tmp_path / f"{decision}.pdf").read_bytes().startswith(b"%PDF")
     container = service.app.state.container
     service.app.state.container = replace(container, has_key=lambda _: False)
     try:
-        assert await desk.run(*sign, typed=f"{SECRET}\n") == 0
+        assert await workstation.run(*sign, typed=f"{SECRET}\n") == 0
     finally:
         service.app.state.container = container
     assert "Chưa ký gì" in capsys.readouterr().err, "without a key there, no PIN is read"
-    assert await desk.run(*sign, typed="wrong\n") == 1
+    assert await workstation.run(*sign, typed="wrong\n") == 1
     assert f"✗ {decision}" in capsys.readouterr().err
-    assert await desk.run(*sign, typed=f"{SECRET}\n") == 0
+    assert await workstation.run(*sign, typed=f"{SECRET}\n") == 0
     assert f"✓ {decision}" in capsys.readouterr().err
-    assert service.database.records.decision(decision).stage == "signed"
+    assert service.database.records.get_decision(decision).stage == "signed"

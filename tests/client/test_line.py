@@ -1,4 +1,4 @@
-"""What the client makes of answers, and of none: sent again under one key, or told at once."""
+"""How the client handles responses and their absence: it retries with the same key or fails at once."""
 
 import json
 
@@ -79,7 +79,7 @@ def test_two_acts_have_two_keys():
     assert len({one.headers["idempotency-key"] for one in answers.asked}) == 2
 
 
-def test_who_never_reached_anybody_is_told_at_once():
+def test_a_client_that_never_connected_fails_at_once():
     answers = Answers(httpx.ConnectError)
     with answers.suyton() as suyton, pytest.raises(NoAnswer, match=r"https://suyton\.test"):
         suyton.nominations.withdraw("a", reason="Nhầm")
@@ -90,9 +90,9 @@ def test_a_refusal_has_its_code_its_facts_and_its_sentence():
     answers = Answers(httpx.Response(409, json=problem))
     with answers.suyton() as suyton, pytest.raises(Refused) as refused:
         suyton.nominations.withdraw("a", reason="Nhầm")
-    told = refused.value
-    assert (told.status, told.code, told.sentence) == (409, "wrong_stage", "Không phải lúc này.")
-    assert told.facts == {"act": "withdraw"}
+    error = refused.value
+    assert (error.status, error.code, error.sentence) == (409, "wrong_stage", "Không phải lúc này.")
+    assert error.facts == {"act": "withdraw"}
 
 
 @pytest.mark.parametrize(
@@ -109,7 +109,7 @@ def test_a_call_that_cannot_be_right_is_not_sent(wrong, named):
     assert not answers.asked
 
 
-def test_an_unknown_group_is_told_with_those_there_are():
+def test_an_unknown_group_is_reported_with_the_known_ones():
     with Answers().suyton() as suyton, pytest.raises(AttributeError, match="nominations"):
         suyton.nominatoins  # noqa: B018
 

@@ -1,7 +1,6 @@
-"""What version 1.0 left in the middle of its work opens, and its cases go on.
+"""A data folder that version 1.0 left in the middle of its work opens, and its cases continue.
 
-``var-1.tar.xz`` is the embedded service's folder, stopped while a council's sitting was convened. It
-is never made anew.
+``var-1.tar.xz`` is the embedded service's folder, stopped while a council's sitting was convened. Never regenerate it.
 """
 
 import os
@@ -16,16 +15,16 @@ import pytest
 from psycopg import sql
 
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.migrating import migrate
+from suyton.adapters.persistence.migrating import migrate_schema
 from suyton.client import Suyton
-from suyton.process import free_port
+from suyton.process import find_free_port
 from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import PASSWORD
 from tests.support.machine import running_machine
 from tests.support.not_run import needs_postgresql
 from tests.support.processes import answers, processes, suyton
 
-KEPT = Path(__file__).with_name("var-1.tar.xz")
+ARCHIVE_FILE = Path(__file__).with_name("var-1.tar.xz")
 REVISION = "0027"
 CASE = "2024.noi-chinh.thanh-tra.provincial_certificate_of_merit"
 
@@ -34,26 +33,26 @@ pytestmark = pytest.mark.timeout(600)
 
 @pytest.fixture
 def home(tmp_path: Path) -> Path:
-    with tarfile.open(KEPT) as kept:
-        kept.extraction_filter = getattr(tarfile, "data_filter", None)  # not in the oldest 3.11
-        kept.extractall(tmp_path / "var")
+    with tarfile.open(ARCHIVE_FILE) as archive:
+        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # not in the oldest 3.11
+        archive.extractall(tmp_path / "var")
     return tmp_path / "var"
 
 
-def go_on(address: str) -> None:
-    with Suyton.by_password(address, "thanh-tra", PASSWORD) as unit:
+def go_on(url: str) -> None:
+    with Suyton.by_password(url, "thanh-tra", PASSWORD) as unit:
         assert unit.nominations.get(CASE)["stage"] == "in_council"
         unit.nominations.withdraw(CASE, reason="Đề nghị lại năm sau")
         assert unit.nominations.get(CASE)["stage"] == "withdrawn"
 
 
 def test_what_version_1_0_began_goes_on(home, tmp_path):
-    port = free_port()
+    port = find_free_port()
     with processes(tmp_path, {}) as started:
         serving = started.start("serve", suyton("serve", "--var", str(home), "--port", str(port)))
-        address = f"http://127.0.0.1:{port}"
-        answers(f"{address}/health/ready", wanted={"engine": "ok"})
-        go_on(address)
+        url = f"http://127.0.0.1:{port}"
+        answers(f"{url}/health/ready", expected={"engine": "ok"})
+        go_on(url)
         os.kill(serving.pid, signal.SIGINT)
         assert serving.wait(20) == 0
         verified = started.run("verify", "--var", str(home))
@@ -66,19 +65,19 @@ def test_what_version_1_0_began_goes_on(home, tmp_path):
 def test_it_goes_on_in_postgresql_too(home, postgres_server, monkeypatch):
     monkeypatch.setenv("SUYTON_PAYLOAD_KEYS_FILE", str(home / "payload.keys"))
     with new_postgres_database(postgres_server) as url:
-        move_register(home / "suyton.db", url)
+        copy_to_postgres(home / "suyton.db", url)
         with running_machine(home, url) as machine:
             go_on(machine.base_url)
-            status, told = machine.verify()
-            assert status == 0, told
+            status, output = machine.verify()
+            assert status == 0, output
             machine.assert_invariants_hold()
 
 
-def move_register(file: Path, url: str) -> None:
-    """The rows of an SQLite register, in the tables that version 1.0 made on PostgreSQL."""
+def copy_to_postgres(file: Path, url: str) -> None:
+    """Copy an SQLite database's rows into the PostgreSQL tables of version 1.0."""
     with Database.connect(url) as database:
-        migrate(database.engine, REVISION)
-    with closing(sqlite3.connect(file)) as kept, psycopg.connect(url) as server:
+        migrate_schema(database.engine, REVISION)
+    with closing(sqlite3.connect(file)) as source, psycopg.connect(url) as server:
         server.execute("SET session_replication_role = replica")  # the guards saw these rows before
         columns = server.execute(
             "SELECT table_name, array_agg(column_name::text), array_agg(data_type = 'boolean'),"
@@ -91,7 +90,7 @@ def move_register(file: Path, url: str) -> None:
             quoted = ", ".join(f'"{name}"' for name in names)
             rows = [
                 [bool(one) if flag and one is not None else one for one, flag in pairs]
-                for row in kept.execute(f'SELECT {quoted} FROM "{table}"')
+                for row in source.execute(f'SELECT {quoted} FROM "{table}"')
                 for pairs in [zip(row, are_boolean, strict=True)]
             ]
             marks = sql.SQL(", ").join([sql.Placeholder()] * len(names))

@@ -1,11 +1,11 @@
-"""What a province's units put forward in a year: everything there is, and the same again by its seed."""
+"""A year's generated dossiers cover every kind, and the same seed gives the same ones."""
 
 import re
 from collections import Counter
 from collections.abc import Sequence
 from itertools import islice
 
-from suyton.demo.dossiers import Dossier, PossibleClaim, claims, generate_dossiers
+from suyton.demo.dossiers import Dossier, PossibleClaim, cycle_possible_claims, generate_dossiers
 from suyton.demo.subjects import read_subjects
 
 AWARDS = [
@@ -40,41 +40,41 @@ COMMUNE = "xa-yen-thinh"
 
 
 def test_every_award_comes_before_any_comes_twice():
-    assert list(islice(claims(AWARDS), 2)) == [
+    assert list(islice(cycle_possible_claims(AWARDS), 2)) == [
         PossibleClaim("flag", "merit", "collective", "first", units_alone=True),
         PossibleClaim("title", "merit", "individual"),
     ]
 
 
-def drawn(seed: int, wanted: int = 400, units: Sequence[str] = UNITS) -> list[Dossier]:
-    return generate_dossiers(seed, wanted, claims(AWARDS), units, read_subjects())
+def generate(seed: int, count: int = 400, units: Sequence[str] = UNITS) -> list[Dossier]:
+    return generate_dossiers(seed, count, cycle_possible_claims(AWARDS), units, read_subjects())
 
 
-def test_the_same_seed_draws_the_same_dossiers():
-    assert drawn(7, 40) == drawn(7, 40)
-    assert drawn(7, 40) != drawn(8, 40)
+def test_the_same_seed_generates_the_same_dossiers():
+    assert generate(7, 40) == generate(7, 40)
+    assert generate(7, 40) != generate(8, 40)
 
 
 def test_certificates_are_asked_for_far_more_often_than_orders():
     award = {**AWARDS[1], "subjects": ["individual"]}
     both = [{**award, "id": one} for one in ("provincial_certificate_of_merit", "state_order")]
-    asked = Counter(one.award_id for one in islice(claims(both), 370))
-    assert asked == {"provincial_certificate_of_merit": 340, "state_order": 30}
+    by_award = Counter(one.award_id for one in islice(cycle_possible_claims(both), 370))
+    assert by_award == {"provincial_certificate_of_merit": 340, "state_order": 30}
 
 
 def test_nobody_is_put_forward_twice_for_one_award():
-    found = drawn(1)
+    found = generate(1)
     assert len({(one.claim.award_id, one.unit_id, one.subject_name) for one in found}) == 400
 
 
 def test_villages_and_families_are_put_forward_by_their_commune():
-    found = [one for one in drawn(1, units=(*UNITS, COMMUNE)) if one.claim.award_id in OF_A_COMMUNE]
+    found = [one for one in generate(1, units=(*UNITS, COMMUNE)) if one.claim.award_id in OF_A_COMMUNE]
     assert {one.unit_id for one in found} == {COMMUNE}
     assert {one.subject_name.split()[0] for one in found} == {"Thôn", "Hộ"}
 
 
-def test_every_deed_is_told_with_figures_of_its_own():
-    deeds = [one.deed for one in drawn(1)]
+def test_every_deed_is_described_with_figures_of_its_own():
+    deeds = [one.deed for one in generate(1)]
     assert len(set(deeds)) > 0.9 * len(deeds)
     for deed in deeds:
         assert re.search(r"\d", deed)
@@ -82,8 +82,8 @@ def test_every_deed_is_told_with_figures_of_its_own():
 
 
 def test_no_man_bears_the_name_of_a_woman():
-    titles = {one.subject_name.split()[0]: set[str]() for one in drawn(1) if one.subject_name}
-    for one in drawn(1):
+    titles = {one.subject_name.split()[0]: set[str]() for one in generate(1) if one.subject_name}
+    for one in generate(1):
         if one.claim.subject_kind == "individual":
             title, _, _, given = one.subject_name.split()
             titles[title].add(given)

@@ -18,7 +18,7 @@ from urllib.request import ProxyHandler, build_opener
 
 import pytest
 
-from suyton.process import free_port
+from suyton.process import find_free_port
 
 ROOT = Path(__file__).parents[2]
 MADE_HERE = shutil.ignore_patterns(".git", ".venv", "var", "*.egg-info", "__pycache__", ".hypothesis", ".*_cache")
@@ -41,22 +41,22 @@ def test_make_run_installs_plays_and_stops_on_the_runtime_lock_alone(tmp_path):
     shutil.copytree(ROOT, product, ignore=MADE_HERE)
     installing = ("make", "--silent", "-C", str(product), ".venv/runtime")
     subprocess.run(installing, check=True, env=_plain_environment())
-    said = tmp_path / "said.txt"
+    output_file = tmp_path / "said.txt"
     try:
-        with _running(product, said) as address:
-            _look_at(address)
+        with _running(product, output_file) as url:
+            _look_at(url)
     except Failed as failure:
-        pytest.fail("\n".join((str(failure), *said.read_text().splitlines()[-LINES_TOLD:])))
+        pytest.fail("\n".join((str(failure), *output_file.read_text().splitlines()[-LINES_TOLD:])))
 
 
 @contextmanager
-def _running(product: Path, said: Path) -> Iterator[str]:
-    """The address of the service once its demonstration has been played; stopped in the end."""
-    port = free_port()
-    with said.open("wb") as told:
+def _running(product: Path, output_file: Path) -> Iterator[str]:
+    """Yield the service's URL once its demonstration has been played, then stop it."""
+    port = find_free_port()
+    with output_file.open("wb") as output:
         service = subprocess.Popen(
             ("make", "--silent", "-C", str(product), "run", f"PORT={port}"),
-            stdout=told,
+            stdout=output,
             stderr=subprocess.STDOUT,
             env=_plain_environment(),
             start_new_session=True,  # so that all of it can be stopped at once
@@ -81,32 +81,32 @@ def _wait_for(sign: Path, service: "subprocess.Popen[bytes]") -> None:
         time.sleep(LOOKS_EVERY_SECONDS)
 
 
-def _look_at(address: str) -> None:
-    """What anyone may see of it: the public list, and the signed paper of a decision on it."""
-    page = _fetched(f"{address}/published", "text/html")
-    published: list[dict[str, Any]] = json.loads(_fetched(f"{address}/api/v1/published", "application/json"))["items"]
+def _look_at(url: str) -> None:
+    """Fetch the public list, and the signed paper of a decision on it."""
+    page = _fetched(f"{url}/published", "text/html")
+    published: list[dict[str, Any]] = json.loads(_fetched(f"{url}/api/v1/published", "application/json"))["items"]
     if not published:
         raise Failed("nothing is on the public list")
     for one in published:
         if f"/verify/{one['code']}".encode() not in page:
             raise Failed(f"the page of published decisions does not lead to {one['code']}")
     code = published[0]["code"]
-    _fetched(f"{address}/verify/{code}", "text/html")
-    paper = _fetched(f"{address}/api/v1/published/{code}/paper", "application/pdf")
+    _fetched(f"{url}/verify/{code}", "text/html")
+    paper = _fetched(f"{url}/api/v1/published/{code}/paper", "application/pdf")
     if not paper.startswith(b"%PDF-") or paper.count(b"/ByteRange") < 2:
         raise Failed(f"the paper of {code} is no PDF with a signature and a seal")
 
 
-def _fetched(address: str, media_type: str) -> bytes:
+def _fetched(url: str, media_type: str) -> bytes:
     direct = build_opener(ProxyHandler({}))
     try:
-        with direct.open(address, timeout=ANSWERS_WITHIN_SECONDS) as answer:
+        with direct.open(url, timeout=ANSWERS_WITHIN_SECONDS) as answer:
             content: bytes = answer.read()
             found = answer.headers.get_content_type()
     except OSError as error:
-        raise Failed(f"{address}: {error}") from error
+        raise Failed(f"{url}: {error}") from error
     if found != media_type:
-        raise Failed(f"{address} answers with {found}, not {media_type}")
+        raise Failed(f"{url} answers with {found}, not {media_type}")
     return content
 
 

@@ -1,4 +1,4 @@
-"""The story's hands: who is signed in, what is sent again, what is said of an old receipt."""
+"""The story's player: signing in, retrying, and how an earlier run's receipt is reported."""
 
 import json
 from collections.abc import Callable
@@ -8,7 +8,7 @@ import httpx
 import pytest
 
 from suyton.client import Refused
-from suyton.demo.player import Overdue, Player
+from suyton.demo.player import Overdue, StoryPlayer
 from suyton.demo.site import Site
 
 NOW = datetime(2024, 1, 5, 3, tzinfo=UTC)
@@ -18,7 +18,7 @@ Answer = Callable[[httpx.Request], httpx.Response]
 
 
 class Answers:
-    """A service that signs anybody in and answers everything else as it is told to."""
+    """A fake service that signs anybody in and returns preset responses."""
 
     def __init__(self, answer: Answer) -> None:
         self.requests: list[httpx.Request] = []
@@ -44,11 +44,11 @@ def receipt(at: datetime = NOW) -> httpx.Response:
     return httpx.Response(200, json={"chain": "round:r", "at": at.isoformat()})
 
 
-def test_a_person_signs_in_once_and_gives_the_token_back():
+def test_a_person_signs_in_once_and_revokes_the_token():
     service = Answers(lambda request: receipt())
     with service.counter() as counter:
-        counter.person("so-y-te").act("/rounds", "key-1", {})
-        counter.person("so-y-te").act("/rounds", "key-2", {})
+        counter.get_signed_in_user("so-y-te").post_act("/rounds", "key-1", {})
+        counter.get_signed_in_user("so-y-te").post_act("/rounds", "key-2", {})
     acts = [request for request in service.requests if request.url.path == "/api/v1/rounds"]
     assert [act.headers["idempotency-key"] for act in acts] == ["key-1", "key-2"]
     assert {act.headers["authorization"] for act in acts} == {"Bearer secret-so-y-te"}
@@ -57,10 +57,10 @@ def test_a_person_signs_in_once_and_gives_the_token_back():
 
 
 def test_an_act_is_sent_again_under_its_key_while_the_service_is_not_ready():
-    away = [httpx.Response(503, headers={"retry-after": "0"}) for _ in range(2)]
-    service = Answers(lambda request: away.pop() if away else receipt())
+    unavailable = [httpx.Response(503, headers={"retry-after": "0"}) for _ in range(2)]
+    service = Answers(lambda request: unavailable.pop() if unavailable else receipt())
     with service.counter() as counter:
-        assert counter.person("so-y-te").act("/rounds", "key", {})["chain"] == "round:r"
+        assert counter.get_signed_in_user("so-y-te").post_act("/rounds", "key", {})["chain"] == "round:r"
     sent = [r for r in service.requests if r.url.path == "/api/v1/rounds"]
     assert [request.headers["idempotency-key"] for request in sent] == ["key"] * 3
 
@@ -69,27 +69,27 @@ def test_a_refusal_carries_its_code_and_its_sentence():
     problem = {"code": "wrong_stage", "detail": "Not now."}
     service = Answers(lambda request: httpx.Response(409, json=problem))
     with service.counter() as counter, pytest.raises(Refused, match=r"Not now\.") as refusal:
-        counter.person("so-y-te").act("/rounds", "key", {})
+        counter.get_signed_in_user("so-y-te").post_act("/rounds", "key", {})
     assert (refusal.value.status, refusal.value.code) == (409, "wrong_stage")
 
 
-def _told(at: datetime) -> tuple[list[str], Player]:
+def _player_with_output(at: datetime) -> tuple[list[str], StoryPlayer]:
     lines: list[str] = []
     service = Answers(lambda request: receipt(at))
     with service.counter() as counter:
-        player = Player(counter, "s", lines.append)
-        player.act("so-y-te", "/rounds", "open", {}, "Mở đợt")
+        player = StoryPlayer(counter, "s", lines.append)
+        player.perform_act("so-y-te", "/rounds", "open", {}, "Mở đợt")
     return lines, player
 
 
-def test_an_act_of_this_run_is_told_as_done():
-    lines, player = _told(NOW + timedelta(seconds=1))
+def test_an_act_of_this_run_is_reported_as_done():
+    lines, player = _player_with_output(NOW + timedelta(seconds=1))
     assert "✓" in lines[0]
     assert (player.done, player.found_done) == (1, 0)
 
 
-def test_an_act_of_an_earlier_run_is_told_as_already_there():
-    lines, player = _told(NOW - timedelta(seconds=1))
+def test_an_act_of_an_earlier_run_is_reported_as_already_there():
+    lines, player = _player_with_output(NOW - timedelta(seconds=1))
     assert "đã có" in lines[0]
     assert (player.done, player.found_done) == (0, 1)
 
@@ -99,22 +99,22 @@ def test_an_act_of_an_earlier_run_stands_though_this_run_names_later_times():
     problem = {"code": "idempotency_key_reused", "facts": before}
     service = Answers(lambda request: httpx.Response(409, json=problem))
     with service.counter() as counter:
-        player = Player(counter, "s", lambda line: None)
-        assert player.act("so-y-te", "/rounds", "open", {}, "Mở đợt")["chain"] == "round:r"
+        player = StoryPlayer(counter, "s", lambda line: None)
+        assert player.perform_act("so-y-te", "/rounds", "open", {}, "Mở đợt")["chain"] == "round:r"
 
 
 def test_waiting_ends_when_the_process_has_moved_on():
     stages = ["counted", "balloting", "balloting"]
     service = Answers(lambda request: httpx.Response(200, json={"stage": stages.pop()}))
     with service.counter() as counter:
-        player = Player(counter, "s", lambda line: None)
-        assert player.wait_past("so-y-te", "/rounds/r", {"balloting"})["stage"] == "counted"
+        player = StoryPlayer(counter, "s", lambda line: None)
+        assert player.wait_until_past_stages("so-y-te", "/rounds/r", {"balloting"})["stage"] == "counted"
 
 
 def test_waiting_gives_up_with_the_stage_it_stuck_at(monkeypatch):
-    monkeypatch.setattr("suyton.demo.player.PROCESS_SECONDS", 0)
+    monkeypatch.setattr("suyton.demo.player.STAGE_TIMEOUT_SECONDS", 0)
     service = Answers(lambda request: httpx.Response(200, json={"stage": "balloting"}))
     with service.counter() as counter:
-        player = Player(counter, "s", lambda line: None)
+        player = StoryPlayer(counter, "s", lambda line: None)
         with pytest.raises(Overdue, match="balloting"):
-            player.wait_past("so-y-te", "/rounds/r", {"balloting"})
+            player.wait_until_past_stages("so-y-te", "/rounds/r", {"balloting"})

@@ -8,37 +8,37 @@ import pytest
 from argon2 import PasswordHasher
 
 from suyton.__main__ import run
-from suyton.adapters.documents.offices import OFFICES
+from suyton.adapters.documents.offices import BUILT_IN_OFFICES_DIR
 from suyton.adapters.persistence import passwords
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.toml_reader import DataFileFault
-from suyton.demo.province import BAC_KAN, DEMONSTRATIONS, load
-from suyton.demo.province_file import read_province
+from suyton.demo.province import BAC_KAN, DEMO_PROVINCE_FILES, load_province_file
+from suyton.demo.province_file import read_province_file
 from suyton.domain.authority import Role
 from suyton.domain.person import Relieve
-from tests.factories.registers import QUICK_HASHER
+from tests.factories.databases import QUICK_HASHER
 from tests.fixtures.province import PASSWORD, actor, province_file, rule_packs
 
 NOW = datetime(2024, 1, 5, 3, tzinfo=UTC)
 
 
-def test_the_province_stands_in_the_register_as_in_its_file(sqlite_database):
-    wanted = load(sqlite_database)
+def test_the_province_is_stored_as_in_its_file(sqlite_database):
+    expected = load_province_file(sqlite_database)
     records = sqlite_database.records
-    assert records.provinces() == (wanted.province,)
-    assert set(records.units()) == set(wanted.units)
-    assert records.bloc_year("vhxh", 2023) == wanted.bloc_years[0]
-    assert records.council("hoi-dong-tdkt") == wanted.council
+    assert records.list_provinces() == (expected.province,)
+    assert set(records.list_units()) == set(expected.units)
+    assert records.get_bloc_year("vhxh", 2023) == expected.bloc_years[0]
+    assert records.get_council("hoi-dong-tdkt") == expected.council
 
 
 def test_people_sign_in_and_hold_what_the_file_gives_them(sqlite_database):
-    load(sqlite_database)
+    load_province_file(sqlite_database)
     accounts = sqlite_database.accounts
-    leader = sqlite_database.credentials.check_password("truong-khoi", PASSWORD, NOW)
+    leader = sqlite_database.credentials.authenticate_by_password("truong-khoi", PASSWORD, NOW)
     assert leader is not None
-    assert set(accounts.actor(leader.id).appointments) == set(actor("truong-khoi").appointments)
-    assert sqlite_database.credentials.check_password("truong-khoi", "wrong", NOW) is None
+    assert set(accounts.get_actor(leader.id).appointments) == set(actor("truong-khoi").appointments)
+    assert sqlite_database.credentials.authenticate_by_password("truong-khoi", "wrong", NOW) is None
 
 
 class _CountingHasher(PasswordHasher):
@@ -54,64 +54,64 @@ def test_the_password_with_which_all_begin_costs_its_work_once(tmp_path):
     with Database.connect(f"sqlite:///{tmp_path / 'suyton.db'}", hasher=hasher) as database:
         database.migrate()
         before = hasher.hashed
-        load(database)
-        load(database)
+        load_province_file(database)
+        load_province_file(database)
     assert hasher.hashed == before + 1
 
 
-def test_the_vice_chairman_may_sign_and_the_book_says_since_when(sqlite_database):
-    load(sqlite_database)
+def test_the_vice_chairman_may_sign_and_the_audit_log_says_since_when(sqlite_database):
+    load_province_file(sqlite_database)
     live = sqlite_database.register.assignment_for("pho-chu-tich", "bac-kan", NOW)
     assert live is not None
-    assert len(sqlite_database.records.chain(f"assignment:{live.id}")) == 1
+    assert len(sqlite_database.records.list_chain_entries(f"assignment:{live.id}")) == 1
 
 
 def test_loading_again_changes_nothing_that_people_changed(sqlite_database):
-    load(sqlite_database)
+    load_province_file(sqlite_database)
     accounts = sqlite_database.accounts
-    left = accounts.account("cao-dang")
+    left = accounts.get_account("cao-dang")
     accounts.save_account(Account(left.id, left.login, left.name, active=False), None)
-    accounts.save_account(accounts.account("so-y-te"), "a password of my own")
-    (province,) = sqlite_database.records.provinces()
+    accounts.save_account(accounts.get_account("so-y-te"), "a password of my own")
+    (province,) = sqlite_database.records.list_provinces()
     asking = replace(province, keyed_roles=(Role.CHAIRMAN,))
     sqlite_database.organisation.save_province(asking)
-    load(sqlite_database)
-    assert sqlite_database.records.provinces() == (asking,)
-    assert not accounts.account("cao-dang").active
-    assert sqlite_database.credentials.check_password("so-y-te", "a password of my own", NOW) is not None
-    assert len(sqlite_database.records.chain("assignment:uy-quyen-ky")) == 1
+    load_province_file(sqlite_database)
+    assert sqlite_database.records.list_provinces() == (asking,)
+    assert not accounts.get_account("cao-dang").active
+    assert sqlite_database.credentials.authenticate_by_password("so-y-te", "a password of my own", NOW) is not None
+    assert len(sqlite_database.records.list_chain_entries("assignment:uy-quyen-ky")) == 1
 
 
 def test_loading_again_leaves_whom_an_administrator_has_changed(sqlite_database):
-    load(sqlite_database)
-    people, keeper = sqlite_database.people, sqlite_database.accounts.actor("quan-tri")
-    clerk = people.person("van-thu")
+    load_province_file(sqlite_database)
+    people, keeper = sqlite_database.people, sqlite_database.accounts.get_actor("quan-tri")
+    clerk = people.get_person("van-thu")
     relieve = Relieve(keeper, "records_clerk/bac-kan", "Chuyển công tác")
-    people.do(clerk, relieve, "k1", NOW, rule_packs().packs()[-1])
-    load(sqlite_database)
-    assert people.person("van-thu").held(NOW + timedelta(days=1)) == ()
+    people.apply_request(clerk, relieve, "k1", NOW, rule_packs().packs()[-1])
+    load_province_file(sqlite_database)
+    assert people.get_person("van-thu").list_unexpired_appointments(NOW + timedelta(days=1)) == ()
 
 
 def test_loading_again_leaves_the_leaders_that_were_named_and_the_names_that_were_entered(sqlite_database):
-    load(sqlite_database)
-    office = sqlite_database.accounts.actor("so-noi-vu")
-    sqlite_database.units.rotate("vhxh", 2024, ("so-y-te", "cao-dang"), office, "k1", NOW)
-    load(sqlite_database)
+    load_province_file(sqlite_database)
+    office = sqlite_database.accounts.get_actor("so-noi-vu")
+    sqlite_database.units.set_bloc_leaders("vhxh", 2024, ("so-y-te", "cao-dang"), office, "k1", NOW)
+    load_province_file(sqlite_database)
     records = sqlite_database.records
-    assert records.bloc_year("vhxh", 2024).leader_unit_id == "so-y-te"
-    assert records.bloc_year("vhxh", 2023).leader_unit_id == "so-giao-duc"
-    renamed = records.unit_histories().of("so-nong-nghiep")
+    assert records.get_bloc_year("vhxh", 2024).leader_unit_id == "so-y-te"
+    assert records.get_bloc_year("vhxh", 2023).leader_unit_id == "so-giao-duc"
+    renamed = records.get_unit_histories().get_history("so-nong-nghiep")
     assert [one.name for one in renamed.names] == ["Sở Nông nghiệp và Môi trường"]
     assert renamed.name_on(date(2024, 12, 31)) == "Sở Nông nghiệp và Phát triển nông thôn"
-    assert len(records.chain("unit:so-nong-nghiep")) == 1
+    assert len(records.list_chain_entries("unit:so-nong-nghiep")) == 1
 
 
 def test_no_one_is_called_by_an_office_and_each_commune_stands_for_itself():
     offices = ("Sở", "Ban", "Chủ tịch", "Phó", "Cán bộ", "Thư ký", "Ủy viên", "Khối")
-    for path in DEMONSTRATIONS.values():
-        for officer in read_province(path).officers:
+    for path in DEMO_PROVINCE_FILES.values():
+        for officer in read_province_file(path).officers:
             assert not officer.account.name.startswith(offices)
-    sonha = read_province(DEMONSTRATIONS["son-ha"])
+    sonha = read_province_file(DEMO_PROVINCE_FILES["son-ha"])
     (cluster,) = (one for one in sonha.bloc_years if one.bloc_id == "cum-1")
     assert {one.partition("-")[0] for one in cluster.member_unit_ids} == {"xa", "phuong"}
 
@@ -149,7 +149,7 @@ def test_a_wrong_province_file_is_refused_by_key(tmp_path, old, new, key, allowe
     wrong = tmp_path / "province.toml"
     wrong.write_text(text.replace(old, new, 1), "utf-8")
     with pytest.raises(DataFileFault) as refusal:
-        read_province(wrong)
+        read_province_file(wrong)
     assert key in refusal.value.key
     assert allowed in refusal.value.allowed
 
@@ -158,7 +158,7 @@ def test_loading_a_province_asks_for_the_database_alone(database, database_url, 
     monkeypatch.setattr(passwords, "PasswordHasher", lambda: QUICK_HASHER)
     assert run(["province", "load", str(BAC_KAN)], {"SUYTON_DATABASE_URL": database_url}) == 0
     assert "17 units" in capsys.readouterr().out
-    assert database.accounts.accounts()
+    assert database.accounts.list_accounts()
     assert run(["province", "load", str(BAC_KAN)], {}) == 2
     assert capsys.readouterr().err.splitlines() == [
         "SUYTON_DATABASE_URL is missing: the database's URL. Set it to a SQLAlchemy URL "
@@ -179,7 +179,7 @@ def test_a_province_is_loaded_only_with_an_office_that_papers_can_bear(
 ):
     own = tmp_path / "offices" / "bac-kan.toml"
     own.parent.mkdir()
-    text = (OFFICES / "bac-kan.toml").read_text("utf-8")
+    text = (BUILT_IN_OFFICES_DIR / "bac-kan.toml").read_text("utf-8")
     assert before in text
     own.write_text(text.replace(before, after, 1), "utf-8")
     environ = {
@@ -189,7 +189,7 @@ def test_a_province_is_loaded_only_with_an_office_that_papers_can_bear(
     sqlite_database.migrate()
     assert run(["province", "load", str(BAC_KAN)], environ) == 2
     assert said in capsys.readouterr().err
-    assert not sqlite_database.records.provinces()
+    assert not sqlite_database.records.list_provinces()
 
 
 def test_a_province_with_a_name_that_no_paper_can_show_is_not_loaded(sqlite_database, tmp_path, capsys):
@@ -198,4 +198,4 @@ def test_a_province_with_a_name_that_no_paper_can_show_is_not_loaded(sqlite_data
     environ = {"SUYTON_DATABASE_URL": str(sqlite_database.engine.url)}
     assert run(["province", "load", str(file)], environ) == 2
     assert "'Ban 😀' cannot be printed" in capsys.readouterr().err
-    assert not sqlite_database.records.provinces()
+    assert not sqlite_database.records.list_provinces()

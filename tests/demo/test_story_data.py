@@ -5,23 +5,23 @@ from collections import Counter
 import pytest
 
 from suyton.adapters.toml_reader import DataFileFault
-from suyton.demo.bloc_story import DOSSIER, nomination_id, paper_of
-from suyton.demo.council_story import choices_of
+from suyton.demo.bloc_story import DOSSIER_PAPER_KINDS, build_ballot_choices, build_nomination_id
+from suyton.demo.council_story import build_member_choices
 from suyton.demo.second_round import CULTURE, ECONOMY, INTERNAL_AFFAIRS
-from suyton.demo.story import STORIES
+from suyton.demo.story import STORY_FILES
 from suyton.demo.story_file import read_story
 from tests.fixtures.province import province_file
 
-FILE = STORIES["bac-kan-2023"]
+FILE = STORY_FILES["bac-kan-2023"]
 STORY = read_story(FILE)
 
 
 @pytest.mark.parametrize("script", [STORY.round, ECONOMY, INTERNAL_AFFAIRS])
 def test_the_papers_of_a_round_add_up_to_its_votes(script):
-    papers = [paper_of(script, voter) for voter in range(len(script.candidates))]
+    papers = [build_ballot_choices(script, voter) for voter in range(len(script.candidates))]
     yes = Counter(nom for paper in papers for nom, choice in paper.items() if choice == "yes")
-    wanted = {nomination_id(script, c): c.votes for c in script.candidates if c.votes}
-    assert dict(yes) == wanted
+    expected = {build_nomination_id(script, c): c.votes for c in script.candidates if c.votes}
+    assert dict(yes) == expected
     assert all(len(paper) == len(script.candidates) for paper in papers)
 
 
@@ -29,7 +29,7 @@ def test_the_papers_of_the_council_add_up_to_its_votes():
     script = STORY.sitting
     agenda = {award_id: award_id for award_id in script.votes}
     answering = script.present + script.opinions
-    answers = [choices_of(script, login, agenda) for login in answering]
+    answers = [build_member_choices(script, login, agenda) for login in answering]
     for award_id, votes in script.votes.items():
         assert [answer[award_id] for answer in answers].count("yes") == votes
 
@@ -69,7 +69,7 @@ def test_twelve_of_fifteen_sit_and_one_opinion_never_comes():
 @pytest.mark.parametrize("script", [STORY.round, CULTURE, ECONOMY, INTERNAL_AFFAIRS])
 def test_every_nomination_of_a_story_has_its_award_and_its_papers(script, rulebook):
     for candidate in script.candidates:
-        assert set(rulebook.award(candidate.award_id).dossier) <= set(DOSSIER)
+        assert set(rulebook.award(candidate.award_id).dossier) <= set(DOSSIER_PAPER_KINDS)
 
 
 def test_a_figure_that_is_not_marked_as_invented_is_refused(tmp_path):

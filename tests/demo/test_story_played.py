@@ -11,22 +11,22 @@ import pytest
 from suyton.adapters.persistence.database import Database
 from suyton.client import Json
 from suyton.demo.council_story import STANDING_OFFICER
-from suyton.demo.player import Player
+from suyton.demo.player import StoryPlayer
 from suyton.demo.province import BAC_KAN
-from suyton.demo.province_file import read_province
-from suyton.demo.second_round import STORY_ID, leave_open
+from suyton.demo.province_file import read_province_file
+from suyton.demo.second_round import STORY_ID, play_unfinished_year
 from suyton.demo.site import Site
-from suyton.demo.story import STORIES, play
+from suyton.demo.story import STORY_FILES, play
 from suyton.demo.story_file import Story, read_story
-from suyton.demo.tour import Stopped, Tour
-from suyton.demo.verdict import differences
+from suyton.demo.tour import DemoTour, Stopped
+from suyton.demo.verdict import list_story_differences
 from tests.fixtures.province import PASSWORD
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 
 pytestmark = pytest.mark.timeout(300)
 
-STORY = read_story(STORIES["bac-kan-2023"])
+STORY = read_story(STORY_FILES["bac-kan-2023"])
 
 
 @dataclass(frozen=True)
@@ -51,18 +51,18 @@ PAGES = {"product": "http://suyton.test", "api": "http://suyton.test/api", "temp
 def _led_through(base_url: str, lines: list[str]) -> bool:
     """Play the story as `make run` does; whether it came out as it should."""
     with Site(base_url, PASSWORD) as site:
-        tour = Tour(site, PAGES, "en", echo=lines.append)
-        went_well = tour.play()
+        tour = DemoTour(site, PAGES, "en", echo=lines.append)
+        went_well = tour.play_demo_stories()
         tour.print_demo_guide()
     return went_well
 
 
 async def test_the_console_shows_who_was_awarded_and_what_waits_for_whom(played):
-    told = "\n".join(played.lines)
-    lines = told.splitlines()
+    output = "\n".join(played.lines)
+    lines = output.splitlines()
     assert max(map(len, lines)) <= 100
     assert len(lines) < 50
-    for wanted in (
+    for expected in (
         r"Provincial emulation flag +Ban Dân tộc$",
         r"Provincial certificate of merit +Sở Văn hóa, Thể thao và Du lịch\n +Sở Lao động",
         r"so-van-hoa +A department +Update the dossier$",
@@ -70,31 +70,31 @@ async def test_the_console_shows_who_was_awarded_and_what_waits_for_whom(played)
         r"kiem-toan +An auditor +Reads every case",
         *map(re.escape, PAGES.values()),
     ):
-        assert re.search(wanted, told, re.MULTILINE), wanted
+        assert re.search(expected, output, re.MULTILINE), expected
 
 
-async def test_whoever_stops_the_service_is_told_nothing_more(played):
+async def test_nothing_more_is_printed_once_the_service_is_stopped(played):
     lines: list[str] = []
 
     def look() -> None:
         with Site(played.base_url, PASSWORD) as site:
-            Tour(site, PAGES, "vi", is_stopped=lambda: True, echo=lines.append).print_demo_guide()
+            DemoTour(site, PAGES, "vi", is_stopped=lambda: True, echo=lines.append).print_demo_guide()
 
     with pytest.raises(Stopped):
         await asyncio.to_thread(look)
     assert lines == []
 
 
-class Reader(Player):
+class Reader(StoryPlayer):
     """Reads each page once: nothing changes any more while the verdict is tried."""
 
     def __init__(self, service: Site) -> None:
         super().__init__(service, STORY.id, lambda line: None)
         self._pages: dict[tuple[str, str], Json] = {}
 
-    def read(self, login: str, path: str, **wanted: str | int) -> Json:
+    def fetch_json(self, login: str, path: str, **wanted: str | int) -> Json:
         if (login, path) not in self._pages:
-            self._pages[login, path] = super().read(login, path, **wanted)
+            self._pages[login, path] = super().fetch_json(login, path, **wanted)
         return self._pages[login, path]
 
 
@@ -109,21 +109,21 @@ async def reader(played: Played) -> AsyncIterator[Reader]:
 async def _differences(reader: Reader, story: Story) -> list[str]:
     def look() -> list[str]:
         sitting, decisions = _ended(reader)
-        return list(differences(reader, story, sitting, decisions))
+        return list(list_story_differences(reader, story, sitting, decisions))
 
     return await asyncio.to_thread(look)
 
 
-def _ended(player: Player) -> tuple[Json, list[Json]]:
+def _ended(player: StoryPlayer) -> tuple[Json, list[Json]]:
     """The sitting and the decisions that the awarded nominations of the article went through."""
     signed = []
     sitting: Json = {}
     for script in STORY.decisions:
         unit = next(o.unit_id for o in STORY.article.outcomes if o.award_id == script.award_id)
         path = f"/nominations/{STORY.round.id}.{unit}.{script.award_id}"
-        case = player.read(STANDING_OFFICER, path)
-        sitting = player.read(STANDING_OFFICER, f"/sittings/{case['sitting_id']}")
-        signed.append(player.read(STANDING_OFFICER, f"/decisions/{case['decision_id']}"))
+        case = player.fetch_json(STANDING_OFFICER, path)
+        sitting = player.fetch_json(STANDING_OFFICER, f"/sittings/{case['sitting_id']}")
+        signed.append(player.fetch_json(STANDING_OFFICER, f"/decisions/{case['decision_id']}"))
     return sitting, signed
 
 
@@ -131,12 +131,12 @@ async def test_everything_is_as_the_article_says(reader):
     assert await _differences(reader, STORY) == []
 
 
-def _with_article(**said: Any) -> Story:
-    return replace(STORY, article=replace(STORY.article, **said))
+def _with_article(**changes: Any) -> Story:
+    return replace(STORY, article=replace(STORY.article, **changes))
 
 
-def _with_sitting(**said: Any) -> Story:
-    return replace(STORY, sitting=replace(STORY.sitting, **said))
+def _with_sitting(**changes: Any) -> Story:
+    return replace(STORY, sitting=replace(STORY.sitting, **changes))
 
 
 def _swapped() -> Story:
@@ -176,16 +176,16 @@ async def test_an_outcome_other_than_the_articles_is_noticed(reader, wrong, foun
 
 
 async def test_each_act_was_done_by_the_account_that_may_do_it(played):
-    chain = played.database.records.chain("nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag")
-    by_people = [(sealed.entry.tag, sealed.entry.account_id) for sealed in chain if sealed.entry.role != "process"]
+    chain = played.database.records.list_chain_entries("nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag")
+    by_people = [(hashed.entry.tag, hashed.entry.account_id) for hashed in chain if hashed.entry.role != "process"]
     assert by_people == [("unit:nomination:proposed", "ban-dan-toc"), ("standing:nomination:appraised", "so-noi-vu")]
 
 
-async def test_no_line_of_the_book_says_what_a_paper_said(played):
-    ballot = played.database.records.round("2023.vhxh").ballot_id
-    for sealed in played.database.records.chain(f"ballot:{ballot}"):
-        if sealed.entry.tag.endswith(":cast"):
-            assert not {"yes", "no", "abstain"} & set(sealed.entry.facts.values())
+async def test_no_audit_entry_reveals_a_vote(played):
+    ballot = played.database.records.get_round("2023.vhxh").ballot_id
+    for hashed in played.database.records.list_chain_entries(f"ballot:{ballot}"):
+        if hashed.entry.tag.endswith(":cast"):
+            assert not {"yes", "no", "abstain"} & set(hashed.entry.facts.values())
 
 
 @pytest.mark.parametrize(
@@ -203,31 +203,31 @@ async def test_no_line_of_the_book_says_what_a_paper_said(played):
     ],
 )
 async def test_the_second_round_leaves_something_waiting_for_each_role(reader, login, acts):
-    waiting = (await asyncio.to_thread(reader.read, login, "/tasks"))["items"]
+    waiting = (await asyncio.to_thread(reader.fetch_json, login, "/tasks"))["items"]
     assert waiting
     assert {task["act"] for task in waiting} <= acts
 
 
 async def test_the_leader_of_the_first_round_is_asked_for_nothing_in_the_second(reader):
-    waiting = (await asyncio.to_thread(reader.read, "truong-khoi", "/tasks"))["items"]
+    waiting = (await asyncio.to_thread(reader.fetch_json, "truong-khoi", "/tasks"))["items"]
     assert "adopt_scores" not in {task["act"] for task in waiting}
 
 
 async def test_opening_the_second_round_again_does_nothing(played):
-    before = played.database.records.chain("round:2024.vhxh")
+    before = played.database.records.list_chain_entries("round:2024.vhxh")
     lines: list[str] = []
 
     def play_again() -> None:
         with Site(played.base_url, PASSWORD) as site:
-            leave_open(Player(site, STORY_ID, lines.append), read_province(BAC_KAN))
+            play_unfinished_year(StoryPlayer(site, STORY_ID, lines.append), read_province_file(BAC_KAN))
 
     await asyncio.to_thread(play_again)
-    assert played.database.records.chain("round:2024.vhxh") == before
+    assert played.database.records.list_chain_entries("round:2024.vhxh") == before
     assert not [line for line in lines if "✓" in line]
 
 
 async def test_every_chain_holds_afterwards(played):
-    assert list(played.database.records.broken_links()) == []
+    assert list(played.database.records.find_broken_audit_links()) == []
 
 
 async def test_a_service_that_is_not_there_ends_the_story_with_a_sentence():

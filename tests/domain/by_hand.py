@@ -32,8 +32,8 @@ Slate = Mapping[str, tuple[str, str]]
 Paper = Mapping[str, str]
 
 
-def fault_of(paper: Paper, voter: str, slate: Slate, rules: Mapping[str, HandRule]) -> str:
-    """Why this paper may not go in; empty where it may."""
+def paper_error(paper: Paper, voter: str, slate: Slate, rules: Mapping[str, HandRule]) -> str:
+    """Return why this paper may not be cast, or an empty value if it may."""
     for nomination in paper:
         unit, award = slate[nomination]
         if unit == voter and rules[award].recusal != "none":
@@ -45,7 +45,7 @@ def fault_of(paper: Paper, voter: str, slate: Slate, rules: Mapping[str, HandRul
         if not own and not rules[award].marked and nomination not in paper:
             return "incomplete"
     for award, rule in rules.items():
-        supported = [one for one, said in paper.items() if said == "yes" and slate[one][1] == award]
+        supported = [one for one, choice in paper.items() if choice == "yes" and slate[one][1] == award]
         if rule.limit is not None and len(supported) > rule.limit:
             return "many"
     return ""
@@ -70,8 +70,8 @@ def _passes(name: str, yes: int, units: Sequence[str], slate: Slate, rules: Mapp
     unit, award = slate[name]
     rule = rules[award]
     counted_on = [one for one in units if not (rule.recusal == "drops" and one == unit)]
-    wanted = rule.share * len(counted_on)
-    return yes > 0 and (yes > wanted if rule.more_than else yes >= wanted)
+    needed = rule.share * len(counted_on)
+    return yes > 0 and (yes > needed if rule.more_than else yes >= needed)
 
 
 def _placed(

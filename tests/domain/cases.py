@@ -6,14 +6,14 @@ from datetime import UTC, date, datetime, timedelta
 from decimal import Decimal
 
 from suyton.domain.authority import Actor, Appointment, Assignment, Role
-from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Ranking, Tally, Voter, count
+from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Ranking, Tally, Voter, tally_ballot
 from suyton.domain.decision.certificates import BoundCertificate, Certificate
 from suyton.domain.decision.decision import Decision, DecisionStage, Recipient
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act, CaseT, Step
-from suyton.domain.record.keeping import Subject
+from suyton.domain.record.fact_acts import Subject
 from suyton.domain.request import Request
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.round.score_table import ScoreLine
@@ -74,7 +74,7 @@ def act(actor: Actor, reason: str = "", at: datetime = NOW, key: str = "k1") -> 
 
 def done(case: CaseT, request: Request[CaseT], rules: Rulebook | None = None, at: datetime = NOW) -> Step[CaseT]:
     """What a person's request comes to."""
-    return request.step(case, act_of(request, at), rules or rulebook())
+    return request.validate_and_apply(case, act_of(request, at), rules or rulebook())
 
 
 def paper(kind: str, digit: str = "a") -> DocumentReference:
@@ -186,7 +186,7 @@ def tally_of(box: Ballot, cast: int, votes: Sequence[int], ranking: Ranking = ()
         {one.nomination_id: Choice.YES if voter < yes else Choice.NO for one, yes in zip(box.slate, votes, strict=True)}
         for voter in range(cast)
     ]
-    return count(box, papers, ranking)
+    return tally_ballot(box, papers, ranking)
 
 
 def member(number: int) -> Actor:

@@ -1,10 +1,10 @@
-"""Small awards and records for the tests of the eligibility engine; none is of a real pack."""
+"""Small awards and records for eligibility tests; none is from a real pack."""
 
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import date
 
-from suyton.domain.record.eligibility import judge
+from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import (
     Answer,
     Claim,
@@ -93,9 +93,9 @@ def claim(**terms: object) -> Claim:
 
 
 def verdict(
-    award: AwardRule, given: SubjectRecord, asked: Claim | None = None, general: Iterable[GeneralRuleId] = ALL_GENERAL
+    award: AwardRule, given: SubjectRecord, claimed: Claim | None = None, general: Iterable[GeneralRuleId] = ALL_GENERAL
 ) -> Verdict:
-    return judge(given, asked or claim(), rules(award, general))
+    return judge_eligibility(given, claimed or claim(), rules(award, general))
 
 
 def one(found: Verdict, rule_id: str) -> Finding:

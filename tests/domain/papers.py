@@ -1,10 +1,10 @@
-"""A decision's paper for the domain's tests: drawn, signed, numbered."""
+"""A decision's paper for domain tests: rendered, signed, numbered."""
 
 from collections.abc import Sequence
 
-from suyton.domain.authority import PROCESS, Actor, Assignment
+from suyton.domain.authority import SYSTEM_ACTOR, Actor, Assignment
 from suyton.domain.decision.decision import Decision, Recipient
-from suyton.domain.decision.issue import enter_numbered_paper, with_signing_capacity
+from suyton.domain.decision.issue import record_numbered_paper, with_signing_capacity
 from suyton.domain.decision.requests import DrawnPaper, Number, Prepare, Sign
 from suyton.domain.documents import DocumentReference
 from suyton.domain.procedure import Step
@@ -16,22 +16,22 @@ NUMBERED_FILE, SEALED_FILE = paper("numbered", "c"), paper("sealed", "d")
 
 
 def prepared(
-    laid: Decision, by: Actor, assignment: Assignment | None, names: Sequence[Recipient] = ()
+    decision: Decision, by: Actor, assignment: Assignment | None, names: Sequence[Recipient] = ()
 ) -> Step[Decision]:
-    """Drawn in the office of whoever signs; with the names it has, unless others are given."""
-    asked = Prepare(by)
-    done(laid, asked)
-    draft = with_signing_capacity(laid, assignment, act_of(asked, NOW))
-    return done(laid, Prepare(by, DrawnPaper(draft, names or laid.recipients, PREPARED_FILE)))
+    """Render the paper in its signer's capacity, with its own names unless others are given."""
+    request = Prepare(by)
+    done(decision, request)
+    draft = with_signing_capacity(decision, assignment, act_of(request, NOW))
+    return done(decision, Prepare(by, DrawnPaper(draft, names or decision.recipients, PREPARED_FILE)))
 
 
 def signed(
     ready: Decision, by: Actor, assignment: Assignment | None, file: DocumentReference | None = SIGNED_FILE
 ) -> Step[Decision]:
-    """Signed under the assignment that the register has."""
+    """Sign under the stored assignment."""
     return done(ready, Sign(by, file, assignment, is_looked_up=True))
 
 
 def numbered(after: Decision, clerk: Actor) -> Decision:
     """Numbered, and the number printed on it."""
-    return enter_numbered_paper(done(after, Number(clerk)).state, NUMBERED_FILE, act(PROCESS)).state
+    return record_numbered_paper(done(after, Number(clerk)).state, NUMBERED_FILE, act(SYSTEM_ACTOR)).state

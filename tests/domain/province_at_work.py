@@ -1,6 +1,6 @@
-"""Two cases, with the bloc, the sittings and the decisions they meet, played by the domain alone.
+"""Two cases, with the bloc, sittings and decisions they meet, played by the domain alone.
 
-What the workflows tell one another lies in ``words`` until it is heard, in its order, as signals do.
+Signals between workflows are queued in ``words`` and delivered in order, as in Temporal.
 """
 
 from collections.abc import Iterable
@@ -8,20 +8,20 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import TypeVar
 
-from suyton.domain.authority import PROCESS, Actor, Appointment, Role
-from suyton.domain.ballot.ballot import Ballot, Choice, Tally, count
+from suyton.domain.authority import SYSTEM_ACTOR, Actor, Appointment, Role
+from suyton.domain.ballot.ballot import Ballot, Choice, Tally, tally_ballot
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import citing, issue, prints
 from suyton.domain.decision import decision as drafting
 from suyton.domain.decision import outcomes as of_decision
-from suyton.domain.decision.annulment import check_annullable
+from suyton.domain.decision.annulment import check_entry_annullable
 from suyton.domain.decision.decision import (
-    SIGNED,
+    SIGNED_STAGES,
     CorrectedDetails,
     Decision,
     DecisionKind,
     DecisionStage,
-    recipients_of,
+    build_recipients,
 )
 from suyton.domain.decision.requests import (
     AnnulEntry,
@@ -41,24 +41,24 @@ from suyton.domain.decision.requests import (
     Sign,
     StrikeRecipient,
     UnpublishDecision,
-    check_named,
+    check_draft_nominations,
 )
 from suyton.domain.errors import AlreadySigned, DomainError, NominationNotReady
 from suyton.domain.nomination import requests as on_case
 from suyton.domain.nomination.bodies import (
-    LISTED,
-    PLACING,
+    LISTING_STAGES,
+    PLACING_ACTS,
+    AddressedAct,
     BodyAct,
-    Done,
     apply_body_act,
     check_may_be_listed,
-    is_released,
-    note_silence,
+    is_reservation_released,
+    record_agency_silence,
 )
 from suyton.domain.nomination.incidents import AgencyAnswer, CancellationGround
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.tasks import awaited_tasks as case_tasks
+from suyton.domain.nomination.tasks import list_open_tasks as case_tasks
 from suyton.domain.procedure import Act, CaseT, Step
 from suyton.domain.request import Request
 from suyton.domain.round import ballot as round_ballot
@@ -131,43 +131,43 @@ class ProvinceAtWork:
         return Act(f"k{self.acts}", actor, self.now, reason)
 
     def by(self, request: Request[CaseT]) -> Act:
-        return replace(self.act(request.actor, request.reason_given), attachments=request.attached)
+        return replace(self.act(request.actor, request.reason_given), attachments=request.attached_files)
 
     # --- what is kept of them, as the register does ----------------------------------------------
 
-    def _keep(self, step: Step[Nomination]) -> None:
+    def _save_nomination(self, step: Step[Nomination]) -> None:
         after = step.state
         if after.is_closed and not self.cases[after.id].decision_id:
-            citing.check_restorable(after, self.decisions.values())
+            citing.check_undo_not_outdated(after, self.decisions.values())
         self.steps += (step,)
         before = self.cases[after.id].stage
         self.cases[after.id] = after
-        for noun in LISTED:
-            if is_released(noun, before, after):
-                self.taken.pop((noun, after.id), None)
+        for case_type in LISTING_STAGES:
+            if is_reservation_released(case_type, before, after):
+                self.taken.pop((case_type, after.id), None)
 
     def _call(self, after: Sitting) -> Sitting:
         self.sittings[after.id] = after
         return self._let_go(after)
 
-    def _lay(self, after: Decision) -> Decision:
+    def _save_decision(self, after: Decision) -> Decision:
         self.decisions[after.id] = after
         return self._let_go(after)
 
-    def _take(self, noun: str, chain: str, listed: Iterable[Nomination]) -> None:
+    def _take(self, case_type: str, chain: str, listed: Iterable[Nomination]) -> None:
         for one in listed:
-            check_may_be_listed(one, noun)
-            if self.taken.setdefault((noun, one.id), chain) != chain:
+            check_may_be_listed(one, case_type)
+            if self.taken.setdefault((case_type, one.id), chain) != chain:
                 raise NominationNotReady(nomination=one.id, stage=one.stage, wanted=chain)
 
     def _let_go(self, after: AnyList) -> AnyList:
-        """A list that is over keeps only whoever has yet to hear of it."""
-        heard = {
-            (noun, name)
-            for (noun, name), chain in self.taken.items()
-            if after.is_closed and chain == after.chain and self.cases[name].stage is not LISTED[noun][0]
+        """Release the nominations of a finished list, except those not yet signalled."""
+        signalled = {
+            (case_type, name)
+            for (case_type, name), chain in self.taken.items()
+            if after.is_closed and chain == after.chain and self.cases[name].stage is not LISTING_STAGES[case_type][0]
         }
-        self.taken = {key: chain for key, chain in self.taken.items() if key not in heard}
+        self.taken = {key: chain for key, chain in self.taken.items() if key not in signalled}
         return after
 
     # --- the cases -------------------------------------------------------------------------------
@@ -178,38 +178,40 @@ class ProvinceAtWork:
         if isinstance(request, on_case.Propose) and case.round_id:
             bloc_round.check_may_propose(self.round, case.unit_id)
         if isinstance(request, on_case.Withdraw | on_case.OpenHold):
-            request.permit(case, self.now)
+            request.require_permission(case, self.now)
             if case.stage is S.IN_SIGNING:
                 self._strike(case.decision_id, case_id, request.reason_given)
         if isinstance(request, on_case.TakeBack):
             request = replace(request, before=self.before[case_id])
         left = self.cases[case_id]
-        self._keep(request.step(case, self.by(request), self.rules))
+        self._save_nomination(request.validate_and_apply(case, self.by(request), self.rules))
         self.before[case_id] = left
         if isinstance(request, on_case.Withdraw):
             self._leave(case.sitting_id, case_id)
 
     def _strike(self, decision_id: str, case_id: str, reason: str) -> None:
-        laid = self.decisions[decision_id]
-        if laid.stage in SIGNED:
+        decision = self.decisions[decision_id]
+        if decision.stage in SIGNED_STAGES:
             raise AlreadySigned(nomination=case_id)
-        self._lay(drafting.strike_nomination(laid, case_id, self.act(PROCESS, reason)).state)
+        self._save_decision(drafting.strike_nomination(decision, case_id, self.act(SYSTEM_ACTOR, reason)).state)
 
-    def _is_laid(self, decision_id: str) -> bool:
+    def _is_in_signing(self, decision_id: str) -> bool:
         return self.decisions[decision_id].stage is DecisionStage.IN_SIGNING
 
     def _leave(self, sitting_id: str, case_id: str) -> None:
         called = self.sittings.get(sitting_id)
         if called is not None and called.stage is SittingStage.CONVENED:
-            act = self.act(PROCESS, "Không còn")
+            act = self.act(SYSTEM_ACTOR, "Không còn")
             self._call(council.take_off_agenda(called, case_id, act).state)
 
     def note_silence(self, case_id: str) -> None:
-        """The time of the agencies asked is over."""
-        for asked in self.cases[case_id].consultations:
+        """Let the time limit of the consulted agencies expire."""
+        for consultation in self.cases[case_id].consultations:
             case = self.cases[case_id]
-            if asked.answer is AgencyAnswer.PENDING and not case.is_closed:
-                self._keep(note_silence(case, asked.id, self.rules, self.act(PROCESS, "–")))
+            if consultation.answer is AgencyAnswer.PENDING and not case.is_closed:
+                self._save_nomination(
+                    record_agency_silence(case, consultation.id, self.rules, self.act(SYSTEM_ACTOR, "–"))
+                )
 
     def has_waited(self) -> None:
         """All time-limits are over, whoever has answered or voted."""
@@ -218,27 +220,27 @@ class ProvinceAtWork:
         if self.round.stage is RoundStage.BALLOTING:
             self.count_bloc()
 
-    def tell(self, words: Iterable[Done]) -> None:
-        self.words += tuple(words)
+    def queue_signals(self, signals: Iterable[AddressedAct]) -> None:
+        self.words += tuple(signals)
 
-    def hear(self) -> None:
-        """The oldest word reaches its case; one that comes too late is answered."""
+    def deliver_signal(self) -> None:
+        """Deliver the oldest signal to its case; one that comes too late gets a reply."""
         (case_id, body), *rest = self.words
         self.words = tuple(rest)
-        act = self.act(PROCESS, body.reason)
+        act = self.act(SYSTEM_ACTOR, body.reason)
         try:
-            self._keep(apply_body_act(self.cases[case_id], body, act, self.rules))
+            self._save_nomination(apply_body_act(self.cases[case_id], body, act, self.rules))
         except DomainError:
-            if body.act in PLACING:
-                noun, _, list_id = body.source.partition(":")
-                if noun == "sitting":
+            if body.act in PLACING_ACTS:
+                case_type, _, list_id = body.source.partition(":")
+                if case_type == "sitting":
                     self._leave(list_id, case_id)
-                elif noun == "decision" and self._is_laid(list_id):
+                elif case_type == "decision" and self._is_in_signing(list_id):
                     self._strike(list_id, case_id, "Không còn")
 
-    def hear_all(self) -> None:
+    def deliver_all_signals(self) -> None:
         while self.words:
-            self.hear()
+            self.deliver_signal()
 
     def those_at(self, stage: NominationStage) -> tuple[Nomination, ...]:
         return tuple(one for one in self.cases.values() if one.stage is stage)
@@ -246,26 +248,26 @@ class ProvinceAtWork:
     # --- the bloc --------------------------------------------------------------------------------
 
     def _round(self, request: Request[bloc_round.BlocRound]) -> None:
-        self.round = request.step(self.round, self.by(request), self.rules).state
+        self.round = request.validate_and_apply(self.round, self.by(request), self.rules).state
 
     def open_ballot(self) -> None:
         named = tuple(one for one in self.cases.values() if one.round_id)
         self._round(OpenBallot(LEADER, self.now + 2 * DAY, nominations=named))
-        self.tell(of_round.when_placed(self.round, named))
+        self.queue_signals(of_round.list_acts_on_ballot_opening(self.round, named))
 
-    def count_bloc(self, said: Choice = Choice.YES, papers: int = 4) -> None:
-        self.hear_all()  # a ballot lasts longer than a word is on its way
-        box = round_ballot.ballot(self.round, self.rules)
+    def count_bloc(self, choice: Choice = Choice.YES, papers: int = 4) -> None:
+        self.deliver_all_signals()  # a ballot lasts longer than a word is on its way
+        box = round_ballot.build_bloc_ballot(self.round, self.rules)
         slate = tuple(one for one in box.slate if self.cases[one.nomination_id].stage is S.IN_BALLOT)
-        tally = _of(replace(box, slate=slate), said, papers)
-        self.round = bloc_round.enter_count(self.round, tally, self.act(PROCESS, "Đã kiểm phiếu")).state
-        self.tell(of_round.when_counted(self.round, self.round.tally or tally))
+        tally = _uniform_tally(replace(box, slate=slate), choice, papers)
+        self.round = bloc_round.record_ballot_tally(self.round, tally, self.act(SYSTEM_ACTOR, "Đã kiểm phiếu")).state
+        self.queue_signals(of_round.list_acts_on_count(self.round, self.round.tally or tally))
 
     def report(self) -> None:
-        self.hear_all()
+        self.deliver_all_signals()
         self._round(ReportRound(LEADER, remark="Không có đề nghị nào khác"))
         named = tuple(one for one in self.cases.values() if one.round_id)
-        self.tell(of_round.when_reported(self.round, named))
+        self.queue_signals(of_round.list_acts_on_report(self.round, named))
 
     # --- the council -----------------------------------------------------------------------------
 
@@ -276,51 +278,53 @@ class ProvinceAtWork:
         new = replace(
             samples.sitting(),
             id=f"s-{len(self.sittings)}",
-            agenda=tuple(map(drafting.build_candidate, listed)),
+            agenda=tuple(map(drafting.build_ballot_candidate, listed)),
             body=body,
             meets_at=self.now + DAY,
         )
         self._take("sitting", new.chain, listed)
-        self.tell(of_sitting.when_placed(self._sit(new, Convene(SECRETARY, listed))))
+        self.queue_signals(of_sitting.list_acts_on_convening(self._sit(new, Convene(SECRETARY, listed))))
 
     def _sit(self, called: Sitting, request: Request[Sitting]) -> Sitting:
-        after = request.step(called, self.by(request), self.rules).state
+        after = request.validate_and_apply(called, self.by(request), self.rules).state
         return self._call(after)
 
     def set_aside(self, called: Sitting, request: SetAsideItem) -> None:
         after = self._sit(called, request)
-        self.tell(of_sitting.when_set_aside(after, after.set_aside[-1:]))
+        self.queue_signals(of_sitting.list_acts_on_set_aside(after, after.set_aside[-1:]))
 
     def postpone(self, called: Sitting) -> None:
         after = self._sit(called, Postpone(SECRETARY, self.now + 3 * DAY, "Trùng lịch"))
-        self.tell(of_sitting.when_put_off(after, "Trùng lịch"))
+        self.queue_signals(of_sitting.list_acts_on_postponement(after, "Trùng lịch"))
 
     def call_off(self, called: Sitting) -> None:
         after = self._sit(called, Cancel(SECRETARY, "Không họp nữa"))
-        self.tell(of_sitting.when_cancelled(after, "Không họp nữa"))
+        self.queue_signals(of_sitting.list_acts_on_cancellation(after, "Không họp nữa"))
 
-    def meet(self, called: Sitting, said: Choice = Choice.YES) -> None:
-        """On its day all are there, vote and are counted."""
-        self.hear_all()
+    def meet(self, called: Sitting, choice: Choice = Choice.YES) -> None:
+        """Hold the sitting: everyone attends and votes, and the votes are counted."""
+        self.deliver_all_signals()
         called, self.now = self.sittings[called.id], max(self.now, called.meets_at)
         there = tuple(seat.account_id for seat in called.seats)
         held = self._sit(called, RecordPresence(SECRETARY, there, self.now + DAY))
         box = sitting_ballot.build_council_ballot(held, self.rules)
         slate = tuple(one for one in box.slate if self.cases[one.nomination_id].sitting_id == held.id)
-        tally = _of(replace(box, slate=slate), said, len(there))
-        self._call(council.conclude_sitting(held, tally, self.act(PROCESS)).state)
-        self.tell(of_sitting.when_counted(held, tally))
+        tally = _uniform_tally(replace(box, slate=slate), choice, len(there))
+        self._call(council.conclude_sitting(held, tally, self.act(SYSTEM_ACTOR)).state)
+        self.queue_signals(of_sitting.list_acts_on_count(held, tally))
 
     # --- the decision ----------------------------------------------------------------------------
 
     def draft(self) -> None:
         listed = self.those_at(S.AWAITING_DECISION)
-        new = replace(samples.decision(), id=f"d-{len(self.decisions)}", recipients=recipients_of(listed))
+        new = replace(samples.decision(), id=f"d-{len(self.decisions)}", recipients=build_recipients(listed))
         if listed:
-            kind, award = drafting.decision_kind_for(listed), listed[0].award_id
+            kind, award = drafting.choose_decision_kind(listed), listed[0].award_id
             new = replace(new, kind=kind, award_id=award)
         self._take("decision", new.chain, listed)
-        self.tell(of_decision.when_placed(self._decide(new, Draft(OFFICE, named=NamedCases(listed)))))
+        self.queue_signals(
+            of_decision.list_acts_on_drafting(self._decide(new, Draft(OFFICE, named=NamedCases(listed))))
+        )
 
     def draft_change(self, grant: Decision, kind: DecisionKind = DecisionKind.CORRECT) -> None:
         """Draft a correction or a cancellation for everyone whom a decision names."""
@@ -331,7 +335,7 @@ class ProvinceAtWork:
             samples.decision(),
             id=f"d-{len(self.decisions)}",
             award_id=grant.award_id,
-            recipients=drafting.recipients_of_change(grant, listed, names, posts),
+            recipients=drafting.build_change_recipients(grant, listed, names, posts),
             kind=kind,
             refers_to=grant.id,
             explanation="Theo kết luận",
@@ -345,48 +349,48 @@ class ProvinceAtWork:
 
     def _as_rendered(self, draft: Decision) -> Decision:
         grant = self.decisions.get(draft.refers_to)
-        return citing.follow_grant(draft, grant, self.changes_of(grant.id)) if grant else draft
+        return citing.sync_change_with_grant(draft, grant, self.changes_of(grant.id)) if grant else draft
 
     def _check_change(self, change: Decision) -> None:
-        """Check a correction or cancellation as its workflow and the register do."""
+        """Check a correction or cancellation as its workflow and the repository do."""
         if change.refers_to:
             named, changes = self._named_by(change), self.changes_of(change.refers_to)
             if change.stage is DecisionStage.IN_SIGNING:
-                check_named(change, named)
-            citing.check_changeable(change, changes, named.nominations)
-            citing.check_follows_grant(change, named.referred, changes)
+                check_draft_nominations(change, named)
+            citing.check_awards_changeable(change, changes, named.nominations)
+            citing.check_change_matches_grant(change, named.referred, changes)
 
     def _named_by(self, decision: Decision) -> NamedCases:
         listed = tuple(self.cases[one.nomination_id] for one in decision.standing)
         return NamedCases(listed, self.decisions.get(decision.refers_to))
 
-    def _decide(self, laid: Decision, request: Request[Decision]) -> Decision:
-        after = request.step(laid, self.by(request), self.rules).state
-        return self._lay(after)
+    def _decide(self, decision: Decision, request: Request[Decision]) -> Decision:
+        after = request.validate_and_apply(decision, self.by(request), self.rules).state
+        return self._save_decision(after)
 
-    def leave_out(self, laid: Decision, case_id: str) -> None:
-        after = self._decide(laid, StrikeRecipient(SIGNER, case_id, "Chờ xác minh"))
-        self.tell(of_decision.when_struck(after))
+    def leave_out(self, decision: Decision, case_id: str) -> None:
+        after = self._decide(decision, StrikeRecipient(SIGNER, case_id, "Chờ xác minh"))
+        self.queue_signals(of_decision.list_acts_on_strike(after))
 
-    def send_back(self, laid: Decision) -> None:
-        self.tell(of_decision.when_sent_back(self._decide(laid, SendBack(SIGNER, "Sai tên"))))
+    def send_back(self, decision: Decision) -> None:
+        self.queue_signals(of_decision.list_acts_on_send_back(self._decide(decision, SendBack(SIGNER, "Sai tên"))))
 
-    def sign(self, laid: Decision) -> None:
-        self.hear_all()  # as the workflow waits until every name lies in the draft
-        laid, for_him = self._as_rendered(self.decisions[laid.id]), samples.assignment(until=None)
-        self._check_change(laid)
-        drawn = DrawnPaper(
-            issue.with_signing_capacity(laid, for_him, self.act(SIGNER)), laid.recipients, paper("decision")
+    def sign(self, decision: Decision) -> None:
+        self.deliver_all_signals()  # as the workflow waits until every name lies in the draft
+        decision, for_him = self._as_rendered(self.decisions[decision.id]), samples.assignment(until=None)
+        self._check_change(decision)
+        rendered = DrawnPaper(
+            issue.with_signing_capacity(decision, for_him, self.act(SIGNER)), decision.recipients, paper("decision")
         )
-        laid = self._decide(laid, Prepare(SIGNER, drawn))
-        self._decide(laid, Sign(SIGNER, paper("decision"), for_him, is_looked_up=True))
+        decision = self._decide(decision, Prepare(SIGNER, rendered))
+        self._decide(decision, Sign(SIGNER, paper("decision"), for_him, is_looked_up=True))
 
-    def issue(self, laid: Decision) -> None:
-        self._check_change(laid)
-        if laid.stage is DecisionStage.SIGNED:
-            laid = self._decide(laid, Number(CLERK))
-        laid = replace(laid, number=f"{self.acts}/QĐ-UBND", numbered_paper=paper("decision"))
-        self.tell(of_decision.when_issued(self._decide(laid, Issue(CLERK, paper("decision")))))
+    def issue(self, decision: Decision) -> None:
+        self._check_change(decision)
+        if decision.stage is DecisionStage.SIGNED:
+            decision = self._decide(decision, Number(CLERK))
+        decision = replace(decision, number=f"{self.acts}/QĐ-UBND", numbered_paper=paper("decision"))
+        self.queue_signals(of_decision.list_acts_on_issue(self._decide(decision, Issue(CLERK, paper("decision")))))
 
     def number(self, signed: Decision) -> None:
         self._decide(signed, Number(CLERK))
@@ -395,27 +399,27 @@ class ProvinceAtWork:
         self._decide(numbered, ReleaseNumber(CLERK, "Chữ ký không hợp lệ"))
 
     def print_draft(self, draft: Decision) -> None:
-        self.printed[draft.id] = prints.Print(1, prints.print_content(self._as_rendered(draft)), self.now)
+        self.printed[draft.id] = prints.Print(1, prints.extract_print_content(self._as_rendered(draft)), self.now)
 
     def enter_sheet(self, draft: Decision) -> None:
         """The clerk enters the last print as signed by hand."""
-        self.hear_all()  # as the workflow waits until every name lies in the draft
+        self.deliver_all_signals()  # as the workflow waits until every name lies in the draft
         draft = self._as_rendered(self.decisions[draft.id])
         assignment = samples.assignment(until=None)
         self._check_change(draft)
         if draft.id not in self.printed:
             self.print_draft(draft)
-        prints.check_unchanged(self.printed[draft.id], prints.print_content(draft))
+        prints.check_unchanged_since_print(self.printed[draft.id], prints.extract_print_content(draft))
         today, scan = self.now.astimezone(HANOI).date(), paper("paper_original")
         entry = IssueOnPaper(CLERK, self.acts, today, scan=scan, assignment=assignment)
-        self.tell(of_decision.when_issued(self._decide(draft, entry)))
+        self.queue_signals(of_decision.list_acts_on_issue(self._decide(draft, entry)))
 
     def correct_entry(self, issued: Decision) -> None:
         """Give a paper entry another number."""
         assignment = samples.assignment(until=None)
         day, why = issued.dated_on, "Gõ nhầm"
         entry = CorrectEntry(CLERK, self.acts, day, assignment=assignment, reason=why)
-        self.tell(of_decision.when_renumbered(self._decide(issued, entry)))
+        self.queue_signals(of_decision.list_acts_on_renumbering(self._decide(issued, entry)))
 
     def request_annulment(self, issued: Decision) -> None:
         self._check_annullable(issued)
@@ -429,12 +433,12 @@ class ProvinceAtWork:
         draft = self._decide(issued, AnnulEntry(SIGNER, "Chưa ký"))
         if draft.kind.takes_from_lists:
             self.taken |= {("decision", one.nomination_id): draft.chain for one in draft.standing}
-        self.tell(of_decision.when_annulled(draft))
+        self.queue_signals(of_decision.list_acts_on_annulment(draft))
 
     def _check_annullable(self, issued: Decision) -> None:
         changes = self.changes_of(issued.refers_to or issued.id)
         others = [one for one in changes if one.id != issued.id]
-        check_annullable(issued, self._named_by(issued).nominations, others)
+        check_entry_annullable(issued, self._named_by(issued).nominations, others)
 
     def publish(self, issued: Decision) -> None:
         self._decide(issued, PublishDecision(CLERK))
@@ -445,12 +449,12 @@ class ProvinceAtWork:
     # --- whoever has a task does it --------------------------------------------------------------
 
     def tasks(self) -> tuple[Task, ...]:
-        """All that waits for somebody, as the register keeps it."""
+        """All open tasks, as the database would store them."""
         return (
             *(task for case in self.cases.values() for task in case_tasks(case)),
-            *bloc_round.awaited_tasks(self.round),
-            *(task for one in self.sittings.values() for task in council.awaited_tasks(one)),
-            *(task for one in self.decisions.values() for task in drafting.awaited_tasks(one)),
+            *bloc_round.list_open_tasks(self.round),
+            *(task for one in self.sittings.values() for task in council.list_open_tasks(one)),
+            *(task for one in self.decisions.values() for task in drafting.list_open_tasks(one)),
         )
 
     def does(self, task: Task) -> bool:
@@ -464,12 +468,12 @@ class ProvinceAtWork:
         return True
 
     def _done(self, task: Task) -> None:
-        noun, _, name = task.subject.partition(":")
-        match noun:
+        case_type, _, name = task.subject.partition(":")
+        match case_type:
             case "nomination":
                 self._on_case(task, name)
             case "round" if task.act == "open_ballot":
-                stands = round_ballot.slate(self.round, tuple(self.cases.values()), self.rules)
+                stands = round_ballot.list_bloc_candidates(self.round, tuple(self.cases.values()), self.rules)
                 free = [one for one in stands if not self.cases[one.nomination_id].is_held]
                 if free:
                     self.open_ballot()
@@ -502,7 +506,7 @@ class ProvinceAtWork:
         if change.is_closed:
             return False
         try:
-            self._check_change(change if change.stage in SIGNED else self._as_rendered(change))
+            self._check_change(change if change.stage in SIGNED_STAGES else self._as_rendered(change))
         except DomainError:
             return True
         return False
@@ -537,6 +541,6 @@ def request_for(act: str, case: Nomination, who: Actor) -> on_case.OnNomination:
     return request
 
 
-def _of(box: Ballot, said: Choice, papers: int) -> Tally:
-    """The box with so many papers that all say the same."""
-    return count(box, [{one.nomination_id: said for one in box.slate}] * papers)
+def _uniform_tally(box: Ballot, choice: Choice, papers: int) -> Tally:
+    """Return the tally of this many papers that all have the same choice."""
+    return tally_ballot(box, [{one.nomination_id: choice for one in box.slate}] * papers)

@@ -3,7 +3,14 @@
 from collections.abc import Iterable, Mapping
 from decimal import Decimal
 
-from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable, SheetLine, complete_sheet, total
+from suyton.domain.round.score_table import (
+    Criterion,
+    CriterionKind,
+    ScoreTable,
+    SheetLine,
+    compute_total_score,
+    validate_and_fill_sheet,
+)
 from tests.domain.cases import paper
 
 TABLE = ScoreTable(
@@ -23,17 +30,18 @@ FULL = {"I.1": "60", "I.2": "20.5", "II.1": "19.5"}
 
 
 def sheet(points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = None) -> tuple[SheetLine, ...]:
-    """These points by criterion, with a paper wherever one could be wanted."""
-    told = reasons or {}
+    """Build a sheet with these points, and evidence wherever it could be required."""
+    reason_by_code = reasons or {}
     return tuple(
-        SheetLine(code, Decimal(given), told.get(code, ""), (paper("evidence"),)) for code, given in points.items()
+        SheetLine(code, Decimal(given), reason_by_code.get(code, ""), (paper("evidence"),))
+        for code, given in points.items()
     )
 
 
 def completed(points: Mapping[str, str] = FULL, reasons: Mapping[str, str] | None = None) -> tuple[SheetLine, ...]:
     """The sheet with a line for every criterion of the table."""
-    return complete_sheet(TABLE, sheet(points, reasons))
+    return validate_and_fill_sheet(TABLE, sheet(points, reasons))
 
 
 def total_of(lines: Iterable[SheetLine], table: ScoreTable = TABLE) -> Decimal:
-    return total(table, [line.points for line in lines])
+    return compute_total_score(table, [line.points for line in lines])

@@ -6,11 +6,11 @@ from random import Random
 import pytest
 
 from suyton.domain.authority import Role
-from suyton.domain.decision.changes import apply_changes
+from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.decision import DecisionKind, DecisionStage
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination import requests as on_case
-from suyton.domain.nomination.disclosure import Past, disclosures
+from suyton.domain.nomination.disclosure import Past, map_field_disclosures
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.past import rewind_nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
@@ -22,7 +22,7 @@ from tests.domain.province_at_work import OFFICE, holder
 STEPS = 80
 OPEN = (DecisionStage.IN_SIGNING, DecisionStage.SIGNED)
 CASE = f"n-{UNIT}"
-IN_LISTS = [name for name, one in disclosures(Nomination).items() if one.past is Past.IN_LISTS]
+IN_LISTS = [name for name, one in map_field_disclosures(Nomination).items() if one.past is Past.IN_LISTS]
 ROUTES = (walk.ROUTES[2], *walk.ROUTES[1:])
 """The province's own decision comes twice, because the most can follow it."""
 COMPLAINING = on_case.Complain(someone(Role.UNIT_OFFICER), "Sai")
@@ -55,7 +55,7 @@ class AfterTheOutcome:
         except DomainError:
             self.province = before
             return False
-        self.province.hear_all()
+        self.province.deliver_all_signals()
         return True
 
     def moves(self):
@@ -101,7 +101,7 @@ class AfterTheOutcome:
                 continue
             tasks = [task for task in self.province.tasks() if task.act != "answer_complaint"]
             assert any(self.province.does(task) for task in tasks)
-            self.province.hear_all()
+            self.province.deliver_all_signals()
 
     def the_unit_complains(self):
         if self.tries("on", CASE, COMPLAINING):
@@ -155,21 +155,21 @@ class AfterTheOutcome:
         ]
         assert cancelling == ([case.recovery.cancelled_by] if case.recovery else [])
         assert (case.stage in CANCELLED_STAGES) == bool(cancelling)
-        for named in apply_changes(grant, changes).standing:
+        for named in apply_later_decisions(grant, changes).standing:
             assert (named.name, named.unit_name) == (case.subject_name, case.unit_name)
             assert named.particulars == case.particulars
 
     def each_past_moment_is_as_it_was(self):
         """Each past moment shows the reason and the complaints that the case had then."""
         steps = [step for step in self.province.steps if step.state.id == CASE]
-        book = [step.entry for step in steps]
+        entries = [step.entry for step in steps]
         still_there = {one.at for one in self.case.complaints}
         for then in (step.state for step in steps):
             listed = replace(self.case, **{name: getattr(then, name) for name in IN_LISTS})
-            told = rewind_nomination(listed, book, book[then.revision - 1].at)
-            assert told.reason == then.reason
+            rewound = rewind_nomination(listed, entries, entries[then.revision - 1].at)
+            assert rewound.reason == then.reason
             made = [one.at for one in then.complaints if one.at in still_there]
-            assert [one.at for one in told.complaints] == made
+            assert [one.at for one in rewound.complaints] == made
 
 
 @pytest.mark.parametrize("seed", range(40))

@@ -5,11 +5,11 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import DayAhead, ReasonMissing, Unknown, WrongStage
 from suyton.domain.nomination.bodies import BodyAct, apply_body_act
 from suyton.domain.nomination.incidents import CancellationGround, Outcome, RefusalGround
-from suyton.domain.nomination.limits import complaint_due, exchange_due
+from suyton.domain.nomination.limits import artefact_exchange_deadline, complaint_answer_deadline
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, RecordRecovery, RecordUnitDecision, Refuse
@@ -31,8 +31,8 @@ def awarded() -> Nomination:
 
 def changed(case: Nomination, what: NominationAct, number: str, facts: dict[str, str]) -> Step[Nomination]:
     """A later decision corrects or cancels the award."""
-    said = BodyAct(what, "decision:d-2", "k1", facts=facts, decision_number=number)
-    return apply_body_act(case, said, act(PROCESS, "found out"), RULES)
+    body_act = BodyAct(what, "decision:d-2", "k1", facts=facts, decision_number=number)
+    return apply_body_act(case, body_act, act(SYSTEM_ACTOR, "found out"), RULES)
 
 
 def corrected(case: Nomination, name: str) -> Step[Nomination]:
@@ -71,12 +71,12 @@ def test_a_complaint_is_answered_once_and_leaves_the_result_and_its_reason():
 
 def test_complaints_corrections_and_recoveries_have_days_and_not_working_days():
     """The 19th of January 2026 lies before Tết, when 20 working days were 35 days."""
-    book = rule_packs().for_year(2026)
+    rules = rule_packs().select_rulebook_for_year(2026)
     begun = datetime(2026, 1, 19, 2, tzinfo=UTC)
-    due = [complaint_due(begun, book), exchange_due(begun, book)]
+    due = [complaint_answer_deadline(begun, rules), artefact_exchange_deadline(begun, rules)]
     assert [one and one.date() for one in due] == [date(2026, 2, 18), date(2026, 2, 3)]
-    own = replace(book, limits={**book.limits, "complaint_limit_working_days": Limit(5, SOURCE)})
-    assert complaint_due(begun, own) == datetime(2026, 1, 26, 10, tzinfo=UTC)
+    own = replace(rules, limits={**rules.limits, "complaint_limit_working_days": Limit(5, SOURCE)})
+    assert complaint_answer_deadline(begun, own) == datetime(2026, 1, 26, 10, tzinfo=UTC)
 
 
 def test_a_correction_changes_the_printed_name_and_nothing_else():
@@ -122,9 +122,9 @@ def test_a_unit_records_its_own_decision_with_its_number():
 def test_a_units_decision_is_not_dated_after_the_day_in_vietnam():
     case = nomination(NominationStage.AWAITING_UNIT_DECISION)
     after_midnight = datetime(2023, 12, 28, 18, tzinfo=UTC)
-    RecordUnitDecision(UNIT, "7/QĐ", date(2023, 12, 29)).check_new(case, after_midnight)
+    RecordUnitDecision(UNIT, "7/QĐ", date(2023, 12, 29)).check_before_accepting(case, after_midnight)
     with pytest.raises(DayAhead):
-        RecordUnitDecision(UNIT, "7/QĐ", date(2023, 12, 30)).check_new(case, after_midnight)
+        RecordUnitDecision(UNIT, "7/QĐ", date(2023, 12, 30)).check_before_accepting(case, after_midnight)
 
 
 def test_each_turn_of_a_complaint_has_its_code_in_the_history():
@@ -138,8 +138,8 @@ def test_each_turn_of_a_complaint_has_its_code_in_the_history():
 def entry_corrected(case, decision_id, number, before, **facts):
     facts |= {"numbers_before": before, "decided_on": "2023-11-01"}
     source = f"decision:{decision_id}"
-    said = BodyAct(NominationAct.NOTE_NUMBER, source, "k2", facts=facts, decision_number=number)
-    return apply_body_act(case, said, act(PROCESS), RULES).state
+    body_act = BodyAct(NominationAct.NOTE_NUMBER, source, "k2", facts=facts, decision_number=number)
+    return apply_body_act(case, body_act, act(SYSTEM_ACTOR), RULES).state
 
 
 def in_recovery(money):
@@ -148,7 +148,7 @@ def in_recovery(money):
     return changed(case, NominationAct.CANCEL, "20/QĐ-UBND", facts).state
 
 
-def test_a_corrected_entry_is_told_by_its_id_and_not_by_a_number_that_another_took():
+def test_a_corrected_entry_is_identified_by_its_id_and_not_by_a_number_that_another_took():
     after = entry_corrected(in_recovery("5"), "d-1", "13/QĐ-UBND", "20/QĐ-UBND; 12/QĐ-UBND")
     assert (after.decision_number, after.recovery.cancelled_by) == ("13/QĐ-UBND", "20/QĐ-UBND")
     after = entry_corrected(after, "d-2", "21/QĐ-UBND", "20/QĐ-UBND")

@@ -10,12 +10,12 @@ from suyton.domain.errors import EligibilityUnproven, NotEligible, PassUnexplain
 from suyton.domain.nomination.appraisal import (
     Evidence,
     Judgement,
-    check_passes,
-    claim_of,
-    decisive_findings,
-    judge_nomination,
-    refusal_outcome,
-    verdict_facts,
+    build_eligibility_claim,
+    build_verdict_audit_facts,
+    check_verdict_passes,
+    choose_refusal_outcome,
+    judge_nomination_eligibility,
+    list_decisive_findings,
 )
 from suyton.domain.nomination.incidents import Outcome, RefusalGround
 from suyton.domain.nomination.nomination import Nomination
@@ -40,15 +40,15 @@ STRICT = replace(RULES, unproven=Unproven.REFUSE)
 
 
 def judgement(record: SubjectRecord, case: Nomination = CASE, rulebook: Rulebook = RULES) -> Judgement:
-    return judge_nomination(case, Evidence(record), rulebook, NOW)
+    return judge_nomination_eligibility(case, Evidence(record), rulebook, NOW)
 
 
 def test_a_claim_that_the_record_proves_passes_under_either_policy():
     proven = judgement(RATED).verdict
     assert proven.answer is Answer.ELIGIBLE
     for rulebook in (RULES, STRICT):
-        check_passes(proven, rulebook, "")
-    assert verdict_facts(proven, "Lan") == {
+        check_verdict_passes(proven, rulebook, "")
+    assert build_verdict_audit_facts(proven, "Lan") == {
         "verdict": "eligible",
         "verdict_ground": "by_rating",
         "open_questions": "",
@@ -58,62 +58,62 @@ def test_a_claim_that_the_record_proves_passes_under_either_policy():
 
 def test_a_claim_that_fails_is_refused_with_what_fails_and_what_would_change_it():
     with pytest.raises(NotEligible) as refusal:
-        check_passes(judgement(CLOSED).verdict, RULES, "Cho qua")
+        check_verdict_passes(judgement(CLOSED).verdict, RULES, "Cho qua")
     (finding,) = json.loads(refusal.value.facts["findings"])
     assert finding["code"] == "rating.not_eligible"
     assert finding["would_change"] == [f"rating:{CASE.year}"]
     assert finding["source"]
 
 
-def test_a_claim_that_cannot_be_told_passes_with_a_reason_or_not_at_all():
-    """An excellent collective of which nothing is on record went through without a word."""
+def test_an_undetermined_claim_passes_with_a_reason_or_not_at_all():
+    """An excellent collective with an empty record used to pass without any reason."""
     open_ = judgement(EMPTY).verdict
     with pytest.raises(PassUnexplained, match=r"rating\.cannot_tell"):
-        check_passes(open_, RULES, "")
-    check_passes(open_, RULES, "Đã xem bản giấy")
-    facts = verdict_facts(open_, "Lan")
+        check_verdict_passes(open_, RULES, "")
+    check_verdict_passes(open_, RULES, "Đã xem bản giấy")
+    facts = build_verdict_audit_facts(open_, "Lan")
     assert (facts["open_questions"], facts["let_pass_by"]) == (f"rating:{CASE.year}", "Lan")
     with pytest.raises(EligibilityUnproven) as refusal:
-        check_passes(open_, STRICT, "Đã xem bản giấy")
+        check_verdict_passes(open_, STRICT, "Đã xem bản giấy")
     assert "rating.cannot_tell" in refusal.value.facts["findings"]
 
 
-def test_only_the_nearest_ground_and_the_general_rules_are_spoken_of():
+def test_only_the_nearest_ground_and_the_general_rules_are_mentioned():
     case = replace(CASE, achievement_id="lu")
     rewarded = replace(CLOSED, honours=(Honour("title", CASE.year, achievement_id="lu", nomination_id="n-0"),))
-    failing = decisive_findings(judgement(rewarded, case).verdict, Answer.NOT_ELIGIBLE)
+    failing = list_decisive_findings(judgement(rewarded, case).verdict, Answer.NOT_ELIGIBLE)
     assert [one.ground_id for one in failing] == ["", "by_rating"]
 
 
 def test_a_refusal_on_standards_names_the_achievement_rewarded_before():
     case = replace(CASE, achievement_id="lu")
     rewarded = replace(RATED, honours=(Honour("title", 2020, achievement_id="lu"),))
-    for said in (None, RefusalGround.STANDARDS):
-        outcome = refusal_outcome(said, judgement(rewarded, case))
+    for refusal_ground in (None, RefusalGround.STANDARDS):
+        outcome = choose_refusal_outcome(refusal_ground, judgement(rewarded, case))
         assert outcome is Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
-    other = refusal_outcome(RefusalGround.DOSSIER, judgement(rewarded, case))
+    other = choose_refusal_outcome(RefusalGround.DOSSIER, judgement(rewarded, case))
     assert other is Outcome.REFUSED_DOSSIER
 
 
 def test_a_refusal_names_an_achievement_that_another_live_case_has():
     evidence = Evidence(RATED, achievement_used_by="n-9")
-    held = judge_nomination(CASE, evidence, RULES, NOW)
-    assert refusal_outcome(None, held) is Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
+    held = judge_nomination_eligibility(CASE, evidence, RULES, NOW)
+    assert choose_refusal_outcome(None, held) is Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
 
 
 def test_a_refusal_names_the_initiative_used_before_where_one_is_missing():
     case = replace(CASE, ground_id="by_initiative", initiatives=("sk-1",))
     used = Initiative("sk-1", "", "provincial", date(CASE.year, 2, 1), used_for="n-0")
     spent = replace(CLOSED, initiatives=(used,))
-    assert refusal_outcome(None, judgement(spent, case)) is Outcome.REFUSED_INITIATIVE_USED
+    assert choose_refusal_outcome(None, judgement(spent, case)) is Outcome.REFUSED_INITIATIVE_USED
     unspent = replace(CLOSED, initiatives=(replace(used, used_for=""),))
-    assert refusal_outcome(None, judgement(unspent, case)) is Outcome.REFUSED
+    assert choose_refusal_outcome(None, judgement(unspent, case)) is Outcome.REFUSED
 
 
 def test_a_refusal_of_a_case_that_was_not_judged_says_what_it_always_said():
-    assert refusal_outcome(None, None) is Outcome.REFUSED
-    for said in RefusalGround:
-        assert refusal_outcome(said, None) is Outcome(f"refused_{said.value}")
+    assert choose_refusal_outcome(None, None) is Outcome.REFUSED
+    for refusal_ground in RefusalGround:
+        assert choose_refusal_outcome(refusal_ground, None) is Outcome(f"refused_{refusal_ground.value}")
 
 
 @pytest.mark.parametrize(
@@ -126,11 +126,11 @@ def test_a_refusal_of_a_case_that_was_not_judged_says_what_it_always_said():
 )
 def test_a_movement_lasts_whole_years(first, last, years):
     case = replace(CASE, kind=CommendationKind.MOVEMENT, achieved_from=first, achieved_to=last)
-    assert claim_of(case, None, NOW).movement_years == years
+    assert build_eligibility_claim(case, None, NOW).movement_years == years
     merit = replace(case, kind=CommendationKind.MERIT)
-    assert claim_of(merit, None, NOW).movement_years is None
+    assert build_eligibility_claim(merit, None, NOW).movement_years is None
 
 
 def test_a_claim_is_judged_on_the_day_as_it_is_in_vietnam():
     late = NOW.replace(hour=20)
-    assert claim_of(CASE, True, late).on == date(late.year, late.month, late.day + 1)
+    assert build_eligibility_claim(CASE, True, late).on == date(late.year, late.month, late.day + 1)

@@ -1,7 +1,7 @@
 """The arithmetic of a count is shown so that anybody can do it again."""
 
-from suyton.domain.ballot.ballot import LineResult, count
-from suyton.domain.ballot.published import Arithmetic, LineSum, QuotaSum, arithmetic
+from suyton.domain.ballot.ballot import LineResult, tally_ballot
+from suyton.domain.ballot.published import Arithmetic, LineSum, QuotaSum, explain_tally_arithmetic
 from suyton.domain.rules.terms import Ratio
 from tests.domain.cases import FLAG, MERIT, ballot, ballot_rule, candidate, tally_of
 
@@ -15,20 +15,20 @@ BOX = ballot(SLATE, electorate=15, rules=RULES)
 
 def worked_out(cast: int, *votes: int) -> Arithmetic:
     """Of so many papers, with this many yes-votes for each candidate."""
-    return arithmetic(BOX, tally_of(BOX, cast, votes))
+    return explain_tally_arithmetic(BOX, tally_of(BOX, cast, votes))
 
 
 def test_each_line_names_its_share_its_base_and_what_both_come_to():
-    shown = worked_out(12, 11, 8, 3, 3)
+    worked = worked_out(12, 11, 8, 3, 3)
     flag, merit = SLATE[0], SLATE[1]
-    assert shown.lines[0] == LineSum(flag.nomination_id, "Unit a", FLAG, "4/5", 15, 12, 11, LineResult.BELOW_THRESHOLD)
-    assert shown.lines[1] == LineSum(merit.nomination_id, "Unit b", MERIT, ">1/2", 15, 8, 8, LineResult.CARRIED)
+    assert worked.lines[0] == LineSum(flag.nomination_id, "Unit a", FLAG, "4/5", 15, 12, 11, LineResult.BELOW_THRESHOLD)
+    assert worked.lines[1] == LineSum(merit.nomination_id, "Unit b", MERIT, ">1/2", 15, 8, 8, LineResult.CARRIED)
 
 
 def test_the_quorum_shown_is_the_strictest_on_the_slate():
     assert worked_out(12, 0, 0, 0, 0).quorum_share == "2/3"
     empty = ballot((), electorate=15, rules=RULES)
-    assert arithmetic(empty, count(empty, [{}])).quorum_share == ""
+    assert explain_tally_arithmetic(empty, tally_ballot(empty, [{}])).quorum_share == ""
 
 
 def test_a_quota_is_shown_where_more_passed_than_may_go_in():

@@ -1,4 +1,4 @@
-"""The Chairman lends his signature, and takes it back."""
+"""The Chairman assigns signing authority, and revokes it."""
 
 from dataclasses import replace
 
@@ -6,9 +6,9 @@ import pytest
 
 from suyton.domain.authority import Appointment, Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.assignment import give_assignment, revoke_assignment
-from suyton.domain.decision.decision import signer_on
-from suyton.domain.decision.issue import sign_by_hand
+from suyton.domain.decision.assignment import grant_signing_authority, revoke_assignment
+from suyton.domain.decision.decision import get_signer_on_date
+from suyton.domain.decision.issue import record_handwritten_signature
 from suyton.domain.errors import DeadlineInPast, NoLiveAssignment, NotAuthorised, WrongStage
 from suyton.wording import Wording
 from tests.domain.cases import DAY, HOUR, NOW, PROVINCE, act, assignment, decision, someone
@@ -18,7 +18,7 @@ CHAIRMAN = someone(Role.CHAIRMAN)
 
 def test_an_assignment_is_given_in_the_name_of_the_chairman_who_acts():
     successor = someone(Role.CHAIRMAN, account_id="the-new-chairman")
-    step = give_assignment(assignment(), act(successor))
+    step = grant_signing_authority(assignment(), act(successor))
     assert step.state.chairman_id == "the-new-chairman"
     assert step.entry.facts["signer"] == step.state.signer_id
     assert (step.entry.stage_from, step.entry.stage_to) == ("new", "given")
@@ -36,7 +36,7 @@ def test_an_assignment_is_given_in_the_name_of_the_chairman_who_acts():
 )
 def test_nobody_else_lends_or_ends_it(actor):
     with pytest.raises(NotAuthorised):
-        give_assignment(assignment(), act(actor))
+        grant_signing_authority(assignment(), act(actor))
     with pytest.raises(NotAuthorised):
         revoke_assignment(assignment(), act(actor, "away"))
 
@@ -48,7 +48,7 @@ def test_nobody_else_lends_or_ends_it(actor):
 )
 def test_an_assignment_ends_after_it_begins_and_after_now(since, until):
     with pytest.raises(DeadlineInPast):
-        give_assignment(assignment(since=since, until=until), act(CHAIRMAN))
+        grant_signing_authority(assignment(since=since, until=until), act(CHAIRMAN))
 
 
 def test_a_revoked_assignment_is_dead_at_once_and_cannot_be_revoked_again():
@@ -68,31 +68,31 @@ def test_an_assignment_yet_to_begin_can_be_revoked_and_never_lives():
 TODAY = NOW.astimezone(HANOI).date()
 
 
-def said(refusal):
+def refusal_message(refusal):
     return Wording.load().say("vi", f"error.{refusal.value.code}", **refusal.value.facts)
 
 
 def test_a_chairman_who_was_not_in_office_on_the_day_is_not_called_unassigned():
     newly = replace(CHAIRMAN, appointments=(Appointment(Role.CHAIRMAN, PROVINCE, NOW),))
-    assert signer_on(newly, PROVINCE, TODAY).role is Role.CHAIRMAN
+    assert get_signer_on_date(newly, PROVINCE, TODAY).role is Role.CHAIRMAN
     with pytest.raises(NoLiveAssignment) as refusal:
-        signer_on(newly, PROVINCE, TODAY - DAY)
-    assert said(refusal).startswith(f"Ngày {TODAY - DAY:%d/%m/%Y}, {newly.name} không giữ vai trò")
-    assert "phân công" not in said(refusal)
+        get_signer_on_date(newly, PROVINCE, TODAY - DAY)
+    assert refusal_message(refusal).startswith(f"Ngày {TODAY - DAY:%d/%m/%Y}, {newly.name} không giữ vai trò")
+    assert "phân công" not in refusal_message(refusal)
 
 
 def test_who_left_office_during_the_day_may_have_signed_on_it():
     left = someone(Role.CHAIRMAN, until=NOW)
-    assert signer_on(left, PROVINCE, TODAY).role is Role.CHAIRMAN
+    assert get_signer_on_date(left, PROVINCE, TODAY).role is Role.CHAIRMAN
     with pytest.raises(NoLiveAssignment):
-        signer_on(left, PROVINCE, TODAY + DAY)
+        get_signer_on_date(left, PROVINCE, TODAY + DAY)
 
 
 def test_an_assignment_revoked_before_it_began_does_not_cover_a_paper_of_that_day():
     coming = assignment(since=NOW + HOUR, until=None)
-    vice = signer_on(someone(Role.VICE_CHAIRMAN, account_id=coming.signer_id), PROVINCE, TODAY)
-    assert sign_by_hand(decision(), vice, coming, TODAY).capacity == "for_the_chairman"
+    vice = get_signer_on_date(someone(Role.VICE_CHAIRMAN, account_id=coming.signer_id), PROVINCE, TODAY)
+    assert record_handwritten_signature(decision(), vice, coming, TODAY).capacity == "for_the_chairman"
     ended = revoke_assignment(coming, act(CHAIRMAN, "away")).state
     with pytest.raises(NoLiveAssignment) as refusal:
-        sign_by_hand(decision(), vice, ended, TODAY)
-    assert said(refusal).startswith(f"Ngày {TODAY:%d/%m/%Y}, {vice.name} không có phân công")
+        record_handwritten_signature(decision(), vice, ended, TODAY)
+    assert refusal_message(refusal).startswith(f"Ngày {TODAY:%d/%m/%Y}, {vice.name} không có phân công")

@@ -1,4 +1,4 @@
-"""The book: nothing in a chain can be changed, taken out or moved without its showing where."""
+"""Any change, removal or reordering in an audit chain is detected and located."""
 
 from collections.abc import Callable
 from dataclasses import fields, replace
@@ -8,7 +8,15 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.audit import DESTROYED, GENESIS, Entry, SealedEntry, first_broken_link, seal, with_personal_data_hash
+from suyton.domain.audit import (
+    DOSSIER_DESTROYED_TAG,
+    GENESIS_HASH,
+    Entry,
+    SealedEntry,
+    compute_entry_hash,
+    find_first_broken_link,
+    with_personal_data_hash,
+)
 from tests.domain.cases import HOUR, NOW, paper
 
 CHAIN = "nomination:n1"
@@ -35,17 +43,17 @@ def entry(number: int) -> Entry:
 
 
 def chain_of(length: int) -> list[SealedEntry]:
-    sealed: list[SealedEntry] = []
-    previous = GENESIS
+    hashed: list[SealedEntry] = []
+    previous = GENESIS_HASH
     for place in range(1, length + 1):
         line = with_personal_data_hash(entry(place), "5a17")
-        sealed.append(SealedEntry(place, previous, seal(previous, place, line), line))
-        previous = sealed[-1].hash
-    return sealed
+        hashed.append(SealedEntry(place, previous, compute_entry_hash(previous, place, line), line))
+        previous = hashed[-1].hash
+    return hashed
 
 
 def broken_at(links: list[SealedEntry]) -> int | None:
-    found = first_broken_link(CHAIN, links)
+    found = find_first_broken_link(CHAIN, links)
     return None if found is None else found.sequence
 
 
@@ -54,15 +62,15 @@ def test_an_untouched_chain_holds():
     assert broken_at(chain_of(5)) is None
 
 
-def emptied(sealed: SealedEntry) -> SealedEntry:
-    entry = replace(sealed.entry, salt="", account_name="", reason="", facts={}, attachments=())
-    return replace(sealed, entry=entry)
+def emptied(hashed: SealedEntry) -> SealedEntry:
+    entry = replace(hashed.entry, salt="", account_name="", reason="", facts={}, attachments=())
+    return replace(hashed, entry=entry)
 
 
-def test_what_was_told_of_people_can_go_and_the_chain_holds_if_an_act_says_so():
+def test_personal_data_can_be_erased_and_the_chain_verifies_if_an_act_records_it():
     links = chain_of(3)
-    last = with_personal_data_hash(replace(entry(4), tag=DESTROYED), "0f")
-    act = SealedEntry(4, links[-1].hash, seal(links[-1].hash, 4, last), last)
+    last = with_personal_data_hash(replace(entry(4), tag=DOSSIER_DESTROYED_TAG), "0f")
+    act = SealedEntry(4, links[-1].hash, compute_entry_hash(links[-1].hash, 4, last), last)
     assert broken_at([*map(emptied, links), act]) is None
     assert broken_at([*links[:1], *map(emptied, links[1:])]) == 2
     assert broken_at([*links, emptied(act)]) is None
@@ -111,7 +119,7 @@ def test_a_forger_who_seals_the_changed_entry_again_is_found_at_the_next(field):
     old = links[1]
     changed = CHANGED[field](old.entry)
     forged = with_personal_data_hash(changed, changed.salt)
-    links[1] = SealedEntry(2, old.previous_hash, seal(old.previous_hash, 2, forged), forged)
+    links[1] = SealedEntry(2, old.previous_hash, compute_entry_hash(old.previous_hash, 2, forged), forged)
     assert broken_at(links) == (2 if field == "chain" else 3)
 
 
@@ -138,26 +146,26 @@ def test_two_entries_swapped_and_renumbered_show_too():
 
 
 def test_a_whole_chain_cannot_be_passed_off_as_anothers():
-    found = first_broken_link("nomination:n9", chain_of(3))
+    found = find_first_broken_link("nomination:n9", chain_of(3))
     assert found is not None
     assert (found.sequence, found.fault) == (1, f"it belongs to {CHAIN}")
 
 
-def test_the_same_moment_in_another_zone_seals_the_same():
+def test_the_same_instant_in_another_zone_hashes_the_same():
     here = entry(1)
     there = replace(here, at=here.at.astimezone(timezone(timedelta(hours=7))))
-    assert seal(GENESIS, 1, here) == seal(GENESIS, 1, there)
+    assert compute_entry_hash(GENESIS_HASH, 1, here) == compute_entry_hash(GENESIS_HASH, 1, there)
 
 
-def test_a_time_without_a_zone_is_not_sealed():
+def test_a_time_without_a_zone_is_not_hashed():
     with pytest.raises(ValueError, match="no zone"):
-        seal(GENESIS, 1, replace(entry(1), at=datetime(2023, 12, 27)))  # noqa: DTZ001
+        compute_entry_hash(GENESIS_HASH, 1, replace(entry(1), at=datetime(2023, 12, 27)))  # noqa: DTZ001
 
 
 def test_fields_cannot_be_shifted_into_one_another():
     one = replace(entry(1), account_id="ab", account_name="c")
     other = replace(entry(1), account_id="a", account_name="bc")
-    assert seal(GENESIS, 1, one) != seal(GENESIS, 1, other)
+    assert compute_entry_hash(GENESIS_HASH, 1, one) != compute_entry_hash(GENESIS_HASH, 1, other)
 
 
 @pytest.mark.parametrize(
@@ -169,19 +177,19 @@ def test_fields_cannot_be_shifted_into_one_another():
     ],
     ids=["place", "link", "seal"],
 )
-def test_the_seal_itself_cannot_be_touched_and_the_fault_is_named(forged, fault):
+def test_the_hash_itself_cannot_be_touched_and_the_error_is_named(forged, fault):
     links = chain_of(3)
     links[1] = replace(links[1], **forged)
-    found = first_broken_link(CHAIN, links)
+    found = find_first_broken_link(CHAIN, links)
     assert found is not None
     assert (found.sequence, found.fault) == (2, fault)
 
 
 def test_the_place_is_part_of_the_seal():
-    assert seal(GENESIS, 1, entry(1)) != seal(GENESIS, 2, entry(1))
+    assert compute_entry_hash(GENESIS_HASH, 1, entry(1)) != compute_entry_hash(GENESIS_HASH, 2, entry(1))
 
 
-def test_an_entry_of_before_there_were_sums_keeps_its_seal():
-    assert seal(GENESIS, 1, replace(entry(1), state_sum="")) == (
+def test_an_entry_from_before_content_hashes_keeps_its_chain_hash():
+    assert compute_entry_hash(GENESIS_HASH, 1, replace(entry(1), state_sum="")) == (
         "3b25fbe8df160039ff606b98118da87ba3ecad300e098f1850abd38bcdbd6400"
     )

@@ -1,4 +1,4 @@
-"""Every role, every act, every stage, of every noun: each leave and each refusal.
+"""Every role, act and stage of every case type: each permission and each refusal.
 
 The expectation is the table in ``authority_table.py``, written by hand from the regulation.
 """
@@ -7,7 +7,7 @@ from itertools import product
 
 import pytest
 
-from suyton.domain.authority import BLOC_ROLES, PROCESS, Actor, Appointment, Role
+from suyton.domain.authority import BLOC_ROLES, SYSTEM_ACTOR, Actor, Appointment, Role
 from suyton.domain.errors import NotAuthorised, ReasonMissing, WrongStage
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination import procedure as nomination_procedure
@@ -15,31 +15,31 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import Refuse
 from tests.domain import cases
 from tests.domain.authority_table import TABLES
+from tests.domain.case_types import CASE_TYPES
 from tests.domain.cases import DAY, NOW, SCOPE_OF, UNIT, someone
-from tests.domain.nouns import NOUNS
 from tests.support.rows import each_of
 
 PEOPLE = tuple(role for role in Role if role is not Role.PROCESS)
-each_noun = each_of({noun: (noun,) for noun in NOUNS})
-each_role_at_each_noun = each_of({f"{noun}, {role}": (noun, role) for noun in NOUNS for role in Role})
+each_noun = each_of({noun: (noun,) for noun in CASE_TYPES})
+each_role_at_each_noun = each_of({f"{noun}, {role}": (noun, role) for noun in CASE_TYPES for role in Role})
 
 
 def holder(role: Role) -> Actor:
-    return PROCESS if role is Role.PROCESS else someone(role)
+    return SYSTEM_ACTOR if role is Role.PROCESS else someone(role)
 
 
-def check_powerless(noun: str, actor: Actor) -> None:
-    """Every act is refused at every stage, for want of the office."""
-    procedure, acts, stages, scopes = NOUNS[noun]
+def check_powerless(case_type: str, actor: Actor) -> None:
+    """Assert that every act is refused at every stage for lack of the role."""
+    procedure, acts, stages, scopes = CASE_TYPES[case_type]
     for act, stage in product(acts, stages):
         with pytest.raises(NotAuthorised):
             procedure.permit(act, stage, actor, scopes, NOW, "a reason")
 
 
 def test_the_table_knows_every_act_and_no_other():
-    for noun, (_, acts, stages, _) in NOUNS.items():
-        table = TABLES[noun]
-        assert set(table) == {act.value for act in acts}, noun
+    for case_type, (_, acts, stages, _) in CASE_TYPES.items():
+        table = TABLES[case_type]
+        assert set(table) == {act.value for act in acts}, case_type
         known = {stage.value for stage in stages}
         for leaves in table.values():
             assert set(leaves) <= known
@@ -48,7 +48,7 @@ def test_the_table_knows_every_act_and_no_other():
 
 @each_role_at_each_noun
 def test_each_act_at_each_stage_is_allowed_or_refused_as_the_table_says(noun, role):
-    procedure, acts, stages, scopes = NOUNS[noun]
+    procedure, acts, stages, scopes = CASE_TYPES[noun]
     actor = holder(role)
     for act, stage in product(acts, stages):
         leaves = TABLES[noun][act.value]
@@ -70,7 +70,7 @@ def test_each_act_at_each_stage_is_allowed_or_refused_as_the_table_says(noun, ro
 
 @each_role_at_each_noun
 def test_an_act_that_must_be_explained_is_refused_without_a_reason(noun, role):
-    procedure, acts, stages, scopes = NOUNS[noun]
+    procedure, acts, stages, scopes = CASE_TYPES[noun]
     for act, leaves in TABLES[noun].items():
         for stage, leave in leaves.items():
             if role.value not in leave.roles:
@@ -94,9 +94,11 @@ WITHOUT_POWER = {
 }
 
 
-@each_of({f"{noun}, {kind}, {role}": (noun, kind, role) for noun, kind, role in product(NOUNS, WITHOUT_POWER, PEOPLE)})
+@each_of(
+    {f"{noun}, {kind}, {role}": (noun, kind, role) for noun, kind, role in product(CASE_TYPES, WITHOUT_POWER, PEOPLE)}
+)
 def test_an_appointment_that_is_not_live_or_not_here_gives_no_power(noun, kind, role):
-    procedure, _, stages, scopes = NOUNS[noun]
+    procedure, _, stages, scopes = CASE_TYPES[noun]
     actor = WITHOUT_POWER[kind](role)
     check_powerless(noun, actor)
     for stage in stages:
@@ -107,8 +109,8 @@ def test_an_appointment_that_is_not_live_or_not_here_gives_no_power(noun, kind, 
 def test_nobody_appointed_to_the_role_of_the_process_becomes_the_process(noun):
     impostors = (
         Actor("x", "X", (Appointment(Role.PROCESS, "", NOW - DAY),)),
-        Actor(PROCESS.account_id, "Someone", ()),
-        Actor(PROCESS.account_id, PROCESS.name, (Appointment(Role.PROCESS, "bac-kan", NOW - DAY),)),
+        Actor(SYSTEM_ACTOR.account_id, "Someone", ()),
+        Actor(SYSTEM_ACTOR.account_id, SYSTEM_ACTOR.name, (Appointment(Role.PROCESS, "bac-kan", NOW - DAY),)),
     )
     for actor in impostors:
         check_powerless(noun, actor)
@@ -122,14 +124,14 @@ def test_someone_with_every_role_elsewhere_can_do_nothing_here(noun):
 
 @each_role_at_each_noun
 def test_the_acts_shown_as_open_are_exactly_those_that_are_permitted(noun, role):
-    procedure, _, stages, scopes = NOUNS[noun]
+    procedure, _, stages, scopes = CASE_TYPES[noun]
     for stage in stages:
-        shown = {act.value for act in procedure.open_acts(stage, holder(role), scopes, NOW)}
+        offered = {act.value for act in procedure.open_acts(stage, holder(role), scopes, NOW)}
         table = TABLES[noun]
-        wanted = {
+        expected = {
             act for act, leaves in table.items() if stage.value in leaves and role.value in leaves[stage.value].roles
         }
-        assert shown == wanted, (stage, role)
+        assert offered == expected, (stage, role)
 
 
 def test_an_officer_with_several_roles_acts_in_the_one_that_fits_the_stage():
@@ -141,7 +143,7 @@ def test_an_officer_with_several_roles_acts_in_the_one_that_fits_the_stage():
             Appointment(Role.BLOC_LEADER, cases.BLOC, NOW - DAY),
         ),
     )
-    scopes = nomination.scopes(cases.nomination())
+    scopes = nomination.build_role_scopes(cases.nomination())
     for stage, role in (
         (NominationStage.IN_BLOC, Role.BLOC_LEADER),
         (NominationStage.IN_APPRAISAL, Role.STANDING_OFFICER),
@@ -150,9 +152,9 @@ def test_an_officer_with_several_roles_acts_in_the_one_that_fits_the_stage():
         assert permit.capacity.role is role
 
 
-def test_a_stranger_learns_nothing_of_the_stage():
-    stranger = Actor("x", "X")
+def test_an_outsider_learns_nothing_of_the_stage():
+    outsider = Actor("x", "X")
     for stage in NominationStage:
         with pytest.raises(NotAuthorised) as refusal:
-            Refuse(stranger, "why").permit(cases.nomination(stage), NOW)
+            Refuse(outsider, "why").require_permission(cases.nomination(stage), NOW)
         assert "stage" not in refusal.value.facts

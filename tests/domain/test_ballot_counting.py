@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain.authority import Role
-from suyton.domain.ballot.ballot import Candidate, Choice, Choices, LineResult, Ranking, Voter, count
+from suyton.domain.ballot.ballot import Candidate, Choice, Choices, LineResult, Ranking, Voter, tally_ballot
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Ratio
 from tests.domain.cases import FLAG, MERIT, ballot, ballot_rule, candidate, tally_of
@@ -23,11 +23,11 @@ def fraction_of(share: Ratio) -> Fraction:
 
 @pytest.mark.parametrize("share", SHARES, ids=str)
 def test_the_least_number_is_exact_for_every_electorate_up_to_a_hundred(share):
-    wanted = fraction_of(share)
+    fraction = fraction_of(share)
     for total in range(101):
         least = share.least_of(total)
-        assert least >= wanted * total
-        assert least - 1 < wanted * total
+        assert least >= fraction * total
+        assert least - 1 < fraction * total
 
 
 @pytest.mark.parametrize(
@@ -44,7 +44,7 @@ def test_the_least_number_is_exact_for_every_electorate_up_to_a_hundred(share):
         (Ratio(1, 2, more_than=True), 15, 8),
     ],
 )
-def test_the_worked_figures_of_the_domain_notes_hold(share, total, least):
+def test_the_worked_examples_of_the_domain_notes_hold(share, total, least):
     assert share.least_of(total) == least
 
 
@@ -73,9 +73,9 @@ def test_exactly_the_threshold_carries_and_one_less_does_not():
 
 
 def test_nobody_is_carried_without_a_single_vote():
-    nothing_asked = ballot_rule(threshold=Ratio(0, 1), quorum=Ratio(0, 1))
-    assert one_line(0, 3, 10, nothing_asked) is LineResult.BELOW_THRESHOLD
-    assert one_line(1, 2, 10, nothing_asked) is LineResult.CARRIED
+    no_minimum = ballot_rule(threshold=Ratio(0, 1), quorum=Ratio(0, 1))
+    assert one_line(0, 3, 10, no_minimum) is LineResult.BELOW_THRESHOLD
+    assert one_line(1, 2, 10, no_minimum) is LineResult.CARRIED
 
 
 def test_a_missed_quorum_decides_nothing_however_the_papers_read():
@@ -103,7 +103,7 @@ def test_the_quorum_is_that_of_the_awards_still_on_the_slate():
 
 
 def test_an_empty_slate_counts_to_nothing():
-    tally = count(ballot((), electorate=4, rules={FLAG: ballot_rule()}), [{}, {}])
+    tally = tally_ballot(ballot((), electorate=4, rules={FLAG: ballot_rule()}), [{}, {}])
     assert (tally.lines, tally.cast, tally.quorum_met) == ((), 2, True)
 
 
@@ -167,23 +167,23 @@ rules_drawn = st.fixed_dictionaries(
 @given(votes(), rules_drawn)
 def test_the_count_agrees_with_one_made_by_hand_on_fractions(vote, rules):
     slate, electorate, papers = vote
-    tally = count(ballot(slate, electorate=electorate, rules=rules), papers)
+    tally = tally_ballot(ballot(slate, electorate=electorate, rules=rules), papers)
     turnout = Fraction(len(papers), electorate)
     enough = all(turnout >= fraction_of(rules[item.award_id].quorum) for item in slate)
     by_name = {line.nomination_id: line for line in tally.lines}
     for item in slate:
         rule = rules[item.award_id]
-        yes = sum(1 for said in papers if said[item.nomination_id] == "yes")
+        yes = sum(1 for choices in papers if choices[item.nomination_id] == "yes")
         passes = Fraction(yes, electorate) >= fraction_of(rule.threshold)
-        shown = by_name[item.nomination_id]
-        assert shown.yes == yes
-        assert shown.yes + shown.no + shown.abstain == len(papers)
+        counted = by_name[item.nomination_id]
+        assert counted.yes == yes
+        assert counted.yes + counted.no + counted.abstain == len(papers)
         if not enough:
-            assert shown.result is LineResult.QUORUM_MISSED
+            assert counted.result is LineResult.QUORUM_MISSED
         elif not passes:
-            assert shown.result is LineResult.BELOW_THRESHOLD
+            assert counted.result is LineResult.BELOW_THRESHOLD
         else:
-            assert shown.result in {LineResult.CARRIED, LineResult.OVER_QUOTA, LineResult.TIE_LOST}
+            assert counted.result in {LineResult.CARRIED, LineResult.OVER_QUOTA, LineResult.TIE_LOST}
 
 
 @given(votes(), rules_drawn, st.randoms(use_true_random=False))
@@ -192,13 +192,13 @@ def test_the_order_of_the_papers_does_not_change_the_count(vote, rules, shuffler
     box = ballot(slate, electorate=electorate, rules=rules)
     mixed = list(papers)
     shuffler.shuffle(mixed)
-    assert count(box, mixed) == count(box, papers)
+    assert tally_ballot(box, mixed) == tally_ballot(box, papers)
 
 
 @given(votes(), rules_drawn)
 def test_never_more_are_carried_than_the_quota_and_none_with_fewer_votes_than_one_cut(vote, rules):
     slate, electorate, papers = vote
-    tally = count(ballot(slate, electorate=electorate, rules=rules), papers)
+    tally = tally_ballot(ballot(slate, electorate=electorate, rules=rules), papers)
     for award_id, rule in rules.items():
         lines = [line for line in tally.lines if line.award_id == award_id]
         carried = [line for line in lines if line.result is LineResult.CARRIED]
@@ -221,7 +221,7 @@ def test_one_more_yes_never_hurts_a_candidate_where_no_quota_cuts(vote, data):
     if changed:
         place = data.draw(st.integers(0, len(changed) - 1))
         changed[place] = dict(changed[place]) | {lucky: Choice.YES}
-    before, after = count(box, papers).line(lucky), count(box, changed).line(lucky)
+    before, after = tally_ballot(box, papers).line(lucky), tally_ballot(box, changed).line(lucky)
     assert after.yes >= before.yes
     if before.result is LineResult.CARRIED:
         assert after.result is LineResult.CARRIED

@@ -1,11 +1,19 @@
-"""Who may put a paper in, and what it must say."""
+"""Who may cast a paper, and what it must contain."""
 
 from dataclasses import replace
 
 import pytest
 
 from suyton.domain.authority import Actor, Role
-from suyton.domain.ballot.ballot import AwardBallotRule, Choice, Choices, Voter, complete_paper, parts, voter_of
+from suyton.domain.ballot.ballot import (
+    AwardBallotRule,
+    Choice,
+    Choices,
+    Voter,
+    get_voter_for_actor,
+    split_paper_by_award,
+    validate_ballot_paper,
+)
 from suyton.domain.errors import NotAMark, NotOnRoll, PaperForeign, PaperIncomplete, TooManyMarks
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import PaperForm
@@ -17,7 +25,7 @@ A, B = (item.nomination_id for item in SLATE)
 
 def test_a_unit_votes_through_its_officer():
     box = ballot(SLATE, electorate=4)
-    assert voter_of(box, someone(Role.UNIT_OFFICER, OTHER_UNIT), NOW).id == OTHER_UNIT
+    assert get_voter_for_actor(box, someone(Role.UNIT_OFFICER, OTHER_UNIT), NOW).id == OTHER_UNIT
 
 
 @pytest.mark.parametrize(
@@ -34,7 +42,7 @@ def test_a_unit_votes_through_its_officer():
 )
 def test_nobody_votes_for_a_unit_that_is_not_theirs(stranger):
     with pytest.raises(NotOnRoll):
-        voter_of(ballot(SLATE, electorate=4), stranger, NOW)
+        get_voter_for_actor(ballot(SLATE, electorate=4), stranger, NOW)
 
 
 @pytest.mark.parametrize(
@@ -46,23 +54,23 @@ def test_a_council_member_votes_in_person_while_appointed(until, account_id, may
     box = ballot(SLATE, electorate=2, voter_role=Role.COUNCIL_MEMBER, roll=(Voter("m1", "Member 1"),))
     actor = someone(Role.COUNCIL_MEMBER, COUNCIL, account_id=account_id, until=until)
     if may:
-        assert voter_of(box, actor, NOW) == Voter("m1", "Member 1")
+        assert get_voter_for_actor(box, actor, NOW) == Voter("m1", "Member 1")
     else:
         with pytest.raises(NotOnRoll):
-            voter_of(box, actor, NOW)
+            get_voter_for_actor(box, actor, NOW)
 
 
 def test_a_paper_answers_for_everyone_on_the_slate_and_for_nobody_else():
     rules = [AwardBallotRule(FLAG, ballot_rule())]
     whole = {A: Choice.YES, B: Choice.ABSTAIN}
-    assert complete_paper(SLATE, rules, whole) == whole
+    assert validate_ballot_paper(SLATE, rules, whole) == whole
     with pytest.raises(PaperIncomplete) as missing:
-        complete_paper(SLATE, rules, {A: Choice.YES})
+        validate_ballot_paper(SLATE, rules, {A: Choice.YES})
     assert missing.value.facts == {"missing": "Unit b"}
-    rest = complete_paper(SLATE, rules, {A: Choice.NO}, rest=Choice.YES)
+    rest = validate_ballot_paper(SLATE, rules, {A: Choice.NO}, default_choice=Choice.YES)
     assert rest == {A: Choice.NO, B: Choice.YES}
     with pytest.raises(PaperForeign) as foreign:
-        complete_paper(SLATE, rules, {A: Choice.YES, B: Choice.NO, "x": Choice.YES})
+        validate_ballot_paper(SLATE, rules, {A: Choice.YES, B: Choice.NO, "x": Choice.YES})
     assert foreign.value.facts == {"names": "x"}
 
 
@@ -73,9 +81,9 @@ NAMES = [item.nomination_id for item in THREE]
 
 
 def paper(rule: BallotRule, **marks: Choice) -> Choices:
-    """The whole paper that these answers make, by the last letters of the candidates."""
-    said = {f"n.{name}.{MERIT}": choice for name, choice in marks.items()}
-    return complete_paper(THREE, [AwardBallotRule(MERIT, rule)], said)
+    """Build a whole paper from answers that are keyed by the candidates' short names."""
+    choices = {f"n.{name}.{MERIT}": choice for name, choice in marks.items()}
+    return validate_ballot_paper(THREE, [AwardBallotRule(MERIT, rule)], choices)
 
 
 YES, NO, ABSTAIN = Choice
@@ -124,7 +132,10 @@ def test_each_award_of_a_slate_has_its_own_form_and_limit():
     slate = (candidate("a", FLAG), *THREE[:2])
     rules = [AwardBallotRule(FLAG, ballot_rule(quota=1)), AwardBallotRule(MERIT, CHOSEN)]
     with pytest.raises(PaperIncomplete):
-        complete_paper(slate, rules, {NAMES[0]: YES})
-    whole = complete_paper(slate, rules, {slate[0].nomination_id: ABSTAIN, NAMES[0]: YES})
+        validate_ballot_paper(slate, rules, {NAMES[0]: YES})
+    whole = validate_ballot_paper(slate, rules, {slate[0].nomination_id: ABSTAIN, NAMES[0]: YES})
     assert list(whole.values()) == [ABSTAIN, YES, NO]
-    assert [(part.award_id, part.most) for part in parts(slate, rules)] == [(FLAG, None), (MERIT, None)]
+    assert [(part.award_id, part.max_yes_votes) for part in split_paper_by_award(slate, rules)] == [
+        (FLAG, None),
+        (MERIT, None),
+    ]

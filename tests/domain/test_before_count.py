@@ -1,4 +1,4 @@
-"""Until the count, written opinions are shown as given and not as read."""
+"""Until the count, one sees that a written opinion was given but not its content."""
 
 from dataclasses import replace
 
@@ -16,8 +16,8 @@ SITTING = replace(new_sitting((new_nomination(),)), opinions=(OPINION,))
 @pytest.mark.parametrize("tally", [None, tally()], ids=["first vote", "voted on again"])
 def test_before_the_count_one_sees_who_answered_and_not_what(tally):
     voting = replace(SITTING, stage=SittingStage.VOTING, tally=tally)
-    (shown,) = hide_uncounted_opinions(voting).opinions
-    assert shown == Opinion("uv-4", "Ủy viên 4", {}, NOW, "")
+    (visible,) = hide_uncounted_opinions(voting).opinions
+    assert visible == Opinion("uv-4", "Ủy viên 4", {}, NOW, "")
 
 
 @pytest.mark.parametrize("stage", [SittingStage.TIED, SittingStage.CONCLUDED])

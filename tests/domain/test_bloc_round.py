@@ -6,14 +6,14 @@ from decimal import Decimal
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import PROCESS, Actor, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.ballot.ballot import Tally
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round as year
 from suyton.domain.round import requests as of_round
-from suyton.domain.round.ballot import Hindrance
+from suyton.domain.round.ballot import SlateExclusion
 from suyton.domain.round.bloc_round import BlocRound, RoundStage, check_may_propose
 from suyton.domain.round.score_table import Check, FinalScore
 from tests.domain.cases import (
@@ -131,17 +131,17 @@ def test_nobody_is_assigned_to_check_themselves_or_from_outside():
 
 
 def test_at_first_each_unit_is_proposed_to_check_the_next():
-    first = of_round.proposed_checks(SCORING)
+    first = of_round.suggest_cross_checkers(SCORING)
     assert [one.by_unit_id for one in first] == list(UNITS)
     assert {one.unit_id for one in first} == set(UNITS)
     assert all(one.unit_id != one.by_unit_id for one in first)
-    stands = of_round.proposed_checks(assigned((UNIT, OTHER_UNIT)))
+    stands = of_round.suggest_cross_checkers(assigned((UNIT, OTHER_UNIT)))
     assert [one for one in stands if one.by_unit_id] == [Check(UNIT, OTHER_UNIT)]
 
 
 def test_an_assigned_unit_is_awaited_once_there_is_something_to_check():
     def awaited(case: BlocRound) -> list[str]:
-        return [task.scope_id for task in year.awaited_tasks(case) if task.act == "cross_check_score"]
+        return [task.scope_id for task in year.list_open_tasks(case) if task.act == "cross_check_score"]
 
     case = assigned((UNIT, OTHER_UNIT))
     scored = self_score(case, "98.5")
@@ -170,7 +170,7 @@ def test_adoption_waits_for_every_unit_until_the_deadline():
     assert adopted.state.line(OTHER_UNIT).final_score is None
 
 
-def test_the_book_keeps_each_adopted_score_and_the_reason_of_a_change():
+def test_the_audit_log_records_each_adopted_score_and_the_reason_of_a_change():
     step = done(SCORING, of_round.AdoptScores(LEADER, finals("95", "94", "97", "93")))
     assert step.entry.facts[UNIT] == "97"
     assert step.entry.facts[f"{UNIT}:reason"] == "as the hall agreed"
@@ -180,16 +180,16 @@ RANKED = bloc_round(RoundStage.ADOPTED, (line(UNIT, final="97.5"), line(OTHER_UN
 
 
 def test_for_the_flag_only_the_top_scorer_may_stand():
-    assert year.may_stand(RANKED, FLAG, UNIT, rulebook())
-    assert not year.may_stand(RANKED, FLAG, OTHER_UNIT, rulebook())
-    assert year.may_stand(RANKED, MERIT, OTHER_UNIT, rulebook())
+    assert year.may_unit_be_candidate(RANKED, FLAG, UNIT, rulebook())
+    assert not year.may_unit_be_candidate(RANKED, FLAG, OTHER_UNIT, rulebook())
+    assert year.may_unit_be_candidate(RANKED, MERIT, OTHER_UNIT, rulebook())
 
 
 def test_who_would_not_stand_is_known_with_the_reason_before_the_ballot_opens():
     merit = replace(proposed()[0], unit_id=OTHER_UNIT, award_id=MERIT)
     flag, returned = replace(merit, award_id=FLAG), replace(merit, stage=NominationStage.RETURNED)
-    found = [round_ballot.hindrance(RANKED, one, rulebook()) for one in (merit, flag, returned)]
-    assert found == [None, Hindrance.NOT_TOP_SCORER, Hindrance.NOT_BEFORE_BLOC]
+    found = [round_ballot.find_slate_exclusion(RANKED, one, rulebook()) for one in (merit, flag, returned)]
+    assert found == [None, SlateExclusion.NOT_TOP_SCORER, SlateExclusion.NOT_BEFORE_BLOC]
     ballot, needed = round_ballot.preview_bloc_ballot(RANKED, (merit, flag, returned), rulebook(), NOW)
     assert [one.award_id for one in ballot.slate] == [MERIT]
     assert (needed.cast, needed.lines[0].needed) == (0, 1)
@@ -231,7 +231,7 @@ def test_an_extension_keeps_the_time_since_when_the_stage_lasts(stage, extend):
 def test_with_the_quorum_missed_the_bloc_may_vote_again_in_a_new_ballot():
     case = replace(bloc_round(RoundStage.BALLOTING), ballots_held=1, ballot_id="2023.vhxh.b1")
     missed = Tally("2023.vhxh.b1", 4, 2, 3, False, ())
-    back = year.enter_count(case, missed, act(PROCESS, "2 of 3 papers needed")).state
+    back = year.record_ballot_tally(case, missed, act(SYSTEM_ACTOR, "2 of 3 papers needed")).state
     assert back.stage is RoundStage.ADOPTED
     again = done(back, of_round.OpenBallot(LEADER, NOW + DAY, nominations=proposed())).state
     assert (again.ballot_id, again.tally) == ("2023.vhxh.b2", None)
@@ -239,7 +239,7 @@ def test_with_the_quorum_missed_the_bloc_may_vote_again_in_a_new_ballot():
 
 def test_the_count_closes_the_vote_and_the_leader_reports_with_the_minutes():
     case = bloc_round(RoundStage.BALLOTING)
-    counted = year.enter_count(case, Tally("2023.vhxh.b1", 4, 4, 3, True, ()), act(PROCESS)).state
+    counted = year.record_ballot_tally(case, Tally("2023.vhxh.b1", 4, 4, 3, True, ()), act(SYSTEM_ACTOR)).state
     assert counted.stage is RoundStage.COUNTED
     minutes = (paper("selection_minutes"),)
     reported = done(counted, of_round.ReportRound(LEADER, minutes))
@@ -267,7 +267,7 @@ def test_a_bloc_takes_nominations_until_its_ballot_opens(stage):
 
 
 def test_units_are_awaited_for_scores_and_the_leader_for_the_rest():
-    awaited = [(task.act, task.scope_id) for task in year.awaited_tasks(SCORED)]
+    awaited = [(task.act, task.scope_id) for task in year.list_open_tasks(SCORED)]
     assert awaited == [*(("submit_self_score", unit) for unit in UNITS if unit != UNIT), ("adopt_scores", "vhxh/2023")]
     for stage, acts in {
         RoundStage.ADOPTED: ["open_ballot"],
@@ -275,4 +275,4 @@ def test_units_are_awaited_for_scores_and_the_leader_for_the_rest():
         RoundStage.COUNTED: ["report_round"],
         RoundStage.REPORTED: [],
     }.items():
-        assert [task.act for task in year.awaited_tasks(bloc_round(stage))] == acts
+        assert [task.act for task in year.list_open_tasks(bloc_round(stage))] == acts

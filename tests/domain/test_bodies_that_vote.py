@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import Tally
 from suyton.domain.decision import decision
 from suyton.domain.errors import NoSeats, NotForThisBody, ReasonMissing
@@ -45,8 +45,8 @@ LEADER = someone(Role.BLOC_LEADER)
 
 
 def test_n_is_the_number_of_the_body_that_sits():
-    assert len(WHOLE.seats_of(Station.COUNCIL)) == 3
-    assert [seat.account_id for seat in WHOLE.seats_of(Station.STANDING_COMMITTEE)] == ["uv-1", "uv-2"]
+    assert len(WHOLE.list_seats(Station.COUNCIL)) == 3
+    assert [seat.account_id for seat in WHOLE.list_seats(Station.STANDING_COMMITTEE)] == ["uv-1", "uv-2"]
 
 
 def test_a_body_in_which_nobody_sits_cannot_be_called():
@@ -55,7 +55,7 @@ def test_a_body_in_which_nobody_sits_cannot_be_called():
         done(empty, Convene(someone(Role.COUNCIL_SECRETARY)))
 
 
-def test_the_book_says_which_body_was_called():
+def test_the_audit_log_records_which_body_was_called():
     called = replace(sitting(), body=Station.STANDING_COMMITTEE)
     step = done(called, Convene(someone(Role.COUNCIL_SECRETARY)))
     assert step.state.stage is SittingStage.CONVENED
@@ -75,10 +75,10 @@ def test_a_body_lists_only_what_the_route_gives_it(reviewed_by, sits, listed):
     route = (Station.APPRAISAL, reviewed_by, Station.DECISION)
     case = replace(nomination(NominationStage.AWAITING_COUNCIL), route=route)
     if listed:
-        decision.check_body([case], sits)
+        decision.check_review_body([case], sits)
     else:
         with pytest.raises(NotForThisBody):
-            decision.check_body([case], sits)
+            decision.check_review_body([case], sits)
 
 
 # --- a bloc's vote that comes to nothing -----------------------------------------------------------
@@ -104,15 +104,15 @@ def test_the_flags_ballot_by_table(yes, cast, quorum_met, result):
     """The top scorer alone stands, and may still lose: then the bloc puts nobody forward."""
     tally = voted(yes, cast)
     assert (tally.quorum_met, tally.lines[0].result.value) == (quorum_met, result)
-    after = year.enter_count(bloc_round(RoundStage.BALLOTING), tally, act(PROCESS, "Đã kiểm")).state
+    after = year.record_ballot_tally(bloc_round(RoundStage.BALLOTING), tally, act(SYSTEM_ACTOR, "Đã kiểm")).state
     assert after.stage is (RoundStage.COUNTED if quorum_met else RoundStage.ADOPTED)
 
 
 def test_nobody_stands_in_for_a_top_scorer_who_lost():
     scored = bloc_round(RoundStage.ADOPTED, (line(UNIT, final="98"), line(OTHER_UNIT, final="97")))
     rules = rulebook(award_rule(FLAG, candidates=CandidateRule.TOP_SCORER))
-    assert year.may_stand(scored, FLAG, UNIT, rules)
-    assert not year.may_stand(scored, FLAG, OTHER_UNIT, rules)
+    assert year.may_unit_be_candidate(scored, FLAG, UNIT, rules)
+    assert not year.may_unit_be_candidate(scored, FLAG, OTHER_UNIT, rules)
 
 
 def test_a_bloc_without_its_quorum_votes_again_and_after_a_second_time_may_say_why_it_stops():
@@ -121,7 +121,7 @@ def test_a_bloc_without_its_quorum_votes_again_and_after_a_second_time_may_say_w
         opening = OpenBallot(LEADER, NOW + DAY, nominations=proposed())
         round_ = done(round_, opening).state
         assert round_.ballot_id.endswith(f".b{number}")
-        round_ = year.enter_count(round_, voted(2, 2), act(PROCESS, "Không đủ")).state
+        round_ = year.record_ballot_tally(round_, voted(2, 2), act(SYSTEM_ACTOR, "Không đủ")).state
         assert round_.stage is RoundStage.ADOPTED
     with pytest.raises(ReasonMissing) as refusal:
         done(round_, ReportRound(LEADER))

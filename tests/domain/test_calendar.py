@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.calendar import HANOI, is_working_day, working_days_after, working_days_before
+from suyton.domain.calendar import HANOI, deadline_in_working_days, is_working_day, subtract_working_days
 from tests.domain.cases import rulebook
 
 TET = tuple(date(2024, 2, 8) + timedelta(days=n) for n in range(7))
@@ -32,12 +32,12 @@ def hanoi(year: int, month: int, day: int, hour: int = 9) -> datetime:
     ids=["next day", "weekend", "New Year", "Tết", "Tết and a weekend", "from a Saturday"],
 )
 def test_a_limit_ends_at_close_of_business_of_its_last_working_day(start, days, end):
-    assert working_days_after(start, days, RULES) == hanoi(*end, 17)
+    assert deadline_in_working_days(start, days, RULES) == hanoi(*end, 17)
 
 
 def test_the_day_is_the_one_in_hanoi_not_in_greenwich():
     late_on_thursday_in_greenwich = datetime(2024, 1, 4, 20, tzinfo=UTC)
-    assert working_days_after(late_on_thursday_in_greenwich, 1, RULES) == hanoi(2024, 1, 8, 17)
+    assert deadline_in_working_days(late_on_thursday_in_greenwich, 1, RULES) == hanoi(2024, 1, 8, 17)
 
 
 def test_a_saturday_worked_in_exchange_counts():
@@ -45,7 +45,7 @@ def test_a_saturday_worked_in_exchange_counts():
     assert not is_working_day(saturday, RULES)
     swapped = replace(rulebook(days_off=(date(2024, 4, 29),)), days_worked=(saturday,))
     assert is_working_day(saturday, swapped)
-    assert working_days_after(hanoi(2024, 5, 3), 1, swapped) == hanoi(2024, 5, 4, 17)
+    assert deadline_in_working_days(hanoi(2024, 5, 3), 1, swapped) == hanoi(2024, 5, 4, 17)
 
 
 moments = st.datetimes(
@@ -57,7 +57,7 @@ moments = st.datetimes(
 
 @given(moments, st.integers(1, 40))
 def test_the_end_is_always_five_in_the_afternoon_of_a_working_day(start, days):
-    end = working_days_after(start, days, RULES)
+    end = deadline_in_working_days(start, days, RULES)
     assert end.tzinfo is UTC
     local = end.astimezone(HANOI)
     assert local.time() == time(17)
@@ -68,7 +68,7 @@ def test_the_end_is_always_five_in_the_afternoon_of_a_working_day(start, days):
 @given(moments, st.integers(1, 40))
 def test_there_are_exactly_so_many_working_days_in_between(start, days):
     first = start.astimezone(HANOI).date()
-    last = working_days_after(start, days, RULES).astimezone(HANOI).date()
+    last = deadline_in_working_days(start, days, RULES).astimezone(HANOI).date()
     between = (first + timedelta(days=n) for n in range(1, (last - first).days + 1))
     assert sum(is_working_day(day, RULES) for day in between) == days
 
@@ -76,17 +76,17 @@ def test_there_are_exactly_so_many_working_days_in_between(start, days):
 @given(moments, st.integers(0, 60 * 60 * 24 * 30), st.integers(1, 40), st.integers(0, 5))
 def test_a_later_start_or_more_days_never_end_sooner(start, seconds, days, more):
     later = start + timedelta(seconds=seconds)
-    end = working_days_after(start, days, RULES)
-    assert working_days_after(later, days, RULES) >= end
-    assert working_days_after(start, days + more, RULES) >= end
+    end = deadline_in_working_days(start, days, RULES)
+    assert deadline_in_working_days(later, days, RULES) >= end
+    assert deadline_in_working_days(start, days + more, RULES) >= end
 
 
 @given(moments, st.integers(1, 40))
 def test_going_back_the_same_days_lands_on_a_working_day_before(start, days):
-    end = working_days_after(start, days, RULES)
-    reminder = working_days_before(end, days, RULES)
+    end = deadline_in_working_days(start, days, RULES)
+    reminder = subtract_working_days(end, days, RULES)
     assert reminder < end
     local = reminder.astimezone(HANOI)
     assert local.time() == time(17)
     assert is_working_day(local.date(), RULES)
-    assert working_days_after(reminder, days, RULES) == end
+    assert deadline_in_working_days(reminder, days, RULES) == end

@@ -11,15 +11,15 @@ from suyton.domain import errors
 from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
-    check_dated,
+    check_candidature_dates,
+    resolve_achievement,
     resolve_candidature_route,
-    with_achievement,
     with_default_kinds,
 )
 from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
 
 PACKS = RulePacks.load()
-MERIT = PACKS.for_year(2024).award("provincial_certificate_of_merit")
+MERIT = PACKS.select_rulebook_for_year(2024).award("provincial_certificate_of_merit")
 PERSON = Candidature(
     "so-y-te",
     MERIT.id,
@@ -73,7 +73,7 @@ def test_a_bloc_ranks_its_units_and_nobody_within_them(within):
 
 
 def test_what_leads_a_bloc_is_a_unit():
-    flag = PACKS.for_year(2024).award("provincial_emulation_flag")
+    flag = PACKS.select_rulebook_for_year(2024).award("provincial_emulation_flag")
     with pytest.raises(errors.UnitsAlone):
         resolve_candidature_route(replace(PART, award_id=flag.id), flag)
 
@@ -86,18 +86,18 @@ def test_nobody_is_put_forward_for_whom_the_award_has_no_ground():
 
 
 def test_an_achievement_is_called_as_it_was_before():
-    """However it is typed: two codes would make two rewards of one deed."""
+    """However it is typed, because two codes would let one achievement be rewarded twice."""
     known = (Achievement("lu-2024", "Chống lũ tháng 9"), Achievement("bao-so-3", ""))
     for typed in (replace(PERSON, achievement_name=" chống  LŨ tháng 9"), replace(PERSON, achievement_id="lu-2024")):
-        wanted = with_achievement(typed, known)
-        assert (wanted.achievement_id, wanted.achievement_name) == ("lu-2024", "Chống lũ tháng 9")
-    new = with_achievement(replace(PERSON, achievement_name="Cứu người"), known)
+        candidature = resolve_achievement(typed, known)
+        assert (candidature.achievement_id, candidature.achievement_name) == ("lu-2024", "Chống lũ tháng 9")
+    new = resolve_achievement(replace(PERSON, achievement_name="Cứu người"), known)
     assert (new.achievement_id, new.achievement_name) == ("cuu-nguoi", "Cứu người")
     with pytest.raises(errors.AchievementUnknown) as refusal:
-        with_achievement(replace(PERSON, achievement_id="lu-2025"), known)
+        resolve_achievement(replace(PERSON, achievement_id="lu-2025"), known)
     assert refusal.value.facts["known"] == "Chống lũ tháng 9; bao-so-3"
     with pytest.raises(errors.NoAchievementYet):
-        with_achievement(replace(PERSON, achievement_id="lu-2025"), ())
+        resolve_achievement(replace(PERSON, achievement_id="lu-2025"), ())
 
 
 def test_a_sudden_achievement_has_a_name():
@@ -112,10 +112,10 @@ def test_a_sudden_achievement_has_a_name():
 def test_a_deed_of_one_day_lasts_one_day(said):
     day = date(2024, 12, 20)
     deed = replace(PERSON, kind=CommendationKind.SUDDEN)
-    assert replace(deed, **{said: day}).period == (day, day)
-    assert replace(deed, achieved_from=day, achieved_to=date(2024, 12, 22)).period[1].day == 22
+    assert replace(deed, **{said: day}).achievement_period == (day, day)
+    assert replace(deed, achieved_from=day, achieved_to=date(2024, 12, 22)).achievement_period[1].day == 22
     year = (date(2024, 1, 1), date(2024, 12, 31))
-    assert deed.period == PERSON.period == year
+    assert deed.achievement_period == PERSON.achievement_period == year
 
 
 @pytest.mark.parametrize(
@@ -126,12 +126,12 @@ def test_a_deed_of_one_day_lasts_one_day(said):
         ("provincial_certificate_of_merit", CommendationKind.MERIT, SubjectKind.COLLECTIVE),
     ],
 )
-def test_what_is_left_unsaid_is_what_the_award_leaves_no_choice_of(award_id, kind, subject):
-    rule = PACKS.for_year(2026).award(award_id)
-    said = Candidature("so-y-te", award_id, 2026)
-    usual = with_default_kinds(said, rule, {"kind", "subject_kind"})
+def test_omitted_fields_are_filled_in_where_the_award_leaves_no_choice(award_id, kind, subject):
+    rule = PACKS.select_rulebook_for_year(2026).award(award_id)
+    minimal = Candidature("so-y-te", award_id, 2026)
+    usual = with_default_kinds(minimal, rule, {"kind", "subject_kind"})
     assert (usual.kind, usual.subject_kind) == (kind, subject)
-    assert with_default_kinds(said, rule, ()) == said
+    assert with_default_kinds(minimal, rule, ()) == minimal
 
 
 @pytest.mark.parametrize(
@@ -150,7 +150,7 @@ def test_what_is_left_unsaid_is_what_the_award_leaves_no_choice_of(award_id, kin
     ],
 )
 def test_an_achievement_in_the_future_is_refused(kind, first, last, is_ahead):
-    wanted = replace(PERSON, kind=CommendationKind(kind), achieved_from=first, achieved_to=last)
+    candidature = replace(PERSON, kind=CommendationKind(kind), achieved_from=first, achieved_to=last)
     refusal = pytest.raises(errors.DomainError, match="achievement_ahead")
     with refusal if is_ahead else nullcontext():
-        check_dated(wanted, date(2024, 12, 26))
+        check_candidature_dates(candidature, date(2024, 12, 26))

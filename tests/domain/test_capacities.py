@@ -11,8 +11,8 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.round.requests import AdoptScores, OpenRound
-from suyton.domain.units.blocs import BlocYearStage, active_members, plan_bloc_year, rotate_leaders
-from suyton.domain.units.changes import scopes
+from suyton.domain.units.blocs import BlocYearStage, list_active_members, plan_bloc_year, set_bloc_year_leaders
+from suyton.domain.units.changes import build_role_scopes
 from suyton.domain.units.organisation import (
     BlocYear,
     UnitEnding,
@@ -24,7 +24,7 @@ from suyton.domain.units.organisation import (
 from tests.domain import cases
 from tests.domain.cases import BLOC, BODY, NOW, act, someone
 
-WHERE = scopes(BODY)
+WHERE = build_role_scopes(BODY)
 LONG_AGO = datetime(2020, 1, 1, tzinfo=UTC)
 YEARS = (BlocYear(BLOC, 2023, "a", "b", ("a", "b", "c")), BlocYear(BLOC, 2024, "b", "c", ("a", "b", "c")))
 
@@ -72,58 +72,58 @@ def test_last_years_leader_leads_last_years_round_to_its_end_and_no_other():
     after_new_year = datetime(2024, 3, 1, tzinfo=UTC)
     last, this = cases.bloc_round(RoundStage.SCORING), cases.bloc_round(RoundStage.NEW)
     this = replace(this, year=2024)
-    AdoptScores(leader_of("a"), ()).permit(last, after_new_year)
+    AdoptScores(leader_of("a"), ()).require_permission(last, after_new_year)
     with pytest.raises(errors.NotAuthorised):
-        OpenRound(leader_of("a")).permit(this, after_new_year)
-    OpenRound(leader_of("b")).permit(this, after_new_year)
+        OpenRound(leader_of("a")).require_permission(this, after_new_year)
+    OpenRound(leader_of("b")).require_permission(this, after_new_year)
     with pytest.raises(errors.NotAuthorised):
-        OpenRound(leader_of("d")).permit(this, after_new_year)
+        OpenRound(leader_of("d")).require_permission(this, after_new_year)
 
 
 def test_a_dossier_is_returned_by_the_leaders_of_its_own_year():
     case = cases.nomination(NominationStage.IN_BLOC)
     for unit_id in ("a", "b"):
-        ReturnForSupplement(leader_of(unit_id), "why").permit(case, NOW)
+        ReturnForSupplement(leader_of(unit_id), "why").require_permission(case, NOW)
     with pytest.raises(errors.NotAuthorised):
-        ReturnForSupplement(leader_of("c"), "why").permit(case, NOW)
+        ReturnForSupplement(leader_of("c"), "why").require_permission(case, NOW)
 
 
 def test_whoever_is_appointed_to_the_whole_bloc_leads_it_in_every_year():
     whole = someone(Role.BLOC_LEADER, BLOC)
     for year in (2023, 2024):
         round_ = replace(cases.bloc_round(RoundStage.NEW), year=year)
-        OpenRound(whole).permit(round_, NOW)
+        OpenRound(whole).require_permission(round_, NOW)
 
 
 STANDING = act(someone(Role.STANDING_OFFICER))
 
 
-def wanted(leader: str, deputy: str, year: int = 2025) -> BlocYear:
+def make_bloc_year(leader: str, deputy: str, year: int = 2025) -> BlocYear:
     return BlocYear(BLOC, year, leader, deputy, ("a", "b", "c"))
 
 
 def test_the_next_year_takes_over_the_members_and_suggests_the_deputy_as_leader():
     day = date(2025, 1, 2)
-    assert plan_bloc_year(BLOC, 2025, YEARS, histories(), day) == wanted("c", "")
+    assert plan_bloc_year(BLOC, 2025, YEARS, histories(), day) == make_bloc_year("c", "")
     without = histories(ended("c", date(2025, 1, 1), "a"))
     assert plan_bloc_year(BLOC, 2025, YEARS, without, day) == BlocYear(BLOC, 2025, "", "", ("a", "b"))
     assert plan_bloc_year(BLOC, 2024, YEARS, without, day) == YEARS[1]
     assert plan_bloc_year(BLOC, 2022, YEARS, without, day).member_unit_ids == ()
-    assert active_members(YEARS[0], without, date(2024, 12, 31)) == ("a", "b", "c")
+    assert list_active_members(YEARS[0], without, date(2024, 12, 31)) == ("a", "b", "c")
 
 
 def test_leader_and_deputy_are_two_active_members_named_before_the_round():
     stage = BlocYearStage.PLANNED
-    step = rotate_leaders(wanted("c", "a"), histories(), stage, WHERE, STANDING)
+    step = set_bloc_year_leaders(make_bloc_year("c", "a"), histories(), stage, WHERE, STANDING)
     assert dict(step.entry.facts) == {"year": "2025", "leader": "c", "deputy": "a", "member_units": "a, b, c"}
     with pytest.raises(errors.LeadersAlike):
-        rotate_leaders(wanted("c", "c"), histories(), stage, WHERE, STANDING)
+        set_bloc_year_leaders(make_bloc_year("c", "c"), histories(), stage, WHERE, STANDING)
     with pytest.raises(errors.NotAMember):
-        rotate_leaders(wanted("c", "d"), histories(), stage, WHERE, STANDING)
+        set_bloc_year_leaders(make_bloc_year("c", "d"), histories(), stage, WHERE, STANDING)
     with pytest.raises(errors.MemberElsewhere):
-        rotate_leaders(wanted("c", "a"), histories(), stage, WHERE, STANDING, elsewhere=["b"])
+        set_bloc_year_leaders(make_bloc_year("c", "a"), histories(), stage, WHERE, STANDING, other_bloc_members=["b"])
     merged = histories(ended("c", date(2023, 12, 1), "a"))
     with pytest.raises(errors.UnitMerged):
-        rotate_leaders(wanted("c", "a"), merged, stage, WHERE, STANDING)
+        set_bloc_year_leaders(make_bloc_year("c", "a"), merged, stage, WHERE, STANDING)
     with pytest.raises(errors.WrongStage):
-        rotate_leaders(wanted("c", "a"), histories(), BlocYearStage.BEGUN, WHERE, STANDING)
+        set_bloc_year_leaders(make_bloc_year("c", "a"), histories(), BlocYearStage.BEGUN, WHERE, STANDING)

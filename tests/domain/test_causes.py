@@ -1,4 +1,4 @@
-"""What the process enters on a nomination names the acts that it may follow from."""
+"""An automatic entry on a nomination names the acts that may have caused it."""
 
 from suyton.domain.authority import Role
 from suyton.domain.decision import decision

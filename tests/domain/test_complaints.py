@@ -4,14 +4,14 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import NotAuthorised, WrongStage
 from suyton.domain.nomination import requests as of_nomination
 from suyton.domain.nomination.bodies import BodyAct, apply_body_act
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
-from suyton.domain.nomination.tasks import awaited_tasks
+from suyton.domain.nomination.tasks import list_open_tasks
 from tests.domain.cases import DAY, NOW, act, done, nomination, paper, rulebook, someone
 
 S = NominationStage
@@ -39,27 +39,27 @@ def test_whoever_decided_answers_and_an_upheld_complaint_leads_somewhere(stage, 
     answering = {
         who
         for who in (OFFICE, SECRETARY, CHAIRMAN)
-        if of_nomination.AnswerComplaint in of_nomination.open_requests(made, who, NOW)
+        if of_nomination.AnswerComplaint in of_nomination.list_available_requests(made, who, NOW)
     }
     assert answering == {decider}
-    (asked,) = awaited_tasks(made)
+    (asked,) = list_open_tasks(made)
     assert (asked.act, asked.role) == ("answer_complaint", decider.appointments[0].role)
     for who in (OFFICE, SECRETARY, CHAIRMAN):
         answer = of_nomination.AnswerComplaint(who, True, "you are right")
         if who is not decider:
             with pytest.raises(NotAuthorised):
-                answer.check_new(made, NOW)
+                answer.check_before_accepting(made, NOW)
             continue
-        answer.check_new(made, NOW)
+        answer.check_before_accepting(made, NOW)
         after = done(made, answer).state
         assert after.stage is back_at
-        assert [one.act for one in awaited_tasks(after)] == [task]
+        assert [one.act for one in list_open_tasks(after)] == [task]
         rejected = done(made, of_nomination.AnswerComplaint(who, False, "no")).state
-        assert (rejected.stage, awaited_tasks(rejected)) == (stage, ())
+        assert (rejected.stage, list_open_tasks(rejected)) == (stage, ())
         assert (rejected.outcome, rejected.reason) == ("as it ended", "and why")
 
 
-def test_a_case_taken_up_again_is_judged_anew_in_its_time():
+def test_a_case_taken_up_again_is_judged_afresh_in_its_time():
     held = done(nomination(S.IN_APPRAISAL), of_nomination.OpenHold(OFFICE, HoldCause.PRESS, "why")).state
     found = done(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "a fault")).state
     refused = done(found, of_nomination.Refuse(OFFICE, "a fault", RefusalGround.VIOLATION)).state
@@ -74,18 +74,18 @@ def test_an_award_rightly_complained_of_waits_for_a_decision_that_changes_it():
     made = done(ended(S.AWARDED), of_nomination.Complain(UNIT, "the name is wrong")).state
     upheld = done(made, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
     facts = {"name": "Ban Dân tộc tỉnh"}
-    said = BodyAct(NominationAct.CORRECT, "decision:d-2", "k1", facts=facts, decision_number="2")
-    corrected = apply_body_act(upheld, said, act(PROCESS, "a slip"), rulebook()).state
-    assert awaited_tasks(corrected) == ()
+    body_act = BodyAct(NominationAct.CORRECT, "decision:d-2", "k1", facts=facts, decision_number="2")
+    corrected = apply_body_act(upheld, body_act, act(SYSTEM_ACTOR, "a slip"), rulebook()).state
+    assert list_open_tasks(corrected) == ()
 
 
 def test_a_dossier_refused_for_its_papers_may_come_again_and_no_other():
     case, again = nomination(S.IN_APPRAISAL), of_nomination.Resubmit(UNIT, "", (paper("copy"),))
     refused = done(case, of_nomination.Refuse(OFFICE, "a paper is missing", RefusalGround.DOSSIER)).state
-    assert of_nomination.Resubmit in of_nomination.open_requests(refused, UNIT, NOW)
+    assert of_nomination.Resubmit in of_nomination.list_available_requests(refused, UNIT, NOW)
     assert done(refused, again).state.stage is S.IN_APPRAISAL
     other = done(case, of_nomination.Refuse(OFFICE, "too little", RefusalGround.STANDARDS)).state
-    assert of_nomination.Resubmit not in of_nomination.open_requests(other, UNIT, NOW)
+    assert of_nomination.Resubmit not in of_nomination.list_available_requests(other, UNIT, NOW)
     with pytest.raises(WrongStage):
         done(other, again)
 
@@ -96,7 +96,7 @@ def test_an_upheld_complaint_about_an_award_leaves_its_later_cancellation():
     of_earlier_version = replace(cancelled, complaint=replace(made.complaint, about=""))
     for case in (cancelled, of_earlier_version):
         after = done(case, of_nomination.AnswerComplaint(CHAIRMAN, True, "it is")).state
-        assert (after.stage, awaited_tasks(after)) == (S.CANCELLED, ())
+        assert (after.stage, list_open_tasks(after)) == (S.CANCELLED, ())
 
 
 def test_a_correction_stays_owed_through_another_complaint_and_an_annulled_entry():
@@ -105,6 +105,6 @@ def test_a_correction_stays_owed_through_another_complaint_and_an_annulled_entry
         case = done(case, of_nomination.Complain(UNIT, "the name is wrong")).state
         case = done(case, of_nomination.AnswerComplaint(CHAIRMAN, upheld, "seen")).state
     for what, owed in ((NominationAct.CORRECT, []), (NominationAct.UNDO_CORRECTION, ["correct"])):
-        said = BodyAct(what, "decision:d-2", what, facts={"name": "", "number": "2"})
-        case = apply_body_act(case, said, act(PROCESS, "a slip"), rulebook()).state
-        assert [one.act for one in awaited_tasks(case)] == owed
+        body_act = BodyAct(what, "decision:d-2", what, facts={"name": "", "number": "2"})
+        case = apply_body_act(case, body_act, act(SYSTEM_ACTOR, "a slip"), rulebook()).state
+        assert [one.act for one in list_open_tasks(case)] == owed

@@ -16,14 +16,19 @@ from suyton.domain.ballot.ballot import (
     Choices,
     Tally,
     Voter,
-    complete_paper,
-    count,
-    own_lines,
+    list_recused_nominations,
+    tally_ballot,
+    validate_ballot_paper,
 )
-from suyton.domain.ballot.published import PublishedPaper, examine, publish_count, recount
+from suyton.domain.ballot.published import (
+    PublishedPaper,
+    build_published_count,
+    recount_published_votes,
+    verify_published_count,
+)
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import PaperForm, Ratio, Recusal, TieRule
-from tests.domain.by_hand import HandRule, fault_of, results_of
+from tests.domain.by_hand import HandRule, paper_error, results_of
 from tests.domain.cases import FLAG, MERIT, ballot, ballot_rule, candidate
 
 SHARES = [Ratio(0, 1), Ratio(1, 2), Ratio(1, 2, more_than=True), Ratio(2, 3), Ratio(4, 5)]
@@ -74,16 +79,16 @@ def elections(draw: st.DrawFn) -> Election:
 
 @st.composite
 def wishes(draw: st.DrawFn, box: Ballot, voter: Voter) -> Choices:
-    """What a voter would write; most keep to the form, so that there is much to count."""
+    """Generate a voter's choices; most are valid, so that there is much to count."""
     careful = draw(st.integers(0, 5)) > 0
-    own = own_lines(box.slate, box.rules, voter) if careful else ()
-    said: dict[str, Choice] = {}
+    own = list_recused_nominations(box.slate, box.rules, voter) if careful else ()
+    choices: dict[str, Choice] = {}
     for one in box.slate:
         marked = box.rule(one.award_id).form is PaperForm.CHOOSE
         allowed = [Choice.YES, Choice.NO] if marked and careful else list(Choice)
         if one.nomination_id not in own and (careful or draw(st.booleans())):
-            said[one.nomination_id] = draw(st.sampled_from(allowed))
-    return said
+            choices[one.nomination_id] = draw(st.sampled_from(allowed))
+    return choices
 
 
 def by_hand(rule: BallotRule) -> HandRule:
@@ -111,21 +116,23 @@ def standing(slate: Sequence[Candidate]) -> dict[str, tuple[str, str]]:
 
 
 def cast(election: Election, box: Ballot) -> list[Choices]:
-    """The papers that go in: those that a reader of the rules would let in, and no others."""
+    """Return the papers that are valid by an independent reading of the rules."""
     papers: list[Choices] = []
     names = {one.nomination_id for one in box.slate}
     for voter, wish in zip(box.roll, election.wishes, strict=True):
-        said = {name: choice for name, choice in wish.items() if name in names}
-        paper = accepted(box, voter, said)
-        assert (paper is None) == bool(fault_of(said, voter.id, standing(box.slate), copied(box)))
+        choices = {name: choice for name, choice in wish.items() if name in names}
+        paper = accepted(box, voter, choices)
+        assert (paper is None) == bool(paper_error(choices, voter.id, standing(box.slate), copied(box)))
         papers += [] if paper is None else [paper]
     return papers
 
 
-def accepted(box: Ballot, voter: Voter, said: Choices) -> Choices | None:
-    """The paper as it goes in; None where it is refused."""
+def accepted(box: Ballot, voter: Voter, choices: Choices) -> Choices | None:
+    """Return the paper as it is accepted, or None if it is refused."""
     try:
-        return complete_paper(box.slate, box.rules, said, own_lines(box.slate, box.rules, voter))
+        return validate_ballot_paper(
+            box.slate, box.rules, choices, list_recused_nominations(box.slate, box.rules, voter)
+        )
     except REFUSED:
         return None
 
@@ -147,7 +154,7 @@ def hand_outcome(election: Election, box: Ballot, papers: Sequence[Choices]) -> 
 def test_papers_lines_and_ties_come_out_as_by_hand(election):
     box = election.box
     papers = cast(election, box)
-    tally = count(box, papers, ranking(election))
+    tally = tally_ballot(box, papers, ranking(election))
     assert outcome(tally) == hand_outcome(election, box, papers)
 
 
@@ -155,14 +162,14 @@ def test_papers_lines_and_ties_come_out_as_by_hand(election):
 def test_what_is_published_counts_to_the_same_and_holds_no_paper_that_lacks_a_line(election):
     box = election.box
     papers = cast(election, box)
-    sums = tuple(f"{place:064}" for place in range(len(papers)))
+    hashes = tuple(f"{index:064}" for index in range(len(papers)))
     order = tuple(tuple(names) for names in ranking(election))
-    laid = publish_count(box, sums, tuple(map(PublishedPaper, papers)), (), order)
-    assert examine(laid).faults == ()
-    assert recount(laid) == laid.tally
+    published = build_published_count(box, hashes, tuple(map(PublishedPaper, papers)), (), order)
+    assert verify_published_count(published).discrepancies == ()
+    assert recount_published_votes(published) == published.tally
     whole = {one.nomination_id for one in box.slate}
-    assert all(set(paper.choices) == whole for paper in laid.papers)
-    assert bool(laid.papers) == bool(papers and not laid.lines)
+    assert all(set(paper.choices) == whole for paper in published.papers)
+    assert bool(published.papers) == bool(papers and not published.lines)
 
 
 @st.composite
@@ -182,7 +189,7 @@ def tied_elections(draw: st.DrawFn) -> Election:
 
     def wish(place: int, voter: Voter) -> Choices:
         against = {one.nomination_id for one in slate[1:]} if first_is_ahead and not place else ()
-        own = own_lines(slate, box.rules, voter)
+        own = list_recused_nominations(slate, box.rules, voter)
         return {
             one.nomination_id: Choice.NO if one.nomination_id in against else Choice.YES
             for one in slate
@@ -202,7 +209,7 @@ def wishes_again(draw: st.DrawFn, box: Ballot) -> tuple[Choices, ...]:
         {
             one.nomination_id: alike or draw(st.sampled_from(Choice))
             for one in box.slate
-            if one.nomination_id not in own_lines(box.slate, box.rules, voter)
+            if one.nomination_id not in list_recused_nominations(box.slate, box.rules, voter)
         }
         if place < coming
         else {}
@@ -213,29 +220,29 @@ def wishes_again(draw: st.DrawFn, box: Ballot) -> tuple[Choices, ...]:
 @given(tied_elections(), st.data())
 def test_second_ballots_come_out_as_by_hand_until_no_more_are_left(election, data):
     box, order = election.box, ranking(election)
-    tally = count(box, cast(election, box), order)
+    tally = tally_ballot(box, cast(election, box), order)
     rules_first = {line.award_id: line.rule for line in box.rules}
     allowed, second = box.rules[0].rule.second_ballots, None
-    assume(ties.is_due(tally))
+    assume(ties.needs_second_ballot(tally))
     for held in range(allowed):
         try:
-            second = ties.next_second_ballot(tally, box.slate, rules_first, second)
+            second = ties.build_next_second_ballot(tally, box.slate, rules_first, second)
         except errors.NoSecondBallot:
             break
         again = replace(box, id=f"b{second.number + 1}", slate=second.slate, rules=second.rules)
         places = box.rules[0].rule.quota or 0
         carried = sum(line.result.value == "carried" for line in tally.lines)
         assert again.rules[0].rule.quota == places - carried
-        anew = replace(election, wishes=data.draw(wishes_again(again)))
+        next_election = replace(election, wishes=data.draw(wishes_again(again)))
         assert again.rules[0].rule.second_ballots == allowed - held - 1
-        papers = cast(anew, again)
+        papers = cast(next_election, again)
         expected = outcome(tally) | {
             name: found if found[1] != "quorum_missed" else (outcome(tally)[name][0], _left(again, name))
-            for name, found in hand_outcome(anew, again, papers).items()
+            for name, found in hand_outcome(next_election, again, papers).items()
         }
-        tally = ties.merge_second_ballot(second, count(again, papers, order))
+        tally = ties.merge_second_ballot(second, tally_ballot(again, papers, order))
         assert outcome(tally) == expected
-    assert not ties.is_due(tally)
+    assert not ties.needs_second_ballot(tally)
 
 
 def _left(box: Ballot, nomination_id: str) -> str:

@@ -9,10 +9,10 @@ from hypothesis import strategies as st
 
 from suyton.adapters.rules import RulePacks
 from suyton.domain import errors
-from suyton.domain.authority import PROCESS, Assignment, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Assignment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import requests as of_decision
-from suyton.domain.decision.decision import DecisionKind, DecisionStage, awaited_tasks, strike_nomination
+from suyton.domain.decision.decision import DecisionKind, DecisionStage, list_open_tasks, strike_nomination
 from tests.domain.cases import DAY, NOW, PROVINCE, act, assignment, decision, done, someone
 from tests.domain.papers import NUMBERED_FILE, PREPARED_FILE, SEALED_FILE, SIGNED_FILE, numbered, prepared, signed
 
@@ -88,7 +88,7 @@ def test_an_assignment_does_not_replace_the_office(actor):
         prepared(BEFORE_VICE, actor, assignment())
 
 
-def test_only_the_one_before_whom_it_lies_signs_a_draft():
+def test_only_the_designated_signer_signs_a_draft():
     other = someone(Role.VICE_CHAIRMAN, account_id="another")
     for actor, lent in ((other, assignment(signer_id="another")), (CHAIRMAN, None)):
         with pytest.raises(errors.NotTheSigner):
@@ -106,10 +106,10 @@ def test_the_chairman_may_send_back_any_draft_so_that_none_is_stuck():
 
 
 def test_a_withdrawn_recipient_is_struck_and_the_last_one_ends_the_draft():
-    one_left = strike_nomination(BEFORE_VICE, "n1", act(PROCESS, "withdrawn by the unit")).state
+    one_left = strike_nomination(BEFORE_VICE, "n1", act(SYSTEM_ACTOR, "withdrawn by the unit")).state
     assert [recipient.nomination_id for recipient in one_left.standing] == ["n2"]
     assert one_left.stage is DecisionStage.IN_SIGNING
-    nobody = strike_nomination(one_left, "n2", act(PROCESS, "withdrawn too")).state
+    nobody = strike_nomination(one_left, "n2", act(SYSTEM_ACTOR, "withdrawn too")).state
     assert (nobody.stage, nobody.reason) == (DecisionStage.LAPSED, "withdrawn too")
     with pytest.raises(errors.WrongStage):
         signed(nobody, VICE, assignment())
@@ -119,13 +119,13 @@ def test_a_withdrawn_recipient_is_struck_and_the_last_one_ends_the_draft():
 def test_nobody_is_struck_from_a_signed_decision(stage):
     after = replace(PREPARED, stage=DecisionStage(stage))
     with pytest.raises(errors.AlreadySigned):
-        strike_nomination(after, "n1", act(PROCESS, "too late"))
+        strike_nomination(after, "n1", act(SYSTEM_ACTOR, "too late"))
 
 
 # --- its paper -----------------------------------------------------------------------------------
 
 
-def test_the_book_names_whoever_is_printed_under_another_name():
+def test_the_audit_log_names_whoever_is_printed_under_another_name():
     first, *others = BEFORE_VICE.recipients
     renamed = (replace(first, unit_name="Sở Nội vụ mới"), *others)
     step = prepared(BEFORE_VICE, VICE, assignment(), renamed)
@@ -133,28 +133,28 @@ def test_the_book_names_whoever_is_printed_under_another_name():
     assert step.entry.facts == {"sha256": PREPARED_FILE.sha256, "n1": "Sở Nội vụ mới"}
 
 
-def test_what_was_never_drawn_is_not_signed():
+def test_what_was_never_rendered_is_not_signed():
     with pytest.raises(errors.DocumentNotPrepared):
         signed(BEFORE_VICE, VICE, assignment())
     with pytest.raises(errors.DocumentNotPrepared):
         signed(PREPARED, VICE, assignment(), None)
 
 
-def test_a_paper_drawn_for_one_capacity_is_not_signed_in_another():
+def test_a_paper_rendered_for_one_capacity_is_not_signed_in_another():
     by_himself = replace(PREPARED, capacity="chairman", assignment_id="")
     with pytest.raises(errors.DocumentNotPrepared):
         signed(by_himself, VICE, assignment())
 
 
-def test_a_changed_draft_drops_the_paper_that_was_drawn_of_it():
+def test_a_changed_draft_drops_the_paper_that_was_rendered_from_it():
     assert PREPARED.paper == PREPARED_FILE
-    left = strike_nomination(PREPARED, "n1", act(PROCESS, "withdrawn by the unit")).state
+    left = strike_nomination(PREPARED, "n1", act(SYSTEM_ACTOR, "withdrawn by the unit")).state
     by_signer = done(PREPARED, of_decision.StrikeRecipient(VICE, "n1", "why")).state
     to_him = of_decision.Reassign(OFFICE, CHAIRMAN.account_id, "why", "The Chairman", Role.CHAIRMAN)
     assert (left.paper, by_signer.paper, done(PREPARED, to_him).state.paper) == (None, None, None)
 
 
-def test_a_paper_drawn_while_the_draft_was_changed_is_not_taken_for_it():
+def test_a_paper_rendered_while_the_draft_was_changed_is_not_taken_for_it():
     changed = done(BEFORE_VICE, of_decision.StrikeRecipient(VICE, "n1", "why")).state
     late = of_decision.DrawnPaper(BEFORE_VICE, BEFORE_VICE.recipients, PREPARED_FILE)
     with pytest.raises(errors.DocumentNotPrepared):
@@ -213,24 +213,24 @@ def test_nobody_but_the_clerk_numbers_and_issues(role):
 
 @pytest.mark.parametrize("state", [SIGNED, UNFILLED, NUMBERED], ids=["signed", "bare", "numbered"])
 def test_the_clerk_is_awaited_once_it_is_signed_and_until_it_is_issued(state):
-    (task,) = awaited_tasks(state)
+    (task,) = list_open_tasks(state)
     assert (task.role, task.act, task.scope_id) == (Role.RECORDS_CLERK, "issue", PROVINCE)
-    assert awaited_tasks(replace(state, stage=DecisionStage.ISSUED)) == ()
+    assert list_open_tasks(replace(state, stage=DecisionStage.ISSUED)) == ()
 
 
 def test_what_is_signed_before_new_year_is_issued_on_the_next_working_day():
-    book, last_friday = RulePacks.load().for_year(2023), datetime(2023, 12, 29, 9, tzinfo=UTC)
+    rules, last_friday = RulePacks.load().select_rulebook_for_year(2023), datetime(2023, 12, 29, 9, tzinfo=UTC)
     lasting = replace(assignment(), valid_to=None)
-    after = done(PREPARED, of_decision.Sign(VICE, SIGNED_FILE, lasting, True), book, last_friday).state
-    (task,) = awaited_tasks(after)
+    after = done(PREPARED, of_decision.Sign(VICE, SIGNED_FILE, lasting, True), rules, last_friday).state
+    (task,) = list_open_tasks(after)
     assert task.until == datetime(2024, 1, 2, 17, tzinfo=HANOI)
 
 
 @pytest.mark.parametrize("case", [BEFORE_VICE, BEFORE_CHAIRMAN], ids=["vice-chairman", "chairman"])
 def test_the_signer_is_awaited_in_the_office_in_which_they_sign(case):
-    (task,) = awaited_tasks(case)
+    (task,) = list_open_tasks(case)
     assert (task.role, task.account_id) == (case.signer_role, case.signer_id)
-    assert awaited_tasks(decision(DecisionStage.SENT_BACK)) == ()
+    assert list_open_tasks(decision(DecisionStage.SENT_BACK)) == ()
 
 
 def test_a_mistyped_number_is_put_right_until_the_seal():

@@ -14,7 +14,7 @@ from suyton.domain.nomination.incidents import CancellationGround, Recovery
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import RecordRecovery
-from suyton.domain.nomination.tasks import awaited_tasks
+from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.rules.terms import Station
 from tests.domain.cases import (
     FLAG,
@@ -47,7 +47,7 @@ def changing(kind: DecisionKind, *ids: str, names: dict[str, str] | None = None)
     return replace(
         decision(),
         kind=kind,
-        recipients=drafting.recipients_of_change(ISSUED, listed, names or {}),
+        recipients=drafting.build_change_recipients(ISSUED, listed, names or {}),
         refers_to=ISSUED.id,
         explanation="Kết luận số 12",
         ground=ground,
@@ -95,7 +95,7 @@ def test_only_the_one_before_whom_it_lies_leaves_names_out():
 def test_a_draft_goes_to_another_signer_and_its_task_with_it(by):
     to_him = Reassign(by, CHAIRMAN.account_id, "he is away", CHAIRMAN.name, Role.CHAIRMAN)
     step = done(LAID, to_him)
-    (task,) = drafting.awaited_tasks(step.state)
+    (task,) = drafting.list_open_tasks(step.state)
     assert (task.account_id, task.role) == (CHAIRMAN.account_id, Role.CHAIRMAN)
     assert step.state.due_at == LAID.due_at
     with pytest.raises(errors.NotTheSigner):
@@ -103,7 +103,7 @@ def test_a_draft_goes_to_another_signer_and_its_task_with_it(by):
     assert prepared(step.state, CHAIRMAN, None).state.capacity == "chairman"
 
 
-def test_a_draft_is_not_laid_before_the_same_signer_again():
+def test_a_draft_is_not_submitted_to_the_same_signer_again():
     with pytest.raises(errors.SameSigner):
         done(LAID, Reassign(OFFICE, LAID.signer_id, "why", LAID.signer_name))
 
@@ -112,24 +112,24 @@ def test_what_the_chairman_signs_himself_goes_before_no_one_else():
     with pytest.raises(errors.ChairmanAlone):
         done(LAID, Reassign(OFFICE, "another", "why", "Another"), HIMSELF)
     with pytest.raises(errors.ChairmanAlone):
-        drafting.check_may_sign(Role.VICE_CHAIRMAN, FLAG, HIMSELF)
-    drafting.check_may_sign(Role.CHAIRMAN, FLAG, HIMSELF)
-    drafting.check_may_sign(Role.VICE_CHAIRMAN, FLAG, rulebook())
+        drafting.check_role_may_sign(Role.VICE_CHAIRMAN, FLAG, HIMSELF)
+    drafting.check_role_may_sign(Role.CHAIRMAN, FLAG, HIMSELF)
+    drafting.check_role_may_sign(Role.VICE_CHAIRMAN, FLAG, rulebook())
 
 
-def test_a_draft_is_laid_only_before_the_chairman_or_a_vice_chairman():
-    assert drafting.signer_of(VICE, PROVINCE, NOW).role is Role.VICE_CHAIRMAN
+def test_a_draft_is_submitted_only_to_the_chairman_or_a_vice_chairman():
+    assert drafting.get_current_signer(VICE, PROVINCE, NOW).role is Role.VICE_CHAIRMAN
     with pytest.raises(errors.NoLiveAssignment):
-        drafting.signer_of(OFFICE, PROVINCE, NOW)
+        drafting.get_current_signer(OFFICE, PROVINCE, NOW)
 
 
 def test_the_route_says_whether_an_award_is_granted_or_submitted():
     here = awarded()
     above = replace(here, route=(Station.APPRAISAL, Station.FORWARDING))
-    assert drafting.decision_kind_for([here]) is DecisionKind.GRANT
-    assert drafting.decision_kind_for([above]) is DecisionKind.FORWARD
+    assert drafting.choose_decision_kind([here]) is DecisionKind.GRANT
+    assert drafting.choose_decision_kind([above]) is DecisionKind.FORWARD
     with pytest.raises(errors.MixedDestinations):
-        drafting.decision_kind_for([here, above])
+        drafting.choose_decision_kind([here, above])
     kinds = DecisionKind.FORWARD, DecisionKind.CANCEL, DecisionKind.GRANT
     assert [one.abbreviation for one in kinds] == ["TTr", "QĐ", "QĐ"]
 
@@ -140,7 +140,7 @@ CORRECTING = changing(DecisionKind.CORRECT, "n1", names={"n1": "Ban Dân tộc v
 
 @pytest.mark.parametrize("draft", [CANCELLING, CORRECTING], ids=["cancelled", "corrected"])
 def test_an_issued_grant_may_be_changed_for_those_it_names(draft):
-    drafting.check_change(draft, ISSUED, [awarded()])
+    drafting.check_correction_or_cancellation(draft, ISSUED, [awarded()])
 
 
 @pytest.mark.parametrize(
@@ -160,14 +160,14 @@ def test_an_issued_grant_may_be_changed_for_those_it_names(draft):
 )
 def test_what_may_not_be_changed_is_refused(draft, referred, listed, refusal):
     with pytest.raises(refusal):
-        drafting.check_change(draft, referred, [listed])
+        drafting.check_correction_or_cancellation(draft, referred, [listed])
 
 
 def test_a_struck_name_was_granted_nothing_that_could_be_cancelled():
     struck = replace(ISSUED.recipients[0], struck="left out")
     issued = replace(ISSUED, recipients=(struck, *ISSUED.recipients[1:]))
     with pytest.raises(errors.NotARecipient):
-        drafting.check_change(CANCELLING, issued, [awarded()])
+        drafting.check_correction_or_cancellation(CANCELLING, issued, [awarded()])
 
 
 RECOVERY = Recovery("8/QĐ-UBND", CancellationGround.FALSE_DECLARATION, money_due_vnd=14_400_000)
@@ -178,7 +178,7 @@ def test_a_case_is_in_recovery_until_all_is_back_or_nothing_more_can_be_had():
     case = replace(IN_RECOVERY, due_at=NOW)
     part = done(case, RecordRecovery(OFFICE, False, 10_000_000, "first part")).state
     assert (part.stage, part.due_at) == (NominationStage.IN_RECOVERY, NOW)
-    assert [task.act for task in awaited_tasks(part)] == ["record_recovery"]
+    assert [task.act for task in list_open_tasks(part)] == ["record_recovery"]
     with pytest.raises(errors.RecoveryTooMuch):
         done(part, RecordRecovery(OFFICE, True, 4_400_001, "more than is left"))
     money = done(part, RecordRecovery(OFFICE, False, 4_400_000, "the rest of the money")).state

@@ -1,4 +1,4 @@
-"""What a case tells whom, on which day, and for how long: each field says it where it is defined."""
+"""Each field of a case declares who may see it, its value on past days, and its retention."""
 
 from dataclasses import fields, replace
 from datetime import date
@@ -6,16 +6,16 @@ from datetime import date
 from suyton.adapters.persistence.tables.cases import NominationHistoryRow
 from suyton.domain.authority import Role
 from suyton.domain.nomination import requests as of_nomination
-from suyton.domain.nomination.disclosure import Past, ReadBy, disclosures, leave_out
+from suyton.domain.nomination.disclosure import Past, ReadBy, map_field_disclosures, reset_fields
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.nomination import Nomination, without_personal_data
-from suyton.domain.nomination.outline import outline_of
 from suyton.domain.nomination.past import rewind_nomination
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.redaction import redact_for_other_units
 from tests.domain.cases import AGENCY, DAY, NOW, done, nomination, paper, someone
 
 OFFICE, UNIT = someone(Role.STANDING_OFFICER), someone(Role.UNIT_OFFICER)
-SAID = disclosures(Nomination)
+DISCLOSURES = map_field_disclosures(Nomination)
 LIFE = (
     of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh"),
     of_nomination.ReturnForSupplement(OFFICE, "a copy is missing"),
@@ -30,13 +30,13 @@ LIFE = (
 
 
 def test_each_field_of_a_case_says_who_reads_it_when_and_how_long():
-    silent = [one.name for one in fields(Nomination) if one.name not in SAID]
+    silent = [one.name for one in fields(Nomination) if one.name not in DISCLOSURES]
     assert not silent, "mark it where it is defined, see suyton/domain/nomination/disclosure.py"
 
 
-def test_lists_keep_for_each_day_what_says_so():
-    kept = {name for name, one in SAID.items() if one.past is Past.IN_LISTS}
-    assert kept <= {column.key for column in NominationHistoryRow.__table__.columns}
+def test_lists_store_the_history_of_the_fields_that_declare_it():
+    versioned = {name for name, one in DISCLOSURES.items() if one.past is Past.IN_LISTS}
+    assert versioned <= {column.key for column in NominationHistoryRow.__table__.columns}
 
 
 def test_a_past_day_shows_the_case_as_it_was():
@@ -45,11 +45,11 @@ def test_a_past_day_shows_the_case_as_it_was():
     for day, request in enumerate(LIFE):
         steps.append(done(case, request, at=NOW + day * DAY))
         case = steps[-1].state
-    of_lists = [name for name, one in SAID.items() if one.past is Past.IN_LISTS]
+    of_lists = [name for name, one in DISCLOSURES.items() if one.past is Past.IN_LISTS]
     for then in steps:
         now = replace(case, **{name: getattr(then.state, name) for name in of_lists})
-        told = rewind_nomination(now, [one.entry for one in steps], then.entry.at)
-        assert told == leave_out(then.state, lambda field: field.past is Past.FORGOTTEN)
+        rewound = rewind_nomination(now, [one.entry for one in steps], then.entry.at)
+        assert rewound == reset_fields(then.state, lambda field: field.past is Past.FORGOTTEN)
 
 
 def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossier():
@@ -57,8 +57,8 @@ def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossie
     for request in (LIFE[0], LIFE[4]):
         case = done(case, request).state
     case = replace(case, subject_name="Somebody", summary="Did well")
-    read, left = outline_of(case), without_personal_data(case, NOW)
+    read, left = redact_for_other_units(case), without_personal_data(case, NOW)
     assert (read.holds, read.consultations, read.reason, read.outcome) == ((), (), "", "")
     assert read.subject_name == "Somebody"
     assert (left.holds, left.subject_name, left.summary, left.outcome) == ((), "", "", "held")
-    assert all(SAID[name].read_by is ReadBy.UNIT for name in ("holds", "complaint", "recovery"))
+    assert all(DISCLOSURES[name].read_by is ReadBy.UNIT for name in ("holds", "complaint", "recovery"))

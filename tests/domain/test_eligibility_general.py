@@ -7,7 +7,7 @@ import pytest
 
 from suyton.adapters.rules import RulePacks
 from suyton.domain.errors import AwardUnknown
-from suyton.domain.record.eligibility import GENERAL, judge
+from suyton.domain.record.eligibility import GENERAL_RULE_JUDGES, judge_eligibility
 from suyton.domain.record.record import Attestation, Claim, Discipline, Finding, Honour, RecordedHold
 from suyton.domain.rules.terms import GeneralRuleId, Measure
 from tests.domain.eligibility_cases import (
@@ -99,12 +99,12 @@ def test_the_discipline_of_a_member_does_not_bar_the_years_of_the_collective():
 
 def test_an_achievement_is_rewarded_once_unless_the_reward_was_cancelled():
     reward = Honour("letter", 2024, SUDDEN, achievement_id="flood", nomination_id="n1")
-    asked = claim(achievement_id="flood")
-    found = verdict(OPEN_TO_ALL, record(honours=(reward,)), asked)
+    claimed = claim(achievement_id="flood")
+    found = verdict(OPEN_TO_ALL, record(honours=(reward,)), claimed)
     assert found.answer is NOT_ELIGIBLE
     assert one(found, "one_reward").would_change == ("achievement", "cancellation:letter:2024")
     cancelled = record(honours=(replace(reward, cancelled=True),))
-    assert verdict(OPEN_TO_ALL, cancelled, asked).answer is ELIGIBLE
+    assert verdict(OPEN_TO_ALL, cancelled, claimed).answer is ELIGIBLE
     another = claim(achievement_id="drought")
     assert verdict(OPEN_TO_ALL, record(honours=(reward,)), another).answer is ELIGIBLE
     itself = claim(achievement_id="flood", nomination_id="n1")
@@ -119,7 +119,7 @@ def test_a_deed_under_another_name_is_shown_to_whoever_judges():
 
 
 FLAG, CERTIFICATE = "provincial_emulation_flag", "provincial_certificate_of_merit"
-PACK = RulePacks.load().for_year(YEAR)
+PACK = RulePacks.load().select_rulebook_for_year(YEAR)
 
 
 def test_a_form_rewards_a_year_once_and_a_title_may_stand_beside_it():
@@ -127,14 +127,14 @@ def test_a_form_rewards_a_year_once_and_a_title_may_stand_beside_it():
 
     def judged(award: str, honour: Honour) -> Finding:
         asks = Claim(award, YEAR, nomination_id="n2")
-        found = judge(record(COLLECTIVE, honours=(honour,)), asks, PACK)
+        found = judge_eligibility(record(COLLECTIVE, honours=(honour,)), asks, PACK)
         return one(found, "one_reward_a_year")
 
     found = judged(CERTIFICATE, honour)
     assert found.answer is NOT_ELIGIBLE
     assert found.would_change == (f"cancellation:{CERTIFICATE}:{YEAR}",)
-    for had, asked in ((FLAG, CERTIFICATE), (CERTIFICATE, FLAG)):
-        beside = judged(asked, replace(honour, award_id=had))
+    for had, claimed in ((FLAG, CERTIFICATE), (CERTIFICATE, FLAG)):
+        beside = judged(claimed, replace(honour, award_id=had))
         assert (beside.answer, beside.code) == (ELIGIBLE, "one_reward_a_year.others")
         assert dict(beside.facts)["awards"] == had
     others = (
@@ -161,7 +161,7 @@ def test_an_initiative_serves_again_from_title_to_title_alone(had, asked, expect
     spent = initiative("a", "provincial", YEAR - 1)
     for made in (spent, replace(spent, used_for="n1"), replace(spent, used_for=had)):
         given = record(known=DECADE, initiatives=(made,), honours=(served,))
-        found = judge(given, Claim(asked, YEAR), PACK)
+        found = judge_eligibility(given, Claim(asked, YEAR), PACK)
         is_left_out = one(found, "initiative_once").code == "initiative_once.left_out"
         assert is_left_out is (expected is NOT_ELIGIBLE)
 
@@ -178,12 +178,12 @@ def test_an_initiative_serves_again_from_title_to_title_alone(had, asked, expect
 )
 def test_achievements_count_from_the_end_of_a_disciplinary_period(since, to, expected):
     given = record(disciplines=(Discipline("reprimand", since, to),))
-    found = one(judge(given, Claim(CERTIFICATE, YEAR), PACK), "discipline_period")
+    found = one(judge_eligibility(given, Claim(CERTIFICATE, YEAR), PACK), "discipline_period")
     assert found.answer is expected
     if expected is CANNOT_TELL:
-        (wanted,) = found.would_change
-        said = Attestation(YEAR, wanted.split(":")[1], evidence="ab")
-        after = judge(replace(given, attestations=(said,)), Claim(CERTIFICATE, YEAR), PACK)
+        (needed_change,) = found.would_change
+        attestation = Attestation(YEAR, needed_change.split(":")[1], evidence="ab")
+        after = judge_eligibility(replace(given, attestations=(attestation,)), Claim(CERTIFICATE, YEAR), PACK)
         assert one(after, "discipline_period").answer is ELIGIBLE
 
 
@@ -192,7 +192,11 @@ def test_a_year_that_was_counted_for_the_same_certificate_is_for_people_to_judge
     asks = Claim(CERTIFICATE, YEAR, ground_id="person_two_years")
     for year, expected in ((YEAR - 1, CANNOT_TELL), (YEAR - 2, ELIGIBLE)):
         given = record(known=DECADE, ratings=excellent, honours=(Honour(CERTIFICATE, year),))
-        found = [finding.answer for finding in judge(given, asks, PACK).findings if finding.rule_id == "years_once"]
+        found = [
+            finding.answer
+            for finding in judge_eligibility(given, asks, PACK).findings
+            if finding.rule_id == "years_once"
+        ]
         assert found == ([CANNOT_TELL] if expected is CANNOT_TELL else [])
 
 
@@ -206,9 +210,9 @@ def test_sudden_honours_do_not_carry_a_merit_award():
     given = record(known=DECADE, honours=titles(2023) + titles(2024, kind=SUDDEN))
     found = verdict(TWO_TITLES, given)
     assert found.answer is NOT_ELIGIBLE
-    told = one(found, "no_sudden_toward_merit")
-    assert told.code == "no_sudden_toward_merit.left_out"
-    assert told.used == ("honour 2024: title (sudden)",)
+    finding = one(found, "no_sudden_toward_merit")
+    assert finding.code == "no_sudden_toward_merit.left_out"
+    assert finding.used == ("honour 2024: title (sudden)",)
     assert verdict(TWO_TITLES, given, claim(kind=SUDDEN)).answer is ELIGIBLE
     assert verdict(TWO_TITLES, given, general=()).answer is ELIGIBLE
 
@@ -221,14 +225,14 @@ def test_a_cancelled_honour_counts_for_nothing():
 
 def test_an_initiative_is_used_once():
     spare = initiative("a")
-    kept = record(known=DECADE, initiatives=(replace(spare, used_for="n1"),))
+    subject_record = record(known=DECADE, initiatives=(replace(spare, used_for="n1"),))
     rewarded = record(known=DECADE, initiatives=(spare,), honours=(Honour("letter", 2024, initiatives=("a",)),))
-    for given in (kept, rewarded):
+    for given in (subject_record, rewarded):
         found = verdict(AN_INITIATIVE, given)
         assert found.answer is NOT_ELIGIBLE
         assert one(found, "initiative_once").facts == (("initiatives", "a"),)
         assert verdict(AN_INITIATIVE, given, general=()).answer is ELIGIBLE
-    assert verdict(AN_INITIATIVE, kept, claim(nomination_id="n1")).answer is ELIGIBLE
+    assert verdict(AN_INITIATIVE, subject_record, claim(nomination_id="n1")).answer is ELIGIBLE
 
 
 def test_the_honour_that_came_of_a_nomination_does_not_take_its_own_initiative():
@@ -241,7 +245,7 @@ def test_the_honour_that_came_of_a_nomination_does_not_take_its_own_initiative()
     assert verdict(AN_INITIATIVE, given, claim(nomination_id="n2")).answer is NOT_ELIGIBLE
 
 
-def test_the_subjects_own_period_is_not_told_as_somebody_disciplined_in_the_year():
+def test_the_subjects_own_period_is_not_reported_as_somebody_disciplined_in_the_year():
     award = badge(condition(Measure.NO_DISCIPLINE, "warning"))
     over = (Discipline("warning", date(2023, 2, 1), date(2024, 2, 1)),)
     found = verdict(award, record(known=DECADE, disciplines=over))
@@ -320,7 +324,7 @@ def test_findings_follow_the_order_of_the_rules():
     found = [(finding.rule_id, finding.ground_id) for finding in verdict(award, record()).findings]
     assert found == [
         ("subject", ""),
-        *((rule.value, "") for rule in GENERAL),
+        *((rule.value, "") for rule in GENERAL_RULE_JUDGES),
         ("leads_bloc", ""),
         ("honour", "by_titles"),
         ("rating", "by_rating"),

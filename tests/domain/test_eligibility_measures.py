@@ -1,10 +1,10 @@
-"""Each measure on small records: what holds, what fails, and what cannot be told yet."""
+"""Each measure on small records: what holds, what fails, and what is still undetermined."""
 
 from datetime import date
 
 import pytest
 
-from suyton.domain.record.eligibility import GENERAL, MEASURES
+from suyton.domain.record.eligibility import GENERAL_RULE_JUDGES, MEASURE_JUDGES
 from suyton.domain.record.record import Attestation, Discipline, Honour, MemberHonours, Share
 from suyton.domain.rules.terms import GeneralRuleId, Holding, Measure, Ratio
 from tests.domain.eligibility_cases import (
@@ -131,11 +131,11 @@ def test_what_the_claim_itself_says_is_judged_whatever_years_are_known(measure, 
 
 
 def test_each_measure_and_each_general_rule_has_its_function():
-    assert set(MEASURES) == set(Measure)
-    assert set(GENERAL) == set(GeneralRuleId) - {GeneralRuleId.YEARS_ONCE}, "it is of a ground"
+    assert set(MEASURE_JUDGES) == set(Measure)
+    assert set(GENERAL_RULE_JUDGES) == set(GeneralRuleId) - {GeneralRuleId.YEARS_ONCE}, "it is of a ground"
 
 
-def test_a_finding_tells_source_facts_and_what_would_change_it():
+def test_a_finding_gives_source_facts_and_what_would_change_it():
     found = one(verdict(badge(TWO_EXCELLENT), record(ratings=rated(y2024=EXCELLENT))), "rating")
     assert (found.source, found.confirmed) == ("Art. rating", True)
     assert found.code == "rating.cannot_tell"

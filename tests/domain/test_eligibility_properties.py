@@ -6,7 +6,7 @@ from datetime import date
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.record.eligibility import UNCHANGEABLE
+from suyton.domain.record.eligibility import UNFIXABLE_FINDING_CODES
 from suyton.domain.record.record import (
     Attestation,
     Claim,
@@ -158,7 +158,7 @@ def test_an_initiative_used_elsewhere_never_helps(record, claim, scope, day):
 @given(records, claims, st.randoms(use_true_random=False))
 def test_the_order_of_the_facts_does_not_matter(record, claim, chance):
     facts = list(vars(record).items())[5:]
-    other = replace(record, **{name: tuple(chance.sample(kept, len(kept))) for name, kept in facts})
+    other = replace(record, **{name: tuple(chance.sample(values, len(values))) for name, values in facts})
     assert verdict(AWARD, other, claim) == verdict(AWARD, record, claim)
 
 
@@ -166,7 +166,7 @@ def test_the_order_of_the_facts_does_not_matter(record, claim, chance):
 def test_every_finding_that_does_not_hold_names_what_would_change_it(record, claim):
     for finding in verdict(AWARD, record, claim).findings:
         settled = finding.answer is ELIGIBLE
-        assert bool(finding.would_change) is not (settled or finding.code in UNCHANGEABLE)
+        assert bool(finding.would_change) is not (settled or finding.code in UNFIXABLE_FINDING_CODES)
 
 
 @given(records, claims)

@@ -1,4 +1,4 @@
-"""Every finding and every change that it asks for can be said, in both languages."""
+"""Every finding, and every change that it requires, has a text in both languages."""
 
 import re
 import string
@@ -6,7 +6,7 @@ import string
 import pytest
 from hypothesis import given
 
-from suyton.domain.record.eligibility import UNCHANGEABLE, parse_would_change
+from suyton.domain.record.eligibility import UNFIXABLE_FINDING_CODES, parse_would_change_code
 from suyton.domain.record.record import Answer, RatingLevel
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, SubjectKind
 from suyton.wording import LANGUAGES, Wording
@@ -18,20 +18,20 @@ UNFILLED = re.compile(r"\{[a-z_]+\}")
 
 
 @given(records, claims)
-def test_each_finding_is_said_with_its_own_facts(record, claim):
+def test_each_finding_is_worded_with_its_own_facts(record, claim):
     for finding in verdict(AWARD, record, claim).findings:
         for language in LANGUAGES:
             sentence = WORDING.say(language, f"finding.{finding.code}", **dict(finding.facts))
             assert not UNFILLED.search(sentence), sentence
-            for wanted in finding.would_change:
-                head, facts = parse_would_change(wanted)
-                assert not UNFILLED.search(WORDING.say(language, f"change.{head}", **facts)), wanted
+            for needed_change in finding.would_change:
+                head, facts = parse_would_change_code(needed_change)
+                assert not UNFILLED.search(WORDING.say(language, f"change.{head}", **facts)), needed_change
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_each_code_that_the_engine_can_give_has_a_sentence(language):
+def test_each_code_that_the_eligibility_check_can_give_has_a_sentence(language):
     codes = {f"{measure}.{answer}" for measure in Measure for answer in Answer}
-    codes |= {f"{rule}.eligible" for rule in GeneralRuleId} | set(UNCHANGEABLE)
+    codes |= {f"{rule}.eligible" for rule in GeneralRuleId} | set(UNFIXABLE_FINDING_CODES)
     codes |= {"subject.eligible", "ground.eligible", "one_reward.unnamed", "one_reward.others"}
     codes |= {"one_reward_a_year.others", "discipline_period.cannot_tell", "attested.held"}
     codes |= {"years_once.cannot_tell", "years_once.not_eligible"}
@@ -50,7 +50,7 @@ def test_each_value_of_a_closed_list_has_a_name(language):
         ("rating_level", RatingLevel),
     ):
         for value in values:
-            assert WORDING.has(language, f"{vocabulary}.{value}")
+            assert WORDING.has_message(language, f"{vocabulary}.{value}")
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
@@ -65,6 +65,6 @@ def test_each_vocabulary_in_a_finding_is_one_that_exists(language):
 
 
 def test_a_change_is_taken_apart_into_what_and_year():
-    assert parse_would_change("honour:title:2023") == ("honour", {"what": "title", "year": "2023"})
-    assert parse_would_change("rating:2023") == ("rating", {"year": "2023"})
-    assert parse_would_change("movement_years") == ("movement_years", {})
+    assert parse_would_change_code("honour:title:2023") == ("honour", {"what": "title", "year": "2023"})
+    assert parse_would_change_code("rating:2023") == ("rating", {"year": "2023"})
+    assert parse_would_change_code("movement_years") == ("movement_years", {})

@@ -1,4 +1,4 @@
-"""Every refusal has a code of its own and survives being carried."""
+"""Every refusal has its own code and survives serialization."""
 
 import pickle
 

@@ -8,11 +8,11 @@ from pkgutil import walk_packages
 import jsonschema
 
 import suyton.domain
-from suyton.domain.event import PROCEDURES, TYPES, schema_of
+from suyton.domain.event import EVENT_TYPES, PROCEDURES, build_event_schema
 from suyton.domain.procedure import Procedure
 
 PERSISTENCE = Path(__file__).parents[2] / "suyton" / "adapters" / "persistence"
-KINDS = [kind for kinds in TYPES.values() for kind in kinds]
+KINDS = [kind for kinds in EVENT_TYPES.values() for kind in kinds]
 
 
 def test_every_procedure_gives_its_events():
@@ -26,7 +26,7 @@ def test_every_procedure_gives_its_events():
     assert found == {one.noun for one in PROCEDURES}
 
 
-def test_what_the_register_enters_by_itself_has_a_type_too():
+def test_what_the_repository_enters_by_itself_has_a_type_too():
     tags = {
         tag
         for source in PERSISTENCE.glob("*.py")
@@ -38,4 +38,4 @@ def test_what_the_register_enters_by_itself_has_a_type_too():
 def test_no_two_types_are_alike_and_each_has_a_schema():
     assert len({*KINDS}) == len(KINDS)
     for kind in KINDS:
-        jsonschema.Draft202012Validator.check_schema(schema_of(kind))
+        jsonschema.Draft202012Validator.check_schema(build_event_schema(kind))

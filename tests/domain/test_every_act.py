@@ -1,7 +1,7 @@
 """Every act on a nomination, at every stage, on every route of every pack: done or clearly refused.
 
 Whatever else came out would be an answer 500, or a workflow that tries for ever. Rounds, sittings
-and decisions have no routes; ``tests/pages/test_worst_values.py`` sends them each of their acts.
+and decisions have no routes; ``tests/pages/test_hostile_input.py`` sends them each of their acts.
 """
 
 from dataclasses import replace
@@ -12,13 +12,13 @@ from typing import Any
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.bodies import BodyAct, apply_body_act
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import PassAppraisal, Propose
-from suyton.domain.request import name_of
+from suyton.domain.request import get_request_name
 from suyton.domain.rules.rulebook import Rulebook
 from tests.domain import cases
 from tests.domain.cases import act, done
@@ -32,9 +32,9 @@ ANYONE = Anyone("x", "Người")
 def on_every_route() -> tuple[tuple[Nomination, Rulebook], ...]:
     """One case for each award and route that a pack has."""
     return tuple(
-        (replace(cases.nomination(), award_id=rule.id, kind=one.kind, route=one.stations), book)
-        for book in RulePacks.load().packs()
-        for rule in book.awards
+        (replace(cases.nomination(), award_id=rule.id, kind=one.kind, route=one.stations), rules)
+        for rules in RulePacks.load().packs()
+        for rule in rules.awards
         for one in rule.routes
     )
 
@@ -51,11 +51,11 @@ def answered(stage: object, doing: Any) -> None:
 REQUESTS = (Propose(ANYONE), *(build_request(one, ANYONE) for one in list_acts("nomination")))
 
 
-@pytest.mark.parametrize("request_", REQUESTS, ids=lambda one: name_of(type(one)))
+@pytest.mark.parametrize("request_", REQUESTS, ids=lambda one: get_request_name(type(one)))
 def test_what_people_do_to_a_nomination_is_done_or_refused(request_):
-    for (case, book), stage in product(on_every_route(), NominationStage):
+    for (case, rules), stage in product(on_every_route(), NominationStage):
         at = replace(case, stage=stage)
-        answered((case.award_id, case.kind, stage), partial(done, at, request_, book))
+        answered((case.award_id, case.kind, stage), partial(done, at, request_, rules))
 
 
 @pytest.mark.parametrize("what", NominationAct)
@@ -68,19 +68,19 @@ def test_what_bodies_do_to_a_nomination_is_done_or_refused(what):
         "number": "12/QĐ-UBND",
         "decided_on": "2024-01-09",
     }
-    for (case, book), stage in product(on_every_route(), NominationStage):
+    for (case, rules), stage in product(on_every_route(), NominationStage):
         at = replace(case, stage=stage, sitting_id="s", decision_id="d")
         for source in (f"round:{case.round_id}", "sitting:s", "decision:d"):
             body = BodyAct(what, source, "k", "vì", facts=facts)
-            doing = act(PROCESS, "vì")
-            answered(stage, partial(apply_body_act, at, body, doing, book))
+            doing = act(SYSTEM_ACTOR, "vì")
+            answered(stage, partial(apply_body_act, at, body, doing, rules))
 
 
 def test_a_letter_of_praise_is_for_its_unit_and_not_for_appraisal():
     letters = [one for one in on_every_route() if one[0].award_id == "letter_of_praise"]
-    for case, book in letters:
+    for case, rules in letters:
         at = replace(case, stage=NominationStage.AWAITING_UNIT_DECISION)
         with pytest.raises(DomainError) as refusal:
-            done(at, PassAppraisal(cases.someone(Role.STANDING_OFFICER)), book)
+            done(at, PassAppraisal(cases.someone(Role.STANDING_OFFICER)), rules)
         assert refusal.value.code == "wrong_stage"
     assert letters

@@ -12,16 +12,24 @@ from suyton.domain.authority import Role
 from suyton.domain.nomination.explanation import (
     Explanation,
     StationStanding,
-    explain,
-    last_at_station,
-    rules_at,
-    stations_left,
+    explain_case_status,
+    explain_station_rules,
+    find_last_station_stage,
+    map_station_exit_times,
 )
 from suyton.domain.nomination.incidents import AgencyAnswer, Consultation, Hold, HoldCause, Lateness
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.tasks import awaited_tasks
-from suyton.domain.rules.terms import END_OF, Citation, CutOff, GeneralRule, GeneralRuleId, Limit, Station
+from suyton.domain.nomination.tasks import list_open_tasks
+from suyton.domain.rules.terms import (
+    LAST_STATION_BY_AUTHORITY,
+    Citation,
+    CutOff,
+    GeneralRule,
+    GeneralRuleId,
+    Limit,
+    Station,
+)
 from suyton.wording import LANGUAGES, Wording
 from tests.domain.cases import DAY, NOW, UNIT, award_rule, nomination, rulebook
 from tests.domain.test_routes import routes
@@ -43,7 +51,7 @@ BOOK = replace(
 
 
 def why(case: Nomination, left_at: NominationStage | None = None) -> Explanation:
-    return explain(case, BOOK, awaited_tasks(case), NOW, left_at)
+    return explain_case_status(case, BOOK, list_open_tasks(case), NOW, left_at)
 
 
 def standings(found: Explanation) -> list[StationStanding]:
@@ -73,7 +81,7 @@ def test_a_case_in_appraisal_says_until_when_and_by_which_article():
     assert codes(found, "clocks") == ["clock_runs"]
 
 
-def test_a_limit_that_is_over_is_said_to_be():
+def test_an_expired_limit_is_reported_as_expired():
     case = replace(nomination(S.IN_APPRAISAL), due_at=NOW - DAY, due_because="Art. of appraisal")
     found = why(case)
     assert found.awaited[0].late
@@ -105,9 +113,9 @@ def test_a_held_case_names_the_matter_its_rule_and_the_days_left():
 
 
 def test_an_open_consultation_is_awaited_by_the_limit_on_opinions():
-    asked = Consultation("c1", "cong-an-tinh", "Công an", "Ý kiến?", NOW, NOW + DAY)
-    silent = replace(asked, id="c2", answer=AgencyAnswer.SILENT)
-    found = why(replace(nomination(S.IN_APPRAISAL), consultations=(asked, silent)))
+    consultation = Consultation("c1", "cong-an-tinh", "Công an", "Ý kiến?", NOW, NOW + DAY)
+    silent = replace(consultation, id="c2", answer=AgencyAnswer.SILENT)
+    found = why(replace(nomination(S.IN_APPRAISAL), consultations=(consultation, silent)))
     assert codes(found, "stopped") == ["agency_awaited", "agency_silent"]
     asking = [one for one in found.awaited if one.act == "answer_consultation"]
     assert {one.source for one in asking} == {"Art. of opinions"}
@@ -136,7 +144,7 @@ def test_an_awarded_case_has_walked_its_whole_route():
     assert codes(found, "dates") == ["achieved_year", "not_received", "decided"]
 
 
-def test_a_refused_case_ended_where_the_book_says_it_was():
+def test_a_refused_case_ended_where_the_audit_log_says_it_was():
     found = why(nomination(S.REFUSED), left_at=S.AWAITING_COUNCIL)
     ended, beyond = StationStanding.ENDED_HERE, StationStanding.NOT_REACHED
     assert standings(found) == [DONE, DONE, ended, beyond]
@@ -148,18 +156,18 @@ def entry(before: str, after: str, at: datetime = NOW) -> Entry:
 
 def test_a_station_was_left_when_the_case_last_went_on_from_it():
     way = ("in_bloc", "in_ballot", "in_appraisal", "in_council", "in_appraisal", "in_council")
-    book = [entry("", stage, NOW + day * DAY) for day, stage in enumerate(way)]
-    left = stations_left(nomination(S.IN_COUNCIL), book)
+    entries = [entry("", stage, NOW + day * DAY) for day, stage in enumerate(way)]
+    left = map_station_exit_times(nomination(S.IN_COUNCIL), entries)
     assert left == {Station.BLOC: NOW + 2 * DAY, Station.APPRAISAL: NOW + 5 * DAY}
 
 
-def test_the_book_tells_the_last_station_although_the_dossier_was_returned_before_it_ended():
-    book = [entry("in_bloc", "in_appraisal"), entry("in_appraisal", "returned")]
-    assert last_at_station([*book, entry("returned", "withdrawn")]) is S.IN_APPRAISAL
-    assert last_at_station([]) is None
+def test_the_audit_log_gives_the_last_station_although_the_dossier_was_returned_before_it_ended():
+    entries = [entry("in_bloc", "in_appraisal"), entry("in_appraisal", "returned")]
+    assert find_last_station_stage([*entries, entry("returned", "withdrawn")]) is S.IN_APPRAISAL
+    assert find_last_station_stage([]) is None
 
 
-def spoken(found: Explanation) -> list[str]:
+def format_explanation(found: Explanation) -> list[str]:
     lines = [found.pack, *found.dates, *found.clocks, *found.stopped, *found.ahead]
     lines += [line for stop in found.route for line in stop.rules]
     lines += [found.outcome] if found.outcome else []
@@ -189,7 +197,7 @@ def test_every_stage_of_every_route_names_someone_awaited_or_an_outcome(route, s
     assert found.awaited or found.outcome
     assert [stop.station for stop in found.route] == list(route)
     assert all(stop.rules for stop in found.route)
-    assert not [sentence for sentence in spoken(found) if "{" in sentence]
+    assert not [sentence for sentence in format_explanation(found) if "{" in sentence]
 
 
 @pytest.mark.parametrize(
@@ -205,8 +213,8 @@ def test_every_stage_of_every_route_names_someone_awaited_or_an_outcome(route, s
         ("cultural_village", "Điều 80 khoản 2"),
     ],
 )
-def test_who_decides_is_said_by_the_clause_that_says_so(award_id, clause):
-    book = rule_packs().for_year(2024)
-    award = book.award(award_id)
-    said = rules_at(END_OF[award.decided_by], award, book)[0]
-    assert (said.source, said.confirmed) == (f"Luật 06/2022/QH15 {clause}", True)
+def test_who_decides_is_explained_by_the_clause_that_says_so(award_id, clause):
+    year_rules = rule_packs().select_rulebook_for_year(2024)
+    award = year_rules.award(award_id)
+    first_rule = explain_station_rules(LAST_STATION_BY_AUTHORITY[award.decided_by], award, year_rules)[0]
+    assert (first_rule.source, first_rule.confirmed) == (f"Luật 06/2022/QH15 {clause}", True)

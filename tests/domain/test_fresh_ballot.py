@@ -5,21 +5,21 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import PROCESS, Role
-from suyton.domain.ballot.ballot import Candidate, Choice, count
+from suyton.domain.authority import SYSTEM_ACTOR, Role
+from suyton.domain.ballot.ballot import Candidate, Choice, tally_ballot
 from suyton.domain.errors import WrongStage
-from suyton.domain.nomination.bodies import BodyAct, Done, apply_body_act
+from suyton.domain.nomination.bodies import AddressedAct, BodyAct, apply_body_act
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain, OpenHold
-from suyton.domain.nomination.tasks import awaited_tasks
+from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.round import ballot as round_ballot
 from suyton.domain.round import bloc_round as year
 from suyton.domain.round import outcomes
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.round.requests import OpenBallot, ReportRound
-from suyton.domain.sitting.minutes import minutes_of_round
+from suyton.domain.sitting.minutes import build_round_minutes
 from tests.domain.cases import (
     DAY,
     FLAG,
@@ -47,19 +47,19 @@ def of(unit: str, stage: NominationStage = S.IN_BLOC) -> Nomination:
 
 def counted(round_: BlocRound, papers: int = 4, *, against: str = "") -> BlocRound:
     """The round once so many have voted, all for everybody but one."""
-    box = round_ballot.ballot(round_, BOOK)
+    box = round_ballot.build_bloc_ballot(round_, BOOK)
     paper = {one.nomination_id: Choice.NO if one.nomination_id == against else Choice.YES for one in box.slate}
-    tally = count(box, [paper] * papers)
-    return year.enter_count(round_, tally, act(PROCESS, "too few")).state
+    tally = tally_ballot(box, [paper] * papers)
+    return year.record_ballot_tally(round_, tally, act(SYSTEM_ACTOR, "too few")).state
 
 
 def opened(round_: BlocRound, *cases: Nomination) -> BlocRound:
     return done(round_, OpenBallot(LEADER, NOW + DAY, nominations=cases), BOOK).state
 
 
-def heard(case: Nomination, words: Iterable[Done]) -> Nomination:
-    """The nomination once it has heard what the round says; what it may not heed it does not."""
-    for name, body in words:
+def apply_signals(case: Nomination, signals: Iterable[AddressedAct]) -> Nomination:
+    """Apply the round's signals to the nomination, skipping those that it may not apply."""
+    for name, body in signals:
         if name == case.id:
             case = _heed(case, body)
     return case
@@ -67,7 +67,7 @@ def heard(case: Nomination, words: Iterable[Done]) -> Nomination:
 
 def _heed(case: Nomination, body: BodyAct) -> Nomination:
     try:
-        return apply_body_act(case, body, act(PROCESS, body.reason), BOOK).state
+        return apply_body_act(case, body, act(SYSTEM_ACTOR, body.reason), BOOK).state
     except WrongStage:
         return case
 
@@ -89,33 +89,33 @@ def reported() -> BlocRound:
 
 
 def test_the_leader_has_the_bloc_vote_on_that_nomination_alone(reported):
-    (task,) = awaited_tasks(BACK)
+    (task,) = list_open_tasks(BACK)
     assert (task.role, task.scope_id) == (Role.BLOC_LEADER, "vhxh/2023")
     again = opened(reported, BACK, of(OTHER_UNIT, S.IN_APPRAISAL))
     assert again.stage is R.BALLOTING
-    assert [one.nomination_id for one in round_ballot.ballot(again, BOOK).slate] == [BACK.id]
-    on_it = heard(BACK, outcomes.when_placed(again, (BACK,)))
+    assert [one.nomination_id for one in round_ballot.build_bloc_ballot(again, BOOK).slate] == [BACK.id]
+    on_it = apply_signals(BACK, outcomes.list_acts_on_ballot_opening(again, (BACK,)))
     assert on_it.stage is S.IN_BALLOT
 
 
 def test_its_result_joins_the_first_one_and_goes_up_in_a_second_report(reported):
     again = opened(reported, BACK)
-    on_it = heard(BACK, outcomes.when_placed(again, (BACK,)))
+    on_it = apply_signals(BACK, outcomes.list_acts_on_ballot_opening(again, (BACK,)))
     voted = counted(again)
     assert voted.tally
     assert [(one.nomination_id, one.result, one.ballot_id) for one in voted.tally.lines] == [
         (f"n-{UNIT}", "carried", again.ballot_id),
         (f"n-{OTHER_UNIT}", "carried", ""),
     ]
-    told = minutes_of_round(voted, BOOK)
-    assert told
-    assert [line.yes for line in told.lines] == [4, 4]
-    acclaimed = heard(on_it, outcomes.when_counted(voted, voted.tally))
+    minutes = build_round_minutes(voted, BOOK)
+    assert minutes
+    assert [line.yes for line in minutes.lines] == [4, 4]
+    acclaimed = apply_signals(on_it, outcomes.list_acts_on_count(voted, voted.tally))
     assert acclaimed.stage is S.ACCLAIMED
     more = ReportRound(LEADER, (paper("selection_minutes", "b"),))
     closed = done(voted, more, BOOK).state
     assert (closed.stage, len(closed.minutes)) == (R.REPORTED, 2)
-    gone_up = heard(acclaimed, outcomes.when_reported(closed, (acclaimed,)))
+    gone_up = apply_signals(acclaimed, outcomes.list_acts_on_report(closed, (acclaimed,)))
     assert (gone_up.stage, gone_up.lateness) == (S.IN_APPRAISAL, None)
 
 
@@ -129,11 +129,11 @@ def test_one_that_was_kept_off_the_ballot_stands_on_it_now(reported):
 
 def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more(reported):
     again = opened(reported, BACK)
-    on_it = heard(BACK, outcomes.when_placed(again, (BACK,)))
+    on_it = apply_signals(BACK, outcomes.list_acts_on_ballot_opening(again, (BACK,)))
     void = counted(again, papers=1)
     assert (void.stage, void.tally) == (R.COUNTED, reported.tally)
     assert void.tally
-    waits = heard(on_it, outcomes.when_counted(void, void.tally))
+    waits = apply_signals(on_it, outcomes.list_acts_on_count(void, void.tally))
     assert (waits.stage, waits.outcome) == (S.AWAITING_FRESH_BALLOT, "ballot_without_quorum")
     once_more = counted(opened(void, waits))
     assert once_more.tally
@@ -141,8 +141,8 @@ def test_without_its_quorum_the_first_result_stands_and_the_bloc_votes_once_more
 
 
 def test_a_word_of_the_first_vote_that_comes_late_does_not_end_it_again(reported):
-    for words in outcomes.replay_outcomes(reported, (BACK,)):
-        assert heard(BACK, words) == BACK
+    for words in outcomes.replay_round_acts(reported, (BACK,)):
+        assert apply_signals(BACK, words) == BACK
 
 
 def test_without_such_a_complaint_there_is_nothing_to_vote_on(reported):
@@ -161,5 +161,5 @@ def test_where_the_bloc_never_voted_it_votes_as_it_does_first():
 
 def test_a_matter_that_is_looked_into_keeps_it_off_this_ballot_too(reported):
     held = done(BACK, OpenHold(OFFICE, HoldCause.PRESS, "why")).state
-    (task,) = awaited_tasks(held)
+    (task,) = list_open_tasks(held)
     assert task.act == "close_hold"

@@ -8,15 +8,15 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain import errors
-from suyton.domain.authority import PROCESS, Role
-from suyton.domain.calendar import working_days_after
+from suyton.domain.authority import SYSTEM_ACTOR, Role
+from suyton.domain.calendar import deadline_in_working_days
 from suyton.domain.nomination import requests as of_nomination
-from suyton.domain.nomination.bodies import note_silence, register_arrival
+from suyton.domain.nomination.bodies import record_agency_silence, record_dossier_arrival
 from suyton.domain.nomination.incidents import AgencyAnswer, HoldCause, HoldConclusion
-from suyton.domain.nomination.limits import resume_clock, stop_clock
+from suyton.domain.nomination.limits import pause_clock, resume_clock
 from suyton.domain.nomination.nomination import Clock, Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.tasks import awaited_tasks
+from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, CutOff, Silence
 from tests.domain.cases import (
@@ -41,11 +41,11 @@ RULES = rulebook()
 
 def appraised() -> Nomination:
     """A case in appraisal with ten working days left."""
-    due = working_days_after(NOW, 10, RULES)
+    due = deadline_in_working_days(NOW, 10, RULES)
     return replace(nomination(NominationStage.IN_APPRAISAL), due_at=due, due_because="Điều 1")
 
 
-def asked() -> Nomination:
+def consulted_case() -> Nomination:
     return done(appraised(), of_nomination.Consult(OFFICE, AGENCY, "Any case?", "Công an tỉnh")).state
 
 
@@ -60,7 +60,7 @@ def test_a_hold_stops_the_clock_and_its_end_gives_back_the_days_left():
     later = NOW + 60 * DAY
     closing = of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.NO_FAULT, "nothing found")
     free = done(held, closing, at=later).state
-    assert (free.is_held, free.due_at) == (False, working_days_after(later, 10, RULES))
+    assert (free.is_held, free.due_at) == (False, deadline_in_working_days(later, 10, RULES))
 
 
 def test_a_fault_keeps_the_case_held_and_its_clock_stopped():
@@ -68,7 +68,7 @@ def test_a_fault_keeps_the_case_held_and_its_clock_stopped():
     after = done(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "found")).state
     assert (after.is_held, after.due_at, after.clock_left) == (True, None, 10)
     assert after.outcome == "hold_confirmed"
-    (task,) = awaited_tasks(after)
+    (task,) = list_open_tasks(after)
     assert task.act == "refuse"  # nothing is left to conclude
 
 
@@ -77,7 +77,7 @@ def test_after_a_fault_a_unit_that_has_its_case_withdraws_it(stage):
     case = nomination(NominationStage(stage))
     held = done(case, of_nomination.OpenHold(OFFICE, HoldCause.DISCIPLINE, "why")).state
     after = done(held, of_nomination.CloseHold(OFFICE, "h1", HoldConclusion.FAULT, "found")).state
-    assert [(task.act, task.role) for task in awaited_tasks(after)] == [("withdraw", Role.UNIT_OFFICER)]
+    assert [(task.act, task.role) for task in list_open_tasks(after)] == [("withdraw", Role.UNIT_OFFICER)]
 
 
 def test_one_of_two_holds_concluded_does_not_free_the_case():
@@ -93,15 +93,15 @@ def test_one_of_two_holds_concluded_does_not_free_the_case():
 @given(left=st.integers(1, 60), pause=st.integers(0, 400))
 def test_a_stopped_clock_never_gains_or_loses_a_working_day(left, pause):
     start = NOW.replace(hour=1)
-    clock = Clock(working_days_after(start, left, RULES), "Điều 1")
+    clock = Clock(deadline_in_working_days(start, left, RULES), "Điều 1")
     again = start + timedelta(days=pause)
-    assert resume_clock(stop_clock(clock, start, RULES), again, RULES) == Clock(
-        working_days_after(again, left, RULES), "Điều 1"
+    assert resume_clock(pause_clock(clock, start, RULES), again, RULES) == Clock(
+        deadline_in_working_days(again, left, RULES), "Điều 1"
     )
 
 
 def test_an_agency_is_asked_once_and_answers_only_for_itself():
-    case = asked()
+    case = consulted_case()
     with pytest.raises(errors.AlreadyConsulted):
         done(case, of_nomination.Consult(OFFICE, AGENCY, "again?", "Công an tỉnh"))
     stranger = someone(Role.AGENCY_OFFICER, "elsewhere")
@@ -115,7 +115,7 @@ def test_an_agency_is_asked_once_and_answers_only_for_itself():
 
 
 def test_an_objection_is_a_hold_until_it_is_concluded():
-    objected = done(asked(), of_nomination.AnswerConsultation(AGENT, "c1", False, "a debt")).state
+    objected = done(consulted_case(), of_nomination.AnswerConsultation(AGENT, "c1", False, "a debt")).state
     assert (objected.is_held, objected.holds[0].cause) == (True, HoldCause.CONSULTATION)
     assert (objected.due_at, objected.clock_left) == (None, 10)
 
@@ -129,11 +129,13 @@ def test_an_objection_is_a_hold_until_it_is_concluded():
 )
 def test_silence_is_consent_only_where_the_pack_says_so(policy, answer, outcome, open_still):
     rules = replace(RULES, silence=policy)
-    after = note_silence(asked(), "c1", rules, act(PROCESS, "time over")).state
+    after = record_agency_silence(consulted_case(), "c1", rules, act(SYSTEM_ACTOR, "time over")).state
     assert (after.consultations[0].answer, after.consultations[0].is_open) == (answer, open_still)
     assert after.outcome == outcome
     if open_still:
-        assert ("close_consultation", Role.STANDING_OFFICER) in {(task.act, task.role) for task in awaited_tasks(after)}
+        assert ("close_consultation", Role.STANDING_OFFICER) in {
+            (task.act, task.role) for task in list_open_tasks(after)
+        }
         with pytest.raises(errors.ConsultationOpen):
             passes(after)
         assert passes(done(after, of_nomination.AnswerConsultation(AGENT, "c1", True)).state)
@@ -148,20 +150,20 @@ def test_a_returned_dossier_is_sent_again_with_something_new():
     there = (paper("achievement_report"),)
     case = replace(nomination(NominationStage.RETURNED), summary="First line\n", dossier=there)
     with pytest.raises(errors.NothingChanged):
-        of_nomination.Resubmit(UNIT_OFFICER, "First line", there).check_new(case, NOW)
+        of_nomination.Resubmit(UNIT_OFFICER, "First line", there).check_before_accepting(case, NOW)
     for new in (
         of_nomination.Resubmit(UNIT_OFFICER, "Another line"),
         of_nomination.Resubmit(UNIT_OFFICER, dossier=(paper("achievement_report", "b"),)),
         of_nomination.Resubmit(UNIT_OFFICER, remark="It stands on page 3"),
         of_nomination.Resubmit(UNIT_OFFICER, post="Head of division"),
     ):
-        new.check_new(case, NOW)
+        new.check_before_accepting(case, NOW)
 
 
 def test_a_late_dossier_waits_for_the_one_whom_the_pack_names():
     rule = replace(award_rule(FLAG), cut_off=CutOff(12, 10, 0, SOURCE))
     rules = rulebook(rule)
-    case = register_arrival(appraised(), rules, NOW)
+    case = record_dossier_arrival(appraised(), rules, NOW)
     assert (case.outcome, case.received_at) == ("late", NOW)
     with pytest.raises(errors.LateUnwaived):
         passes(case, rules)
@@ -171,17 +173,17 @@ def test_a_late_dossier_waits_for_the_one_whom_the_pack_names():
     assert passes(waived, rules)
     with pytest.raises(errors.Unknown):
         done(waived, of_nomination.WaiveLateness(CHAIRMAN, "again"), rules)
-    assert register_arrival(waived, rules, NOW + DAY) == waived
+    assert record_dossier_arrival(waived, rules, NOW + DAY) == waived
 
 
 def test_only_the_work_of_a_year_can_be_late():
     """A flood in December is rewarded in December, whatever the last day of the year's dossiers."""
     rule = replace(award_rule(FLAG), cut_off=CutOff(12, 10, 0, SOURCE, (CommendationKind.MERIT,)))
     rescue = replace(appraised(), kind=CommendationKind.SUDDEN)
-    assert register_arrival(rescue, rulebook(rule), NOW).lateness is None
+    assert record_dossier_arrival(rescue, rulebook(rule), NOW).lateness is None
 
 
 def test_a_dossier_on_the_last_day_is_in_time():
     rule = replace(award_rule(FLAG), cut_off=CutOff(12, 27, 0, SOURCE))
-    found = register_arrival(appraised(), rulebook(rule), NOW)
+    found = record_dossier_arrival(appraised(), rulebook(rule), NOW)
     assert (found.received_at, found.lateness) == (NOW, None)

@@ -4,7 +4,12 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.decision.decision import build_candidate, check_one_award, check_one_pack, check_ready
+from suyton.domain.decision.decision import (
+    build_ballot_candidate,
+    check_all_at_stage,
+    check_same_award,
+    check_same_rule_pack,
+)
 from suyton.domain.errors import MixedAwards, MixedRules, NominationNotReady
 from suyton.domain.nomination.procedure import NominationStage
 from tests.domain.cases import FLAG, MERIT, nomination
@@ -13,29 +18,29 @@ READY = nomination(NominationStage.AWAITING_COUNCIL)
 
 
 def test_each_stands_where_the_list_takes_it_from():
-    check_ready([READY], NominationStage.AWAITING_COUNCIL)
+    check_all_at_stage([READY], NominationStage.AWAITING_COUNCIL)
     with pytest.raises(NominationNotReady) as refusal:
-        check_ready([READY, nomination(NominationStage.IN_BLOC)], NominationStage.AWAITING_COUNCIL)
+        check_all_at_stage([READY, nomination(NominationStage.IN_BLOC)], NominationStage.AWAITING_COUNCIL)
     assert refusal.value.facts["stage"] == "in_bloc"
 
 
 def test_a_decision_grants_one_award():
-    check_one_award([READY], FLAG)
+    check_same_award([READY], FLAG)
     with pytest.raises(MixedAwards):
-        check_one_award([READY, replace(READY, award_id=MERIT)], FLAG)
+        check_same_award([READY, replace(READY, award_id=MERIT)], FLAG)
     with pytest.raises(MixedAwards):
-        check_one_award([READY], MERIT)
+        check_same_award([READY], MERIT)
 
 
 def test_one_list_is_judged_by_one_rule_pack():
-    check_one_pack([READY, replace(READY, year=2022)])
+    check_same_rule_pack([READY, replace(READY, year=2022)])
     with pytest.raises(MixedRules) as refusal:
-        check_one_pack([READY, replace(READY, pack_id="another")])
+        check_same_rule_pack([READY, replace(READY, pack_id="another")])
     assert refusal.value.facts == {"packs": "another, test-pack"}
 
 
 def test_a_person_stands_on_the_paper_by_name_with_their_unit():
     case = nomination(NominationStage.AWAITING_COUNCIL)
-    assert build_candidate(case).unit_name == case.unit_name
+    assert build_ballot_candidate(case).unit_name == case.unit_name
     person = replace(case, subject_name="Hoàng Thị B")
-    assert build_candidate(person).unit_name == f"Hoàng Thị B, {case.unit_name}"
+    assert build_ballot_candidate(person).unit_name == f"Hoàng Thị B, {case.unit_name}"

@@ -1,8 +1,8 @@
-"""Where a vote is held and who counts: what is kept of what was typed, and what the book says."""
+"""Where a vote is held and who counts it: what is stored, and what the audit log records."""
 
 import pytest
 
-from suyton.domain.ballot.ballot import Meeting, meeting_facts, meeting_of
+from suyton.domain.ballot.ballot import Meeting, build_meeting, build_meeting_audit_facts
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.round.requests import OpenBallot
 from suyton.domain.sitting.requests import RecordPresence
@@ -24,19 +24,19 @@ MET = Meeting("Hội trường A", ("Nguyễn Văn Đếm", "Trần Thị Ghi"))
     ],
 )
 def test_texts_are_trimmed_and_every_name_stands_once(place, tellers, kept):
-    assert meeting_of(place, tellers) == kept
+    assert build_meeting(place, tellers) == kept
 
 
-def test_the_book_says_what_was_said_and_nothing_else():
-    assert meeting_facts(MET) == {"place": "Hội trường A", "tellers": "Nguyễn Văn Đếm, Trần Thị Ghi"}
-    assert meeting_facts(Meeting("Hội trường A")) == {"place": "Hội trường A"}
-    assert meeting_facts(None) == {}
+def test_the_audit_log_records_what_was_entered_and_nothing_else():
+    assert build_meeting_audit_facts(MET) == {"place": "Hội trường A", "tellers": "Nguyễn Văn Đếm, Trần Thị Ghi"}
+    assert build_meeting_audit_facts(Meeting("Hội trường A")) == {"place": "Hội trường A"}
+    assert build_meeting_audit_facts(None) == {}
 
 
-def test_a_conference_keeps_what_its_leader_says_when_the_ballot_opens():
+def test_a_conference_stores_what_its_leader_enters_when_the_ballot_opens():
     adopted = bloc_round(RoundStage.ADOPTED)
-    said = OpenBallot(LEADER, NOW + DAY, "Hội  trường A", MET.tellers, proposed())
-    step = done(adopted, said)
+    request = OpenBallot(LEADER, NOW + DAY, "Hội  trường A", MET.tellers, proposed())
+    step = done(adopted, request)
     assert step.state.meeting == MET
     assert step.entry.facts["tellers"] == "Nguyễn Văn Đếm, Trần Thị Ghi"
     silent = done(adopted, OpenBallot(LEADER, NOW + DAY, nominations=proposed()))
@@ -45,7 +45,7 @@ def test_a_conference_keeps_what_its_leader_says_when_the_ballot_opens():
 
 
 @pytest.mark.parametrize(("there", "kept"), [(12, MET), (11, None)])
-def test_a_sitting_keeps_it_with_the_presence_unless_it_is_put_off(there, kept):
+def test_a_sitting_stores_the_meeting_details_with_the_presence_unless_it_is_put_off(there, kept):
     present, until = members(there), NOW + 2 * DAY
     presence = RecordPresence(SECRETARY, present, until, NOW + 7 * DAY, place=MET.place, tellers=MET.tellers)
     step = done(CONVENED, presence, RULES)

@@ -7,16 +7,16 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.authority import PROCESS, Role
-from suyton.domain.ballot.ballot import Choice, LineResult, Tally, TallyLine, count
+from suyton.domain.authority import SYSTEM_ACTOR, Role
+from suyton.domain.ballot.ballot import Choice, LineResult, Tally, TallyLine, tally_ballot
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.rules.terms import Recusal, Unreturned
 from suyton.domain.sitting import sitting as council
-from suyton.domain.sitting.minutes import hundredths, minutes_of, minutes_of_round
+from suyton.domain.sitting.minutes import build_round_minutes, build_sitting_minutes, compute_basis_points
 from suyton.domain.sitting.requests import BreakTie
 from suyton.domain.sitting.state import Guest, ItemVote, Opinion, Sitting, SittingStage
-from suyton.domain.sitting.voice import electorate
+from suyton.domain.sitting.vote_entitlement import count_electorate
 from suyton.domain.units.organisation import Seat
 from tests.domain.cases import (
     FLAG,
@@ -52,7 +52,7 @@ def held(present: int, opinions: list[Choice], papers: list[Choice]) -> Sitting:
         for seat, choice in zip(case.absent, opinions, strict=False)
     )
     case = replace(case, opinions=written)
-    said = [{item.nomination_id: choice} for choice in papers[:present]]
+    votes = [{item.nomination_id: choice} for choice in papers[:present]]
     box = ballot(
         case.agenda,
         electorate=case.members,
@@ -60,45 +60,45 @@ def held(present: int, opinions: list[Choice], papers: list[Choice]) -> Sitting:
         voter_role=Role.COUNCIL_MEMBER,
         roll=case.roll,
     )
-    tally = count(box, [*said, *(opinion.choices for opinion in written)])
-    return council.conclude_sitting(case, tally, act(PROCESS)).state
+    tally = tally_ballot(box, [*votes, *(opinion.choices for opinion in written)])
+    return council.conclude_sitting(case, tally, act(SYSTEM_ACTOR)).state
 
 
 @given(st.integers(10, 15), st.lists(CHOICES, max_size=5), st.lists(CHOICES, max_size=15))
 def test_the_sums_always_agree(present, opinions, papers):
-    told = minutes_of(held(present, opinions, papers))
-    (line,) = told.lines
-    assert line.issued == line.returned + line.not_returned == len(told.present) == present
+    minutes = build_sitting_minutes(held(present, opinions, papers))
+    (line,) = minutes.lines
+    assert line.issued == line.returned + line.not_returned == len(minutes.present) == present
     assert line.returned == line.valid + line.invalid == min(present, len(papers))
     assert line.yes + line.no + line.abstain + line.silent == line.valid + line.opinions
-    assert len(told.present) + len(told.absent) == told.members == 15
-    assert told.opinions_asked == told.absent
-    assert len(told.opinions_asked) == len(told.opinions) + len(told.opinions_unreturned)
-    assert line.of == told.electorate == 15
+    assert len(minutes.present) + len(minutes.absent) == minutes.members == 15
+    assert minutes.opinions_asked == minutes.absent
+    assert len(minutes.opinions_asked) == len(minutes.opinions) + len(minutes.opinions_unreturned)
+    assert line.of == minutes.electorate == 15
 
 
 def test_a_sitting_of_twelve_with_three_absent_of_whom_one_did_not_answer():
-    told = minutes_of(held(12, [Choice.YES, Choice.NO], [Choice.YES] * 11))
-    (line,) = told.lines
+    minutes = build_sitting_minutes(held(12, [Choice.YES, Choice.NO], [Choice.YES] * 11))
+    (line,) = minutes.lines
     assert (line.issued, line.returned, line.not_returned, line.opinions) == (12, 11, 1, 2)
     assert (line.yes, line.no, line.abstain, line.needed) == (12, 1, 0, 8)
     assert (line.hundredths, line.result) == (8000, LineResult.CARRIED)
-    assert [seat.account_id for seat in told.opinions_unreturned] == ["uy-vien-15"]
-    assert told.without_vote == (SECRETARY,)
-    assert [guest.name for guest in told.guests] == ["The press"]
+    assert [seat.account_id for seat in minutes.opinions_unreturned] == ["uy-vien-15"]
+    assert minutes.without_vote == (SECRETARY,)
+    assert [guest.name for guest in minutes.guests] == ["The press"]
 
 
 @given(st.integers(0, 1000), st.integers(1, 1000))
 def test_a_share_is_rounded_half_up_to_two_decimals(votes, of):
     exact = (Decimal(votes) * 100 / Decimal(of)).quantize(Decimal("0.01"), ROUND_HALF_UP)
-    assert Decimal(hundredths(votes, of)) / 100 == exact
+    assert Decimal(compute_basis_points(votes, of)) / 100 == exact
 
 
 @pytest.mark.parametrize(("votes", "of", "shown"), [(13, 15, 8667), (1, 8, 1250), (1, 3, 3333)])
 def test_a_share_by_example(votes, of, shown):
-    assert hundredths(votes, of) == shown
-    assert hundredths(1, 16000) == 1, "0.00625 % is 0.01 %"
-    assert hundredths(0, 0) == 0
+    assert compute_basis_points(votes, of) == shown
+    assert compute_basis_points(1, 16000) == 1, "0.00625 % is 0.01 %"
+    assert compute_basis_points(0, 0) == 0
 
 
 def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason():
@@ -108,40 +108,40 @@ def test_whoever_broke_a_tie_stands_in_the_minutes_with_the_reason():
     lines = tuple(
         TallyLine(item.nomination_id, item.unit_name, FLAG, 9, 0, 0, 8, LineResult.TIE_OPEN) for item in case.agenda
     )
-    tied = council.conclude_sitting(case, Tally("b", 15, 9, 10, True, lines), act(PROCESS)).state
+    tied = council.conclude_sitting(case, Tally("b", 15, 9, 10, True, lines), act(SYSTEM_ACTOR)).state
     rules = rulebook(replace(rulebook().award(FLAG), council_ballot=ballot_rule(quota=1)))
     who = someone(Role.COUNCIL_MEMBER, account_id="chair-1")
     first = case.agenda[0].nomination_id
     broken = BreakTie(who, (first,), "leads the movement")
-    told = minutes_of(done(tied, broken, rules).state)
-    assert told.ties == tuple(item.nomination_id for item in case.agenda)
-    assert told.tie_break is not None
-    assert (told.tie_break.name, told.tie_break.reason) == ("The chair", "leads the movement")
+    minutes = build_sitting_minutes(done(tied, broken, rules).state)
+    assert minutes.ties == tuple(item.nomination_id for item in case.agenda)
+    assert minutes.tie_break is not None
+    assert (minutes.tie_break.name, minutes.tie_break.reason) == ("The chair", "leads the movement")
 
 
 def test_an_opinion_that_never_came_lessens_n_only_where_the_pack_says_so():
     case = held(12, [Choice.YES], [Choice.YES] * 12)
-    assert electorate(case, rulebook()) == 15
+    assert count_electorate(case, rulebook()) == 15
     left_out = replace(rulebook(), unreturned_opinions=Unreturned.LEFT_OUT)
-    assert electorate(case, left_out) == 13
+    assert count_electorate(case, left_out) == 13
 
 
 def test_a_blocs_ballot_has_its_figures_once_it_is_counted():
-    assert minutes_of_round(bloc_round(RoundStage.BALLOTING), rulebook()) is None
+    assert build_round_minutes(bloc_round(RoundStage.BALLOTING), rulebook()) is None
     line = TallyLine("n", "Unit", FLAG, 2, 1, 0, 2, LineResult.CARRIED)
     counted = replace(bloc_round(RoundStage.COUNTED), tally=Tally("b", 4, 3, 3, True, (line,)))
-    told = minutes_of_round(counted, rulebook())
-    assert told is not None
-    assert (told.issued, told.returned, told.not_returned) == (4, 3, 1)
-    assert (told.lines[0].valid, told.lines[0].hundredths) == (3, 5000)
+    minutes = build_round_minutes(counted, rulebook())
+    assert minutes is not None
+    assert (minutes.issued, minutes.returned, minutes.not_returned) == (4, 3, 1)
+    assert (minutes.lines[0].valid, minutes.lines[0].hundredths) == (3, 5000)
 
 
 def test_a_units_own_paper_is_silent_on_itself_and_was_returned_all_the_same():
     line = TallyLine("n", "Unit", FLAG, 3, 0, 0, 2, LineResult.CARRIED, recused=1)
     counted = replace(bloc_round(RoundStage.COUNTED), tally=Tally("b", 4, 4, 3, True, (line,)))
-    told = minutes_of_round(counted, rulebook())
-    assert told is not None
-    (one,) = told.lines
+    minutes = build_round_minutes(counted, rulebook())
+    assert minutes is not None
+    (one,) = minutes.lines
     assert (one.returned, one.valid, one.silent, one.not_returned) == (4, 4, 1, 0)
 
 
@@ -150,14 +150,14 @@ def test_a_share_is_of_those_whom_the_count_went_by(recusal, share):
     line = TallyLine("n", "Unit", FLAG, 3, 0, 0, 2, LineResult.CARRIED, recused=1)
     counted = replace(bloc_round(RoundStage.COUNTED), tally=Tally("b", 4, 4, 3, True, (line,)))
     rules = rulebook(award_rule(FLAG, bloc=replace(ballot_rule(), recusal=recusal)))
-    (one,) = minutes_of_round(counted, rules).lines
+    (one,) = build_round_minutes(counted, rules).lines
     assert (one.of, one.hundredths) == share
 
 
 def test_who_came_after_the_vote_on_an_item_was_given_no_paper_for_it():
     case = held(13, [], [Choice.YES] * 12)
     vote = ItemVote(case.agenda[0].nomination_id, "s-1.i1", NOW, is_closed=True, roll=12)
-    (line,) = minutes_of(replace(case, item_votes=(vote,))).lines
+    (line,) = build_sitting_minutes(replace(case, item_votes=(vote,))).lines
     assert (line.issued, line.returned, line.not_returned) == (12, 12, 0)
 
 
@@ -168,9 +168,9 @@ def test_opinions_on_a_second_ballot_are_not_taken_for_those_on_the_first():
     second = SecondBallot(1, (item,), (), case.tally)
     again = replace(case.tally.lines[0], yes=10, no=1, ballot_id="s-1.b1.2")
     whole = replace(case.tally, lines=(again,))
-    said = (case.opinions[0],)
-    case = replace(case, second=second, first_opinions=case.opinions, opinions=said, tally=whole)
-    (line,) = minutes_of(case).lines
+    first_opinions = (case.opinions[0],)
+    case = replace(case, second=second, first_opinions=case.opinions, opinions=first_opinions, tally=whole)
+    (line,) = build_sitting_minutes(case).lines
     assert (line.opinions, line.returned, line.not_returned) == (1, 10, 3)
     first = replace(case, tally=replace(whole, lines=(replace(again, ballot_id=""),)))
-    assert minutes_of(first).lines[0].opinions == 2
+    assert build_sitting_minutes(first).lines[0].opinions == 2

@@ -9,7 +9,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain.decision.decision import DecisionKind, DecisionStage, Recipient
-from suyton.domain.decision.issue import add_prizes, calculate_prize, check_wage, pay_highest
+from suyton.domain.decision.issue import (
+    calculate_prize,
+    check_prizes_match_wage,
+    deduct_prize_already_paid,
+    with_calculated_prizes,
+)
 from suyton.domain.errors import DocumentNotPrepared, PrizeUncertain, WageChanged
 from suyton.domain.rules.terms import AwardCategory, BaseWage, Prize, SubjectKind
 from tests.domain.cases import FLAG, SOURCE, award_rule, decision, rulebook
@@ -18,7 +23,7 @@ from tests.fixtures.province import rule_packs
 MERIT = "provincial_certificate_of_merit"
 PERSON, HOUSEHOLD = SubjectKind.INDIVIDUAL, SubjectKind.HOUSEHOLD
 UNIT, FIRM = SubjectKind.COLLECTIVE, SubjectKind.ENTERPRISE
-PACK = rule_packs().for_year(2026)
+PACK = rule_packs().select_rulebook_for_year(2026)
 WAGES = (BaseWage(date(2023, 7, 1), 1_800_000, SOURCE), BaseWage(date(2024, 7, 1), 2_340_000, SOURCE))
 PAID = replace(award_rule(), prizes=(Prize(UNIT, Decimal("8.0"), SOURCE),))
 BOOK = replace(rulebook(PAID), base_wages=WAGES, fund="Quỹ của tỉnh")
@@ -49,7 +54,7 @@ MIDNIGHT, AUGUST = datetime(2024, 6, 30, 17, 0, tzinfo=UTC), datetime(2024, 8, 1
         ("cultural_village", UNIT, date(2026, 12, 24), 3_800_000),
     ],
 )
-def test_the_sums_are_those_of_the_decrees(award, subject, on, sum_vnd):
+def test_the_amounts_are_those_of_the_decrees(award, subject, on, sum_vnd):
     assert calculate_prize(PACK.award(award), subject, PACK, on) == sum_vnd
 
 
@@ -59,24 +64,24 @@ def test_a_mixed_decision_of_sixty_names_comes_to_what_is_worked_out_by_hand():
     kinds = (*[UNIT] * 20, FIRM, *[PERSON] * 35, *[HOUSEHOLD] * 4)
     names = (Recipient(f"n-{n}", f"u-{n}", "…", subject_kind=kind) for n, kind in enumerate(kinds))
     draft = replace(DRAFT, award_id=MERIT, recipients=tuple(names))
-    priced = add_prizes(draft, PACK, datetime(2026, 12, 24, 2, tzinfo=UTC))
+    priced = with_calculated_prizes(draft, PACK, datetime(2026, 12, 24, 2, tzinfo=UTC))
     assert len(priced.standing) == 60
     assert priced.total_vnd == 315_190_000
 
 
 def test_of_several_titles_of_one_day_the_highest_alone_is_paid_in_whatever_order():
     flag, collective = (Recipient("n", "u", "…", prize_vnd=one) for one in (20_240_000, 3_800_000))
-    after_the_flag = pay_highest(collective, flag.prize_vnd)
+    after_the_flag = deduct_prize_already_paid(collective, flag.prize_vnd)
     assert (after_the_flag.prize_vnd, after_the_flag.paid_before_vnd) == (0, 3_800_000)
-    assert pay_highest(after_the_flag, flag.prize_vnd) == after_the_flag, "asked again"
-    assert pay_highest(flag, collective.prize_vnd).prize_vnd == 16_440_000
-    assert pay_highest(after_the_flag, 0) == collective, "once the flag is gone"
+    assert deduct_prize_already_paid(after_the_flag, flag.prize_vnd) == after_the_flag, "asked again"
+    assert deduct_prize_already_paid(flag, collective.prize_vnd).prize_vnd == 16_440_000
+    assert deduct_prize_already_paid(after_the_flag, 0) == collective, "once the flag is gone"
 
 
 def test_only_the_money_of_titles_is_compared():
     for category in AwardCategory:
-        book = replace(BOOK, awards=(replace(PAID, category=category),))
-        assert add_prizes(DRAFT, book, AUGUST).is_title is (category is AwardCategory.TITLE)
+        rules = replace(BOOK, awards=(replace(PAID, category=category),))
+        assert with_calculated_prizes(DRAFT, rules, AUGUST).is_title is (category is AwardCategory.TITLE)
 
 
 @pytest.mark.parametrize(
@@ -113,30 +118,30 @@ def test_the_wage_of_the_day_counts_in_whatever_order_they_stand(on):
 def test_the_day_is_that_of_hanoi_and_a_struck_name_gets_nothing():
     one, two = DRAFT.recipients
     draft = replace(DRAFT, recipients=(one, replace(two, struck="withdrawn")))
-    after = add_prizes(draft, BOOK, MIDNIGHT)
+    after = with_calculated_prizes(draft, BOOK, MIDNIGHT)
     assert [name.prize_vnd for name in after.recipients] == [18_720_000, 0]
     assert (after.total_vnd, after.fund) == (18_720_000, "Quỹ của tỉnh")
-    before = add_prizes(draft, BOOK, MIDNIGHT - timedelta(seconds=1))
+    before = with_calculated_prizes(draft, BOOK, MIDNIGHT - timedelta(seconds=1))
     assert before.total_vnd == 14_400_000
 
 
 def test_what_is_signed_in_june_and_issued_in_july_is_signed_again():
-    june = add_prizes(DRAFT, BOOK, MIDNIGHT - timedelta(hours=8))
-    check_wage(june, BOOK, MIDNIGHT - timedelta(seconds=1))
+    june = with_calculated_prizes(DRAFT, BOOK, MIDNIGHT - timedelta(hours=8))
+    check_prizes_match_wage(june, BOOK, MIDNIGHT - timedelta(seconds=1))
     with pytest.raises(DocumentNotPrepared):
-        check_wage(june, BOOK, MIDNIGHT)
+        check_prizes_match_wage(june, BOOK, MIDNIGHT)
     with pytest.raises(WageChanged):
-        check_wage(replace(june, stage=DecisionStage.SIGNED), BOOK, MIDNIGHT)
+        check_prizes_match_wage(replace(june, stage=DecisionStage.SIGNED), BOOK, MIDNIGHT)
 
 
 @pytest.mark.parametrize("kind", [DecisionKind.FORWARD, DecisionKind.CORRECT])
 def test_a_submission_and_a_correction_carry_no_money(kind):
     draft = replace(DRAFT, kind=kind)
-    after = add_prizes(draft, BOOK, AUGUST)
+    after = with_calculated_prizes(draft, BOOK, AUGUST)
     assert (after.total_vnd, after.fund) == (0, "")
 
 
 def test_a_cancellation_takes_back_what_was_granted_and_not_what_is_due_today():
     names = tuple(replace(one, prize_vnd=14_400_000) for one in DRAFT.recipients)
     draft = replace(DRAFT, kind=DecisionKind.CANCEL, recipients=names)
-    assert add_prizes(draft, BOOK, AUGUST).total_vnd == 28_800_000
+    assert with_calculated_prizes(draft, BOOK, AUGUST).total_vnd == 28_800_000

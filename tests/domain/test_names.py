@@ -5,15 +5,15 @@ from unicodedata import normalize
 import pytest
 
 from suyton.domain.names import (
-    LONGEST_CODE,
+    MAX_CODE_LENGTH,
     KnownNames,
     fix_all_caps,
     fold_for_search,
     has_visible_text,
     is_same_name,
+    normalize_typed_text,
     slugify_name,
     strip_namesake_suffix,
-    tidy,
 )
 
 DEED = "Chống lũ tháng 9 ở xã Đồng Phúc"
@@ -52,7 +52,7 @@ def test_another_name_is_not():
     long = "Thành tích xuất sắc trong phong trào thi đua cứu hộ, cứu nạn sau bão số 3 tại xã "
     codes = {slugify_name(name) for name in (long + "A", long + "B", "洪水", "地震", "")}
     assert len(codes) == 5
-    assert all(len(code) <= LONGEST_CODE for code in codes)
+    assert all(len(code) <= MAX_CODE_LENGTH for code in codes)
 
 
 def test_a_mark_tells_namesakes_apart_and_is_no_part_of_the_name():
@@ -97,12 +97,12 @@ def test_search_finds_either_apostrophe():
 
 def test_whoever_is_known_keeps_their_code_and_nobody_else_gets_it():
     known = KnownNames({"xa-dong-son": ["Xã Đông Sơn", "Đông Sơn"], "so-y-te": ["Sở Y tế"]})
-    assert known.find_code("XÃ ĐÔNG  SƠN") == "xa-dong-son"
-    other = known.find_code("Xã Đồng Sơn")
+    assert known.find_or_generate_code("XÃ ĐÔNG  SƠN") == "xa-dong-son"
+    other = known.find_or_generate_code("Xã Đồng Sơn")
     assert other.startswith("xa-dong-son-")
-    known.add(other, "Xã Đồng Sơn")
-    assert known.find_code("Xã Đồng Sơn") == other
-    assert known.find_code("Sở Nội vụ") == "so-noi-vu"
+    known.add_name(other, "Xã Đồng Sơn")
+    assert known.find_or_generate_code("Xã Đồng Sơn") == other
+    assert known.find_or_generate_code("Sở Nội vụ") == "so-noi-vu"
 
 
 @pytest.mark.parametrize(
@@ -110,16 +110,16 @@ def test_whoever_is_known_keeps_their_code_and_nobody_else_gets_it():
 )
 def test_a_name_of_the_same_letters_may_be_meant(typed):
     known = KnownNames({"so-giao-duc": ["Sở Giáo dục và Đào tạo", "Sở GD&ĐT"], "so-y-te": ["Sở Y tế"]})
-    assert known.find_alike(typed) == "so-giao-duc"
-    assert known.find_alike("Sở Y") == known.find_alike("") == ""
+    assert known.find_code_by_similar_name(typed) == "so-giao-duc"
+    assert known.find_code_by_similar_name("Sở Y") == known.find_code_by_similar_name("") == ""
 
 
-def test_a_text_is_kept_composed_and_with_its_lines():
-    assert tidy(normalize("NFD", "Dòng  một\nDòng\u00a0hai")) == "Dòng một\nDòng hai"
+def test_a_text_is_stored_composed_and_with_its_lines():
+    assert normalize_typed_text(normalize("NFD", "Dòng  một\nDòng\u00a0hai")) == "Dòng một\nDòng hai"
 
 
 @pytest.mark.parametrize("sign", ["\u200b", "\ufeff", "\u2028", "\u202e", "\u2066", "\u3164"])
-def test_what_nobody_can_see_is_not_kept(sign):
-    """A name could otherwise be empty to the eye, or be read backwards."""
-    assert tidy(f"Sở{sign} Y tế").split() == ["Sở", "Y", "tế"]
-    assert not has_visible_text(tidy(sign))
+def test_invisible_characters_are_removed(sign):
+    """A name could otherwise look empty, or be displayed backwards."""
+    assert normalize_typed_text(f"Sở{sign} Y tế").split() == ["Sở", "Y", "tế"]
+    assert not has_visible_text(normalize_typed_text(sign))

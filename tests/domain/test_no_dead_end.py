@@ -9,7 +9,7 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, pr
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.decision.decision import DecisionKind, DecisionStage
-from suyton.domain.decision.prints import print_content
+from suyton.domain.decision.prints import extract_print_content
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination import requests as on_case
 from suyton.domain.nomination.incidents import HoldConclusion
@@ -61,18 +61,18 @@ def comes_to_an_end(province: ProvinceAtWork) -> None:
     """Everyone does what they have a task for, until nothing is open."""
     province = province.copy()
     for _ in range(TASKS_AT_MOST):
-        province.hear_all()
+        province.deliver_all_signals()
         province.has_waited()
         still = [one for one in province.cases.values() if not one.is_closed]
         if not still:
             return
         # An agency may have nobody who answers.
         tasks = [task for task in province.tasks() if task.role is not Role.AGENCY_OFFICER]
-        assert any(province.does(task) for task in tasks), said(still, tasks)
-    raise AssertionError(said(still, tasks))
+        assert any(province.does(task) for task in tasks), describe_waiting(still, tasks)
+    raise AssertionError(describe_waiting(still, tasks))
 
 
-def said(still: list[Nomination], tasks: object) -> str:
+def describe_waiting(still: list[Nomination], tasks: object) -> str:
     return f"{[(one.stage, one.outcome, one.holds) for one in still]} wait for {tasks}"
 
 
@@ -95,7 +95,7 @@ class ACaseOnItsWay(RuleBasedStateMachine):
     def a_person_acts(self, which: str, data: st.DataObject) -> None:
         case = self.province.cases[f"n-{which}"]
         people = [someone(Role.UNIT_OFFICER, which), *map(someone, AT_WORK)]
-        may = [(kind, who) for who in people for kind in on_case.open_requests(case, who, self.province.now)]
+        may = [(kind, who) for who in people for kind in on_case.list_available_requests(case, who, self.province.now)]
         if not may:
             return
         kind, who = data.draw(st.sampled_from(may))
@@ -110,14 +110,14 @@ class ACaseOnItsWay(RuleBasedStateMachine):
             request = replace(request, granted=data.draw(st.booleans()), remark="Theo văn bản")
         self.tries("on", case.id, request)
 
-    @rule(what=st.sampled_from(["convene", "draft", "open_ballot", "report", "hear_all"]))
+    @rule(what=st.sampled_from(["convene", "draft", "open_ballot", "report", "deliver_all_signals"]))
     def a_list_is_made(self, what: str) -> None:
         self.tries(what)
 
     @precondition(lambda self: self.province.words)
     @rule()
-    def a_word_is_heard(self) -> None:
-        self.province.hear()
+    def a_signal_is_delivered(self) -> None:
+        self.province.deliver_signal()
 
     @rule(said=st.sampled_from(Choice), papers=st.integers(0, 4))
     def the_bloc_is_counted(self, said: Choice, papers: int) -> None:
@@ -170,7 +170,7 @@ class ACaseOnItsWay(RuleBasedStateMachine):
     def an_entry_says_what_its_print_said(self) -> None:
         for decision in self.issued():
             if decision.is_on_paper:
-                assert print_content(decision) == self.province.printed[decision.id].content
+                assert extract_print_content(decision) == self.province.printed[decision.id].content
 
     @invariant()
     def a_recovery_rests_on_an_issued_cancellation(self) -> None:
@@ -223,14 +223,14 @@ class ADraftOnPaper(ACaseOnItsWay):
         province = self.province = begun(route, late=False, silence=Silence.CONSENT)
         while not province.decisions:
             assert province.does(province.tasks()[0])
-            province.hear_all()
+            province.deliver_all_signals()
             while waiting := [one for one in province.tasks() if one.act == "pass_appraisal"]:
                 assert province.does(waiting[0])
         (draft,) = province.decisions.values()
         province.print_draft(draft)
         if is_entered:
             province.enter_sheet(draft)
-            province.hear_all()
+            province.deliver_all_signals()
 
 
 ADraftOnPaper.TestCase.settings = ACaseOnItsWay.TestCase.settings

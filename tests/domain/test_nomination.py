@@ -1,15 +1,20 @@
-"""A nomination, act by act: what changes with each, and what the book keeps of it."""
+"""A nomination, act by act: what each changes, and what the audit log records."""
 
 from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import PROCESS, Actor, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.errors import DossierIncomplete, NotAuthorised, WrongStage
-from suyton.domain.nomination.nomination import Nomination, check_dossier, nomination_id, step
-from suyton.domain.nomination.procedure import CLOSED, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import (
+    Nomination,
+    apply_nomination_act,
+    build_nomination_id,
+    check_dossier_complete,
+)
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage
 from suyton.domain.nomination.requests import Propose
-from suyton.domain.nomination.tasks import awaited_tasks
+from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.procedure import Act, Change
 from suyton.domain.rules.terms import Ground
 from tests.domain.cases import (
@@ -33,11 +38,11 @@ OFFICE = someone(Role.STANDING_OFFICER)
 
 
 def do(case: Nomination, what: NominationAct, actor: Actor, reason: str = "") -> Nomination:
-    return step(case, what, act(actor, reason)).state
+    return apply_nomination_act(case, what, act(actor, reason)).state
 
 
 def test_the_same_unit_award_and_round_name_the_same_nomination():
-    assert nomination_id("2023.vhxh", "ban-dan-toc", "flag") == "2023.vhxh.ban-dan-toc.flag"
+    assert build_nomination_id("2023.vhxh", "ban-dan-toc", "flag") == "2023.vhxh.ban-dan-toc.flag"
 
 
 def test_a_proposal_enters_the_bloc_with_its_papers_and_its_time():
@@ -56,7 +61,7 @@ def test_a_proposal_enters_the_bloc_with_its_papers_and_its_time():
 
 def test_an_officer_of_another_unit_may_not_propose_for_this_one():
     with pytest.raises(NotAuthorised):
-        step(nomination(), NominationAct.PROPOSE, act(someone(Role.UNIT_OFFICER, OTHER_UNIT)))
+        apply_nomination_act(nomination(), NominationAct.PROPOSE, act(someone(Role.UNIT_OFFICER, OTHER_UNIT)))
 
 
 @pytest.mark.parametrize(
@@ -77,14 +82,17 @@ def test_a_resubmission_adds_papers_and_keeps_the_same_file_once():
     letter, report = paper("submission_letter"), paper("achievement_report", "b")
     returned = replace(nomination(NominationStage.RETURNED), dossier=(letter,))
     resubmission = Act("k2", UNIT_OFFICER, NOW, attachments=(letter, report))
-    after = step(returned, NominationAct.RESUBMIT, resubmission).state
+    after = apply_nomination_act(returned, NominationAct.RESUBMIT, resubmission).state
     assert after.dossier == (letter, report)
 
 
 def test_the_reason_of_an_old_return_does_not_stand_beside_the_award():
     case = replace(nomination(NominationStage.IN_SIGNING), reason="the report is unsigned")
-    awarded = step(
-        case, NominationAct.AWARD, act(PROCESS), brings=lambda case: Change(replace(case, decision_number="12/QĐ-UBND"))
+    awarded = apply_nomination_act(
+        case,
+        NominationAct.AWARD,
+        act(SYSTEM_ACTOR),
+        apply_effects=lambda case: Change(replace(case, decision_number="12/QĐ-UBND")),
     ).state
     assert (awarded.stage, awarded.reason) == (NominationStage.AWARDED, "")
     assert awarded.decision_number == "12/QĐ-UBND"
@@ -92,11 +100,11 @@ def test_the_reason_of_an_old_return_does_not_stand_beside_the_award():
 
 def test_a_bloc_may_end_a_dossier_it_returned_but_not_one_that_appraisal_returned():
     by_bloc = nomination(NominationStage.RETURNED)
-    ended = do(by_bloc, NominationAct.NOT_ACCLAIM, PROCESS, "not supplemented in time")
+    ended = do(by_bloc, NominationAct.NOT_ACCLAIM, SYSTEM_ACTOR, "not supplemented in time")
     assert ended.stage is NominationStage.NOT_ACCLAIMED
     by_office = replace(by_bloc, returned_from=NominationStage.IN_APPRAISAL)
     with pytest.raises(WrongStage):
-        do(by_office, NominationAct.NOT_ACCLAIM, PROCESS, "too late")
+        do(by_office, NominationAct.NOT_ACCLAIM, SYSTEM_ACTOR, "too late")
 
 
 def test_a_withdrawn_nomination_may_be_proposed_again_and_starts_clean():
@@ -111,17 +119,17 @@ def test_a_withdrawn_nomination_may_be_proposed_again_and_starts_clean():
 
 def test_a_case_taken_off_an_agenda_or_sent_back_is_on_it_no_longer():
     listed = replace(nomination(NominationStage.IN_COUNCIL), sitting_id="s-1")
-    assert do(listed, NominationAct.TAKE_OFF_AGENDA, PROCESS, "called off").sitting_id == ""
+    assert do(listed, NominationAct.TAKE_OFF_AGENDA, SYSTEM_ACTOR, "called off").sitting_id == ""
     drafted = replace(nomination(NominationStage.IN_SIGNING), decision_id="d-1", sitting_id="s-1")
-    back = do(drafted, NominationAct.SEND_BACK, PROCESS, "a name is wrong")
+    back = do(drafted, NominationAct.SEND_BACK, SYSTEM_ACTOR, "a name is wrong")
     assert (back.decision_id, back.sitting_id, back.reason) == ("", "s-1", "a name is wrong")
 
 
 def test_the_dossier_must_hold_every_kind_the_award_asks_for():
     rule = award_rule()
-    check_dossier(rule, (paper("submission_letter"), paper("achievement_report"), paper("other")))
+    check_dossier_complete(rule, (paper("submission_letter"), paper("achievement_report"), paper("other")))
     with pytest.raises(DossierIncomplete) as lacking:
-        check_dossier(rule, (paper("submission_letter"),))
+        check_dossier_complete(rule, (paper("submission_letter"),))
     assert lacking.value.facts == {"missing": "achievement_report"}
 
 
@@ -129,11 +137,11 @@ def test_a_claimed_ground_asks_for_its_own_papers_besides_the_dossier():
     ground = Ground("by_initiative", "Có sáng kiến", "By an initiative", SOURCE, evidence=("proof",))
     rule = replace(award_rule(), grounds=(ground,))
     plain = (paper("submission_letter"), paper("achievement_report"))
-    check_dossier(rule, plain)
+    check_dossier_complete(rule, plain)
     with pytest.raises(DossierIncomplete) as lacking:
-        check_dossier(rule, plain, ground_id="by_initiative")
+        check_dossier_complete(rule, plain, ground_id="by_initiative")
     assert lacking.value.facts == {"missing": "proof"}
-    check_dossier(rule, (*plain, paper("proof")), ground_id="by_initiative")
+    check_dossier_complete(rule, (*plain, paper("proof")), ground_id="by_initiative")
 
 
 @pytest.mark.parametrize(
@@ -148,7 +156,7 @@ def test_a_claimed_ground_asks_for_its_own_papers_besides_the_dossier():
     ],
 )
 def test_one_office_is_awaited_where_the_case_itself_waits(stage, role, scope):
-    (task,) = awaited_tasks(replace(nomination(stage), due_at=NOW + DAY))
+    (task,) = list_open_tasks(replace(nomination(stage), due_at=NOW + DAY))
     assert (task.role, task.scope_id, task.until) == (role, scope, NOW + DAY)
     assert task.subject == nomination().chain
 
@@ -161,11 +169,11 @@ def test_one_office_is_awaited_where_the_case_itself_waits(stage, role, scope):
         NominationStage.ACCLAIMED,
         NominationStage.IN_COUNCIL,
         NominationStage.IN_SIGNING,
-        *sorted(CLOSED),
+        *sorted(CLOSED_STAGES),
     ],
 )
 def test_nobody_is_awaited_by_a_case_that_is_with_another_or_over(stage):
-    assert awaited_tasks(nomination(stage)) == ()
+    assert list_open_tasks(nomination(stage)) == ()
 
 
 def test_a_person_is_named_with_their_unit_and_a_unit_by_itself():

@@ -4,11 +4,11 @@ from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule
 
-from suyton.domain.authority import PROCESS, Actor, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.errors import DomainError
-from suyton.domain.nomination.nomination import Nomination, step
-from suyton.domain.nomination.procedure import CLOSED, NominationAct, NominationStage
-from suyton.domain.nomination.tasks import awaited_tasks
+from suyton.domain.nomination.nomination import Nomination, apply_nomination_act
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage
+from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.procedure import Act
 from tests.domain.authority_table import TABLES
 from tests.domain.cases import HOUR, NOW, UNIT, nomination, someone
@@ -20,7 +20,7 @@ ACTORS: dict[str, Actor] = {
     "standing_officer": someone(Role.STANDING_OFFICER),
     "chairman": someone(Role.CHAIRMAN),
     "auditor": someone(Role.AUDITOR),
-    "process": PROCESS,
+    "process": SYSTEM_ACTOR,
 }
 TABLE = TABLES["nomination"]
 
@@ -45,7 +45,7 @@ class NominationLife(RuleBasedStateMachine):
         if act is NominationAct.RESUBMIT and before.stage is NominationStage.REFUSED:
             expected = False
         try:
-            done = step(before, act, Act(f"k{self.recorded}", ACTORS[who], self.now, reason))
+            done = apply_nomination_act(before, act, Act(f"k{self.recorded}", ACTORS[who], self.now, reason))
         except DomainError:
             assert not expected, (act, who, before.stage)
             return
@@ -87,7 +87,7 @@ class NominationLife(RuleBasedStateMachine):
 
     @invariant()
     def a_closed_case_awaits_nobody(self) -> None:
-        assert not (self.case.stage in CLOSED and awaited_tasks(self.case))
+        assert not (self.case.stage in CLOSED_STAGES and list_open_tasks(self.case))
 
     @invariant()
     def a_returned_case_knows_where_it_came_from(self) -> None:
@@ -121,11 +121,11 @@ TestNominationLife = NominationLife.TestCase
 
 def test_a_closed_case_moves_only_when_proposed_again_cancelled_or_decided_above():
     moved = set()
-    for stage in CLOSED:
+    for stage in CLOSED_STAGES:
         for act in NominationAct:
             for who, actor in ACTORS.items():
                 try:
-                    done = step(nomination(stage), act, Act("k", actor, NOW, "a reason"))
+                    done = apply_nomination_act(nomination(stage), act, Act("k", actor, NOW, "a reason"))
                 except DomainError:
                     continue
                 if done.state.stage is not stage:

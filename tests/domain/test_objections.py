@@ -7,22 +7,22 @@ import pytest
 
 from suyton.domain.authority import Role
 from suyton.domain.errors import ObjectionOpen, PublicationNeeded, PublicationRuns, Unknown
-from suyton.domain.nomination.bodies import register_arrival
+from suyton.domain.nomination.bodies import record_dossier_arrival
 from suyton.domain.nomination.incidents import Publication
-from suyton.domain.nomination.outline import as_told
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.redaction import redact_for_own_unit
 from suyton.domain.nomination.requests import AnswerObjection, InviteObjections, PassAppraisal, RecordObjection
 from tests.domain.cases import NOW, done, nomination, rulebook, someone
 
 OFFICE = someone(Role.STANDING_OFFICER)
 LATER = NOW + timedelta(days=30)
 ASKING = rulebook(*(replace(one, publication=10) for one in rulebook().awards))
-WAITING = register_arrival(nomination(NominationStage.IN_APPRAISAL), ASKING, NOW)
+WAITING = record_dossier_arrival(nomination(NominationStage.IN_APPRAISAL), ASKING, NOW)
 PUBLISHED = done(WAITING, InviteObjections(OFFICE), ASKING).state
 
 
 def test_nothing_is_published_where_the_rules_do_not_ask_for_it():
-    case = register_arrival(nomination(NominationStage.IN_APPRAISAL), rulebook(), NOW)
+    case = record_dossier_arrival(nomination(NominationStage.IN_APPRAISAL), rulebook(), NOW)
     assert case.publication is None
     with pytest.raises(Unknown):
         done(case, InviteObjections(OFFICE), rulebook())
@@ -45,4 +45,4 @@ def test_a_name_goes_up_once_its_time_is_over_and_every_objection_is_answered():
 def test_the_unit_does_not_read_who_objects():
     objected = done(PUBLISHED, RecordObjection(OFFICE, "Ông A: …"), ASKING).state
     assert objected.publication is not None
-    assert as_told(objected).publication == replace(objected.publication, objections=())
+    assert redact_for_own_unit(objected).publication == replace(objected.publication, objections=())

@@ -1,4 +1,4 @@
-"""An opening that is sent again is known by the sum that the book has of it, whichever version wrote that."""
+"""A resent opening is recognized by its hash in the audit log, whichever version wrote it."""
 
 from datetime import UTC, datetime
 
@@ -23,5 +23,5 @@ IN_THE_BOOK = {
 
 
 @pytest.mark.parametrize("known_by", IN_THE_BOOK)
-def test_its_sum_stays(known_by):
-    assert IN_THE_BOOK[known_by].to_request(Actor("a", "A")).asked.startswith(known_by)
+def test_the_hash_of_an_opening_never_changes(known_by):
+    assert IN_THE_BOOK[known_by].to_first_request(Actor("a", "A")).asked.startswith(known_by)

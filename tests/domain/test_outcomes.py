@@ -1,15 +1,15 @@
-"""What a bloc's round and a council's sitting tell a nomination of each way a vote can end."""
+"""What a round and a sitting signal to a nomination for each way that a vote can end."""
 
 from collections.abc import Iterable
 from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import PROCESS
+from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.decision import outcomes as decision_outcomes
 from suyton.domain.decision.decision import DecisionStage
-from suyton.domain.nomination.bodies import Done, apply_body_act
+from suyton.domain.nomination.bodies import AddressedAct, apply_body_act
 from suyton.domain.nomination.incidents import Hold, HoldCause, Outcome
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -30,10 +30,10 @@ LISTED = replace(nomination(S.IN_COUNCIL), sitting_id=SITTING.id)
 ITEM = replace(SITTING.agenda[0], nomination_id=LISTED.id)
 
 
-def told(case: Nomination, words: Iterable[Done]) -> Step[Nomination]:
-    """What the case makes of the one thing that is said."""
-    ((_, done),) = words
-    return apply_body_act(case, done, act(PROCESS, done.reason), RULES)
+def apply_only_signal(case: Nomination, signals: Iterable[AddressedAct]) -> Step[Nomination]:
+    """Apply the single signal to the case, and return the result."""
+    ((_, done),) = signals
+    return apply_body_act(case, done, act(SYSTEM_ACTOR, done.reason), RULES)
 
 
 def of_one(result: LineResult) -> Tally:
@@ -62,8 +62,8 @@ def check_named(step: Step[Nomination], outcome: Outcome, stage: NominationStage
     ],
 )
 def test_a_blocs_count_says_by_code_what_it_came_to(result, outcome, stage):
-    words = round_outcomes.when_counted(ROUND, of_one(result))
-    check_named(told(nomination(S.IN_BALLOT), words), outcome, stage)
+    words = round_outcomes.list_acts_on_count(ROUND, of_one(result))
+    check_named(apply_only_signal(nomination(S.IN_BALLOT), words), outcome, stage)
 
 
 @pytest.mark.parametrize(
@@ -76,39 +76,39 @@ def test_a_blocs_count_says_by_code_what_it_came_to(result, outcome, stage):
     ],
 )
 def test_a_councils_count_says_by_code_what_it_came_to(result, outcome, stage):
-    words = sitting_outcomes.when_counted(SITTING, of_one(result))
-    check_named(told(LISTED, words), outcome, stage)
+    words = sitting_outcomes.list_acts_on_count(SITTING, of_one(result))
+    check_named(apply_only_signal(LISTED, words), outcome, stage)
 
 
 def test_carried_after_a_tie_is_no_longer_called_tied():
     carried = of_one(LineResult.CARRIED)
     tied = replace(nomination(S.IN_BALLOT), outcome=Outcome.TIE_OPEN.value)
-    assert told(tied, round_outcomes.when_counted(ROUND, carried)).state.outcome == ""
+    assert apply_only_signal(tied, round_outcomes.list_acts_on_count(ROUND, carried)).state.outcome == ""
     tied = replace(LISTED, outcome=Outcome.TIE_OPEN.value)
-    assert told(tied, sitting_outcomes.when_counted(SITTING, carried)).state.outcome == ""
+    assert apply_only_signal(tied, sitting_outcomes.list_acts_on_count(SITTING, carried)).state.outcome == ""
 
 
-def test_who_may_not_stand_is_told_that_it_does_not_lead_the_bloc():
-    words = round_outcomes.when_placed(replace(ROUND, slate=()), [nomination(S.IN_BLOC)])
-    check_named(told(nomination(S.IN_BLOC), words), Outcome.NOT_TOP_SCORER, S.NOT_ACCLAIMED)
+def test_who_may_not_stand_is_notified_that_it_does_not_lead_the_bloc():
+    words = round_outcomes.list_acts_on_ballot_opening(replace(ROUND, slate=()), [nomination(S.IN_BLOC)])
+    check_named(apply_only_signal(nomination(S.IN_BLOC), words), Outcome.NOT_TOP_SCORER, S.NOT_ACCLAIMED)
 
 
-def test_who_is_held_when_the_bloc_reports_is_told_so():
+def test_who_is_held_when_the_bloc_reports_is_notified():
     hold = Hold("h1", HoldCause.INSPECTION, NOW, "Đang thanh tra")
     held = replace(nomination(S.IN_BLOC), holds=(hold,))
-    words = round_outcomes.when_reported(ROUND, [held])
-    check_named(told(held, words), Outcome.HELD_AT_REPORT, S.NOT_ACCLAIMED)
-    words = round_outcomes.when_reported(ROUND, [nomination(S.IN_BLOC)])
-    check_named(told(nomination(S.IN_BLOC), words), Outcome.NOT_ACCLAIMED, S.NOT_ACCLAIMED)
+    words = round_outcomes.list_acts_on_report(ROUND, [held])
+    check_named(apply_only_signal(held, words), Outcome.HELD_AT_REPORT, S.NOT_ACCLAIMED)
+    words = round_outcomes.list_acts_on_report(ROUND, [nomination(S.IN_BLOC)])
+    check_named(apply_only_signal(nomination(S.IN_BLOC), words), Outcome.NOT_ACCLAIMED, S.NOT_ACCLAIMED)
 
 
 @pytest.mark.parametrize("reason", ["", "Trùng lịch"])
-def test_a_sitting_put_off_is_said_each_time(reason):
+def test_a_sitting_put_off_is_signalled_each_time(reason):
     once = replace(sitting(SittingStage.CONVENED), agenda=(ITEM,), times_postponed=1)
-    ((name, first),) = sitting_outcomes.when_put_off(once, reason)
-    ((_, second),) = sitting_outcomes.when_put_off(replace(once, times_postponed=2), reason)
+    ((name, first),) = sitting_outcomes.list_acts_on_postponement(once, reason)
+    ((_, second),) = sitting_outcomes.list_acts_on_postponement(replace(once, times_postponed=2), reason)
     assert first.key != second.key
-    check_named(told(LISTED, [(name, first)]), Outcome.SITTING_PUT_OFF, S.IN_COUNCIL)
+    check_named(apply_only_signal(LISTED, [(name, first)]), Outcome.SITTING_PUT_OFF, S.IN_COUNCIL)
 
 
 @pytest.mark.parametrize(
@@ -119,10 +119,10 @@ def test_a_sitting_put_off_is_said_each_time(reason):
         (Aside.HELD, Outcome.ITEM_HELD, S.AWAITING_COUNCIL),
     ],
 )
-def test_an_item_set_aside_is_told_how_and_leaves_the_sitting(way, outcome, stage):
+def test_an_item_set_aside_is_notified_how_and_leaves_the_sitting(way, outcome, stage):
     cause = HoldCause.PRESS if way is Aside.HELD else None
     aside = [SetAside(ITEM, way, "Chưa rõ", NOW, cause)]
-    step = told(LISTED, sitting_outcomes.when_set_aside(sitting(SittingStage.VOTING), aside))
+    step = apply_only_signal(LISTED, sitting_outcomes.list_acts_on_set_aside(sitting(SittingStage.VOTING), aside))
     check_named(step, outcome, stage)
     after = step.state
     assert (after.sitting_id, after.reason, after.is_held) == ("", "Chưa rõ", way is Aside.HELD)
@@ -135,5 +135,5 @@ def test_a_draft_taken_back_releases_its_nominations_with_or_without_a_remark(re
     case = replace(nomination(S.IN_SIGNING), decision_id=draft.id)
     named = replace(draft.recipients[0], nomination_id=case.id)
     back = replace(draft, recipients=(named,), reason=remark, is_taken_back=True)
-    step = told(case, decision_outcomes.when_sent_back(back))
+    step = apply_only_signal(case, decision_outcomes.list_acts_on_send_back(back))
     assert (step.state.stage, step.state.outcome) == (S.AWAITING_DECISION, Outcome.DRAFT_TAKEN_BACK)

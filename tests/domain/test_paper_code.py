@@ -4,9 +4,15 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.decision.issue import ALPHABET, LENGTH, build_verification_url, format_lookup_code, parse_lookup_code
+from suyton.domain.decision.issue import (
+    LOOKUP_CODE_ALPHABET,
+    LOOKUP_CODE_LENGTH,
+    build_verification_url,
+    format_lookup_code,
+    parse_lookup_code,
+)
 
-CODES = st.text(ALPHABET, min_size=LENGTH, max_size=LENGTH)
+CODES = st.text(LOOKUP_CODE_ALPHABET, min_size=LOOKUP_CODE_LENGTH, max_size=LOOKUP_CODE_LENGTH)
 
 
 @pytest.mark.parametrize(
@@ -37,10 +43,10 @@ def test_a_printed_code_is_read_back(code):
 @given(st.text(max_size=80))
 def test_whatever_is_typed_is_read_as_a_code_or_as_none(typed):
     code = parse_lookup_code(typed)
-    assert code == "" or (len(code) == LENGTH and set(code) <= set(ALPHABET))
+    assert code == "" or (len(code) == LOOKUP_CODE_LENGTH and set(code) <= set(LOOKUP_CODE_ALPHABET))
 
 
-def test_an_address_needs_a_site_and_a_code():
+def test_a_url_needs_a_site_and_a_code():
     assert build_verification_url("https://tdkt.vn/", "7K3M9QX120ND") == "https://tdkt.vn/verify/7K3M9QX120ND"
     assert build_verification_url("", "7K3M9QX120ND") == ""
     assert build_verification_url("https://tdkt.vn", "") == ""

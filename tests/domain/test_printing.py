@@ -6,8 +6,8 @@ from datetime import UTC, datetime
 import pytest
 
 from suyton.domain.authority import Role
-from suyton.domain.decision.decision import DecisionStage, scopes
-from suyton.domain.decision.issue import check_may_print, may_print
+from suyton.domain.decision.decision import DecisionStage, build_role_scopes
+from suyton.domain.decision.issue import check_may_print, may_print_certificates
 from suyton.domain.errors import NotAuthorised
 from tests.papers.samples import ISSUED
 from tests.support.people import person
@@ -20,9 +20,9 @@ PRINTERS = {Role.STANDING_OFFICER, Role.RECORDS_CLERK, Role.CHAIRMAN}
 
 @pytest.mark.parametrize("role", Role)
 def test_by_office_only_who_prints_them_may_have_the_certificates(role):
-    where = scopes(DECISION).get(role, DECISION.province_id)
+    where = build_role_scopes(DECISION).get(role, DECISION.province_id)
     actor = person("someone", (role, where))
-    assert may_print(DECISION, actor, NOW) == (role in PRINTERS)
+    assert may_print_certificates(DECISION, actor, NOW) == (role in PRINTERS)
     elsewhere = person("someone", (role, "elsewhere"))
     with pytest.raises(NotAuthorised):
         check_may_print(DECISION, elsewhere, NOW)
@@ -30,8 +30,8 @@ def test_by_office_only_who_prints_them_may_have_the_certificates(role):
 
 def test_whoever_signed_may_have_them_for_as_long_as_he_holds_the_office():
     office = (DECISION.signer_role, DECISION.province_id)
-    assert may_print(DECISION, person(DECISION.signer_id, office), NOW)
-    assert not may_print(DECISION, person("another-vice-chairman", office), NOW)
+    assert may_print_certificates(DECISION, person(DECISION.signer_id, office), NOW)
+    assert not may_print_certificates(DECISION, person("another-vice-chairman", office), NOW)
     with pytest.raises(NotAuthorised) as refused:
         check_may_print(DECISION, person(DECISION.signer_id), NOW)
     assert refused.value.facts["act"] == "print_certificates"

@@ -1,4 +1,4 @@
-"""The tables themselves: every road ends, no stage is out of reach, every line can be told apart."""
+"""The procedure tables: every path ends, every stage is reachable, every row is distinct."""
 
 from enum import StrEnum
 from itertools import product
@@ -11,18 +11,18 @@ from suyton.domain.decision.certificates import CertificateStage
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.exemplar.exemplar import ExemplarStage
 from suyton.domain.movement.movement import MovementStage
-from suyton.domain.nomination.procedure import ANSWERED_ABOVE, CLOSED, NominationAct, NominationStage
+from suyton.domain.nomination.procedure import CLOSED_STAGES, HIGHER_ANSWER_STAGES, NominationAct, NominationStage
 from suyton.domain.person import PersonStage
 from suyton.domain.procedure import Transition
-from suyton.domain.record.carrying import RecordStanding
-from suyton.domain.record.keeping import FactStanding, YearStanding
+from suyton.domain.record.fact_acts import FactStanding, YearStanding
+from suyton.domain.record.linking import RecordStanding
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.sitting.state import SittingStage
 from suyton.domain.subscription import SubscriptionStage
-from tests.domain.nouns import NOUNS
+from tests.domain.case_types import CASE_TYPES
 
 ENDS: dict[str, set[StrEnum]] = {
-    "nomination": set(CLOSED),
+    "nomination": set(CLOSED_STAGES),
     "round": {RoundStage.REPORTED},
     "sitting": {SittingStage.CONCLUDED, SittingStage.CANCELLED},
     "decision": {DecisionStage.ISSUED, DecisionStage.SENT_BACK, DecisionStage.LAPSED},
@@ -36,7 +36,7 @@ ENDS: dict[str, set[StrEnum]] = {
     "fact_year": {YearStanding.CLOSED},
     "record": {RecordStanding.JOINED},
 }
-each_noun = pytest.mark.parametrize("noun", NOUNS)
+each_noun = pytest.mark.parametrize("noun", CASE_TYPES)
 each_that_ends = pytest.mark.parametrize("noun", ENDS)
 
 
@@ -58,8 +58,8 @@ def leads_to(row: Transition[Any, Any]) -> set[StrEnum]:
     return BY_ROUTE.get(row.act, set())
 
 
-def reachable(noun: str, start: StrEnum) -> set[StrEnum]:
-    rows, seen = NOUNS[noun].procedure.transitions, {start}
+def reachable(case_type: str, start: StrEnum) -> set[StrEnum]:
+    rows, seen = CASE_TYPES[case_type].procedure.transitions, {start}
     while more := {to for row in rows if row.at & seen for to in leads_to(row)} - seen:
         seen |= more
     return seen
@@ -67,14 +67,14 @@ def reachable(noun: str, start: StrEnum) -> set[StrEnum]:
 
 @each_that_ends
 def test_from_every_stage_some_end_can_be_reached(noun):
-    for stage in NOUNS[noun].stages:
+    for stage in CASE_TYPES[noun].stages:
         assert reachable(noun, stage) & ENDS[noun], stage
 
 
-@pytest.mark.parametrize("noun", [noun for noun in NOUNS if noun != "bloc"])
+@pytest.mark.parametrize("noun", [noun for noun in CASE_TYPES if noun != "bloc"])
 def test_every_stage_can_be_reached_from_the_first(noun):
     """A bloc's year is begun by its round, and by no act of its own."""
-    stages = NOUNS[noun].stages
+    stages = CASE_TYPES[noun].stages
     assert reachable(noun, next(iter(stages))) == set(stages)
 
 
@@ -98,16 +98,19 @@ AFTER_THE_END: dict[str, set[tuple[str, str]]] = {
         *(("undo_decision", "awarded"), ("undo_decision", "forwarded")),
         ("undo_correction", "awarded"),
         *(("note_number", stage) for stage in ("awarded", "forwarded", "award_cancelled")),
-        *(("complain", stage.value) for stage in CLOSED - {NominationStage.WITHDRAWN, NominationStage.NOT_GRANTED}),
+        *(
+            ("complain", stage.value)
+            for stage in CLOSED_STAGES - {NominationStage.WITHDRAWN, NominationStage.NOT_GRANTED}
+        ),
         *(
             (act, stage.value)
             for act in ("record_higher_decision", "record_higher_refusal")
-            for stage in ANSWERED_ABOVE
+            for stage in HIGHER_ANSWER_STAGES
         ),
         *(
             (act, stage.value)
             for act in ("keep_dossier", "destroy_dossier", "take_back", "answer_complaint")
-            for stage in CLOSED
+            for stage in CLOSED_STAGES
         ),
     },
     "fact": {("amend_honour", "annulled")},
@@ -120,21 +123,21 @@ movement's review is put right; a paper entry is corrected or annulled, and publ
 
 @each_that_ends
 def test_an_end_is_an_end(noun):
-    rows = NOUNS[noun].procedure.transitions
+    rows = CASE_TYPES[noun].procedure.transitions
     after = {(row.act.value, stage.value) for row in rows for stage in row.at & ENDS[noun]}
     assert after == AFTER_THE_END.get(noun, set())
 
 
 @each_noun
 def test_an_act_has_one_line_for_one_stage_and_role(noun):
-    rows = NOUNS[noun].procedure.transitions
+    rows = CASE_TYPES[noun].procedure.transitions
     lines = [(row.act, *one) for row in rows for one in product(row.at, row.roles)]
     assert len(set(lines)) == len(lines)
 
 
 @each_noun
 def test_every_tag_says_source_subject_and_act(noun):
-    rows = NOUNS[noun].procedure.transitions
+    rows = CASE_TYPES[noun].procedure.transitions
     tags = [tag for tag, _ in {(row.tag, row.act) for row in rows}]
     assert len(set(tags)) == len(tags), "one tag stands for two acts"
     for tag in tags:
@@ -145,7 +148,7 @@ def test_every_tag_says_source_subject_and_act(noun):
 
 
 def test_the_unit_can_leave_wherever_its_case_is_still_open():
-    rows = NOUNS["nomination"].procedure.transitions
+    rows = CASE_TYPES["nomination"].procedure.transitions
     withdraw = next(row for row in rows if row.act is NominationAct.WITHDRAW)
-    over = CLOSED | {NominationStage.NEW, NominationStage.IN_RECOVERY}
+    over = CLOSED_STAGES | {NominationStage.NEW, NominationStage.IN_RECOVERY}
     assert withdraw.at == set(NominationStage) - over

@@ -6,11 +6,11 @@ from datetime import date
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.record.prospects import prospects
+from suyton.domain.record.prospects import list_attainable_awards
 from suyton.domain.record.record import Discipline, Honour, SubjectRecord
 from tests.domain.eligibility_cases import COLLECTIVE, EXCELLENT, initiative, rated, record
 
-RULES = RulePacks.load().for_year(2024)
+RULES = RulePacks.load().select_rulebook_for_year(2024)
 FIGHTER, CERTIFICATE = "provincial_emulation_fighter", "provincial_certificate_of_merit"
 GRASSROOTS = "grassroots_emulation_fighter"
 TWICE = (Honour(GRASSROOTS, 2022), Honour(GRASSROOTS, 2023))
@@ -19,7 +19,7 @@ IN_PROVINCE = (initiative("sk-1", "provincial", 2023),)
 
 def due(given: SubjectRecord) -> dict[str, tuple[str, ...]]:
     """Each award within reach, with what lacks."""
-    found = prospects(given, 2024, RULES, date(2024, 2, 1))
+    found = list_attainable_awards(given, 2024, RULES, date(2024, 2, 1))
     return {one.award_id: one.lacking for one in found}
 
 

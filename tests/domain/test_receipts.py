@@ -8,7 +8,7 @@ import pytest
 from suyton.domain.audit import Entry, SealedEntry
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.ballot.ballot import BallotReceipt
-from suyton.domain.ballot.published import CAST_TAG, own_receipts, receipt_of
+from suyton.domain.ballot.published import CAST_TAG, build_ballot_receipt, list_own_ballot_receipts
 from tests.adapters.persistence.samples import LONG_AGO, NOW, later, officer, someone
 
 
@@ -26,8 +26,8 @@ OF_MEMBER = cast("uv-1", "uv-1", Role.COUNCIL_MEMBER)
 FORMER = Actor("an", "An", (Appointment(Role.UNIT_OFFICER, "so-y-te", LONG_AGO, NOW - timedelta(days=1)),))
 
 
-def test_a_receipt_says_which_ballot_whose_when_where_in_the_book_and_the_papers_sum():
-    assert receipt_of(OF_UNIT) == BallotReceipt("2023.vhxh.b1", "so-y-te", NOW, 4, "ef" * 32, "ab" * 32)
+def test_a_receipt_has_the_ballot_voter_time_audit_position_and_paper_hash():
+    assert build_ballot_receipt(OF_UNIT) == BallotReceipt("2023.vhxh.b1", "so-y-te", NOW, 4, "ef" * 32, "ab" * 32)
 
 
 @pytest.mark.parametrize(
@@ -48,9 +48,9 @@ def test_a_receipt_says_which_ballot_whose_when_where_in_the_book_and_the_papers
     ],
 )
 def test_a_receipt_is_shown_to_its_voter_alone(who, sealed, sees):
-    assert bool(own_receipts([sealed], who, later(hours=1))) is sees
+    assert bool(list_own_ballot_receipts([sealed], who, later(hours=1))) is sees
 
 
 def test_other_entries_of_a_ballot_are_no_receipts():
     other = replace(OF_UNIT, entry=replace(OF_UNIT.entry, tag="process:ballot:closed"))
-    assert own_receipts([other], officer("so-y-te"), NOW) == ()
+    assert list_own_ballot_receipts([other], officer("so-y-te"), NOW) == ()

@@ -1,4 +1,4 @@
-"""A published count examined: every alteration is found and named, and a true one holds."""
+"""Checking a published count: every alteration is found and named, and a true count passes."""
 
 from dataclasses import replace
 from typing import Any
@@ -8,10 +8,10 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain.ballot.ballot import Candidate, Choice, Voter
-from suyton.domain.ballot.published import PublishedCount, PublishedPaper, examine, receipt_stands
-from suyton.domain.ballot.published import publish_count as lay_open
+from suyton.domain.ballot.published import PublishedCount, PublishedPaper, is_receipt_published, verify_published_count
+from suyton.domain.ballot.published import build_published_count as lay_open
 from suyton.domain.rules.terms import Recusal
-from tests.support.counts import CULTURE, FLAG, HEALTH, published, sealed_sum, with_votes
+from tests.support.counts import CULTURE, FLAG, HEALTH, fake_paper_hash, published, with_votes
 
 TRUE = published()
 YES_ONCE = {HEALTH: Choice.YES, CULTURE: Choice.NO}
@@ -19,10 +19,10 @@ YES_ONCE = {HEALTH: Choice.YES, CULTURE: Choice.NO}
 
 def fails(count: PublishedCount) -> set[str]:
     """What does not hold: the codes of findings, and candidates whose line differs."""
-    found = examine(count)
+    found = verify_published_count(count)
     wrong = {one.code for one in found.findings if not one.holds}
     differing = {line.counted.nomination_id for line in found.lines if not line.holds}
-    assert found.wrong == len(wrong) + len(differing)
+    assert found.discrepancy_count == len(wrong) + len(differing)
     return wrong | differing
 
 
@@ -36,7 +36,7 @@ def in_tally(**changed: Any) -> PublishedCount:
 
 def test_a_true_count_holds_in_every_part():
     assert fails(TRUE) == set()
-    assert [line.counted for line in examine(TRUE).lines] == list(TRUE.tally.lines)
+    assert [line.counted for line in verify_published_count(TRUE).lines] == list(TRUE.tally.lines)
 
 
 FIRST, *REST = TRUE.papers
@@ -75,7 +75,7 @@ def test_what_was_altered_is_named(wrong, altered):
 
 def test_a_count_that_cannot_be_made_is_not_made():
     broken = replace(TRUE, papers=(PublishedPaper({HEALTH: Choice.YES}), *REST))
-    assert examine(broken).lines == ()
+    assert verify_published_count(broken).lines == ()
 
 
 def test_the_papers_of_an_open_ballot_bear_the_names_of_the_roll():
@@ -96,14 +96,14 @@ def with_recusal(how: Recusal, *, secret: bool = True) -> PublishedCount:
     held = replace(TRUE.ballot, rules=rules, roll=roll, secret=secret)
     papers = []
     for voter in roll:
-        said = {**YES_ONCE}
+        choices = {**YES_ONCE}
         for candidate in held.slate:
             if candidate.unit_id == voter.id:
-                del said[candidate.nomination_id]
+                del choices[candidate.nomination_id]
         named = (voter.id, voter.name) if not secret else ()
-        papers.append(PublishedPaper(said, *named))
-    sealed = tuple(sorted(sealed_sum(place) for place in range(len(roll))))
-    return lay_open(held, sealed, tuple(papers), (), ())
+        papers.append(PublishedPaper(choices, *named))
+    paper_hashes = tuple(sorted(fake_paper_hash(index) for index in range(len(roll))))
+    return lay_open(held, paper_hashes, tuple(papers), (), ())
 
 
 @pytest.mark.parametrize("how", [Recusal.STAYS, Recusal.DROPS])
@@ -134,19 +134,19 @@ def test_papers_that_must_be_cut_apart_are_so_and_whole():
 
 
 def test_a_receipt_is_found_as_it_is_pasted():
-    assert receipt_stands(TRUE, f"  {sealed_sum(3).upper()}\n")
-    assert not receipt_stands(TRUE, sealed_sum(9))
-    assert not receipt_stands(TRUE, "")
+    assert is_receipt_published(TRUE, f"  {fake_paper_hash(3).upper()}\n")
+    assert not is_receipt_published(TRUE, fake_paper_hash(9))
+    assert not is_receipt_published(TRUE, "")
 
 
 @given(letters=st.lists(st.sampled_from("yna"), max_size=10), flipped=st.data())
 def test_one_vote_changed_on_any_paper_is_always_found(letters, flipped):
-    said = "".join(letters)
-    true = published(health=said, culture=said)
+    marks = "".join(letters)
+    true = published(health=marks, culture=marks)
     assert fails(true) == set()
-    if not said:
+    if not marks:
         return
-    place = flipped.draw(st.integers(0, len(said) - 1))
+    place = flipped.draw(st.integers(0, len(marks) - 1))
     was = true.papers[place].choices[HEALTH]
     now = flipped.draw(st.sampled_from([one for one in Choice if one is not was]))
     papers = list(true.papers)

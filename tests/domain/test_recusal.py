@@ -1,18 +1,27 @@
-"""Where the pack says so nobody votes on themselves, and no published paper tells whose it is."""
+"""Where the pack says so, nobody votes on themselves, and no published paper reveals its voter."""
 
 from dataclasses import replace
 
 import pytest
 
-from suyton.domain.ballot.ballot import Ballot, Choice, Choices, LineResult, Voter, complete_paper, count, own_lines
+from suyton.domain.ballot.ballot import (
+    Ballot,
+    Choice,
+    Choices,
+    LineResult,
+    Voter,
+    list_recused_nominations,
+    tally_ballot,
+    validate_ballot_paper,
+)
 from suyton.domain.ballot.published import (
     PublishedCount,
     PublishedLine,
     PublishedPaper,
-    arithmetic,
-    examine,
-    publish_count,
-    recount,
+    build_published_count,
+    explain_tally_arithmetic,
+    recount_published_votes,
+    verify_published_count,
 )
 from suyton.domain.errors import OwnLine, PaperIncomplete
 from suyton.domain.rules.terms import Ratio, Recusal
@@ -29,29 +38,33 @@ def box(recusal: Recusal, threshold: Ratio = Ratio(4, 5)) -> Ballot:
     return ballot(SLATE, electorate=len(UNITS), rules={MERIT: rule}, roll=ROLL)
 
 
-def papers(asked: Ballot, said: Choice = Choice.YES) -> list[Choices]:
-    """Every unit says the same of everybody it answers for."""
+def papers(ballot_box: Ballot, choice: Choice = Choice.YES) -> list[Choices]:
+    """Return papers on which every unit makes the same choice for everyone it votes on."""
     return [
-        {name: said for name in (OWN, OTHER) if name not in own_lines(asked.slate, asked.rules, voter)}
-        for voter in asked.roll
+        {
+            name: choice
+            for name in (OWN, OTHER)
+            if name not in list_recused_nominations(ballot_box.slate, ballot_box.rules, voter)
+        }
+        for voter in ballot_box.roll
     ]
 
 
 def test_a_unit_has_no_line_on_itself_only_where_the_pack_says_so():
     for recusal, own in ((Recusal.NONE, set()), (Recusal.STAYS, {OWN}), (Recusal.DROPS, {OWN})):
-        asked = box(recusal)
-        assert own_lines(asked.slate, asked.rules, ROLL[0]) == own
-        assert own_lines(asked.slate, asked.rules, ROLL[4]) == set()
+        ballot_box = box(recusal)
+        assert list_recused_nominations(ballot_box.slate, ballot_box.rules, ROLL[0]) == own
+        assert list_recused_nominations(ballot_box.slate, ballot_box.rules, ROLL[4]) == set()
 
 
 def test_the_own_line_is_left_out_and_everyone_else_is_answered_for():
-    asked = box(Recusal.STAYS)
-    assert complete_paper(SLATE, asked.rules, {OTHER: Choice.NO}, {OWN}) == {OTHER: Choice.NO}
+    ballot_box = box(Recusal.STAYS)
+    assert validate_ballot_paper(SLATE, ballot_box.rules, {OTHER: Choice.NO}, {OWN}) == {OTHER: Choice.NO}
     with pytest.raises(OwnLine) as refused:
-        complete_paper(SLATE, asked.rules, {OWN: Choice.YES, OTHER: Choice.NO}, {OWN})
+        validate_ballot_paper(SLATE, ballot_box.rules, {OWN: Choice.YES, OTHER: Choice.NO}, {OWN})
     assert refused.value.facts == {"names": "Unit u0"}
     with pytest.raises(PaperIncomplete):
-        complete_paper(SLATE, asked.rules, {}, {OWN})
+        validate_ballot_paper(SLATE, ballot_box.rules, {}, {OWN})
 
 
 @pytest.mark.parametrize(
@@ -63,81 +76,81 @@ def test_the_own_line_is_left_out_and_everyone_else_is_answered_for():
     ],
 )
 def test_the_pack_says_whether_n_is_without_the_unit_itself(recusal, base, needed, yes, result):
-    asked = box(recusal, Ratio(9, 10))
-    tally = count(asked, papers(asked))
+    ballot_box = box(recusal, Ratio(9, 10))
+    tally = tally_ballot(ballot_box, papers(ballot_box))
     line = tally.line(OWN)
     assert (line.needed, line.yes, line.result) == (needed, yes, result)
-    assert arithmetic(asked, tally).lines[0].base == base
+    assert explain_tally_arithmetic(ballot_box, tally).lines[0].base == base
     assert line.recused == (recusal is not Recusal.NONE)
 
 
 def test_a_paper_that_lacks_a_line_of_nobodys_own_cannot_be_counted():
-    asked = box(Recusal.NONE)
+    ballot_box = box(Recusal.NONE)
     with pytest.raises(KeyError):
-        count(asked, [{OWN: Choice.YES}])
+        tally_ballot(ballot_box, [{OWN: Choice.YES}])
 
 
 # --- what is published -------------------------------------------------------------------------
 
 
-def publish(asked: Ballot, cast: list[Choices]) -> PublishedCount:
+def publish(ballot_box: Ballot, cast: list[Choices]) -> PublishedCount:
     opened = tuple(
-        PublishedPaper(paper) if asked.secret else PublishedPaper(paper, voter.id, voter.name)
-        for paper, voter in zip(cast, asked.roll, strict=False)
+        PublishedPaper(paper) if ballot_box.secret else PublishedPaper(paper, voter.id, voter.name)
+        for paper, voter in zip(cast, ballot_box.roll, strict=False)
     )
-    sums = tuple(f"{place:064}" for place in range(len(cast)))
-    return publish_count(asked, sums, opened, (), ())
+    hashes = tuple(f"{index:064}" for index in range(len(cast)))
+    return build_published_count(ballot_box, hashes, opened, (), ())
 
 
-def laid_open(asked: Ballot, cast: list[Choices]) -> list[tuple[str, ...]]:
-    laid = publish(asked, cast)
-    assert examine(laid).faults == ()
-    assert recount(laid) == laid.tally == count(asked, cast)
-    return [tuple(paper.choices) for paper in laid.papers]
+def published_choices(ballot_box: Ballot, cast: list[Choices]) -> list[tuple[str, ...]]:
+    published = publish(ballot_box, cast)
+    assert verify_published_count(published).discrepancies == ()
+    assert recount_published_votes(published) == published.tally == tally_ballot(ballot_box, cast)
+    return [tuple(paper.choices) for paper in published.papers]
 
 
 def test_no_whole_paper_is_published_where_one_would_lack_its_voters_line():
     for recusal in (Recusal.STAYS, Recusal.DROPS):
-        asked = box(recusal)
-        assert laid_open(asked, papers(asked)) == []
-    whole = laid_open(box(Recusal.NONE), papers(box(Recusal.NONE)))
+        ballot_box = box(recusal)
+        assert published_choices(ballot_box, papers(ballot_box)) == []
+    whole = published_choices(box(Recusal.NONE), papers(box(Recusal.NONE)))
     assert whole == [(OWN, OTHER)] * len(UNITS)
 
 
 def test_the_marks_of_each_line_are_sorted_so_that_no_order_ties_them_together():
-    asked = box(Recusal.STAYS)
+    ballot_box = box(Recusal.STAYS)
     cast: list[Choices] = [
         {OTHER: Choice.NO},
         {OWN: Choice.YES},
         {OWN: Choice.NO, OTHER: Choice.YES},
         {OWN: Choice.ABSTAIN, OTHER: Choice.YES},
     ]
-    laid = publish(asked, cast)
-    assert laid.lines == (
+    published = publish(ballot_box, cast)
+    assert published.lines == (
         PublishedLine(OWN, (Choice.ABSTAIN, Choice.NO, Choice.YES)),
         PublishedLine(OTHER, (Choice.NO, Choice.YES, Choice.YES)),
     )
-    assert laid == publish(asked, cast[::-1])
+    assert published == publish(ballot_box, cast[::-1])
 
 
 def test_an_open_ballot_names_its_voters_and_is_published_whole():
-    asked = replace(box(Recusal.STAYS), secret=False)
-    assert len(laid_open(asked, papers(asked))) == len(UNITS)
+    ballot_box = replace(box(Recusal.STAYS), secret=False)
+    assert len(published_choices(ballot_box, papers(ballot_box))) == len(UNITS)
 
 
 def test_with_those_withdrawn_whose_own_it_was_papers_are_whole_again():
-    asked = box(Recusal.STAYS)
-    left = replace(asked, slate=SLATE[1:], roll=ROLL[2:])
-    assert len(laid_open(left, [{OTHER: Choice.YES}] * 3)) == 3
+    ballot_box = box(Recusal.STAYS)
+    left = replace(ballot_box, slate=SLATE[1:], roll=ROLL[2:])
+    assert len(published_choices(left, [{OTHER: Choice.YES}] * 3)) == 3
 
 
 def test_a_line_that_was_tampered_with_is_found():
-    asked = box(Recusal.STAYS)
-    laid = publish(asked, papers(asked))
-    first, second = laid.lines
+    ballot_box = box(Recusal.STAYS)
+    published = publish(ballot_box, papers(ballot_box))
+    first, second = published.lines
     turned = replace(first, choices=(Choice.NO, *first.choices[1:]))
     turned = replace(turned, choices=tuple(sorted(turned.choices)))
-    assert examine(replace(laid, lines=(turned, second))).faults == (OWN,)
+    assert verify_published_count(replace(published, lines=(turned, second))).discrepancies == (OWN,)
     fewer = replace(first, choices=first.choices[:3])
-    assert "line_lengths" in examine(replace(laid, lines=(fewer, second))).faults
-    assert examine(replace(laid, lines=(first,))).faults == ("cut",)
+    assert "line_lengths" in verify_published_count(replace(published, lines=(fewer, second))).discrepancies
+    assert verify_published_count(replace(published, lines=(first,))).discrepancies == ("cut",)

@@ -1,10 +1,10 @@
-"""What last became of a case stands with its own reason."""
+"""A case's latest result is shown with its own reason."""
 
 import pytest
 
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.nomination import requests as of_nomination
-from suyton.domain.nomination.bodies import note_silence
+from suyton.domain.nomination.bodies import record_agency_silence
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -44,7 +44,7 @@ def test_a_unit_reads_why_its_dossier_came_back_whatever_happens_meanwhile(since
 
 
 def test_an_agencys_time_that_runs_out_is_no_reason_of_a_return():
-    over = note_silence(played(CONSULT, RETURN), "c1", rulebook(), act(PROCESS, "Công an tỉnh"))
+    over = record_agency_silence(played(CONSULT, RETURN), "c1", rulebook(), act(SYSTEM_ACTOR, "Công an tỉnh"))
     assert result(over.state) == ("returned", "a copy is missing")
 
 

@@ -26,7 +26,7 @@ WHY = {"I.1": "Hai chỉ tiêu chưa đạt"}
 
 def filled(round_: BlocRound, sheets: OnSheets, at: datetime = NOW) -> ScoredStep:
     """What an act with sheets comes to; the step brings them."""
-    return sheets.step(round_, act_of(sheets, at), rulebook())
+    return sheets.validate_and_apply(round_, act_of(sheets, at), rulebook())
 
 
 def self_scored(round_: BlocRound = WITH_TABLE, points: dict[str, str] = FULL) -> ScoredStep:
@@ -92,10 +92,10 @@ def test_a_unit_fills_its_own_sheet_and_the_total_is_computed():
     step = self_scored(points=FULL | {"P.1": "1.5"})
     line = step.state.line(UNIT)
     assert line.self_score == Decimal("98.5")
-    (kept,) = step.sheets
-    assert line.self_sheet == kept.kept
-    assert (kept.kind, kept.by_unit_id, kept.table_version) == (SheetKind.SELF, UNIT, 1)
-    assert step.entry.facts == {"unit": UNIT, "score": "98.5", "sheet_sha256": kept.sha256}
+    (stored,) = step.sheets
+    assert line.self_sheet == stored.kept
+    assert (stored.kind, stored.by_unit_id, stored.table_version) == (SheetKind.SELF, UNIT, 1)
+    assert step.entry.facts == {"unit": UNIT, "score": "98.5", "sheet_sha256": stored.sha256}
     with pytest.raises(errors.NotAuthorised):
         filled(WITH_TABLE, SubmitSelfSheet(OTHER, UNIT, 1, sheet()))
     with pytest.raises(errors.NotAuthorised):
@@ -112,8 +112,8 @@ def test_a_self_sheet_needs_every_criterion_and_its_evidence():
 
 def test_another_self_sheet_voids_the_check_of_the_old_one():
     assert self_scored(CHECKED).state.line(UNIT) == CHECKED.line(UNIT), "the same sheet changes nothing"
-    anew = self_scored(CHECKED, LOWER).state.line(UNIT)
-    assert (anew.self_score, anew.cross_score, anew.cross_sheet) == (Decimal("98.5"), None, None)
+    rescored = self_scored(CHECKED, LOWER).state.line(UNIT)
+    assert (rescored.self_score, rescored.cross_score, rescored.cross_sheet) == (Decimal("98.5"), None, None)
 
 
 def test_a_checker_says_why_beside_each_criterion_that_changes():
@@ -162,8 +162,8 @@ def test_the_conference_keeps_three_sheets_and_says_why_it_changes_points():
     step = adopted(CHECKED, final)
     line = step.state.line(UNIT)
     assert (line.self_score, line.cross_score, line.final_score) == (Decimal("100.0"), Decimal("98.5"), Decimal("99.0"))
-    kept = {line.self_sheet, line.cross_sheet, line.final_sheet}
-    assert len(kept) == 3
+    stored = {line.self_sheet, line.cross_sheet, line.final_sheet}
+    assert len(stored) == 3
     assert step.state.stage is RoundStage.ADOPTED
     assert step.entry.facts == {
         UNIT: "99.0",

@@ -6,11 +6,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import CaseHeld
 from suyton.domain.nomination.incidents import Hold, HoldCause, HoldConclusion
-from suyton.domain.nomination.nomination import STOPPED_BY_HOLD, Nomination, step
-from suyton.domain.nomination.procedure import CLOSED, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import ACTS_BLOCKED_BY_HOLD, Nomination, apply_nomination_act
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import Station
 from tests.domain.cases import NOW, nomination, someone
@@ -20,15 +20,15 @@ A, S = NominationAct, NominationStage
 
 NEXT = {
     S.NEW: (A.PROPOSE, UNIT),
-    S.IN_BLOC: (A.PLACE_ON_SLATE, PROCESS),
-    S.AWAITING_FRESH_BALLOT: (A.PLACE_ON_FRESH_BALLOT, PROCESS),
-    S.IN_BALLOT: (A.ACCLAIM, PROCESS),
-    S.ACCLAIMED: (A.REPORT, PROCESS),
+    S.IN_BLOC: (A.PLACE_ON_SLATE, SYSTEM_ACTOR),
+    S.AWAITING_FRESH_BALLOT: (A.PLACE_ON_FRESH_BALLOT, SYSTEM_ACTOR),
+    S.IN_BALLOT: (A.ACCLAIM, SYSTEM_ACTOR),
+    S.ACCLAIMED: (A.REPORT, SYSTEM_ACTOR),
     S.AWAITING_UNIT_DECISION: (A.RECORD_UNIT_DECISION, UNIT),
     S.IN_APPRAISAL: (A.PASS_APPRAISAL, OFFICE),
-    S.AWAITING_COUNCIL: (A.PLACE_ON_AGENDA, PROCESS),
-    S.IN_COUNCIL: (A.RECOMMEND, PROCESS),
-    S.AWAITING_DECISION: (A.PLACE_ON_DECISION, PROCESS),
+    S.AWAITING_COUNCIL: (A.PLACE_ON_AGENDA, SYSTEM_ACTOR),
+    S.IN_COUNCIL: (A.RECOMMEND, SYSTEM_ACTOR),
+    S.AWAITING_DECISION: (A.PLACE_ON_DECISION, SYSTEM_ACTOR),
 }
 """What moves a case forward at each stage, and who does it."""
 
@@ -48,17 +48,17 @@ def forward(case: Nomination) -> Nomination:
     """The next act of a case to which nothing happens."""
     if case.stage is S.IN_SIGNING:
         upward = case.route[-1] is Station.FORWARDING
-        act, actor = (A.FORWARD if upward else A.AWARD), PROCESS
+        act, actor = (A.FORWARD if upward else A.AWARD), SYSTEM_ACTOR
     else:
         act, actor = NEXT[case.stage]
-    return step(case, act, Act(f"k{case.revision}", actor, NOW, "a reason")).state
+    return apply_nomination_act(case, act, Act(f"k{case.revision}", actor, NOW, "a reason")).state
 
 
 @given(route=routes())
 def test_a_route_always_ends_with_what_its_last_station_gives(route):
     case = replace(nomination(), route=route)
     for _ in range(20):
-        if case.stage in CLOSED:
+        if case.stage in CLOSED_STAGES:
             break
         case = forward(case)
     expected = S.FORWARDED if route[-1] is Station.FORWARDING else S.AWARDED
@@ -69,8 +69,8 @@ def test_a_route_always_ends_with_what_its_last_station_gives(route):
 def test_a_hold_always_blocks_what_would_award_or_propose_further(route, at, cause):
     case = forward(replace(nomination(), route=route))
     for _ in range(at):
-        case = case if case.stage in CLOSED else forward(case)
-    if case.stage in CLOSED:
+        case = case if case.stage in CLOSED_STAGES else forward(case)
+    if case.stage in CLOSED_STAGES:
         return
     held = replace(case, holds=(Hold("h1", cause, NOW, "a matter"),))
     for _ in range(10):
@@ -88,12 +88,12 @@ def test_a_hold_always_blocks_what_would_award_or_propose_further(route, at, cau
     assert forward(replace(held, holds=(clean,))).stage is not held.stage
 
 
-@pytest.mark.parametrize("act", sorted(STOPPED_BY_HOLD))
+@pytest.mark.parametrize("act", sorted(ACTS_BLOCKED_BY_HOLD))
 def test_every_act_that_a_hold_stops_is_refused_by_name(act):
     stage = next((before for before, (what, _) in NEXT.items() if what is act), S.IN_SIGNING)
-    actor = dict(NEXT.values()).get(act, PROCESS)
+    actor = dict(NEXT.values()).get(act, SYSTEM_ACTOR)
     held = replace(nomination(stage), holds=(Hold("h1", HoldCause.PRESS, NOW, "a matter"),))
     with pytest.raises(CaseHeld) as refusal:
-        step(held, act, Act("k", actor, NOW, "a reason"))
+        apply_nomination_act(held, act, Act("k", actor, NOW, "a reason"))
     is_by_unit = act is NominationAct.RECORD_UNIT_DECISION
     assert refusal.value.facts["cause"] == ("unsaid" if is_by_unit else "press")

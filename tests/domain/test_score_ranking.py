@@ -1,4 +1,4 @@
-"""The places of units, and what parts equal totals where the province says that something does."""
+"""The ranks of units, and the tie-breakers that a province may set for equal totals."""
 
 from collections.abc import Mapping
 from dataclasses import replace
@@ -9,8 +9,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain.round import scores
-from suyton.domain.round.bloc_round import may_stand
-from suyton.domain.round.score_table import KeptSheet, ScoreLine, rank_lines, tiers, top_scorers
+from suyton.domain.round.bloc_round import may_unit_be_candidate
+from suyton.domain.round.score_table import (
+    KeptSheet,
+    ScoreLine,
+    group_units_by_rank,
+    list_top_scoring_units,
+    sort_by_adopted_score,
+)
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import EqualScores
 from tests.domain.cases import FLAG, bloc_round, rulebook
@@ -28,12 +34,12 @@ LOWER = {"I.1": "50", "I.2": "20", "II.1": "19", "T.1": "3"}
 
 def scored(unit_id: str, points: Mapping[str, str]) -> ScoreLine:
     lines = completed(points)
-    kept = KeptSheet("0" * 64, tuple(line.points for line in lines))
-    return ScoreLine(unit_id, unit_id, final_score=total_of(lines), final_sheet=kept)
+    stored = KeptSheet("0" * 64, tuple(line.points for line in lines))
+    return ScoreLine(unit_id, unit_id, final_score=total_of(lines), final_sheet=stored)
 
 
 def placed(rules: Rulebook, *lines: ScoreLine) -> list[ScoreLine]:
-    places = scores.places(lines, TABLE, rules)
+    places = scores.rank_units_with_tie_break(lines, TABLE, rules)
     return [replace(line, place=places.get(line.unit_id, 0)) for line in lines]
 
 
@@ -54,24 +60,24 @@ UNSCORED = ScoreLine("d", "d")
     ids=["shared", "bonus", "group II", "group I", "a group the table lacks", "no group"],
 )
 def test_equal_totals_are_parted_as_the_pack_says(rules, places):
-    assert scores.places((A, B, C, UNSCORED), TABLE, rules) == places
+    assert scores.rank_units_with_tie_break((A, B, C, UNSCORED), TABLE, rules) == places
 
 
-def test_a_bonus_parts_only_as_far_as_it_counts():
+def test_a_bonus_breaks_a_tie_only_as_far_as_it_counts():
     one = scored("a", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "1"})
     more = scored("b", {"I.1": "55", "I.2": "20", "II.1": "15", "T.1": "4", "T.2": "3"})
     assert (one.final_score, more.final_score) == (Decimal("95.0"), Decimal("95.0"))
-    assert scores.places((one, more), TABLE, BONUS) == {"a": 1, "b": 1}
+    assert scores.rank_units_with_tie_break((one, more), TABLE, BONUS) == {"a": 1, "b": 1}
 
 
 def test_the_places_decide_who_leads_and_who_may_stand_for_the_flag():
     shared, parted = placed(SHARED, A, B, C, UNSCORED), placed(BONUS, A, B, C, UNSCORED)
-    assert top_scorers(shared) == {"a", "b"}
-    assert top_scorers(parted) == {"b"}
-    assert tiers(shared) == (("a", "b"), ("c",))
-    assert tiers(parted) == (("b",), ("a",), ("c",))
+    assert list_top_scoring_units(shared) == {"a", "b"}
+    assert list_top_scoring_units(parted) == {"b"}
+    assert group_units_by_rank(shared) == (("a", "b"), ("c",))
+    assert group_units_by_rank(parted) == (("b",), ("a",), ("c",))
     round_ = replace(bloc_round(), scores=tuple(parted))
-    assert [unit for unit in ("a", "b", "d") if may_stand(round_, FLAG, unit, BONUS)] == ["b"]
+    assert [unit for unit in ("a", "b", "d") if may_unit_be_candidate(round_, FLAG, unit, BONUS)] == ["b"]
 
 
 points = st.fixed_dictionaries({one.code: st.decimals(0, one.maximum, places=0).map(str) for one in TABLE.criteria})
@@ -90,13 +96,13 @@ def test_the_ranking_is_a_total_order_that_no_higher_total_ever_loses(given_, ru
             assert other.final_score is not None
             if one.final_score > other.final_score:
                 assert one.place < other.place
-    assert [line.place for line in rank_lines(lines)] == sorted(line.place for line in lines)
-    assert sum(map(len, tiers(lines))) == len(lines)
+    assert [line.place for line in sort_by_adopted_score(lines)] == sorted(line.place for line in lines)
+    assert sum(map(len, group_units_by_rank(lines))) == len(lines)
 
 
 @given(st.lists(points, min_size=2, max_size=8), RULES, st.randoms())
 def test_the_order_in_which_the_bloc_lists_its_units_decides_nothing(given_, rules, random):
     lines = [scored(f"u{n}", one) for n, one in enumerate(given_)]
-    before = scores.places(lines, TABLE, rules)
+    before = scores.rank_units_with_tie_break(lines, TABLE, rules)
     random.shuffle(lines)  # type: ignore[attr-defined]
-    assert scores.places(lines, TABLE, rules) == before
+    assert scores.rank_units_with_tie_break(lines, TABLE, rules) == before

@@ -1,4 +1,4 @@
-"""A score table and the sheets filled by it: what is taken, and what it comes to."""
+"""A score table and its filled sheets: what is accepted, and how totals are computed."""
 
 from dataclasses import replace
 from decimal import Decimal
@@ -14,7 +14,7 @@ from tests.domain.score_tables import FULL, TABLE, completed, sheet, total_of
 
 
 def test_a_table_whose_points_make_the_packs_maximum_is_taken():
-    score_table.check_table(TABLE, 100)
+    score_table.check_score_table(TABLE, 100)
     assert TABLE.total_maximum == 105
 
 
@@ -26,7 +26,7 @@ def changed(place: int, **fields: object) -> ScoreTable:
 
 def test_bonuses_and_deductions_do_not_count_towards_the_maximum():
     with pytest.raises(errors.TableSumWrong) as wrong:
-        score_table.check_table(changed(3, kind=CriterionKind.POINTS), 100)
+        score_table.check_score_table(changed(3, kind=CriterionKind.POINTS), 100)
     assert wrong.value.facts == {"total": "104.0", "maximum": "100"}
 
 
@@ -46,7 +46,7 @@ def test_bonuses_and_deductions_do_not_count_towards_the_maximum():
 def test_a_faulty_criterion_is_named_with_its_field(place, fields, field):
     table = changed(place, **fields)
     with pytest.raises(errors.CriterionFaulty) as faulty:
-        score_table.check_table(table, 100)
+        score_table.check_score_table(table, 100)
     assert faulty.value.facts["field"] == field
     assert faulty.value.facts["criterion"] == str(fields.get("code", table.criteria[place].code))
 
@@ -63,15 +63,15 @@ def test_a_faulty_criterion_is_named_with_its_field(place, fields, field):
 )
 def test_a_table_out_of_bounds_is_refused(fields, field):
     with pytest.raises(errors.TableFaulty) as faulty:
-        score_table.check_table(replace(TABLE, **fields), 100)  # type: ignore[arg-type]
+        score_table.check_score_table(replace(TABLE, **fields), 100)  # type: ignore[arg-type]
     assert faulty.value.facts["field"] == field
 
 
-def test_every_fault_of_a_sheet_is_told_with_its_criterion():
+def test_every_error_of_a_sheet_is_reported_with_its_criterion():
     lines = sheet({"I.1": "60.5", "I.2": "1.25", "X": "1", "T.1": "-1", "T.2": "1"})
     twice = (*lines, SheetLine("T.2", Decimal(1)))
-    told = [(type(fault), fault.facts["criterion"]) for fault in score_table.faults(TABLE, twice)]
-    assert told == [
+    reported = [(type(error), error.facts["criterion"]) for error in score_table.find_sheet_errors(TABLE, twice)]
+    assert reported == [
         (errors.CriterionUnknown, "X"),
         (errors.CriterionUnknown, "T.2"),
         (errors.PointsOutOfRange, "I.1"),
@@ -83,9 +83,9 @@ def test_every_fault_of_a_sheet_is_told_with_its_criterion():
 
 @pytest.mark.parametrize("given_", ["NaN", "Infinity", "-0.1", "1E+40", "0." + "0" * 40 + "1"])
 def test_what_is_no_number_of_points_is_refused_and_never_rounded(given_):
-    (fault,) = score_table.faults(TABLE, sheet(FULL | {"T.1": given_}))
-    assert isinstance(fault, errors.PointsOutOfRange)
-    assert fault.facts["maximum"] == "4"
+    (error,) = score_table.find_sheet_errors(TABLE, sheet(FULL | {"T.1": given_}))
+    assert isinstance(error, errors.PointsOutOfRange)
+    assert error.facts["maximum"] == "4"
 
 
 def test_bonuses_and_deductions_left_out_count_nothing():
@@ -101,11 +101,11 @@ def test_a_total_never_falls_below_nothing():
     assert total_of(completed({"I.1": "1", "I.2": "0", "II.1": "0", "P.1": "5"})) == 0
 
 
-def test_evidence_is_wanted_only_where_the_table_asks_and_points_are_claimed():
+def test_evidence_is_required_only_where_the_table_asks_and_points_are_claimed():
     bare = tuple(replace(line, evidence=()) for line in sheet())
-    (fault,) = score_table.find_missing_evidence(TABLE, bare)
-    assert isinstance(fault, errors.EvidenceMissing)
-    assert fault.facts == {"criterion": "I.1"}
+    (error,) = score_table.find_missing_evidence(TABLE, bare)
+    assert isinstance(error, errors.EvidenceMissing)
+    assert error.facts == {"criterion": "I.1"}
     nothing = tuple(replace(line, evidence=()) for line in sheet(FULL | {"I.1": "0"}))
     assert not list(score_table.find_missing_evidence(TABLE, nothing))
 
@@ -114,10 +114,10 @@ def test_each_change_has_its_reason_beside_its_criterion():
     before = [line.points for line in completed()]
     lower = FULL | {"I.2": "19", "P.1": "1"}
     with pytest.raises(errors.CriterionUnexplained) as bare:
-        score_table.changes(TABLE, before, completed(lower, {"I.2": "x"}), "Sở Y tế")
+        score_table.describe_point_changes(TABLE, before, completed(lower, {"I.2": "x"}), "Sở Y tế")
     assert bare.value.facts == {"unit": "Sở Y tế", "criterion": "P.1", "before": "0.0", "after": "1.0"}
-    told = score_table.changes(TABLE, before, completed(lower, {"I.2": "a", "P.1": "b"}), "Sở Y tế")
-    assert told == {"I.2": "20.5 → 19.0: a", "P.1": "0.0 → 1.0: b"}
+    described = score_table.describe_point_changes(TABLE, before, completed(lower, {"I.2": "a", "P.1": "b"}), "Sở Y tế")
+    assert described == {"I.2": "20.5 → 19.0: a", "P.1": "0.0 → 1.0: b"}
 
 
 def test_a_sheet_is_named_by_everything_it_says():
@@ -170,7 +170,7 @@ def test_the_total_is_the_sum_by_kind(drawn):
         cents[kind_of[line.code]] += int(line.points * 10)
     bonus = min(cents[CriterionKind.BONUS], int(table.bonus_maximum * 10))
     expected = max(0, cents[CriterionKind.POINTS] + bonus - cents[CriterionKind.DEDUCTION])
-    found = total_of(score_table.complete_sheet(table, lines), table)
+    found = total_of(score_table.validate_and_fill_sheet(table, lines), table)
     assert found * 10 == expected
     assert found <= table.total_maximum
 
@@ -180,4 +180,4 @@ def test_the_order_in_which_lines_are_sent_changes_nothing(drawn, random):
     table, lines = drawn
     shuffled = list(lines)
     random.shuffle(shuffled)  # type: ignore[attr-defined]
-    assert score_table.complete_sheet(table, shuffled) == score_table.complete_sheet(table, lines)
+    assert score_table.validate_and_fill_sheet(table, shuffled) == score_table.validate_and_fill_sheet(table, lines)

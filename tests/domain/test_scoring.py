@@ -1,4 +1,4 @@
-"""The three scores of a unit: each kept, each difference explained."""
+"""A unit's three scores are all stored, and each difference is explained."""
 
 from decimal import Decimal
 from itertools import pairwise
@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from suyton.domain.authority import Role
 from suyton.domain.errors import DifferenceUnexplained, ScoreOutOfRange
 from suyton.domain.round import scores
-from suyton.domain.round.score_table import ScoreLine, SheetKind, rank_lines, top_scorers
+from suyton.domain.round.score_table import ScoreLine, SheetKind, list_top_scoring_units, sort_by_adopted_score
 from tests.domain import cases
 from tests.domain.cases import line
 
@@ -18,7 +18,7 @@ SCALE = scores.TotalScale(100)
 
 
 def reckon(kind: SheetKind, unit: ScoreLine, score: str, reason: str = "") -> Decimal:
-    return SCALE.reckon(kind, unit, "b", scores.fill_total("a", Decimal(score), reason)).total
+    return SCALE.validate_and_score(kind, unit, "b", scores.build_total_only_sheet("a", Decimal(score), reason)).total
 
 
 @pytest.mark.parametrize("given_", ["-0.1", "100.01", "NaN", "Infinity", "-Infinity"])
@@ -43,12 +43,12 @@ def test_a_score_that_agrees_needs_no_reason_and_one_that_differs_does(kind, sam
 
 def test_another_self_score_voids_the_check_of_the_old_one():
     scored = cases.bloc_round(scores=(line("a", self_score="95"), line("b")))
-    late = scores.fill_total("a", Decimal(94), "late report")
-    checked = scores.cross_check(scored, SCALE, late, "b", Role.UNIT_OFFICER).state
+    late = scores.build_total_only_sheet("a", Decimal(94), "late report")
+    checked = scores.apply_cross_check(scored, SCALE, late, "b", Role.UNIT_OFFICER).state
     assert (checked.line("a").latest, checked.line("a").cross_reason) == (94, "late report")
-    assert scores.score_self(checked, SCALE, scores.fill_total("a", Decimal("95.0"))).state == checked
-    anew = scores.score_self(checked, SCALE, scores.fill_total("a", Decimal(99))).state.line("a")
-    assert (anew.self_score, anew.cross_score, anew.cross_checked_by) == (Decimal(99), None, "")
+    assert scores.apply_self_score(checked, SCALE, scores.build_total_only_sheet("a", Decimal("95.0"))).state == checked
+    rescored = scores.apply_self_score(checked, SCALE, scores.build_total_only_sheet("a", Decimal(99))).state.line("a")
+    assert (rescored.self_score, rescored.cross_score, rescored.cross_checked_by) == (Decimal(99), None, "")
 
 
 def test_a_unit_that_never_scored_itself_gets_a_score_only_with_a_reason():
@@ -58,8 +58,8 @@ def test_a_unit_that_never_scored_itself_gets_a_score_only_with_a_reason():
 
 def test_units_that_share_the_highest_score_are_all_top_scorers():
     table = [line("a", final="90"), line("b", final="97.50"), line("c", final="97.5"), line("d")]
-    assert top_scorers(table) == {"b", "c"}
-    assert top_scorers([line("a"), line("b")]) == frozenset()
+    assert list_top_scoring_units(table) == {"b", "c"}
+    assert list_top_scoring_units([line("a"), line("b")]) == frozenset()
 
 
 tables = st.lists(st.decimals(0, 100, places=1), min_size=1, max_size=12).map(
@@ -69,7 +69,7 @@ tables = st.lists(st.decimals(0, 100, places=1), min_size=1, max_size=12).map(
 
 @given(tables)
 def test_the_ranking_falls_and_keeps_the_order_of_equals(table):
-    order = rank_lines(table)
+    order = sort_by_adopted_score(table)
     assert sorted(order, key=table.index) == table
     for higher, lower in pairwise(order):
         assert higher.final_score is not None
@@ -81,7 +81,7 @@ def test_the_ranking_falls_and_keeps_the_order_of_equals(table):
 
 @given(tables)
 def test_a_unit_is_a_top_scorer_when_nobody_is_above_it(table):
-    top = top_scorers(table)
+    top = list_top_scoring_units(table)
     for row in table:
         beaten = any((other.final_score or 0) > (row.final_score or 0) for other in table)
         assert (row.unit_id in top) is not beaten

@@ -1,4 +1,4 @@
-"""A second ballot among those tied, as often as the pack allows, and only then a word or nobody."""
+"""Ties go to a second ballot as often as the pack allows, then to the chair's decision or to nobody."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import Tally
 from suyton.domain.ballot.ties import SecondBallot
@@ -44,7 +44,7 @@ def again(second: SecondBallot, votes: Sequence[int]) -> Tally:
 
 
 def call(tally: Tally, rule: BallotRule, before: SecondBallot | None = None, gone: Sequence[str] = ()) -> SecondBallot:
-    return ties.next_second_ballot(tally, SLATE, {MERIT: rule}, before, gone)
+    return ties.build_next_second_ballot(tally, SLATE, {MERIT: rule}, before, gone)
 
 
 def test_where_the_pack_allows_it_the_count_asks_for_a_second_ballot_first():
@@ -118,7 +118,7 @@ def test_an_award_without_second_ballots_stays_with_whoever_chairs_meanwhile():
     rules = {FLAG: replace(rule_of(0), quota=1), MERIT: replace(rule_of(1), quota=1)}
     box = ballot(slate, electorate=ELECTORATE, rules=rules)
     tied = tally_of(box, ELECTORATE, (6, 6, 7, 7))
-    second = ties.next_second_ballot(tied, slate, rules, None)
+    second = ties.build_next_second_ballot(tied, slate, rules, None)
     assert [one.nomination_id for one in second.slate] == [B, C]
     assert results(again(second, (6, 2))) == ["tie_open", "tie_open", "carried", "below_threshold"]
 
@@ -131,7 +131,7 @@ BOOK = rulebook(award_rule(MERIT, bloc=rule_of(1)))
 def tied_round() -> BlocRound:
     opened = replace(bloc_round(RoundStage.BALLOTING), slate=SLATE, ballot_id="r.b1", ballots_held=1)
     tally = first(BOOK.award(MERIT).bloc_ballot)
-    return year.enter_count(opened, tally, act(PROCESS)).state
+    return year.record_ballot_tally(opened, tally, act(SYSTEM_ACTOR)).state
 
 
 def hold(round_: BlocRound) -> BlocRound:
@@ -140,12 +140,12 @@ def hold(round_: BlocRound) -> BlocRound:
 
 def test_the_leader_is_awaited_for_the_second_ballot_and_then_holds_it():
     tied = tied_round()
-    assert [task.act for task in year.awaited_tasks(tied)] == ["hold_second_ballot"]
+    assert [task.act for task in year.list_open_tasks(tied)] == ["hold_second_ballot"]
     held = hold(tied)
     assert (held.stage, held.ballots_held) == (RoundStage.BALLOTING, 2)
     assert held.ballot_id.endswith(".b2")
     assert held.slate == SLATE
-    assert year.awaited_tasks(held) == ()
+    assert year.list_open_tasks(held) == ()
 
 
 def test_nobody_but_the_leader_holds_it_and_not_into_the_past():
@@ -162,9 +162,9 @@ def test_the_leader_chooses_only_once_the_second_ballot_was_held():
     assert due.value.facts == {"names": "Unit b, Unit c"}
     held = hold(tied_round())
     counted = second_count(held.second, held.ballot_id, (6, 6))
-    still = year.enter_count(held, counted, act(PROCESS)).state
+    still = year.record_ballot_tally(held, counted, act(SYSTEM_ACTOR)).state
     assert still.stage is RoundStage.TIED
-    assert [task.act for task in year.awaited_tasks(still)] == ["break_tie"]
+    assert [task.act for task in year.list_open_tasks(still)] == ["break_tie"]
     with pytest.raises(errors.TieBreakWrong):
         done(still, BreakTie(LEADER, (B, C), "better"), BOOK)
     broken = done(still, BreakTie(LEADER, (B,), "better"), BOOK).state
@@ -181,7 +181,7 @@ def test_with_room_for_all_who_are_left_the_leader_says_so_without_a_second_ball
 def voted(round_: BlocRound, cast: int, votes: Sequence[int]) -> Step[BlocRound]:
     """The round once the second ballot under way is counted."""
     tally = second_count(round_.second, round_.ballot_id, votes, cast)
-    return year.enter_count(round_, tally, act(PROCESS, "too few"))
+    return year.record_ballot_tally(round_, tally, act(SYSTEM_ACTOR, "too few"))
 
 
 def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
@@ -190,10 +190,10 @@ def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
         after = voted(hold(tied), 4, (4, 0))
         assert (after.entry.tag, after.entry.facts["cast"]) == ("bloc:ballot:quorum_missed", "4")
         assert (after.state.stage, after.state.tally) == (RoundStage.TIED, tied_round().tally)
-        assert [task.act for task in year.awaited_tasks(after.state)] == ["hold_second_ballot"]
-        told = dict(outcomes.when_counted(after.state, first(rule_of(1))))
-        assert [*told] == [B, C]
-        assert {(one.act, one.outcome, one.reason) for one in told.values()} == {
+        assert [task.act for task in year.list_open_tasks(after.state)] == ["hold_second_ballot"]
+        signals = dict(outcomes.list_acts_on_count(after.state, first(rule_of(1))))
+        assert [*signals] == [B, C]
+        assert {(one.act, one.outcome, one.reason) for one in signals.values()} == {
             ("note_tie", "ballot_without_quorum", "too few")
         }
         tied = after.state
@@ -204,10 +204,10 @@ def test_a_second_ballot_without_its_quorum_is_held_again_and_decides_nothing():
 
 
 def test_a_second_ballot_that_cannot_be_opened_is_held_again_too():
-    void = year.void_ballot(hold(tied_round()), act(PROCESS, incidents.UNCOUNTED))
+    void = year.void_undecryptable_ballot(hold(tied_round()), act(SYSTEM_ACTOR, incidents.UNCOUNTED))
     assert (void.state.stage, void.entry.tag) == (RoundStage.TIED, "bloc:ballot:uncounted")
-    (told, _) = outcomes.when_counted(void.state, first(rule_of(1)))
-    assert told[1].outcome == "ballot_uncounted"
+    (signal, _) = outcomes.list_acts_on_count(void.state, first(rule_of(1)))
+    assert signal[1].outcome == "ballot_uncounted"
     before, after = hold(tied_round()).second, hold(void.state).second
     assert before
     assert after == replace(before, number=2, void_before=1)
@@ -222,5 +222,5 @@ def test_only_after_one_that_came_to_nothing_may_the_bloc_report_without_another
     assert reported.stage is RoundStage.REPORTED
     assert reported.tally
     assert results(reported.tally) == ["carried", "tie_lost", "tie_lost", "below_threshold"]
-    told = dict(outcomes.when_counted(reported, reported.tally))
-    assert [told[name].act for name in (A, B, C)] == ["acclaim", "not_acclaim", "not_acclaim"]
+    signals = dict(outcomes.list_acts_on_count(reported, reported.tally))
+    assert [signals[name].act for name in (A, B, C)] == ["acclaim", "not_acclaim", "not_acclaim"]

@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import PROCESS, Actor
-from suyton.domain.ballot.ballot import Choice, count
+from suyton.domain.authority import SYSTEM_ACTOR, Actor
+from suyton.domain.ballot.ballot import Choice, tally_ballot
 from suyton.domain.sitting import outcomes
 from suyton.domain.sitting import requests as of_sitting
 from suyton.domain.sitting import sitting as council
@@ -26,7 +26,7 @@ def tied_sitting() -> Sitting:
     voting = replace(VOTING, agenda=SLATE, seats=(replace(first_seat, post="chair"), *others))
     whole = {one.nomination_id: Choice.YES for one in SLATE}
     voting = done(voting, of_sitting.GiveOpinion(ABSENT, whole), COUNCIL_BOOK).state
-    return council.conclude_sitting(voting, first(rule_of(1)), act(PROCESS)).state
+    return council.conclude_sitting(voting, first(rule_of(1)), act(SYSTEM_ACTOR)).state
 
 
 def hold_at(meeting: Sitting, actor: Actor = CHAIR) -> Sitting:
@@ -35,7 +35,7 @@ def hold_at(meeting: Sitting, actor: Actor = CHAIR) -> Sitting:
 
 def test_only_whoever_chairs_has_those_tied_voted_on_again():
     tied = tied_sitting()
-    assert [(task.act, task.account_id) for task in council.awaited_tasks(tied)] == [
+    assert [(task.act, task.account_id) for task in council.list_open_tasks(tied)] == [
         ("hold_second_ballot", "uy-vien-01")
     ]
     with pytest.raises(errors.NotInTheChair):
@@ -49,7 +49,7 @@ def test_only_whoever_chairs_has_those_tied_voted_on_again():
 def test_the_absent_are_asked_again_on_those_tied_alone():
     held = hold_at(tied_sitting())
     assert (len(held.first_opinions), held.opinions) == (1, ())
-    assert "uy-vien-13" in [task.account_id for task in council.awaited_tasks(held)]
+    assert "uy-vien-13" in [task.account_id for task in council.list_open_tasks(held)]
     with pytest.raises(errors.PaperForeign):
         done(held, of_sitting.GiveOpinion(ABSENT, {A: Choice.YES}), COUNCIL_BOOK)
     answer = {B: Choice.YES, C: Choice.NO}
@@ -66,7 +66,7 @@ def test_no_item_is_set_aside_once_those_tied_are_voted_on_again():
 def test_the_second_ballot_concludes_the_sitting_with_the_rest_as_counted_before():
     held = hold_at(tied_sitting())
     tally = second_count(held.second, held.ballot_id, (8, 6))
-    over = council.conclude_sitting(held, tally, act(PROCESS)).state
+    over = council.conclude_sitting(held, tally, act(SYSTEM_ACTOR)).state
     assert over.stage is SittingStage.CONCLUDED
     assert over.tally
     assert results(over.tally) == ["carried", "carried", "over_quota", "below_threshold"]
@@ -77,15 +77,15 @@ def test_a_second_ballot_that_comes_to_nothing_is_held_again(is_opened):
     held = done(hold_at(tied_sitting()), of_sitting.GiveOpinion(ABSENT, {B: Choice.YES, C: Choice.NO}))
     assert held.state.second
     box = ballot(held.state.second.slate, electorate=ELECTORATE)
-    missed = count(replace(box, id=held.state.ballot_id), ())
+    missed = tally_ballot(replace(box, id=held.state.ballot_id), ())
     if is_opened:
-        void = council.record_missed_vote_quorum(held.state, missed, act(PROCESS, "too few")).state
+        void = council.record_missed_vote_quorum(held.state, missed, act(SYSTEM_ACTOR, "too few")).state
     else:
-        void = council.void_vote(held.state, act(PROCESS, "shut")).state
+        void = council.void_vote(held.state, act(SYSTEM_ACTOR, "shut")).state
     assert (void.stage, void.tally, void.opinions) == (SittingStage.TIED, tied_sitting().tally, ())
-    assert [task.act for task in council.awaited_tasks(void)] == ["hold_second_ballot"]
-    told = outcomes.when_counted(void, first(rule_of(1)))
-    assert [(name, one.act) for name, one in told] == [(B, "note_tie"), (C, "note_tie")]
+    assert [task.act for task in council.list_open_tasks(void)] == ["hold_second_ballot"]
+    signals = outcomes.list_acts_on_count(void, first(rule_of(1)))
+    assert [(name, one.act) for name, one in signals] == [(B, "note_tie"), (C, "note_tie")]
     once_more = hold_at(void)
     assert once_more.ballot_id == f"{void.id}.again2"
     assert len(once_more.first_opinions) == 1

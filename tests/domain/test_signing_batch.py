@@ -1,4 +1,4 @@
-"""A batch goes through its list, and what goes wrong with one decision is that one's alone."""
+"""A batch works through its list, and one decision's failure affects no other."""
 
 from datetime import UTC, datetime, timedelta
 
@@ -10,31 +10,31 @@ from suyton.domain.errors import NotTheSigner, WrongSecret
 
 AT = datetime(2024, 1, 5, 3, tzinfo=UTC)
 LATER = AT + timedelta(seconds=5)
-BATCH = signing_batch.begin_batch("b-1", "chu-tich", BatchAct.SIGN, ("d-1", "d-2", "d-1", "d-3"), AT)
+BATCH = signing_batch.create_signing_batch("b-1", "chu-tich", BatchAct.SIGN, ("d-1", "d-2", "d-1", "d-3"), AT)
 
 
 def test_the_list_is_done_in_its_order_and_each_decision_once():
     batch, order = BATCH, []
-    while (one := signing_batch.next_item(batch)) is not None:
+    while (one := signing_batch.find_next_decision_id(batch)) is not None:
         order.append(one)
-        batch = signing_batch.mark_done(batch, one, LATER)
+        batch = signing_batch.mark_decision_done(batch, one, LATER)
     assert order == ["d-1", "d-2", "d-3"]
-    assert signing_batch.end_batch(batch, LATER).standing(LATER) is BatchStanding.FINISHED
+    assert signing_batch.end_batch(batch, LATER).get_status_at(LATER) is BatchStanding.FINISHED
 
 
 def test_a_refused_decision_keeps_its_own_error_and_the_next_is_tried():
-    batch = signing_batch.mark_failed(BATCH, "d-1", NotTheSigner(signer="A"), LATER)
+    batch = signing_batch.mark_decision_failed(BATCH, "d-1", NotTheSigner(signer="A"), LATER)
     assert batch.items[0] == BatchItem("d-1", ItemStanding.FAILED, "not_the_signer", {"signer": "A"})
-    assert signing_batch.next_item(batch) == "d-2"
-    assert batch.standing(LATER) is BatchStanding.RUNNING
+    assert signing_batch.find_next_decision_id(batch) == "d-2"
+    assert batch.get_status_at(LATER) is BatchStanding.RUNNING
 
 
 @pytest.mark.parametrize("kind", signing_batch.BATCH_FATAL_ERRORS)
 def test_what_every_decision_would_meet_ends_the_batch_before_a_second_try(kind):
-    batch = signing_batch.mark_failed(BATCH, "d-1", kind(), LATER)
-    assert signing_batch.next_item(batch) is None
-    assert batch.standing(LATER) is BatchStanding.STOPPED
-    assert (batch.failed, batch.left) == (("d-1",), ("d-2", "d-3"))
+    batch = signing_batch.mark_decision_failed(BATCH, "d-1", kind(), LATER)
+    assert signing_batch.find_next_decision_id(batch) is None
+    assert batch.get_status_at(LATER) is BatchStanding.STOPPED
+    assert (batch.failed_decision_ids, batch.pending_decision_ids) == (("d-1",), ("d-2", "d-3"))
 
 
 def test_a_wrong_secret_is_among_what_ends_a_batch():
@@ -43,11 +43,11 @@ def test_a_wrong_secret_is_among_what_ends_a_batch():
 
 def test_a_stop_lets_the_decision_in_hand_end_and_begins_no_other():
     batch = signing_batch.request_batch_stop(BATCH)
-    assert batch.standing(LATER) is BatchStanding.STOPPING
-    batch = signing_batch.mark_done(batch, "d-1", LATER)
-    assert signing_batch.next_item(batch) is None
+    assert batch.get_status_at(LATER) is BatchStanding.STOPPING
+    batch = signing_batch.mark_decision_done(batch, "d-1", LATER)
+    assert signing_batch.find_next_decision_id(batch) is None
     batch = signing_batch.end_batch(batch, LATER)
-    assert (batch.standing(LATER), batch.left) == (BatchStanding.STOPPED, ("d-2", "d-3"))
+    assert (batch.get_status_at(LATER), batch.pending_decision_ids) == (BatchStanding.STOPPED, ("d-2", "d-3"))
 
 
 def test_a_stop_after_the_end_changes_nothing():
@@ -58,25 +58,25 @@ def test_a_stop_after_the_end_changes_nothing():
 
 def test_a_batch_whose_process_died_shows_as_interrupted():
     silent = AT + BATCH_HEARTBEAT_TIMEOUT + timedelta(microseconds=1)
-    assert BATCH.standing(AT + BATCH_HEARTBEAT_TIMEOUT) is BatchStanding.RUNNING
-    assert BATCH.standing(silent) is BatchStanding.INTERRUPTED
-    assert signing_batch.mark_done(BATCH, "d-1", LATER).standing(silent) is BatchStanding.RUNNING
-    assert signing_batch.request_batch_stop(BATCH).standing(silent) is BatchStanding.INTERRUPTED
+    assert BATCH.get_status_at(AT + BATCH_HEARTBEAT_TIMEOUT) is BatchStanding.RUNNING
+    assert BATCH.get_status_at(silent) is BatchStanding.INTERRUPTED
+    assert signing_batch.mark_decision_done(BATCH, "d-1", LATER).get_status_at(silent) is BatchStanding.RUNNING
+    assert signing_batch.request_batch_stop(BATCH).get_status_at(silent) is BatchStanding.INTERRUPTED
 
 
 def test_an_ended_batch_is_never_interrupted():
     batch = signing_batch.end_batch(BATCH, LATER)
-    assert batch.standing(LATER + 10 * BATCH_HEARTBEAT_TIMEOUT) is BatchStanding.STOPPED
+    assert batch.get_status_at(LATER + 10 * BATCH_HEARTBEAT_TIMEOUT) is BatchStanding.STOPPED
 
 
-def test_only_the_same_confirmation_asks_the_same():
-    wanted = ("d-1", "d-2", "d-3")
-    again = signing_batch.begin_batch("b-1", "chu-tich", BatchAct.SIGN, wanted, LATER)
-    assert again.is_same_request_as(signing_batch.mark_done(BATCH, "d-1", LATER))
+def test_only_the_same_confirmation_is_the_same_request():
+    ids = ("d-1", "d-2", "d-3")
+    again = signing_batch.create_signing_batch("b-1", "chu-tich", BatchAct.SIGN, ids, LATER)
+    assert again.is_same_request_as(signing_batch.mark_decision_done(BATCH, "d-1", LATER))
     others = (
-        signing_batch.begin_batch("b-1", "pho-chu-tich", BatchAct.SIGN, wanted, AT),
-        signing_batch.begin_batch("b-1", "chu-tich", BatchAct.ISSUE, wanted, AT),
-        signing_batch.begin_batch("b-1", "chu-tich", BatchAct.SIGN, wanted, AT, publish=True),
-        signing_batch.begin_batch("b-1", "chu-tich", BatchAct.SIGN, wanted[:2], AT),
+        signing_batch.create_signing_batch("b-1", "pho-chu-tich", BatchAct.SIGN, ids, AT),
+        signing_batch.create_signing_batch("b-1", "chu-tich", BatchAct.ISSUE, ids, AT),
+        signing_batch.create_signing_batch("b-1", "chu-tich", BatchAct.SIGN, ids, AT, publish=True),
+        signing_batch.create_signing_batch("b-1", "chu-tich", BatchAct.SIGN, ids[:2], AT),
     )
     assert not any(one.is_same_request_as(BATCH) for one in others)

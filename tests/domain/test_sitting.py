@@ -5,8 +5,8 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import PROCESS, Role
-from suyton.domain.ballot.ballot import Choice, Tally, count
+from suyton.domain.authority import SYSTEM_ACTOR, Role
+from suyton.domain.ballot.ballot import Choice, Tally, tally_ballot
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
@@ -43,10 +43,10 @@ RULES = rulebook(
 def test_a_sitting_is_opened_on_its_day_and_not_before():
     request, meets_at = of_sitting.RecordPresence(SECRETARY, (), NOW), CONVENED.meets_at
     with pytest.raises(errors.SittingNotYet):
-        request.check_new(CONVENED, meets_at - DAY)
-    request.check_new(CONVENED, meets_at - 3 * HOUR)
+        request.check_before_accepting(CONVENED, meets_at - DAY)
+    request.check_before_accepting(CONVENED, meets_at - 3 * HOUR)
     after_midnight = replace(CONVENED, meets_at=meets_at.replace(hour=17))
-    request.check_new(after_midnight, after_midnight.meets_at - HOUR / 2)
+    request.check_before_accepting(after_midnight, after_midnight.meets_at - HOUR / 2)
 
 
 def presence(case: Sitting, present: tuple[str, ...]) -> Step[Sitting]:
@@ -71,9 +71,9 @@ def test_with_the_quorum_the_vote_opens_for_those_present():
 
 
 def test_the_strictest_award_on_the_agenda_sets_the_quorum():
-    assert council.quorum_needed(CONVENED, RULES) == 12
+    assert council.compute_attendance_quorum(CONVENED, RULES) == 12
     merit_only = replace(CONVENED, agenda=CONVENED.agenda[1:])
-    assert council.quorum_needed(merit_only, RULES) == 10
+    assert council.compute_attendance_quorum(merit_only, RULES) == 10
 
 
 def test_one_member_short_of_the_quorum_puts_the_sitting_off():
@@ -108,7 +108,7 @@ def test_someone_without_a_seat_cannot_be_present():
     assert refusal.value.facts == {"names": "a-guest"}
 
 
-def test_a_stranger_is_refused_before_the_list_of_members_is_looked_at():
+def test_an_outsider_is_refused_before_the_list_of_members_is_looked_at():
     request = of_sitting.RecordPresence(member(1), ("a-guest",), NOW + DAY, NOW + DAY)
     with pytest.raises(errors.NotAuthorised):
         done(CONVENED, request, RULES)
@@ -117,7 +117,7 @@ def test_a_stranger_is_refused_before_the_list_of_members_is_looked_at():
 def test_a_sitting_whose_items_were_all_withdrawn_can_only_be_called_off():
     empty = CONVENED
     for item in CONVENED.agenda:
-        empty = council.take_off_agenda(empty, item.nomination_id, act(PROCESS, "withdrawn")).state
+        empty = council.take_off_agenda(empty, item.nomination_id, act(SYSTEM_ACTOR, "withdrawn")).state
     with pytest.raises(errors.NoCandidates):
         presence(empty, members(15))
     assert done(empty, of_sitting.Cancel(SECRETARY, "nothing left")).state.is_closed
@@ -130,7 +130,7 @@ def opine(case: Sitting, number: int, choices: dict[str, Choice]) -> Sitting:
 def test_an_absent_member_answers_in_writing_once():
     after = opine(VOTING, 13, EVERY_YES)
     assert [opinion.account_id for opinion in after.opinions] == ["uy-vien-13"]
-    assert [task.account_id for task in council.awaited_tasks(after)] == ["uy-vien-14", "uy-vien-15"]
+    assert [task.account_id for task in council.list_open_tasks(after)] == ["uy-vien-14", "uy-vien-15"]
     with pytest.raises(errors.AlreadyVoted):
         opine(after, 13, EVERY_YES)
 
@@ -173,7 +173,7 @@ def test_the_vote_is_kept_open_longer_but_never_shortened():
 
 def test_the_count_enters_papers_and_opinions_on_the_whole_membership():
     voted = opine(VOTING, 13, EVERY_YES)
-    step = council.conclude_sitting(voted, Tally("s-1.b1", 15, 13, 12, True, ()), act(PROCESS))
+    step = council.conclude_sitting(voted, Tally("s-1.b1", 15, 13, 12, True, ()), act(SYSTEM_ACTOR))
     assert step.state.stage is SittingStage.CONCLUDED
     first, second = VOTING.agenda
     assert step.entry.facts == {
@@ -200,10 +200,10 @@ def test_a_sitting_in_its_vote_cannot_be_called_off_or_moved():
 
 
 def test_the_secretary_is_awaited_at_the_sitting():
-    (task,) = council.awaited_tasks(CONVENED)
+    (task,) = council.list_open_tasks(CONVENED)
     assert (task.role, task.scope_id) == (Role.COUNCIL_SECRETARY, COUNCIL)
     assert task.until == CONVENED.meets_at
-    assert council.awaited_tasks(sitting(SittingStage.CONCLUDED)) == ()
+    assert council.list_open_tasks(sitting(SittingStage.CONCLUDED)) == ()
 
 
 def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
@@ -211,12 +211,12 @@ def test_where_too_few_vote_there_is_no_result_and_the_council_votes_again():
     there = replace(VOTING, present=members(13))
     voted = opine(opine(there, 14, EVERY_YES), 15, EVERY_YES)
     papers = tuple(opinion.choices for opinion in voted.opinions)
-    tally = count(sitting_ballot.build_council_ballot(voted, RULES), papers)
+    tally = tally_ballot(sitting_ballot.build_council_ballot(voted, RULES), papers)
     assert (tally.cast, tally.quorum_needed, tally.quorum_met) == (2, 12, False)
-    missed = council.record_missed_vote_quorum(voted, tally, act(PROCESS, "too few")).state
+    missed = council.record_missed_vote_quorum(voted, tally, act(SYSTEM_ACTOR, "too few")).state
     assert (missed.stage, missed.tally) == (SittingStage.CONVENED, tally)
-    anew = presence(missed, members(13)).state
-    assert (anew.ballot_id, anew.opinions, anew.tally) == ("s-1.b2", (), None)
+    reopened = presence(missed, members(13)).state
+    assert (reopened.ballot_id, reopened.opinions, reopened.tally) == ("s-1.b2", (), None)
 
 
 def waiting(name: str) -> Nomination:

@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from suyton.domain import errors
-from suyton.domain.authority import PROCESS
+from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import AwardBallotRule, LineResult, Tally, TallyLine
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.rules.terms import VoteBy, VotingForms
 from suyton.domain.sitting import items as sitting_items
-from suyton.domain.sitting.items import merge_item_counts
+from suyton.domain.sitting.items import merge_item_tallies
 from suyton.domain.sitting.requests import CloseItem, OpenItem, RecordPresence, SetAsideItem
 from suyton.domain.sitting.state import Aside, Sitting, SittingStage
 from suyton.wording import Wording
@@ -30,7 +30,7 @@ def opened(case: Sitting, nomination: str) -> Sitting:
 
 
 def ended(case: Sitting) -> Sitting:
-    return sitting_items.close_item_vote(case, case.ballot_id, act(PROCESS)).state
+    return sitting_items.close_item_vote(case, case.ballot_id, act(SYSTEM_ACTOR)).state
 
 
 @pytest.mark.parametrize("stage", [SittingStage.CONVENED, SittingStage.VOTING])
@@ -61,17 +61,17 @@ def test_what_is_being_counted_can_no_longer_be_set_aside():
 
 def test_a_sitting_whose_items_were_all_set_aside_before_its_vote_concludes_without_one():
     case = replace(VOTING, stage=SittingStage.CONVENED)
-    assert not sitting_items.is_emptied(case)
+    assert not sitting_items.is_whole_agenda_set_aside(case)
     empty = aside(aside(case, FIRST), SECOND)
-    assert sitting_items.is_emptied(empty)
+    assert sitting_items.is_whole_agenda_set_aside(empty)
     with pytest.raises(errors.NoCandidates):
         done(empty, RecordPresence(SECRETARY, VOTING.present, NOW + DAY, NOW + DAY))
-    step = sitting_items.conclude_empty_sitting(empty, act(PROCESS))
+    step = sitting_items.conclude_empty_sitting(empty, act(SYSTEM_ACTOR))
     assert (step.state.stage, step.entry.facts) == (SittingStage.CONCLUDED, {"set_aside": "2"})
 
 
 def test_a_list_all_of_which_was_withdrawn_is_not_taken_for_one_put_off():
-    assert not sitting_items.is_emptied(replace(VOTING, agenda=()))
+    assert not sitting_items.is_whole_agenda_set_aside(replace(VOTING, agenda=()))
 
 
 def test_each_item_has_a_ballot_of_its_own_and_one_is_open_at_a_time():
@@ -80,12 +80,12 @@ def test_each_item_has_a_ballot_of_its_own_and_one_is_open_at_a_time():
     with pytest.raises(errors.ItemOpen):
         opened(case, SECOND)
     case = ended(case)
-    assert sitting_items.open_vote(case) is None
+    assert sitting_items.find_open_item_vote(case) is None
     with pytest.raises(errors.ItemCounted):
         opened(case, FIRST)
     case = opened(case, SECOND)
     assert case.ballot_id == "s-1.i2"
-    assert sitting_items.waiting_items(case) == ()
+    assert sitting_items.list_unopened_items(case) == ()
 
 
 def test_an_item_put_off_in_its_vote_gives_its_ballots_number_to_no_other():
@@ -108,15 +108,15 @@ def test_only_a_sitting_that_votes_by_item_opens_one_and_only_in_time():
 def test_ending_a_vote_that_has_ended_says_so():
     case = opened(BY_ITEM, FIRST)
     ended = replace(case, item_votes=(replace(case.item_votes[0], is_closed=True),))
-    for ballot_id, said in (("s-1.i1", "has already ended"), ("s-1.i9", "is not open")):
+    for ballot_id, message in (("s-1.i1", "has already ended"), ("s-1.i9", "is not open")):
         with pytest.raises(errors.ItemUnknown) as refusal:
             done(ended, CloseItem(SECRETARY, ballot_id))
-        assert said in Wording.load().say("en", "error.item_unknown", **refusal.value.facts)
+        assert message in Wording.load().say("en", "error.item_unknown", **refusal.value.facts)
 
 
 def test_items_that_were_not_reached_are_put_off_together():
     case = ended(opened(BY_ITEM, FIRST))
-    step = sitting_items.not_reached(case, act(PROCESS, "out of time"))
+    step = sitting_items.postpone_unreached_items(case, act(SYSTEM_ACTOR, "out of time"))
     assert [one.item.nomination_id for one in step.state.set_aside] == [SECOND]
     assert [item.nomination_id for item in step.state.agenda] == [FIRST]
 
@@ -130,12 +130,12 @@ def test_by_item_no_box_is_opened_with_the_sitting():
 
 def test_a_pack_may_fix_how_a_council_votes():
     free = rulebook()
-    assert sitting_items.voting_form(free, None) is VoteBy.ONE_PAPER
-    assert sitting_items.voting_form(free, VoteBy.ITEM_BY_ITEM) is VoteBy.ITEM_BY_ITEM
+    assert sitting_items.choose_voting_form(free, None) is VoteBy.ONE_PAPER
+    assert sitting_items.choose_voting_form(free, VoteBy.ITEM_BY_ITEM) is VoteBy.ITEM_BY_ITEM
     fixed = replace(free, voting_form=VotingForms.ITEM_BY_ITEM)
-    assert sitting_items.voting_form(fixed, None) is VoteBy.ITEM_BY_ITEM
+    assert sitting_items.choose_voting_form(fixed, None) is VoteBy.ITEM_BY_ITEM
     with pytest.raises(errors.VotingFormFixed):
-        sitting_items.voting_form(fixed, VoteBy.ONE_PAPER)
+        sitting_items.choose_voting_form(fixed, VoteBy.ONE_PAPER)
 
 
 def test_a_quota_holds_across_items_voted_on_one_by_one():
@@ -144,8 +144,8 @@ def test_a_quota_holds_across_items_voted_on_one_by_one():
         return Tally(f"b.{name}", 15, yes, 10, True, (line,))
 
     rules = [AwardBallotRule(MERIT, ballot_rule(quota=2))]
-    whole = merge_item_counts(BY_ITEM, [alone("a", 12), alone("b", 14), alone("c", 13)], rules, 15)
+    whole = merge_item_tallies(BY_ITEM, [alone("a", 12), alone("b", 14), alone("c", 13)], rules, 15)
     results = {line.nomination_id: line.result for line in whole.lines}
     assert results == {"a": LineResult.OVER_QUOTA, "b": LineResult.CARRIED, "c": LineResult.CARRIED}
     assert (whole.cast, whole.electorate, whole.quorum_met) == (14, 15, True)
-    assert merge_item_counts(BY_ITEM, [], rules, 15).lines == ()
+    assert merge_item_tallies(BY_ITEM, [], rules, 15).lines == ()

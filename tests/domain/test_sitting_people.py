@@ -79,13 +79,13 @@ def test_another_appointment_for_the_same_member_takes_the_first_ones_place():
 
 
 def test_whoever_is_sent_needs_an_appointment_to_act_on_the_council():
-    sitting_people.check_appointed(CONVENED, member(16), NOW)
+    sitting_people.check_stand_in_has_role(CONVENED, member(16), NOW)
     for who in (someone(Role.UNIT_OFFICER), someone(Role.COUNCIL_MEMBER, f"not-{COUNCIL}")):
         with pytest.raises(errors.StandInNotAppointed):
-            sitting_people.check_appointed(CONVENED, who, NOW)
+            sitting_people.check_stand_in_has_role(CONVENED, who, NOW)
 
 
-def test_the_appointment_and_who_came_stand_in_the_book():
+def test_the_appointment_and_who_came_are_in_the_audit_log():
     step = done(CONVENED, SENT, ALLOWED)
     assert step.entry.facts["number"] == "12/GUQ"
     assert step.entry.attachments == (SENT.paper,)
@@ -114,7 +114,7 @@ def test_a_secretary_who_is_a_member_votes():
     assert opened.roll[0].id == "uy-vien-01"
 
 
-def test_a_member_may_have_a_differing_opinion_on_record_but_a_stranger_may_not():
+def test_a_member_may_have_a_differing_opinion_on_record_but_an_outsider_may_not():
     opened = attend(record(CONVENED), *members(12), "pho-15")
     item = opened.agenda[0].nomination_id
 
@@ -122,8 +122,8 @@ def test_a_member_may_have_a_differing_opinion_on_record_but_a_stranger_may_not(
         who = someone(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{number}")
         return done(opened, of_sitting.RecordDiffering(who, text, on)).state
 
-    (said,) = differ("01", " Not yet. ", item).differing
-    assert (said.name, said.text, said.nomination_id) == ("Member 1", "Not yet.", item)
+    (dissent,) = differ("01", " Not yet. ", item).differing
+    assert (dissent.name, dissent.text, dissent.nomination_id) == ("Member 1", "Not yet.", item)
     assert differ("13", "From afar").differing[0].name == "Member 13"
     deputy = someone(Role.COUNCIL_MEMBER, account_id="pho-15")
     assert done(opened, of_sitting.RecordDiffering(deputy, "I differ")).state.differing
@@ -136,6 +136,6 @@ def test_a_member_may_have_a_differing_opinion_on_record_but_a_stranger_may_not(
 
 
 def test_the_secretary_cannot_record_themselves_as_a_stand_in():
-    SENT.check_new(CONVENED, NOW)
+    SENT.check_before_accepting(CONVENED, NOW)
     with pytest.raises(errors.OwnSubstitute):
-        replace(SENT, account_id=SECRETARY.account_id).check_new(CONVENED, NOW)
+        replace(SENT, account_id=SECRETARY.account_id).check_before_accepting(CONVENED, NOW)

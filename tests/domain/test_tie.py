@@ -1,4 +1,4 @@
-"""A tie at the last place: left open for whoever chairs, settled for nobody, or broken by a word."""
+"""A tie for the last place is left to the chair, settled for nobody, or broken by a decision."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.errors import NotInTheChair, TieBreakWrong
@@ -94,7 +94,7 @@ def test_the_count_agrees_with_one_by_one_comparison(votes, quota, rule):
 def test_only_a_choice_of_as_many_of_the_tied_as_there_are_places_breaks_the_tie(votes, quota, data):
     tally = counted(votes, quota, TieRule.CASTING)
     chosen = data.draw(st.sets(st.sampled_from([line.nomination_id for line in tally.lines])))
-    tied = {line.nomination_id for line in ties.open_ties(tally)}
+    tied = {line.nomination_id for line in ties.list_open_ties(tally)}
     carried = results(tally).count("carried")
     right = chosen <= tied and len(chosen) == (quota - carried if tied else 0)
     if not right:
@@ -102,7 +102,7 @@ def test_only_a_choice_of_as_many_of_the_tied_as_there_are_places_breaks_the_tie
             ties.break_tie(tally, chosen, {MERIT: quota})
         return
     after = ties.break_tie(tally, chosen, {MERIT: quota})
-    assert not ties.open_ties(after)
+    assert not ties.list_open_ties(after)
     assert results(after).count("carried") == min(quota, len(votes))
     for line in after.lines:
         if line.nomination_id in tied:
@@ -112,12 +112,12 @@ def test_only_a_choice_of_as_many_of_the_tied_as_there_are_places_breaks_the_tie
 def test_one_who_withdrew_since_the_count_takes_no_place_and_cannot_be_chosen():
     tally = counted((9, 8, 8, 8), 3, TieRule.CASTING)
     quotas: ties.Quotas = {MERIT: 3}
-    assert ties.places_left(tally, quotas) == {MERIT: 2}
-    assert ties.places_left(tally, quotas, {id_of(0)}) == {MERIT: 3}, "a place has become free"
-    assert ties.places_left(tally, quotas, {id_of(1), id_of(2)}) == {MERIT: 1}
+    assert ties.count_places_left(tally, quotas) == {MERIT: 2}
+    assert ties.count_places_left(tally, quotas, {id_of(0)}) == {MERIT: 3}, "a place has become free"
+    assert ties.count_places_left(tally, quotas, {id_of(1), id_of(2)}) == {MERIT: 1}
     with pytest.raises(TieBreakWrong):
-        ties.break_tie(tally, {id_of(1), id_of(2)}, quotas, gone={id_of(1)})
-    after = ties.break_tie(tally, {id_of(2), id_of(3)}, quotas, gone={id_of(1)})
+        ties.break_tie(tally, {id_of(1), id_of(2)}, quotas, withdrawn_ids={id_of(1)})
+    after = ties.break_tie(tally, {id_of(2), id_of(3)}, quotas, withdrawn_ids={id_of(1)})
     assert results(after) == ["carried", "tie_lost", "carried", "carried"]
 
 
@@ -130,9 +130,9 @@ LEADER = someone(Role.BLOC_LEADER)
 
 
 def test_a_bloc_waits_for_its_leader_to_break_the_tie_and_may_report_afterwards():
-    open_tie = year.enter_count(bloc_round(RoundStage.BALLOTING), TIED, act(PROCESS)).state
+    open_tie = year.record_ballot_tally(bloc_round(RoundStage.BALLOTING), TIED, act(SYSTEM_ACTOR)).state
     assert open_tie.stage is RoundStage.TIED
-    (task,) = year.awaited_tasks(open_tie)
+    (task,) = year.list_open_tasks(open_tie)
     assert (task.act, task.role) == ("break_tie", Role.BLOC_LEADER)
     step = done(open_tie, round_requests.BreakTie(LEADER, (id_of(1),), "Nổi trội hơn"), RULES)
     assert step.state.stage is RoundStage.COUNTED
@@ -148,14 +148,14 @@ def chaired(present: Sequence[int]) -> Sitting:
     seats = tuple(Seat(f"uy-vien-{place:02}", f"Member {place}", post) for place, post in enumerate(posts, start=1))
     there = tuple(f"uy-vien-{place:02}" for place in present)
     voting = replace(sitting(SittingStage.VOTING), seats=seats, present=there)
-    return council.conclude_sitting(voting, TIED, act(PROCESS)).state
+    return council.conclude_sitting(voting, TIED, act(SYSTEM_ACTOR)).state
 
 
 @pytest.mark.parametrize(("present", "chairing"), [((1, 2, 3), (1,)), ((2, 3), (2,)), ((3,), (1,)), ((1, 3), (1,))])
 def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_absent(present, chairing):
     open_tie = chaired(present)
     assert open_tie.stage is SittingStage.TIED
-    awaited = [task.account_id for task in council.awaited_tasks(open_tie)]
+    awaited = [task.account_id for task in council.list_open_tasks(open_tie)]
     assert awaited == [f"uy-vien-{place:02}" for place in chairing]
     for place in (1, 2, 3):
         member = someone(Role.COUNCIL_MEMBER, account_id=f"uy-vien-{place:02}")
@@ -173,5 +173,5 @@ def test_the_chair_breaks_a_councils_tie_and_the_vice_chair_where_the_chair_is_a
 def test_a_tally_without_an_open_tie_concludes_at_once():
     line = TallyLine("n", "A", MERIT, 3, 0, 0, 2, LineResult.CARRIED)
     tally = Tally("b", 3, 3, 2, True, (line,))
-    after = council.conclude_sitting(sitting(SittingStage.VOTING), tally, act(PROCESS)).state
+    after = council.conclude_sitting(sitting(SittingStage.VOTING), tally, act(SYSTEM_ACTOR)).state
     assert after.stage is SittingStage.CONCLUDED

@@ -1,4 +1,4 @@
-"""A unit through its names and its end; who carries on."""
+"""A unit's names over time, its end, and its successor."""
 
 from datetime import date, timedelta
 
@@ -61,9 +61,9 @@ def test_a_unit_bears_each_name_from_its_day_on():
 def test_a_merged_unit_is_printed_as_the_one_that_carries_on_and_keeps_its_own_name():
     known = after(TWO, unit_changes.merge_unit(TWO, "ban-dan-toc", INTO, BODY, STANDING).state)
     before = MERGED_ON - timedelta(days=1)
-    assert known.printed_on("ban-dan-toc", before) == "Ban Dân tộc"
-    assert known.printed_on("ban-dan-toc", MERGED_ON) == "Sở Dân tộc Thái Nguyên"
-    assert known.of("ban-dan-toc").name_on(MERGED_ON) == "Ban Dân tộc"
+    assert known.get_printed_name("ban-dan-toc", before) == "Ban Dân tộc"
+    assert known.get_printed_name("ban-dan-toc", MERGED_ON) == "Sở Dân tộc Thái Nguyên"
+    assert known.get_history("ban-dan-toc").name_on(MERGED_ON) == "Ban Dân tộc"
     known.check_active("ban-dan-toc", before)
     with pytest.raises(errors.UnitMerged) as refusal:
         known.check_active("ban-dan-toc", MERGED_ON)
@@ -74,8 +74,8 @@ def test_a_dissolved_unit_has_no_successor_and_keeps_its_last_name():
     ending = UnitEnding(MERGED_ON, "9/QĐ-UBND", "thai-nguyen")
     step = unit_changes.dissolve_unit(TWO, "ban-dan-toc", ending, BODY, STANDING)
     known = after(TWO, step.state)
-    assert known.successor_on("ban-dan-toc", MERGED_ON) == ""
-    assert known.printed_on("ban-dan-toc", MERGED_ON) == "Ban Dân tộc"
+    assert known.resolve_active_unit_id("ban-dan-toc", MERGED_ON) == ""
+    assert known.get_printed_name("ban-dan-toc", MERGED_ON) == "Ban Dân tộc"
     with pytest.raises(errors.UnitDissolved):
         known.check_active("ban-dan-toc", MERGED_ON)
 
@@ -85,7 +85,7 @@ def test_a_chain_of_mergers_is_followed_as_far_as_the_day():
     known = merge(known, "a", "b", date(2024, 1, 1))
     known = merge(known, "b", "c", date(2025, 1, 1))
     days = (date(2023, 12, 31), date(2024, 1, 1), date(2024, 12, 31), date(2025, 1, 1))
-    assert [known.successor_on("a", day) for day in days] == ["a", "b", "b", "c"]
+    assert [known.resolve_active_unit_id("a", day) for day in days] == ["a", "b", "b", "c"]
 
 
 def test_mergers_make_no_ring():
@@ -102,7 +102,7 @@ def test_nothing_merges_into_what_has_ended_by_then():
     known = merge(lettered("abc"), "b", "c", date(2024, 1, 1))
     with pytest.raises(errors.UnitMerged):
         merge(known, "a", "b", date(2024, 1, 1))
-    assert merge(known, "a", "b", date(2023, 12, 31)).successor_on("a", MERGED_ON) == "c"
+    assert merge(known, "a", "b", date(2023, 12, 31)).resolve_active_unit_id("a", MERGED_ON) == "c"
 
 
 def test_a_unit_does_not_end_before_another_joined_it():
@@ -140,8 +140,8 @@ IDS = st.sampled_from("abcde")
 ACTS = st.tuples(st.sampled_from(("rename", "merge", "dissolve")), IDS, IDS, DAYS)
 
 
-def done(known: UnitHistories, wanted: tuple[str, str, str, date]) -> UnitHistories:
-    kind, unit_id, other, day = wanted
+def done(known: UnitHistories, request: tuple[str, str, str, date]) -> UnitHistories:
+    kind, unit_id, other, day = request
     try:
         if kind == "rename":
             name = UnitName(f"{unit_id} {day}", day, "1/QĐ")
@@ -163,10 +163,10 @@ def test_whatever_is_entered_every_unit_has_a_name_and_a_chain_that_ends(wanted,
         known = done(known, one)
     for unit_id, unit in known.by_id.items():
         assert unit.name_on(day) in {unit_id, *(name.name for name in unit.names)}
-        carrying = known.successor_on(unit_id, day)
-        assert carrying == "" or known.of(carrying).is_active_on(day)
+        carrying = known.resolve_active_unit_id(unit_id, day)
+        assert carrying == "" or known.get_history(carrying).is_active_on(day)
         assert (carrying == unit_id) == unit.is_active_on(day)
-        assert known.printed_on(unit_id, day)
+        assert known.get_printed_name(unit_id, day)
         starts = [name.valid_from for name in unit.names]
         assert starts == sorted(set(starts))
         assert unit.ending is None or all(start < unit.ending.ended_on for start in starts)

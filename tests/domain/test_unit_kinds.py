@@ -1,14 +1,14 @@
-"""What a name sounds like is proposed; only what somebody said opens an award to a unit."""
+"""A unit's kind is suggested from its name, but only a confirmed kind opens an award to it."""
 
 import pytest
 
 from suyton.domain.errors import AwardForOthers
 from suyton.domain.rules.terms import UnitKind
-from suyton.domain.units.kinds import check_is_for, guess_kind
+from suyton.domain.units.kinds import check_award_open_to_unit, guess_unit_kind
 from suyton.domain.units.organisation import UnitHistory
 from tests.fixtures.province import province_file, rule_packs
 
-COMMUNES = rule_packs().for_year(2027).award("exemplary_commune")
+COMMUNES = rule_packs().select_rulebook_for_year(2027).award("exemplary_commune")
 
 
 @pytest.mark.parametrize(
@@ -26,19 +26,19 @@ COMMUNES = rule_packs().for_year(2027).award("exemplary_commune")
     ],
 )
 def test_a_name_proposes_a_kind(name, kind):
-    assert guess_kind(name) is kind
+    assert guess_unit_kind(name) is kind
 
 
 @pytest.mark.parametrize("kind", [UnitKind.DEPARTMENT, None])
 def test_only_a_commune_is_put_forward_as_the_exemplary_one(kind):
-    check_is_for(COMMUNES, UnitHistory("u", "Xã Yên Thịnh", kind=UnitKind.COMMUNE), "")
+    check_award_open_to_unit(COMMUNES, UnitHistory("u", "Xã Yên Thịnh", kind=UnitKind.COMMUNE), "")
     with pytest.raises(AwardForOthers):
-        check_is_for(COMMUNES, UnitHistory("u", "Xã Yên Thịnh", kind=kind), "")
+        check_award_open_to_unit(COMMUNES, UnitHistory("u", "Xã Yên Thịnh", kind=kind), "")
 
 
 def test_an_award_that_names_no_kind_is_for_any():
-    flag = rule_packs().for_year(2027).award("provincial_emulation_flag")
-    check_is_for(flag, UnitHistory("u", "Sở Y tế"), "Sở Y tế")
+    flag = rule_packs().select_rulebook_for_year(2027).award("provincial_emulation_flag")
+    check_award_open_to_unit(flag, UnitHistory("u", "Sở Y tế"), "Sở Y tế")
 
 
 def test_the_units_of_the_demonstration_have_their_kinds():

@@ -1,4 +1,4 @@
-"""A name that any system here can keep, whatever was sent."""
+"""Any uploaded file name is turned into one that every system here can store."""
 
 import unicodedata
 
@@ -7,13 +7,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from suyton.domain.documents import (
-    ALLOWED,
+    ALLOWED_FILE_TYPES,
     MAX_NAME_LENGTH,
     MAX_ORIGINAL_NAME_LENGTH,
-    clean_name,
     get_file_extension,
     make_download_name,
     make_safe_file_name,
+    sanitize_file_name,
 )
 
 
@@ -35,22 +35,22 @@ from suyton.domain.documents import (
         ("phieu\u202efdp.pdf", "phieu-fdp.pdf"),
     ],
 )
-def test_a_name_is_kept_plain(sent, kept):
+def test_a_name_is_sanitized(sent, kept):
     assert make_safe_file_name(sent, "pdf") == kept
 
 
-@given(st.text(max_size=300), st.sampled_from(ALLOWED), st.integers(20, 80))
+@given(st.text(max_size=300), st.sampled_from(ALLOWED_FILE_TYPES), st.integers(20, 80))
 def test_every_name_becomes_one_that_any_system_takes(sent, kind, letters):
-    kept = make_safe_file_name(sent, kind, letters)
-    stem, dot, ending = kept.rpartition(".")
+    safe_name = make_safe_file_name(sent, kind, letters)
+    stem, dot, ending = safe_name.rpartition(".")
     assert (dot, ending) == (".", kind)
     assert 1 <= len(stem) <= letters - len(kind) - 1
     assert all(sign.isascii() and (sign.isalnum() or sign == "-") for sign in stem)
     assert not stem.startswith("-")
     assert not stem.endswith("-")
     assert stem.lower() not in {"con", "prn", "aux", "nul", "com1", "lpt9"}
-    assert make_safe_file_name(kept, kind, letters) == kept
-    assert get_file_extension(kept) == kind
+    assert make_safe_file_name(safe_name, kind, letters) == safe_name
+    assert get_file_extension(safe_name) == kind
 
 
 def test_a_name_that_is_a_device_is_caught_in_every_spelling():
@@ -58,10 +58,10 @@ def test_a_name_that_is_a_device_is_caught_in_every_spelling():
         assert make_safe_file_name(f"{device}.txt", "txt").startswith("tep-")
 
 
-def test_a_long_name_keeps_its_ending():
-    kept = make_safe_file_name("Báo cáo " * 20 + ".docx", "docx")
-    assert len(kept) <= MAX_NAME_LENGTH
-    assert kept.endswith(".docx")
+def test_a_long_name_keeps_its_extension():
+    safe_name = make_safe_file_name("Báo cáo " * 20 + ".docx", "docx")
+    assert len(safe_name) <= MAX_NAME_LENGTH
+    assert safe_name.endswith(".docx")
 
 
 @pytest.mark.parametrize(
@@ -77,13 +77,13 @@ def test_a_long_name_keeps_its_ending():
     ],
 )
 def test_a_name_as_it_was_sent_loses_folders_and_tricks(given, kept):
-    assert clean_name(given) == kept
+    assert sanitize_file_name(given) == kept
 
 
-def test_a_long_name_as_it_was_sent_keeps_its_ending():
-    kept = clean_name("á" * 400 + ".pdf")
-    assert len(kept) == MAX_ORIGINAL_NAME_LENGTH
-    assert kept.endswith(".pdf")
+def test_a_long_name_as_it_was_sent_keeps_its_extension():
+    cleaned = sanitize_file_name("á" * 400 + ".pdf")
+    assert len(cleaned) == MAX_ORIGINAL_NAME_LENGTH
+    assert cleaned.endswith(".pdf")
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,4 @@
-"""What a case uses is taken once, in one order, and let go of wherever it ends without an award."""
+"""What a case uses is claimed once, in a fixed order, and released if it ends without an award."""
 
 from dataclasses import replace
 from datetime import date
@@ -9,13 +9,13 @@ from suyton.domain.errors import AchievementRewarded, InitiativeUsed
 from suyton.domain.nomination.appraisal import (
     RELEASING_STAGES,
     RESERVING_STAGES,
-    Use,
-    already_used_error,
-    honour_of,
-    starts_using,
-    uses_of,
+    Reservation,
+    build_already_used_error,
+    build_honour,
+    enters_reserving_stage,
+    list_reservations,
 )
-from suyton.domain.nomination.procedure import CLOSED, NominationStage
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from tests.domain import cases
 
 CASE = replace(cases.nomination(), achievement_id="lu-2023", initiatives=("sk-2", "sk-1", "sk-2"))
@@ -24,39 +24,39 @@ Stage = NominationStage
 
 def test_every_end_either_keeps_what_was_used_or_lets_go_of_it():
     assert not RESERVING_STAGES & RELEASING_STAGES
-    assert CLOSED <= RESERVING_STAGES | RELEASING_STAGES
-    assert {Stage.AWARDED, Stage.FORWARDED} == CLOSED & RESERVING_STAGES
+    assert CLOSED_STAGES <= RESERVING_STAGES | RELEASING_STAGES
+    assert {Stage.AWARDED, Stage.FORWARDED} == CLOSED_STAGES & RESERVING_STAGES
     assert Stage.IN_RECOVERY in RELEASING_STAGES
 
 
 def test_a_case_takes_when_it_passes_and_not_again_on_its_way():
-    assert starts_using(Stage.IN_APPRAISAL, Stage.AWAITING_COUNCIL)
-    assert starts_using(Stage.IN_APPRAISAL, Stage.AWAITING_DECISION)
-    assert starts_using(Stage.AWAITING_UNIT_DECISION, Stage.AWARDED)
-    assert not starts_using(Stage.AWAITING_COUNCIL, Stage.IN_COUNCIL)
-    assert not starts_using(Stage.AWAITING_COUNCIL, Stage.RETURNED)
+    assert enters_reserving_stage(Stage.IN_APPRAISAL, Stage.AWAITING_COUNCIL)
+    assert enters_reserving_stage(Stage.IN_APPRAISAL, Stage.AWAITING_DECISION)
+    assert enters_reserving_stage(Stage.AWAITING_UNIT_DECISION, Stage.AWARDED)
+    assert not enters_reserving_stage(Stage.AWAITING_COUNCIL, Stage.IN_COUNCIL)
+    assert not enters_reserving_stage(Stage.AWAITING_COUNCIL, Stage.RETURNED)
 
 
 def test_what_a_case_uses_is_named_once_and_in_one_order():
-    assert uses_of(CASE) == (
-        Use("achievement", f"{CASE.honoured_id}/lu-2023", "lu-2023"),
-        Use("initiative", "sk-1", "sk-1"),
-        Use("initiative", "sk-2", "sk-2"),
+    assert list_reservations(CASE) == (
+        Reservation("achievement", f"{CASE.honoured_id}/lu-2023", "lu-2023"),
+        Reservation("initiative", "sk-1", "sk-1"),
+        Reservation("initiative", "sk-2", "sk-2"),
     )
     turned = replace(CASE, initiatives=("sk-1", "sk-2"))
-    assert uses_of(turned) == uses_of(CASE)
-    assert uses_of(cases.nomination()) == ()
+    assert list_reservations(turned) == list_reservations(CASE)
+    assert list_reservations(cases.nomination()) == ()
 
 
 def test_one_deed_of_two_subjects_is_two_achievements():
     other = replace(CASE, subject_id="nguyen-van-a", initiatives=())
-    assert uses_of(other)[0].key != uses_of(CASE)[0].key
+    assert list_reservations(other)[0].key != list_reservations(CASE)[0].key
 
 
 @pytest.mark.parametrize(("decision", "said"), [("", "–"), ("12/QĐ", "12/QĐ")])
 def test_a_refusal_names_the_other_case_and_its_decision(decision, said):
-    achievement, initiative, _ = uses_of(CASE)
-    first, second = (already_used_error(use, "n-1", decision) for use in (achievement, initiative))
+    achievement, initiative, _ = list_reservations(CASE)
+    first, second = (build_already_used_error(use, "n-1", decision) for use in (achievement, initiative))
     assert isinstance(first, AchievementRewarded)
     assert isinstance(second, InitiativeUsed)
     for refusal in (first, second):
@@ -65,6 +65,6 @@ def test_a_refusal_names_the_other_case_and_its_decision(decision, said):
 
 def test_an_honour_is_of_the_day_in_vietnam_that_its_decision_bears():
     late = cases.NOW.replace(hour=20)
-    assert honour_of(replace(CASE, stage_since=late)).decided_on == date(2023, 12, 28)
+    assert build_honour(replace(CASE, stage_since=late)).decided_on == date(2023, 12, 28)
     decided = replace(CASE, decided_at=late.replace(month=11, day=29))
-    assert honour_of(decided).decided_on == date(2023, 11, 30)
+    assert build_honour(decided).decided_on == date(2023, 11, 30)

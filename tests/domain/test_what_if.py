@@ -1,4 +1,4 @@
-"""What would become of a nomination not yet submitted, said without writing anything."""
+"""The outcome of a nomination that is not yet submitted is predicted without writing anything."""
 
 from dataclasses import replace
 from datetime import UTC, datetime
@@ -43,13 +43,13 @@ def test_a_dossier_is_late_from_the_close_of_business_of_its_last_day():
     assert preview_claim(UNIT, sudden, any_day, EVENING).cut_off.code == "cut_off_none"
 
 
-def test_of_somebody_unknown_nothing_can_be_told():
+def test_an_unknown_subject_is_undetermined():
     assert preview_claim(UNIT, CLAIM, BOOK, NOON).verdict.answer is Answer.CANNOT_TELL
 
 
 def test_the_facts_asked_for_are_those_that_the_rules_look_at():
-    wanted = (f"rating:{YEAR - 1}", f"rating:{YEAR}", f"attestation:service:{YEAR}")
-    assert list_relevant_facts(CLAIM, COLLECTIVE, BOOK) == wanted
+    expected = (f"rating:{YEAR - 1}", f"rating:{YEAR}", f"attestation:service:{YEAR}")
+    assert list_relevant_facts(CLAIM, COLLECTIVE, BOOK) == expected
 
 
 def test_a_kind_of_commendation_without_a_route_is_refused():

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.authority import Role
 from suyton.domain.errors import AwardUnknown, NotAuthorised, PlanNeeded
-from suyton.domain.round.bloc_round import BlocRound, awaited_tasks
+from suyton.domain.round.bloc_round import BlocRound, list_open_tasks
 from suyton.domain.round.requests import LaunchYear, OpenRound, Register, ReviewYear
 from suyton.domain.rules.terms import Citation, Limit, YearPlan
 from tests.domain.cases import MERIT, OTHER_UNIT, UNIT, UNITS, bloc_round, done, rulebook, someone
@@ -44,5 +44,5 @@ def test_the_leader_reviews_a_year_begun_early_and_then_has_it_scored():
     registering = [("register", unit) for unit in UNITS]
     reviewed = done(launched(), ReviewYear(LEADER, "Đúng tiến độ"), RULES, AUGUST).state
     for case, leaders in ((launched(), "review_year"), (launched(AUGUST), "open_scoring"), (reviewed, "open_scoring")):
-        awaited = [(task.act, task.scope_id) for task in awaited_tasks(case)]
+        awaited = [(task.act, task.scope_id) for task in list_open_tasks(case)]
         assert awaited == [*registering, (leaders, "vhxh/2023")]

@@ -11,7 +11,7 @@ from decimal import Decimal
 from functools import cache
 from typing import Any
 
-from api.routes.act_endpoints import build_body_model, read_fields
+from api.routes.act_endpoints import build_body_model, read_act_fields
 from suyton.domain.authority import Actor
 from suyton.domain.exemplar.exemplar import ExemplarAct
 from suyton.domain.nomination import requests as on_nomination
@@ -145,7 +145,7 @@ def prepare_case(kind: type[Request[Any]], case: Any) -> Any:
 def build_request(kind: type[Request[Any]], actor: Actor, case: Any = None) -> Any:
     """Build the request that the API makes of the act's example, fitted to ``case`` if given."""
     model = _build_body_model(kind)
-    values = read_fields(kind, PATH_VALUES | {"body": model(**kind.example) if model else ()})
+    values = read_act_fields(kind, PATH_VALUES | {"body": model(**kind.example) if model else ()})
     if case is not None:
         values |= SAMPLES.get(kind, Sample()).values(case)
     return kind(actor, **values)

@@ -5,9 +5,9 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from suyton.domain.decision.decision import Decision, DecisionStage
-from suyton.domain.nomination.nomination import Nomination, nomination_id
+from suyton.domain.nomination.nomination import Nomination, build_nomination_id
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.round.bloc_round import BlocRound, RoundStage, round_id
+from suyton.domain.round.bloc_round import BlocRound, RoundStage, build_round_id
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting.state import Sitting, SittingStage
@@ -28,7 +28,7 @@ def pack_of(rules: Rulebook) -> dict[str, str]:
 def blank_round(of: BlocYear, at: datetime, /, **fields: Any) -> BlocRound:
     """Build a round with scores due in ten days; the bloc's and units' names are their ids."""
     blank = BlocRound(
-        id=round_id(of.bloc_id, of.year),
+        id=build_round_id(of.bloc_id, of.year),
         bloc_id=of.bloc_id,
         bloc_name=of.bloc_id,
         year=of.year,
@@ -47,7 +47,7 @@ def blank_nomination(in_round: str, unit_id: str, award_id: str, at: datetime, /
     """Build a nomination of the unit itself; the unit's name is its id."""
     year, _, bloc_id = in_round.partition(".")
     blank = Nomination(
-        id=nomination_id(in_round, unit_id, award_id),
+        id=build_nomination_id(in_round, unit_id, award_id),
         round_id=in_round,
         bloc_id=bloc_id,
         year=int(year),

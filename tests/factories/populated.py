@@ -10,19 +10,19 @@ from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.audit_order import OrderedEntry
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.webhooks import with_fresh_key
+from suyton.adapters.webhooks import add_new_signing_key
 from suyton.demo.province import BAC_KAN
-from suyton.demo.province_file import read_province
-from suyton.domain.authority import PROCESS, Appointment, Role
+from suyton.demo.province_file import read_province_file
+from suyton.domain.authority import SYSTEM_ACTOR, Appointment, Role
 from suyton.domain.ballot import published
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.decision import signing
 from suyton.domain.decision.signing import BatchAct, BatchItem, ItemStanding
-from suyton.domain.exemplar.exemplar import Gain, MethodStep, Sector, exemplar_id
+from suyton.domain.exemplar.exemplar import Gain, MethodStep, Sector, build_exemplar_id
 from suyton.domain.exemplar.requests import OpenExemplar, PublishExemplar, RecordConsent, TakeUpExemplar, WriteExemplar
 from suyton.domain.movement.movement import JoinMovement, LaunchMovement
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.notices import list_notice_facts
+from suyton.domain.nomination.notices import build_notification_facts
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.record.record import Fact, Initiative, Rating, RatingLevel, Share
 from suyton.domain.round import bloc_round
@@ -84,18 +84,18 @@ def _on_record(there: Registrar) -> None:
 
 def _batches(there: Registrar) -> None:
     """Add two signing batches: one running, and one that ended with a refusal."""
-    kept = there.database.signing_batches
+    batch_store = there.database.signing_batches
     for name in ("running", "ended"):
         ids, signer = ("d-0", "d-1", "d-gone"), "pho-chu-tich"
-        kept.begin(signing.begin_batch(name, signer, BatchAct.SIGN, ids, there.now))
+        batch_store.begin_batch(signing.create_signing_batch(name, signer, BatchAct.SIGN, ids, there.now))
         # The heartbeat is in the future, so the batch is still running however late a test reads
         # it.
-        kept.mark(name, BatchItem("d-0", ItemStanding.DONE), there.now + timedelta(days=1))
+        batch_store.record_item_result(name, BatchItem("d-0", ItemStanding.DONE), there.now + timedelta(days=1))
     refused = BatchItem(
         "d-1", ItemStanding.FAILED, "wrong_stage", {"act": "sign", "stage": "issued", "allowed": "in_signing"}
     )
-    kept.mark("ended", refused, there.now)
-    kept.end("ended", there.now)
+    batch_store.record_item_result("ended", refused, there.now)
+    batch_store.record_batch_ended("ended", there.now)
 
 
 def _played(there: Registrar) -> None:
@@ -111,21 +111,21 @@ def _played(there: Registrar) -> None:
     for number, one in enumerate((first, second)):
         listed = there.process(one, NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND, sitting_id="s-0")
         draft = there.decision(f"d-{number}", (listed,))
-        laid = there.process(listed, NominationAct.PLACE_ON_DECISION, decision_id=draft.id)
+        in_signing = there.process(listed, NominationAct.PLACE_ON_DECISION, decision_id=draft.id)
         if number == 0:
             issued = there.issued(draft)
             given = {"decision_number": issued.number, "decided_at": issued.signed_at}
-            awarded = there.process(laid, NominationAct.AWARD, outcome="awarded", **given)
+            awarded = there.process(in_signing, NominationAct.AWARD, outcome="awarded", **given)
             _announce(there, awarded)
             there.signed(there.correcting("d-8", draft.id, (awarded,)))
     meeting, _ = there.convene("s-1", [third])
     there.voting(meeting)
     assert fourth.stage is NominationStage.AWAITING_COUNCIL
-    there.told(first, "nomination_returned", reason="Thiếu xác nhận thuế")
+    there.send_notice(first, "nomination_returned", reason="Thiếu xác nhận thuế")
 
 
 def _announce(there: Registrar, ended: Nomination) -> None:
-    there.told(ended, f"nomination_{ended.stage}", **list_notice_facts(ended))
+    there.send_notice(ended, f"nomination_{ended.stage}", **build_notification_facts(ended))
 
 
 def _recommended(there: Registrar, items: tuple[Nomination, ...]) -> None:
@@ -150,11 +150,11 @@ def _under_way(there: Registrar) -> None:
 
 def _tied(there: Registrar) -> None:
     """Add a round whose leader, and a sitting whose chair, must break a tie for one place."""
-    units = there.database.records.bloc_year("noi-chinh", 2024).member_unit_ids
+    units = there.database.records.get_bloc_year("noi-chinh", 2024).member_unit_ids
     merits = [(unit, MERIT) for unit in units[:2]]
     round_, slated = there.put_to_vote("noi-chinh", 2024, LEADER_OF_TIED, merits)
     tied = _equal_votes(round_.ballot_id, slated, len(round_.scores))
-    there.kept(bloc_round.enter_count(round_, tied, there.act(PROCESS)))
+    there.record_and_reload(bloc_round.record_ballot_tally(round_, tied, there.act(SYSTEM_ACTOR)))
 
     passed = [_pass_late(there, unit, MERIT) for unit in ("cao-dang", "dai-phat-thanh")]
     meeting, _ = there.convene("s-2", passed)
@@ -173,7 +173,7 @@ def _equal_votes(ballot_id: str, items: list[Nomination], electorate: int, answe
 
 def _pass_late(there: Registrar, unit: str, award_id: str) -> Nomination:
     """Add a nomination to the round of 2023, and take it through its bloc and appraisal."""
-    proposed = there.proposed(there.database.records.round("2023.vhxh"), unit, award_id)
+    proposed = there.proposed(there.database.records.get_round("2023.vhxh"), unit, award_id)
     return there.appraise(there.process(proposed, *TO_REPORT))
 
 
@@ -209,14 +209,14 @@ def _movement(there: Registrar) -> None:
     office, unit = there.actor("so-noi-vu"), there.actor("ban-dan-toc")
     name, plan = "Chuyển đổi số 2026-2030", "Mọi thủ tục hành chính được làm trực tuyến."
     launch = LaunchMovement(office, name, first, last, plan)
-    movement = launch.movement("bac-kan", "so-noi-vu", there.now)
+    movement = launch.build_new_movement("bac-kan", "so-noi-vu", there.now)
     join = JoinMovement(unit, "ban-dan-toc", (MERIT,), "100% hồ sơ trực tuyến.")
     for key, act in (("launch", launch), ("join", join)):
-        there.database.movements.do(movement, act, key, there.now, there.rulebook)
+        there.database.movements.apply_request(movement, act, key, there.now, there.rulebook)
 
 
 AWARDED = f"2023.vhxh.ban-dan-toc.{FLAG}"
-MODEL = exemplar_id(AWARDED)
+MODEL = build_exemplar_id(AWARDED)
 
 
 def _exemplar(there: Registrar) -> None:
@@ -232,25 +232,25 @@ def _exemplar(there: Registrar) -> None:
         PublishExemplar(office, 3),
         TakeUpExemplar(there.actor(AWAITED), AWAITED, *aims),
     ):
-        there.database.exemplars.do(MODEL, act, act.act, there.now, there.rulebook)
+        there.database.exemplars.apply_request(MODEL, act, act.act, there.now, there.rulebook)
 
 
 def _subscribed(there: Registrar) -> None:
     """Add a webhook subscription with some failed deliveries."""
-    keeper, kept = there.actor("quan-tri"), there.database.subscriptions
-    wanted = ("Phần mềm văn thư", "https://vanthu.example.vn/suyton", ("decision:nomination:awarded",))
-    asked = with_fresh_key(Subscribe(keeper, *wanted), Secrets())
-    case = asked.subscription("s-vanthu", "bac-kan", there.now)
-    kept.do(case, asked, "subscribe", there.now, there.rulebook)
-    kept.answer(case.id, SubscriptionAct.PROVE, there.now)
-    change = with_fresh_key(ChangeKey(keeper), Secrets())
-    kept.do(case, change, "change", there.now, there.rulebook)
-    there.database.order.last()
-    for placed, answer in zip(there.database.order.after(10, 3), ("503", "slow", "500"), strict=True):
+    admin, subscription_store = there.actor("quan-tri"), there.database.subscriptions
+    fields = ("Phần mềm văn thư", "https://vanthu.example.vn/suyton", ("decision:nomination:awarded",))
+    request = add_new_signing_key(Subscribe(admin, *fields), Secrets())
+    case = request.build_subscription("s-vanthu", "bac-kan", there.now)
+    subscription_store.apply_request(case, request, "subscribe", there.now, there.rulebook)
+    subscription_store.record_receiver_act(case.id, SubscriptionAct.PROVE, there.now)
+    change = add_new_signing_key(ChangeKey(admin), Secrets())
+    subscription_store.apply_request(case, change, "change", there.now, there.rulebook)
+    there.database.order.assign_and_get_last_position()
+    for placed, answer in zip(there.database.order.list_entries_after(10, 3), ("503", "slow", "500"), strict=True):
         entry = placed.sealed.entry
         line = OrderedEntry(placed.place, entry.tag, entry.at, entry.chain)
         for _ in range(10 if answer == "500" else 1):
-            kept.record_failed_delivery(case.id, line, answer, there.now)
+            subscription_store.record_failed_delivery(case.id, line, answer, there.now)
 
 
 def _to_vote_by_item(there: Registrar) -> None:
@@ -259,10 +259,10 @@ def _to_vote_by_item(there: Registrar) -> None:
     One sitting is convened, one is between items, and one has an item open.
     """
     deputy = Account("pho-so-y-te", "pho-so-y-te", "Phó Giám đốc Sở Y tế")
-    there.database.accounts.save_account(deputy, read_province(BAC_KAN).initial_password)
+    there.database.accounts.save_account(deputy, read_province_file(BAC_KAN).initial_password)
     long_ago = datetime(2020, 1, 1, tzinfo=UTC)
     seat = Appointment(Role.COUNCIL_MEMBER, "hoi-dong-tdkt", long_ago)
-    there.database.accounts.appoint(deputy.id, seat)
+    there.database.accounts.add_appointment(deputy.id, seat)
     for number, unit in enumerate(("so-thong-tin", "so-khoa-hoc", "bao-hiem"), start=3):
         passed = _pass_late(there, unit, MERIT)
         meeting, _ = there.convene(f"s-{number}", [passed], vote_by=VoteBy.ITEM_BY_ITEM)
@@ -288,8 +288,8 @@ def _voted_by_item(there: Registrar) -> None:
     box.close(meeting.ballot_id, "close", there.now)
     opened = box.papers(meeting.ballot_id)
     ballot = there.ballot(meeting.ballot_id, meeting.chain, meeting.agenda, meeting.roll, Role.COUNCIL_MEMBER)
-    counted = published.publish_count(ballot, opened.sealed, opened.papers, (), ())
+    counted = published.build_published_count(ballot, opened.sealed, opened.papers, (), ())
     box.record_count(counted, "count", there.now)
-    whole = items.merge_item_counts(meeting, [counted.tally], ballot.rules, meeting.members)
+    whole = items.merge_item_tallies(meeting, [counted.tally], ballot.rules, meeting.members)
     there.conclude(meeting, whole)
     _announce(there, there.process(listed, NominationAct.NOT_RECOMMEND, outcome="not_recommended"))

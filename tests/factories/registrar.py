@@ -10,7 +10,7 @@ from typing import Any, Self
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
 from suyton.demo import province
-from suyton.domain.authority import PROCESS, Actor, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.ballot import ballot
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Tally, Voter
 from suyton.domain.ballot.published import PublishedCount
@@ -18,15 +18,15 @@ from suyton.domain.decision.decision import (
     Decision,
     DecisionKind,
     DecisionStage,
-    build_candidate,
-    recipients_of,
-    recipients_of_change,
+    build_ballot_candidate,
+    build_change_recipients,
+    build_recipients,
 )
-from suyton.domain.decision.issue import enter_numbered_paper, with_signing_capacity
+from suyton.domain.decision.issue import record_numbered_paper, with_signing_capacity
 from suyton.domain.decision.requests import Draft, DrawnPaper, Issue, Number, Prepare, Sign
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.limits import clock_after
+from suyton.domain.nomination.limits import compute_clock_after_act
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import Act, CaseT, Change, Step
@@ -67,12 +67,12 @@ class Registrar:
     def begin(cls, database: Database) -> Self:
         """Migrate an empty database, load Bắc Kạn, and return a registrar with the 2023 rules."""
         database.migrate()
-        province.load(database)
-        return cls(database, RulePacks.load().for_year(2023), datetime.now(UTC))
+        province.load_province_file(database)
+        return cls(database, RulePacks.load().select_rulebook_for_year(2023), datetime.now(UTC))
 
     def actor(self, login: str) -> Actor:
-        found = {account.login: account.id for account in self.database.accounts.accounts()}
-        return self.database.accounts.actor(found[login])
+        found = {account.login: account.id for account in self.database.accounts.list_accounts()}
+        return self.database.accounts.get_actor(found[login])
 
     def act(self, who: Actor, reason: str = "", *papers: DocumentReference) -> Act:
         """Build an act dated about five days ago, a minute after the previous one."""
@@ -81,15 +81,15 @@ class Registrar:
 
     def done(self, case: CaseT, request: Request[CaseT]) -> CaseT:
         """Apply and record a user's request, and return the updated case."""
-        act = self.act(request.actor, request.reason_given, *request.attached)
-        return self.kept(request.step(case, act, self.rulebook))
+        act = self.act(request.actor, request.reason_given, *request.attached_files)
+        return self.record_and_reload(request.validate_and_apply(case, act, self.rulebook))
 
-    def kept(self, step: Step[CaseT]) -> CaseT:
+    def record_and_reload(self, step: Step[CaseT]) -> CaseT:
         """Record a step and reload the case, since the database assigns a decision's number."""
-        noun, _, case_id = step.state.chain.partition(":")
+        case_type, _, case_id = step.state.chain.partition(":")
         sheets = {"sheets": step.sheets} if isinstance(step, ScoredStep) else {}
-        getattr(self.database.register, f"record_{noun}")(step, **sheets)
-        found: CaseT = getattr(self.database.records, noun)(case_id)
+        getattr(self.database.register, f"record_{case_type}")(step, **sheets)
+        found: CaseT = getattr(self.database.records, f"get_{case_type}")(case_id)
         return found
 
     # --- rounds --------------------------------------------------------------------------
@@ -97,12 +97,12 @@ class Registrar:
     def round(self, bloc_id: str, year: int, leader: str, plan: str = "") -> BlocRound:
         """Open a bloc's round: launched with ``plan`` if given, or else directly for scoring."""
         records = self.database.records
-        bloc_year = records.bloc_year(bloc_id, year)
-        lines = tuple(ScoreLine(unit, records.unit(unit).name) for unit in bloc_year.member_unit_ids)
+        bloc_year = records.get_bloc_year(bloc_id, year)
+        lines = tuple(ScoreLine(unit, records.get_unit(unit).name) for unit in bloc_year.member_unit_ids)
         blank = blank_round(
             bloc_year,
             self.now,
-            bloc_name=records.bloc(bloc_id).name,
+            bloc_name=records.get_bloc(bloc_id).name,
             scores=lines,
             scores_due_at=self.now + timedelta(days=3),
             **pack_of(self.rulebook),
@@ -142,9 +142,9 @@ class Registrar:
         proposed = tuple(replace(one, stage=NominationStage.IN_BLOC) for one in nominations)
         closes_at = self.now + timedelta(days=2)
         opening = OpenBallot(self.actor(leader), closes_at, nominations=proposed)
-        step = opening.step(round_, self.act(opening.actor), self.rulebook)
-        slate = tuple(map(build_candidate, proposed))
-        round_ = self.kept(replace(step, state=replace(step.state, slate=slate)))
+        step = opening.validate_and_apply(round_, self.act(opening.actor), self.rulebook)
+        slate = tuple(map(build_ballot_candidate, proposed))
+        round_ = self.record_and_reload(replace(step, state=replace(step.state, slate=slate)))
         roll = tuple(Voter(line.unit_id, line.unit_name) for line in round_.scores)
         box = self.ballot(round_.ballot_id, round_.chain, slate, roll, Role.UNIT_OFFICER)
         self.database.box.open(replace(box, title=round_.bloc_name), next(self._keys), round_.stage_since)
@@ -181,15 +181,15 @@ class Registrar:
 
     def counted(self, round_: BlocRound) -> BlocRound:
         tally = self.tally(round_.ballot_id)
-        return self.kept(bloc_round.enter_count(round_, tally, self.act(PROCESS)))
+        return self.record_and_reload(bloc_round.record_ballot_tally(round_, tally, self.act(SYSTEM_ACTOR)))
 
     def tally(self, ballot_id: str) -> Tally:
         """Close the box, open the papers and publish the count."""
         box = self.database.box
         box.close(ballot_id, next(self._keys), self.now)
         opened = box.papers(ballot_id)
-        counted = self.database.records.ballot(ballot_id).ballot
-        tally = ballot.count(counted, [paper.choices for paper in opened.papers])
+        counted = self.database.records.get_ballot_view(ballot_id).ballot
+        tally = ballot.tally_ballot(counted, [paper.choices for paper in opened.papers])
         published = PublishedCount(counted, opened.sealed, opened.papers, (), (), tally)
         box.record_count(published, next(self._keys), self.now)
         return tally
@@ -203,31 +203,33 @@ class Registrar:
             unit_id,
             award_id,
             act.at,
-            unit_name=self.database.records.unit(unit_id).name,
+            unit_name=self.database.records.get_unit(unit_id).name,
             summary="Hoàn thành xuất sắc nhiệm vụ năm.\nDẫn đầu phong trào thi đua của khối.",
             **pack_of(self.rulebook),
         )
         return self.moved(blank, NominationAct.PROPOSE, act)
 
     def moved(self, one: Nomination, what: NominationAct, act: Act, **ids: Any) -> Nomination:
-        clock = clock_after(one, what, act.at, self.rulebook)
-        step = nomination.step(one, what, act, clock=clock, brings=lambda case: Change(replace(case, **ids)))
-        if act.actor == PROCESS:
-            noun = BODIES[step.entry.tag.partition(":")[0]]
-            source = f"{noun}:{getattr(step.state, f'{noun}_id')}"
+        clock = compute_clock_after_act(one, what, act.at, self.rulebook)
+        step = nomination.apply_nomination_act(
+            one, what, act, clock=clock, apply_effects=lambda case: Change(replace(case, **ids))
+        )
+        if act.actor == SYSTEM_ACTOR:
+            case_type = BODIES[step.entry.tag.partition(":")[0]]
+            source = f"{case_type}:{getattr(step.state, f'{case_type}_id')}"
             step = replace(step, entry=replace(step.entry, facts={"source": source}))
-        return self.kept(step)
+        return self.record_and_reload(step)
 
     def process(self, one: Nomination, *acts: NominationAct, **ids: Any) -> Nomination:
         for what in acts:
-            one = self.moved(one, what, self.act(PROCESS, "Đạt 10/8 phiếu cần thiết"), **ids)
+            one = self.moved(one, what, self.act(SYSTEM_ACTOR, "Đạt 10/8 phiếu cần thiết"), **ids)
         return one
 
     def appraise(self, one: Nomination) -> Nomination:
         """Pass the nomination's appraisal as the standing body."""
         return self.moved(one, NominationAct.PASS_APPRAISAL, self.act(self.actor("so-noi-vu")))
 
-    def told(self, one: Nomination, code: str, **facts: str) -> None:
+    def send_notice(self, one: Nomination, code: str, **facts: str) -> None:
         given = {"unit": one.unit_name, "award": one.award_id, "until": self.now.isoformat()}
         key, officer = next(self._keys), Role.UNIT_OFFICER
         self.database.register.tell(Notice(key, officer, one.unit_id, one.chain, code, self.now, facts=given | facts))
@@ -235,12 +237,12 @@ class Registrar:
     # --- council and decisions -------------------------------------------------------------
 
     def sitting(self, sitting_id: str, items: Iterable[Nomination], **terms: Any) -> Sitting:
-        council = self.database.records.council("hoi-dong-tdkt")
+        council = self.database.records.get_council("hoi-dong-tdkt")
         blank = blank_sitting(
             sitting_id,
             council,
             self.now,
-            agenda=tuple(map(build_candidate, items)),
+            agenda=tuple(map(build_ballot_candidate, items)),
             meets_at=self.now + timedelta(minutes=30),
             pack_id=self.rulebook.pack_id,
         )
@@ -253,7 +255,7 @@ class Registrar:
         return meeting, [self.process(one, placing, sitting_id=sitting_id) for one in items]
 
     def conclude(self, meeting: Sitting, tally: Tally) -> Sitting:
-        return self.kept(conclude_sitting(meeting, tally, self.act(PROCESS)))
+        return self.record_and_reload(conclude_sitting(meeting, tally, self.act(SYSTEM_ACTOR)))
 
     def attended(self, meeting: Sitting) -> Sitting:
         """Record all but the last two members as present."""
@@ -267,7 +269,7 @@ class Registrar:
         meeting = self.attended(meeting)
         self.box_opened(meeting)
         choices = {line.nomination_id: Choice.YES for line in meeting.agenda}
-        writer = self.database.accounts.actor(meeting.seats[-1].account_id)
+        writer = self.database.accounts.get_actor(meeting.seats[-1].account_id)
         return self.done(meeting, GiveOpinion(writer, choices, "Nhất trí"))
 
     def box_opened(self, meeting: Sitting) -> None:
@@ -280,7 +282,7 @@ class Registrar:
             items[0].award_id,
             "Về việc tặng thưởng năm 2023",
             self.now,
-            recipients=recipients_of(items),
+            recipients=build_recipients(items),
             signer_name=self.actor("pho-chu-tich").name,
             code=f"7K3M9QXT24N{decision_id[-1]}",
         )
@@ -295,11 +297,11 @@ class Registrar:
         self, decision_id: str, issued_id: str, items: tuple[Nomination, ...], names: Mapping[str, str], **terms: Any
     ) -> Decision:
         """Draft a decision that changes an issued one."""
-        issued = self.database.records.decision(issued_id)
+        issued = self.database.records.get_decision(issued_id)
         draft = replace(
             issued,
             id=decision_id,
-            recipients=recipients_of_change(issued, items, names),
+            recipients=build_change_recipients(issued, items, names),
             refers_to=issued.id,
             refers_to_number=issued.number,
             stage=DecisionStage.NEW,
@@ -321,8 +323,8 @@ class Registrar:
         signer = self.actor("pho-chu-tich")
         act = self.act(signer)
         live = self.database.register.assignment_for(draft.signer_id, "bac-kan", act.at)
-        drawn = DrawnPaper(with_signing_capacity(draft, live, act), draft.recipients, FILE)
-        prepared = self.done(draft, Prepare(signer, drawn))
+        rendered = DrawnPaper(with_signing_capacity(draft, live, act), draft.recipients, FILE)
+        prepared = self.done(draft, Prepare(signer, rendered))
         return self.done(prepared, Sign(signer, FILE, live, is_looked_up=True))
 
     def issued(self, draft: Decision, paper: DocumentReference = FILE) -> Decision:
@@ -333,5 +335,5 @@ class Registrar:
         """Give a signed decision its number, then seal, issue and publish it as ``paper``."""
         clerk = self.actor("van-thu")
         numbered = self.done(signed, Number(clerk))
-        there = self.kept(enter_numbered_paper(numbered, FILE, self.act(PROCESS)))
+        there = self.record_and_reload(record_numbered_paper(numbered, FILE, self.act(SYSTEM_ACTOR)))
         return self.done(there, Issue(clerk, paper, publish=True))

@@ -22,9 +22,9 @@ PROOF = DocumentReference("e" * 64, 1200, "application/pdf", "minh-chung.pdf", "
 
 def lines(points: Mapping[str, str], reasons: Mapping[str, str] | None = None) -> tuple[SheetLine, ...]:
     """Build sheet lines with these points, and attach evidence where the criterion requires it."""
-    told = reasons or {}
+    reason_by_code = reasons or {}
     return tuple(
-        SheetLine(code, Decimal(given), told.get(code, ""), (PROOF,) if code == "I.1" else ())
+        SheetLine(code, Decimal(given), reason_by_code.get(code, ""), (PROOF,) if code == "I.1" else ())
         for code, given in points.items()
     )
 

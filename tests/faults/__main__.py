@@ -1,11 +1,10 @@
-"""``make faults``: people at work while everything around them fails, and an examiner afterwards.
+"""``make faults``: simulated users work while faults are injected, and a checker runs afterwards.
 
-    python -m tests.faults SEED MINUTES [FOLDER]
+Usage: ``python -m tests.faults SEED MINUTES [FOLDER]``
 
-The same seed gives the same faults. Plan, journal, logs and, if anything was found, a dump of the
-register are left in FOLDER (``var/faults``). Ends with status 1 if an act was lost or done twice, a
-number given twice or left out, a ballot miscounted, a seal or a paper broken, a case stuck, or an
-invariant violated.
+The same seed gives the same faults. Plan, journal, logs and, if anything was found, a database dump are left in FOLDER
+(``var/faults``). Exits with status 1 if an act was lost or done twice, a number given twice or left out, a ballot
+miscounted, an audit hash or a paper broken, a case stuck, or an invariant violated.
 """
 
 import os
@@ -16,7 +15,7 @@ import time
 from pathlib import Path
 
 from bench.bare import Workload
-from suyton.process import end
+from suyton.process import flush_and_exit
 from tests.faults import checker
 from tests.faults.machinery import DISK, ServiceUnderFaults, service_under_faults
 from tests.faults.people import CREWS, Crowd, Doors
@@ -64,8 +63,8 @@ def strike(service: ServiceUnderFaults, faults: tuple[Fault, ...], seconds: floa
     keep_up_until(service, start + seconds)
 
 
-def keep_up_until(service: ServiceUnderFaults, moment: float) -> None:
-    while (left := moment - time.monotonic()) > 0:
+def keep_up_until(service: ServiceUnderFaults, deadline: float) -> None:
+    while (left := deadline - time.monotonic()) > 0:
         service.keep_up()
         time.sleep(min(left, 0.5))
 
@@ -87,8 +86,8 @@ def run(seed: int, minutes: float, folder: Path) -> int:
             print("All is well again; everyone finishes what they began.", flush=True)
             crowd.go_home()
         print(f"Ended by itself and started again: {dict(service.ended) or 'nothing'}", flush=True)
-        asked = (checker.__file__, journal, service.database_url, service.folder)
-        status = subprocess.run([sys.executable, *map(str, asked)]).returncode
+        checker_args = (checker.__file__, journal, service.database_url, service.folder)
+        status = subprocess.run([sys.executable, *map(str, checker_args)]).returncode
         for command in (("verify",), ("verify", "invariants", "--at-once")):
             verified = service.run(*command)
             print(verified.stdout, verified.stderr)
@@ -106,7 +105,7 @@ def main() -> None:
     folder = Path(*sys.argv[3:] or ["var/faults"]).resolve()
     status = run(seed, minutes, folder)
     sys.stdout.flush()
-    end(status)
+    flush_and_exit(status)
 
 
 if __name__ == "__main__":

@@ -1,11 +1,10 @@
-"""An examiner who knows nothing of the service: what people were told, held against the register.
+"""An independent checker that compares the responses that users got with the database.
 
-It reads the journal of ``people.py`` and asks the register in plain SQL; nothing of the service's
-own code is imported, so that an error there cannot hide itself here.
+It reads the journal of ``people.py`` and queries the database in plain SQL. It imports none of the service's code, so
+that a bug there cannot hide itself here.
 
-    python tests/faults/checker.py JOURNAL DATABASE_URL FOLDER
-
-prints a line for each question with what it found, and ends with status 1 if that is anything.
+``python tests/faults/checker.py JOURNAL DATABASE_URL FOLDER`` prints a line for each check, and exits with status 1 if
+any found something.
 """
 
 import hashlib
@@ -33,7 +32,7 @@ Row = dict[str, Any]
 
 @dataclass(frozen=True)
 class Evidence:
-    """What people wrote down, and the register as it is now."""
+    """The users' journal, and the database as it is now."""
 
     journal: list[Row]
     ask: Callable[[str], list[Row]]
@@ -42,7 +41,7 @@ class Evidence:
     """Where the service keeps its files."""
 
     @cached_property
-    def book(self) -> list[Row]:
+    def audit_entries(self) -> list[Row]:
         return self.ask("SELECT * FROM audit_entries ORDER BY chain, sequence")
 
     @cached_property
@@ -56,28 +55,28 @@ class Evidence:
 
 
 def lost(evidence: Evidence) -> Iterator[str]:
-    """Acknowledged, and not in the book at the place and under the seal that the receipt names."""
-    there = {(row["chain"], row["sequence"], row["hash"]) for row in evidence.book}
+    """Find acknowledged acts that the audit log lacks at the receipt's position and hash."""
+    there = {(row["chain"], row["sequence"], row["hash"]) for row in evidence.audit_entries}
     for line in evidence.receipts:
-        told = line["told"]
-        if (line["chain"], told["sequence"], told["hash"]) not in there:
-            yield f"{line['by']} {line['key']}: not at {line['chain']} {told['sequence']}"
+        receipt = line["told"]
+        if (line["chain"], receipt["sequence"], receipt["hash"]) not in there:
+            yield f"{line['by']} {line['key']}: not at {line['chain']} {receipt['sequence']}"
 
 
 def doubled(evidence: Evidence) -> Iterator[str]:
-    """Asked for once and done twice: two receipts, two places, or the same words said again."""
+    """Find acts requested once and done twice: two receipts, two positions, or equal entries."""
     places = defaultdict(set)
     for line in evidence.receipts:
         places[line["by"], line["key"]].add((line["chain"], line["told"]["sequence"]))
-    for row in evidence.book:
+    for row in evidence.audit_entries:
         by, _, key = row["key"].partition(":")
         if (by, key) in places:
             places[by, key].add((row["chain"], row["sequence"]))
     for (by, key), found in places.items():
         if len(found) > 1:
             yield f"{by} {key}: at {sorted(found)}"
-    said = ("chain", "tag", "account_id", "on_behalf_of", "reason", "facts")
-    again = Counter(json.dumps([row[name] for name in said]) for row in evidence.book)
+    compared = ("chain", "tag", "account_id", "on_behalf_of", "reason", "facts")
+    again = Counter(json.dumps([row[name] for name in compared]) for row in evidence.audit_entries)
     yield from (f"{times} times in the book: {words}" for words, times in again.items() if times > 1)
 
 
@@ -120,31 +119,33 @@ OUTSIDE_THE_SEAL = {"id", "sequence", "previous_hash", "hash", "noun", "unit_id"
 TOLD_OF_PEOPLE = ("account_name", "attachments", "facts", "reason")
 
 
-def sum_of(value: object) -> str:
+def hash_of(value: object) -> str:
     """SHA-256 over canonical JSON."""
     text = json.dumps(value, ensure_ascii=False, sort_keys=True, separators=(",", ":"))
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def unsealed(evidence: Evidence) -> Iterator[str]:
-    """Each entry's seal is SHA-256 over the one before it, its place and its content; the chain's
-    head is its last entry."""
+def broken_hashes(evidence: Evidence) -> Iterator[str]:
+    """Check each entry's SHA-256 over the previous hash, its position and its content.
+
+    Also check that each chain's head is its last entry.
+    """
     previous: Row = {"chain": None}
     ends = {}
-    for row in evidence.book:
+    for row in evidence.audit_entries:
         follows = row["chain"] == previous["chain"]
         place, before = (previous["sequence"] + 1, previous["hash"]) if follows else (1, "0" * 64)
         content = {name: row[name] for name in row if name not in OUTSIDE_THE_SEAL}
         if not row["state_sum"]:
             del content["state_sum"]
-        salt, told_sum = content.pop("salt"), row["told_sum"]
-        told = {name: content.pop(name) for name in TOLD_OF_PEOPLE}
-        if told_sum != sum_of([salt, told]):
+        salt, personal_hash = content.pop("salt"), row["told_sum"]
+        personal = {name: content.pop(name) for name in TOLD_OF_PEOPLE}
+        if personal_hash != hash_of([salt, personal]):
             yield f"{row['chain']} {row['sequence']}: what it tells of people was changed"
         content["at"] = row["at"].astimezone(UTC).isoformat(timespec="microseconds")
         if (row["sequence"], row["previous_hash"]) != (place, before):
             yield f"{row['chain']} {row['sequence']}: it does not follow what stands before it"
-        elif row["hash"] != sum_of([before, place, content]):
+        elif row["hash"] != hash_of([before, place, content]):
             yield f"{row['chain']} {row['sequence']}: its seal is not that of its content"
         previous = row
         ends[row["chain"]] = (row["sequence"], row["hash"])
@@ -154,8 +155,8 @@ def unsealed(evidence: Evidence) -> Iterator[str]:
 
 
 def missing_papers(evidence: Evidence) -> Iterator[str]:
-    """Every file that the book names is in the folder, byte for byte."""
-    for sha256 in {file["sha256"] for row in evidence.book for file in row["attachments"]}:
+    """Check that every file named in the audit log is in the folder, byte for byte."""
+    for sha256 in {file["sha256"] for row in evidence.audit_entries for file in row["attachments"]}:
         file = evidence.folder / "documents" / sha256[:2] / sha256
         if not file.exists():
             yield f"{sha256}: it is not there"
@@ -239,7 +240,7 @@ QUESTIONS: dict[str, Callable[[Evidence], Iterable[str]]] = {
     "doubled": doubled,
     "misnumbered": misnumbered,
     "miscounted": miscounted,
-    "unsealed": unsealed,
+    "unsealed": broken_hashes,
     "missing papers": missing_papers,
     "left keys": left_keys,
     "refused": refused,
@@ -253,13 +254,13 @@ def examine(evidence: Evidence) -> dict[str, list[str]]:
 
 
 def main(journal: str, database_url: str, folder: str) -> int:
-    """Print what was found, in short; the exit status."""
+    """Print a summary of the findings, and return the exit status."""
     lines = [json.loads(line) for line in Path(journal).read_text("utf-8").splitlines()]
-    with psycopg.connect(database_url, row_factory=dict_row, autocommit=True) as register:
-        evidence = Evidence(lines, lambda question: register.execute(question.encode()).fetchall(), Path(folder))
+    with psycopg.connect(database_url, row_factory=dict_row, autocommit=True) as connection:
+        evidence = Evidence(lines, lambda question: connection.execute(question.encode()).fetchall(), Path(folder))
         findings = examine(evidence)
         acts = {(line["by"], line["key"]) for line in evidence.receipts}
-        print(f"{len(acts)} acts acknowledged, {len(evidence.book)} entries in the book")
+        print(f"{len(acts)} acts acknowledged, {len(evidence.audit_entries)} entries in the book")
     for question, found in findings.items():
         print(f"{question:<15} {len(found):5}")
         for one in found[:SHOWN]:

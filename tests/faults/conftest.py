@@ -14,7 +14,7 @@ FAULTS_TOLD = 50
 
 
 def logs_are_for_reading(folder: Path) -> None:
-    """Whatever went wrong, each line is an event, and the same fault is not told over and over."""
+    """Assert that each log line is an event, and that no error is logged over and over."""
     for name in ("worker", "api"):
         lines = (folder / f"{name}.log").read_text("utf-8").splitlines()
         assert not [line for line in lines if not EVENT.match(line)]

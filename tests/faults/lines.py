@@ -1,4 +1,4 @@
-"""The lines between people, processes and stores, each of which can be cut."""
+"""Network links between users, processes and stores, each of which can be cut."""
 
 import asyncio
 import threading
@@ -19,7 +19,7 @@ class Line:
         self._is_cut = False
         self._forth, self._back = asyncio.Event(), asyncio.Event()
         self._open: set[asyncio.StreamWriter] = set()
-        self.mend()
+        self.reconnect()
 
     async def listen(self) -> None:
         """Take a free port and keep it."""
@@ -41,7 +41,7 @@ class Line:
         """Requests arrive, and their answers never come back."""
         self._back.clear()
 
-    def mend(self) -> None:
+    def reconnect(self) -> None:
         self._is_cut = False
         self._forth.set()
         self._back.set()
@@ -63,7 +63,7 @@ class Line:
 
 
 async def _pass_on(reader: asyncio.StreamReader, writer: asyncio.StreamWriter, passes: asyncio.Event) -> None:
-    """Until either end hangs up; then the other one hears of it."""
+    """Forward data until either end disconnects, then close the other end."""
     with suppress(OSError):
         while piece := await reader.read(PIECE_BYTES):
             await passes.wait()
@@ -73,7 +73,7 @@ async def _pass_on(reader: asyncio.StreamReader, writer: asyncio.StreamWriter, p
 
 
 class Lines:
-    """All lines, kept by a thread of their own."""
+    """All links, served by their own thread."""
 
     def __init__(self, ports: dict[str, int]) -> None:
         self._loop = asyncio.new_event_loop()

@@ -16,8 +16,8 @@ import psycopg
 from bench.bare import Workload
 from bench.postgres_cluster import DURABLE, Cluster, running_cluster
 from bench.world import prepare, settings
-from suyton.process import free_port
-from tests.factories.registers import QUICK_HASHER
+from suyton.process import find_free_port
+from tests.factories.databases import QUICK_HASHER
 from tests.faults.lines import Line, Lines
 from tests.faults.plan import PROCESSES, SERVICE, Fault
 from tests.support import binaries
@@ -38,7 +38,7 @@ WORKERS = tuple(name for name in SERVICE if name.startswith("worker"))
 
 
 class ServiceUnderFaults:
-    """Two APIs, two workers, Temporal and PostgreSQL, with a line between any two that speak."""
+    """Two APIs, two workers, Temporal and PostgreSQL, connected by links that can be cut."""
 
     def __init__(self, home: Path, started: Processes, cluster: Cluster, ports: dict[str, int]) -> None:
         self._started = started
@@ -67,10 +67,10 @@ class ServiceUnderFaults:
                 self._start(name)
         for name in APIS:
             ready = f"http://127.0.0.1:{self._ports[name]}/health/ready"
-            answers(ready, wanted={"engine": "ok"})
+            answers(ready, expected={"engine": "ok"})
 
     def begin(self, fault: Fault) -> None:
-        """Have it go wrong."""
+        """Inject the fault."""
         name = fault.target
         match fault.kind:
             case "kill":
@@ -93,7 +93,7 @@ class ServiceUnderFaults:
                 self._lines.do(name, getattr(Line, what))
 
     def end(self, fault: Fault) -> None:
-        """Let it be well again."""
+        """Remove the fault."""
         name = fault.target
         match fault.kind:
             case "kill":
@@ -106,9 +106,9 @@ class ServiceUnderFaults:
             case "backdate":
                 self._set_clock(name, RIGHT)
             case "rewind":
-                self._restore_engine()
+                self._restore_temporal()
             case "cut" | "hang" | "deafen":
-                self._lines.do(name, Line.mend)
+                self._lines.do(name, Line.reconnect)
 
     def keep_up(self) -> None:
         """Start again what has ended by itself."""
@@ -125,8 +125,8 @@ class ServiceUnderFaults:
         if name == "engine":
             self._started.start(name, temporal_server(self._ports[name], self._engine))
             return
-        database, engine = (self._lines.port(name, store) for store in ("database", "engine"))
-        environ = reaching(database, engine) | {"SUYTON_API_PORT": str(self._ports[name])}
+        database, temporal_port = (self._lines.port(name, store) for store in ("database", "engine"))
+        environ = reaching(database, temporal_port) | {"SUYTON_API_PORT": str(self._ports[name])}
         if library := binaries.faketime():
             environ |= {"LD_PRELOAD": str(library), "FAKETIME_TIMESTAMP_FILE": self._clock(name)}
         self._started.start(name, suyton(name.partition("-")[0]), environ | ONLY_THE_DATE)
@@ -158,8 +158,8 @@ class ServiceUnderFaults:
         self._cluster.dump(folder / "register.sql")
         copy_in_use(self._engine, folder / "temporal.db")
 
-    def _restore_engine(self) -> None:
-        """Put its backup in its place, and compare the stores: ``docs/the-service-is-down.md``."""
+    def _restore_temporal(self) -> None:
+        """Restore Temporal's backup and compare the stores: ``docs/the-service-is-down.md``."""
         if not self._backup.exists():  # on a full disk there was none
             return
         stopped = ["engine", *(name for name in WORKERS if name not in self._down)]
@@ -171,18 +171,18 @@ class ServiceUnderFaults:
         self._start_until_done("repair")
 
     def _restore_everything(self) -> None:
-        """Cut the power amid people's acts, lose all stores, and go on from their last moment.
+        """Cut the power amid users' acts, lose all stores, and continue from their last state.
 
-        Before that, the backup that was taken amid the faults must prove whole, and must be refused
-        while the service runs.
+        Before that, the backup that was taken amid the faults must prove complete, and must be refused while the
+        service runs.
         """
         self._expect(0, "backup", "--check", self._backups)
         self._expect(2, "restore", self._backups)
         for name in (*SERVICE, "engine"):
             self._kill(name)
         self._expect(0, "backup", self._backups)
-        with psycopg.connect(self.database_url) as register:
-            register.execute("DROP SCHEMA public CASCADE; CREATE SCHEMA public")
+        with psycopg.connect(self.database_url) as connection:
+            connection.execute("DROP SCHEMA public CASCADE; CREATE SCHEMA public")
         shutil.rmtree(self.folder / "documents")
         for file in self.folder.glob(f"{self._engine.name}*"):
             file.unlink()
@@ -205,11 +205,11 @@ def fill(ballast: Path) -> None:
             heavy.write(bytes(1 << 20))
 
 
-def reaching(database: int, engine: int) -> dict[str, str]:
-    """Settings that lead to the register and the engine by these ports."""
+def reaching(database: int, temporal_port: int) -> dict[str, str]:
+    """Return settings that reach the database and Temporal through these ports."""
     return {
         "SUYTON_DATABASE_URL": f"postgresql://suyton@127.0.0.1:{database}/postgres",
-        "SUYTON_TEMPORAL_ADDRESS": f"127.0.0.1:{engine}",
+        "SUYTON_TEMPORAL_ADDRESS": f"127.0.0.1:{temporal_port}",
     }
 
 
@@ -218,7 +218,7 @@ def service_under_faults(shape: Workload, logs: Path) -> Iterator[ServiceUnderFa
     """The service over a province of this shape; its state lies in the temporary folder."""
     with tempfile.TemporaryDirectory(prefix="suyton-") as folder, running_cluster(SMALL) as cluster:
         home = Path(folder)
-        ports = {name: free_port() for name in (*SERVICE, "engine")}
+        ports = {name: find_free_port() for name in (*SERVICE, "engine")}
         ports["database"] = urlsplit(cluster.url).port or 0
         environ = settings(home) | reaching(ports["database"], ports["engine"])
         environ["SUYTON_ENGINE_DATABASE_URLS"] = f"sqlite:///{home / 'temporal.db'}"

@@ -1,4 +1,4 @@
-"""People at work: they send again what had no answer, under the same key, and write down what they hear."""
+"""Simulated users, who retry unanswered requests with the same key and journal every response."""
 
 import json
 import threading
@@ -15,7 +15,7 @@ from bench.bare import Workload
 from bench.load import PASSWORD, play_bloc, play_province, script_of
 from suyton.client import Json, Refused
 from suyton.client.connection import content_of
-from suyton.demo.player import Overdue, Player
+from suyton.demo.player import Overdue, StoryPlayer
 from suyton.demo.site import Site, SiteUser
 
 CREWS = 3
@@ -29,7 +29,7 @@ PRESSED_TWICE = 0.15
 
 
 class Doors(Site):
-    """The service behind several addresses, as patient programs use it; ``journal`` has every answer."""
+    """A retrying client for the service's several URLs; ``journal`` records every response."""
 
     def __init__(self, doors: list[str], journal: Path, seed: int) -> None:
         super().__init__(doors[0], PASSWORD)
@@ -47,8 +47,8 @@ class Doors(Site):
         """Hang up; tokens run out by themselves."""
         self._http.close()
 
-    def person(self, login: str) -> SiteUser:
-        person = super().person(login)
+    def get_signed_in_user(self, login: str) -> SiteUser:
+        person = super().get_signed_in_user(login)
         self._logins[person.headers["Authorization"]] = login
         return person
 
@@ -74,7 +74,7 @@ class Doors(Site):
         raise Overdue(f"{path} had no answer")
 
     def _try(self, method: str, path: str, content: dict[str, Any]) -> httpx.Response | None:
-        """One request at any door; None: no answer came."""
+        """Send one request to any of the URLs; return None if no response came."""
         headers = content.get("headers", {})
         line = {
             "by": self._logins.get(headers.get("Authorization")),
@@ -90,27 +90,27 @@ class Doors(Site):
             return None
         if line["key"] or answer.is_error:
             is_json = "json" in answer.headers.get("content-type", "")
-            told = answer.json() if is_json else answer.text
+            response_body = answer.json() if is_json else answer.text
             later = answer.headers.get("retry-after")
-            self.note(line | {"status": answer.status_code, "told": told, "later": later})
+            self.note(line | {"status": answer.status_code, "told": response_body, "later": later})
         return answer
 
     def note(self, line: dict[str, Any]) -> None:
-        """Write something down, with the time."""
+        """Write a timestamped line to the journal."""
         with self._writing:
-            said = {"at": datetime.now(UTC).isoformat(), **line}
-            self._journal.write(json.dumps(said, ensure_ascii=False) + "\n")
+            stamped = {"at": datetime.now(UTC).isoformat(), **line}
+            self._journal.write(json.dumps(stamped, ensure_ascii=False) + "\n")
 
 
-class Colleagues(Player):
+class Colleagues(StoryPlayer):
     """Players who wait as long as it takes."""
 
     site: Doors
 
-    def wait_past(self, *asked: Any) -> Json:
+    def wait_until_past_stages(self, *args: Any) -> Json:
         while True:
             try:
-                return super().wait_past(*asked)
+                return super().wait_until_past_stages(*args)
             except Overdue:
                 if self.site.is_hopeless():
                     raise

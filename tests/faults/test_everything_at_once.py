@@ -1,4 +1,4 @@
-"""A minute in which everything goes wrong: whoever was told that an act is done finds it done, once."""
+"""During a minute of every kind of fault, each acknowledged act is done exactly once."""
 
 import subprocess
 import sys

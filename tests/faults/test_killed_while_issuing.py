@@ -1,7 +1,7 @@
-"""Workers and Temporal die between the signature and the issue: nothing is lost, and it is issued once.
+"""Workers and Temporal die between signature and issue: nothing is lost, and it is issued once.
 
-Where the issue itself is written and Temporal dies with it, the act stands in the book alone. It is
-answered only once its workflow has it, and with it everyone whom the decision names.
+If Temporal dies just as the issue is written, the act is only in the audit log. It is acknowledged only once its
+workflow has it, and so has everyone whom the decision names.
 """
 
 import asyncio
@@ -15,7 +15,7 @@ from suyton.client import Json
 from suyton.demo.council_story import KEY_PASSWORD
 from suyton.demo.site import Site, SiteUser
 from tests.fixtures.province import PASSWORD, rule_packs
-from tests.support.desk import keep_dossier
+from tests.support.case_driver import keep_dossier
 from tests.support.machine import Machine
 from tests.support.office import Office
 from workflows.base.ids import TASK_QUEUE
@@ -42,24 +42,24 @@ async def test_a_decision_is_issued_once_whatever_dies_on_the_way_of_its_paper(s
         keep_dossier(FolderStore(machine.folder / "documents"))
         *nominations, draft = await office.bring_to_signer()
         path = f"/decisions/{draft}"
-        signer, clerk = service.person("pho-chu-tich"), service.person("van-thu")
+        signer, clerk = service.get_signed_in_user("pho-chu-tich"), service.get_signed_in_user("van-thu")
         await died_while(machine, ("signed",), signer, f"{path}/signature")
         await died_while(machine, ("numbered", "filled", "issued"), clerk, f"{path}/issue")
         for nomination in nominations:
             await office.reaches(nomination, "awarded")
-        issued = database.records.decision(draft)
-        said = [line.entry.tag for line in database.records.chain(issued.chain)]
+        issued = database.records.get_decision(draft)
+        tags = [hashed.entry.tag for hashed in database.records.list_chain_entries(issued.chain)]
     assert issued.number == "01/QĐ-UBND"
-    assert said == TAGS
-    status, told = machine.verify()
-    assert status == 0, told
+    assert tags == TAGS
+    status, output = machine.verify()
+    assert status == 0, output
     machine.assert_invariants_hold()
 
 
 async def at_work(machine: Machine, database: Database) -> Office:
-    """Who takes cases to their draft, on the machine's own engine."""
+    """Return a helper that takes cases to their draft, on the machine's own Temporal."""
     client = await connect(machine.temporal_address)
-    rulebook = rule_packs().for_year(2023)
+    rulebook = rule_packs().select_rulebook_for_year(2023)
     return Office(
         client,
         WorkflowEnvironment.from_client(client),
@@ -89,5 +89,5 @@ async def died_while(machine: Machine, points: tuple[str, ...], by: SiteUser, pa
 
 
 def acts(by: SiteUser, path: str) -> Json:
-    """The act under one key, sent again while the engine is away."""
-    return by.act(path, f"fault:{path}", {"secret": KEY_PASSWORD})
+    """Send the act, and retry it with the same key while Temporal is unavailable."""
+    return by.post_act(path, f"fault:{path}", {"secret": KEY_PASSWORD})

@@ -20,34 +20,34 @@ SIGNED = "signer:decision:signed"
 def test_a_killed_api_leaves_a_batch_that_is_seen_to_be_interrupted_and_can_be_done_again(sqlite_machine):
     machine = sqlite_machine
     with machine.database() as database, Site(machine.base_url, PASSWORD) as service:
-        office, signer = service.person(STANDING_OFFICER), service.person("chu-tich")
-        drafts = [draft(service.person(unit), office, unit, "chu-tich") for unit in UNITS]
-        wanted = {"act": "sign", "decision_ids": drafts, "secret": KEY_PASSWORD}
-        batch = signer.act("/signing-batches", "first", wanted)
+        office, signer = service.get_signed_in_user(STANDING_OFFICER), service.get_signed_in_user("chu-tich")
+        drafts = [draft(service.get_signed_in_user(unit), office, unit, "chu-tich") for unit in UNITS]
+        body = {"act": "sign", "decision_ids": drafts, "secret": KEY_PASSWORD}
+        batch = signer.post_act("/signing-batches", "first", body)
         until(signer, batch, "done")
         machine.kill("api")
         machine.start_api()
-        left = database.signing_batches.batch(batch["id"])
+        left = database.signing_batches.get_batch(batch["id"])
         assert left.ended_at is None
-        assert left.left
+        assert left.pending_decision_ids
         later = datetime.now(UTC) + BATCH_HEARTBEAT_TIMEOUT
-        assert left.standing(later) is BatchStanding.INTERRUPTED
+        assert left.get_status_at(later) is BatchStanding.INTERRUPTED
         # The confirmation sent again starts nothing: its secret died with the process.
-        assert signer.act("/signing-batches", "first", wanted)["id"] == batch["id"]
-        anew = until(signer, signer.act("/signing-batches", "second", wanted), "")
-        assert {one["error"] for one in anew["items"]} <= {"", "wrong_stage"}
+        assert signer.post_act("/signing-batches", "first", body)["id"] == batch["id"]
+        second_batch = until(signer, signer.post_act("/signing-batches", "second", body), "")
+        assert {one["error"] for one in second_batch["items"]} <= {"", "wrong_stage"}
         for decision_id in drafts:
-            assert database.records.decision(decision_id).stage == "signed"
-            book = database.records.chain(f"decision:{decision_id}")
-            assert [line.entry.tag for line in book].count(SIGNED) == 1
-    status, told = machine.verify()
-    assert status == 0, told
+            assert database.records.get_decision(decision_id).stage == "signed"
+            entries = database.records.list_chain_entries(f"decision:{decision_id}")
+            assert [line.entry.tag for line in entries].count(SIGNED) == 1
+    status, output = machine.verify()
+    assert status == 0, output
 
 
 def until(signer: SiteUser, batch: Json, standing: str) -> Json:
     """The batch once something in it is ``standing``; or, where that is empty, once it is over."""
     for _ in range(600):
-        batch = signer.ask(f"/signing-batches/{batch['id']}")
+        batch = signer.fetch_json(f"/signing-batches/{batch['id']}")
         standings = {one["standing"] for one in batch["items"]}
         if standing in standings if standing else batch["ended_at"]:
             return batch

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from suyton.demo import bloc_story
-from suyton.demo.player import Player
+from suyton.demo.player import StoryPlayer
 from suyton.demo.second_round import ECONOMY
 from suyton.demo.site import Site
 from tests.fixtures.province import PASSWORD
@@ -25,63 +25,63 @@ def test_people_go_on_from_a_backup_that_was_taken_while_they_worked(postgres_ma
     machine = postgres_machine
     backups = tmp_path / "backups"
     with Site(machine.base_url, PASSWORD) as service:
-        player = Player(service, "restored", lambda line: None)
+        player = StoryPlayer(service, "restored", lambda line: None)
         bloc_story.open_round(player, ECONOMY)
-        while_working(lambda: bloc_story.propose_all(player, ECONOMY), machine, backups)
+        while_working(lambda: bloc_story.submit_all_nominations(player, ECONOMY), machine, backups)
         up_to_the_first_paper(player)
     [taken] = backups.glob("2*")
     assert not list(taken.glob("*key*"))
-    put_back(machine, taken)
+    restore_backup(machine, taken)
     # Everybody signs in again: the backup knows no token that was given out after it.
     with Site(machine.base_url, PASSWORD) as service:
-        player = Player(service, "restored", lambda line: None)
+        player = StoryPlayer(service, "restored", lambda line: None)
         # Under the same keys: what the backup has is answered from the book, the rest is done.
-        bloc_story.propose_all(player, ECONOMY)
+        bloc_story.submit_all_nominations(player, ECONOMY)
         up_to_the_first_paper(player)
         for place in range(1, len(ECONOMY.candidates)):
             cast(player, place)
-        ended = player.wait_past(ECONOMY.leader_login, ROUND, {"balloting"})
+        ended = player.wait_until_past_stages(ECONOMY.leader_login, ROUND, {"balloting"})
         assert (ended["stage"], ended["tally"]["cast"]) == ("counted", len(ECONOMY.candidates))
-        bloc_story.report(player, ECONOMY)
-    status, told = machine.verify()
-    assert status == 0, told
+        bloc_story.report_round_result(player, ECONOMY)
+    status, output = machine.verify()
+    assert status == 0, output
     assert machine.run("repair")[0] == 0
     machine.assert_invariants_hold()
 
 
 def while_working(work: Callable[[], None], machine: Machine, backups: Path) -> None:
-    """Take the backup in the middle of it."""
+    """Take the backup while the work runs."""
     working = threading.Thread(target=work)
     working.start()
-    status, told = machine.run("backup", str(backups))
+    status, output = machine.run("backup", str(backups))
     working.join()
-    assert status == 0, told
+    assert status == 0, output
 
 
-def up_to_the_first_paper(player: Player) -> None:
-    bloc_story.score_all(player, ECONOMY)
-    bloc_story.adopt(player, ECONOMY)
+def up_to_the_first_paper(player: StoryPlayer) -> None:
+    bloc_story.submit_and_check_scores(player, ECONOMY)
+    bloc_story.adopt_checked_scores(player, ECONOMY)
     closes_at = {"closes_at": "2090-01-01T00:00:00Z"}
-    player.act(ECONOMY.leader_login, f"{ROUND}/ballot", "ballot", closes_at, "")
-    assert player.site.person(ECONOMY.leader_login).ask(f"/ballots/{BALLOT}")
+    player.perform_act(ECONOMY.leader_login, f"{ROUND}/ballot", "ballot", closes_at, "")
+    assert player.site.get_signed_in_user(ECONOMY.leader_login).fetch_json(f"/ballots/{BALLOT}")
     cast(player, 0)
 
 
-def put_back(machine: Machine, taken: Path) -> None:
-    """What docs/the-service-is-down.md tells an operator to do."""
+def restore_backup(machine: Machine, taken: Path) -> None:
+    """Restore as docs/the-service-is-down.md instructs an operator."""
     for part in PARTS:
         machine.kill(part)
-    status, told = machine.run("restore", str(taken))
-    assert status == 0, told
+    status, output = machine.run("restore", str(taken))
+    assert status == 0, output
     machine.start_temporal()
     machine.start_worker()
     machine.start_api()
-    machine.await_engine()
-    status, told = machine.run("repair")
-    assert status == 0, told
+    machine.await_temporal()
+    status, output = machine.run("repair")
+    assert status == 0, output
 
 
-def cast(player: Player, place: int) -> None:
-    paper = bloc_story.paper_of(ECONOMY, place)
+def cast(player: StoryPlayer, place: int) -> None:
+    paper = bloc_story.build_ballot_choices(ECONOMY, place)
     voter = ECONOMY.candidates[place].unit_id
-    player.act(voter, f"/ballots/{BALLOT}/papers", f"paper:{voter}", {"choices": paper}, "")
+    player.perform_act(voter, f"/ballots/{BALLOT}/papers", f"paper:{voter}", {"choices": paper}, "")

@@ -14,7 +14,7 @@ import pytest
 from bench.process_tree import children_of, is_alive
 from bench.world import settings
 from suyton.cli import temporal_server
-from suyton.process import CannotStart, check_port, free_port, hold_port, language_of_console
+from suyton.process import CannotStart, check_port_free, detect_console_language, find_free_port, reserve_port
 from tests.support.processes import Processes, answers, processes, suyton
 from workflows.connection import connect
 
@@ -31,44 +31,44 @@ def serve(home: Path, port: int) -> tuple[str, ...]:
 
 def start_serving(service, name, home, port, *more):
     process = service.start(name, suyton(*serve(home, port), "--lang", "en", *more))
-    answers(f"http://127.0.0.1:{port}/health/ready", wanted={"engine": "ok"})
+    answers(f"http://127.0.0.1:{port}/health/ready", expected={"engine": "ok"})
     return process
 
 
 def temporals_page_is_encrypted(service, name, home):
-    page = said(service, name, r"Temporal +(http://\S+)")
+    page = wait_for_output(service, name, r"Temporal +(http://\S+)")
     assert httpx.get(page, timeout=20, follow_redirects=True).is_success
     is_encrypted = (home / "payload.keys").exists()
     assert ("(encrypted" in service.log(name)) is is_encrypted
     return is_encrypted
 
 
-def test_the_demonstration_survives_a_killed_engine_and_stops_without_leaving_a_child(service, tmp_path):
-    home, port = tmp_path / "var", free_port()
+def test_the_demonstration_survives_a_killed_temporal_and_stops_without_leaving_a_child(service, tmp_path):
+    home, port = tmp_path / "var", find_free_port()
     process = start_serving(service, "serve", home, port)
     assert not temporals_page_is_encrypted(service, "serve", home)
-    second = service.run(*serve(home, free_port()))
+    second = service.run(*serve(home, find_free_port()))
     assert second.returncode == 1
     assert f"Another Suy Tôn (process {process.pid}) is already running" in second.stderr
 
-    [engine] = children_of(process.pid)
-    os.kill(engine, signal.SIGKILL)
+    [temporal_process] = children_of(process.pid)
+    os.kill(temporal_process, signal.SIGKILL)
     time.sleep(0.5)
-    answers(f"http://127.0.0.1:{port}/health/ready", wanted={"engine": "ok"})
+    answers(f"http://127.0.0.1:{port}/health/ready", expected={"engine": "ok"})
 
-    [engine] = children_of(process.pid)
+    [temporal_process] = children_of(process.pid)
     os.kill(process.pid, signal.SIGINT)
     assert process.wait(20) == 0
-    assert not is_alive(engine)
+    assert not is_alive(temporal_process)
     log = service.log("serve")
     assert "Traceback" not in log
     assert "Stopping." in log
 
 
-def said(service: Processes, name: str, wanted: str) -> str:
-    """What a process says on its console, once it has."""
+def wait_for_output(service: Processes, name: str, expected: str) -> str:
+    """Return a process's console output once it contains the expected text."""
     give_up_at = time.monotonic() + 30
-    while not (found := re.search(wanted, service.log(name))):
+    while not (found := re.search(expected, service.log(name))):
         assert time.monotonic() < give_up_at, service.log(name)
         time.sleep(0.2)
     return found[1]
@@ -77,7 +77,7 @@ def said(service: Processes, name: str, wanted: str) -> str:
 def test_what_a_killed_service_of_a_province_left_running_is_ended_by_the_next(service, tmp_path, monkeypatch):
     """Two servers would write one database. A narrow terminal hides none of them."""
     monkeypatch.setenv("COLUMNS", "80")
-    home, port = tmp_path / "var", free_port()
+    home, port = tmp_path / "var", find_free_port()
     killed = start_serving(service, "killed", home, port, "--empty")
     assert temporals_page_is_encrypted(service, "killed", home)
     [left] = children_of(killed.pid)
@@ -90,23 +90,23 @@ def test_what_a_killed_service_of_a_province_left_running_is_ended_by_the_next(s
     assert process.wait(20) == 0
 
 
-async def test_an_engine_that_has_started_takes_requests(tmp_path):
-    """It listens before it does; a service that spoke to it then could not start."""
-    engine = temporal_server.TemporalServer(tmp_path / "temporal.db", tmp_path / "temporal.log")
+async def test_a_temporal_server_that_has_started_takes_requests(tmp_path):
+    """Temporal listens before it can serve; a service that connected then could not start."""
+    temporal = temporal_server.TemporalServer(tmp_path / "temporal.db", tmp_path / "temporal.log")
     try:
-        await engine.start()
-        assert await connect(engine.address)
+        await temporal.start()
+        assert await connect(temporal.address)
     finally:
-        await engine.stop()
+        await temporal.stop()
 
 
 def test_two_services_that_start_at_once_take_two_ports():
     """Else the slower one would speak to the other's server."""
-    with hold_port(0) as one:
+    with reserve_port(0) as one:
         port = one.getsockname()[1]
-        with hold_port(port) as other:
+        with reserve_port(port) as other:
             assert other.getsockname()[1] != port
-    with hold_port(port) as again:
+    with reserve_port(port) as again:
         assert again.getsockname()[1] == port
 
 
@@ -120,8 +120,8 @@ def test_two_services_that_start_at_once_take_two_ports():
         ({"LANG": "en_US", "LC_ALL": "", "LC_MESSAGES": "vi"}, "vi"),
     ],
 )
-def test_the_console_is_spoken_to_in_its_own_language(environ, language):
-    assert language_of_console(environ) == language
+def test_console_output_is_in_the_consoles_language(environ, language):
+    assert detect_console_language(environ) == language
 
 
 def test_a_taken_port_is_one_plain_sentence(service, tmp_path):
@@ -130,25 +130,25 @@ def test_a_taken_port_is_one_plain_sentence(service, tmp_path):
         taken.listen()
         port = taken.getsockname()[1]
         ended = service.run(*serve(tmp_path / "var", port))
-        with pytest.raises(CannotStart) as fault:
-            check_port("127.0.0.1", port)
+        with pytest.raises(CannotStart) as error:
+            check_port_free("127.0.0.1", port)
     assert ended.returncode == 1
     assert len(ended.stderr.splitlines()) == 1
     assert f"Port {port} on 127.0.0.1 is taken" in ended.stderr
-    assert fault.value.said("vi").startswith(f"Cổng {port} trên 127.0.0.1 đang được")
+    assert error.value.format_message("vi").startswith(f"Cổng {port} trên 127.0.0.1 đang được")
 
 
 def test_a_folder_that_cannot_be_written_is_one_plain_sentence(service, tmp_path):
     in_the_way = tmp_path / "var"
     in_the_way.write_text("a file, not a folder")
-    ended = service.run(*serve(in_the_way, free_port()))
+    ended = service.run(*serve(in_the_way, find_free_port()))
     assert ended.returncode == 1
     assert len(ended.stderr.splitlines()) == 1
     assert "cannot be written to" in ended.stderr
 
 
-def test_a_worker_without_its_engine_is_one_plain_sentence(tmp_path):
-    nobody = f"127.0.0.1:{free_port()}"
+def test_a_worker_without_temporal_is_one_plain_sentence(tmp_path):
+    nobody = f"127.0.0.1:{find_free_port()}"
     with processes(tmp_path, settings(tmp_path) | {"SUYTON_TEMPORAL_ADDRESS": nobody}) as service:
         ended = service.run("worker")
     assert ended.returncode == 1

@@ -1,4 +1,4 @@
-"""The pages over a filled register, without Temporal: reading needs none."""
+"""The pages over a populated database, without Temporal, which reading does not need."""
 
 from collections.abc import AsyncIterator, Iterator
 from pathlib import Path
@@ -10,13 +10,13 @@ from fastapi import FastAPI
 from tests.factories.registrar import Registrar
 from tests.fixtures.browser import served
 from tests.pages.filling import copied, filled
-from tests.pages.told import Told, telling
+from tests.pages.recorded_acts import RecordedActs, with_recorded_acts
 from tests.support.in_process import build_app, visit
-from tests.support.paper_sources import drawn_papers
+from tests.support.paper_sources import rendered_papers
 
 
 @pytest.fixture(scope="session")
-def kept_province(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, Registrar]:
+def template_province(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, Registrar]:
     """The folder of a province that is filled once, to be copied from."""
     folder = tmp_path_factory.mktemp("filled") / "province"
     folder.mkdir()
@@ -25,30 +25,32 @@ def kept_province(tmp_path_factory: pytest.TempPathFactory) -> tuple[Path, Regis
 
 
 @pytest.fixture(scope="module")
-def populated(kept_province: tuple[Path, Registrar], tmp_path_factory: pytest.TempPathFactory) -> Iterator[Registrar]:
+def populated(
+    template_province: tuple[Path, Registrar], tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[Registrar]:
     """A filled province for the tests of one file: what they change, no other file meets."""
-    with copied(*kept_province, tmp_path_factory.mktemp("populated") / "province") as there:
+    with copied(*template_province, tmp_path_factory.mktemp("populated") / "province") as there:
         yield there
 
 
 @pytest.fixture
-def there(kept_province: tuple[Path, Registrar], tmp_path: Path) -> Iterator[Registrar]:
+def there(template_province: tuple[Path, Registrar], tmp_path: Path) -> Iterator[Registrar]:
     """A filled province of one test's own."""
-    with copied(*kept_province, tmp_path / "province") as own:
+    with copied(*template_province, tmp_path / "province") as own:
         yield own
 
 
 @pytest.fixture(scope="module")
 async def app(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -> FastAPI:
-    """The application over the filled province; its Temporal is away."""
-    return await build_app(populated.database, tmp_path_factory.mktemp("store"), drawn_papers())
+    """Return the application over the populated province, with Temporal unavailable."""
+    return await build_app(populated.database, tmp_path_factory.mktemp("store"), rendered_papers())
 
 
 @pytest.fixture(scope="module")
 async def site(app: FastAPI) -> AsyncIterator[str]:
-    """Its address, for those who look at it with a browser."""
-    async with served(app) as address:
-        yield address
+    """Serve the application, and yield its URL for browser tests."""
+    async with served(app) as url:
+        yield url
 
 
 @pytest.fixture
@@ -58,12 +60,12 @@ async def visitor(app: FastAPI) -> AsyncIterator[httpx.AsyncClient]:
 
 
 @pytest.fixture
-def told() -> Told:
-    return Told()
+def recorded() -> RecordedActs:
+    return RecordedActs()
 
 
 @pytest.fixture
-async def clerk(app: FastAPI, told: Told) -> AsyncIterator[httpx.AsyncClient]:
-    """A browser before the same pages, whose acts are noted and not done."""
-    async with visit(telling(app, told)) as client:
+async def clerk(app: FastAPI, recorded: RecordedActs) -> AsyncIterator[httpx.AsyncClient]:
+    """Return a browser for the same pages, whose acts are recorded and not executed."""
+    async with visit(with_recorded_acts(app, recorded)) as client:
         yield client

@@ -6,15 +6,15 @@ from copy import copy
 from pathlib import Path
 from shutil import copytree
 
+from tests.factories.databases import open_test_database
 from tests.factories.populated import populate
-from tests.factories.registers import open_register
 from tests.factories.registrar import Registrar
 
 
 @contextmanager
 def filled(folder: Path, url: str = "") -> Iterator[Registrar]:
-    """A filled province in a register of its own."""
-    with open_register(folder, url) as database:
+    """Populate a province in a database of its own."""
+    with open_test_database(folder, url) as database:
         yield populate(database)
 
 
@@ -22,7 +22,7 @@ def filled(folder: Path, url: str = "") -> Iterator[Registrar]:
 def copied(folder: Path, there: Registrar, to: Path) -> Iterator[Registrar]:
     """The same province once more, from the folder of one that was filled and closed."""
     copytree(folder, to)
-    with open_register(to) as database:
+    with open_test_database(to) as database:
         again = copy(there)  # it goes on counting its acts where the first one stopped
         again.database = database
         yield again

@@ -32,17 +32,17 @@ class Hand:
     def __init__(self, page: Page) -> None:
         self.page = page
 
-    async def open(self, address: str) -> None:
-        answer = await self.page.goto(address)
+    async def open(self, url: str) -> None:
+        answer = await self.page.goto(url)
         assert answer is not None
-        assert answer.ok, f"{address}: {answer.status}"
+        assert answer.ok, f"{url}: {answer.status}"
 
     async def follow(self, name: str) -> None:
         """Follow the first link of this name in the page's body."""
         await self.page.get_by_role("main").get_by_role("link", name=name).first.click()
 
     async def do(self, act: str, fields: Mapping[str, str] | None = None) -> None:
-        """Unfold the form of ``act``, fill it in, send it, and be told that it was entered."""
+        """Unfold the form of ``act``, fill it in, submit it, and expect a receipt."""
         form = self.page.locator(f"form#{act}")
         folded = self.page.locator("details.act:not([open])", has=form)
         if await folded.count():
@@ -88,7 +88,7 @@ class Hand:
             await field.fill(value)
 
     async def sees(self, *words: str) -> None:
-        """Every one of ``words`` stands in the page's body, at once or after it is asked again."""
+        """Assert that all ``words`` are in the page's body, at once or after a reload."""
         for _ in range(PATIENCE_SECONDS * 2):
             text = await self.text()
             if all(word in text for word in words):

@@ -74,10 +74,10 @@ def read_page(html: str) -> PageRead:
     return page
 
 
-async def open_page(visitor: httpx.AsyncClient, address: str, params: Mapping[str, Any] | None = None) -> PageRead:
-    """The page at this address, which must be there for this visitor."""
-    answer = await visitor.get(address, params=params)
-    assert answer.status_code == 200, address
+async def open_page(visitor: httpx.AsyncClient, url: str, params: Mapping[str, Any] | None = None) -> PageRead:
+    """Open the page at this URL, which must be available to this visitor."""
+    answer = await visitor.get(url, params=params)
+    assert answer.status_code == 200, url
     return read_page(answer.text)
 
 

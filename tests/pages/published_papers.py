@@ -25,14 +25,14 @@ def published(there: Registrar, store: DocumentStore, pdf: bytes) -> OnTheList:
     """Over a populated province: ``pdf`` is the paper of the decision that stands."""
     records = there.database.records
     paper = store.put(BytesIO(pdf), "application/pdf", "quyet-dinh.pdf", "issued")
-    standing = there.issued(records.decision("d-1"), paper)
-    there.sealed(replace(records.decision("d-8"), code="7K3M9QXT24N8"))
-    return OnTheList(standing, records.decision("d-0"), _cancelled(there))
+    standing = there.issued(records.get_decision("d-1"), paper)
+    there.sealed(replace(records.get_decision("d-8"), code="7K3M9QXT24N8"))
+    return OnTheList(standing, records.get_decision("d-0"), _cancelled(there))
 
 
 def _cancelled(there: Registrar) -> Decision:
     """Granted to one, and taken back by a later decision."""
-    waiting = there.database.records.nomination(f"2023.vhxh.so-lao-dong.{MERIT}")
+    waiting = there.database.records.get_nomination(f"2023.vhxh.so-lao-dong.{MERIT}")
     ways = (NominationAct.PLACE_ON_AGENDA, NominationAct.RECOMMEND)
     listed = there.process(waiting, *ways, sitting_id="s-0")
     granted = there.issued(there.decision("d-2", (listed,)))

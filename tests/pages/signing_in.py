@@ -14,10 +14,10 @@ async def sign_in(visitor: httpx.AsyncClient, login: str, back: str = "/tasks") 
     return answer
 
 
-async def open_as(visitor: httpx.AsyncClient, login: str, address: str) -> PageRead:
-    """The page at this address, which must be there for this person."""
+async def open_as(visitor: httpx.AsyncClient, login: str, url: str) -> PageRead:
+    """Open the page at this URL, which must be available to this person."""
     await sign_in(visitor, login)
-    return await open_page(visitor, address)
+    return await open_page(visitor, url)
 
 
 async def send_password(page: Page, login: str) -> None:

@@ -39,16 +39,16 @@ def unopened(populated: Registrar) -> None:
 
 
 def years_in(found: list[str]) -> list[int]:
-    """The years that these addresses or texts name, each once."""
+    """Return the distinct years in these URLs or texts."""
     named = re.findall(rf"\b({ENDED}|{RUNS})\b", " ".join(found))
     return list(dict.fromkeys(map(int, named)))
 
 
 async def test_a_unit_is_offered_both_years(visitor):
     await sign_in(visitor, MEMBERS[0])
-    for address in ("/proposals", "/proposals/list", "/prospects"):
-        links = [one for one in (await open_page(visitor, address)).links if "year=" in one]
-        assert years_in(links)[:2] == [ENDED, RUNS], address
+    for url in ("/proposals", "/proposals/list", "/prospects"):
+        links = [one for one in (await open_page(visitor, url)).links if "year=" in one]
+        assert years_in(links)[:2] == [ENDED, RUNS], url
     assert f"năm {ENDED}" in (await open_page(visitor, "/prospects")).text
     forms = (await open_page(visitor, "/what-if")).forms
     (form,) = (one for one in forms if "award_id" in one.fields)
@@ -64,5 +64,5 @@ async def test_whoever_leads_a_bloc_begins_the_year_that_ended_first(visitor):
     assert str(ENDED) in (await open_as(visitor, "quan-tri", "/tasks")).text
 
 
-async def test_figures_are_those_of_the_year_that_ended(visitor):
+async def test_statistics_are_those_of_the_year_that_ended(visitor):
     assert f"/{ENDED}" in (await open_as(visitor, "so-noi-vu", "/statistics/tables/0602")).text

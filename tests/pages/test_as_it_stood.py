@@ -60,18 +60,18 @@ async def test_a_case_of_a_day_shows_its_way_and_history_and_no_form(visitor, th
     assert (await visitor.get(f"/nominations/{AWARDED}?on={before}")).status_code == 404
 
 
-async def test_programs_ask_as_of_a_day_within_their_sight_of_today(visitor, then, before):
+async def test_api_clients_query_a_past_day_with_their_visibility_of_today(visitor, then, before):
     await sign_in(visitor, "so-noi-vu")
-    address = "/api/v1/nominations"
-    every = (await visitor.get(address)).json()["items"]
-    past = (await visitor.get(address, params={"on": then})).json()["items"]
+    url = "/api/v1/nominations"
+    every = (await visitor.get(url)).json()["items"]
+    past = (await visitor.get(url, params={"on": then})).json()["items"]
     assert {one["id"]: one["stage"] for one in past} == {one["id"]: one["stage"] for one in every}
-    assert (await visitor.get(address, params={"on": before})).json()["items"] == []
-    assert (await visitor.get(address, params={"on": "hôm qua"})).status_code == 422
+    assert (await visitor.get(url, params={"on": before})).json()["items"] == []
+    assert (await visitor.get(url, params={"on": "hôm qua"})).status_code == 422
     await sign_in(visitor, "so-tai-chinh")
-    for asked in (address, f"{address}/{OTHERS}/history", f"{address}/{OTHERS}"):
-        answer = await visitor.get(asked, params={"on": then})
-        assert OTHERS not in answer.text.replace(asked, "") or answer.status_code == 404
+    for queried in (url, f"{url}/{OTHERS}/history", f"{url}/{OTHERS}"):
+        answer = await visitor.get(queried, params={"on": then})
+        assert OTHERS not in answer.text.replace(queried, "") or answer.status_code == 404
 
 
 async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_what_came_since(
@@ -80,23 +80,23 @@ async def test_a_round_a_sitting_and_a_decision_are_shown_as_they_were_before_wh
     today, records = copy(populated), populated.database.records
     today.now += timedelta(days=5)
     scoring = SubmitSelfScore(today.actor("so-y-te"), "so-y-te", Decimal("88.5"))
-    today.done(records.round("2024.vhxh"), scoring)
+    today.done(records.get_round("2024.vhxh"), scoring)
     longer = ExtendSitting(today.actor("thu-ky"), today.now + timedelta(days=9), "Vắng nhiều")
-    today.done(records.sitting("s-1"), longer)
-    today.done(records.decision("d-1"), SendBack(today.actor("pho-chu-tich"), "Sai tên"))
+    today.done(records.get_sitting("s-1"), longer)
+    today.done(records.get_decision("d-1"), SendBack(today.actor("pho-chu-tich"), "Sai tên"))
     changed = {"/rounds/2024.vhxh/scores": "88,5", "/sittings/s-1/history": "Vắng nhiều", "/decisions/d-1": "Sai tên"}
 
     await sign_in(visitor, "so-noi-vu")
-    for address, since in changed.items():
-        assert since in (await visitor.get(address)).text
-        page = (await visitor.get(address, params={"on": then})).text
+    for url, since in changed.items():
+        assert since in (await visitor.get(url)).text
+        page = (await visitor.get(url, params={"on": then})).text
         assert "24:00" in page
         assert since not in page
         assert "/acts/" not in page
-        assert (await visitor.get(address, params={"on": before})).status_code == 404
-    for noun in ("sittings", "decisions"):
-        listed = await open_page(visitor, f"/{noun}?on={then}")
-        assert [one for one in listed.links if one.startswith(f"/{noun}/") and then not in one] == []
+        assert (await visitor.get(url, params={"on": before})).status_code == 404
+    for collection in ("sittings", "decisions"):
+        listed = await open_page(visitor, f"/{collection}?on={then}")
+        assert [one for one in listed.links if one.startswith(f"/{collection}/") and then not in one] == []
     answer = await visitor.get("/api/v1/decisions/d-1", params={"on": then})
     assert answer.json()["stage"] == "in_signing"
 
@@ -111,8 +111,8 @@ async def test_a_draft_of_then_is_the_centres_own_though_it_was_issued_since(vis
 async def test_units_bear_the_names_of_then_and_those_founded_since_are_left_out(visitor, populated, then):
     units, office, now = populated.database.units, populated.actor("so-noi-vu"), populated.now
     today = now.astimezone(HANOI).date()
-    units.rename("so-xay-dung", UnitName("Sở Xây dựng và Giao thông", today, "9/NQ"), office, "n", now)
-    units.found([Unit("so-moi", "Sở Mới")], "10/NQ", office, "f", now)
+    units.rename_unit("so-xay-dung", UnitName("Sở Xây dựng và Giao thông", today, "9/NQ"), office, "n", now)
+    units.create_units([Unit("so-moi", "Sở Mới")], "10/NQ", office, "f", now)
     await sign_in(visitor, "so-noi-vu")
     present, past = [(await visitor.get(f"/units?on={day}")).text for day in ("", then)]
     for since in ("Sở Xây dựng và Giao thông", "Sở Mới"):

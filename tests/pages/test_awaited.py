@@ -1,15 +1,15 @@
-"""Who is awaited on a nomination, as programs hear it: an answer at every stage."""
+"""The API reports who is awaited on a nomination, at every stage."""
 
 from dataclasses import replace
 
 import pytest
 
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import CLOSED, NominationAct, NominationStage
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationAct, NominationStage
 from suyton.domain.nomination.requests import AnswerComplaint, Complain
 from suyton.domain.rules.terms import Station
 from suyton.domain.units.organisation import BlocYear
-from tests.api.callers import program
+from tests.api.callers import sign_in_client
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import Registrar
 
@@ -71,19 +71,19 @@ def _further(there: Registrar) -> list[Nomination]:
 
 
 def test_no_stage_is_forgotten():
-    assert {*OPEN} == {*_S} - CLOSED - {_S.NEW}
+    assert {*OPEN} == {*_S} - CLOSED_STAGES - {_S.NEW}
 
 
 @pytest.mark.parametrize("stage", OPEN)
 async def test_somebody_is_awaited_at_every_stage(visitor, cases, stage):
-    auditor = await program(visitor, "kiem-toan")
+    auditor = await sign_in_client(visitor, "kiem-toan")
     where = f"/nominations/{cases[stage]}"
     assert (await auditor.read(where))["stage"] == stage
     awaited = await auditor.read_list(f"{where}/awaited")
     assert OPEN[stage] in {one["act"] for one in awaited}
 
 
-async def test_who_of_the_council_has_yet_to_vote_is_the_centre_s_to_know(visitor, cases):
-    unit = await program(visitor, "ban-dan-toc")
+async def test_only_the_central_bodies_see_who_of_the_council_has_yet_to_vote(visitor, cases):
+    unit = await sign_in_client(visitor, "ban-dan-toc")
     awaited = await unit.ask(f"/nominations/{cases[_S.IN_COUNCIL]}/awaited")
     assert awaited.json()["items"] == []

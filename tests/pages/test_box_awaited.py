@@ -1,4 +1,4 @@
-"""Between the act that opens a ballot and its box, whoever votes is asked to come again."""
+"""After a ballot is opened and before its box exists, voters are asked to retry."""
 
 from dataclasses import replace
 
@@ -6,17 +6,17 @@ import pytest
 
 from suyton.domain.round.requests import ExtendBallot
 from suyton.domain.sitting.requests import OpenItem
-from tests.api.callers import code, program
-from tests.pages.forms_asked import SOON_UTC
+from tests.api.callers import code, sign_in_client
+from tests.pages.form_requests import SOON_UTC
 
 
 def of_a_bloc(there):
-    round_ = replace(there.database.records.round("2024.kinh-te"), ballot_id="2024.kinh-te.b9")
+    round_ = replace(there.database.records.get_round("2024.kinh-te"), ballot_id="2024.kinh-te.b9")
     return there.done(round_, ExtendBallot(there.actor("so-tai-chinh"), SOON_UTC, "Họp muộn")), "so-tai-chinh"
 
 
 def of_the_council(there):
-    sitting = there.database.records.sitting("s-4")
+    sitting = there.database.records.get_sitting("s-4")
     item = OpenItem(there.actor("thu-ky"), sitting.agenda[0].nomination_id)
     return there.done(sitting, item), "pho-chu-tich"
 
@@ -29,7 +29,7 @@ async def test_a_ballot_without_its_box_is_awaited_and_not_unknown(visitor, popu
         (voter, f"{owner.id}.b7", (404, "unknown")),
         ("so-y-te", owner.ballot_id, (404, "unknown")),
     ):
-        caller = await program(visitor, login)
+        caller = await sign_in_client(visitor, login)
         assert code(await caller.ask(f"/ballots/{ballot_id}")) == answer
         paper = {"choices": {}, "rest": "yes"}
         assert code(await caller.act(f"/ballots/{ballot_id}/papers", paper)) == answer

@@ -120,24 +120,24 @@ async def appraise(browser: Browser, site: str) -> None:
 
 
 async def convene(browser: Browser, site: str) -> str:
-    """The sitting's address."""
+    """Convene the sitting, and return its URL."""
     async with hand(browser, site, "thu-ky") as secretary:
         await secretary.open("/sittings")
         await secretary.follow("Triệu tập phiên họp")
         form = secretary.page.locator("main form")
         await secretary.send(form, {"meets_at": in_days(0.01), "nomination_id": FLAG})
-        address = secretary.page.url.removeprefix(site)
+        url = secretary.page.url.removeprefix(site)
         await secretary.open(f"/nominations/{FLAG}")
         await secretary.sees("Hội đồng đang xét")
-        await secretary.open(address)
+        await secretary.open(url)
         form = secretary.page.locator("form#record_presence")
         await form.locator("summary").first.click()
         team = {"place": "Phòng họp số 1", "tellers": "Lê Văn Xem"}
         await secretary.send(form, {"absent": " ".join(ABSENT)} | team)
         await secretary.sees("Đang bỏ phiếu", "Chưa gửi ý kiến")
-        await secretary.open(f"{address}/people")
+        await secretary.open(f"{url}/people")
         await secretary.sees("Phòng họp số 1", "Lê Văn Xem")
-        return address
+        return url
 
 
 async def decide_in_council(browser: Browser, site: str, sitting: str) -> None:
@@ -160,11 +160,11 @@ async def decide_in_council(browser: Browser, site: str, sitting: str) -> None:
         await secretary.sees("Nhất trí")
 
 
-async def send_alike(site: str, logins: Sequence[str], address: str, act: str) -> None:
+async def send_alike(site: str, logins: Sequence[str], url: str, act: str) -> None:
     """The same “yes” from each, through the form that their page holds."""
     for login in logins:
         async with httpx.AsyncClient(base_url=site) as visitor:
-            form = (await open_as(visitor, login, address)).form(act)
+            form = (await open_as(visitor, login, url)).form(act)
             hidden = {name: form.value(name) for name in ("csrf", "act", "key")}
             answer = await visitor.post(form.action, data=hidden | YES)
             assert answer.status_code == 303, answer.text
@@ -196,8 +196,8 @@ async def read_the_outcome(browser: Browser, site: str) -> None:
         await unit.open(f"/nominations/{FLAG}")
         await unit.sees("Đã có quyết định khen thưởng", "/QĐ-UBND")
         await unit.open(f"/nominations/{FLAG}/history")
-        told = await unit.page.locator(".timeline strong").all_inner_texts()
-        assert told[::-1] == [
+        timeline = await unit.page.locator(".timeline strong").all_inner_texts()
+        assert timeline[::-1] == [
             "Đơn vị đề nghị khen thưởng",
             "Đưa vào danh sách bỏ phiếu của khối",
             "Được khối suy tôn",

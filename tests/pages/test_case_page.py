@@ -20,37 +20,37 @@ AWARDED = f"/nominations/2023.vhxh.ban-dan-toc.{FLAG}"
 RETURNED = f"/nominations/2023.vhxh.so-y-te.{MERIT}"
 
 
-async def text(visitor: httpx.AsyncClient, login: str, address: str) -> str:
+async def text(visitor: httpx.AsyncClient, login: str, url: str) -> str:
     await sign_in(visitor, login)
-    answer = await visitor.get(address)
+    answer = await visitor.get(url)
     assert answer.status_code == 200
     return answer.text
 
 
-async def test_the_unit_reads_why_its_case_came_back_and_is_led_to_mend_it(visitor):
+async def test_the_unit_reads_why_its_case_came_back_and_is_led_to_fix_it(visitor):
     page = read_page(await text(visitor, "so-y-te", RETURNED))
     assert "Thiếu xác nhận thuế" in page.text
     assert page.form("resubmit").action == f"{RETURNED}/acts/resubmit"
 
 
 @pytest.mark.parametrize(
-    ("part", "told"),
+    ("part", "expected"),
     [
         ("scores", ("95,5", "xếp thứ 3/10")),
         ("votes", ("10/10 đồng ý", "13/15 đồng ý")),
         ("history", ("Thẩm định đạt", "nên áp dụng quy định có hiệu lực")),
     ],
 )
-async def test_each_part_of_a_case_has_its_address(visitor, part, told):
+async def test_each_part_of_a_case_has_its_url(visitor, part, expected):
     page = read_page(await text(visitor, "kiem-toan", f"{AWARDED}/{part}"))
     assert f"{AWARDED}/{part}" in page.links
-    assert [one for one in told if one not in page.text] == []
+    assert [one for one in expected if one not in page.text] == []
 
 
-async def test_the_council_s_count_is_the_centre_s_to_read(visitor):
-    told = await text(visitor, "ban-dan-toc", f"{AWARDED}/votes")
-    assert "10/10 đồng ý" in told
-    assert "13/15" not in told
+async def test_only_the_central_bodies_read_the_councils_count(visitor):
+    page_text = await text(visitor, "ban-dan-toc", f"{AWARDED}/votes")
+    assert "10/10 đồng ý" in page_text
+    assert "13/15" not in page_text
 
 
 async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone(visitor, app, populated):
@@ -59,7 +59,7 @@ async def test_a_file_handed_in_is_seen_as_our_picture_and_given_as_a_file_alone
     scan.seek(0)
     paper = app.state.container.store.put(scan, "image/jpeg", "anh.jpg", "other")
     officer = populated.actor("ban-dan-toc").account_id
-    populated.database.handed_in.note(paper, officer, "ảnh.jpg", populated.now)
+    populated.database.handed_in.record_upload(paper, officer, "ảnh.jpg", populated.now)
     await sign_in(visitor, "ban-dan-toc")
     seen = await visitor.get(f"/papers/{paper.sha256}?page=1")
     assert seen.headers["content-type"] == "image/png"
@@ -76,7 +76,7 @@ async def test_a_paper_that_cannot_be_opened_leaves_the_page_whole(visitor):
     assert "không mở được để xem" in await text(visitor, "so-noi-vu", handed_in)
 
 
-async def test_a_paper_that_cannot_be_drawn_leaves_the_page_whole(visitor, app, monkeypatch):
+async def test_a_paper_that_cannot_be_rendered_leaves_the_page_whole(visitor, app, monkeypatch):
     def refuse(*_: object) -> None:
         raise SignUnprintable(sign="🎉")
 
@@ -92,8 +92,8 @@ async def test_a_unit_reads_on_its_case_nothing_of_what_others_have_to_do(visito
         Task(round_, "cross_check_score", Role.UNIT_OFFICER, "ban-dan-toc", since, title="Sở Y tế"),
         Task(round_, "submit_self_score", Role.UNIT_OFFICER, "so-y-te", since, title="Khối"),
     )
-    monkeypatch.setattr(nominations, "tasks_of", lambda *_: others)
-    monkeypatch.setattr(PageContext, "tasks_near", lambda *_: others)
+    monkeypatch.setattr(nominations, "list_tasks_around_nomination", lambda *_: others)
+    monkeypatch.setattr(PageContext, "list_tasks_for_same_acts", lambda *_: others)
     page = await text(visitor, "ban-dan-toc", f"/nominations/2024.vhxh.ban-dan-toc.{FLAG}")
     assert "Chấm chéo" not in page
     assert "Sở Y tế" not in page

@@ -8,7 +8,7 @@ import pytest
 
 from api.services.temporal.sender import SentAct
 from suyton.domain.authority import Appointment, Role
-from suyton.domain.decision.decision import CorrectedDetails, recipients_of
+from suyton.domain.decision.decision import CorrectedDetails, build_recipients
 from suyton.domain.decision.requests import Draft, WordMerit
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.particulars import Particulars
@@ -27,8 +27,8 @@ SECOND = f"{HUONG}, Điều dưỡng, Sở Y tế (Cá nhân thứ 3 trong danh 
 
 def store_draft(there, decision_id, people):
     """Store a draft for people of one unit, each given as name, post and citation."""
-    entry = there.database.records.chain(f"nomination:2023.vhxh.so-y-te.{MERIT}")[0].entry
-    like = there.database.records.nomination(f"2023.vhxh.so-y-te.{MERIT}")
+    entry = there.database.records.list_chain_entries(f"nomination:2023.vhxh.so-y-te.{MERIT}")[0].entry
+    like = there.database.records.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
     cases = [
         replace(
             like,
@@ -45,7 +45,9 @@ def store_draft(there, decision_id, people):
     ]
     for case in cases:
         there.database.register.record_nomination(Step(case, replace(entry, chain=case.chain)))
-    recipients = tuple(replace(one, merit=merit) for one, (*_, merit) in zip(recipients_of(cases), people, strict=True))
+    recipients = tuple(
+        replace(one, merit=merit) for one, (*_, merit) in zip(build_recipients(cases), people, strict=True)
+    )
     blank = blank_decision(
         decision_id, MERIT, "Tặng Bằng khen", there.now, recipients=recipients,
         signer_name="Lê Thị Hạnh", code=f"7K3M9QXT24{decision_id[-2:]}",
@@ -75,36 +77,36 @@ async def open_citation(client, decision_id, nth):
     return await client.get(link)
 
 
-async def test_one_citation_is_changed_after_a_review(clerk, told, populated, draft):
+async def test_one_citation_is_changed_after_a_review(clerk, recorded, populated, draft):
     opened = await open_citation(clerk, draft.id, 3)
     assert f"{FLOOD}</textarea>" in opened.text
     typed = {"merit": "Đã cứu ba người", "review": "first"}
     review = read_page((await send(clerk, read_page(opened.text).form("word_merit"), typed)).text)
     assert all(words in review.words for words in (SECOND, FLOOD, "Đã cứu ba người"))
     assert "Bác sĩ" not in review.words
-    assert not told.keys
+    assert not recorded.keys
     back = await send(clerk, review.form("word_merit"), {"review": "change"})
     assert "Đã cứu ba người</textarea>" in back.text
     assert (await send(clerk, review.form("word_merit"), {})).status_code == 303
-    assert told.last == (draft.id, WordMerit(populated.actor("so-noi-vu"), typed["merit"], ("d-20-3",)))
+    assert recorded.last == (draft.id, WordMerit(populated.actor("so-noi-vu"), typed["merit"], ("d-20-3",)))
 
 
-async def test_names_with_the_same_citation_change_together_on_request(clerk, told, draft):
+async def test_names_with_the_same_citation_change_together_on_request(clerk, recorded, draft):
     form = read_page((await open_citation(clerk, draft.id, 3)).text).form("word_merit")
     typed = {"merit": "Đã cứu ba người", "whose": "alike", "review": "first"}
     review = read_page((await send(clerk, form, typed)).text)
     assert "Sửa cho 2 tên" in review.words
     assert "Lò Văn Sử" not in review.words
     await send(clerk, review.form("word_merit"), {})
-    assert told.last[1].nomination_ids == ("d-20-2", "d-20-3")
+    assert recorded.last[1].nomination_ids == ("d-20-2", "d-20-3")
 
 
 @pytest.mark.parametrize("wrong", [{"chosen": ""}, {"chosen": "nobody"}, {"merit": "Đ" * 251}, {"merit": " "}])
-async def test_a_wrong_citation_is_refused_before_the_review(clerk, told, draft, wrong):
+async def test_a_wrong_citation_is_refused_before_the_review(clerk, recorded, draft, wrong):
     form = read_page((await open_citation(clerk, draft.id, 1)).text).form("word_merit")
     answer = await send(clerk, form, {"merit": "Đã cứu người", "review": "first"} | wrong)
     assert 400 <= answer.status_code < 500
-    assert not told.keys
+    assert not recorded.keys
 
 
 async def test_only_the_standing_body_gets_the_form_and_only_of_a_draft(clerk, draft, issued):
@@ -113,7 +115,7 @@ async def test_only_the_standing_body_gets_the_form_and_only_of_a_draft(clerk, d
         assert "word_merit" not in page.acts
 
 
-async def test_one_of_400_names_is_found_and_changed(clerk, told, populated):
+async def test_one_of_400_names_is_found_and_changed(clerk, recorded, populated):
     long = store_draft(populated, "d-22", [(f"Lò Văn {nth}", "", FLOOD) for nth in range(1, 401)])
     found = await open_as(clerk, "so-noi-vu", f"/decisions/{long.id}/citations?q=lo+van+399")
     (link,) = [one for one in found.links if "chosen=" in one]
@@ -122,8 +124,8 @@ async def test_one_of_400_names_is_found_and_changed(clerk, told, populated):
         typed = {"merit": HOUSING, "whose": whose, "review": "first"}
         review = read_page((await send(clerk, form, typed)).text)
         await send(clerk, review.form("word_merit"), {})
-        assert len(told.last[1].nomination_ids) == changed
-        assert "d-22-399" in told.last[1].nomination_ids
+        assert len(recorded.last[1].nomination_ids) == changed
+        assert "d-22-399" in recorded.last[1].nomination_ids
 
 
 async def test_the_signer_can_tell_whom_to_strike(clerk, draft):
@@ -131,7 +133,7 @@ async def test_the_signer_can_tell_whom_to_strike(clerk, draft):
     assert SECOND in page.form("strike_recipient").text
 
 
-async def test_a_correction_names_the_namesake_and_what_it_corrects(clerk, told, issued):
+async def test_a_correction_names_the_namesake_and_what_it_corrects(clerk, recorded, issued):
     page = await open_as(clerk, "so-noi-vu", f"/decisions/{issued.id}/corrections")
     assert SECOND in page.words
     picked = await send(clerk, page.form("correct_decision"), {"also": "d-21-3", "review": ""})
@@ -140,7 +142,7 @@ async def test_a_correction_names_the_namesake_and_what_it_corrects(clerk, told,
     review = read_page((await send(clerk, form, typed | {"also": "", "review": "first"})).text)
     assert f"{SECOND} → {HOUSING}" in review.words
     await send(clerk, review.form("correct_decision"), {})
-    assert told.last[-1].title.startswith("Sửa đổi thành tích trong Quyết định số")
+    assert recorded.last[-1].title.startswith("Sửa đổi thành tích trong Quyết định số")
 
 
 async def test_a_cancellation_names_the_namesake(clerk, issued):
@@ -160,18 +162,20 @@ def read_pdf(answer):
 async def test_the_changing_paper_and_the_public_check_say_which_namesake(app, visitor, populated, corrects):
     granted = populated.issued(store_draft(populated, f"d-3{corrects:d}", PEOPLE))
     named = f"{granted.id}-3"
-    case = populated.database.records.nomination(named)
-    laid = populated.process(case, NominationAct.PLACE_ON_DECISION, decision_id=granted.id)
-    populated.process(laid, NominationAct.AWARD, decision_number=granted.number)
+    case = populated.database.records.get_nomination(named)
+    in_signing = populated.process(case, NominationAct.PLACE_ON_DECISION, decision_id=granted.id)
+    populated.process(in_signing, NominationAct.AWARD, decision_number=granted.number)
     terms = "Sửa", "pho-chu-tich", granted.id, "Kết luận 12"
-    wanted = (
+    expected = (
         Correction(*terms, corrections={named: CorrectedDetails(merit=HOUSING)})
         if corrects
         else Cancellation(*terms, (named,), CancellationGround.FORGED_EVIDENCE)
     )
-    request = wanted.to_request(populated.actor("so-noi-vu"))
+    request = expected.to_first_request(populated.actor("so-noi-vu"))
     sending = SentAct(f"{granted.id}-change", request, "change")
-    change = populated.done(app.state.container.acts.openings._change(sending, wanted).decision, request)
+    change = populated.done(
+        app.state.container.acts.openings._build_amending_decision_case(sending, expected).decision, request
+    )
     await sign_in(visitor, "so-noi-vu")
     paper = read_pdf(await visitor.get(f"/decisions/{change.id}/papers/drawn/draft", follow_redirects=True))
     assert "Điềudưỡng,SởYtế,cánhânthứ3trongdanhsách" in paper
@@ -192,7 +196,7 @@ async def test_the_minutes_name_the_councils_secretary(visitor, populated):
 def test_council_members_of_one_name_are_told_apart(there):
     accounts = there.database.accounts
     for login in ("uy-vien-02", "uy-vien-03"):
-        accounts.save_account(replace(accounts.account(login), name=HUONG), "mật khẩu")
-    accounts.appoint("uy-vien-02", Appointment(Role.UNIT_OFFICER, "so-y-te", there.now))
-    names = [seat.name for seat in accounts.council("hoi-dong-tdkt", there.now).seats]
+        accounts.save_account(replace(accounts.get_account(login), name=HUONG), "mật khẩu")
+    accounts.add_appointment("uy-vien-02", Appointment(Role.UNIT_OFFICER, "so-y-te", there.now))
+    names = [seat.name for seat in accounts.get_council("hoi-dong-tdkt", there.now).seats]
     assert [one for one in names if "(" in one] == [f"{HUONG} (Sở Y tế)", f"{HUONG} (uy-vien-03)"]

@@ -1,4 +1,4 @@
-"""What happened since a form's page was read, and whether its act waits for the person to know."""
+"""What changed since a form was loaded, and whether its act waits until the user has seen that."""
 
 from datetime import UTC, datetime
 
@@ -34,7 +34,7 @@ def test_an_act_waits_only_for_what_may_change_a_persons_mind(act, happened, is_
     assert find_conflicting_entry(act, [happened], OFFICER, AT) == (happened if is_told else None)
 
 
-def test_an_open_page_is_told_of_the_last_move_alone():
+def test_an_open_page_is_notified_of_the_last_move_alone():
     last = entry("x", Role.PROCESS, "", moves=True)
     assert find_last_stage_change([ADOPTED, last, entry(SCORED, Role.UNIT_OFFICER, "so-y-te")]) is last
     assert find_last_stage_change([entry(SCORED, Role.UNIT_OFFICER, "so-y-te")]) is None

@@ -1,4 +1,4 @@
-"""Those who keep the service see on one page what is amiss, and whether the book holds."""
+"""Operators see on one page what is wrong, and whether the audit log verifies."""
 
 import re
 
@@ -44,6 +44,6 @@ async def test_a_violated_invariant_is_shown_with_its_repair(visitor, populated)
 
 def test_every_remedy_is_worded(app):
     named = {getattr(remedies, name) for name in dir(remedies) if name.isupper() and name != "CODES"}
-    assert named == set(remedies.CODES)
-    for code in remedies.CODES.values():
+    assert named == set(remedies.REMEDY_CODES)
+    for code in remedies.REMEDY_CODES.values():
         assert "{" not in app.state.container.wording.say("vi", f"remedy.{code}", code="3fa29c01d7")

@@ -5,11 +5,11 @@ from types import SimpleNamespace
 
 import pytest
 
-from api.services.visibility import receipts_for
+from api.services.visibility import list_vote_receipts
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.persistence.transactions import Page
 from suyton.domain.audit import SealedEntry
-from suyton.domain.ballot.published import CAST_TAG, examine, receipt_of
+from suyton.domain.ballot.published import CAST_TAG, build_ballot_receipt, verify_published_count
 from tests.factories.registrar import Registrar
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as, sign_in
@@ -19,8 +19,8 @@ COUNT = f"/ballots/{BALLOT}/count"
 
 
 def casts(populated: Registrar, ballot_id: str) -> list[SealedEntry]:
-    entries = populated.database.records.chain(f"ballot:{ballot_id}")
-    return [sealed for sealed in entries if sealed.entry.tag == CAST_TAG]
+    entries = populated.database.records.list_chain_entries(f"ballot:{ballot_id}")
+    return [hashed for hashed in entries if hashed.entry.tag == CAST_TAG]
 
 
 async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_again(visitor, populated):
@@ -32,19 +32,19 @@ async def test_the_bloc_reads_totals_arithmetic_both_lists_and_how_to_count_agai
     assert "Mọi điều đều khớp." in page
     assert not [one for one in published.sealed if one not in page]
     assert f"suyton verify count {BALLOT}.count.json" in page
-    assert count_file.sum_of(count_file.to_text(published)) in page
+    assert count_file.hash_count_text(count_file.serialize_count(published)) in page
 
 
 async def test_the_file_behind_the_page_is_the_one_that_can_be_counted_again(visitor):
     await sign_in(visitor, "ban-dan-toc")
     (link,) = [one for one in (await open_page(visitor, COUNT)).links if "/api/" in one]
     answer = await visitor.get(link)
-    assert not examine(count_file.from_bytes(answer.content)).wrong
+    assert not verify_published_count(count_file.parse_count_bytes(answer.content)).discrepancy_count
 
 
 async def test_a_voter_finds_the_paper_of_their_receipt_and_no_other(visitor, populated):
     await sign_in(visitor, "ban-dan-toc")
-    paper = receipt_of(casts(populated, BALLOT)[0]).paper
+    paper = build_ballot_receipt(casts(populated, BALLOT)[0]).paper
     page = await open_page(visitor, f"{COUNT}?paper={paper}")
     assert f"Phiếu có mã {paper} nằm trong hòm." in page.words
     missing = await visitor.get(COUNT, params={"paper": "<b>ab</b>"})
@@ -55,30 +55,30 @@ async def test_a_voter_finds_the_paper_of_their_receipt_and_no_other(visitor, po
 @pytest.mark.parametrize("login", ["so-cong-thuong", "quan-tri"])
 async def test_nobody_else_reads_the_count(visitor, login):
     await sign_in(visitor, login)
-    for address in (COUNT, f"/api/v1{COUNT}"):
-        assert (await visitor.get(address)).status_code == 404
+    for url in (COUNT, f"/api/v1{COUNT}"):
+        assert (await visitor.get(url)).status_code == 404
 
 
 async def test_an_open_ballot_has_no_count_yet(visitor):
     await sign_in(visitor, "so-cong-thuong")
-    address = "/ballots/2024.kinh-te.b1/count"
-    assert (await visitor.get(address)).status_code == 409
-    assert (await visitor.get(f"/api/v1{address}")).json()["code"] == "wrong_stage"
+    url = "/ballots/2024.kinh-te.b1/count"
+    assert (await visitor.get(url)).status_code == 409
+    assert (await visitor.get(f"/api/v1{url}")).json()["code"] == "wrong_stage"
 
 
 async def test_each_sees_their_own_receipts_and_nobody_elses(visitor, populated):
-    papers = {one.entry.facts["voter"]: receipt_of(one) for one in casts(populated, BALLOT)}
+    papers = {one.entry.facts["voter"]: build_ballot_receipt(one) for one in casts(populated, BALLOT)}
     mine = papers.pop("ban-dan-toc")
     await sign_in(visitor, "ban-dan-toc")
-    for address in ("/receipts", f"/ballots/{BALLOT}"):
-        page = (await visitor.get(address)).text
+    for url in ("/receipts", f"/ballots/{BALLOT}"):
+        page = (await visitor.get(url)).text
         # The book on the ballot's page tells that everyone's paper is in; a receipt is only for one's own.
-        receipts = page if address == "/receipts" else page[page.index("<aside") :]
+        receipts = page if url == "/receipts" else page[page.index("<aside") :]
         assert mine.paper in receipts
         assert mine.hash in receipts
         assert not [other for other in papers.values() if other.paper in receipts]
-    (told,) = (await visitor.get("/api/v1/receipts")).json()["items"]
-    assert (told["paper"], told["hash"]) == (mine.paper, mine.hash)
+    (listed,) = (await visitor.get("/api/v1/receipts")).json()["items"]
+    assert (listed["paper"], listed["hash"]) == (mine.paper, mine.hash)
 
 
 def test_a_voter_is_given_all_receipts_however_many(populated):
@@ -91,7 +91,7 @@ def test_a_voter_is_given_all_receipts_however_many(populated):
         return Page(every[start:end], str(end) if every[end:] else "")
 
     voter = populated.actor("ban-dan-toc")
-    assert len(receipts_for(SimpleNamespace(history=history), voter, populated.now)) == len(every)
+    assert len(list_vote_receipts(SimpleNamespace(list_audit_entries=history), voter, populated.now)) == len(every)
 
 
 async def test_receipts_beyond_those_on_the_page_are_not_lost(visitor, monkeypatch):

@@ -45,17 +45,17 @@ async def propose(browser: Browser, site: str, unit: str) -> None:
 async def appraise(browser: Browser, site: str) -> None:
     async with hand(browser, site, "so-noi-vu") as officer:
         await officer.open("/nominations?year=" + str(YEAR))
-        addresses = [
+        urls = [
             await link.get_attribute("href") for link in await officer.page.locator('main a[href*="lu-quet-"]').all()
         ]
-        for address in filter(None, addresses):
-            await officer.open(address)
+        for url in filter(None, urls):
+            await officer.open(url)
             await officer.do("pass_appraisal", {"remark": "Đủ hồ sơ"})
             await officer.sees("Chờ trình quyết định")
 
 
 async def draft(browser: Browser, site: str) -> str:
-    """The draft's address."""
+    """Draft the decision, and return its URL."""
     async with hand(browser, site, "so-noi-vu") as officer:
         await officer.open(f"/decisions/new?award_id={AWARD}")
         form = officer.page.locator("main form")

@@ -4,7 +4,7 @@ from tests.fixtures.province import rule_packs
 from tests.pages.signing_in import sign_in
 from tests.pages.test_case_page import text
 
-BOOK = rule_packs().for_year(2023)
+BOOK = rule_packs().select_rulebook_for_year(2023)
 APPRAISAL = BOOK.appraisal_limit_working_days.citation.source
 SIGNING = BOOK.signing_limit_working_days.citation.source
 RETURNED = "2023.vhxh.so-y-te.provincial_certificate_of_merit"
@@ -25,7 +25,7 @@ async def test_a_round_says_that_its_leader_set_the_day(visitor):
     assert SET_BY_BODY in await text(visitor, "ban-dan-toc", "/rounds/2024.vhxh")
 
 
-async def test_programs_are_told_the_clause_too(visitor):
+async def test_the_api_returns_the_clause_too(visitor):
     await sign_in(visitor, "so-noi-vu")
     tasks = (await visitor.get("/api/v1/tasks")).json()["items"]
     appraising = next(one for one in tasks if one["act"] == "pass_appraisal")

@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import MetaData, select
 
 from suyton.adapters.persistence.database import Database
-from suyton.wording.retelling import match_service_text
+from suyton.wording.stored_reasons import match_service_text
 from tests.pages.page_reading import VOID
 from tests.pages.signing_in import sign_in
 from tests.pages.test_every_eye import PAGES
@@ -32,20 +32,20 @@ async def test_no_sentence_of_ours_is_vietnamese(visitor, populated, login):
     visitor.headers["Accept-Language"] = "en"
     if login != "-":
         await sign_in(visitor, login)
-    kept = _kept(populated.database)
+    user_texts = _stored_user_texts(populated.database)
     found = []
-    for address in PAGES[login]:
-        if address in ON_PAPERS:
+    for url in PAGES[login]:
+        if url in ON_PAPERS:
             continue
         page = _Reader()
-        page.feed((await visitor.get(address, follow_redirects=True)).text)
-        left = (SYMBOL.sub("", kept.sub("", " ".join(text.split()))) for text in page.texts)
-        found += [f"{address}: {text}" for text in left if VIETNAMESE.search(text)]
+        page.feed((await visitor.get(url, follow_redirects=True)).text)
+        left = (SYMBOL.sub("", user_texts.sub("", " ".join(text.split()))) for text in page.texts)
+        found += [f"{url}: {text}" for text in left if VIETNAMESE.search(text)]
     assert not found, "\n".join(found)
 
 
-def _kept(database: Database) -> re.Pattern[str]:
-    """All that people wrote into the register, and no reason that a process wrote there."""
+def _stored_user_texts(database: Database) -> re.Pattern[str]:
+    """Return all text that users stored, without the reasons that workflows wrote."""
     tables = MetaData()
     with database.engine.connect() as connection:
         tables.reflect(connection)
@@ -68,7 +68,7 @@ def _texts(cell: object) -> Iterator[str]:
 
 
 class _Reader(HTMLParser):
-    """The texts of a page outside of what is marked as Vietnamese, and of what programs send and get."""
+    """Collects a page's text, except what is marked as Vietnamese and API requests and responses."""
 
     def __init__(self) -> None:
         super().__init__()

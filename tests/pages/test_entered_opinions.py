@@ -7,17 +7,17 @@ from tests.pages.page_reading import send
 from tests.pages.signing_in import open_as
 
 
-async def test_an_entered_opinion_can_be_removed_or_replaced(clerk, populated, told):
+async def test_an_entered_opinion_can_be_removed_or_replaced(clerk, populated, recorded):
     secretary, member = populated.actor("thu-ky"), "uy-vien-14"
     page = await open_as(clerk, "thu-ky", "/sittings/s-1")
     assert "remove_opinion" not in page.acts
     assert "đã rút" not in page.text
     entry = RecordOpinion(secretary, member, {}, paper("written_opinion"), rest=Choice.YES)
-    populated.done(populated.database.records.sitting("s-1"), entry)
+    populated.done(populated.database.records.get_sitting("s-1"), entry)
 
     page = await open_as(clerk, "thu-ky", "/sittings/s-1")
     await send(clerk, page.form("remove_opinion"), {"member_id": member, "reason": "Ghi nhầm"})
-    assert told.last == ("s-1", RemoveOpinion(secretary, member, "Ghi nhầm"))
+    assert recorded.last == ("s-1", RemoveOpinion(secretary, member, "Ghi nhầm"))
 
     page = await open_as(clerk, member, "/sittings/s-1/opinion")
     assert "sẽ thay thế ý kiến đó" in page.text

@@ -1,6 +1,6 @@
-"""Every page for every eye: on a phone and a wide screen, light and dark, in both languages.
+"""Every page is accessible: on a phone and a wide screen, light and dark, in both languages.
 
-axe knows the rules of WCAG by which a machine can judge; what it finds is a fault.
+axe checks the WCAG rules that a machine can judge; any finding fails the test.
 """
 
 from collections.abc import Mapping
@@ -137,21 +137,21 @@ VIOLATIONS = "only => axe.run({resultTypes: ['violations'], ...only}).then(seen 
 
 @pytest.mark.parametrize("login", PAGES)
 @pytest.mark.parametrize("language", LANGUAGES)
-async def test_pages_are_whole_for_every_eye(browser, site, login, language):
+async def test_pages_are_accessible_in_every_display_mode(browser, site, login, language):
     # Another language changes nothing but how long words are.
-    found, look = [], faults if language == "vi" else too_wide
+    found, look = [], find_violations if language == "vi" else too_wide
     async with window(browser, site, script=True) as page:
         await page.context.add_cookies([{"name": "language", "value": language, "url": site}])
         if login != "-":
             await enter(page, login)
-        for address in PAGES[login]:
-            await page.goto(address)
-            found += [f"{address}: {fault}" for fault in await look(page)]
+        for url in PAGES[login]:
+            await page.goto(url)
+            found += [f"{url}: {violation}" for violation in await look(page)]
     assert found == []
 
 
-async def faults(page: Page) -> list[str]:
-    """What a machine can find wrong with the page as it stands, in every look."""
+async def find_violations(page: Page) -> list[str]:
+    """Return what automated checks find wrong with the page, in every display mode."""
     found = await too_wide(page)
     await page.evaluate(AXE_SCRIPT)
     for width in WIDTHS:
@@ -186,11 +186,11 @@ async def test_a_refused_form_and_the_last_look_are_whole_and_have_the_focus_whe
         await page.goto(f"{IN_APPRAISAL}#refuse")
         await page.locator("form#refuse button").last.click()
         await page.locator(".note.refused:focus").wait_for()
-        assert await faults(page) == []
+        assert await find_violations(page) == []
 
         await page.locator(".note.refused a").first.click()
         await page.keyboard.type("Thiếu số liệu")
         assert await page.locator("#refuse-reason").input_value() == "Thiếu số liệu"
         await page.locator("form#refuse button").last.click()
         await page.locator("form.last-look").wait_for()
-        assert await faults(page) == []
+        assert await find_violations(page) == []

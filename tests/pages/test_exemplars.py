@@ -11,14 +11,14 @@ from PIL import Image
 
 from api.services.files import FileAccess
 from api.web.auth.identity import LANGUAGE_COOKIE
-from suyton.demo.exemplar_story import METHOD, NAMED, PERSON
-from suyton.domain.exemplar.exemplar import exemplar_id
+from suyton.demo.exemplar_story import METHOD, PERSON, TITLE_AND_SECTOR
+from suyton.domain.exemplar.exemplar import build_exemplar_id
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import DestroyDossier
 from suyton.domain.round.score_table import Criterion
 from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.domain.rules.terms import CommendationKind, Station, SubjectKind
-from tests.api.callers import API, MERIT, code, program
+from tests.api.callers import API, MERIT, code, sign_in_client
 from tests.factories.populated import AWAITED, AWARDED, BY_TABLE, LEADER, MODEL
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import open_as, sign_in
@@ -38,17 +38,17 @@ async def app(there, tmp_path):
 
 @pytest.fixture
 async def office(visitor):
-    return await program(visitor, "so-noi-vu")
+    return await sign_in_client(visitor, "so-noi-vu")
 
 
 @pytest.fixture
 async def unit(visitor):
-    return await program(visitor, "ban-dan-toc")
+    return await sign_in_client(visitor, "ban-dan-toc")
 
 
 @pytest.fixture
 async def taker(visitor):
-    return await program(visitor, AWAITED)
+    return await sign_in_client(visitor, AWAITED)
 
 
 async def publish(office, here=HERE, **more):
@@ -57,12 +57,12 @@ async def publish(office, here=HERE, **more):
 
 
 def awaited(there, chain=f"exemplar:{MODEL}"):
-    return {(one.act, one.scope_id) for one in there.database.records.awaited(chain)}
+    return {(one.act, one.scope_id) for one in there.database.records.list_case_tasks(chain)}
 
 
 def awarded(there, **fields):
     """Another case of the flag's unit, which the unit decides itself."""
-    flag, unit = there.database.records.nomination(AWARDED), there.actor("ban-dan-toc")
+    flag, unit = there.database.records.get_nomination(AWARDED), there.actor("ban-dan-toc")
     blank = replace(flag, id="2026.other", year=2026, award_id=MERIT, round_id="", decision_id="")
     new = replace(blank, stage=NominationStage.NEW, revision=0, route=(Station.UNIT_DECISION,), **fields)
     case = there.moved(new, NominationAct.PROPOSE, there.act(unit))
@@ -118,15 +118,15 @@ async def test_a_consent_paper_is_not_published_and_not_reused_after_a_withdrawa
 
 async def test_a_consent_does_not_pass_to_a_corrected_name(visitor, there, office, unit):
     case = awarded(there, subject_kind=SubjectKind.INDIVIDUAL, subject_id="m", subject_name=PERSON)
-    await office.do("/exemplars", NAMED | {"nomination_id": case.id}, 201)
-    id_ = exemplar_id(case.id)
+    await office.do("/exemplars", TITLE_AND_SECTOR | {"nomination_id": case.id}, 201)
+    id_ = build_exemplar_id(case.id)
     here = f"/exemplars/{id_}"
     await unit.do(f"{here}/method", METHOD | {"people": []})
     await unit.do(f"{here}/consents", {"person": PERSON, "paper": await unit.hand_in("consent")})
     assert (await publish(office, here)).is_success
     there.process(case, NominationAct.CORRECT, subject_name="Đặng Thị Khác")
     assert (await visitor.get(f"{API}/exemplars/published/{id_}")).status_code == 404
-    assert there.database.records.exemplar(id_).without_consent == ("Đặng Thị Khác",)
+    assert there.database.records.get_exemplar(id_).names_without_consent == ("Đặng Thị Khác",)
     assert awaited(there, f"exemplar:{id_}") == {("write_exemplar", "ban-dan-toc")}
 
 
@@ -137,26 +137,26 @@ async def test_a_photo_declared_as_a_pdf_loses_its_metadata_too(visitor, office)
     picture = (await office.upload("anh.jpg", "picture", photo.getvalue())).json()
     papers = [picture | {"media_type": "application/pdf"}]
     await office.do(f"{HERE}/correction", METHOD | {"people": [], "papers": papers, "reason": "Ảnh"})
-    shown = await visitor.get(f"{PUBLIC}/papers/{picture['sha256']}")
-    assert (shown.status_code, b"was taken" in shown.content) == (200, False)
+    response = await visitor.get(f"{PUBLIC}/papers/{picture['sha256']}")
+    assert (response.status_code, b"was taken" in response.content) == (200, False)
 
 
-async def test_a_proof_is_for_the_unit_that_reported_it_and_the_centre(there, unit, taker):
+async def test_a_proof_is_for_the_unit_that_reported_it_and_the_central_bodies(there, unit, taker):
     proof = await taker.hand_in("uptake_proof")
     await taker.do(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
-    address = f"/documents/{proof['sha256']}"
-    assert code(await unit.ask(address)) == (404, "unknown")
+    url = f"/documents/{proof['sha256']}"
+    assert code(await unit.ask(url)) == (404, "unknown")
     files = FileAccess(HeldFiles(), there.database)
     for reader in (replace(there.actor(AWAITED), account_id="colleague"), there.actor("van-thu")):
-        assert files.may_fetch(reader, proof["sha256"], there.now)
+        assert files.can_read_file(reader, proof["sha256"], there.now)
 
 
 async def test_an_honoured_person_is_asked_though_the_unit_names_nobody(there, office, unit, taker):
     case = awarded(there, subject_kind=SubjectKind.INDIVIDUAL, subject_id="mai", subject_name=PERSON)
-    opening = NAMED | {"nomination_id": case.id}
+    opening = TITLE_AND_SECTOR | {"nomination_id": case.id}
     assert code(await unit.act("/exemplars", opening)) == (403, "not_authorised")
     assert (await office.do_twice("/exemplars", opening, 201))["stage"] == "to_write"
-    here = f"/exemplars/{exemplar_id(case.id)}"
+    here = f"/exemplars/{build_exemplar_id(case.id)}"
     assert code(await taker.ask(here)) == (404, "unknown")
     assert code(await taker.act(f"{here}/method", METHOD)) == (404, "unknown")
     await unit.do(f"{here}/method", METHOD | {"people": []})
@@ -166,20 +166,20 @@ async def test_an_honoured_person_is_asked_though_the_unit_names_nobody(there, o
 
 
 async def test_a_model_is_corrected_and_withdrawn_with_its_award(visitor, there, office):
-    case = there.database.records.nomination(AWARDED)
+    case = there.database.records.get_nomination(AWARDED)
     case = there.process(case, NominationAct.NOTE_NUMBER, decision_number="77/QĐ-UBND")
     assert (await visitor.get(PUBLIC)).json()["award"]["decision_number"] == "77/QĐ-UBND"
     there.process(case, NominationAct.CANCEL)
     assert ((await visitor.get(PUBLIC)).status_code, awaited(there)) == (404, set())
     events = await office.read_list("/events", case=f"exemplar:{MODEL}")
     assert [one["type"] for one in events[-2:]] == ["decision:exemplar:corrected", "decision:exemplar:withdrawn"]
-    refused = await office.act("/exemplars", NAMED | {"nomination_id": AWARDED})
+    refused = await office.act("/exemplars", TITLE_AND_SECTOR | {"nomination_id": AWARDED})
     assert code(refused) == (409, "not_awarded")
 
 
 async def test_a_result_is_public_and_counts_once_it_is_confirmed(visitor, there, office, unit, taker):
     async def public_and_counted():
-        year = there.database.records.exemplar(MODEL).published_on.year
+        year = there.database.records.get_exemplar(MODEL).published_on.year
         counts = await office.read("/statistics/exemplars", year=year)
         assert (counts["found"], counts["taken_up"]) == (1, 1)
         reached = (await visitor.get(PUBLIC)).json()["uptakes"][0]["reached"]
@@ -205,7 +205,7 @@ async def test_a_result_is_public_and_counts_once_it_is_confirmed(visitor, there
 async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, there, office, taker):
     criteria = (Criterion("A", "Nhân rộng điển hình", "", Decimal(100)),)
     table = AdoptScoreTable(there.actor(LEADER), criteria, 1, Decimal(0), "Sửa")
-    there.done(there.database.records.round(BY_TABLE), table)
+    there.done(there.database.records.get_round(BY_TABLE), table)
     proof = await taker.hand_in("uptake_proof")
     await taker.do(f"{UPTAKE}/result", {"reached": "6", "proof": proof})
     await sign_in(visitor, AWAITED)
@@ -219,9 +219,9 @@ async def test_a_confirmed_result_is_offered_at_the_next_self_score(visitor, the
 def test_a_unit_is_reminded_once_and_not_before_its_time(there):
     reminded = []
     for days in (1, 60, 61):
-        there.database.exemplars.remind(there.now + timedelta(days))
-        told = there.database.records.notices(there.actor(AWAITED), there.now).items
-        reminded.append([one.code for one in told].count("uptake_due"))
+        there.database.exemplars.send_due_reminders(there.now + timedelta(days))
+        notices = there.database.records.list_notices(there.actor(AWAITED), there.now).items
+        reminded.append([one.code for one in notices].count("uptake_due"))
     assert reminded == [0, 1, 1]
 
 
@@ -233,19 +233,19 @@ async def test_forgetting_leaves_no_word_name_or_file(visitor, app, there, offic
     picture = (await office.upload("anh.jpg", "picture", photo.getvalue())).json()
     pictured = METHOD | {"people": [], "papers": [picture], "reason": "Ảnh"}
     await office.do(f"{HERE}/correction", pictured)
-    shown = await visitor.get(f"{HERE}/papers/{picture['sha256']}")
-    assert (shown.headers["content-type"], b"was taken" in shown.content) == ("image/jpeg", False)
+    response = await visitor.get(f"{HERE}/papers/{picture['sha256']}")
+    assert (response.headers["content-type"], b"was taken" in response.content) == ("image/jpeg", False)
     records, store = there.database.records, app.state.container.store
     if way == "on request":
         await office.do(f"{HERE}/end", {"reason": "Bà Hà Thị Na đề nghị"})
         await office.do(f"{HERE}/destruction", {})
     else:
         destroy = DestroyDossier(there.actor("van-thu"), "Hết hạn", date(2020, 1, 1))
-        there.done(records.nomination(AWARDED), destroy)
-    notices = records.notices(there.actor("ban-dan-toc"), there.now)
-    left = repr((records.exemplar(MODEL), records.chain(f"exemplar:{MODEL}"), notices))
+        there.done(records.get_nomination(AWARDED), destroy)
+    notices = records.list_notices(there.actor("ban-dan-toc"), there.now)
+    left = repr((records.get_exemplar(MODEL), records.list_chain_entries(f"exemplar:{MODEL}"), notices))
     assert not [one for one in ("Hà Thị Na", PERSON, "chợ", picture["sha256"]) if one in left]
-    assert not list(records.broken_links())
+    assert not list(records.find_broken_audit_links())
     there.database.verifications.verify("night", store, "")
     assert not store.has(picture["sha256"])
     await sign_in(visitor, "so-noi-vu")
@@ -260,7 +260,7 @@ async def test_figures_are_typed_as_the_page_writes_them(visitor, there, languag
         form = (await open_page(visitor, f"{HERE}/edit")).form("correct_exemplar")
         answer = await visitor.post(form.action, data=form.untouched | change | {"reason": "Sai số"})
         assert answer.status_code == 303, read_page(answer.text).text
-    method = there.database.records.exemplar(MODEL).method
+    method = there.database.records.get_exemplar(MODEL).method
     assert ([one.after for one in method.gains], len(method.steps)) == ([Decimal("1240.125")], 1)
 
 
@@ -280,18 +280,18 @@ async def test_a_movement_ends_in_one_pass_and_its_model_begins_with_the_award(v
     assert awaited(there, f"movement:{MOVEMENT}") == set()
     assert (await visitor.post(form.action, data=sent | {"key": "again"})).status_code == 303
     assert awaited(there, f"movement:{MOVEMENT}") == set()
-    model = there.database.records.exemplar(exemplar_id(case.id))
+    model = there.database.records.get_exemplar(build_exemplar_id(case.id))
     assert [(one.before, one.after) for one in model.method.gains] == [(310, 1240), (4.5, 2)]
     assert awaited(there, model.chain) == {("write_exemplar", "ban-dan-toc")}
 
 
-async def test_who_stands_out_is_suggested_to_the_centre_with_the_reason(visitor, there, office):
-    case = there.database.records.nomination(f"2023.vhxh.so-giao-duc.{MERIT}")
+async def test_who_stands_out_is_suggested_to_the_central_bodies_with_the_reason(visitor, there, office):
+    case = there.database.records.get_nomination(f"2023.vhxh.so-giao-duc.{MERIT}")
     there.process(case, NominationAct.AWARD, decision_number="9/QĐ-UBND", decided_at=there.now)
     [found] = await office.read_list("/exemplars/suggestions", year=2023)
     assert found["nomination_id"] == case.id
     assert (found["unanimous"], found["points_ahead"]) == (["bloc", "council"], "4.5")
-    own = await program(visitor, "so-giao-duc")
+    own = await sign_in_client(visitor, "so-giao-duc")
     assert await own.read_list("/exemplars/suggestions", year=2023) == []
     await sign_in(visitor, "so-noi-vu")
     assert "hơn mức trung bình 4,5 điểm" in (await visitor.get("/exemplars/new?year=2023")).text
@@ -299,5 +299,5 @@ async def test_who_stands_out_is_suggested_to_the_centre_with_the_reason(visitor
 
 async def test_the_last_acts_name_their_model_and_their_movement(visitor, there):
     page = await open_as(visitor, "so-noi-vu", "/recent")
-    assert there.database.records.exemplar(MODEL).title in page.text
+    assert there.database.records.get_exemplar(MODEL).title in page.text
     assert "Chuyển đổi số 2026-2030" in page.text

@@ -39,7 +39,7 @@ async def test_the_unit_reads_why_its_case_is_in_the_bloc(visitor):
     assert "nên áp dụng quy định có hiệu lực" in (await visitor.get(why)).text
 
 
-async def test_a_case_out_of_sight_explains_nothing(visitor):
+async def test_a_hidden_case_explains_nothing(visitor):
     assert (await visitor.get(f"/api/v1/nominations/{IN_BALLOT}/explain")).status_code == 401
     assert (await visitor.get(f"/nominations/{IN_BALLOT}/history")).status_code == 303
     await sign_in(visitor, "ban-dan-toc")
@@ -54,8 +54,8 @@ async def test_a_case_names_whose_paper_or_opinion_it_waits_for(visitor, populat
     cases = (await visitor.get("/api/v1/nominations")).json()["items"]
     for stage, act in (("in_council", "Cho ý kiến"), ("in_ballot", "Bỏ phiếu")):
         case = next(one["id"] for one in cases if one["stage"] == stage)
-        told = (await visitor.get(f"/nominations/{case}{tail}")).text
-        assert f"<strong>{act}</strong>" in told, stage
+        page_html = (await visitor.get(f"/nominations/{case}{tail}")).text
+        assert f"<strong>{act}</strong>" in page_html, stage
 
 
 @pytest.mark.parametrize(
@@ -68,11 +68,11 @@ async def test_a_case_names_whose_paper_or_opinion_it_waits_for(visitor, populat
 )
 async def test_the_unit_and_the_office_read_an_outcome_each_in_its_own_words(visitor, unit, award, outcome, tail):
     words = Wording.load()
-    to_office, to_unit = (words.term("vi", f"outcome.{reader}", outcome) for reader in ("office", "unit"))
+    to_office, to_unit = (words.get_label("vi", f"outcome.{reader}", outcome) for reader in ("office", "unit"))
     assert to_office != to_unit
     for login, own, other in ((unit, to_unit, to_office), ("so-noi-vu", to_office, to_unit)):
         await sign_in(visitor, login)
         page = await visitor.get(f"/nominations/2023.vhxh.{unit}.{award}{tail}")
-        told = page.text.partition('id="act-name"')[2]
-        assert own in told, login
-        assert other not in told, login
+        section = page.text.partition('id="act-name"')[2]
+        assert own in section, login
+        assert other not in section, login

@@ -1,4 +1,4 @@
-"""Every kind of fact has a form that asks for its own fields, and is said in both languages."""
+"""Every kind of fact has a form with its own fields, and a text in both languages."""
 
 from dataclasses import MISSING, fields
 from types import SimpleNamespace
@@ -7,13 +7,22 @@ from typing import cast
 import pytest
 
 from api.pages.base.context import PageContext
-from api.pages.nominations.subject_records import FIELDS, content_typed, fact_words
-from api.schemas.subject_records import fact_of
+from api.pages.nominations.subject_records import FACT_FORM_FIELDS, build_fact_content, format_fact
+from api.schemas.subject_records import parse_fact
 from suyton.domain.errors import FactInvalid
-from suyton.domain.record.record import FACTS, Attestation, Fact, FactKind, Honour, RatingLevel, Share, kind_of
+from suyton.domain.record.record import (
+    FACT_CLASS_BY_KIND,
+    Attestation,
+    Fact,
+    FactKind,
+    Honour,
+    RatingLevel,
+    Share,
+    get_fact_kind,
+)
 from suyton.domain.rules.terms import Ratio
 from suyton.wording import LANGUAGES, Language, Wording
-from suyton.wording.figures import shown_day
+from suyton.wording.locale_formats import format_local_date
 
 WORDING = Wording.load()
 each_kind = pytest.mark.parametrize("kind", FactKind, ids=lambda kind: kind.value)
@@ -25,28 +34,31 @@ def reader(language: Language) -> PageContext:
         PageContext,
         SimpleNamespace(
             say=lambda key, **facts: WORDING.say(language, key, **facts),
-            term=lambda vocabulary, code: WORDING.term(language, vocabulary, str(code)),
-            day=lambda day: shown_day(day, language),
+            get_label=lambda vocabulary, code: WORDING.get_label(language, vocabulary, str(code)),
+            format_day=lambda day: format_local_date(day, language),
         ),
     )
 
 
 @each_kind
-def test_a_form_asks_for_fields_of_its_kind_and_for_all_that_must_be_said(kind):
-    known = {field.name for field in fields(FACTS[kind])}
-    needed = {field.name for field in fields(FACTS[kind]) if field.default is MISSING}
-    asked = {field.name for field in FIELDS[kind]}
+def test_a_form_asks_for_fields_of_its_kind_and_for_all_that_are_required(kind):
+    known = {field.name for field in fields(FACT_CLASS_BY_KIND[kind])}
+    needed = {field.name for field in fields(FACT_CLASS_BY_KIND[kind]) if field.default is MISSING}
+    form_fields = {field.name for field in FACT_FORM_FIELDS[kind]}
     # The code of an initiative is made from its name.
-    assert needed - {"id"} <= asked <= known
+    assert needed - {"id"} <= form_fields <= known
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_every_kind_and_field_has_a_name(language):
     names = {f"fact_kind.{kind.value}" for kind in FactKind}
     names |= {
-        f"fact_field.{field.name}" for shape in FACTS.values() for field in fields(shape) if field.name != "evidence"
+        f"fact_field.{field.name}"
+        for shape in FACT_CLASS_BY_KIND.values()
+        for field in fields(shape)
+        if field.name != "evidence"
     }
-    assert {name for name in names if not WORDING.has(language, name)} == set()
+    assert {name for name in names if not WORDING.has_message(language, name)} == set()
 
 
 UNIT = "so-y-te"
@@ -64,15 +76,15 @@ TYPED: dict[FactKind, dict[str, str]] = {
 
 @each_kind
 def test_what_is_typed_into_a_form_becomes_its_fact(kind):
-    fact = fact_of(kind, content_typed(kind, TYPED[kind] | {"decision_number": ""}, UNIT))
-    assert kind_of(fact) is kind
+    fact = parse_fact(kind, build_fact_content(kind, TYPED[kind] | {"decision_number": ""}, UNIT))
+    assert get_fact_kind(fact) is kind
     for language in LANGUAGES:
-        assert fact_words(reader(language), kind, fact)
+        assert format_fact(reader(language), kind, fact)
 
 
 def test_two_units_may_give_their_initiatives_one_name():
     kind = FactKind.INITIATIVE
-    one, other = (content_typed(kind, TYPED[kind], unit)["id"] for unit in (UNIT, "so-noi-vu"))
+    one, other = (build_fact_content(kind, TYPED[kind], unit)["id"] for unit in (UNIT, "so-noi-vu"))
     assert one != other
 
 
@@ -80,7 +92,7 @@ def test_two_units_may_give_their_initiatives_one_name():
 def test_a_share_that_is_none_is_refused_by_its_field(value):
     typed = TYPED[FactKind.SHARE] | {"value": value}
     with pytest.raises(FactInvalid) as refusal:
-        fact_of(FactKind.SHARE, content_typed(FactKind.SHARE, typed, UNIT))
+        parse_fact(FactKind.SHARE, build_fact_content(FactKind.SHARE, typed, UNIT))
     assert refusal.value.facts["field"] == "value"
 
 
@@ -93,10 +105,10 @@ SAID: list[tuple[Fact, str]] = [
 
 
 @pytest.mark.parametrize(("fact", "words"), SAID)
-def test_a_fact_is_said_with_what_matters_in_it(fact, words):
-    assert words in fact_words(reader("vi"), kind_of(fact), fact)
+def test_a_fact_is_described_with_what_matters_in_it(fact, words):
+    assert words in format_fact(reader("vi"), get_fact_kind(fact), fact)
 
 
-def test_a_rating_is_said_by_its_name_without_its_year():
-    fact = fact_of(FactKind.RATING, {"year": 2022, "level": RatingLevel.EXCELLENT})
-    assert fact_words(reader("en"), FactKind.RATING, fact) == "Level: excellent performance"
+def test_a_rating_is_described_by_its_name_without_its_year():
+    fact = parse_fact(FactKind.RATING, {"year": 2022, "level": RatingLevel.EXCELLENT})
+    assert format_fact(reader("en"), FactKind.RATING, fact) == "Level: excellent performance"

@@ -1,4 +1,4 @@
-"""What people type, read with Vietnamese habits; what another site sends, refused."""
+"""Form input is parsed by Vietnamese conventions, and cross-site requests are refused."""
 
 import io
 from contextlib import suppress
@@ -15,10 +15,10 @@ from api.pages.base.forms import (
     Form,
     FormError,
     FormErrors,
-    local_path,
-    read_all,
+    read_all_fields,
     receipt_from_cookie,
     receipt_to_cookie,
+    to_safe_local_path,
 )
 from api.schemas.fields import Count, Day, Moment, Points, Text
 from api.web.templating import serialize_paper_reference
@@ -34,18 +34,18 @@ def form(**fields: str) -> Form:
     ("typed", "meant"), [("96,5", "96.5"), ("96.5", "96.5"), (" 100 ", "100"), ("0", "0"), ("97,25", "97.25")]
 )
 def test_a_score_may_have_a_comma_or_a_point(typed, meant):
-    assert form(score=typed).score("score") == Decimal(meant)
+    assert form(score=typed).parse_score_field("score") == Decimal(meant)
 
 
 @pytest.mark.parametrize("typed", ["", "chín", "9,5,1", "96.5.2", "--1", "NaN", "Infinity", "1e999999"])
-def test_what_is_no_score_is_said_so(typed):
-    with pytest.raises(FormError) as fault:
-        form(score=typed).score("score")
-    assert fault.value.code == "score_unreadable"
+def test_an_invalid_score_is_reported(typed):
+    with pytest.raises(FormError) as error:
+        form(score=typed).parse_score_field("score")
+    assert error.value.code == "score_unreadable"
 
 
 def test_a_time_is_taken_as_vietnam_time():
-    assert form(until="2024-01-05T17:00").time("until") == datetime(2024, 1, 5, 10, 0, tzinfo=UTC)
+    assert form(until="2024-01-05T17:00").parse_datetime("until") == datetime(2024, 1, 5, 10, 0, tzinfo=UTC)
 
 
 @pytest.mark.parametrize(
@@ -59,86 +59,86 @@ def test_a_time_is_taken_as_vietnam_time():
     ],
 )
 def test_a_time_may_be_written_as_people_do_and_a_day_alone_lasts_to_its_end(typed, meant):
-    assert form(until=typed).time("until") == meant
+    assert form(until=typed).parse_datetime("until") == meant
 
 
 def test_a_day_may_be_written_as_people_do():
     for typed in ("5/1/2024", "05.01.2024", "2024-01-05"):
-        assert form(on=typed).day("on") == date(2024, 1, 5)
-    with pytest.raises(FormError) as fault:
-        form(on="31/02/2024").day("on")
-    assert (fault.value.code, fault.value.field) == ("day_unreadable", "on")
+        assert form(on=typed).parse_date("on") == date(2024, 1, 5)
+    with pytest.raises(FormError) as error:
+        form(on="31/02/2024").parse_date("on")
+    assert (error.value.code, error.value.field) == ("day_unreadable", "on")
 
 
 def test_all_that_cannot_be_read_is_named_at_once():
     typed = form(score="chín", until="mai", year="2024")
     readers = {
-        "score": lambda: typed.score("score"),
-        "year": lambda: typed.whole("year"),
-        "until": lambda: typed.time("until"),
+        "score": lambda: typed.parse_score_field("score"),
+        "year": lambda: typed.parse_whole_number("year"),
+        "until": lambda: typed.parse_datetime("until"),
     }
     with pytest.raises(FormErrors) as refused:
-        read_all(readers)
-    assert [fault.field for fault in refused.value.faults] == ["score", "until"]
+        read_all_fields(readers)
+    assert [error.field for error in refused.value.all_errors] == ["score", "until"]
 
 
 @pytest.mark.parametrize("typed", ["", "mai", "2024-13-01T10:00", "9999-12-31T23:59", "0001-01-01T00:00"])
-def test_what_is_no_time_is_said_so(typed):
-    with pytest.raises(FormError) as fault:
-        form(until=typed).time("until")
-    assert fault.value.code == "time_unreadable"
+def test_an_invalid_time_is_reported(typed):
+    with pytest.raises(FormError) as error:
+        form(until=typed).parse_datetime("until")
+    assert error.value.code == "time_unreadable"
 
 
 def test_a_form_without_the_sessions_token_is_not_from_here():
-    form(csrf="abc").check("abc")
+    form(csrf="abc").check_csrf_and_texts("abc")
     for wrong in ("", "abd", "abcd"):
         with pytest.raises(FormError):
-            form(csrf=wrong).check("abc")
+            form(csrf=wrong).check_csrf_and_texts("abc")
 
 
-def test_a_sign_that_nobody_can_read_is_refused_and_shown_where_it_stands():
+def test_an_unprintable_character_is_refused_and_located():
     given = form(csrf="abc", reason="Chậm\0 một báo cáo\r\n\tvà hai")
-    with pytest.raises(FormError) as fault:
-        given.check("abc")
-    assert fault.value.code == "text_unprintable"
-    assert given.text("reason") == "Chậm� một báo cáo\r\n\tvà hai"
-    assert given.many("reason") == ("Chậm� một báo cáo\r\n\tvà hai",)
+    with pytest.raises(FormError) as error:
+        given.check_csrf_and_texts("abc")
+    assert error.value.code == "text_unprintable"
+    assert given.get_text("reason") == "Chậm� một báo cáo\r\n\tvà hai"
+    assert given.get_all_values("reason") == ("Chậm� một báo cáo\r\n\tvà hai",)
 
 
 @pytest.mark.parametrize("typed", ["", "2024.5", "9" * 16, "9" * 5_000])
-def test_what_is_no_whole_number_is_said_so(typed):
-    with pytest.raises(FormError) as fault:
-        form(year=typed).whole("year")
-    assert fault.value.code == "number_unreadable"
+def test_an_invalid_integer_is_reported(typed):
+    with pytest.raises(FormError) as error:
+        form(year=typed).parse_whole_number("year")
+    assert error.value.code == "number_unreadable"
 
 
 def test_a_form_without_a_key_is_refused():
-    assert form(key="k").key == "k"
+    assert form(key="k").idempotency_key == "k"
     with pytest.raises(FormError):
-        _ = form().key
+        _ = form().idempotency_key
 
 
 def test_files_are_read_with_the_kind_of_paper_they_are_and_empty_fields_left_out():
     chosen = UploadFile(io.BytesIO(b"x"), filename="tờ trình.pdf")
     empty = UploadFile(io.BytesIO(b""), filename="")
     fields = FormData([("paper:submission_letter", chosen), ("paper:other", empty)])
-    assert Form(fields).uploads == (("submission_letter", chosen),)
+    assert Form(fields).uploads_with_paper_kind == (("submission_letter", chosen),)
 
 
-def test_papers_kept_from_an_earlier_try_come_back_whole():
+def test_papers_saved_from_an_earlier_try_come_back_whole():
     paper = DocumentReference("ab" * 32, 12, "application/pdf", "báo cáo “1”.pdf", "other")
-    assert form(kept=serialize_paper_reference(paper)).kept == (paper,)
+    assert form(kept=serialize_paper_reference(paper)).previously_stored_files == (paper,)
 
 
 def test_a_secret_is_never_shown_again():
     sent = form(act="sign", key="k", reason="Sai tên", secret="4711", password="x")
-    assert list(sent.typed) == [("reason", "Sai tên")]
+    assert list(sent.user_entered_values) == [("reason", "Sai tên")]
 
 
 @pytest.mark.parametrize("forged", ["{}", "[]", "no json", '{"sha256": "x", "weight": 1}'])
 def test_forged_papers_are_refused(forged):
     with pytest.raises(FormError):
-        _ = form(kept=forged).kept
+        _ = form(kept=forged).previously_stored_files
 
 
 @pytest.mark.parametrize(
@@ -154,19 +154,19 @@ def test_forged_papers_are_refused(forged):
     ],
 )
 def test_signing_in_never_leads_to_another_site(wanted):
-    assert local_path(wanted) == "/"
+    assert to_safe_local_path(wanted) == "/"
 
 
 def test_signing_in_leads_back_to_the_page_that_was_asked_for():
-    assert local_path("/rounds/2024.vhxh?x=1") == "/rounds/2024.vhxh?x=1"
+    assert to_safe_local_path("/rounds/2024.vhxh?x=1") == "/rounds/2024.vhxh?x=1"
 
 
 def test_a_receipt_comes_back_from_its_cookie():
     receipt = Receipt("round:r", 7, "k", "bloc:score:adopted", datetime.now(UTC), "adopted", "0a" * 32)
-    shown = receipt_from_cookie(receipt_to_cookie(receipt))
-    assert shown is not None
-    assert (shown.tag, shown.sequence, shown.seal) == ("bloc:score:adopted", 7, "0a" * 6)
-    assert shown.chain == "round:r"
+    decoded = receipt_from_cookie(receipt_to_cookie(receipt))
+    assert decoded is not None
+    assert (decoded.tag, decoded.sequence, decoded.seal) == ("bloc:score:adopted", 7, "0a" * 6)
+    assert decoded.chain == "round:r"
 
 
 @given(st.text())
@@ -174,7 +174,13 @@ def test_a_forged_receipt_is_never_shown(said):
     assert receipt_from_cookie(said) is None
 
 
-SENT = {"text": Text, "time": Moment, "day": Day, "score": Points, "whole": Count}
+SENT = {
+    "get_text": Text,
+    "parse_datetime": Moment,
+    "parse_date": Day,
+    "parse_score_field": Points,
+    "parse_whole_number": Count,
+}
 """For each way to read a field, the kind of field that programs send."""
 
 
@@ -182,8 +188,8 @@ SENT = {"text": Text, "time": Moment, "day": Day, "score": Points, "whole": Coun
 @given(typed=st.text() | st.datetimes().map(datetime.isoformat) | st.decimals().map(str) | st.integers().map(str))
 @example(typed="x" * 20_001)
 @example(typed="9" * 12 + "," + "9" * 8)
-def test_a_form_gives_nothing_that_programs_may_not_send(reader, typed):
+def test_a_form_gives_nothing_that_api_clients_may_not_send(reader, typed):
     sent = form(csrf="abc", said=typed)
     with suppress(FormError):
-        sent.check("abc")
+        sent.check_csrf_and_texts("abc")
         TypeAdapter(SENT[reader]).validate_python(getattr(sent, reader)("said"))

@@ -1,4 +1,4 @@
-"""A sheet of scores behaves like a spreadsheet for whoever has script."""
+"""With JavaScript, a score sheet behaves like a spreadsheet."""
 
 from collections.abc import AsyncIterator
 

@@ -1,4 +1,4 @@
-"""A case on hold says that it is, and who can end that; who may have denounced it, the unit does not read."""
+"""A case on hold shows the hold and who can end it, but the unit does not learn who denounced it."""
 
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.nomination.requests import OpenHold
@@ -11,15 +11,15 @@ WHY, NOTE = "Đang xác minh một số nội dung", "Đơn của bà Hoa"
 
 
 async def test_the_unit_reads_the_reason_of_a_hold_and_not_that_it_was_denounced(populated, visitor):
-    case, office = populated.database.records.nomination(CASE), populated.actor("so-noi-vu")
+    case, office = populated.database.records.get_nomination(CASE), populated.actor("so-noi-vu")
     populated.done(case, OpenHold(office, HoldCause.COMPLAINT, WHY, NOTE))
-    for login, is_centre in (("so-noi-vu", True), ("so-van-hoa", False)):
+    for login, is_central in (("so-noi-vu", True), ("so-van-hoa", False)):
         await sign_in(visitor, login)
         pages = [(await visitor.get(f"{PAGE}{part}")).text for part in ("", "/history")]
         answers = [(await visitor.get(f"{JSON}{part}")).text for part in ("", "/history")]
         assert WHY in read_page(pages[0]).text
         assert "Kết luận việc tạm dừng" in read_page(pages[0]).text
         assert "đang thẩm định" not in read_page(pages[0]).text
-        assert all(("tố cáo" in one) is is_centre for one in pages)
+        assert all(("tố cáo" in one) is is_central for one in pages)
         for one in answers:
-            assert ('"complaint"' in one.replace('"complaint":', "")) is is_centre, one
+            assert ('"complaint"' in one.replace('"complaint":', "")) is is_central, one

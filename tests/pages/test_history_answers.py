@@ -11,8 +11,8 @@ from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
 
 
-async def asked(visitor: httpx.AsyncClient, question: str) -> tuple[dict[str, list[str]], str]:
-    """What a question became, and the page that answers it."""
+async def ask_history(visitor: httpx.AsyncClient, question: str) -> tuple[dict[str, list[str]], str]:
+    """Return the URL that a question leads to, and the page that answers it."""
     answer = await visitor.get("/history", params={"q": question})
     assert answer.status_code == 303
     where = answer.headers["location"]
@@ -24,9 +24,9 @@ async def asked(visitor: httpx.AsyncClient, question: str) -> tuple[dict[str, li
 )
 async def test_who_signed_for_a_unit_and_on_whose_behalf(visitor, question):
     await sign_in(visitor, "kiem-toan")
-    address, page = await asked(visitor, question)
-    assert address["unit_id"] == ["ban-dan-toc"]
-    assert address["year"] == ["2023"]
+    url, page = await ask_history(visitor, question)
+    assert url["unit_id"] == ["ban-dan-toc"]
+    assert url["year"] == ["2023"]
     assert "Vi Thị Hoài An ký, thay mặt Lường Minh Khải" in page
     assert "Quyết định 01/QĐ-UBND" in page
     assert "phân công ký thay" in page
@@ -36,7 +36,7 @@ async def test_who_signed_for_a_unit_and_on_whose_behalf(visitor, question):
 
 async def test_what_was_returned_and_why(visitor):
     await sign_in(visitor, "kiem-toan")
-    _, page = await asked(visitor, "Hồ sơ nào bị trả lại?")
+    _, page = await ask_history(visitor, "Hồ sơ nào bị trả lại?")
     lines = page.partition("Trong sổ")[2]
     assert "Hồ sơ Sở Y tế, Bằng khen 2023" in lines
     assert "Thiếu xác nhận thuế" in lines
@@ -45,17 +45,17 @@ async def test_what_was_returned_and_why(visitor):
 
 async def test_a_unit_learns_who_signed_its_award_and_nothing_of_others(visitor):
     await sign_in(visitor, "ban-dan-toc")
-    _, page = await asked(visitor, "Ai ký cho Ban Dân tộc năm 2023")
+    _, page = await ask_history(visitor, "Ai ký cho Ban Dân tộc năm 2023")
     assert "Vi Thị Hoài An ký" in page
     assert "Phiên họp Hội đồng" not in page
-    _, page = await asked(visitor, "Sở Tài chính năm 2024")
+    _, page = await ask_history(visitor, "Sở Tài chính năm 2024")
     assert "Không có kết quả" in page
 
 
 async def test_what_is_not_understood_leads_to_the_search(visitor):
     await sign_in(visitor, "kiem-toan")
-    address, page = await asked(visitor, "chuyện gì thế")
-    assert set(address) == {"question"}
+    url, page = await ask_history(visitor, "chuyện gì thế")
+    assert set(url) == {"question"}
     assert "Tìm “chuyện gì thế” ở mọi nơi" in page
 
 
@@ -69,36 +69,36 @@ async def test_the_same_rows_are_read_from_either_end(visitor):
     assert await first("") != await first("oldest")
 
 
-async def test_the_same_lines_are_given_as_a_file(visitor):
+async def test_the_same_entries_are_exported_as_a_file(visitor):
     await sign_in(visitor, "kiem-toan")
-    asked = {"unit_id": "ban-dan-toc", "year": "2023", "act": "signed"}
-    text = (await visitor.get("/history.csv", params=asked)).content.decode("utf-8-sig")
+    params = {"unit_id": "ban-dan-toc", "year": "2023", "act": "signed"}
+    text = (await visitor.get("/history.csv", params=params)).content.decode("utf-8-sig")
     heading, line = text.splitlines()
     assert heading.startswith("Lúc,Người thực hiện,Việc,Hồ sơ,Thay mặt")
     assert "Vi Thị Hoài An,Ký văn bản,Quyết định 01/QĐ-UBND" in line
-    workbook = await visitor.get("/history.xlsx", params=asked)
+    workbook = await visitor.get("/history.xlsx", params=params)
     assert workbook.content.startswith(b"PK")
 
 
-def test_every_deed_is_made_of_lines_that_the_book_knows():
+def test_every_deed_is_made_of_tags_that_the_audit_log_knows():
     known = {key.removeprefix("tag.") for key in Wording.load().sentences["vi"]}
     assert {tag for tags in TAGS_BY_ACTION.values() for tag in tags} - known == set()
 
 
 async def test_a_decision_is_found_by_its_number_as_it_is_printed(visitor):
     await sign_in(visitor, "kiem-toan")
-    address, page = await asked(visitor, "Ai ký Quyết định số 1/QĐ–UBND?")
-    assert address["chain"][0].startswith("decision:")
+    url, page = await ask_history(visitor, "Ai ký Quyết định số 1/QĐ–UBND?")
+    assert url["chain"][0].startswith("decision:")
     assert "Vi Thị Hoài An" in page
     for typed in ("Số: 01/QĐ-UBND", "quyết định số 01/qd-ubnd"):
         found = await visitor.get("/search", params={"q": typed})
-        assert found.headers["location"] == f"/decisions/{address['chain'][0].partition(':')[2]}"
+        assert found.headers["location"] == f"/decisions/{url['chain'][0].partition(':')[2]}"
 
 
-async def test_what_is_not_understood_is_said(visitor):
+async def test_what_is_not_understood_is_reported(visitor):
     await sign_in(visitor, "kiem-toan")
-    address, page = await asked(visitor, "Ai ký trong tháng 13 năm 2023?")
-    assert address["year"] == ["2023"]
+    url, page = await ask_history(visitor, "Ai ký trong tháng 13 năm 2023?")
+    assert url["year"] == ["2023"]
     assert "Chưa hiểu và chưa lọc theo: 13" in page
-    _, page = await asked(visitor, "Ai ký năm 2023?")
+    _, page = await ask_history(visitor, "Ai ký năm 2023?")
     assert "Chưa hiểu" not in page

@@ -40,14 +40,14 @@ async def test_a_unit_reads_why_its_dossier_came_back(visitor):
     assert "Bị trả lại: Thiếu xác nhận thuế" in (await open_as(visitor, "so-y-te", "/tasks")).words
 
 
-async def test_the_queue_is_narrowed_by_its_address_and_shows_the_case_that_it_names(visitor):
+async def test_the_queue_is_filtered_by_its_url_and_shows_the_case_that_it_names(visitor):
     whole = (await open_as(visitor, "so-noi-vu", "/tasks")).words
     assert "Xác nhận thông tin" in whole
     narrowed = f"/tasks?act=pass_appraisal&case=nomination:{WAITS_FOR_OFFICE}"
     one = (await open_page(visitor, narrowed)).words
-    beside = one[one.rindex("Đang chờ") :]
+    side_panel = one[one.rindex("Đang chờ") :]
     assert "Sở Văn hóa" in one
-    assert "1 giấy tờ" in beside
+    assert "1 giấy tờ" in side_panel
     assert len(re.findall("Chọn Sở", (await visitor.get("/tasks?act=pass_appraisal")).text)) == 1
 
 
@@ -63,7 +63,7 @@ async def test_a_list_is_found_by_words_without_diacritics_and_sorted_both_ways(
 
 async def test_a_renamed_units_cases_are_found_by_every_name(there, tmp_path):
     name = UnitName("Sở Sức khỏe", date(2024, 1, 1), "12/QĐ-UBND")
-    there.database.units.rename("so-y-te", name, there.actor("so-noi-vu"), "r-1", there.now)
+    there.database.units.rename_unit("so-y-te", name, there.actor("so-noi-vu"), "r-1", there.now)
     own = await build_app(there.database, tmp_path)
     async with visit(own) as visitor:
         await sign_in(visitor, "so-noi-vu")
@@ -81,15 +81,15 @@ async def test_choices_stand_in_the_order_of_the_alphabet(visitor):
 
 async def test_a_file_holds_exactly_what_the_list_shows(visitor):
     await sign_in(visitor, "so-noi-vu")
-    asked = "text=dan+toc&award_id=provincial_emulation_flag"
-    as_text = (await visitor.get(f"/nominations.csv?{asked}")).content.decode("utf-8-sig")
+    query = "text=dan+toc&award_id=provincial_emulation_flag"
+    as_text = (await visitor.get(f"/nominations.csv?{query}")).content.decode("utf-8-sig")
     rows = list(csv.reader(StringIO(as_text)))
     assert [row[0] for row in rows] == ["Tập thể, cá nhân", "Ban Dân tộc", "Ban Dân tộc"]
-    book = load_workbook(BytesIO((await visitor.get(f"/nominations.xlsx?{asked}")).content))
-    assert [[str(cell or "") for cell in row][:5] for row in book.worksheets[0].values] == [row[:5] for row in rows]
+    workbook = load_workbook(BytesIO((await visitor.get(f"/nominations.xlsx?{query}")).content))
+    assert [[str(cell or "") for cell in row][:5] for row in workbook.worksheets[0].values] == [row[:5] for row in rows]
 
 
-async def test_a_unit_finds_nothing_beyond_its_sight(visitor):
+async def test_a_unit_finds_nothing_that_it_may_not_read(visitor):
     await sign_in(visitor, "so-cong-thuong")
     assert "Ban Dân tộc" not in (await visitor.get("/nominations.csv")).text
     found = (await open_page(visitor, "/search?q=ban+dan+toc")).words
@@ -103,22 +103,22 @@ async def test_the_number_of_a_decision_leads_straight_to_it(visitor):
     assert answer.headers["location"] == "/decisions/d-0"
 
 
-async def test_who_mistyped_an_address_is_told_what_there_is(visitor):
+async def test_a_mistyped_url_shows_what_there_is(visitor):
     await sign_in(visitor, "so-noi-vu")
     answer = await visitor.get("/nominations/2023.vhxh.ban-dan-toc.co")
     assert answer.status_code == 404
     assert "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag" in answer.text
-    stranger = await visitor.get("/khong-co")
-    assert stranger.status_code == 404
+    anonymous = await visitor.get("/khong-co")
+    assert anonymous.status_code == 404
 
 
-async def test_a_page_is_kept_under_a_name_with_a_count_and_dropped_again(visitor):
+async def test_a_page_is_bookmarked_under_a_name_with_a_count_and_dropped_again(visitor):
     await sign_in(visitor, "kiem-toan")
-    address = "/nominations?only=open&award_id=provincial_emulation_flag"
-    form = next(one for one in (await open_page(visitor, address)).forms if one.action == "/links")
+    url = "/nominations?only=open&award_id=provincial_emulation_flag"
+    form = next(one for one in (await open_page(visitor, url)).forms if one.action == "/links")
     sent = {name: form.value(name) for name in ("csrf", "key", "address")}
-    kept = await visitor.post("/links", data={**sent, "name": "Cờ đang xét"})
-    assert kept.headers["location"] == address
+    saved = await visitor.post("/links", data={**sent, "name": "Cờ đang xét"})
+    assert saved.headers["location"] == url
     page = await visitor.get("/decisions")
     assert re.search(r'Cờ đang xét<data value="1"', page.text)
     elsewhere = await visitor.post("/links", data={**sent, "address": "https://elsewhere.test/", "name": "Nơi khác"})
@@ -131,8 +131,8 @@ async def test_a_page_is_kept_under_a_name_with_a_count_and_dropped_again(visito
 async def test_notices_are_new_until_they_are_looked_at(visitor, populated):
     await sign_in(visitor, "ban-dan-toc")
     await visitor.get("/notices")
-    case = populated.database.records.nomination(FLAG_OF_UNIT)
-    replace(populated, now=datetime.now(UTC)).told(case, "nomination_returned", reason="Thiếu chữ ký")
+    case = populated.database.records.get_nomination(FLAG_OF_UNIT)
+    replace(populated, now=datetime.now(UTC)).send_notice(case, "nomination_returned", reason="Thiếu chữ ký")
     assert "Thông báo, 1 mới" in (await visitor.get("/tasks")).text
     assert 'class="new"' in (await visitor.get("/notices")).text
     assert "Thông báo, 1 mới" not in (await visitor.get("/tasks")).text
@@ -140,8 +140,8 @@ async def test_notices_are_new_until_they_are_looked_at(visitor, populated):
 
 
 async def test_what_waits_for_an_agency_is_not_asked_of_the_office(visitor, populated):
-    """It stands last and says who is awaited; as a task for the program too."""
-    case = populated.database.records.nomination(WAITS_FOR_OFFICE)
+    """It is listed last and says who is awaited, also as a task in the API."""
+    case = populated.database.records.get_nomination(WAITS_FOR_OFFICE)
     asking = Consult(populated.actor("so-noi-vu"), "so-cong-thuong", "Có vi phạm không?", "Sở CT")
     populated.done(case, asking)
     page = (await open_as(visitor, "so-noi-vu", "/tasks?act=pass_appraisal")).words

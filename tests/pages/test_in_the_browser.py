@@ -54,27 +54,27 @@ PAGES = {
 
 @pytest.mark.parametrize("login", PAGES)
 async def test_pages_can_be_read_on_a_phone(browser, site, login):
-    """No sideways scrolling, and every text stands out from its ground."""
+    """No horizontal scrolling, and every text contrasts with its background."""
     async with window(browser, site, width=PHONE, height=740) as page:
         await enter(page, login)
-        for address in PAGES[login]:
-            await page.goto(address)
-            assert await page.evaluate("document.documentElement.scrollWidth") <= PHONE, address
-            assert await page.evaluate(FAINT_TEXTS) == [], address
+        for url in PAGES[login]:
+            await page.goto(url)
+            assert await page.evaluate("document.documentElement.scrollWidth") <= PHONE, url
+            assert await page.evaluate(FAINT_TEXTS) == [], url
 
 
 async def test_pages_fetch_nothing_from_elsewhere(browser, site):
-    asked: list[str] = []
+    requested: list[str] = []
 
     def remember(request: Request) -> None:
-        asked.append(request.url)
+        requested.append(request.url)
 
     async with window(browser, site) as page:
         page.on("request", remember)
         await enter(page, "truong-khoi")
         await page.goto("/rounds/2023.vhxh")
-    assert any(url.endswith(".css") or "/static/" in url for url in asked)
-    assert [url for url in asked if not url.startswith((site, "data:"))] == []
+    assert any(url.endswith(".css") or "/static/" in url for url in requested)
+    assert [url for url in requested if not url.startswith((site, "data:"))] == []
 
 
 async def test_the_keyboard_finds_the_skip_link_first(browser, site):

@@ -9,7 +9,7 @@ from suyton.domain.nomination.nomination import Hold, HoldCause
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.timeliness import StageTime, measure_award_times
 from suyton.domain.rules.terms import CommendationKind, Station
-from tests.api.callers import program
+from tests.api.callers import sign_in_client
 from tests.factories.populated import AWARDED
 from tests.pages.signing_in import sign_in
 
@@ -18,7 +18,7 @@ SUDDEN, APPRAISAL = CommendationKind.SUDDEN, NominationStage.IN_APPRAISAL
 
 def test_a_stay_is_late_by_its_limit_unless_the_case_was_held(populated):
     came, soon, late = (datetime(2026, *day, 3, tzinfo=UTC) for day in ((6, 1), (6, 8), (7, 13)))
-    case = replace(populated.database.records.nomination(AWARDED), achieved_to=date(2026, 5, 30), decided_at=None)
+    case = replace(populated.database.records.get_nomination(AWARDED), achieved_to=date(2026, 5, 30), decided_at=None)
     held = replace(case, holds=(Hold("h1", HoldCause.COMPLAINT, soon, "", late),))
     ends = (case, soon), (case, soon), (case, late), (held, late), (case, soon)
     ways = [(one, [(APPRAISAL, came), (NominationStage.AWARDED, end)]) for one, end in ends]
@@ -27,17 +27,17 @@ def test_a_stay_is_late_by_its_limit_unless_the_case_was_held(populated):
     assert timed.stages == (StageTime(APPRAISAL, 5, (20,), stays=4, late=1),)
 
 
-async def test_only_cases_within_sight_are_timed(visitor):
+async def test_only_visible_cases_are_timed(visitor):
     for login, timed in (("so-noi-vu", [1]), ("so-tai-chinh", [])):
-        told = await (await program(visitor, login)).read("/statistics/timeliness", year=2023)
-        assert [one["cases"] for one in told["kinds"]] == timed
-        assert any("vhxh" in one["id"] for one in told["longest"]) == bool(timed)
+        timeliness = await (await sign_in_client(visitor, login)).read("/statistics/timeliness", year=2023)
+        assert [one["cases"] for one in timeliness["kinds"]] == timed
+        assert any("vhxh" in one["id"] for one in timeliness["longest"]) == bool(timed)
 
 
 async def test_a_sudden_deed_stands_first_though_it_is_due_last_and_not_the_newest(populated, visitor, monkeypatch):
     there, unit = populated, populated.actor("ban-dan-toc")
     blank = replace(
-        there.database.records.nomination(AWARDED),
+        there.database.records.get_nomination(AWARDED),
         stage=NominationStage.NEW,
         revision=0,
         round_id="",
@@ -45,9 +45,9 @@ async def test_a_sudden_deed_stands_first_though_it_is_due_last_and_not_the_newe
     )
     for id_, kind in (("flood", SUDDEN), ("year", CommendationKind.MERIT)):
         there.moved(replace(blank, id=id_, kind=kind), NominationAct.PROPOSE, there.act(unit))
-    assert there.database.records.todos(there.actor("so-noi-vu"), there.now)[0].case.id == "flood"
+    assert there.database.records.list_todos(there.actor("so-noi-vu"), there.now)[0].case.id == "flood"
     await sign_in(visitor, "so-noi-vu")
     for rows in (100, 3):
-        monkeypatch.setattr(nomination_list, "ROWS", rows)
+        monkeypatch.setattr(nomination_list, "PAGE_SIZE", rows)
         listed = re.findall(r'<a href="/nominations/([^"]+)"', (await visitor.get("/nominations")).text)
         assert (listed[0], listed.count("flood")) == ("flood", 1)

@@ -5,9 +5,9 @@ from datetime import timedelta
 
 import pytest
 
-from api.pages.base.bulk_acts import bulk_act_url
+from api.pages.base.bulk_acts import build_bulk_act_url
 from suyton.domain.audit import Entry
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Step
 from suyton.domain.sitting.state import SittingStage
@@ -27,7 +27,7 @@ async def app(there, tmp_path):
 
 def add_people(there, stage, count=MANY, like=PROPOSED, **more):
     """So many people of one unit at this stage; their ids, in the order of the lists."""
-    like = there.database.records.nomination(like)
+    like = there.database.records.get_nomination(like)
     added = []
     for number in range(count):
         whom = {"subject_id": f"p{number:03}", "subject_name": f"Vũ Xuân {number:03}"}
@@ -38,8 +38,8 @@ def add_people(there, stage, count=MANY, like=PROPOSED, **more):
 def put(there, like, **fields):
     """Write a new case that is like this one; its id."""
     case = replace(like, revision=1, **fields)
-    process = (PROCESS.account_id, PROCESS.name, Role.PROCESS.value, "")
-    there.kept(Step(case, Entry(case.chain, "k", "test:case:put", there.now, *process, "", "")))
+    process = (SYSTEM_ACTOR.account_id, SYSTEM_ACTOR.name, Role.PROCESS.value, "")
+    there.record_and_reload(Step(case, Entry(case.chain, "k", "test:case:put", there.now, *process, "", "")))
     return case.id
 
 
@@ -59,18 +59,18 @@ async def test_all_that_awaits_the_council_is_on_the_form_that_convenes_it(there
 async def test_what_was_ticked_in_a_list_is_ticked_on_the_form_however_much_waits_before_it(
     there, visitor, monkeypatch, page, stage, act
 ):
-    monkeypatch.setattr("api.pages.base.nomination_filter.MOST_NAMES", 2)
+    monkeypatch.setattr("api.pages.base.nomination_filter.MAX_NOMINATIONS_PER_CASE", 2)
     *_, last = add_people(there, stage, 4)
     read = await open_as(visitor, "so-noi-vu", f"/{page}/new?nomination_id={last}")
     assert read.form(act).untouched["nomination_id"] == [last]
 
 
-async def test_a_form_takes_as_many_names_as_the_api_does(clerk, told):
+async def test_a_form_takes_as_many_names_as_the_api_does(clerk, recorded):
     names = [f"{PROPOSED}.{number}" for number in range(1_000)]
     form = (await open_as(clerk, "thu-ky", "/sittings/new")).form("convene")
     answer = await clerk.post(form.action, data=form.untouched | {"nomination_id": names})
     assert answer.status_code == 303, answer.text
-    assert list(told.last[-1].nomination_ids) == names
+    assert list(recorded.last[-1].nomination_ids) == names
 
 
 async def test_a_round_shows_all_that_was_proposed_in_it(there, visitor):
@@ -80,14 +80,14 @@ async def test_a_round_shows_all_that_was_proposed_in_it(there, visitor):
 
 
 async def test_a_plan_shows_what_a_unit_reached_however_many_of_its_people_came_after(there, visitor):
-    own = there.proposed(there.database.records.round("2025.kinh-te"), "so-xay-dung", FLAG)
+    own = there.proposed(there.database.records.get_round("2025.kinh-te"), "so-xay-dung", FLAG)
     add_people(there, NominationStage.IN_BLOC, 401, own.id, proposed_at=there.now)
     page = await open_as(visitor, "so-tai-chinh", "/rounds/2025.kinh-te/plan")
     assert page.links.count(f"/nominations/{own.id}") == 1
 
 
 async def test_every_bloc_is_listed_with_its_latest_year_however_many_others_have(there, visitor):
-    like = there.database.records.round("2025.kinh-te")
+    like = there.database.records.get_round("2025.kinh-te")
     for year in range(2026, 2080):
         put(there, like, id=f"{year}.kinh-te", year=year)
     page = await open_as(visitor, "so-noi-vu", "/blocs")
@@ -103,7 +103,7 @@ async def test_a_unit_with_more_cases_than_its_page_shows_leads_to_all(there, vi
 
 
 async def test_a_member_is_shown_a_sitting_to_come_however_many_were_held_since(there, visitor):
-    like = there.database.records.sitting("s-0")
+    like = there.database.records.get_sitting("s-0")
     for number in range(20):
         over = {"stage": SittingStage.CANCELLED, "stage_since": there.now + timedelta(hours=1)}
         put(there, like, id=f"later-{number}", agenda=(), **over)
@@ -120,9 +120,9 @@ async def test_a_units_home_leads_to_all_that_is_under_way(there, visitor, monke
 
 
 async def test_an_act_on_many_says_how_many_are_left_for_another_time(there, visitor, monkeypatch):
-    monkeypatch.setattr("api.pages.base.bulk_acts.MOST", 2)
+    monkeypatch.setattr("api.pages.base.bulk_acts.MAX_BULK_CASES", 2)
     ids = add_people(there, NominationStage.IN_APPRAISAL, 5)
-    page = await open_as(visitor, "so-noi-vu", bulk_act_url("consult", "/tasks", ids))
+    page = await open_as(visitor, "so-noi-vu", build_bulk_act_url("consult", "/tasks", ids))
     assert "Mỗi lần làm được tối đa 2 hồ sơ. Còn 3 hồ sơ" in page.words
     assert page.form("consult").untouched["nomination_id"] == ids[:2]
 
@@ -132,7 +132,7 @@ async def test_a_file_that_ends_before_its_list_says_so(visitor, monkeypatch, ad
     await sign_in(visitor, "kiem-toan")
     whole = (await visitor.get(address)).text.splitlines()
     assert "thu hẹp bộ lọc" not in whole[-1]
-    monkeypatch.setattr("api.pages.base.exports.ROWS_OF_A_FILE", 3)
+    monkeypatch.setattr("api.pages.base.exports.MAX_EXPORT_ROWS", 3)
     *rows, last = (await visitor.get(address)).text.splitlines()
     assert rows == whole[:4]
     assert "3 dòng đầu" in last

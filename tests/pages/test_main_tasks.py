@@ -1,7 +1,7 @@
-"""The main tasks in a real browser, from the home of whoever does them, every click counted.
+"""The main tasks in a real browser, from each user's home page, with every click counted.
 
-``docs/main-tasks.md`` tells people the same figures. Typing and choosing a file are no clicks. All
-but the clerk's hour are done without script.
+``docs/main-tasks.md`` gives the same numbers. Typing and choosing a file do not count as clicks. All but the clerk's
+hour are done without JavaScript.
 """
 
 import asyncio
@@ -16,7 +16,7 @@ from playwright.async_api import Locator
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import BlocYear
-from tests.api.callers import MERIT, Json, Program, fresh_key, in_days, program
+from tests.api.callers import MERIT, ApiClient, Json, fresh_key, in_days, sign_in_client
 from tests.fixtures.service import Service, running
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.hands import Hand, hand, pdf
@@ -60,7 +60,7 @@ class Mouse:
 async def site(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Service]:
     """A service of its own, so that nothing waits for these people but what is arranged here."""
     folder = tmp_path_factory.mktemp("main-tasks")
-    async with running_dev_server() as engine, running(engine.client, folder) as service:
+    async with running_dev_server() as temporal, running(temporal.client, folder) as service:
         year = BlocYear("kinh-te", 2022, LEADER, CHECKER, (LEADER, CHECKER, SCORED, PROPOSER))
         service.database.organisation.save_bloc_year(year)
         opened = {"bloc_id": "kinh-te", "year": 2022, "scores_due_at": in_days(9)}
@@ -69,9 +69,9 @@ async def site(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Servic
 
 
 @asynccontextmanager
-async def calling(site: Service, login: str) -> AsyncIterator[Program]:
+async def calling(site: Service, login: str) -> AsyncIterator[ApiClient]:
     async with httpx.AsyncClient(base_url=site.base_url, timeout=30) as caller:
-        yield await program(caller, login)
+        yield await sign_in_client(caller, login)
 
 
 async def done(site: Service, login: str, path: str, body: Json) -> str:
@@ -90,12 +90,12 @@ async def proposed(site: Service, unit: str, kind: str, names: Sequence[str]) ->
             for name in ("submission_letter", "achievement_report", "selection_minutes")
         ]
         confirmed = await officer.upload("xac-nhan.txt", "achievement_confirmation", b"x")
-        asked = {"unit_id": unit, "award_id": MERIT, "year": YEAR, "kind": kind, "summary": "Tốt"}
-        asked |= {"subject_kind": "individual", "achievement": "Phong trào"}
-        asked |= {"achieved_from": f"{YEAR - 5}-01-01", "achieved_to": f"{YEAR}-01-01"}
-        asked |= {"dossier": [*papers, *([confirmed.json()] if kind == "sudden" else ())]}
+        body = {"unit_id": unit, "award_id": MERIT, "year": YEAR, "kind": kind, "summary": "Tốt"}
+        body |= {"subject_kind": "individual", "achievement": "Phong trào"}
+        body |= {"achieved_from": f"{YEAR - 5}-01-01", "achieved_to": f"{YEAR}-01-01"}
+        body |= {"dossier": [*papers, *([confirmed.json()] if kind == "sudden" else ())]}
         people = [{"subject_name": name, "subject_id": f"{unit}-{fresh_key()}"} for name in names]
-        return [await officer.open_case("/nominations", asked | one) for one in people]
+        return [await officer.open_case("/nominations", body | one) for one in people]
 
 
 async def appraised(site: Service, unit: str, kind: str, name: str) -> str:
@@ -104,10 +104,10 @@ async def appraised(site: Service, unit: str, kind: str, name: str) -> str:
 
 
 async def drafted(site: Service, unit: str, name: str) -> str:
-    """A decision before the vice-chairman."""
+    """Create a decision that awaits the vice-chairman's signature."""
     case = await appraised(site, unit, "sudden", name)
-    asked = {"award_id": MERIT, "title": f"Tặng Bằng khen {name}", "nomination_ids": [case]}
-    return await done(site, "so-noi-vu", "/decisions", asked | {"signer_id": "pho-chu-tich"})
+    body = {"award_id": MERIT, "title": f"Tặng Bằng khen {name}", "nomination_ids": [case]}
+    return await done(site, "so-noi-vu", "/decisions", body | {"signer_id": "pho-chu-tich"})
 
 
 async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
@@ -128,8 +128,8 @@ async def test_a_unit_proposes_itself_in_3_clicks(browser, site):
 
 async def test_another_units_score_is_checked_in_2_clicks(browser, site):
     await done(site, SCORED, f"/rounds/{ROUND}/self-scores", {"unit_id": SCORED, "score": "97"})
-    asked = {"checks": [{"unit_id": SCORED, "by_unit_id": CHECKER}]}
-    await done(site, LEADER, f"/rounds/{ROUND}/checks", asked)
+    body = {"checks": [{"unit_id": SCORED, "by_unit_id": CHECKER}]}
+    await done(site, LEADER, f"/rounds/{ROUND}/checks", body)
     async with hand(browser, site.base_url, CHECKER) as checker:
         mouse = Mouse(checker)
         await mouse.click(checker.page.locator('main a[href*="cross_check_score"]'))
@@ -195,16 +195,16 @@ async def test_a_dossier_refused_by_mistake_is_brought_back_in_2_clicks(browser,
         row = clerk.page.get_by_role("row", name="Nông Văn Lành")
         await mouse.click(row.get_by_role("button", name="Rút lại"))
     assert mouse.clicks == 2
-    assert site.database.records.nomination(case).stage is NominationStage.IN_APPRAISAL
+    assert site.database.records.get_nomination(case).stage is NominationStage.IN_APPRAISAL
     # The clerk's desk is left empty for the next test.
     await done(site, "so-tu-phap", f"/nominations/{case}/withdrawal", {"reason": "Để năm sau"})
 
 
 async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(browser, site):
-    wanted = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
+    fields = {"award_id": "advanced_worker", "subject_kind": "individual", "occupation": "worker"}
     async with calling(site, "so-khoa-hoc") as unit:
-        wanted |= {"dossier": await unit.dossier()}
-        cases = [await unit.open_case("/nominations", wanted | {"subject_name": one}) for one in PEOPLE[:3]]
+        fields |= {"dossier": await unit.dossier()}
+        cases = [await unit.open_case("/nominations", fields | {"subject_name": one}) for one in PEOPLE[:3]]
     async with hand(browser, site.base_url, "so-khoa-hoc") as officer:
         mouse = Mouse(officer)
         await mouse.click(officer.page.locator('main a[href*="act=record_unit_decision"]'))
@@ -215,7 +215,7 @@ async def test_a_unit_enters_one_decision_for_all_whom_it_names_in_2_clicks(brow
         await mouse.click(form.locator("button.main"))
         await officer.sees("3 xong")
     assert mouse.clicks == 2
-    found = {site.database.records.nomination(case).decision_number for case in cases}
+    found = {site.database.records.get_nomination(case).decision_number for case in cases}
     assert found == {"12/QĐ-SKHCN"}
 
 
@@ -281,7 +281,7 @@ async def test_a_clerks_hour_takes_four_clicks_a_dossier(browser, site):
         await clerk.sees("Đã ghi nhận: Triệu tập phiên họp")
         assert await clerk.page.locator("main tbody td.no").count() == 18
     assert mouse.clicks == 4 * len(cases) + RETURNED + 4
-    stages = [site.database.records.nomination(case).stage for case in cases]
+    stages = [site.database.records.get_nomination(case).stage for case in cases]
     assert sorted(map(str, set(stages))) == ["in_council", "returned"]
     assert sum(one is NominationStage.RETURNED for one in stages) == RETURNED
 
@@ -299,7 +299,7 @@ async def test_a_dossier_is_passed_in_2_clicks_or_1_and_a_key(browser, site):
         await mouse.tick(clerk.page.get_by_label("Đã đối chiếu bản giấy"))
         await mouse.click(clerk.page.locator("#pass_appraisal button.main"))
     assert mouse.clicks == 1 + 2
-    passed = map(site.database.records.nomination, cases)
+    passed = map(site.database.records.get_nomination, cases)
     assert NominationStage.IN_APPRAISAL not in {one.stage for one in passed}
 
 

@@ -7,16 +7,16 @@ from typing import Any
 import pytest
 
 from api.services.background import tasks
-from api.services.background.tasks import ManyActsRunner
+from api.services.background.tasks import BulkActRunner
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
+from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.errors import IdempotencyKeyReused, ReasonMissing, Unknown
-from suyton.domain.many import ManyActs
 from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.request import Request
 from tests.pages.page_reading import open_page
+from tests.pages.recorded_acts import RecordedActs
 from tests.pages.signing_in import sign_in
-from tests.pages.told import Told
 
 NOW = datetime(2030, 1, 5, 10, 0, tzinfo=UTC)
 OFFICER = Actor("so-noi-vu", "Sở Nội vụ")
@@ -25,8 +25,8 @@ OPEN = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
 AWARDED = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
 
 
-class Desk(Told):
-    """Refuses one case, and notes how many are in work side by side."""
+class FakeActs(RecordedActs):
+    """Refuses one case, and records how many are processed concurrently."""
 
     most = at_work = 0
 
@@ -40,30 +40,30 @@ class Desk(Told):
         return await super().do(case_id, key, request)
 
 
-def asked(*case_ids: str) -> ManyActs:
-    return ManyActs("m1", "so-noi-vu", "return_for_supplement", case_ids, "/nominations", NOW)
+def make_many_acts(*case_ids: str) -> BulkAct:
+    return BulkAct("m1", "so-noi-vu", "return_for_supplement", case_ids, "/nominations", NOW)
 
 
 async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(database):
-    desk = Desk()
-    doer = ManyActsRunner(database.personal)
+    fake_acts = FakeActs()
+    doer = BulkActRunner(database.personal)
 
     async def doing(case_id: str, key: str) -> Receipt:
-        return await desk.do(case_id, key, RETURN)
+        return await fake_acts.do(case_id, key, RETURN)
 
-    many = asked(*(f"c{number}" for number in range(30)))
-    await doer.begin(many, doing)
-    await doer.begin(many, doing)
-    found = database.personal.find_many_acts("so-noi-vu", "m1")
-    assert found.refused == ("c7",)
+    many = make_many_acts(*(f"c{number}" for number in range(30)))
+    await doer.start_bulk_act(many, doing)
+    await doer.start_bulk_act(many, doing)
+    found = database.personal.get_bulk_act("so-noi-vu", "m1")
+    assert found.refused_case_ids == ("c7",)
     assert found.results["c7"].error == "reason_missing"
-    assert (len(found.done), found.left) == (29, ())
-    assert sorted(desk.keys) == sorted(f"m1:{one}" for one in found.done)
-    assert 1 < desk.most <= tasks.AT_ONCE
+    assert (len(found.done_case_ids), found.pending_case_ids) == (29, ())
+    assert sorted(fake_acts.keys) == sorted(f"m1:{one}" for one in found.done_case_ids)
+    assert 1 < fake_acts.most <= tasks.MAX_CONCURRENT_CASES
     with pytest.raises(IdempotencyKeyReused):
-        await doer.begin(asked("c1"), doing)
+        await doer.start_bulk_act(make_many_acts("c1"), doing)
     with pytest.raises(Unknown):
-        database.personal.find_many_acts("thu-ky", "m1")
+        database.personal.get_bulk_act("thu-ky", "m1")
 
 
 async def test_what_cannot_be_done_is_named_before_and_left_out(clerk):
@@ -75,11 +75,11 @@ async def test_what_cannot_be_done_is_named_before_and_left_out(clerk):
     assert f"/nominations/{AWARDED}" in page.links
 
 
-async def test_the_refused_stay_chosen_in_the_list_that_they_came_from(clerk, told):
+async def test_the_refused_stay_chosen_in_the_list_that_they_came_from(clerk, recorded):
     await sign_in(clerk, "so-noi-vu")
-    address = "/many?act=return_for_supplement&back=/nominations%3Ftext%3Dvan&nomination_id=" + OPEN
-    form = (await open_page(clerk, address)).form("return_for_supplement")
-    told.refusal = ReasonMissing(act="return_for_supplement")
+    url = "/many?act=return_for_supplement&back=/nominations%3Ftext%3Dvan&nomination_id=" + OPEN
+    form = (await open_page(clerk, url)).form("return_for_supplement")
+    recorded.refusal = ReasonMissing(act="return_for_supplement")
     answer = await clerk.post("/many", data={**form.given, "reason": "Thiếu biên bản"})
     assert answer.status_code == 303
     page = await open_page(clerk, answer.headers["location"])

@@ -3,7 +3,7 @@
 import pytest
 
 from api.pages.base.forms import MAX_DRAFT_CHARS
-from suyton.adapters.persistence.personal import MOST_LINKS
+from suyton.adapters.persistence.personal import MAX_BOOKMARKS
 from tests.pages.page_reading import csrf_of, open_page
 from tests.pages.signing_in import sign_in
 
@@ -25,7 +25,7 @@ LONG = "a" * 60_000
     ],
     ids=lambda address: address[:20],
 )
-async def test_no_address_is_too_much(visitor, address):
+async def test_extreme_urls_are_handled(visitor, address):
     await sign_in(visitor, "so-noi-vu")
     assert (await visitor.get(address)).status_code in {200, 404}
 
@@ -34,20 +34,20 @@ async def test_a_draft_is_no_store_for_anything(visitor):
     await sign_in(visitor, "so-xay-dung")
     here = f"/nominations/{OWN}"
     typed = {**(await open_page(visitor, here)).form("withdraw").fields, "review": "keep"}
-    kept = await visitor.post(f"{here}/acts/withdraw", data={**typed, "reason": "x"})
-    assert kept.status_code == 303
+    saved = await visitor.post(f"{here}/acts/withdraw", data={**typed, "reason": "x"})
+    assert saved.status_code == 303
     for more in ({"reason": "x" * MAX_DRAFT_CHARS}, {"act": "x" * 3000}):
         refused = await visitor.post(f"{here}/acts/withdraw", data={**typed, **more})
         assert refused.status_code == 422
 
 
-async def test_as_many_pages_are_kept_as_are_shown(visitor):
+async def test_as_many_pages_are_bookmarked_as_are_shown(visitor):
     await sign_in(visitor, "so-tai-chinh")
     typed = {"csrf": await csrf_of(visitor), "name": "x"}
     assert (await visitor.post("/links", data={**typed, "address": f"/{LONG}"})).status_code == 422
-    for number in range(MOST_LINKS):
-        kept = await visitor.post("/links", data={**typed, "address": f"/search?q={number}"})
-        assert kept.status_code == 303
+    for number in range(MAX_BOOKMARKS):
+        saved = await visitor.post("/links", data={**typed, "address": f"/search?q={number}"})
+        assert saved.status_code == 303
     assert (await visitor.post("/links", data={**typed, "address": "/units"})).status_code == 422
     again = await visitor.post("/links", data={**typed, "address": "/search?q=1", "name": "y"})
     assert again.status_code == 303

@@ -47,10 +47,10 @@ async def test_an_abbreviation_is_taken_as_it_is(clerk):
 
 async def test_a_list_names_each_cell(clerk):
     form = (await open_as(clerk, "quan-tri", "/lists/people")).form("enter_people")
-    book = load_workbook(BytesIO((await clerk.get("/lists/people.xlsx")).content))
-    page = book.worksheets[0]
+    workbook = load_workbook(BytesIO((await clerk.get("/lists/people.xlsx")).content))
+    page = workbook.worksheets[0]
     page["A4"], page["C4"] = "TRẦN THỊ BÌNH", page["C4"].value or "Cán bộ đơn vị, Ban Dân tộc"
-    sent = {"paper:people_list": ("people.xlsx", saved(book))}
+    sent = {"paper:people_list": ("people.xlsx", saved(workbook))}
     answer = await send(clerk, form, {}, sent)
     assert answer.status_code == 422
     assert "A4: Tên đang viết hoa toàn bộ" in read_page(answer.text).words

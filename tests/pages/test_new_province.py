@@ -1,4 +1,4 @@
-"""From an empty register to the first round through the pages alone, in a real browser."""
+"""From an empty database to the first round through the pages alone, in a real browser."""
 
 from collections.abc import Callable
 from datetime import UTC, datetime
@@ -25,9 +25,9 @@ BLOC = "Khối thi đua các sở"
 UNITS = ["Sở Y tế", "Sở Tài chính", "Sở Tư pháp", "Sở Xây dựng"]
 
 
-async def join(page: Page, address: str) -> Hand:
+async def join(page: Page, url: str) -> Hand:
     """Somebody opens their link and chooses a password."""
-    await page.goto(address)
+    await page.goto(url)
     for name in ("password", "again"):
         await page.locator(f"[name={name}]").fill(PASSWORD)
     await page.locator("main button").click()
@@ -35,26 +35,26 @@ async def join(page: Page, address: str) -> Hand:
     return Hand(page)
 
 
-async def send_list(keeper: Hand, what: str, rows: Callable[[list[str]], list[list[str]]], *seen: str) -> None:
-    """Download a list, fill it in, and send it; ``rows`` are made of what stands in its last column.
+async def send_list(admin: Hand, what: str, rows: Callable[[list[str]], list[list[str]]], *seen: str) -> None:
+    """Download a list, fill it in, and upload it. ``rows`` are built from its last column.
 
-    Where it is right, what it comes to is ``seen`` before it is entered.
+    If it is valid, the preview must show ``seen`` before it is entered.
     """
-    answer = await keeper.page.request.get(f"/lists/{what}.xlsx")
-    book = load_workbook(BytesIO(await answer.body()))
-    page = book.worksheets[0]
+    answer = await admin.page.request.get(f"/lists/{what}.xlsx")
+    workbook = load_workbook(BytesIO(await answer.body()))
+    page = workbook.worksheets[0]
     last = [str(row[-1]) for row in page.iter_rows(min_row=4, values_only=True)]
     for at, row in enumerate(rows(last), start=4):
-        for column, said in enumerate(row, start=1):
-            page.cell(at, column).value = said or None
-    await keeper.open(f"/lists/{what}")
-    form = keeper.page.locator(f"form#enter_{what}")
-    sent = {"name": f"{what}.xlsx", "mimeType": XLSX, "buffer": saved(book)}
+        for column, value in enumerate(row, start=1):
+            page.cell(at, column).value = value or None
+    await admin.open(f"/lists/{what}")
+    form = admin.page.locator(f"form#enter_{what}")
+    sent = {"name": f"{what}.xlsx", "mimeType": XLSX, "buffer": saved(workbook)}
     await form.locator("[type=file]").set_input_files(sent)  # type: ignore[arg-type]
     await form.locator("button").click()
     if seen:
-        await keeper.sees(*seen)
-        await keeper.page.locator("form.last-look button.main").click()
+        await admin.sees(*seen)
+        await admin.page.locator("form.last-look button.main").click()
 
 
 def units(_: list[str]) -> list[list[str]]:
@@ -64,7 +64,7 @@ def units(_: list[str]) -> list[list[str]]:
 
 def people(offices: list[str]) -> list[list[str]]:
     assert len(offices) == 4 + SEATS + len(UNITS), "every office that nobody holds is there"
-    return [[f"Nguyễn Văn {n}", "", said] for n, said in enumerate(offices)]
+    return [[f"Nguyễn Văn {n}", "", office_name] for n, office_name in enumerate(offices)]
 
 
 def namesakes(offices: list[str]) -> list[list[str]]:
@@ -78,10 +78,10 @@ async def test_a_province_begins_and_opens_its_first_round(browser, tmp_path):
         window(browser, service.base_url) as first,
         window(browser, service.base_url) as second,
     ):
-        link = service.database.credentials.first_link(datetime.now(UTC))
+        link = service.database.credentials.ensure_setup_link(datetime.now(UTC))
         assert link is not None
-        keeper = await join(first, f"/join/{link.code}")
-        await keeper.do(
+        admin = await join(first, f"/join/{link.code}")
+        await admin.do(
             "found_province",
             {
                 "name": "Tỉnh Sơn Hà",
@@ -90,28 +90,28 @@ async def test_a_province_begins_and_opens_its_first_round(browser, tmp_path):
                 "keeper_name": "Đinh Quang Minh",
             },
         )
-        await keeper.sees("Tỉnh Sơn Hà", "Chưa có đơn vị nào", "Chưa có ai")
+        await admin.sees("Tỉnh Sơn Hà", "Chưa có đơn vị nào", "Chưa có ai")
 
-        await send_list(keeper, "units", lambda _: [["Sở Y tế", "", BLOC, ""]])
-        await keeper.sees("chưa ghi gì vào hệ thống", "cần đúng một Khối trưởng và một Khối phó")
-        await send_list(keeper, "units", units, "Thêm đơn vị (4)", "Thêm khối thi đua (1)")
-        await keeper.sees("4 đơn vị.", "1 khối.", "Chưa có ai")
-        await send_list(keeper, "people", namesakes)
-        await keeper.sees("chưa ghi gì vào hệ thống", "đã có người mang tên đăng nhập “tran.lan”")
-        await send_list(keeper, "people", people, f"Thêm người dùng ({4 + SEATS + len(UNITS)})")
-        await keeper.sees("Nguyễn Văn 8", "Chưa đặt mật khẩu")
-        await keeper.open("/tasks")
-        assert "Chưa có ai" not in await keeper.text()
+        await send_list(admin, "units", lambda _: [["Sở Y tế", "", BLOC, ""]])
+        await admin.sees("chưa ghi gì vào hệ thống", "cần đúng một Khối trưởng và một Khối phó")
+        await send_list(admin, "units", units, "Thêm đơn vị (4)", "Thêm khối thi đua (1)")
+        await admin.sees("4 đơn vị.", "1 khối.", "Chưa có ai")
+        await send_list(admin, "people", namesakes)
+        await admin.sees("chưa ghi gì vào hệ thống", "đã có người mang tên đăng nhập “tran.lan”")
+        await send_list(admin, "people", people, f"Thêm người dùng ({4 + SEATS + len(UNITS)})")
+        await admin.sees("Nguyễn Văn 8", "Chưa đặt mật khẩu")
+        await admin.open("/tasks")
+        assert "Chưa có ai" not in await admin.text()
 
-        await keeper.open("/provinces/tinh-son-ha")
-        await keeper.do("seat_council", {"founding_decision": "12/QĐ-UBND", "chair": "nguyen.van.4"})
-        await keeper.sees("Theo 12/QĐ-UBND", "Chủ tịch Hội đồng")
+        await admin.open("/provinces/tinh-son-ha")
+        await admin.do("seat_council", {"founding_decision": "12/QĐ-UBND", "chair": "nguyen.van.4"})
+        await admin.sees("Theo 12/QĐ-UBND", "Chủ tịch Hội đồng")
 
-        await keeper.open("/tasks")
-        await keeper.follow("Năm thi đua của các khối")
-        await keeper.sees("Cán bộ đơn vị, Sở Y tế")
-        address = await keeper.page.locator("code").inner_text()
-        leader = await join(second, urlsplit(address).path)
+        await admin.open("/tasks")
+        await admin.follow("Năm thi đua của các khối")
+        await admin.sees("Cán bộ đơn vị, Sở Y tế")
+        url = await admin.page.locator("code").inner_text()
+        leader = await join(second, urlsplit(url).path)
         await leader.follow("Bắt đầu năm thi đua")
         await leader.do("open_round", {"scores_due_at": in_days(10)})
         await leader.sees("Đang chấm điểm")

@@ -12,10 +12,10 @@ OBJECTION = "Bà Hoa: số liệu chưa đúng"
 
 
 async def test_a_name_stands_on_the_public_page_while_it_may_be_objected_to(populated, visitor):
-    case, office = populated.database.records.nomination(CASE), populated.actor("so-noi-vu")
+    case, office = populated.database.records.get_nomination(CASE), populated.actor("so-noi-vu")
     assert case.unit_name not in (await open_page(visitor, "/published")).text
-    asked = replace(case, publication=Publication(30))
-    published = populated.done(asked, InviteObjections(office))
+    with_publication = replace(case, publication=Publication(30))
+    published = populated.done(with_publication, InviteObjections(office))
     text = (await open_page(visitor, "/published")).text
     proposed, decided = text.split("Đã có quyết định")
     assert case.unit_name in proposed

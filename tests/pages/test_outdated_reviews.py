@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.calendar import HANOI
 from suyton.domain.exemplar.requests import ReportUptake
-from tests.api.callers import code, program
+from tests.api.callers import code, sign_in_client
 from tests.factories.blanks import MERIT
 from tests.factories.populated import AWAITED, AWARDED, MODEL
 from tests.factories.registrar import PAPER
@@ -48,36 +48,36 @@ async def confirm_after_change(visitor, outdated):
 
 async def test_a_rule_that_a_colleague_has_set_meanwhile(visitor):
     rule = {"rule": "council_ballot.quorum", **SOURCE}
-    address = "/rules/own/council_ballot.quorum"
-    shown = await review(visitor, "quan-tri", address, "set_rule", value="3/4", is_checked="yes", **rule)
-    keeper = await program(visitor, "quan-tri")
+    url = "/rules/own/council_ballot.quorum"
+    reviewed = await review(visitor, "quan-tri", url, "set_rule", value="3/4", is_checked="yes", **rule)
+    keeper = await sign_in_client(visitor, "quan-tri")
     await keeper.do("/provinces/bac-kan/rules", rule | {"value": ["9/10"], "is_checked": True})
-    assert "9/10" in await confirm_after_change(visitor, shown)
+    assert "9/10" in await confirm_after_change(visitor, reviewed)
 
 
 async def test_office_details_that_a_colleague_has_changed(visitor):
-    address = "/provinces/bac-kan/office"
-    shown = await review(visitor, "quan-tri", address, "enter_office", standing_name="Ban Thi đua")
-    keeper = await program(visitor, "quan-tri")
+    url = "/provinces/bac-kan/office"
+    reviewed = await review(visitor, "quan-tri", url, "enter_office", standing_name="Ban Thi đua")
+    keeper = await sign_in_client(visitor, "quan-tri")
     await keeper.do("/provinces/bac-kan/office", {"standing_name": "Phòng Thi đua"})
-    await confirm_after_change(visitor, shown)
+    await confirm_after_change(visitor, reviewed)
 
 
 async def test_a_merger_into_a_unit_that_has_another_name_now(visitor, today):
     ending = {"effective_on": str(today), "decision_number": "7/NQ", "successor_id": "so-y-te"}
-    shown = await review(visitor, "so-noi-vu", "/units/bao-hiem", "merge_unit", **ending)
-    office = await program(visitor, "so-noi-vu")
+    reviewed = await review(visitor, "so-noi-vu", "/units/bao-hiem", "merge_unit", **ending)
+    office = await sign_in_client(visitor, "so-noi-vu")
     await office.do("/units/so-y-te/spelling", {"name": "Sở Y tế và Dân số"})
-    assert "Sở Y tế và Dân số" in await confirm_after_change(visitor, shown)
+    assert "Sở Y tế và Dân số" in await confirm_after_change(visitor, reviewed)
 
 
 async def test_an_office_whose_holder_is_another_now(visitor, populated, today):
     given = {"office": "chairman/bac-kan", "begins_on": str(today + timedelta(30))}
-    shown = await review(visitor, "quan-tri", "/people/uy-vien-02", "appoint", review="", **given)
-    keeper = await program(visitor, "quan-tri")
+    reviewed = await review(visitor, "quan-tri", "/people/uy-vien-02", "appoint", review="", **given)
+    keeper = await sign_in_client(visitor, "quan-tri")
     sooner = {"begins_on": str(today + timedelta(20)), "replaces": "chu-tich"}
     await keeper.do("/people/so-van-hoa/offices", given | sooner)
-    assert populated.actor("so-van-hoa").name in await confirm_after_change(visitor, shown)
+    assert populated.actor("so-van-hoa").name in await confirm_after_change(visitor, reviewed)
 
 
 async def test_a_proposal_of_a_unit_that_has_another_name_now(clerk, populated):
@@ -88,10 +88,10 @@ async def test_a_proposal_of_a_unit_that_has_another_name_now(clerk, populated):
     lacking = read_page((await submit(clerk, form, typed)).text).links
     papers = [one.removeprefix("#propose-") for one in lacking if "#propose-paper:" in one]
     files = dict.fromkeys(papers, ("a.pdf", pdf(), "application/pdf"))
-    shown = read_page((await submit(clerk, form, typed, files)).text).form("propose")
+    reviewed = read_page((await submit(clerk, form, typed, files)).text).form("propose")
     office = populated.actor("so-noi-vu")
-    populated.database.units.respell("ban-dan-toc", "Ban Dân tộc tỉnh", "", office, "k", populated.now)
-    assert "Ban Dân tộc tỉnh" in await confirm_after_change(clerk, shown)
+    populated.database.units.correct_name_spelling("ban-dan-toc", "Ban Dân tộc tỉnh", "", office, "k", populated.now)
+    assert "Ban Dân tộc tỉnh" in await confirm_after_change(clerk, reviewed)
 
 
 async def test_changes_of_a_name_that_was_corrected_meanwhile(clerk, populated):
@@ -99,15 +99,15 @@ async def test_changes_of_a_name_that_was_corrected_meanwhile(clerk, populated):
     typed |= {"ground": "forged_evidence", f"name:{AWARDED}": "Ban Tôn giáo"}
     forms = [("/decisions/d-0", "cancel_decision"), ("/decisions/d-0/corrections", "correct_decision")]
     await sign_in(clerk, "so-noi-vu")
-    shown = [await review(clerk, "", *form, **typed) for form in forms]
-    populated.sealed(populated.database.records.decision("d-8"))
-    for outdated in shown:
+    reviewed = [await review(clerk, "", *form, **typed) for form in forms]
+    populated.sealed(populated.database.records.get_decision("d-8"))
+    for outdated in reviewed:
         assert "(đúng)" in await confirm_after_change(clerk, outdated)
 
 
 async def test_a_leaving_is_refused_if_the_account_got_another_role(visitor, populated, today):
     form = (await open_as(visitor, "quan-tri", "/people/so-tu-phap/leaving")).form("dismiss_person")
-    keeper = await program(visitor, "quan-tri")
+    keeper = await sign_in_client(visitor, "quan-tri")
     given = {"office": "records_clerk/bac-kan", "begins_on": str(today)}
     await keeper.do("/people/so-tu-phap/offices", given)
     leaving = {"last_day": str(today + timedelta(9)), "reason": "Nghỉ hưu"}
@@ -121,7 +121,7 @@ async def test_a_result_that_was_reported_again_is_not_confirmed(visitor, popula
     def report(reached):
         request = ReportUptake(populated.actor(AWAITED), AWAITED, Decimal(reached), PAPER)
         key = f"report-{reached}"
-        populated.database.exemplars.do(MODEL, request, key, populated.now, populated.rulebook)
+        populated.database.exemplars.apply_request(MODEL, request, key, populated.now, populated.rulebook)
 
     report(6)
     form = (await open_as(visitor, "so-noi-vu", f"/exemplars/{MODEL}/edit")).form("confirm_uptake")
@@ -148,16 +148,16 @@ async def test_a_result_that_was_reported_again_is_not_confirmed(visitor, popula
     ],
 )
 async def test_the_api_takes_a_revision_of_cases_without_a_workflow(visitor, populated, login, chain, path, body):
-    caller, revision = await program(visitor, login), len(populated.database.records.chain(chain))
+    caller, revision = await sign_in_client(visitor, login), len(populated.database.records.list_chain_entries(chain))
     refused = await caller.act(f"{path}?expected_revision={revision + 1}", body)
     assert code(refused) == (409, "case_changed")
     await caller.do_twice(f"{path}?expected_revision={revision}", body)
 
 
 async def test_a_model_is_destroyed_at_the_revision_of_its_review(visitor, populated):
-    office = await program(visitor, "so-noi-vu")
+    office = await sign_in_client(visitor, "so-noi-vu")
     await office.act(f"/exemplars/{MODEL}/end", {"reason": "Bãi bỏ"})  # unless it has ended
-    shown = await review(visitor, "so-noi-vu", f"/exemplars/{MODEL}/edit", "forget_exemplar")
-    assert (await send(visitor, shown, seen=int(shown.value("seen")) - 1)).is_client_error
-    assert (await send(visitor, shown)).status_code == 303
-    assert populated.database.records.exemplar(MODEL).stage == "forgotten"
+    reviewed = await review(visitor, "so-noi-vu", f"/exemplars/{MODEL}/edit", "forget_exemplar")
+    assert (await send(visitor, reviewed, seen=int(reviewed.value("seen")) - 1)).is_client_error
+    assert (await send(visitor, reviewed)).status_code == 303
+    assert populated.database.records.get_exemplar(MODEL).stage == "forgotten"

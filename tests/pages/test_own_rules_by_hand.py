@@ -54,7 +54,7 @@ async def compare(keeper: Hand) -> None:
 async def rules_of(office: Hand, unit: str) -> str:
     """What the rules say that judge this unit's nomination."""
     await office.open("/nominations")
-    address = office.page.locator(f'main a[href*="{unit}"]').first
-    await office.open(f"{await address.get_attribute('href')}/history")
+    link = office.page.locator(f'main a[href*="{unit}"]').first
+    await office.open(f"{await link.get_attribute('href')}/history")
     await office.page.locator(f'a[href^="/rules/"][href$="{AWARD}"]').first.click()
     return await office.text()

@@ -25,7 +25,7 @@ ROUND = "rounds/2023.vhxh"
 
 @pytest.fixture
 def own(tmp_path: Path) -> Path:
-    """The folder of a province that keeps templates of its own, all of them faulty."""
+    """Return the folder of a province with its own templates, all of them broken."""
     own = tmp_path / "templates"
     (own / "offices").mkdir(parents=True)
     (own / "bloc_minutes.typ").write_text('#import "minutes.typ": *\n#show: paper\n#facts.no-such-field', "utf-8")
@@ -37,7 +37,7 @@ def own(tmp_path: Path) -> Path:
 
 @pytest.fixture
 async def visitor(populated: Registrar, own: Path, tmp_path: Path) -> AsyncIterator[httpx.AsyncClient]:
-    """The standing body's browser at a service that draws by them."""
+    """Return the standing body's browser on a service that renders with those templates."""
     settings = Settings.read(
         {
             "SUYTON_DATABASE_URL": "sqlite://",
@@ -78,19 +78,19 @@ async def test_a_template_that_fails_is_named_with_its_line_and_field(visitor, a
     assert (answer.status_code, told["code"]) == (409, "template_failed")
     assert (told["facts"]["template"], told["facts"]["line"]) == (template, line)
     assert problem in told["facts"]["problem"]
-    shown = await visitor.get(f"/{page}")
-    assert shown.status_code == 409
-    assert template in read_page(shown.text).text
+    page_response = await visitor.get(f"/{page}")
+    assert page_response.status_code == 409
+    assert template in read_page(page_response.text).text
 
 
-async def test_the_other_papers_are_drawn_by_our_templates(visitor):
+async def test_the_other_papers_are_rendered_by_our_templates(visitor):
     assert (await visitor.get(f"{API}/{ROUND}/papers/vote_count_record")).status_code == 200
     assert (await visitor.get(f"{API}/decisions/d-1/drafts/decision")).status_code == 200
 
 
 async def test_an_office_that_cannot_be_read_is_named_with_its_key(visitor, own):
     (own / "offices" / "bac-kan.toml").write_text('province_id = "bac-kan"', "utf-8")
-    told = (await visitor.get(f"{API}/{ROUND}/papers/vote_count_record")).json()
-    assert told["code"] == "template_failed"
-    assert told["facts"]["template"] == "offices/bac-kan.toml"
-    assert told["facts"]["problem"] == "decisions: is missing"
+    problem = (await visitor.get(f"{API}/{ROUND}/papers/vote_count_record")).json()
+    assert problem["code"] == "template_failed"
+    assert problem["facts"]["template"] == "offices/bac-kan.toml"
+    assert problem["facts"]["problem"] == "decisions: is missing"

@@ -1,4 +1,4 @@
-"""A form does what the JSON call does: same act, same key once, refusals said on the form."""
+"""A form does the same act as the JSON call, once per key, and shows refusals on the form."""
 
 import re
 from dataclasses import replace
@@ -11,32 +11,32 @@ import pytest
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.errors import DeadlineInPast, ReasonMissing
 from suyton.domain.nomination.requests import Withdraw
-from suyton.domain.request import name_of
+from suyton.domain.request import get_request_name
 from suyton.domain.round.requests import AdoptScores
 from suyton.domain.round.score_table import FinalScore
 from tests.fixtures.province import PASSWORD
-from tests.pages.forms_asked import APPRAISED, AWARDED, FLAG, FORMS, OTHERS, ROUND, SOON, SOON_UTC
+from tests.pages.form_requests import APPRAISED, AWARDED, FLAG, FORMS, OTHERS, ROUND, SOON, SOON_UTC
 from tests.pages.page_reading import FormRead, open_page, read_page, send, without_papers
 from tests.pages.signing_in import open_as, sign_in
 from tests.support.plain_papers import pdf
 
 
-async def test_an_act_goes_on_to_the_case_and_shows_its_receipt_once(clerk, told, populated):
+async def test_an_act_goes_on_to_the_case_and_shows_its_receipt_once(clerk, recorded, populated):
     page = await open_as(clerk, "ban-dan-toc", f"/nominations/{FLAG}")
     answer = await send(clerk, page.form("withdraw"), {"reason": "Xin rút"})
     assert (answer.status_code, answer.headers["location"]) == (303, f"/nominations/{FLAG}")
-    assert told.last == (FLAG, Withdraw(populated.actor("ban-dan-toc"), "Xin rút"))
+    assert recorded.last == (FLAG, Withdraw(populated.actor("ban-dan-toc"), "Xin rút"))
     assert "Mục số 9 trong sổ, mã kiểm tra abababababab" in (await clerk.get(f"/nominations/{FLAG}")).text
     assert "mã kiểm tra abababababab" not in (await clerk.get(f"/nominations/{FLAG}")).text
 
 
-async def test_a_form_sent_twice_carries_the_same_key_and_another_form_another(clerk, told):
+async def test_a_form_sent_twice_carries_the_same_key_and_another_form_another(clerk, recorded):
     page = await open_as(clerk, "ban-dan-toc", f"/nominations/{FLAG}")
     for _ in range(2):
         await send(clerk, page.form("withdraw"), {"reason": "Xin rút"})
-    anew = await open_page(clerk, f"/nominations/{FLAG}")
-    await send(clerk, anew.form("withdraw"), {"reason": "Xin rút"})
-    first, again, other = told.keys
+    reloaded = await open_page(clerk, f"/nominations/{FLAG}")
+    await send(clerk, reloaded.form("withdraw"), {"reason": "Xin rút"})
+    first, again, other = recorded.keys
     assert first == again != other
 
 
@@ -46,13 +46,13 @@ def door_of(answer: httpx.Response) -> FormRead:
     return door
 
 
-async def test_a_form_that_found_its_session_ended_comes_back_after_signing_in(clerk, told, populated):
-    address = f"/nominations/{FLAG}"
-    page = await open_as(clerk, "ban-dan-toc", address)
+async def test_a_form_that_found_its_session_ended_comes_back_after_signing_in(clerk, recorded, populated):
+    url = f"/nominations/{FLAG}"
+    page = await open_as(clerk, "ban-dan-toc", url)
     clerk.cookies.clear()
     typed = {"reason": "Xin rút vì nhầm năm"}
     elsewhere = await send(clerk, page.form("withdraw"), typed)
-    assert elsewhere.headers["location"] == f"/sign-in?next={address}"
+    assert elsewhere.headers["location"] == f"/sign-in?next={url}"
 
     clerk.headers["Sec-Fetch-Site"] = "same-origin"
     door = door_of(await send(clerk, page.form("withdraw"), typed))
@@ -60,23 +60,23 @@ async def test_a_form_that_found_its_session_ended_comes_back_after_signing_in(c
     assert refused.status_code == 401
     inside = await send(clerk, door_of(refused), {"login": "ban-dan-toc", "password": PASSWORD})
     again = await send(clerk, read_page(inside.text).form("withdraw"), {"review": "change"})
-    assert told.keys == []
+    assert recorded.keys == []
     form = read_page(again.text).form("withdraw")
     assert "Xin rút vì nhầm năm" in again.text
     await send(clerk, form, typed)
-    assert told.last == (FLAG, Withdraw(populated.actor("ban-dan-toc"), typed["reason"]))
+    assert recorded.last == (FLAG, Withdraw(populated.actor("ban-dan-toc"), typed["reason"]))
 
 
-async def test_a_form_that_did_not_come_from_the_session_does_nothing(clerk, told):
+async def test_a_form_that_did_not_come_from_the_session_does_nothing(clerk, recorded):
     page = await open_as(clerk, "ban-dan-toc", f"/nominations/{FLAG}")
     answer = await send(clerk, page.form("withdraw"), {"csrf": "forged", "reason": "Xin rút"})
     assert answer.status_code == 422
-    assert not told.last
+    assert not recorded.last
 
 
-async def test_a_refusal_keeps_what_was_typed_and_says_why_at_the_top(clerk, told):
+async def test_a_refusal_keeps_what_was_typed_and_says_why_at_the_top(clerk, recorded):
     page = await open_as(clerk, "ban-dan-toc", f"/nominations/{FLAG}")
-    told.refusal = ReasonMissing(act="withdraw")
+    recorded.refusal = ReasonMissing(act="withdraw")
     answer = await send(clerk, page.form("withdraw"), {"reason": "<b>vì thế</b>"})
     assert answer.status_code >= 400
     assert "Hãy ghi lý do" in answer.text
@@ -85,7 +85,7 @@ async def test_a_refusal_keeps_what_was_typed_and_says_why_at_the_top(clerk, tol
     assert refused.form("withdraw").value("key") != page.form("withdraw").value("key")
 
 
-async def test_every_wrong_field_is_marked_and_listed_with_a_link(clerk, told):
+async def test_every_wrong_field_is_marked_and_listed_with_a_link(clerk, recorded):
     page = await open_as(clerk, "thu-ky", "/sittings/s-1")
     answer = await send(clerk, page.form("extend_sitting"), {"until": "mai", "reason": ""})
     refused = read_page(answer.text)
@@ -96,33 +96,33 @@ async def test_every_wrong_field_is_marked_and_listed_with_a_link(clerk, told):
         assert {f"extend_sitting-{field}", f"extend_sitting-{field}-wrong"} <= set(refused.ids)
     assert answer.text.count('aria-invalid="true"') == 2
 
-    told.refusal = DeadlineInPast(given="2024-01-05T17:00:00+07:00")
+    recorded.refusal = DeadlineInPast(given="2024-01-05T17:00:00+07:00")
     typed = {"until": "2024-01-05T17:00", "reason": "Chậm"}
     answer = await send(clerk, page.form("extend_sitting"), typed)
     assert "#extend_sitting-until" in read_page(answer.text).links
     assert answer.text.count('aria-invalid="true"') == 1
 
 
-async def test_a_grave_act_is_shown_once_more_before_it_is_recorded(clerk, told):
+async def test_a_grave_act_is_shown_once_more_before_it_is_recorded(clerk, recorded):
     page = await open_as(clerk, "so-noi-vu", f"/nominations/{APPRAISED}")
     typed = {"ground": "standards", "reason": "Thiếu <số liệu>", "review": "first"}
     answer = await send(clerk, page.form("refuse"), typed)
-    shown = read_page(answer.text)
+    review_page = read_page(answer.text)
     assert answer.status_code == 200
-    assert not told.keys
-    assert shown.headings == ["Xem lại trước khi gửi"]
+    assert not recorded.keys
+    assert review_page.headings == ["Xem lại trước khi gửi"]
     for words in ("Sở Văn hóa, Thể thao và Du lịch", "Không đủ tiêu chuẩn", "Thiếu <số liệu>"):
-        assert words in shown.text
+        assert words in review_page.text
 
-    answer = await send(clerk, shown.form("refuse"), {"review": "change"})
-    assert not told.keys
+    answer = await send(clerk, review_page.form("refuse"), {"review": "change"})
+    assert not recorded.keys
     assert "Thiếu &lt;số liệu&gt;</textarea>" in answer.text
 
-    assert (await send(clerk, shown.form("refuse"), {})).status_code == 303
-    assert told.keys == [page.form("refuse").value("key")]
+    assert (await send(clerk, review_page.form("refuse"), {})).status_code == 303
+    assert recorded.keys == [page.form("refuse").value("key")]
 
 
-async def test_an_act_may_lead_on_to_the_next_case_which_names_the_one_done(clerk, told):
+async def test_an_act_may_lead_on_to_the_next_case_which_names_the_one_done(clerk, recorded):
     page = await open_as(clerk, "so-noi-vu", f"/nominations/{APPRAISED}")
     onward = {"reason": "Thiếu biên bản", "onward": "/tasks"}
     answer = await send(clerk, page.form("return_for_supplement"), onward)
@@ -130,14 +130,14 @@ async def test_an_act_may_lead_on_to_the_next_case_which_names_the_one_done(cler
     assert "/rounds/2024.vhxh" in (await open_page(clerk, "/tasks")).links
 
 
-async def test_the_paper_sent_says_yes_no_or_abstain_for_each_candidate(clerk, told):
+async def test_the_paper_sent_says_yes_no_or_abstain_for_each_candidate(clerk, recorded):
     page = await open_as(clerk, "so-nong-nghiep", "/ballots/2024.kinh-te.b1")
     candidate = "2024.kinh-te.so-xay-dung.provincial_certificate_of_merit"
     form = page.form("cast")
     answer = await send(clerk, form, {f"choice:{candidate}": "abstain"})
     assert answer.status_code == 303
     paper = {candidate: Choice.ABSTAIN}
-    assert told.last == ("cast_vote", "so-nong-nghiep", "2024.kinh-te.b1", paper, None)
+    assert recorded.last == ("cast_vote", "so-nong-nghiep", "2024.kinh-te.b1", paper, None)
     answer = await send(clerk, form, {f"choice:{candidate}": "perhaps"})
     assert answer.status_code == 422
     assert "Phiếu chưa đủ" in answer.text
@@ -149,91 +149,91 @@ async def test_nobody_is_shown_a_paper_who_has_voted_or_may_not(clerk):
         assert [form.action for form in page.forms if "papers" in form.action] == []
 
 
-async def test_scores_are_read_with_a_comma_and_blank_lines_left_out(clerk, told, populated):
+async def test_scores_are_read_with_a_comma_and_blank_lines_left_out(clerk, recorded, populated):
     form = (await open_as(clerk, "pho-khoi", f"/rounds/{ROUND}/scores")).form("adopt_scores")
     taken_up = await clerk.post(f"/rounds/{ROUND}/places", data={"more": "so-y-te:", "act": "adopt_scores"})
     assert "pick:so-y-te:" in read_page(taken_up.text).form("adopt_scores").fields
     typed = {"pick:so-y-te:": "other", "points:so-y-te:": "96,5", "reason:so-y-te:": "Bổ sung"}
     await send(clerk, form, typed | {"remark": "Hội nghị"})
     finals = (FinalScore("so-van-hoa", Decimal(98)), FinalScore("so-y-te", Decimal("96.5"), "Bổ sung"))
-    assert told.last == (ROUND, AdoptScores(populated.actor("pho-khoi"), finals, "Hội nghị"))
+    assert recorded.last == (ROUND, AdoptScores(populated.actor("pho-khoi"), finals, "Hội nghị"))
 
 
-async def test_an_unreadable_score_is_said_and_nothing_is_done(clerk, told):
+async def test_an_unreadable_score_is_reported_and_nothing_is_done(clerk, recorded):
     page = await open_as(clerk, "ban-dan-toc", f"/rounds/{ROUND}")
     answer = await send(clerk, page.form("submit_self_score"), {"unit_id": "ban-dan-toc", "score": "chín"})
     assert answer.status_code == 422
     assert "Không đọc được điểm “chín”" in answer.text
-    assert not told.last
+    assert not recorded.last
 
 
-async def test_papers_are_stored_and_kept_when_the_form_comes_back(clerk, told):
-    address = f"/rounds/{ROUND}/proposal?unit_id=so-y-te&award_id=provincial_emulation_flag"
-    form = (await open_as(clerk, "so-y-te", address)).form("propose")
+async def test_papers_are_stored_and_kept_when_the_form_comes_back(clerk, recorded):
+    url = f"/rounds/{ROUND}/proposal?unit_id=so-y-te&award_id=provincial_emulation_flag"
+    form = (await open_as(clerk, "so-y-te", url)).form("propose")
     kinds = [name for name in form.fields if name.startswith("paper:")]
     files = {kind: (f"{number}.pdf", pdf(), "application/pdf") for number, kind in enumerate(kinds)}
-    told.refusal = ReasonMissing(act="propose")
+    recorded.refusal = ReasonMissing(act="propose")
     answer = await send(clerk, form, {"summary": "Thành tích"}, files)
     refused = read_page(answer.text).form("propose")
     assert len(refused.fields["kept"]) == len(kinds) > 1
 
-    told.refusal = None
+    recorded.refusal = None
     data = without_papers(refused.fields)
     answer = await clerk.post(refused.action, data=data | {"summary": "Thành tích"})
     assert answer.headers["location"] == f"/nominations/{ROUND}.so-y-te.provincial_emulation_flag"
-    *_, summary, papers = told.last
+    *_, summary, papers = recorded.last
     assert summary == "Thành tích"
     assert {f"paper:{paper.kind}" for paper in papers} == set(kinds)
 
 
-async def test_an_act_that_asks_for_no_papers_takes_none(clerk, told):
-    """One route serves many acts; a file is heard out only where the act has a place for it."""
+async def test_an_act_that_asks_for_no_papers_takes_none(clerk, recorded):
+    """One route serves many acts; an upload is read only if the act has a field for it."""
     page = await open_as(clerk, "ban-dan-toc", f"/nominations/{FLAG}")
     files = {"paper:any": ("a.pdf", pdf(), "application/pdf")}
     answer = await send(clerk, page.form("withdraw"), {"reason": "Xin rút"}, files)
     assert answer.status_code == 400
-    assert told.keys == []
+    assert recorded.keys == []
 
 
-async def test_a_paper_that_is_none_is_refused_on_the_page_and_nothing_is_sent(clerk, told):
-    address = f"/rounds/{ROUND}/proposal?unit_id=so-y-te&award_id=provincial_emulation_flag"
+async def test_a_paper_that_is_none_is_refused_on_the_page_and_nothing_is_sent(clerk, recorded):
+    url = f"/rounds/{ROUND}/proposal?unit_id=so-y-te&award_id=provincial_emulation_flag"
     await sign_in(clerk, "so-y-te")
-    assert 'accept=".txt,.rtf,.doc,.docx' in (await clerk.get(address)).text
-    form = (await open_as(clerk, "so-y-te", address)).form("propose")
+    assert 'accept=".txt,.rtf,.doc,.docx' in (await clerk.get(url)).text
+    form = (await open_as(clerk, "so-y-te", url)).form("propose")
     kind = next(name for name in form.fields if name.startswith("paper:"))
     files = {kind: ("Tờ trình.pdf", b"MZ\x90\x00\x03\x00", "application/pdf")}
     answer = await send(clerk, form, {"summary": "Vượt kế hoạch"}, files)
     assert answer.status_code == 422
     assert "Không nhận “Tờ trình.pdf”: theo nội dung, đây là một chương trình." in answer.text
     assert "Vượt kế hoạch" in answer.text
-    assert not told.last
+    assert not recorded.last
 
 
 @pytest.mark.parametrize(("login", "page", "typed", "request_"), FORMS)
-async def test_each_form_asks_its_request(clerk, told, populated, login, page, typed, request_):
-    form = (await open_as(clerk, login, page)).form(name_of(type(request_)))
+async def test_each_form_asks_its_request(clerk, recorded, populated, login, page, typed, request_):
+    form = (await open_as(clerk, login, page)).form(get_request_name(type(request_)))
     answer = await send(clerk, form, typed)
     assert answer.status_code == 303, answer.text
-    assert told.last == (page.split("/")[2], replace(request_, actor=populated.actor(login)))
+    assert recorded.last == (page.split("/")[2], replace(request_, actor=populated.actor(login)))
 
 
 @pytest.mark.parametrize(("login", "page", "act", "typed", "asked"), OTHERS)
-async def test_each_form_of_another_act_asks_its_method(clerk, told, login, page, act, typed, asked):
+async def test_each_form_of_another_act_asks_its_method(clerk, recorded, login, page, act, typed, asked):
     answer = await send(clerk, (await open_as(clerk, login, page)).form(act), typed)
     assert answer.status_code == 303, answer.text
     name, *given = asked
-    assert told.last == (name, login, *given)
+    assert recorded.last == (name, login, *given)
 
 
 async def test_the_chairman_assigns_a_vice_chairman_and_takes_it_back(visitor, populated):
     page = await open_as(visitor, "chu-tich", "/assignments")
-    before = {one.id for one in populated.database.accounts.assignments("bac-kan")}
+    before = {one.id for one in populated.database.accounts.list_signing_assignments("bac-kan")}
     form = page.form("assign")
     typed = {"signer": "bac-kan/pho-chu-tich", "valid_from": SOON}
     for _ in range(2):
         answer = await send(visitor, form, typed)
         assert answer.status_code == 303
-    (given,) = [one for one in populated.database.accounts.assignments("bac-kan") if one.id not in before]
+    (given,) = [one for one in populated.database.accounts.list_signing_assignments("bac-kan") if one.id not in before]
     assert (given.signer_id, given.valid_from, given.valid_to) == ("pho-chu-tich", SOON_UTC, None)
 
     page = await open_page(visitor, "/assignments")
@@ -261,44 +261,44 @@ async def test_only_whoever_chairs_is_offered_to_break_a_tie(clerk):
         assert ("break_tie" in page.acts) is offered
 
 
-async def test_a_form_that_is_kept_is_there_again_until_it_is_sent(clerk, told):
-    address = f"/nominations/{APPRAISED}"
-    page = await open_as(clerk, "so-noi-vu", address)
+async def test_a_form_that_is_saved_is_there_again_until_it_is_sent(clerk, recorded):
+    url = f"/nominations/{APPRAISED}"
+    page = await open_as(clerk, "so-noi-vu", url)
     typed = {"reason": "Thiếu biên bản", "review": "keep"}
     answer = await send(clerk, page.form("return_for_supplement"), typed)
-    assert answer.headers["location"] == address
-    assert not told.keys
+    assert answer.headers["location"] == url
+    assert not recorded.keys
 
     clerk.cookies.set("language", "en")
-    again = await open_page(clerk, address)
+    again = await open_page(clerk, url)
     assert "Thiếu biên bản" in again.form("return_for_supplement").text
     await send(clerk, again.form("return_for_supplement"), {"reason": "Thiếu biên bản"})
-    assert len(told.keys) == 1
-    assert "Thiếu biên bản" not in (await clerk.get(address)).text
+    assert len(recorded.keys) == 1
+    assert "Thiếu biên bản" not in (await clerk.get(url)).text
 
 
-async def test_neither_a_secret_nor_a_vote_is_kept(clerk, told, populated):
+async def test_neither_a_secret_nor_a_vote_is_saved(clerk, recorded, populated):
     page = await open_as(clerk, "so-noi-vu", f"/nominations/{APPRAISED}")
     form = page.form("return_for_supplement")
     for secret in ({"secret": "1234"}, {"choice:n-1": "yes"}):
         assert (await send(clerk, form, {**secret, "review": "keep"})).status_code == 303
-    assert populated.database.form_drafts.of("so-noi-vu", datetime.now(UTC)) == ()
+    assert populated.database.form_drafts.list_drafts("so-noi-vu", datetime.now(UTC)) == ()
 
     # An opinion in writing stays closed until the count, and its remark says as much as its choice.
     page = await open_as(clerk, "uy-vien-14", "/sittings/s-1/opinion")
     await send(clerk, page.form("give_opinion"), {"remark": "Không đồng ý", "review": "keep"})
-    assert populated.database.form_drafts.of("uy-vien-14", datetime.now(UTC)) == ()
+    assert populated.database.form_drafts.list_drafts("uy-vien-14", datetime.now(UTC)) == ()
     sent = re.search('<form id="give_opinion"[^>]*>', (await clerk.get("/sittings/s-1/opinion")).text)
     assert sent is not None
     assert "data-kept" not in sent[0]
 
 
-async def test_a_cancellation_says_first_who_loses_what(clerk, told):
+async def test_a_cancellation_says_first_who_loses_what(clerk, recorded):
     form = (await open_as(clerk, "so-noi-vu", "/decisions/d-0")).form("cancel_decision")
     typed = {"title": "Hủy bỏ", "nomination_id": AWARDED, "ground": "forged_evidence"}
     typed |= {"signer_id": "chu-tich", "reason": "Kết luận 12", "review": "first"}
-    shown = read_page((await send(clerk, form, typed)).text)
-    assert not told.keys
+    review_page = read_page((await send(clerk, form, typed)).text)
+    assert not recorded.keys
     for words in ("Ban Dân tộc", "Kết luận 12"):
-        assert words in shown.text
-    assert (await send(clerk, shown.form("cancel_decision"), {})).status_code == 303
+        assert words in review_page.text
+    assert (await send(clerk, review_page.form("cancel_decision"), {})).status_code == 303

@@ -6,7 +6,7 @@ from urllib.parse import urldefrag
 import pytest
 
 from suyton.demo.province import BAC_KAN
-from suyton.demo.province_file import read_province
+from suyton.demo.province_file import read_province_file
 from tests.pages.page_reading import PageRead, read_page
 from tests.pages.signing_in import open_as, sign_in
 
@@ -42,7 +42,7 @@ FOR_AUTHORS = "/drafts/fields"
 
 
 def test_the_walk_goes_with_every_role_there_is():
-    officers = {officer.account.login: officer for officer in read_province(BAC_KAN).officers}
+    officers = {officer.account.login: officer for officer in read_province_file(BAC_KAN).officers}
     walked = {held.role for login in LOGINS for held in officers[login].appointments}
     known = {held.role for officer in officers.values() for held in officer.appointments}
     assert walked == known
@@ -55,20 +55,20 @@ async def test_every_page_a_person_is_led_to_is_whole(visitor, login, language):
     seen: set[str] = set()
     waiting = list(STARTS)
     while waiting:
-        address = waiting.pop()
-        sort = sort_of(address, tells_cases_apart=language == "vi" and login in EVERY_TAB)
+        url = waiting.pop()
+        sort = sort_of(url, distinguish_cases=language == "vi" and login in EVERY_TAB)
         if sort in seen:
             continue
         seen.add(sort)
-        answer = await visitor.get(address)
+        answer = await visitor.get(url)
         if answer.status_code == 303:
             waiting.append(urldefrag(answer.headers["location"]).url)
             continue
-        assert answer.status_code == 200, f"{address} for {login}: {answer.status_code}"
-        assert f'<html lang="{language}">' in answer.text, address
+        assert answer.status_code == 200, f"{url} for {login}: {answer.status_code}"
+        assert f'<html lang="{language}">' in answer.text, url
         page = read_page(answer.text)
-        check(page, address)
-        waiting.extend(one for one in own_pages(page) if not narrows_again(address, one))
+        check(page, url)
+        waiting.extend(one for one in own_pages(page) if not narrows_again(url, one))
     assert len(seen) > len(STARTS)
 
 
@@ -88,37 +88,37 @@ def own_pages(page: PageRead) -> list[str]:
     )
 
 
-def narrows_again(address: str, link: str) -> bool:
-    """Whether a link asks more of a list that is narrowed already: there is no end of those."""
-    return "?" in address and address.partition("?")[0] == link.partition("?")[0]
+def narrows_again(url: str, link: str) -> bool:
+    """Return whether a link filters an already filtered list; such links are endless."""
+    return "?" in url and url.partition("?")[0] == link.partition("?")[0]
 
 
-def sort_of(address: str, *, tells_cases_apart: bool) -> str:
-    """What a page asks, whatever the answer: a list by each of ten blocs is looked at once."""
-    if not tells_cases_apart:
-        address = READ_ALONE.sub("/nominations/*", address)
-    return re.sub(r"=[^&]*", "", address)
+def sort_of(url: str, *, distinguish_cases: bool) -> str:
+    """Reduce a URL to its kind, so that a list filtered by each of ten blocs is visited once."""
+    if not distinguish_cases:
+        url = READ_ALONE.sub("/nominations/*", url)
+    return re.sub(r"=[^&]*", "", url)
 
 
 WITHOUT_KEY = {"/language", "/sign-in", "/sign-out", "/verify"}
 
 
-def check(page: PageRead, address: str) -> None:
-    assert page.title.removesuffix("– Suy Tôn").strip(), f"{address} has no title"
-    assert len(page.headings) == 1, f"{address} has headings {page.headings}"
-    assert page.headings[0].strip(), f"{address} has an empty heading"
+def check(page: PageRead, url: str) -> None:
+    assert page.title.removesuffix("– Suy Tôn").strip(), f"{url} has no title"
+    assert len(page.headings) == 1, f"{url} has headings {page.headings}"
+    assert page.headings[0].strip(), f"{url} has an empty heading"
     doubled = {one for one in page.ids if page.ids.count(one) > 1}
-    assert not doubled, f"{address} uses ids twice: {doubled}"
-    assert not page.unlabelled, f"{address} has fields without a name: {page.unlabelled}"
-    assert not UNFILLED.search(page.text), f"{address}: {UNFILLED.findall(page.text)}"
-    assert address == FOR_AUTHORS or not CODE.search(page.text), f"{address}: {CODE.findall(page.text)}"
+    assert not doubled, f"{url} uses ids twice: {doubled}"
+    assert not page.unlabelled, f"{url} has fields without a name: {page.unlabelled}"
+    assert not UNFILLED.search(page.text), f"{url}: {UNFILLED.findall(page.text)}"
+    assert url == FOR_AUTHORS or not CODE.search(page.text), f"{url}: {CODE.findall(page.text)}"
     for form in page.forms:
         if form.method == "post" and form.action not in WITHOUT_KEY:
-            assert form.value("csrf"), f"{address}: {form.action} lacks its token"
-            assert len(form.value("key")) == 32, f"{address}: {form.action} lacks its key"
+            assert form.value("csrf"), f"{url}: {form.action} lacks its token"
+            assert len(form.value("key")) == 32, f"{url}: {form.action} lacks its key"
 
 
-async def test_what_is_out_of_sight_is_answered_as_if_it_did_not_exist(visitor):
+async def test_what_is_hidden_is_answered_as_if_it_did_not_exist(visitor):
     await sign_in(visitor, "so-cong-thuong")
     for hidden in (
         "/nominations/2023.vhxh.ban-dan-toc.provincial_emulation_flag",
@@ -133,7 +133,7 @@ async def test_what_is_out_of_sight_is_answered_as_if_it_did_not_exist(visitor):
         assert read_page(answer.text).headings
 
 
-async def test_a_page_asked_for_without_signing_in_leads_to_the_door_and_back(visitor):
+async def test_a_page_requested_without_signing_in_leads_to_sign_in_and_back(visitor):
     answer = await visitor.get("/rounds/2024.vhxh")
     assert answer.status_code == 303
     assert answer.headers["location"] == "/sign-in?next=/rounds/2024.vhxh"
@@ -141,7 +141,7 @@ async def test_a_page_asked_for_without_signing_in_leads_to_the_door_and_back(vi
     assert answer.headers["location"] == "/rounds/2024.vhxh"
 
 
-async def test_the_language_is_chosen_by_a_switch_and_kept(visitor):
+async def test_the_language_is_chosen_by_a_switch_and_remembered(visitor):
     assert "Đăng nhập" in (await visitor.get("/sign-in")).text
     answer = await visitor.post("/language", data={"language": "en", "next": "/sign-in"})
     assert answer.headers["location"] == "/sign-in"

@@ -9,14 +9,14 @@ from pypdf import PdfWriter
 from sqlalchemy import update
 
 from suyton.adapters.persistence.tables.cases import DecisionRow
-from tests.api.callers import API, MERIT, code, program
+from tests.api.callers import API, MERIT, code, sign_in_client
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.files import text_of
 from tests.pages.page_reading import open_page, read_page, send
 from tests.pages.signing_in import open_as
 from tests.support.paper_office import DOSSIER, PaperOffice, day, done, photograph, settled
-from tests.support.paper_sources import drawn_papers
+from tests.support.paper_sources import rendered_papers
 from tests.support.plain_papers import SECRET, pdf
 from tests.support.waiting import until
 
@@ -29,7 +29,7 @@ PRIZE, EARLIER_PRIZE = 4_130_000, 3_000_000
 async def site(tmp_path_factory):
     async with (
         running_dev_server() as server,
-        running(server.client, tmp_path_factory.mktemp("paper"), papers=drawn_papers()) as service,
+        running(server.client, tmp_path_factory.mktemp("paper"), papers=rendered_papers()) as service,
     ):
         yield service
 
@@ -37,7 +37,7 @@ async def site(tmp_path_factory):
 @pytest.fixture(scope="module")
 async def office(site):
     async with httpx.AsyncClient(base_url=site.base_url, timeout=60) as client:
-        keeper = await program(client, "quan-tri")
+        keeper = await sign_in_client(client, "quan-tri")
         for vnd, since in (("2000000", day(-5)), ("2750000", day())):
             wage = {"rule": "money.base_wage", "value": [vnd, since], "source": "Nghị định"}
             await keeper.do("/provinces/bac-kan/rules", wage | {"is_checked": False})
@@ -225,8 +225,8 @@ async def test_an_entry_on_the_wrong_draft_is_annulled_and_both_drafts_are_then_
     assert "annulment_declined" in await office.notices(office.clerk, wrong)
     await office.clerk.do_twice(f"{annulment}-request", WHY)
     assert (await office.clerk.read(wrong))["stage"] == "issued"
-    for asked in (office.signer, office.chairman):
-        assert "annul_entry" in {task["act"] for task in await asked.read_list("/tasks")}
+    for approver in (office.signer, office.chairman):
+        assert "annul_entry" in {task["act"] for task in await approver.read_list("/tasks")}
     await office.signer.do_twice(annulment, {})
 
     await office.reach("in_signing", case)
@@ -238,8 +238,8 @@ async def test_an_entry_on_the_wrong_draft_is_annulled_and_both_drafts_are_then_
     assert issued["code"] not in (await office.client.get(f"{API}/published")).text
     assert (await check_file(office, pdf("mười")))["is_replaced"]
     assert "entry_annulled" in await office.notices(office.standing, wrong)
-    told = lambda: office.unit.read_list("/notices")  # noqa: E731
-    await until(told, lambda found: "decision_entry_annulled" in {one["code"] for one in found})
+    read_notices = lambda: office.unit.read_list("/notices")  # noqa: E731
+    await until(read_notices, lambda found: "decision_entry_annulled" in {one["code"] for one in found})
 
     assert (await office.enter(right, scan=scan, number=10)).status_code == 200
     freed = (await office.clerk.read(right))["recipients"][0]["golden_number"]
@@ -325,10 +325,10 @@ async def test_a_substitute_cannot_draft_for_her_own_signature(office):
     draft, cases = await office.draft("Hà Văn Mười")
     await done(office.signer, f"{draft}/sending-back", WHY)
     await office.reach("awaiting_decision", *cases)
-    away = {"substitute": "pho-chu-tich", "begins_on": day(), "ends_on": day(), **WHY}
-    await office.standing.do("/people/so-noi-vu/absences", away)
-    wanted = {"title": "Tặng", "award_id": MERIT, "nomination_ids": cases}
-    refused = await office.signer.act("/decisions", wanted | {"signer_id": "pho-chu-tich"})
+    absence = {"substitute": "pho-chu-tich", "begins_on": day(), "ends_on": day(), **WHY}
+    await office.standing.do("/people/so-noi-vu/absences", absence)
+    body = {"title": "Tặng", "award_id": MERIT, "nomination_ids": cases}
+    refused = await office.signer.act("/decisions", body | {"signer_id": "pho-chu-tich"})
     await office.standing.do("/people/so-noi-vu/absences/end", {})
     assert code(refused) == (403, "drafter_cannot_sign")
 
@@ -369,8 +369,8 @@ async def test_a_correction_and_a_cancellation_entered_by_mistake_are_undone(off
 
 
 async def draft_change(office, grant, path, **change):
-    wanted = {"title": "Sửa", "signer_id": "pho-chu-tich", **WHY} | change
-    return f"/decisions/{await done(office.standing, f'{grant}/{path}', wanted)}"
+    body = {"title": "Sửa", "signer_id": "pho-chu-tich", **WHY} | change
+    return f"/decisions/{await done(office.standing, f'{grant}/{path}', body)}"
 
 
 async def test_a_cancellation_cites_the_number_that_its_grant_has_now(office):
@@ -404,8 +404,8 @@ async def test_corrections_count_in_the_order_of_issue_and_each_names_what_it_re
     here = f"/nominations/{case}"
 
     async def wait_for(name, post):
-        said = lambda found: (found["subject_name"], found["particulars"]["post"])  # noqa: E731
-        found = await until(lambda: office.unit.read(here), lambda one: said(one) == (name, post))
+        name_and_post = lambda found: (found["subject_name"], found["particulars"]["post"])  # noqa: E731
+        found = await until(lambda: office.unit.read(here), lambda one: name_and_post(one) == (name, post))
         record = await office.unit.read(f"/subjects/{found['subject_id']}")
         assert name in repr(record)
         assert name in text_of((await office.clerk.ask(f"{grant}/drawn/money_table")).content)
@@ -427,7 +427,7 @@ async def test_corrections_count_in_the_order_of_issue_and_each_names_what_it_re
     await wait_for("Ma Văn Giữa", "Phó khoa")
 
 
-async def test_a_proposal_with_empty_ids_that_is_already_there_is_told_so(office):
+async def test_a_proposal_with_empty_ids_that_is_already_there_is_reported_as_existing(office):
     dossier = [await office.unit.hand_in(kind) for kind in DOSSIER]
     proposal = {"award_id": MERIT, "kind": "sudden", "achievement": "Chống lũ", "dossier": dossier}
     proposal |= {"subject_id": "", "round_id": ""}
@@ -453,7 +453,7 @@ async def test_publishing_is_undone_and_done_again_and_a_model_follows(office, s
     async def where_public():
         file = await office.client.get(f"{API}/published/{lookup_code}/paper")
         listed = lookup_code in (await office.client.get(f"{API}/published")).text
-        linked = lookup_code in repr(site.database.records.exemplar(model))
+        linked = lookup_code in repr(site.database.records.get_exemplar(model))
         return file.is_success, listed, linked
 
     assert await where_public() == (True, True, True)
@@ -479,29 +479,29 @@ async def confirm(browser, answer):
     return await browser.post(form.action, data=form.untouched)
 
 
-async def test_the_review_shows_the_scan_beside_names_sum_signer_and_day(office, browser):
+async def test_the_review_shows_the_scan_beside_names_amount_signer_and_day(office, browser):
     draft, (_, leaves) = await office.draft("Ma Văn Sáu", "Ma Thị Bảy")
     old = await office.print_draft(draft)
-    shown = await review(browser, draft, old, number="606")
-    words = read_page(shown.text).words
+    reviewed = await review(browser, draft, old, number="606")
+    words = read_page(reviewed.text).words
     signer = (await office.clerk.read(draft))["signer_name"]
     today = f"{datetime.fromisoformat(day()):%d/%m/%Y}"
-    for said in ("Ma Văn Sáu", "Ma Thị Bảy", "8.260.000", "606/QĐ-UBND", signer, today):
-        assert said in words
-    pages = [link for link in read_page(shown.text).links if "?page=" in link]
+    for expected in ("Ma Văn Sáu", "Ma Thị Bảy", "8.260.000", "606/QĐ-UBND", signer, today):
+        assert expected in words
+    pages = [link for link in read_page(reviewed.text).links if "?page=" in link]
     assert len(pages) == 2 * len(photograph(old))
     assert (await browser.get(pages[-1])).headers["content-type"] == "image/png"
 
     await done(office.unit, f"/nominations/{leaves}/withdrawal", {"reason": "Xin rút"})
-    refused = await confirm(browser, shown)
+    refused = await confirm(browser, reviewed)
     assert refused.status_code == 409
     assert "không còn tên Ma Thị Bảy" in read_page(refused.text).words
 
     new = await office.print_draft(draft)
     form = (await open_page(browser, draft)).form("issue_on_paper")
     assert form.untouched["print_version"] == [""], "only the sheet says which print was signed"
-    shown = await review(browser, draft, new, number="606", print_version="2")
-    assert [(await confirm(browser, shown)).status_code for _ in range(2)] == [303, 303]
+    reviewed = await review(browser, draft, new, number="606", print_version="2")
+    assert [(await confirm(browser, reviewed)).status_code for _ in range(2)] == [303, 303]
     page = await open_page(browser, draft)
     assert "606/QĐ-UBND" in page.headings[0]
     assert (await browser.get(f"{draft}/papers/issued?page=1")).status_code == 200
@@ -509,10 +509,10 @@ async def test_the_review_shows_the_scan_beside_names_sum_signer_and_day(office,
 
 async def test_without_a_print_a_change_during_the_review_is_shown_again(office, browser):
     draft, _ = await office.draft("Ma Văn Tám")
-    shown = await review(browser, draft, pdf("printed elsewhere"), number="808")
-    assert "chưa in bản nào" in read_page(shown.text).words
+    reviewed = await review(browser, draft, pdf("printed elsewhere"), number="808")
+    assert "chưa in bản nào" in read_page(reviewed.text).words
     await done(office.standing, f"{draft}/merits", {"merit": "Đã cứu cả bản"})
-    again = await confirm(browser, shown)
+    again = await confirm(browser, reviewed)
     assert "Dự thảo vừa thay đổi" in read_page(again.text).words
     assert (await confirm(browser, again)).status_code == 303
 

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, LineResult, Tally, TallyLine, Voter
 from suyton.domain.round import bloc_round
 from suyton.domain.round import requests as of_round
@@ -14,7 +14,7 @@ from suyton.domain.sitting import sitting
 from suyton.domain.sitting.state import SittingStage
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import Registrar
-from tests.pages.forms_asked import SOON, SOON_UTC
+from tests.pages.form_requests import SOON, SOON_UTC
 from tests.pages.page_reading import read_page, send
 from tests.pages.signing_in import open_as, sign_in
 
@@ -78,14 +78,14 @@ async def test_a_paper_states_its_limits_and_a_refused_one_keeps_what_was_filled
 
 
 async def test_a_paper_sent_before_it_was_looked_at_once_more_comes_back_as_filled_in(visitor, populated):
-    """Enter in a field presses the form's first button, which is none that casts."""
+    """Enter in a field presses the form's first button, which does not cast the paper."""
     page = "/ballots/2024.kinh-te.b1"
     form = (await open_as(visitor, "so-cong-thuong", page)).form("cast")
     given = {name: form.value(name) for name in ("csrf", "act", "key")}
-    (candidate,) = populated.database.records.round("2024.kinh-te").slate
-    said = {f"choice:{candidate.nomination_id}": "abstain"}
+    (candidate,) = populated.database.records.get_round("2024.kinh-te").slate
+    choices = {f"choice:{candidate.nomination_id}": "abstain"}
     before = populated.database.box.turnout(page.rpartition("/")[2])
-    answer = await visitor.post(form.action, data=given | said | {"unread": "yes"})
+    answer = await visitor.post(form.action, data=given | choices | {"unread": "yes"})
     assert answer.status_code == 422
     assert "Phiếu chưa vào hòm" in answer.text
     assert answer.text.count("checked") == 1
@@ -97,7 +97,7 @@ async def test_a_line_left_blank_is_named_and_the_page_leads_there(visitor, popu
     form = (await open_as(visitor, "so-cong-thuong", "/ballots/2024.kinh-te.b1")).form("cast")
     given = {name: form.value(name) for name in ("csrf", "act", "key")}
     answer = await visitor.post(form.action, data=given)
-    (candidate,) = populated.database.records.round("2024.kinh-te").slate
+    (candidate,) = populated.database.records.get_round("2024.kinh-te").slate
     assert answer.status_code == 422
     assert f"Chưa có ý kiến về {candidate.unit_name}" in answer.text
     line = f"cast-choice:{candidate.nomination_id}"
@@ -111,10 +111,10 @@ async def test_a_counted_ballot_says_how_it_adds_up(visitor):
     assert "phiếu đồng ý; được" in text
 
 
-async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(clerk, populated, told):
-    round_ = populated.database.records.round("2024.kinh-te")
+async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(clerk, populated, recorded):
+    round_ = populated.database.records.get_round("2024.kinh-te")
     again = _to_be_voted_on_again(round_.slate)
-    populated.kept(bloc_round.enter_count(round_, again, populated.act(PROCESS)))
+    populated.record_and_reload(bloc_round.record_ballot_tally(round_, again, populated.act(SYSTEM_ACTOR)))
     page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te")
     assert "Chỉ bỏ phiếu lại những đề nghị có số phiếu bằng nhau" in page.text
     assert f"Chỉ có {len(round_.scores)} phiếu kín" in page.text
@@ -122,13 +122,13 @@ async def test_with_a_second_ballot_due_the_leader_is_offered_it_and_no_choice(c
     answer = await send(clerk, page.form("hold_second_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
     leader = populated.actor("so-tai-chinh")
-    assert told.last == (round_.id, of_round.HoldSecondBallot(leader, SOON_UTC))
+    assert recorded.last == (round_.id, of_round.HoldSecondBallot(leader, SOON_UTC))
 
 
-async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offered_it(clerk, populated, told):
-    meeting = replace(populated.database.records.sitting("s-2"), stage=SittingStage.VOTING, tally=None)
+async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offered_it(clerk, populated, recorded):
+    meeting = replace(populated.database.records.get_sitting("s-2"), stage=SittingStage.VOTING, tally=None)
     again = _to_be_voted_on_again(meeting.agenda)
-    populated.kept(sitting.conclude_sitting(meeting, again, populated.act(PROCESS)))
+    populated.record_and_reload(sitting.conclude_sitting(meeting, again, populated.act(SYSTEM_ACTOR)))
     for login, offered in (("uy-vien-06", False), ("uy-vien-01", True)):
         page = await open_as(clerk, login, "/sittings/s-2")
         assert ("hold_second_ballot" in page.acts) is offered
@@ -136,7 +136,7 @@ async def test_with_a_second_ballot_due_only_whoever_chairs_the_sitting_is_offer
     answer = await send(clerk, page.form("hold_second_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
     chair = populated.actor("uy-vien-01")
-    assert told.last == ("s-2", of_sitting.HoldSecondBallot(chair, SOON_UTC))
+    assert recorded.last == ("s-2", of_sitting.HoldSecondBallot(chair, SOON_UTC))
 
 
 def _to_be_voted_on_again(items: tuple[Candidate, ...]) -> Tally:

@@ -1,4 +1,4 @@
-"""The papers of a case: what was handed in comes first, and what is drawn says what was so then."""
+"""A case's uploaded papers come first, and rendered papers show the facts of their time."""
 
 import io
 
@@ -16,23 +16,23 @@ async def test_the_report_for_an_award_does_not_say_that_the_unit_has_it(visitor
     held = populated.database.subject_records.record("ban-dan-toc").honours
     assert [one.decision_number for one in held] == ["01/QĐ-UBND"]
     await sign_in(visitor, "kiem-toan")
-    drawn = pypdf.PdfReader(io.BytesIO((await visitor.get(REPORT)).content))
-    assert "01/QĐ-UBND" not in " ".join(page.extract_text() for page in drawn.pages)
-    proposed_at = populated.database.records.nomination(AWARDED).proposed_at
+    rendered = pypdf.PdfReader(io.BytesIO((await visitor.get(REPORT)).content))
+    assert "01/QĐ-UBND" not in " ".join(page.extract_text() for page in rendered.pages)
+    proposed_at = populated.database.records.get_nomination(AWARDED).proposed_at
     assert proposed_at is not None
-    assert drawn.metadata is not None
-    assert drawn.metadata.creation_date == proposed_at.replace(microsecond=0)
+    assert rendered.metadata is not None
+    assert rendered.metadata.creation_date == proposed_at.replace(microsecond=0)
 
 
 async def test_the_report_that_the_unit_handed_in_is_open_first(visitor, app, populated):
-    said = "Đã vận động 120 hộ dân hiến đất làm đường."
+    sentence = "Đã vận động 120 hộ dân hiến đất làm đường."
     store, records = app.state.container.store, populated.database.records
-    report = store.put(io.BytesIO(said.encode()), "text/plain", "bao-cao.txt", "achievement_report")
-    returned = records.nomination(f"2023.vhxh.so-y-te.{MERIT}")
+    report = store.put(io.BytesIO(sentence.encode()), "text/plain", "bao-cao.txt", "achievement_report")
+    returned = records.get_nomination(f"2023.vhxh.so-y-te.{MERIT}")
     sent = populated.act(populated.actor("so-y-te"), "", report)
     dossier = (*returned.dossier, report)
     populated.moved(returned, NominationAct.RESUBMIT, sent, dossier=dossier)
     page = await open_as(visitor, "so-noi-vu", f"/nominations/{returned.id}")
-    assert said in page.text
+    assert sentence in page.text
     opened = [one for one in page.links if "?paper=" in one]
     assert opened[0].endswith(f"?paper={report.sha256[:12]}")

@@ -30,12 +30,12 @@ DEVICE = {
 
 @pytest.fixture
 async def site(sqlite_database: Database, tmp_path: Path) -> AsyncIterator[str]:
-    """A service reached by a name: a key is bound to one."""
+    """Serve under a host name, because a passkey is bound to one."""
     settle(sqlite_database)
     app = await build_app(sqlite_database, tmp_path)
     settings = app.state.container.settings
-    async with served(app) as address:
-        named = address.replace("127.0.0.1", "localhost")
+    async with served(app) as url:
+        named = url.replace("127.0.0.1", "localhost")
         app.state.container = replace(app.state.container, settings=replace(settings, public_url=named))
         yield named
 
@@ -94,7 +94,7 @@ async def test_the_key_is_asked_for_after_the_password_and_before_an_act_that_bi
     await page.locator("form#rename_person [name=name]").fill("Triệu Văn Khánh")
     await page.locator("form#rename_person button.main").click()
     await page.get_by_role("heading", name="Xác nhận bằng khóa").wait_for()
-    assert sqlite_database.accounts.account("van-thu").name != "Triệu Văn Khánh"
+    assert sqlite_database.accounts.get_account("van-thu").name != "Triệu Văn Khánh"
     await person.confirms()
     await page.wait_for_url("**/people/van-thu")
 
@@ -123,7 +123,7 @@ async def test_whose_office_needs_a_key_is_led_to_it_and_binds_nobody_before(per
         await asking.get_by_label(office).check()
     await asking.locator("button.main").click()
     await page.wait_for_url("**/provinces/bac-kan")
-    (province,) = sqlite_database.records.provinces()
+    (province,) = sqlite_database.records.list_provinces()
     assert province.keyed_roles == (Role.RECORDS_CLERK, Role.ADMINISTRATOR)
 
     await page.context.clear_cookies()
@@ -137,7 +137,7 @@ async def test_whose_office_needs_a_key_is_led_to_it_and_binds_nobody_before(per
     await page.wait_for_url("**/signing")
 
 
-async def test_at_an_address_of_figures_one_is_told_where_keys_work(person, sqlite_database):
+async def test_at_an_ip_address_the_page_says_where_passkeys_work(person, sqlite_database):
     page, named = person.page, person.page.url.partition("/account")[0]
     await page.goto(f"{named.replace('localhost', '127.0.0.1')}/sign-in")
     await page.locator("[name=login]").fill("van-thu")

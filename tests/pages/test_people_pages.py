@@ -28,16 +28,16 @@ async def test_somebody_is_added_and_joins_by_the_link_on_their_page(visitor):
     answer = await visitor.post(form.action, data=form.fields | NEW)
     assert answer.headers["location"] == "/people/nguyen.thi.lan", answer.text
     page = (await visitor.get("/people/nguyen.thi.lan")).text
-    address = urlsplit(page.partition('<code class="code">')[2].partition("</code>")[0]).path
+    url = urlsplit(page.partition('<code class="code">')[2].partition("</code>")[0]).path
     assert "Cán bộ đơn vị, Sở Y tế" in read_page(page).text
     assert "Nguyễn Thị Lan" in (await visitor.get("/people?only=waiting")).text
     for letters in ("/people/invitations?of=nguyen.thi.lan", "/people/invitations/letters"):
         invited = (await open_page(visitor, letters)).text
         assert "Kính gửi: Nguyễn Thị Lan, Cán bộ đơn vị, Sở Y tế" in invited
-        assert address in invited
+        assert url in invited
 
     visitor.cookies.clear()
-    joining = (await open_page(visitor, address)).form("join")
+    joining = (await open_page(visitor, url)).form("join")
     typed = joining.fields | {"password": CHOSEN, "again": "khác"}
     refused = await visitor.post(joining.action, data=typed)
     assert refused.status_code == 422
@@ -47,7 +47,7 @@ async def test_somebody_is_added_and_joins_by_the_link_on_their_page(visitor):
     assert answer.status_code == 303
     assert "Nguyễn Thị Lan" in (await visitor.get("/tasks")).text
     visitor.cookies.clear()
-    assert (await visitor.get(address)).status_code == 409
+    assert (await visitor.get(url)).status_code == 409
 
 
 async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(visitor):
@@ -55,9 +55,9 @@ async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(visitor):
     assert form.fields["office"] == [""], "nobody is given an office by default"
     refused = await visitor.post(form.action, data=form.fields | HOA | {"office": ""})
     assert refused.status_code == 422
-    asked = await visitor.post(form.action, data=form.fields | HOA)
-    assert "đang là Chủ tịch UBND tỉnh, thôi giữ vai trò này" in asked.text
-    confirming = read_page(asked.text).form("admit_person")
+    response = await visitor.post(form.action, data=form.fields | HOA)
+    assert "đang là Chủ tịch UBND tỉnh, thôi giữ vai trò này" in response.text
+    confirming = read_page(response.text).form("admit_person")
     done = await visitor.post(confirming.action, data=confirming.fields)
     assert done.headers["location"] == "/people/tran.thi.hoa", done.text
     assert "Chưa có vai trò nào" in (await visitor.get("/people/chu-tich")).text
@@ -65,7 +65,7 @@ async def test_nobody_becomes_chairman_unless_chosen_and_looked_at(visitor):
 
 async def test_the_leaving_page_counts_tasks_and_names_no_nominee(visitor, populated):
     database = populated.database
-    tasks = database.records.tasks(database.accounts.actor("so-noi-vu"), datetime.now(HANOI))
+    tasks = database.records.list_user_tasks(database.accounts.get_actor("so-noi-vu"), datetime.now(HANOI))
     await sign_in(visitor, "quan-tri")
     page = await visitor.get("/people/so-noi-vu/leaving")
     rows = page.text.partition('<td class="within">')[2].partition("</td>")[0]
@@ -112,20 +112,20 @@ async def test_a_link_that_never_was_says_what_to_do(visitor):
         assert "Hãy nhờ người quản trị cấp liên kết mới" in answer.text
 
 
-async def test_people_get_all_that_is_kept_of_them_and_nothing_of_others(visitor):
+async def test_people_get_all_that_is_stored_about_them_and_nothing_of_others(visitor):
     page = await open_as(visitor, "so-y-te", "/account")
     form = page.form("choose_mail")
     await visitor.post(form.action, data=form.fields | {"address": "lan@example.vn"})
-    kept = (await visitor.get("/account/data.json")).json()
-    assert kept["person"]["login"] == "so-y-te"
-    assert kept["letters_to"]["address"] == "lan@example.vn"
-    assert kept["acts"]
-    assert {one["entry"]["account_id"] for one in kept["acts"]} == {"so-y-te"}
-    assert "password" not in str(kept).replace("has_password", "")
+    exported = (await visitor.get("/account/data.json")).json()
+    assert exported["person"]["login"] == "so-y-te"
+    assert exported["letters_to"]["address"] == "lan@example.vn"
+    assert exported["acts"]
+    assert {one["entry"]["account_id"] for one in exported["acts"]} == {"so-y-te"}
+    assert "password" not in str(exported).replace("has_password", "")
 
 
 async def test_an_administrator_who_was_appointed_twice_finds_the_invitations(there, tmp_path):
     again = Appointment(Role.ADMINISTRATOR, "bac-kan", there.now - timedelta(days=1))
-    there.database.accounts.appoint("quan-tri", again)
+    there.database.accounts.add_appointment("quan-tri", again)
     async with visit(await build_app(there.database, tmp_path)) as visitor:
         assert (await open_as(visitor, "quan-tri", "/people/invitations")).headings

@@ -16,8 +16,8 @@ from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.nomination.requests import Propose
 from tests.pages.files import saved
 from tests.pages.page_reading import PageRead, open_page, read_page, without_papers
+from tests.pages.recorded_acts import RecordedActs
 from tests.pages.signing_in import sign_in
-from tests.pages.told import Told
 from tests.support.plain_papers import pdf
 from workflows.messages import NominationCase
 
@@ -28,25 +28,25 @@ FIGHTER = "Chiến sĩ thi đua cấp tỉnh"
 NAMES = [f"Nguyễn Văn Người {number}" for number in range(1, 41)]
 
 
-class Proposed(Told):
-    """Notes whom it is asked to put forward; whether that is possible, the register says."""
+class Proposed(RecordedActs):
+    """Records the proposals that it gets, and checks them against the database."""
 
     def __init__(self, app: FastAPI) -> None:
         super().__init__()
         self._openings = app.state.container.acts.openings
         self.sent: dict[str, tuple[Any, ...]] = {}
 
-    def build_nomination_case(self, request: Propose, wanted: Candidature) -> NominationCase:
-        drawn: NominationCase = self._openings.build_nomination_case(request, wanted)
-        return drawn
+    def build_nomination_case(self, request: Propose, candidature: Candidature) -> NominationCase:
+        built: NominationCase = self._openings.build_nomination_case(request, candidature)
+        return built
 
-    def _noted(self, key: str, *asked: Any) -> Any:
-        self.sent[asked[2].subject_name] = asked
-        return super()._noted(key, *asked)
+    def _record(self, key: str, *args: Any) -> Any:
+        self.sent[args[2].subject_name] = args
+        return super()._record(key, *args)
 
 
 @pytest.fixture
-def told(app: FastAPI) -> Proposed:
+def recorded(app: FastAPI) -> Proposed:
     return Proposed(app)
 
 
@@ -78,25 +78,25 @@ async def looked_at(clerk: httpx.AsyncClient, content: bytes, *papers: str) -> P
     return read_page((await clerk.post(form.action, data=data, files=files)).text)
 
 
-async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_once(clerk, told):
+async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_once(clerk, recorded):
     await sign_in(clerk, UNIT)
     papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result", "initiative_recognition")
-    shown = await looked_at(clerk, await filled(clerk, forty), *papers)
-    assert "Gửi 40 đề nghị" in shown.text
-    assert not told.sent
+    preview = await looked_at(clerk, await filled(clerk, forty), *papers)
+    assert "Gửi 40 đề nghị" in preview.text
+    assert not recorded.sent
 
-    data = without_papers(shown.form("propose").fields)
+    data = without_papers(preview.form("propose").fields)
     results = {(await clerk.post("/proposals/list", data=data)).headers["location"] for _ in "12"}
-    assert sorted(told.sent) == sorted(NAMES)
-    assert len(told.keys) == len(set(told.keys)) == len(NAMES)
-    assert {one.kind for one in told.sent[NAMES[0]][4]} == set(papers)
-    assert told.sent[NAMES[0]][2].particulars == Particulars(Honorific.MS, "Trưởng phòng")
-    assert told.sent[NAMES[1]][2].particulars == Particulars()
+    assert sorted(recorded.sent) == sorted(NAMES)
+    assert len(recorded.keys) == len(set(recorded.keys)) == len(NAMES)
+    assert {one.kind for one in recorded.sent[NAMES[0]][4]} == set(papers)
+    assert recorded.sent[NAMES[0]][2].particulars == Particulars(Honorific.MS, "Trưởng phòng")
+    assert recorded.sent[NAMES[1]][2].particulars == Particulars()
     assert "40 xong" in (await clerk.get(results.pop())).text
     assert not results
 
 
-async def test_every_fault_is_named_by_its_cell_and_nobody_is_proposed(clerk, told):
+async def test_every_error_is_named_by_its_cell_and_nobody_is_proposed(clerk, recorded):
     def wrong(page: Worksheet) -> None:
         forty(page)
         page["D5"] = "Huân chương tự đặt"
@@ -107,24 +107,24 @@ async def test_every_fault_is_named_by_its_cell_and_nobody_is_proposed(clerk, to
         page["E10"] = "a" * 30_000
 
     await sign_in(clerk, UNIT)
-    shown = await looked_at(clerk, await filled(clerk, wrong), "submission_letter")
+    preview = await looked_at(clerk, await filled(clerk, wrong), "submission_letter")
     for cell in ("D5", "E6", "C11", "A8", "D9", "E10"):
-        assert re.search(rf"!{cell}[:;]", shown.text), cell
-    again = await clerk.post("/proposals/list", data=shown.form("propose").fields)
+        assert re.search(rf"!{cell}[:;]", preview.text), cell
+    again = await clerk.post("/proposals/list", data=preview.form("propose").fields)
     assert "Chưa gửi gì" in again.text
-    assert not told.sent
+    assert not recorded.sent
 
 
-async def test_a_list_exchanged_after_its_preview_is_shown_again(clerk, told):
+async def test_a_list_exchanged_after_its_preview_is_shown_again(clerk, recorded):
     def another(page: Worksheet) -> None:
         forty(page)
         page["A4"] = "Lý Thị Khác"
 
     await sign_in(clerk, UNIT)
     papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result")
-    shown = await looked_at(clerk, await filled(clerk, forty), *papers, "initiative_recognition")
+    preview = await looked_at(clerk, await filled(clerk, forty), *papers, "initiative_recognition")
     files = {"paper:proposal_list": ("danh-sach.xlsx", await filled(clerk, another), XLSX)}
-    data = without_papers(shown.form("propose").fields)
+    data = without_papers(preview.form("propose").fields)
     answer = await clerk.post("/proposals/list", data=data, files=files)
     assert (answer.status_code, "Lý Thị Khác" in answer.text) == (422, True)
-    assert not told.sent
+    assert not recorded.sent

@@ -9,7 +9,7 @@ from suyton.adapters.persistence.transactions import Transactions
 from suyton.domain.calendar import HANOI
 from suyton.domain.record.record import Fact, Honour, Rating, RatingLevel
 from suyton.domain.rules.terms import SubjectKind
-from tests.api.callers import MERIT, program
+from tests.api.callers import MERIT, sign_in_client
 from tests.api.test_units import MERGER
 from tests.factories.registrar import Registrar
 from tests.fixtures.province import rule_packs
@@ -18,7 +18,7 @@ from tests.pages.signing_in import open_as, sign_in
 from tests.support.in_process import build_app, visit
 
 UNIT, PERSON = "so-y-te", "bac-si-lan"
-YEAR = rule_packs().years_worked_on(datetime.now(HANOI).date())[0]
+YEAR = rule_packs().list_open_award_years(datetime.now(HANOI).date())[0]
 FACTS: tuple[tuple[str, Fact], ...] = (
     (UNIT, Rating(YEAR - 1, RatingLevel.EXCELLENT)),
     (PERSON, Honour("grassroots_emulation_fighter", YEAR - 1)),
@@ -30,7 +30,7 @@ FACTS: tuple[tuple[str, Fact], ...] = (
 def history(populated: Registrar) -> None:
     """An excellent year of the unit, and two titles of one of its people."""
     database, body = populated.database, populated.actor("so-noi-vu")
-    with Transactions(database.engine).write() as session:
+    with Transactions(database.engine).open_write_session() as session:
         session.add(
             SubjectRow(
                 id=PERSON, kind=SubjectKind.INDIVIDUAL, name="Bác sĩ Lan", unit_id=UNIT, standing_body_id="so-noi-vu"
@@ -49,15 +49,15 @@ async def test_a_unit_sees_what_it_and_its_people_are_due_for_and_what_lacks(vis
     assert "Sở Y tế" in page.text
     assert "sáng kiến" in page.text
     fighter = f"/proposals?year={YEAR}&unit_id={UNIT}&award_id=provincial_emulation_fighter"
-    (address,) = (link for link in page.links if link.startswith(fighter))
-    form = (await open_page(visitor, address)).form("propose")
+    (url,) = (link for link in page.links if link.startswith(fighter))
+    form = (await open_page(visitor, url)).form("propose")
     assert form.value("subject_name") == "Bác sĩ Lan"
 
 
-async def test_programs_are_told_the_same(visitor):
+async def test_the_api_returns_the_same_prospects(visitor):
     await sign_in(visitor, UNIT)
-    asked = await visitor.get("/api/v1/prospects", params={"year": YEAR})
-    found = asked.json()["items"]
+    response = await visitor.get("/api/v1/prospects", params={"year": YEAR})
+    found = response.json()["items"]
     assert {one["unit_id"] for one in found} == {UNIT}
     lacking = {one["award_id"]: one["lacking"] for one in found if one["subject_id"] == PERSON}
     assert lacking["provincial_emulation_fighter"] == ["initiative:provincial", "initiative:national"]
@@ -80,21 +80,21 @@ async def test_nobody_sees_whom_another_unit_might_put_forward(visitor):
 
 
 async def test_whoever_has_waited_longest_for_an_award_stands_first(visitor):
-    """Of a unit with its people; the table can be taken along."""
+    """The list covers a unit and its people, and can be exported."""
     await sign_in(visitor, "so-noi-vu")
     assert "Ai chưa được khen?" in (await visitor.get("/units")).text
-    asked = f"/honours?unit_id={UNIT}&award_id=grassroots_emulation_fighter&since={YEAR - 1}"
-    text = (await open_page(visitor, asked)).text
+    url = f"/honours?unit_id={UNIT}&award_id=grassroots_emulation_fighter&since={YEAR - 1}"
+    text = (await open_page(visitor, url)).text
     lacking, _, others = text.partition("Đã có, lâu nhất xếp trước")
     assert "Chưa có từ năm" in lacking
     assert "Bác sĩ Lan" in others
-    table = await visitor.get(asked.replace("/honours?", "/honours.csv?"))
+    table = await visitor.get(url.replace("/honours?", "/honours.csv?"))
     assert "Bác sĩ Lan" in table.text
 
 
 async def test_honours_stay_listed_after_a_merger(there, tmp_path):
     today, body = datetime.now(HANOI).date(), there.actor("so-noi-vu")
-    with Transactions(there.database.engine).write() as session:
+    with Transactions(there.database.engine).open_write_session() as session:
         session.add(
             SubjectRow(
                 id=PERSON, kind=SubjectKind.INDIVIDUAL, name="Bác sĩ Lan", unit_id=UNIT, standing_body_id="so-noi-vu"
@@ -107,11 +107,11 @@ async def test_honours_stay_listed_after_a_merger(there, tmp_path):
         records.declare(subject, name, fact, None, body, f"d-{name}", there.now)
         records.confirm(subject, name, body, f"c-{name}", there.now)
     async with visit(await build_app(there.database, tmp_path)) as client:
-        office, successor = await program(client, "so-noi-vu"), "so-khoa-hoc"
+        office, successor = await sign_in_client(client, "so-noi-vu"), "so-khoa-hoc"
         due = await office.read_list("/prospects", unit_id=UNIT)
         await office.do(f"/units/{UNIT}/merger", MERGER | {"successor_id": successor, "ended_on": f"{today}"})
         assert PERSON in repr(await office.read_list("/honours", unit_id=UNIT))
-        officer = await program(client, successor)
+        officer = await sign_in_client(client, successor)
         awards = {one["subject_id"]: one["awards"] for one in await officer.read_list("/honours")}
         assert f"{YEAR - 1}" in awards[PERSON]
         assert [f"{YEAR - ago}" in awards[UNIT] for ago in (5, 4)] == [True, False]

@@ -1,4 +1,4 @@
-"""An administrator says what stands on papers, sees it before it counts, and papers bear it."""
+"""An administrator sets the text printed on papers, previews it, and papers then carry it."""
 
 from collections.abc import AsyncIterator
 
@@ -13,7 +13,7 @@ from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.support.in_process import build_app
 from tests.support.not_run import needs_chromium
-from tests.support.paper_sources import drawn_papers
+from tests.support.paper_sources import rendered_papers
 
 PAGE = "/provinces/bac-kan"
 NAME = "Ban Thi đua - Khen thưởng"
@@ -22,12 +22,12 @@ PROPOSED = f"Theo đề nghị của Trưởng ban {NAME}."
 
 @pytest.fixture(scope="module")
 async def site(populated: Registrar, tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[str]:
-    """The pages with decisions drawn as the register has them headed."""
+    """Serve the pages, rendering decisions with the headings stored in the database."""
     database = populated.database
-    papers = drawn_papers(database.centres.heading)
+    papers = rendered_papers(database.centres.find_province_and_settings)
     app = await build_app(database, tmp_path_factory.mktemp("store"), papers)
-    async with served(app) as address:
-        yield address
+    async with served(app) as url:
+        yield url
 
 
 @needs_chromium
@@ -51,7 +51,7 @@ async def test_a_new_name_is_seen_on_papers_and_then_stands_on_the_next_decision
 
 
 @pytest.mark.parametrize("login", ["so-noi-vu", "van-thu", "kiem-toan"])
-async def test_others_at_the_centre_read_what_stands_on_papers(site, login):
+async def test_other_central_roles_read_what_is_printed_on_papers(site, login):
     async with httpx.AsyncClient(base_url=site) as visitor:
         await sign_in(visitor, login)
         for part in ("office", "templates", "numbers"):

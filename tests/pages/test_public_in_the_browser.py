@@ -11,7 +11,7 @@ from playwright.async_api import Browser, FilePayload, Page
 
 from suyton.adapters.documents.configured import build_document_store
 from suyton.wording import Language, Wording
-from tests.adapters.documents.signing.desk import Desk
+from tests.adapters.documents.signing.kit import SigningKit
 from tests.fixtures.browser import served, window
 from tests.fixtures.service import NO_SERVER, application, settings_for
 from tests.pages import filling
@@ -30,30 +30,30 @@ COVERS = ("covers_file", "not_covers_file")
 
 @dataclass(frozen=True)
 class Counter:
-    """The public counter: where it is, what is on its list, and the desk that signed it."""
+    """The public site: its URL, what is on its list, and the signing kit that signed it."""
 
     address: str
     listed: OnTheList
-    desk: Desk
+    desk: SigningKit
 
 
 @pytest.fixture(scope="module")
-def filled(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[FastAPI, OnTheList, Desk]]:
-    """The application over a province with published papers; its Temporal is away."""
+def filled(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[FastAPI, OnTheList, SigningKit]]:
+    """Return the application over a province with published papers, without Temporal."""
     folder = tmp_path_factory.mktemp("public")
-    desk = Desk(folder / "desk")
-    settings = replace(settings_for(folder), trust_dir=desk.folder / "trust")
+    kit = SigningKit(folder / "desk")
+    settings = replace(settings_for(folder), trust_dir=kit.folder / "trust")
     with filling.filled(folder) as there:
-        listed = published(there, build_document_store(settings), desk.sealed)
+        listed = published(there, build_document_store(settings), kit.sealed)
         client = asyncio.run(connect(NO_SERVER, lazy=True))
-        yield application(settings, there.database, client), listed, desk
+        yield application(settings, there.database, client), listed, kit
 
 
 @pytest.fixture(scope="module")
-async def counter(filled: tuple[FastAPI, OnTheList, Desk]) -> AsyncIterator[Counter]:
-    app, listed, desk = filled
-    async with served(app) as address:
-        yield Counter(address, listed, desk)
+async def counter(filled: tuple[FastAPI, OnTheList, SigningKit]) -> AsyncIterator[Counter]:
+    app, listed, kit = filled
+    async with served(app) as url:
+        yield Counter(url, listed, kit)
 
 
 @pytest.fixture(params=LANGUAGES)
@@ -67,13 +67,13 @@ async def phone(
         yield page, language
 
 
-def said(language: Language, key: str) -> str:
+def verify_page_text(language: Language, key: str) -> str:
     return WORDING.say(language, f"page.verify.{key}")
 
 
 def verdict(language: Language, code: str) -> str:
     """The one sentence that the public page begins with."""
-    return WORDING.term(language, "verdict", code)
+    return WORDING.get_label(language, "verdict", code)
 
 
 async def read(page: Page) -> str:
@@ -90,12 +90,12 @@ async def pressed(page: Page, button: str) -> None:
 
 async def typed(page: Page, language: Language, code: str) -> str:
     await page.goto("/verify")
-    await page.get_by_label(said(language, "code")).fill(code)
-    await pressed(page, said(language, "ask"))
+    await page.get_by_label(verify_page_text(language, "code")).fill(code)
+    await pressed(page, verify_page_text(language, "ask"))
     return await read(page)
 
 
-async def test_a_code_is_typed_and_tells_what_has_become_of_the_paper(phone, counter):
+async def test_a_code_is_typed_and_shows_what_has_become_of_the_paper(phone, counter):
     page, language = phone
     listed = counter.listed
     for decision, becomes in (
@@ -110,14 +110,14 @@ async def test_a_code_is_typed_and_tells_what_has_become_of_the_paper(phone, cou
         assert await page.locator("h1").inner_text() == verdict(language, becomes)
 
 
-async def test_a_code_that_no_issued_paper_bears_is_told_so(phone, counter):
+async def test_a_code_that_no_issued_paper_bears_is_reported_as_unknown(phone, counter):
     page, language = phone
     text = await typed(page, language, counter.listed.unknown_code)
     assert verdict(language, "unknown") in text
-    assert said(language, "register") not in text
+    assert verify_page_text(language, "register") not in text
 
 
-async def test_a_file_is_chosen_and_four_facts_are_told_of_each_signature(phone, counter, foreign):
+async def test_a_file_is_chosen_and_four_facts_are_shown_for_each_signature(phone, counter, foreign):
     page, language = phone
     ours = counter.desk.sealed
     assert await facts_of(page, language, ours) == ("same", [(True,) * 4, (True,) * 4])
@@ -133,9 +133,9 @@ async def test_the_list_leads_to_each_paper(phone, counter):
     listed = counter.listed
     for decision in (listed.standing, listed.corrected, listed.cancelled):
         assert decision.number in text
-        address = f"/api/v1/published/{decision.code}/paper"
-        assert await page.locator(f"a[href='{address}']").count() == 1
-    assert text.count(WORDING.term(language, "published_as", "cancelled")) == 1
+        url = f"/api/v1/published/{decision.code}/paper"
+        assert await page.locator(f"a[href='{url}']").count() == 1
+    assert text.count(WORDING.get_label(language, "published_as", "cancelled")) == 1
     fetched = await page.request.get(f"/api/v1/published/{listed.standing.code}/paper")
     assert (fetched.status, await fetched.body()) == (200, counter.desk.sealed)
     async with page.expect_navigation():
@@ -146,7 +146,7 @@ async def test_the_list_leads_to_each_paper(phone, counter):
 @pytest.fixture(scope="module")
 def foreign(tmp_path_factory: pytest.TempPathFactory) -> bytes:
     """Signed and sealed as ours are, by certificates of an authority that nobody here trusts."""
-    return Desk(tmp_path_factory.mktemp("foreign")).sealed
+    return SigningKit(tmp_path_factory.mktemp("foreign")).sealed
 
 
 def flipped(pdf: bytes) -> bytes:
@@ -161,23 +161,23 @@ Facts = tuple[bool, ...]
 
 
 async def facts_of(page: Page, language: Language, pdf: bytes) -> tuple[str, list[Facts]]:
-    """What the register knows of a file, and the four facts of each of its signatures."""
+    """Return what the database knows of a file, and the four facts of each signature."""
     await page.goto("/verify")
     chosen: FilePayload = {"name": "x.pdf", "mimeType": "application/pdf", "buffer": pdf}
-    await page.get_by_label(said(language, "file"), exact=True).set_input_files(chosen)
-    await pressed(page, said(language, "check"))
+    await page.get_by_label(verify_page_text(language, "file"), exact=True).set_input_files(chosen)
+    await pressed(page, verify_page_text(language, "check"))
     text = await read(page)
-    known = "same" if said(language, "same") in text else "other"
+    known = "same" if verify_page_text(language, "same") in text else "other"
     assert (verdict(language, "other") in text) is (known == "other")
     found = []
     for one in await page.locator("section[aria-labelledby=file] ul").all():
         lines = [line.strip("✓✗ ") for line in await one.locator("li").all_inner_texts()]
-        told = zip(lines, (*FACTS, COVERS), strict=True)
-        found.append(tuple(_holds(language, line, fact) for line, fact in told))
+        labelled = zip(lines, (*FACTS, COVERS), strict=True)
+        found.append(tuple(_holds(language, line, fact) for line, fact in labelled))
     return known, found
 
 
 def _holds(language: Language, line: str, fact: tuple[str, str]) -> bool:
-    yes, no = (said(language, one) for one in fact)
+    yes, no = (verify_page_text(language, one) for one in fact)
     assert line in {yes, no}
     return line == yes

@@ -1,4 +1,4 @@
-"""In which language a page speaks: the one chosen, else the one that the browser asks for."""
+"""A page uses the chosen language, or else the one that the browser asks for."""
 
 import pytest
 
@@ -16,9 +16,9 @@ from tests.pages.signing_in import sign_in
     ],
 )
 async def test_a_page_follows_the_browser(visitor, asked, language):
-    for address in ("/sign-in", "/published", "/no-such-page"):
-        page = await visitor.get(address, headers={"Accept-Language": asked})
-        assert f'<html lang="{language}">' in page.text, address
+    for url in ("/sign-in", "/published", "/no-such-page"):
+        page = await visitor.get(url, headers={"Accept-Language": asked})
+        assert f'<html lang="{language}">' in page.text, url
         # Kept by nobody, so that none is shown another reader's page.
         assert page.headers["Cache-Control"] == "no-store"
 

@@ -1,4 +1,4 @@
-"""A record as its unit, the standing body and a stranger find it on the pages."""
+"""A record's pages as its unit, the standing body and an outsider see them."""
 
 from datetime import date
 
@@ -16,8 +16,8 @@ def judging(page: PageRead) -> list[FormRead]:
 
 async def test_a_unit_sees_what_it_declared_and_may_only_declare_more(visitor):
     page = await open_as(visitor, "ban-dan-toc", RECORD)
-    for said in ("21/30", "hoàn thành xuất sắc nhiệm vụ", "Đã gạch", "Năm đã chốt", "2022"):
-        assert said in page.text
+    for expected in ("21/30", "hoàn thành xuất sắc nhiệm vụ", "Đã gạch", "Năm đã chốt", "2022"):
+        assert expected in page.text
     assert judging(page) == []
     assert {form.action for form in page.forms if form.method == "post"} >= {f"{RECORD}/facts"}
     assert f"{RECORD}/closed-years" not in {form.action for form in page.forms}
@@ -50,7 +50,7 @@ async def test_the_case_of_a_unit_shows_it_the_verdict_and_leads_to_its_record(v
 
 async def test_whoever_reads_of_a_disciplinary_measure_is_named_to_the_unit(visitor, populated):
     database, since = populated.database, date(2024, 3, 1)
-    office = database.accounts.actor("so-noi-vu")
+    office = database.accounts.get_actor("so-noi-vu")
     subject, measure = "so-tu-phap", Discipline("reprimand", since)
     database.subject_records.declare(subject, "f-9", measure, None, office, "k", populated.now)
     for reader in ("kiem-toan", subject):

@@ -7,8 +7,8 @@ from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
 from tests.pages.test_pages_render import check
 
-EDITIONS = rule_packs().editions()
-ADDRESSES = [
+EDITIONS = rule_packs().list_editions()
+URLS = [
     "/rules",
     "/rules/diff",
     "/rules/2024-01/awards/provincial_emulation_flag",  # as cases of its first version name it
@@ -21,40 +21,40 @@ ADDRESSES = [
 async def test_every_award_of_every_pack_has_a_whole_page(visitor, language):
     visitor.cookies.set("language", language)
     await sign_in(visitor, "ban-dan-toc")
-    for address in ADDRESSES:
-        check((await open_page(visitor, address)), address)
+    for url in URLS:
+        check((await open_page(visitor, url)), url)
 
 
 async def test_every_award_of_every_pack_answers_as_json(visitor):
     await sign_in(visitor, "ban-dan-toc")
     listed = (await visitor.get("/api/v1/rules")).json()["items"]
     assert [one["id"] for one in listed] == [one.id for one in EDITIONS]
-    for address in ADDRESSES[2:]:
-        answer = await visitor.get(f"/api/v1{address}")
-        assert answer.status_code == 200, address
-        assert all(one["source"] for one in answer.json()["provisions"]), address
+    for url in URLS[2:]:
+        answer = await visitor.get(f"/api/v1{url}")
+        assert answer.status_code == 200, url
+        assert all(one["source"] for one in answer.json()["provisions"]), url
 
 
 async def test_a_provision_shows_its_source_and_that_nobody_checked_it(visitor):
     await sign_in(visitor, "ban-dan-toc")
-    address = f"/rules/{EDITIONS[1].id}/awards/provincial_emulation_flag"
-    page = (await visitor.get(address)).text
+    url = f"/rules/{EDITIONS[1].id}/awards/provincial_emulation_flag"
+    page = (await visitor.get(url)).text
     assert "chưa đối chiếu văn bản" in page
     assert "Luật 06/2022/QH15" in page
-    found = (await visitor.get(f"/api/v1{address}")).json()
+    found = (await visitor.get(f"/api/v1{url}")).json()
     collective = next(one for one in found["prizes"] if one["subject"] == "collective")
     assert collective["amount_vnd"] > 0
     assert {one["confirmed"] for one in found["provisions"]} == {True, False}
 
 
 async def test_the_rules_are_for_those_who_are_signed_in(visitor):
-    for address in ADDRESSES[:3]:
-        assert (await visitor.get(address)).status_code == 303, address
+    for url in URLS[:3]:
+        assert (await visitor.get(url)).status_code == 303, url
     assert (await visitor.get("/api/v1/rules")).status_code == 401
 
 
 @pytest.mark.parametrize("path", ["/rules/1999-01", f"/rules/{EDITIONS[0].id}/awards/none"])
-async def test_a_pack_or_award_that_is_not_there_is_said_to_be_missing(visitor, path):
+async def test_a_pack_or_award_that_is_not_there_is_reported_as_missing(visitor, path):
     await sign_in(visitor, "ban-dan-toc")
     assert (await visitor.get(path)).status_code == 404
     answer = await visitor.get(f"/api/v1{path}")
@@ -71,11 +71,11 @@ async def test_two_packs_are_compared_provision_by_provision(visitor):
     assert all(one["before"] != one["after"] for one in found)
 
 
-async def test_whoever_keeps_the_province_is_offered_its_own_rules_and_nobody_else(visitor):
+async def test_whoever_administers_the_province_is_offered_its_own_rules_and_nobody_else(visitor):
     for login, status in (("quan-tri", 200), ("so-noi-vu", 404), ("chu-tich", 404)):
         await sign_in(visitor, login)
-        for address in ("/rules/own", "/rules/own/council_ballot.quorum"):
-            assert (await visitor.get(address)).status_code == status, (login, address)
+        for url in ("/rules/own", "/rules/own/council_ballot.quorum"):
+            assert (await visitor.get(url)).status_code == status, (login, url)
         listed = (await visitor.get("/rules")).text
         assert "Quy định riêng của tỉnh" in listed
         assert ("/rules/own" in listed) == (status == 200)

@@ -6,7 +6,7 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
-from api.web.files import MEDIA_TYPE
+from api.web.files import XLSX_MEDIA_TYPE
 from suyton.domain.round.score_table import SheetLine
 from tests.adapters.persistence import samples
 from tests.factories.populated import AWAITED, CHECKED, FILLED, LEADER
@@ -21,8 +21,8 @@ async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(visitor
     await sign_in(visitor, CHECKED)
     answer = await visitor.get(f"/rounds/{ROUND}/sheets/{CHECKED}")
     text = read_page(answer.text).text
-    for said in ("Chấm chéo: Một chỉ tiêu chậm", "minh-chung.pdf", "98,5", "99"):
-        assert said in text, said
+    for expected in ("Chấm chéo: Một chỉ tiêu chậm", "minh-chung.pdf", "98,5", "99"):
+        assert expected in text, expected
     entry = (await visitor.get(f"/rounds/{ROUND}/history")).text
     assert "tiêu chí I.1" in entry
     assert "58 → 57.5: Một chỉ tiêu chậm" in entry.replace("58.0", "58")
@@ -31,7 +31,7 @@ async def test_three_sheets_stand_side_by_side_with_reasons_and_evidence(visitor
 async def test_a_nomination_shows_its_units_points_by_criterion(visitor, populated):
     proposed = samples.proposed(CHECKED)
     case = replace(proposed.state, round_id=ROUND, bloc_id="noi-chinh")
-    rules = populated.database.records.round(ROUND)
+    rules = populated.database.records.get_round(ROUND)
     case = replace(case, pack_id=rules.pack_id, pack_sha256=rules.pack_sha256)
     populated.database.register.record_nomination(replace(proposed, state=case))
     text = (await open_as(visitor, CHECKED, f"/nominations/{case.id}/scores")).text
@@ -82,11 +82,11 @@ async def test_only_who_may_fill_or_check_a_sheet_is_offered_to(visitor, login, 
     assert {form.value("act") for form in page.forms if "/rounds/" in form.action} == forms
 
 
-async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(clerk, told):
+async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(clerk, recorded):
     here = f"/rounds/{ROUND}/sheets/{CHECKED}"
     await sign_in(clerk, CHECKED)
     taken = await clerk.get(f"{here}/file")
-    assert taken.headers["content-type"] == MEDIA_TYPE
+    assert taken.headers["content-type"] == XLSX_MEDIA_TYPE
     workbook = load_workbook(BytesIO(taken.content))
     workbook.worksheets[0]["E5"] = 19.5
     form = (await open_page(clerk, here)).form("read_sheet")
@@ -97,9 +97,9 @@ async def test_a_file_taken_and_filled_stands_in_the_form_and_nothing_is_sent(cl
     filled = read_page(answer.text).form("submit_self_sheet")
     assert (filled.value("points:I.1"), filled.value("points:I.2")) == ("58", "19,5")
     assert "minh-chung.pdf" in filled.value("kept")
-    assert not told.last
+    assert not recorded.last
     assert (await send(clerk, filled, {})).status_code == 303
-    request = told.last[1]
+    request = recorded.last[1]
     assert request.table_version == 1
     expected = lines(own(0) | {"I.2": "19.5", "P.1": "0"})
     bare = [replace(line, evidence=()) for line in request.lines]
@@ -112,7 +112,7 @@ def _in_order(given: tuple[SheetLine, ...]) -> list[SheetLine]:
     return [by_code[one.code] for one in TABLE.criteria]
 
 
-async def test_a_faulty_file_is_answered_with_every_fault_and_fills_nothing(clerk):
+async def test_an_invalid_file_is_answered_with_every_error_and_fills_nothing(clerk):
     here = f"/rounds/{ROUND}/sheets/{CHECKED}"
     form = (await open_as(clerk, CHECKED, here)).form("read_sheet")
     data = {name: values[0] for name, values in form.fields.items() if name != "file"}

@@ -6,23 +6,29 @@ from io import BytesIO
 import pytest
 
 from api.pages.base.forms import FormError
-from api.pages.rounds.score_tables import check_codes, kinds_by_name, move_row, read_criterion, rows_of
+from api.pages.rounds.score_tables import (
+    apply_row_action,
+    check_criterion_codes_unique,
+    convert_table_to_rows,
+    index_criterion_kinds,
+    parse_criterion_row,
+)
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.criteria_lists import TypedCriterion, read_criteria, read_pasted
 from suyton.domain.round.score_table import Criterion, CriterionKind
 from tests.adapters.spreadsheets.test_lists_of_offices import table
 from tests.factories.sheets import TABLE
 
-KINDS = kinds_by_name([("bonus", "Điểm thưởng")])
+KINDS = index_criterion_kinds([("bonus", "Điểm thưởng")])
 
 
 def test_a_table_is_adopted_again_from_its_own_rows():
-    assert tuple(read_criterion(row, KINDS) for row in rows_of(TABLE)) == TABLE.criteria
+    assert tuple(parse_criterion_row(row, KINDS) for row in convert_table_to_rows(TABLE)) == TABLE.criteria
 
 
 def test_lines_of_a_spreadsheet_become_rows():
     rows = read_pasted("A\tI\tChuyên môn\t60\n\nT | T | Thưởng | 2,5 | Điểm thưởng | x\n").rows
-    assert [read_criterion(row, KINDS) for row in rows] == [
+    assert [parse_criterion_row(row, KINDS) for row in rows] == [
         Criterion("A", "Chuyên môn", "I", Decimal(60)),
         Criterion("T", "Thưởng", "T", Decimal("2.5"), CriterionKind.BONUS, evidence=True),
     ]
@@ -32,7 +38,7 @@ def test_lines_of_a_spreadsheet_become_rows():
 def test_a_row_that_cannot_be_read_is_named(line):
     (row,) = read_pasted(line).rows
     with pytest.raises(FormError):
-        read_criterion(row, KINDS)
+        parse_criterion_row(row, KINDS)
 
 
 def test_a_line_with_too_many_cells_is_refused():
@@ -68,7 +74,7 @@ def test_a_table_is_read_as_its_bloc_wrote_it(way):
         read = read_criteria(BytesIO(table(*OF_A_BLOC)))
     else:
         read = read_pasted(copied(OF_A_BLOC if way == "pasted" else OF_A_BLOC[2:]))
-    assert [read_criterion(row, KINDS) for row in read.rows] == [
+    assert [parse_criterion_row(row, KINDS) for row in read.rows] == [
         Criterion("I.1.1", "Đúng tiến độ", "Nhiệm vụ chính trị", Decimal("27.5")),
         Criterion("I.1.2", "Đúng dự toán", "Nhiệm vụ chính trị", Decimal("12.5")),
         Criterion("I.2", "Cải cách hành chính", "Nhiệm vụ chính trị", Decimal(20)),
@@ -91,11 +97,11 @@ def test_a_table_is_read_as_its_bloc_wrote_it(way):
     ],
 )
 def test_buttons_move_add_and_remove_rows(how, place, order):
-    rows = move_row([TypedCriterion(code=code) for code in "abc"], how, place)
+    rows = apply_row_action([TypedCriterion(code=code) for code in "abc"], how, place)
     assert "".join(row.code or " " for row in rows) == order
 
 
 def test_a_code_that_stands_twice_is_named_with_its_rows():
-    with pytest.raises(FormError) as fault:
-        check_codes([Criterion(code, "Tên") for code in "121"])
-    assert fault.value.facts == {"code": "1", "rows": "1, 3"}
+    with pytest.raises(FormError) as error:
+        check_criterion_codes_unique([Criterion(code, "Tên") for code in "121"])
+    assert error.value.facts == {"code": "1", "rows": "1, 3"}

@@ -32,7 +32,7 @@ async def test_papers_are_read_signed_in_part_and_issued_on_one_confirmation_eac
         await confirm(clerk, KEY_PASSWORD, "Ban hành")
         await clerk.page.wait_for_url("**/signing/*")
         await clerk.sees("Đã ban hành", "/QĐ-UBND", "Đã xong")
-    issued = played.database.records.decisions_by_id([first, last]).values()
+    issued = played.database.records.find_decisions_by_id([first, last]).values()
     assert {one.stage for one in issued} == {DecisionStage.ISSUED}
 
 

@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 
 from api.pages.base import context
 from api.pages.decisions import signing
-from suyton.domain.decision.signing import BatchAct, begin_batch
+from suyton.domain.decision.signing import BatchAct, create_signing_batch
 from suyton.domain.task import Task
 from tests.pages.page_reading import open_page, read_page, send
 from tests.pages.signing_in import open_as, sign_in
@@ -24,20 +24,20 @@ async def test_each_person_is_given_what_lies_before_them(clerk):
     assert "Không có văn bản nào chờ ký" in page.text
 
 
-async def test_the_paper_is_on_the_desk_with_whom_how_much_and_on_whose_behalf(clerk):
+async def test_the_paper_is_on_the_signing_page_with_whom_how_much_and_on_whose_behalf(clerk):
     page = await open_as(clerk, "pho-chu-tich", "/signing?act=sign&decision_id=d-1")
     assert "/decisions/d-1/papers/drawn/draft" in page.links
     picture = await clerk.get("/decisions/d-1/papers/drawn/draft?page=1")
     assert picture.headers["content-type"] == "image/png"
-    said = page.words
-    for told in (
+    page_text = page.words
+    for expected in (
         "Tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh cho Sở Giáo dục và Đào tạo",
         "Tiền thưởng kèm theo: 7.590.000 đồng",
         "cho 1 tập thể, từ Quỹ thi đua, khen thưởng của tỉnh",
         "Ký thay Chủ tịch Ủy ban nhân dân tỉnh",
         "Ký văn bản này 7.590.000 đ",
     ):
-        assert told in said, told
+        assert expected in page_text, expected
 
 
 async def test_only_what_its_reader_says_is_read(clerk, populated):
@@ -74,20 +74,20 @@ async def test_what_has_changed_on_the_open_page_is_neither_read_nor_signed(cler
 
 
 async def test_a_list_too_long_for_one_page_says_how_many_follow(clerk, monkeypatch):
-    monkeypatch.setattr(signing, "LISTED_AT_ONCE", 1)
-    monkeypatch.setattr(context.PageContext, "tasks", property(lambda at: 2 * laid_before(at)))
+    monkeypatch.setattr(signing, "MAX_PAPERS_LISTED", 1)
+    monkeypatch.setattr(context.PageContext, "user_tasks", property(lambda at: 2 * open_tasks(at)))
     page = await open_as(clerk, "pho-chu-tich", "/signing")
     assert re.search(r"[1-9]\d* văn bản khác, hạn muộn hơn", page.text)
 
 
-def laid_before(at: context.PageContext) -> tuple[Task, ...]:
-    return at.container.records.tasks(at.actor, at.now)
+def open_tasks(at: context.PageContext) -> tuple[Task, ...]:
+    return at.container.records.list_user_tasks(at.actor, at.now)
 
 
-async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_desk_says_so(visitor, app):
-    before = app.state.container.database.signing_batches.latest("pho-chu-tich")
+async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_page_says_so(visitor, app):
+    before = app.state.container.database.signing_batches.list_latest_batches("pho-chu-tich")
     form = (await open_as(visitor, "pho-chu-tich", "/signing")).form("sign")
-    for typed, status, said in (
+    for typed, status, message in (
         ({"decision_id": "", "secret": "x"}, 422, "Hãy đọc ít nhất một văn bản"),
         ({"which": "this", "secret": ""}, 422, "Hãy nhập mật khẩu hoặc mã PIN"),
         ({"secret": "x", "csrf": "forged"}, 422, "đã cũ hoặc không thuộc phiên"),
@@ -95,9 +95,9 @@ async def test_without_a_paper_or_the_right_pin_nothing_begins_and_the_desk_says
     ):
         answer = await send(visitor, form, typed)
         assert answer.status_code == status, typed
-        assert said in answer.text, read_page(answer.text).text
+        assert message in answer.text, read_page(answer.text).text
         assert read_page(answer.text).form("sign")
-    assert app.state.container.database.signing_batches.latest("pho-chu-tich") == before
+    assert app.state.container.database.signing_batches.list_latest_batches("pho-chu-tich") == before
 
 
 async def test_a_batch_under_way_looks_again_by_itself_and_an_ended_one_does_not(clerk):
@@ -121,10 +121,10 @@ async def test_another_s_batch_is_answered_as_if_it_did_not_exist(visitor):
     assert (await visitor.post("/signing/running/stop", data=sent)).status_code == 404
 
 
-async def test_the_title_of_what_is_out_of_sight_is_not_told(visitor, app):
-    """Anyone may begin a batch over anything; it is refused, and tells nothing."""
+async def test_the_title_of_a_hidden_decision_is_not_revealed(visitor, app):
+    """Anyone may start a batch on any id; it is refused, and reveals nothing."""
     batches = app.state.container.database.signing_batches
-    batches.begin(begin_batch("probing", "ban-dan-toc", BatchAct.SIGN, ("d-1", "d-0"), NOW))
+    batches.begin_batch(create_signing_batch("probing", "ban-dan-toc", BatchAct.SIGN, ("d-1", "d-0"), NOW))
     page = await open_as(visitor, "ban-dan-toc", "/signing/probing")
     assert "/decisions/d-0" in page.links
     assert "/decisions/d-1" not in page.links
@@ -137,7 +137,7 @@ async def test_the_administrator_reads_what_waits_for_a_signer_before_dismissing
 
 
 async def test_where_other_papers_share_the_register_the_clerk_enters_each_number_first(clerk, monkeypatch):
-    monkeypatch.setattr(signing, "shares_register", lambda *_: True)
+    monkeypatch.setattr(signing, "has_shared_numbering", lambda *_: True)
     page = await open_as(clerk, "van-thu", "/signing?act=issue&decision_id=d-8")
     assert "/decisions/d-8#number" in page.links
     assert "Ban hành văn bản này" not in page.text

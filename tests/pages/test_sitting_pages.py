@@ -8,7 +8,7 @@ from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.requests import CloseHold, OpenHold
 from suyton.domain.sitting.requests import Postpone, RecordPresence
 from suyton.domain.sitting.state import Guest
-from tests.pages.forms_asked import SOON, SOON_UTC
+from tests.pages.form_requests import SOON, SOON_UTC
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import open_as, sign_in
 
@@ -16,13 +16,13 @@ WAITING = "2023.vhxh.so-lao-dong.provincial_certificate_of_merit"
 """Awaits the council, on no list yet."""
 
 
-async def test_everyone_is_present_but_those_ticked(clerk, told, populated):
+async def test_everyone_is_present_but_those_ticked(clerk, recorded, populated):
     form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("record_presence")
     typed = {"absent": ["uy-vien-14", "uy-vien-15"], "closes_at": SOON, "postpone_to": SOON}
     typed |= {"guests": "Bà Khách, Báo tỉnh", "place": "Phòng họp số 1", "tellers": "Lê Văn Xem"}
     answer = await clerk.post(form.action, data=form.fields | typed)
     assert answer.status_code == 303, answer.text
-    asked = RecordPresence(
+    expected = RecordPresence(
         populated.actor("thu-ky"),
         tuple(f"uy-vien-{number:02}" for number in range(1, 14)),
         SOON_UTC,
@@ -31,40 +31,40 @@ async def test_everyone_is_present_but_those_ticked(clerk, told, populated):
         "Phòng họp số 1",
         ("Lê Văn Xem",),
     )
-    assert told.last == ("s-3", asked)
+    assert recorded.last == ("s-3", expected)
 
 
-async def test_nothing_needs_to_be_typed_where_all_are_present(clerk, told):
+async def test_nothing_needs_to_be_typed_where_all_are_present(clerk, recorded):
     """The form comes filled in, so that it is sent as it is."""
     form = (await open_as(clerk, "thu-ky", "/sittings/s-3")).form("record_presence")
     given = {name: value for name, value in form.fields.items() if name != "absent"}
     assert (await clerk.post(form.action, data=given)).status_code == 303
-    _, request = told.last
+    _, request = recorded.last
     assert len(request.present) == 15
     assert request.closes_at < request.postpone_to
 
 
 @pytest.mark.parametrize("asked", ["", f"?nomination_id={WAITING}"])
-async def test_a_sitting_is_called_by_one_press(clerk, told, asked):
+async def test_a_sitting_is_called_by_one_press(clerk, recorded, asked):
     await sign_in(clerk, "thu-ky")
     page = (await clerk.get(f"/sittings/new{asked}")).text
     assert f'value="{WAITING}" checked' in page
     form = read_page(page).form("convene")
     chosen = {"body": "council"}  # as the list has it; the reader of pages knows fields alone
     assert (await clerk.post(form.action, data=form.fields | chosen)).status_code == 303
-    assert told.last[2].nomination_ids == (WAITING,)
+    assert recorded.last[2].nomination_ids == (WAITING,)
 
 
 async def test_what_is_held_is_not_offered(clerk, populated):
     await sign_in(clerk, "thu-ky")
-    office, case = populated.actor("so-noi-vu"), populated.database.records.nomination(WAITING)
+    office, case = populated.actor("so-noi-vu"), populated.database.records.get_nomination(WAITING)
     held = populated.done(case, OpenHold(office, HoldCause.PRESS, "Báo nêu"))
     assert WAITING not in (await clerk.get("/sittings/new")).text
     populated.done(held, CloseHold(office, "h1", HoldConclusion.NO_FAULT, "Không có vi phạm"))
     assert WAITING in (await clerk.get("/sittings/new")).text
 
 
-async def test_the_wall_loads_itself_anew_until_all_is_counted(visitor):
+async def test_the_wall_display_reloads_until_all_is_counted(visitor):
     await sign_in(visitor, "thu-ky")
     live = await visitor.get("/sittings/s-1/wall")
     assert live.headers["refresh"] == "15"
@@ -74,14 +74,14 @@ async def test_the_wall_loads_itself_anew_until_all_is_counted(visitor):
 
 async def test_a_task_at_a_sitting_says_which_one(populated):
     """Two sittings of one council are told apart by when they meet."""
-    meeting = populated.database.records.sitting("s-3")
-    (task,) = populated.database.records.awaited(meeting.chain)
+    meeting = populated.database.records.get_sitting("s-3")
+    (task,) = populated.database.records.list_case_tasks(meeting.chain)
     assert task.title == meeting.name
     assert meeting.council_name in meeting.name != meeting.council_name
 
 
 async def test_nobody_is_asked_who_came_before_the_day_of_the_sitting(visitor, populated):
-    meeting = populated.database.records.sitting("s-3")
+    meeting = populated.database.records.get_sitting("s-3")
     secretary, in_three_days = populated.actor("thu-ky"), populated.now + timedelta(days=3)
     populated.done(meeting, Postpone(secretary, in_three_days, "Chờ đủ hồ sơ"))
     page = await open_as(visitor, "thu-ky", "/sittings/s-3")

@@ -1,4 +1,4 @@
-"""The page of statistics: every figure opens the list that it counts, and can be taken along."""
+"""The statistics page: every figure links to the list that it counts, and can be exported."""
 
 import csv
 import re
@@ -19,22 +19,22 @@ async def test_every_figure_opens_the_list_that_it_counts(visitor, asked):
     page = (await visitor.get(f"/statistics{asked}")).text
     figures = dict(FIGURE.findall(page))
     assert len(figures) > 5
-    for address, count in figures.items():
-        listed = (await open_page(visitor, address.replace("&amp;", "&"))).text
-        assert f"{count} đề nghị" in listed, address
+    for url, count in figures.items():
+        listed = (await open_page(visitor, url.replace("&amp;", "&"))).text
+        assert f"{count} đề nghị" in listed, url
 
 
-async def test_the_honours_can_be_taken_along(visitor):
+async def test_the_honours_can_be_exported(visitor):
     await sign_in(visitor, "so-noi-vu")
     text = (await visitor.get("/statistics.csv?year=2023")).content.decode("utf-8-sig")
     heading, row = csv.reader(StringIO(text))
     assert heading[0] == "Năm"
     assert row[2:4] == ["Ban Dân tộc", "Cờ thi đua của Ủy ban nhân dân tỉnh"]
-    book = load_workbook(BytesIO((await visitor.get("/statistics.xlsx?year=2023")).content))
-    assert [str(cell) for cell in list(book.worksheets[0].values)[1]] == row
+    workbook = load_workbook(BytesIO((await visitor.get("/statistics.xlsx?year=2023")).content))
+    assert [str(cell) for cell in list(workbook.worksheets[0].values)[1]] == row
 
 
-async def test_programs_get_the_same_figures_within_their_sight(visitor):
+async def test_api_clients_get_the_same_figures_within_their_visibility(visitor):
     await sign_in(visitor, "ban-dan-toc")
     own = (await visitor.get("/api/v1/statistics?year=2023")).json()
     assert [one["unit_id"] for one in own["honoured"]] == ["ban-dan-toc"]

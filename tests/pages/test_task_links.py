@@ -1,38 +1,38 @@
-"""What waits for somebody leads to the very place where they do it."""
+"""Each task links to the exact place where it is done."""
 
 from urllib.parse import urldefrag, urljoin
 
 import httpx
 import pytest
 
-from api.web.templating import task_address
+from api.web.templating import build_task_url
 from tests.factories.populated import AWAITED, BY_TABLE
 from tests.pages.page_reading import read_page
 from tests.pages.signing_in import sign_in
 from tests.pages.test_pages_render import LOGINS
 
 
-async def followed(visitor: httpx.AsyncClient, address: str) -> tuple[str, httpx.Response]:
-    """Where an address leads in the end, as a browser goes: a redirect keeps its fragment."""
-    answer = await visitor.get(address)
+async def followed(visitor: httpx.AsyncClient, url: str) -> tuple[str, httpx.Response]:
+    """Follow redirects as a browser does, keeping the URL's fragment."""
+    answer = await visitor.get(url)
     while answer.is_redirect:
-        address = urljoin(address, answer.headers["location"])
-        answer = await visitor.get(address)
-    return address, answer
+        url = urljoin(url, answer.headers["location"])
+        answer = await visitor.get(url)
+    return url, answer
 
 
 @pytest.mark.parametrize("login", [*LOGINS, AWAITED])
 async def test_every_task_leads_to_its_form(visitor, populated, login):
     await sign_in(visitor, login)
-    for task in populated.database.records.tasks(populated.actor(login), populated.now):
-        address, answer = await followed(visitor, task_address(task))
-        assert answer.status_code == 200, address
-        place = urldefrag(address).fragment
-        assert not place or place in read_page(answer.text).ids, f"{address} for {task.act}"
+    for task in populated.database.records.list_user_tasks(populated.actor(login), populated.now):
+        url, answer = await followed(visitor, build_task_url(task))
+        assert answer.status_code == 200, url
+        place = urldefrag(url).fragment
+        assert not place or place in read_page(answer.text).ids, f"{url} for {task.act}"
 
 
 async def test_once_the_bloc_has_a_table_a_unit_is_led_to_its_sheet(visitor):
     await sign_in(visitor, AWAITED)
-    address, answer = await followed(visitor, f"/rounds/{BY_TABLE}/mine/submit_self_score")
-    assert address == f"/rounds/{BY_TABLE}/sheets/{AWAITED}"
+    url, answer = await followed(visitor, f"/rounds/{BY_TABLE}/mine/submit_self_score")
+    assert url == f"/rounds/{BY_TABLE}/sheets/{AWAITED}"
     assert "submit_self_sheet" in read_page(answer.text).acts

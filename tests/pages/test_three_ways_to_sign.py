@@ -20,14 +20,14 @@ from suyton.adapters.persistence.database import Database
 from suyton.domain.calendar import HANOI, format_official_date
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.ports.documents import DATE, NUMBER, SEAL, SIGNATURE
-from tests.api.callers import API, MERIT, Json, Program, code, fresh_key, in_days, program
+from tests.api.callers import API, MERIT, ApiClient, Json, code, fresh_key, in_days, sign_in_client
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 from tests.pages.page_reading import read_page
 from tests.support.itext import OwnBox
 from tests.support.not_run import needs_itext
 from tests.support.paper_office import photograph
-from tests.support.pki import Authority, Issued, government_chain, lay_keys
+from tests.support.pki import Authority, Issued, government_chain, write_keys
 
 pytestmark = pytest.mark.timeout(300)
 
@@ -62,11 +62,11 @@ class Province:
     browser: httpx.AsyncClient
     keys_dir: Path
     bloc: str = ""
-    _programs: dict[str, Program] = field(default_factory=dict)
+    _programs: dict[str, ApiClient] = field(default_factory=dict)
 
-    async def person(self, login: str) -> Program:
+    async def person(self, login: str) -> ApiClient:
         if login not in self._programs:
-            self._programs[login] = await program(self.api, login, PASSWORD)
+            self._programs[login] = await sign_in_client(self.api, login, PASSWORD)
         return self._programs[login]
 
     async def act(self, login: str, path: str, body: Json) -> httpx.Response:
@@ -121,7 +121,7 @@ async def province(tmp_path):
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
     ):
         new = Province(api, browser, tmp_path / "keys")
-        link = service.database.credentials.first_link(datetime.now(UTC))
+        link = service.database.credentials.ensure_setup_link(datetime.now(UTC))
         assert link is not None
         await new.join(link.code)
         await set_up(new)
@@ -290,22 +290,22 @@ def words_of(page: httpx.Response) -> str:
     return " ".join(read_page(page.text).text.split())
 
 
-async def verify_file(province: Province, address: str, pdf: bytes) -> httpx.Response:
-    return await province.api.post(address, files={"file": ("van-ban.pdf", pdf, "application/pdf")})
+async def verify_file(province: Province, url: str, pdf: bytes) -> httpx.Response:
+    return await province.api.post(url, files={"file": ("van-ban.pdf", pdf, "application/pdf")})
 
 
 async def compare_public_check(province: Province, decision: str, paper: Paper) -> None:
     """Compare ``/verify`` with the paper, by code and by file, as JSON and as a page."""
-    address = f"/verify/{(await province.read(CLERK, decision))['code']}"
+    url = f"/verify/{(await province.read(CLERK, decision))['code']}"
     by_file = (await verify_file(province, f"{API}/verify", paper.file)).json()
     assert by_file["stage"] == "issued"
     signatures = by_file["examination"]["signatures"]
     assert [(one["fingerprint"], one["fault"]) for one in signatures] == [(one, "") for one in paper.signatures]
-    for found in (await province.api.get(API + address)).json(), by_file["standing"]:
+    for found in (await province.api.get(API + url)).json(), by_file["standing"]:
         assert (found["number"], found["dated_on"]) == (paper.number, str(paper.day))
         assert (found["signer_name"], found["recipients"]) == (paper.signer, paper.units)
         assert found["sha256"] == sha256(paper.file).hexdigest()
-    for page in await province.api.get(address), await verify_file(province, "/verify", paper.file):
+    for page in await province.api.get(url), await verify_file(province, "/verify", paper.file):
         text = words_of(page)
         assert "do tỉnh ban hành và còn hiệu lực" in text
         assert f"{paper.number}, ngày {paper.day:%d/%m/%Y}" in text
@@ -360,9 +360,9 @@ async def test_signed_and_sealed_with_itext_under_a_sha1_chain(province, itext):
     document = await province.upload(SIGNER, "signed_paper", weak)
     refusal = await province.act(SIGNER, f"{decision}/signature", {"document": document})
     assert code(refusal) == (422, "weak_digest")
-    told = words_of(await verify_file(province, "/verify", weak))
-    assert "thuật toán không còn an toàn" in told
-    assert "Nội dung đã ký còn nguyên vẹn" in told
+    page_text = words_of(await verify_file(province, "/verify", weak))
+    assert "thuật toán không còn an toàn" in page_text
+    assert "Nội dung đã ký còn nguyên vẹn" in page_text
 
     signed = itext.sign(prepared, keys[SIGNATURE], box, certify=2)
     document = await province.upload(SIGNER, "signed_paper", signed)
@@ -384,7 +384,7 @@ async def keep_keys(province: Province) -> tuple[Authority, dict[str, Issued]]:
     root = Authority.root("CA gốc thử nghiệm")
     issuer = root.below("CA thử nghiệm")
     keys = await enter_certificates(province, root, issuer)
-    lay_keys(province.keys_dir, {SIGNER: keys[SIGNATURE], seal_holder_id(PROVINCE): keys[SEAL]}, PIN)
+    write_keys(province.keys_dir, {SIGNER: keys[SIGNATURE], seal_holder_id(PROVINCE): keys[SEAL]}, PIN)
     return issuer, keys
 
 

@@ -1,4 +1,4 @@
-"""Who is awaited, wherever a ballot shows, and nowhere what anyone chose before the count."""
+"""Every view of a ballot shows who is awaited, and none shows a choice before the count."""
 
 import json
 import re
@@ -25,7 +25,7 @@ async def test_the_council_reads_how_many_members_are_awaited(visitor):
     assert "Đang chờ 13/13 thành viên đến " in page.words
 
 
-async def test_the_live_page_loads_itself_anew_and_bears_no_paper(visitor):
+async def test_the_live_page_reloads_and_bears_no_paper(visitor):
     await sign_in(visitor, "so-cong-thuong")
     live = await visitor.get(f"{BLOC_BALLOT}/turnout")
     assert live.headers["refresh"] == "15"
@@ -41,7 +41,7 @@ async def test_a_closed_box_stands_still(visitor):
     assert "Đã kết thúc bỏ phiếu" in read_page(live.text).text
 
 
-async def test_a_strangers_turnout_does_not_exist(visitor):
+async def test_the_turnout_does_not_exist_for_an_outsider(visitor):
     await sign_in(visitor, "so-cong-thuong")
     assert (await visitor.get("/ballots/2023.vhxh.b1/turnout")).status_code == 404
     assert (await visitor.get("/ballots/none/turnout")).status_code == 404
@@ -50,7 +50,7 @@ async def test_a_strangers_turnout_does_not_exist(visitor):
 async def test_what_a_written_opinion_says_is_not_shown_while_the_box_is_open(visitor):
     page = (await open_as(visitor, "thu-ky", "/sittings/s-1")).words
     assert "nội dung được công bố khi kiểm phiếu" in page
-    assert not [said for said in ("Đồng ý", "Nhất trí") if said in page]
+    assert not [opinion_text for opinion_text in ("Đồng ý", "Nhất trí") if opinion_text in page]
     voting, counted = [(await open_page(visitor, f"/history?chain=sitting:s-{nth}")).words for nth in (1, 2)]
     vote = re.compile("(?<!sự )đồng ý", re.IGNORECASE)  # “sự đồng ý” is consent, among the filters
     assert not vote.search(voting)
@@ -75,8 +75,8 @@ async def test_no_answer_holds_a_choice_or_a_partial_total_while_the_box_is_open
     await sign_in(visitor, "kiem-toan")
     answer = await visitor.get(f"/api/v1{path}")
     assert answer.status_code == 200, answer.text
-    shown = answer.json().get("items", [answer.json()])
-    uncounted = [one for one in shown if one.get("stage") not in COUNTED]
+    items = answer.json().get("items", [answer.json()])
+    uncounted = [one for one in items if one.get("stage") not in COUNTED]
     assert uncounted
     for one in uncounted:
         assert not one.get("tally")
@@ -86,5 +86,5 @@ async def test_no_answer_holds_a_choice_or_a_partial_total_while_the_box_is_open
 
 async def test_a_sitting_voted_item_by_item_leads_to_the_count_of_each(visitor):
     page = await open_as(visitor, "thu-ky", "/sittings/s-6")
-    (address,) = [link for link in page.links if re.fullmatch(r"/ballots/s-6.*/count", link)]
-    assert "Mọi điều đều khớp" in (await open_page(visitor, address)).words
+    (url,) = [link for link in page.links if re.fullmatch(r"/ballots/s-6.*/count", link)]
+    assert "Mọi điều đều khớp" in (await open_page(visitor, url)).words

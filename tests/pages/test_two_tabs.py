@@ -1,4 +1,4 @@
-"""One voter, two tabs: in a real browser, without any script, there is still one paper."""
+"""One voter with two tabs casts only one paper, in a real browser without JavaScript."""
 
 from collections.abc import AsyncIterator
 from pathlib import Path
@@ -27,7 +27,7 @@ async def tab(hall: Hall, browser: Browser) -> AsyncIterator[Page]:
     """A tab in which the voter has signed in and opened their paper."""
     async with served(hall.app) as site, window(browser, site) as page:
         await enter(page, VOTER)
-        await page.goto(hall.address)
+        await page.goto(hall.ballot_path)
         yield page
 
 
@@ -44,17 +44,17 @@ async def send(page: Page) -> None:
 
 async def test_the_second_tab_is_refused_and_shown_the_receipt_of_the_first(hall, tab):
     other = await tab.context.new_page()
-    await other.goto(hall.address)
+    await other.goto(hall.ballot_path)
     await fill_in(tab, "Đồng ý")
     await fill_in(other, "Không đồng ý")
     await send(tab)
     assert "Đã ghi nhận: Đã bỏ phiếu" in await tab.get_by_role("status").inner_text()
     await send(other)
     assert "đã bỏ phiếu" in await other.get_by_role("alert").inner_text()
-    (sealed,) = hall.casts()
+    (hashed,) = hall.casts()
     for page in (tab, other):
         receipt = page.locator("aside", has_text="Biên nhận của tôi")
-        assert sealed.entry.facts["paper"] in (await receipt.text_content() or "")
+        assert hashed.entry.facts["paper"] in (await receipt.text_content() or "")
         assert await page.locator("#cast").count() == 0
     assert hall.check_agreement() == 1
     (opened,) = hall.database.box.papers(hall.ballot.id).papers
@@ -76,5 +76,5 @@ async def test_going_back_to_a_paper_that_was_sent_shows_the_receipt_and_no_pape
     await tab.go_back()
     await tab.locator("aside", has_text="Biên nhận của tôi").wait_for()
     assert await tab.locator("#cast").count() == 0
-    (sealed,) = hall.casts()
-    assert sealed.entry.facts["paper"] in (await tab.locator("main").text_content() or "")
+    (hashed,) = hall.casts()
+    assert hashed.entry.facts["paper"] in (await tab.locator("main").text_content() or "")

@@ -21,8 +21,8 @@ ISSUED = "/decisions/d-0"
 
 @pytest.fixture
 async def site(there: Registrar, tmp_path: Path) -> AsyncIterator[str]:
-    async with served(await build_app(there.database, tmp_path)) as address:
-        yield address
+    async with served(await build_app(there.database, tmp_path)) as url:
+        yield url
 
 
 async def test_a_unit_takes_a_new_name_and_its_case_says_how_it_was_called(browser, site):

@@ -1,4 +1,4 @@
-"""What anyone may ask without signing in, and what they are not told."""
+"""What anyone may check without signing in, and what is not disclosed."""
 
 import pytest
 
@@ -10,12 +10,12 @@ NOTHING = "7K3M9QXT24NZ"
 API = "/api/v1"
 
 
-async def test_the_code_of_an_issued_paper_tells_what_the_paper_says(visitor):
+async def test_the_code_of_an_issued_paper_shows_what_the_paper_says(visitor):
     page = await visitor.get(f"/verify/{ISSUED}")
     assert page.status_code == 200
-    told = read_page(page.text).text
-    assert "Ban Dân tộc" in told
-    assert "01/QĐ-UBND" in told
+    page_text = read_page(page.text).text
+    assert "Ban Dân tộc" in page_text
+    assert "01/QĐ-UBND" in page_text
     standing = (await visitor.get(f"{API}/verify/{ISSUED}")).json()
     assert standing["number"] == "01/QĐ-UBND"
     assert standing["recipients"] == ["Ban Dân tộc"]
@@ -39,21 +39,21 @@ async def test_a_draft_is_answered_as_what_there_is_not(visitor):
     assert {answer.status_code for answer in answers} == {404}
 
 
-def test_the_register_itself_gives_no_draft_by_its_code(populated):
+def test_the_repository_itself_gives_no_draft_by_its_code(populated):
     records = populated.database.records
-    assert records.decision("d-1").code == DRAFT
-    assert [records.decision_by_code(code) for code in (DRAFT, NOTHING, "")] == [None, None, None]
-    assert records.decision_by_code(ISSUED) == records.decision("d-0")
+    assert records.get_decision("d-1").code == DRAFT
+    assert [records.find_issued_decision_by_code(code) for code in (DRAFT, NOTHING, "")] == [None, None, None]
+    assert records.find_issued_decision_by_code(ISSUED) == records.get_decision("d-0")
 
 
-async def test_a_file_that_is_none_of_ours_is_told_apart(visitor):
-    stranger = {"file": ("x.pdf", b"no PDF at all", "application/pdf")}
-    answer = await visitor.post(f"{API}/verify", files=stranger)
+async def test_an_unknown_file_is_reported_as_unknown(visitor):
+    unknown_file = {"file": ("x.pdf", b"no PDF at all", "application/pdf")}
+    answer = await visitor.post(f"{API}/verify", files=unknown_file)
     assert answer.status_code == 200
     checked = answer.json()
     assert (checked["stage"], checked["standing"]) == (None, None)
     assert checked["examination"]["readable"] is False
-    page = await visitor.post("/verify", files=stranger)
+    page = await visitor.post("/verify", files=unknown_file)
     assert "Tệp này không có trong sổ của tỉnh" in read_page(page.text).text
 
 
@@ -71,9 +71,9 @@ async def test_what_was_published_is_listed_and_nothing_else(visitor):
     assert (await visitor.get(f"{API}/published/{DRAFT}/paper")).status_code == 404
 
 
-async def test_whoever_asks_too_much_is_told_when_to_come_back(visitor, app, monkeypatch):
+async def test_a_rate_limited_caller_learns_when_to_retry(visitor, app, monkeypatch):
     limits: PublicLimits = app.state.container.public_limits
-    monkeypatch.setattr(limits.questions, "take", RateLimit(2, 60.0).take)
+    monkeypatch.setattr(limits.questions, "consume_token", RateLimit(2, 60.0).consume_token)
     answers = [await visitor.get(f"{API}/verify/{ISSUED}") for _ in range(3)]
     assert [answer.status_code for answer in answers] == [200, 200, 429]
     assert int(answers[-1].headers["retry-after"]) == 60

@@ -1,4 +1,4 @@
-"""Lists and figures of the populated province say what its cases and decisions say."""
+"""The populated province's lists and statistics agree with its cases and decisions."""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -9,11 +9,11 @@ from sqlalchemy import update
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.adapters.persistence.tables.cases import DecisionRow
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.citing import follow_grant
-from suyton.domain.decision.decision import CorrectedDetails, DecisionKind, recipients_of_change
+from suyton.domain.decision.citing import sync_change_with_grant
+from suyton.domain.decision.decision import CorrectedDetails, DecisionKind, build_change_recipients
 from suyton.domain.errors import NameUnchanged
 from suyton.domain.units.organisation import UnitEnding
-from tests.api.callers import program
+from tests.api.callers import sign_in_client
 from tests.factories.populated import AWARDED
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import open_as
@@ -24,10 +24,10 @@ def test_the_populated_province_violates_no_invariant(there):
 
 
 def merge(there, unit_id, successor_id, days_after_award):
-    decided_at = there.database.records.nomination(AWARDED).decided_at
+    decided_at = there.database.records.get_nomination(AWARDED).decided_at
     day = decided_at.astimezone(HANOI).date() + timedelta(days_after_award)
     ending = UnitEnding(day, "7/NQ-HĐND", successor_id)
-    there.database.units.end(unit_id, ending, there.actor("so-noi-vu"), "merge", there.now)
+    there.database.units.merge_or_dissolve(unit_id, ending, there.actor("so-noi-vu"), "merge", there.now)
 
 
 @pytest.mark.parametrize(
@@ -37,7 +37,7 @@ def test_statistics_credit_the_unit_that_carried_on_at_the_decision(there, first
     merge(there, "ban-dan-toc", "so-y-te", first)
     merge(there, "so-y-te", "so-van-hoa", second)
     for unit_id in ("", "ban-dan-toc", "so-y-te", "so-van-hoa"):
-        figures = there.database.records.figures(NominationFilter(unit_id=unit_id), there.now)
+        figures = there.database.records.compute_statistics(NominationFilter(unit_id=unit_id), there.now)
         expected = [(credited, 1)] if unit_id in {"", credited} else []
         assert [(one.unit_id, one.cases) for one in figures.honoured] == expected
         assert sum(figures.years.values()) == len(expected)
@@ -52,21 +52,21 @@ async def test_the_list_behind_a_successors_figure_has_the_award(visitor, popula
 
 async def test_the_list_of_decisions_cites_the_grant_as_it_is_now(visitor, populated):
     records = populated.database.records
-    draft = populated.correcting("d-9", "d-0", (records.nomination(AWARDED),))
+    draft = populated.correcting("d-9", "d-0", (records.get_nomination(AWARDED),))
     with populated.database.engine.begin() as connection:
         outdated = replace(draft, refers_to_number="99/QĐ-UBND")
         connection.execute(update(DecisionRow).filter_by(id=draft.id).values(state=outdated))
-    office = await program(visitor, "so-noi-vu")
+    office = await sign_in_client(visitor, "so-noi-vu")
     (listed,) = [one for one in await office.read_list("/decisions") if one["id"] == draft.id]
-    assert listed["refers_to_number"] == records.decision("d-0").number
+    assert listed["refers_to_number"] == records.get_decision("d-0").number
     assert listed == await office.read(f"/decisions/{draft.id}")
 
 
 def test_a_correction_that_repeats_the_grant_is_refused(there):
     records = there.database.records
-    case = records.nomination(AWARDED)
+    case = records.get_nomination(AWARDED)
     same = {AWARDED: CorrectedDetails(unit=case.unit_name)}
-    recipients = recipients_of_change(records.decision("d-0"), (case,), {}, same)
+    recipients = build_change_recipients(records.get_decision("d-0"), (case,), {}, same)
     terms = {"kind": DecisionKind.CORRECT, "explanation": "Sai", "recipients": recipients}
     with pytest.raises(NameUnchanged):
         there.changing("d-9", "d-0", (case,), {}, **terms)
@@ -74,8 +74,8 @@ def test_a_correction_that_repeats_the_grant_is_refused(there):
 
 def test_a_correction_that_another_has_made_meanwhile_is_not_signed(there):
     records = there.database.records
-    again = there.correcting("d-9", "d-0", (records.nomination(AWARDED),))
-    there.sealed(records.decision("d-8"))
-    current = follow_grant(again, records.decision("d-0"), records.changes_of("d-0"))
+    again = there.correcting("d-9", "d-0", (records.get_nomination(AWARDED),))
+    there.sealed(records.get_decision("d-8"))
+    current = sync_change_with_grant(again, records.get_decision("d-0"), records.list_decision_changes("d-0"))
     with pytest.raises(NameUnchanged):
         there.signed(current)

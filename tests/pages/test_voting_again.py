@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
-from suyton.domain.authority import PROCESS
-from suyton.domain.ballot.ballot import Choice, LineResult, count
+from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.ballot.ballot import Choice, LineResult, tally_ballot
 from suyton.domain.decision import decision
 from suyton.domain.nomination import incidents
 from suyton.domain.nomination.procedure import NominationAct
@@ -14,7 +14,7 @@ from suyton.domain.round import requests as of_round
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from tests.factories.blanks import FLAG, MERIT
 from tests.factories.registrar import Registrar
-from tests.pages.forms_asked import SOON, SOON_UTC
+from tests.pages.form_requests import SOON, SOON_UTC
 from tests.pages.page_reading import open_page, send
 from tests.pages.signing_in import open_as
 
@@ -23,43 +23,43 @@ REPORTED = "/rounds/2023.vhxh"
 
 def voided(there: Registrar, round_: BlocRound) -> BlocRound:
     """One unit alone has voted."""
-    box = round_ballot.ballot(round_, there.rulebook)
-    tally = count(box, [{one.nomination_id: Choice.YES for one in box.slate}])
-    act = there.act(PROCESS, incidents.quorum_missed(tally))
-    return there.kept(bloc_round.enter_count(round_, tally, act))
+    box = round_ballot.build_bloc_ballot(round_, there.rulebook)
+    tally = tally_ballot(box, [{one.nomination_id: Choice.YES for one in box.slate}])
+    act = there.act(SYSTEM_ACTOR, incidents.format_quorum_missed_reason(tally))
+    return there.record_and_reload(bloc_round.record_ballot_tally(round_, tally, act))
 
 
-async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_again(clerk, populated, told):
+async def test_after_a_second_ballot_without_its_quorum_the_leader_holds_it_again(clerk, populated, recorded):
     there, leader = populated, populated.actor("so-tai-chinh")
-    round_ = there.database.records.round("2024.kinh-te")
-    box = round_ballot.ballot(round_, there.rulebook)
-    tally = count(box, [{one.nomination_id: Choice.YES for one in box.slate}] * 4)
+    round_ = there.database.records.get_round("2024.kinh-te")
+    box = round_ballot.build_bloc_ballot(round_, there.rulebook)
+    tally = tally_ballot(box, [{one.nomination_id: Choice.YES for one in box.slate}] * 4)
     one = replace(tally.lines[0], result=LineResult.TIE_AGAIN)
     also = there.proposed(round_, "so-cong-thuong", MERIT)
     other = replace(one, nomination_id=also.id, unit_name=also.unit_name)
     tied = replace(tally, lines=(one, other))
-    round_ = replace(round_, slate=(*round_.slate, decision.build_candidate(also)))
-    round_ = there.kept(bloc_round.enter_count(round_, tied, there.act(PROCESS)))
+    round_ = replace(round_, slate=(*round_.slate, decision.build_ballot_candidate(also)))
+    round_ = there.record_and_reload(bloc_round.record_ballot_tally(round_, tied, there.act(SYSTEM_ACTOR)))
     page = await open_as(clerk, "so-tai-chinh", "/rounds/2024.kinh-te")
     assert "report_round" not in page.acts
     quota = replace(there.rulebook.award(MERIT).bloc_ballot, quota=1, second_ballots=1)
     award = replace(there.rulebook.award(MERIT), bloc_ballot=quota)
-    book = replace(there.rulebook, awards=(award,))
+    rules = replace(there.rulebook, awards=(award,))
     hold = of_round.HoldSecondBallot(leader, there.now)
-    held = there.kept(hold.step(round_, there.act(leader), book))
+    held = there.record_and_reload(hold.validate_and_apply(round_, there.act(leader), rules))
     voided(there, held)
     page = await open_page(clerk, "/rounds/2024.kinh-te")
     assert "Cuộc bỏ phiếu không có giá trị: chỉ có 1/" in page.text
     assert "report_round" in page.acts
     answer = await send(clerk, page.form("hold_second_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
-    assert told.last == ("2024.kinh-te", of_round.HoldSecondBallot(leader, SOON_UTC))
+    assert recorded.last == ("2024.kinh-te", of_round.HoldSecondBallot(leader, SOON_UTC))
 
 
-async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(clerk, populated, told):
+async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(clerk, populated, recorded):
     there, leader = populated, populated.actor("so-giao-duc")
     assert "open_ballot" not in (await open_as(clerk, "so-giao-duc", REPORTED)).acts
-    round_ = there.database.records.round("2023.vhxh")
+    round_ = there.database.records.get_round("2023.vhxh")
     lost = there.proposed(round_, "so-khoa-hoc", FLAG)
     lost = there.process(lost, NominationAct.NOT_ACCLAIM)
     made = there.done(lost, Complain(there.actor("so-khoa-hoc"), "Kiểm phiếu sai"))
@@ -72,13 +72,13 @@ async def test_after_an_upheld_complaint_the_leader_has_the_bloc_vote_afresh(cle
     assert f"Khối bỏ phiếu lại riêng về {back.title}" in page.text
     answer = await send(clerk, page.form("open_ballot"), {"closes_at": SOON})
     assert answer.status_code == 303
-    assert told.last is not None
-    case_id, request = told.last
+    assert recorded.last is not None
+    case_id, request = recorded.last
     assert (case_id, type(request)) == ("2023.vhxh", of_round.OpenBallot)
     asked = replace(of_round.OpenBallot(leader, SOON_UTC), nominations=(back,))
-    opened = there.kept(asked.step(round_, there.act(leader), there.rulebook))
-    for address in ("", "/ballots", "/papers", "/history"):
-        assert (await clerk.get(f"{REPORTED}{address}")).status_code == 200
+    opened = there.record_and_reload(asked.validate_and_apply(round_, there.act(leader), there.rulebook))
+    for suffix in ("", "/ballots", "/papers", "/history"):
+        assert (await clerk.get(f"{REPORTED}{suffix}")).status_code == 200
     void = voided(there, opened)
     assert (void.stage, void.tally) == (RoundStage.COUNTED, round_.tally)
     page = await open_page(clerk, REPORTED)

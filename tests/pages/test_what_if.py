@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.record.record import Answer
 from suyton.wording import Language, Wording
-from tests.api.callers import Json, program
+from tests.api.callers import Json, sign_in_client
 from tests.factories.blanks import MERIT
 from tests.fixtures.province import rule_packs
 from tests.pages.page_reading import read_page
@@ -41,27 +41,27 @@ BODY: dict[str, Any] = {
 WORDING = Wording.load()
 
 
-async def asked(visitor: httpx.AsyncClient, body: Json) -> httpx.Response:
-    """The question put by a program with its own token."""
-    headers = (await program(visitor, "ban-dan-toc")).headers
+async def query_api(visitor: httpx.AsyncClient, body: Json) -> httpx.Response:
+    """Send the query as an API client with its own token."""
+    headers = (await sign_in_client(visitor, "ban-dan-toc")).headers
     return await visitor.post("/api/v1/what-if", json=body, headers=headers)
 
 
 async def test_a_claim_whose_facts_all_hold_is_eligible_with_its_pack_way_and_papers(visitor, populated):
-    before = populated.database.records.chains()
-    found = (await asked(visitor, BODY)).json()
+    before = populated.database.records.count_audit_chains()
+    found = (await query_api(visitor, BODY)).json()
     assert found["verdict"]["answer"] == "eligible"
-    assert found["pack_id"] == rule_packs().for_year(2024).pack_id
+    assert found["pack_id"] == rule_packs().select_rulebook_for_year(2024).pack_id
     assert "2024" in found["chosen_because"]
     assert [stop["station"] for stop in found["route"]][-1] == "decision"
     assert "achievement_report" in found["papers"]
     assert found["cut_off"]["code"].startswith("cut_off")
-    assert populated.database.records.chains() == before
+    assert populated.database.records.count_audit_chains() == before
 
 
 async def test_a_missing_fact_leaves_the_answer_open_and_names_what_would_change_it(visitor):
     body = {**BODY, "facts": {**FACTS, "ratings": FACTS["ratings"][:1]}}
-    verdict = (await asked(visitor, body)).json()["verdict"]
+    verdict = (await query_api(visitor, body)).json()["verdict"]
     assert verdict["answer"] == "cannot_tell"
     open_ = [one for one in verdict["findings"] if one["answer"] == "cannot_tell"]
     assert any("rating:2024" in one["would_change"] for one in open_)
@@ -70,7 +70,7 @@ async def test_a_missing_fact_leaves_the_answer_open_and_names_what_would_change
 
 async def test_a_fact_that_is_against_it_makes_it_not_eligible(visitor):
     held = {**FACTS, "holds": [{"cause": "inspection", "since": "2024-03-01"}]}
-    verdict = (await asked(visitor, {**BODY, "facts": held})).json()["verdict"]
+    verdict = (await query_api(visitor, {**BODY, "facts": held})).json()["verdict"]
     assert verdict["answer"] == "not_eligible"
 
 
@@ -85,7 +85,7 @@ async def test_a_fact_that_is_against_it_makes_it_not_eligible(visitor):
     ],
 )
 async def test_a_field_that_cannot_be_read_is_named(visitor, change, named):
-    answer = await asked(visitor, BODY | change)
+    answer = await query_api(visitor, BODY | change)
     assert (answer.status_code, answer.json()["code"]) == (422, "request_invalid")
     assert any(named in field for field in answer.json()["facts"])
 
@@ -99,7 +99,7 @@ async def test_a_field_that_cannot_be_read_is_named(visitor, change, named):
     ],
 )
 async def test_what_no_rule_covers_is_refused_with_its_reason(visitor, change, code):
-    answer = await asked(visitor, BODY | change)
+    answer = await query_api(visitor, BODY | change)
     assert (answer.status_code, answer.json()["code"]) == (422, code)
 
 
@@ -112,7 +112,7 @@ def answered(page: httpx.Response) -> str:
     """The verdict as its heading says it."""
     heading = page.text.partition('<h2 id="answer">')[2].partition("</h2>")[0]
     language: Language = "en" if '<html lang="en">' in page.text else "vi"
-    return next(one for one in Answer if heading.endswith(WORDING.term(language, "answer", one)))
+    return next(one for one in Answer if heading.endswith(WORDING.get_label(language, "answer", one)))
 
 
 @pytest.mark.parametrize("language", ["vi", "en"])
@@ -137,7 +137,7 @@ async def test_the_page_asks_for_what_the_rules_ask_and_gives_the_verdict(visito
 
 async def test_every_award_may_be_tried_on_the_page(visitor):
     await sign_in(visitor, "ban-dan-toc")
-    for award in rule_packs().for_year(2024).awards:
+    for award in rule_packs().select_rulebook_for_year(2024).awards:
         for subject in award.subjects:
             chosen = {
                 "award_id": award.id,
@@ -165,10 +165,10 @@ async def test_the_page_names_the_field_it_cannot_read_and_keeps_the_rest(visito
 async def test_what_is_on_record_need_not_be_typed_again(visitor):
     """The unit's rating of 2023 is confirmed; the rest is supposed on top of it."""
     facts = {**FACTS, "ratings": FACTS["ratings"][1:]}
-    without = (await asked(visitor, {**BODY, "facts": facts})).json()
+    without = (await query_api(visitor, {**BODY, "facts": facts})).json()
     assert without["verdict"]["answer"] == "cannot_tell"
     on_record = {**BODY, "facts": facts, "subject_id": "ban-dan-toc"}
-    assert (await asked(visitor, on_record)).json()["verdict"]["answer"] == "eligible"
+    assert (await query_api(visitor, on_record)).json()["verdict"]["answer"] == "eligible"
     await sign_in(visitor, "ban-dan-toc")
     typed = {name: value for name, value in GOOD.items() if name != "rating:2023"}
     page = await visitor.get("/what-if", params={**typed, "subject_id": "ban-dan-toc"})
@@ -177,7 +177,7 @@ async def test_what_is_on_record_need_not_be_typed_again(visitor):
 
 
 async def test_the_record_of_another_unit_is_not_tried_on(visitor):
-    answer = await asked(visitor, {**BODY, "subject_id": "so-y-te"})
+    answer = await query_api(visitor, {**BODY, "subject_id": "so-y-te"})
     assert (answer.status_code, answer.json()["code"]) == (404, "unknown")
     await sign_in(visitor, "ban-dan-toc")
     page = await visitor.get("/what-if", params={**GOOD, "subject_id": "so-y-te"})

@@ -1,10 +1,10 @@
-"""A case's own history names the people behind what the process entered, on pages and for programs."""
+"""A case's history names the people behind its automatic entries, on pages and in the API."""
 
 import httpx
 import pytest
 
 from suyton.adapters.persistence.audit_queries import HistoryFilter
-from tests.api.callers import Json, program
+from tests.api.callers import Json, sign_in_client
 from tests.factories.blanks import FLAG, MERIT
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
@@ -16,12 +16,12 @@ SIGNER = "Vi Thị Hoài An"
 
 async def causes(visitor: httpx.AsyncClient, login: str, case: str = AWARDED) -> dict[str, Json]:
     """What the lines of a case's history follow from, by their tags."""
-    reader = await program(visitor, login)
+    reader = await sign_in_client(visitor, login)
     lines = await reader.read_list(f"/nominations/{case}/history")
     return {one["entry"]["tag"]: one["caused_by"] for one in lines}
 
 
-async def test_programs_hear_who_signed_for_whom_and_under_which_number(visitor):
+async def test_the_api_reports_who_signed_for_whom_and_under_which_number(visitor):
     found = await causes(visitor, "kiem-toan")
     signed = found["decision:nomination:awarded"]
     assert signed["tag"] == "signer:decision:signed"
@@ -41,7 +41,7 @@ async def test_the_page_says_so_in_one_line(visitor, language, said):
     assert said in page.text
 
 
-async def test_who_chaired_the_council_is_the_centre_s_to_know(visitor):
+async def test_only_the_central_bodies_see_who_chaired_the_council(visitor):
     recommended = "council:nomination:recommended"
     chaired = (await causes(visitor, "kiem-toan"))[recommended]
     assert (chaired["capacity"], bool(chaired["name"])) == ("chair", True)
@@ -55,6 +55,6 @@ async def test_who_chaired_the_council_is_the_centre_s_to_know(visitor):
 def test_a_page_of_lines_costs_one_question_more(populated):
     records = populated.database.records
     with sent_to(populated.database.engine) as sent:
-        lines = records.history(HistoryFilter(noun="nomination"), limit=100).items
+        lines = records.list_audit_entries(HistoryFilter(noun="nomination"), limit=100).items
     assert len([one for one in lines if one.caused_by]) > 20
     assert len(sent) == 2

@@ -7,9 +7,9 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
-from suyton.adapters.rules.yearly_tables import yearly_tables
+from suyton.adapters.rules.yearly_tables import load_yearly_tables
 from suyton.domain.calendar import HANOI
-from suyton.domain.yearly_table import Length, length_of
+from suyton.domain.yearly_table import Length, classify_movement_length
 from tests.fixtures.province import rule_packs
 from tests.pages.page_reading import open_page
 from tests.pages.signing_in import sign_in
@@ -24,9 +24,9 @@ async def test_every_figure_opens_the_cases_that_it_counts(visitor):
     await sign_in(visitor, "so-noi-vu")
     figures = FIGURE.findall((await visitor.get(PROVINCE)).text)
     assert len(figures) > 5
-    for address, count in figures:
-        listed = (await open_page(visitor, address)).text
-        assert f"{count} đề nghị" in listed, address
+    for url, count in figures:
+        listed = (await open_page(visitor, url)).text
+        assert f"{count} đề nghị" in listed, url
 
 
 async def test_movements_are_counted_with_the_years_that_blocs_launched(visitor):
@@ -35,9 +35,9 @@ async def test_movements_are_counted_with_the_years_that_blocs_launched(visitor)
         page = (await visitor.get(f"/statistics/tables/0601?year={year}")).text
         figures = re.findall(r'<a href="(/movements\?counted=[^"]+)"[^>]*>(\d+)</a>', page)
         assert f"/movements?counted={year}.0601.{row}.3" in dict(figures)
-        for address, count in figures:
-            rows = (await visitor.get(address)).text.partition("<tbody>")[2].partition("</tbody>")[0]
-            assert rows.count("<tr>") == int(count), address
+        for url, count in figures:
+            rows = (await visitor.get(url)).text.partition("<tbody>")[2].partition("</tbody>")[0]
+            assert rows.count("<tr>") == int(count), url
             assert name in rows
         paper = await visitor.get(f"/statistics/tables/0601.pdf?year={year}")
         assert paper.content.startswith(b"%PDF")
@@ -55,14 +55,14 @@ async def test_movements_are_counted_with_the_years_that_blocs_launched(visitor)
     ],
 )
 def test_a_movement_lasts_from_its_first_day_to_its_last(first, last, length):
-    assert length_of(first, last) is length
+    assert classify_movement_length(first, last) is length
 
 
-async def test_the_table_can_be_taken_along_and_signed(visitor):
+async def test_the_table_can_be_exported_and_signed(visitor):
     await sign_in(visitor, "so-noi-vu")
     total = FIGURE.findall((await visitor.get(PROVINCE)).text)[0][1]
-    book = load_workbook(BytesIO((await visitor.get(PROVINCE.replace("?", ".xlsx?"))).content))
-    assert list(book.worksheets[0].values)[1][:3] == ("Tổng số", "01", int(total))
+    workbook = load_workbook(BytesIO((await visitor.get(PROVINCE.replace("?", ".xlsx?"))).content))
+    assert list(workbook.worksheets[0].values)[1][:3] == ("Tổng số", "01", int(total))
     paper = await visitor.get(PROVINCE.replace("?", ".pdf?"))
     assert paper.content.startswith(b"%PDF")
 
@@ -73,7 +73,7 @@ async def test_a_unit_has_no_table_of_the_province(visitor):
     assert "/statistics/tables" not in (await visitor.get("/statistics")).text
 
 
-@pytest.mark.parametrize("code", yearly_tables())
+@pytest.mark.parametrize("code", load_yearly_tables())
 def test_every_award_of_a_table_is_one_of_the_rules(code):
     known = {award.id for pack in rule_packs().packs() for award in pack.awards}
-    assert {one for column in yearly_tables()[code].columns for one in column.award_id} <= known
+    assert {one for column in load_yearly_tables()[code].columns for one in column.award_id} <= known

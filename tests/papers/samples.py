@@ -3,7 +3,7 @@
 from dataclasses import replace
 from datetime import UTC, date, datetime
 
-from suyton.adapters.documents.offices import read_office
+from suyton.adapters.documents.offices import read_office_file
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import Role
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, Recipient
@@ -16,8 +16,8 @@ from suyton.papers.phrases import Content
 AT = datetime(2024, 1, 5, 1, 30, tzinfo=UTC)
 ON = date(2024, 1, 5)
 ADDRESS = "https://thidua.example.vn/verify/7K3M9QXT2ABC"
-OFFICE = read_office("bac-kan")
-RULES: Rulebook = RulePacks.load(overlay="bac-kan").for_year(2023)
+OFFICE = read_office_file("bac-kan")
+RULES: Rulebook = RulePacks.load(overlay="bac-kan").select_rulebook_for_year(2023)
 MERIT = "Đã hoàn thành xuất sắc nhiệm vụ 02 năm liên tục (2022, 2023)"
 
 GRANT = Decision(
@@ -106,6 +106,6 @@ def mixed_grant(recipients: int) -> Decision:
     return replace(long_grant(recipients), recipients=tuple(listed))
 
 
-def said(decision: Decision) -> Content:
-    """What its paper says on the fifth of January 2024."""
-    return build_decision_content(decision, OFFICE, RULES, ON, address=ADDRESS, refers_on=date(2023, 12, 29))[1]
+def paper_content(decision: Decision) -> Content:
+    """Return the content of the decision's paper on 5 January 2024."""
+    return build_decision_content(decision, OFFICE, RULES, ON, lookup_url=ADDRESS, refers_on=date(2023, 12, 29))[1]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from suyton.papers.phrases import in_figures, in_words
+from suyton.papers.phrases import format_vnd_digits, spell_vnd_amount
 
 
 @pytest.mark.parametrize(
@@ -22,5 +22,5 @@ from suyton.papers.phrases import in_figures, in_words
         (1_000_000_005_000, "1.000.000.005.000", "Một nghìn tỷ không trăm linh năm nghìn đồng"),
     ],
 )
-def test_a_sum_is_given_in_figures_and_in_words(vnd, figures, words):
-    assert (in_figures(vnd), in_words(vnd)) == (figures, words)
+def test_an_amount_is_given_in_figures_and_in_words(vnd, figures, words):
+    assert (format_vnd_digits(vnd), spell_vnd_amount(vnd)) == (figures, words)

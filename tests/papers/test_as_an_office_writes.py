@@ -6,23 +6,23 @@ from datetime import UTC, date, datetime
 import pytest
 
 from suyton.domain.ballot.ties import SecondBallot
-from suyton.domain.decision.decision import CorrectedDetails, DecisionKind, order_by_kind
+from suyton.domain.decision.decision import CorrectedDetails, DecisionKind, sort_by_subject_kind
 from suyton.domain.nomination import incidents
 from suyton.domain.record.record import Honour
 from suyton.domain.rules.terms import Station, SubjectKind
 from suyton.domain.units.organisation import Province, Unit
-from suyton.papers.achievement_report import achievement_report
-from suyton.papers.award_names import award_in_words
-from suyton.papers.bloc_minutes import bloc_minutes
-from suyton.papers.certificate import certificates_of
-from suyton.papers.decision import subject_of_cancellation, subject_of_correction, subject_of_grant
+from suyton.papers.achievement_report import build_achievement_report
+from suyton.papers.award_names import format_award_in_sentence
+from suyton.papers.bloc_minutes import build_bloc_minutes
+from suyton.papers.certificate import build_certificate_pages
+from suyton.papers.decision import format_cancellation_title, format_correction_title, format_grant_title
 from suyton.papers.office import derive_office
-from suyton.papers.phrases import recipient_facts, unit_body
-from suyton.papers.submission_letter import submission_letter
-from suyton.papers.vote_count import vote_count_of_round
+from suyton.papers.phrases import build_recipient_fields, build_unit_issuing_body
+from suyton.papers.submission_letter import build_submission_letter
+from suyton.papers.vote_count import build_round_vote_record
 from tests.papers.earlier import AWARDS, RULED, term
 from tests.papers.earlier_states import LETTER_OF_A_UNIT, OF_A_PERSON, RECORD, ROUND, UNIT
-from tests.papers.samples import CERTIFICATE_RULE, FORWARD, GRANT, ISSUED, OFFICE, ON, RULES, said
+from tests.papers.samples import CERTIFICATE_RULE, FORWARD, GRANT, ISSUED, OFFICE, ON, RULES, paper_content
 
 
 @pytest.mark.parametrize(
@@ -38,15 +38,15 @@ from tests.papers.samples import CERTIFICATE_RULE, FORWARD, GRANT, ISSUED, OFFIC
     ],
 )
 def test_whoever_leads_a_unit_has_their_own_post(name, post, in_a_sentence):
-    body = unit_body(Unit("u", name), OFFICE)
-    assert (body.head, body.led_by) == (post, in_a_sentence)
+    body = build_unit_issuing_body(Unit("u", name), OFFICE)
+    assert (body.head, body.full_head_title) == (post, in_a_sentence)
 
 
 def test_a_commune_speaks_by_its_committee_and_from_its_seat():
     commune = Unit("xa", "Xã Phủ Thông")
     nominated = replace(LETTER_OF_A_UNIT, unit_id=commune.id, unit_name=commune.name)
     award = RULES.award("exemplary_commune")
-    found = submission_letter(nominated, commune, award, OFFICE, term)
+    found = build_submission_letter(nominated, commune, award, OFFICE, term)
     assert found["letterhead"] == {
         "parent": [],
         "body": ["ỦY BAN NHÂN DÂN", "XÃ PHỦ THÔNG"],
@@ -61,7 +61,7 @@ def test_a_commune_speaks_by_its_committee_and_from_its_seat():
 def test_a_deed_of_one_day_is_dated_by_that_day():
     day = date(2023, 12, 20)
     rescue = replace(LETTER_OF_A_UNIT, achieved_from=day, achieved_to=day)
-    found = submission_letter(rescue, Unit("so-y-te", "Sở Y tế"), CERTIFICATE_RULE, OFFICE, term)
+    found = build_submission_letter(rescue, Unit("so-y-te", "Sở Y tế"), CERTIFICATE_RULE, OFFICE, term)
     assert found["period"] == "ngày 20 tháng 12 năm 2023"
 
 
@@ -77,65 +77,65 @@ def test_a_deed_of_one_day_is_dated_by_that_day():
 )
 def test_a_title_is_quoted_and_named_after_the_place(award_id, honoured, words):
     those = [replace(OF_A_PERSON, subject_name=honoured)] if honoured else []
-    assert award_in_words(RULES.award(award_id), those) == words
+    assert format_award_in_sentence(RULES.award(award_id), those) == words
 
 
 def test_a_decision_calls_a_title_after_the_places_it_names():
     def named(*names: str) -> object:
         those = tuple(replace(GRANT.recipients[0], unit_name=name) for name in names)
         decision = replace(GRANT, award_id="exemplary_commune", recipients=those)
-        return said(decision)["award"]["name"]
+        return paper_content(decision)["award"]["name"]
 
     assert named("Xã Phủ Thông") == "Xã tiêu biểu"
     assert named("Phường 1", "Xã Phủ Thông") == "Xã, phường tiêu biểu"
 
 
-def test_a_report_does_not_tell_of_the_award_that_it_asks_for():
+def test_a_report_does_not_mention_the_award_that_it_asks_for():
     honours = (*RECORD.honours, Honour(OF_A_PERSON.award_id, 2023, nomination_id=OF_A_PERSON.id))
     record = replace(RECORD, honours=honours)
-    report = achievement_report(OF_A_PERSON, UNIT, record, None, RULED, OFFICE, term)
+    report = build_achievement_report(OF_A_PERSON, UNIT, record, None, RULED, OFFICE, term)
     assert [one["year"] for one in report["honours"]] == ["2021"]
 
 
-def test_letters_are_kept_by_the_division_that_drafts_them_where_it_is_known():
+def test_letters_are_filed_by_the_division_that_drafts_them_where_it_is_known():
     other = derive_office(Province("lang-son", "Tỉnh Lạng Sơn", "so-noi-vu", "Sở Nội vụ", "hd"), OFFICE)
-    assert (OFFICE.standing.kept_by, other.standing.kept_by) == ("Lưu: VT, TĐKT", "Lưu: VT")
+    assert (OFFICE.standing.filing_note, other.standing.filing_note) == ("Lưu: VT, TĐKT", "Lưu: VT")
 
 
 def test_units_are_listed_before_people():
-    assert order_by_kind([OF_A_PERSON, LETTER_OF_A_UNIT]) == (LETTER_OF_A_UNIT, OF_A_PERSON)
+    assert sort_by_subject_kind([OF_A_PERSON, LETTER_OF_A_UNIT]) == (LETTER_OF_A_UNIT, OF_A_PERSON)
 
 
 def test_a_unit_awards_what_its_own_head_signs():
     within = replace(LETTER_OF_A_UNIT, route=(Station.UNIT_DECISION,))
     office = Unit("vp", "Văn phòng Ủy ban nhân dân tỉnh")
-    found = submission_letter(within, office, RULES.award("letter_of_praise"), OFFICE, term)
+    found = build_submission_letter(within, office, RULES.award("letter_of_praise"), OFFICE, term)
     assert found["addressees"] == ["Chánh Văn phòng Ủy ban nhân dân tỉnh"]
 
 
 def test_a_decision_is_about_what_it_grants_or_changes():
     title = RULES.award("provincial_emulation_fighter")
-    assert subject_of_grant(title, 2023) == ("Tặng danh hiệu “Chiến sĩ thi đua cấp tỉnh” năm 2023")
+    assert format_grant_title(title, 2023) == ("Tặng danh hiệu “Chiến sĩ thi đua cấp tỉnh” năm 2023")
     cited = "Quyết định số 0051/QĐ-UBND ngày 05 tháng 01 năm 2024"
     name, merit = {"n-1": "Sở Du lịch"}, {"n-2": CorrectedDetails(merit="Đã cứu người")}
-    assert subject_of_correction(ISSUED, name, {}) == f"Sửa đổi tên trong {cited}"
-    assert subject_of_correction(ISSUED, {}, merit) == f"Sửa đổi thành tích trong {cited}"
-    assert subject_of_correction(ISSUED, name, merit) == f"Sửa đổi thông tin trong {cited}"
-    assert subject_of_cancellation(ISSUED, CERTIFICATE_RULE) == (
+    assert format_correction_title(ISSUED, name, {}) == f"Sửa đổi tên trong {cited}"
+    assert format_correction_title(ISSUED, {}, merit) == f"Sửa đổi thành tích trong {cited}"
+    assert format_correction_title(ISSUED, name, merit) == f"Sửa đổi thông tin trong {cited}"
+    assert format_cancellation_title(ISSUED, CERTIFICATE_RULE) == (
         f"Hủy bỏ việc tặng Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh tại {cited}"
     )
 
 
 def test_what_is_only_proposed_is_not_sent_to_the_public():
     assert FORWARD.kind is DecisionKind.FORWARD
-    assert said(FORWARD)["copies_to"] == ["Sở Nội vụ", "Lưu: VT, NC"]
-    assert said(GRANT)["copies_to"] == list(OFFICE.copies_to)
+    assert paper_content(FORWARD)["copies_to"] == ["Sở Nội vụ", "Lưu: VT, NC"]
+    assert paper_content(GRANT)["copies_to"] == list(OFFICE.copies_to)
 
 
 def test_a_count_keeps_its_day_when_the_bloc_reports_later():
     counted_at = datetime(2023, 12, 20, 3, tzinfo=UTC)
-    minutes = bloc_minutes(ROUND, counted_at, (), OFFICE, AWARDS, RULES)
-    record = vote_count_of_round(ROUND, counted_at, OFFICE, AWARDS, RULES)
+    minutes = build_bloc_minutes(ROUND, counted_at, (), OFFICE, AWARDS, RULES)
+    record = build_round_vote_record(ROUND, counted_at, OFFICE, AWARDS, RULES)
     assert minutes["held"] == "ngày 20 tháng 12 năm 2023"
     for paper in (minutes, record):
         assert paper["counted"] == "10 giờ 00 phút, ngày 20 tháng 12 năm 2023"
@@ -145,21 +145,21 @@ def test_a_count_keeps_its_day_when_the_bloc_reports_later():
 def test_a_certificate_bears_the_name_alone_and_the_decision_tells_namesakes_apart():
     person = SubjectKind.INDIVIDUAL
     lan = replace(ISSUED.recipients[1], name="Nguyễn Thị Lan (1985)", subject_kind=person)
-    (printed,) = certificates_of(replace(ISSUED, recipients=(lan,)), OFFICE, RULES, ON)["recipients"]
+    (printed,) = build_certificate_pages(replace(ISSUED, recipients=(lan,)), OFFICE, RULES, ON)["recipients"]
     assert printed["name"] == "Nguyễn Thị Lan"
-    assert recipient_facts(lan)["name"] == "Nguyễn Thị Lan (1985)"
+    assert build_recipient_fields(lan)["name"] == "Nguyễn Thị Lan (1985)"
 
 
 def test_a_count_says_who_was_voted_on_again_and_whether_it_came_to_anything():
     counted_at = datetime(2023, 12, 20, 3, tzinfo=UTC)
     assert ROUND.tally is not None
     second = SecondBallot(1, (), (), ROUND.tally)
-    said_of = {
+    expected_texts = {
         second: "có số phiếu bằng nhau; số liệu lấy theo lần bỏ phiếu sau.",
         replace(second, is_fresh=True): "có khiếu nại đúng; số liệu lấy theo lần bỏ phiếu sau.",
         replace(second, void=incidents.UNCOUNTED): f"không có kết quả. {incidents.UNCOUNTED}",
         None: "",
     }
-    for again, words in said_of.items():
-        told = vote_count_of_round(replace(ROUND, second=again), counted_at, OFFICE, AWARDS, RULES)
-        assert str(told["again"]).endswith(words)
+    for again, words in expected_texts.items():
+        content = build_round_vote_record(replace(ROUND, second=again), counted_at, OFFICE, AWARDS, RULES)
+        assert str(content["again"]).endswith(words)

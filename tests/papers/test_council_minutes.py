@@ -7,10 +7,10 @@ import pytest
 
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentKind
-from suyton.domain.sitting.course import Course, read_course
-from suyton.papers.council_minutes import council_minutes
-from suyton.papers.vote_count import vote_count_of_sitting
-from tests.adapters.documents.samples import draw
+from suyton.domain.sitting.timeline import SittingTimeline, read_sitting_timeline
+from suyton.papers.council_minutes import build_council_minutes
+from suyton.papers.vote_count import build_sitting_vote_record
+from tests.adapters.documents.samples import render_paper
 from tests.adapters.documents.test_papers_look import by_pypdf, squeezed
 from tests.papers.earlier import AWARDS
 from tests.papers.earlier_states import AT, SITTING
@@ -27,8 +27,8 @@ def entry(tag, minutes, **facts):
 
 
 def read_minutes(sitting, *entries):
-    content = council_minutes(sitting, OFFICE, AWARDS, read_course(entries), SECRETARIES)
-    return by_pypdf(draw(content, DocumentKind.COUNCIL_MINUTES).pdf)
+    content = build_council_minutes(sitting, OFFICE, AWARDS, read_sitting_timeline(entries), SECRETARIES)
+    return by_pypdf(render_paper(content, DocumentKind.COUNCIL_MINUTES).pdf)
 
 
 def test_an_early_opening_a_late_arrival_and_an_added_item_are_on_record():
@@ -44,18 +44,18 @@ def test_an_early_opening_a_late_arrival_and_an_added_item_are_on_record():
         "bổ sung vào chương trình sau khi triệu tập: - Sở Y tế: lúc 06 giờ 30 phút",
     ):
         assert squeezed(words) in found
-    record = vote_count_of_sitting(SITTING, AT, OFFICE, AWARDS, read_course(entries))
+    record = build_sitting_vote_record(SITTING, AT, OFFICE, AWARDS, read_sitting_timeline(entries))
     assert "07 giờ 10 phút" in str(record["conference"])
 
 
 def test_what_was_undone_is_not_on_record():
     acts = entry("item:added", -9, added="2: n-2"), entry("sitting:opened", -5)
     undo = entry("act:taken_back", -4)
-    assert read_course([acts[0], undo, acts[1], undo]) == Course()
+    assert read_sitting_timeline([acts[0], undo, acts[1], undo]) == SittingTimeline()
 
 
 def test_presence_that_is_entered_late_does_not_move_the_sitting():
-    assert read_course([entry("sitting:opened", 600)]).held_at(SITTING) == SITTING.meets_at
+    assert read_sitting_timeline([entry("sitting:opened", 600)]).get_start_time(SITTING) == SITTING.meets_at
 
 
 def test_the_secretary_who_opened_the_sitting_is_named_and_signs():
@@ -73,7 +73,7 @@ def test_the_founding_decision_is_called_a_decision(typed):
 def test_the_record_of_a_count_without_its_quorum_has_no_figures():
     unread = tuple(replace(line, yes=0, no=0, abstain=0) for line in SITTING.tally.lines)
     missed = replace(SITTING, tally=replace(SITTING.tally, quorum_met=False, lines=unread))
-    record = vote_count_of_sitting(missed, AT, OFFICE, AWARDS, read_course(()))
-    found = by_pypdf(draw(record, DocumentKind.VOTE_COUNT_RECORD).pdf)
+    record = build_sitting_vote_record(missed, AT, OFFICE, AWARDS, read_sitting_timeline(()))
+    found = by_pypdf(render_paper(record, DocumentKind.VOTE_COUNT_RECORD).pdf)
     assert squeezed("phiếu được hủy, không mở và không kiểm") in found
     assert squeezed(unread[0].unit_name) not in found

@@ -1,8 +1,8 @@
-"""Every way that a case can go, each told once.
+"""Every path that a case can take, each written once.
 
-A path is a coroutine here that takes an office alone and gives nothing back: it plays on a real server
-and asserts its own outcome. The workflow tests run it; the replay recorder runs it too and keeps the
-histories under its name, so that no path is tested without being replayed.
+A path is a coroutine here that takes only an office and returns nothing: it plays on a real server and asserts its own
+outcome. The workflow tests run it. The replay recorder runs it too and stores the histories under its name, so that no
+path is tested without being replayed.
 """
 
 

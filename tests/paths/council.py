@@ -10,7 +10,7 @@ from suyton.domain.errors import NoLiveAssignment, NotForThisBody
 from suyton.domain.rules.terms import Station
 from suyton.domain.sitting.requests import Cancel
 from tests.paths import over_time
-from tests.support.desk import FIRST, TWO_DAYS
+from tests.support.case_driver import FIRST, TWO_DAYS
 from tests.support.office import Office
 
 
@@ -24,7 +24,7 @@ async def below_the_threshold(office: Office) -> None:
     await office.environment.sleep(TWO_DAYS)
     await office.reaches(nomination, "not_recommended")
     assert "4 phiếu đồng ý" in office.case(nomination).reason
-    await office.is_told(FIRST, "nomination_not_recommended")
+    await office.wait_for_notice(FIRST, "nomination_not_recommended")
 
 
 async def quorum_missed_at_the_council(office: Office) -> None:
@@ -62,7 +62,7 @@ async def sitting_cancelled(office: Office) -> None:
 
 
 async def sent_back_by_the_signer(office: Office) -> None:
-    """The draft comes back with a reason, is drafted anew and signed."""
+    """The draft comes back with a reason, is drafted again and signed."""
     nomination = await office.bring_one("awaiting_decision")
     draft = await office.lay(nomination)
     await office.act(f"decision:{draft}", SendBack(office.signer, "Sửa căn cứ"))

@@ -1,4 +1,4 @@
-"""What a decision may do besides granting, each told once: submit, correct, cancel, and the rest."""
+"""What a decision may do besides granting: submit, correct, cancel, and the rest."""
 
 from dataclasses import replace
 from datetime import timedelta
@@ -13,7 +13,7 @@ from suyton.domain.errors import AlreadyCancelled, LastRecipient, NoLiveAssignme
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.requests import Complain, RecordHigherDecision, RecordRecovery
 from suyton.domain.rules.terms import Limit, Prize, Station, SubjectKind
-from tests.support.desk import FIRST, INVENTED
+from tests.support.case_driver import FIRST, INVENTED
 from tests.support.office import Office
 from tests.support.people import CHAIRMAN
 
@@ -34,18 +34,18 @@ async def asked_above(office: Office) -> str:
     assert case.decision_number == office.decision(letter).number
     assert case.decision_number.endswith("/TTr-UBND")
     assert case.outcome == "forwarded"
-    await office.is_told(FIRST, "nomination_forwarded")
+    await office.wait_for_notice(FIRST, "nomination_forwarded")
     return nomination
 
 
 async def granted_above(office: Office) -> None:
-    """The higher level answers the letter: the case that was over is awarded, and its unit is told."""
+    """The higher level answers the letter: the closed case is awarded and its unit notified."""
     nomination = await asked_above(office)
     day = (await office.now()).date()
     answer = RecordHigherDecision(office.standing, True, "1234/QĐ-TTg", day)
     case = await office.wake(nomination, answer)
     assert (case.stage, case.decision_number) == ("awarded", "1234/QĐ-TTg")
-    await office.is_told(FIRST, "nomination_awarded")
+    await office.wait_for_notice(FIRST, "nomination_awarded")
 
 
 async def granted(office: Office) -> tuple[str, str]:
@@ -60,11 +60,11 @@ async def granted(office: Office) -> tuple[str, str]:
 
 
 async def correct(office: Office, decision: str, nomination: str) -> str:
-    """A decision that is issued to correct a name; its unit is told."""
+    """Issue a decision that corrects a name; its unit is notified."""
     terms = {"kind": DecisionKind.CORRECT, "explanation": "In sai tên"}
     draft = await office.draft_change(decision, {nomination: "Ban Dân tộc và Tôn giáo"}, **terms)
     await office.sign(draft)
-    await office.is_told(FIRST, "award_corrected")
+    await office.wait_for_notice(FIRST, "award_corrected")
     return draft
 
 
@@ -103,11 +103,11 @@ async def cancelled(office: Office) -> None:
     case = await office.on(nomination, whole)
     assert (case.stage, case.outcome) == ("award_cancelled", "cancelled_false_declaration")
     assert office.decision(decision).number == "01/QĐ-UBND"
-    await office.is_told(FIRST, "award_cancelled")
+    await office.wait_for_notice(FIRST, "award_cancelled")
 
 
 async def corrected_while_awake(office: Office) -> None:
-    """A case that a complaint has just woken hears the correction, whichever run takes it."""
+    """A case just reopened by a complaint gets the correction, whichever run receives it."""
     nomination, decision = await granted(office)
     await office.wake(nomination, Complain(office.officer(FIRST), "In sai tên"))
     await correct(office, decision, nomination)
@@ -122,7 +122,7 @@ async def struck_by_the_signer(office: Office) -> None:
     await office.reaches(first, "awaiting_decision")
     case = office.case(first)
     assert (case.outcome, case.reason) == ("struck_by_signer", "Chờ xác minh thêm")
-    await office.is_told(FIRST, "recipient_struck")
+    await office.wait_for_notice(FIRST, "recipient_struck")
     last = StrikeRecipient(office.signer, second, "Cũng vậy")
     with pytest.raises(LastRecipient):
         await office.act(f"decision:{draft}", last)
@@ -140,7 +140,7 @@ async def reassigned(office: Office) -> None:
         await office.sign(draft)
     to_him = Reassign(office.standing, CHAIRMAN.account_id, "Hết phân công", CHAIRMAN.name, Role.CHAIRMAN)
     await office.act(f"decision:{draft}", to_him)
-    (task,) = office.database.records.awaited(f"decision:{draft}")
+    (task,) = office.database.records.list_case_tasks(f"decision:{draft}")
     assert (task.account_id, task.role) == (CHAIRMAN.account_id, Role.CHAIRMAN)
     with pytest.raises(NotTheSigner):
         await office.sign(draft)

@@ -1,4 +1,4 @@
-"""What may befall a nomination on its way and after its result, each told once."""
+"""What may happen to a nomination on its way and after its result."""
 
 import asyncio
 from datetime import date, timedelta
@@ -23,7 +23,7 @@ from suyton.domain.nomination.requests import (
 from suyton.domain.round.requests import OpenBallot
 from suyton.domain.rules.terms import CutOff, Station
 from suyton.ports import DocumentStore
-from tests.support.desk import FIRST, INVENTED, keep_dossier
+from tests.support.case_driver import FIRST, INVENTED, keep_dossier
 from tests.support.office import Office
 from tests.support.people import CHAIRMAN, person
 from workflows.messages import RoundCase
@@ -46,7 +46,7 @@ async def held_and_cleared(office: Office) -> None:
     case = await office.close_hold(nomination)
     assert (case.outcome, case.clock_left) == ("hold_cleared", None)
     assert case.due_at is not None
-    await office.is_told(FIRST, "nomination_hold_closed")
+    await office.wait_for_notice(FIRST, "nomination_hold_closed")
     await office.pass_to_council(nomination)
 
 
@@ -75,8 +75,8 @@ async def held_before_the_signature(office: Office) -> None:
 async def _consulted(office: Office) -> str:
     """A nomination in appraisal on which the agency is asked."""
     nomination = await office.bring_one("in_appraisal")
-    asked = Consult(office.standing, AGENCY, "Đã nộp đủ thuế chưa?", "Sở Tài chính")
-    await office.on(nomination, asked)
+    request = Consult(office.standing, AGENCY, "Đã nộp đủ thuế chưa?", "Sở Tài chính")
+    await office.on(nomination, request)
     return nomination
 
 
@@ -84,9 +84,9 @@ async def agency_agrees(office: Office) -> None:
     nomination = await _consulted(office)
     with pytest.raises(ConsultationOpen):
         await office.appraise(nomination)
-    stranger = AnswerConsultation(agency("so-xay-dung"), "c1", agrees=True)
+    wrong_agency = AnswerConsultation(agency("so-xay-dung"), "c1", agrees=True)
     with pytest.raises(NotAuthorised):
-        await office.on(nomination, stranger)
+        await office.on(nomination, wrong_agency)
     answer = AnswerConsultation(agency(), "c1", agrees=True, remark="Đã nộp đủ")
     case = await office.on(nomination, answer)
     assert (case.outcome, case.consultations[0].answer) == ("agency_agreed", "positive")
@@ -94,11 +94,11 @@ async def agency_agrees(office: Office) -> None:
 
 
 async def agency_by_letter(office: Office) -> None:
-    """It has no place here: the standing body sends a letter, and enters what comes back."""
+    """The agency has no account: the standing body sends a letter, and enters the reply."""
     nomination = await office.bring_one("in_appraisal")
     letter = "12/SNV-TĐKT ngày 02/12/2023"
-    asked = Consult(office.standing, "cong-an", "Có vi phạm không?", "Công an tỉnh", letter=letter)
-    await office.on(nomination, asked)
+    request = Consult(office.standing, "cong-an", "Có vi phạm không?", "Công an tỉnh", letter=letter)
+    await office.on(nomination, request)
     answer = AnswerConsultation(office.standing, "c1", agrees=True, remark="Không có vi phạm")
     case = await office.on(nomination, answer)
     assert (case.outcome, case.consultations[0].letter) == ("agency_agreed", letter)
@@ -130,7 +130,7 @@ async def complained_of_and_answered(office: Office) -> None:
     """A case that is over wakes for the complaint, and for its answer; the result stands."""
     nomination = await office.bring_one("in_appraisal")
     await office.refuse(nomination, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
-    await office.is_told(FIRST, "nomination_refused")
+    await office.wait_for_notice(FIRST, "nomination_refused")
     case = await office.wake(nomination, Complain(office.officer(FIRST), "Hồ sơ đủ tiêu chuẩn"))
     assert (case.stage, case.reason) == ("refused", "Chưa đủ tiêu chuẩn")
     assert case.complaint is not None
@@ -138,19 +138,19 @@ async def complained_of_and_answered(office: Office) -> None:
     answer = AnswerComplaint(office.standing, upheld=False, reason="Đã xem lại")
     case = await office.wake(nomination, answer)
     assert (case.stage, case.complaint and case.complaint.upheld) == ("refused", False)
-    await office.is_told(FIRST, "complaint_answered")
-    await office.is_told(FIRST, "nomination_refused")
+    await office.wait_for_notice(FIRST, "complaint_answered")
+    await office.wait_for_notice(FIRST, "nomination_refused")
 
 
 async def complained_of_rightly(office: Office) -> None:
-    """A refusal was wrong: the case that is over is appraised anew, and passes."""
+    """A refusal was wrong: the closed case is appraised again, and passes."""
     nomination = await office.bring_one("in_appraisal")
     await office.refuse(nomination, "Thiếu giấy tờ", RefusalGround.DOSSIER)
     await office.wake(nomination, Complain(office.officer(FIRST), "Giấy tờ đã nộp đủ"))
     answer = AnswerComplaint(office.standing, upheld=True, reason="Đơn vị đã nộp đủ")
     case = await office.wake(nomination, answer)
     assert (case.stage, case.outcome) == ("in_appraisal", "complaint_upheld")
-    await office.is_told(FIRST, "complaint_answered")
+    await office.wait_for_notice(FIRST, "complaint_answered")
     await office.pass_to_council(nomination)
 
 
@@ -164,7 +164,7 @@ async def voted_on_afresh_after_a_complaint(office: Office) -> None:
     await office.send_up(other)
     await office.wake(nomination, Complain(office.officer(FIRST), "Kiểm phiếu sai"))
     await office.wake(nomination, AnswerComplaint(office.standing, upheld=True, reason="Đúng"))
-    (task,) = office.database.records.tasks(office.leader, await office.now())
+    (task,) = office.database.records.list_user_tasks(office.leader, await office.now())
     assert (task.act, task.subject) == ("place_on_fresh_ballot", f"nomination:{nomination}")
     handle = office.client.get_workflow_handle(office.round_chain)
     await asyncio.wait_for(handle.result(), 10)
@@ -181,19 +181,20 @@ async def voted_on_afresh_after_a_complaint(office: Office) -> None:
 
 
 async def dossier_destroyed(office: Office) -> None:
-    """Years later a case wakes once more: what its dossier tells of people goes, with its files, even
-    where their store is away for a moment."""
+    """Years later a case is reopened to destroy its dossier's personal data and files, despite a brief outage of the
+    store.
+    """
     nomination = await office.bring_one("in_appraisal")
     await office.refuse(nomination, "Chưa đủ tiêu chuẩn", RefusalGround.STANDARDS)
-    await office.is_told(FIRST, "nomination_refused")
+    await office.wait_for_notice(FIRST, "nomination_refused")
     keep_dossier(office.paperwork.store)
     files = office.case(nomination).dossier
     assert all(office.paperwork.store.has(file.sha256) for file in files)
-    kind, asked = type(office.paperwork.store), count()
+    kind, calls = type(office.paperwork.store), count()
     remove = kind.remove
 
     def remove_at_second_asking(store: DocumentStore, sha256: str) -> None:
-        if next(asked) == 0:
+        if next(calls) == 0:
             raise StoreAway()
         remove(store, sha256)
 

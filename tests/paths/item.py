@@ -13,7 +13,7 @@ from suyton.domain.sitting.requests import CloseItem, RecordDiffering, RecordSta
 from suyton.domain.sitting.state import Aside, Guest
 from suyton.domain.units.organisation import Seat
 from tests.paths import over_time
-from tests.support.desk import DOSSIER, TWO_DAYS
+from tests.support.case_driver import DOSSIER, TWO_DAYS
 from tests.support.office import Office
 from tests.support.people import member
 from tests.support.waiting import until
@@ -66,13 +66,14 @@ async def every_item_put_off_in_the_vote(office: Office) -> None:
         await office.set_aside(sitting, nomination, Aside.PUT_OFF)
     done = await office.concludes(sitting)
     assert done.tally.lines == ()
-    assert office.database.records.ballot(done.ballot_id).stage == "counted"
+    assert office.database.records.get_ballot_view(done.ballot_id).stage == "counted"
     await office.reaches(cases, "awaiting_council")
 
 
 async def voted_item_by_item(office: Office) -> None:
-    """Three items with a ballot each: one voted on by all there, one closed by the secretary,
-    one put off while its vote was open. Nobody hears a result before the last is closed."""
+    """Three items with a ballot each: one voted on by all present, one closed by the secretary, one put off while its
+    vote was open. No result is signalled before the last is closed.
+    """
     office.change_ballot("bloc_ballot", quota=None)
     sitting, first, second, third = await office.bring_to_council(3, vote_by=VoteBy.ITEM_BY_ITEM)
     await office.attend(sitting, office.members[:12])

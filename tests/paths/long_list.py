@@ -2,7 +2,7 @@
 
 from temporalio.api.enums.v1 import EventType
 
-from suyton.domain.placing import SHORT_LIST
+from suyton.domain.placing import MAX_SYNCHRONOUS_LIST_SIZE
 from tests.support.office import Office
 
 SIGNALLED = EventType.EVENT_TYPE_SIGNAL_EXTERNAL_WORKFLOW_EXECUTION_INITIATED
@@ -14,7 +14,7 @@ async def long_list(office: Office) -> None:
     await office.open_round()
     names = [
         await office.propose(office.units[0], id=f"{office.of(office.units[0])}.{number:02}")
-        for number in range(SHORT_LIST + 1)
+        for number in range(MAX_SYNCHRONOUS_LIST_SIZE + 1)
     ]
     # The first nomination's history stands for all.
     others = {f"nomination:{one}" for one in names[1:]}
@@ -30,5 +30,5 @@ async def long_list(office: Office) -> None:
         await handle.result()
         kinds = [one.event_type for one in (await handle.fetch_history()).events]
         assert kinds.count(SIGNALLED) == len(names) * acts
-        progress = office.database.records.placing(chain)
+        progress = office.database.records.get_nomination_update_progress(chain)
         assert (progress.placed, progress.total) == (len(names), len(names))

@@ -8,7 +8,7 @@ from suyton.domain.errors import AlreadySigned, WrongStage
 from suyton.domain.nomination.requests import Refuse, Resubmit, ReturnForSupplement
 from tests.factories.blanks import FLAG
 from tests.paths import over_time
-from tests.support.desk import DOSSIER, FIRST, SECOND, TWO_DAYS
+from tests.support.case_driver import DOSSIER, FIRST, SECOND, TWO_DAYS
 from tests.support.office import Office
 from tests.support.waiting import until
 
@@ -27,14 +27,14 @@ async def awarded(office: Office) -> None:
     await office.award(nomination)
     tally = office.sitting(sitting).tally
     assert (tally.lines[0].yes, tally.electorate) == (13, 15)
-    await office.is_told(FIRST, "nomination_awarded")
+    await office.wait_for_notice(FIRST, "nomination_awarded")
 
 
 async def returned_by_the_leader(office: Office) -> None:
     nomination = await office.bring_one("in_bloc")
     await office.on(nomination, ReturnForSupplement(office.leader, "Thiếu số liệu"))
     assert office.stage(nomination) == "returned"
-    await office.is_told(FIRST, "nomination_returned")
+    await office.wait_for_notice(FIRST, "nomination_returned")
     again = Resubmit(office.officer(FIRST), dossier=DOSSIER, remark="Đã bổ sung")
     await office.on(nomination, again)
     assert office.stage(nomination) == "in_bloc"
@@ -57,7 +57,7 @@ async def returned_by_the_standing_body(office: Office) -> None:
 async def withdrawn(office: Office, nomination: str) -> None:
     await office.withdraw(nomination)
     assert office.stage(nomination) == "withdrawn"
-    await office.is_told(FIRST, "nomination_withdrawn")
+    await office.wait_for_notice(FIRST, "nomination_withdrawn")
 
 
 async def withdrawn_before_the_bloc(office: Office) -> None:
@@ -92,7 +92,7 @@ async def withdrawn_in_signing(office: Office) -> None:
 
 
 async def withdrawn_as_it_is_signed(office: Office) -> None:
-    """Unit and signer act at the same moment: one of them is first, and both are told so."""
+    """Unit and signer act at the same time: one of them is first, and both learn which."""
     nomination = await office.bring_one("awaiting_decision")
     decision = await office.lay(nomination)
     signing, withdrawing = await asyncio.gather(
@@ -113,7 +113,7 @@ async def not_acclaimed(office: Office) -> None:
     await office.vote(office.officers, [])
     await office.reaches(nomination, "not_acclaimed")
     assert "0 phiếu đồng ý" in office.case(nomination).reason
-    await office.is_told(FIRST, "nomination_not_acclaimed")
+    await office.wait_for_notice(FIRST, "nomination_not_acclaimed")
 
 
 async def not_the_top_scorer(office: Office) -> None:
@@ -148,4 +148,4 @@ async def refused_at_appraisal(office: Office) -> None:
     nomination = await office.bring_one("in_appraisal")
     await office.on(nomination, Refuse(office.standing, "Không đúng đối tượng"))
     assert office.stage(nomination) == "refused"
-    await office.is_told(FIRST, "nomination_refused")
+    await office.wait_for_notice(FIRST, "nomination_refused")

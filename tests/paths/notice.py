@@ -4,7 +4,7 @@ from datetime import timedelta
 
 from suyton.domain.nomination.requests import Resubmit, ReturnForSupplement
 from tests.paths import over_time
-from tests.support.desk import FIRST
+from tests.support.case_driver import FIRST
 from tests.support.office import Office
 
 
@@ -19,11 +19,11 @@ async def notified_with_each_act(office: Office) -> None:
     await office.put_on_agenda(nomination)
     await office.recommend(nomination)
     await office.award(nomination)
-    told = {"ballot_opened": 1, "nomination_returned": 1, "nomination_awarded": 1}
-    assert await office.notices(unit) == told
+    expected = {"ballot_opened": 1, "nomination_returned": 1, "nomination_awarded": 1}
+    assert await office.notices(unit) == expected
     assert await office.notices(office.members[0]) == {"sitting_convened": 1}
     await office.ends(nomination)
-    assert await office.notices(unit) == told
+    assert await office.notices(unit) == expected
 
 
 @over_time

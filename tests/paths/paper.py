@@ -1,8 +1,8 @@
-"""The ways of a decision's paper between its draft and its issue, each told once."""
+"""The paths of a decision's paper between its draft and its issue."""
 
 import pytest
 
-from api.services.temporal.lost_updates import SETTLED_AFTER, ForgottenActs
+from api.services.temporal.lost_updates import SETTLED_AFTER, LostUpdateRecovery
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.decision.requests import (
@@ -21,13 +21,13 @@ from suyton.domain.decision.requests import (
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import AlreadySigned, DocumentAltered, DocumentNotPrepared, WrongCertificate, WrongStage
 from suyton.ports.documents import SEAL, SIGNATURE
-from tests.support.desk import FIRST, SECOND
+from tests.support.case_driver import FIRST, SECOND
 from tests.support.office import Office
 from workflows.messages import DecisionCase
 
 
 async def issued_on_paper(office: Office) -> None:
-    """Prepared, signed, numbered, sealed and issued; its recipients hear of it last."""
+    """Prepared, signed, numbered, sealed and issued; its recipients are signalled last."""
     first, second, draft = await office.bring_to_signer()
     await office.prepare_and_sign(draft)
     signed = office.decision(draft)
@@ -44,8 +44,10 @@ async def issued_on_paper(office: Office) -> None:
 
 
 async def signed_by_hand(office: Office) -> None:
-    """An office that signs on paper: entered, the decision is issued, and its recipients hear of it.
-    A mistyped number is put right, for them as well."""
+    """A decision signed on paper is issued once entered, and its recipients are signalled.
+
+    A mistyped number is corrected, for them as well.
+    """
     first, second, draft = await office.bring_to_signer()
     await office.issue_on_paper(draft, 3127)
     for nomination in (first, second):
@@ -57,13 +59,13 @@ async def signed_by_hand(office: Office) -> None:
     await put_entry_right(office, draft, 3128)
     assert office.decision(draft).issued_paper == issued.issued_paper
     for unit, nomination in ((FIRST, first), (SECOND, second)):
-        await office.is_told(unit, "decision_renumbered")
+        await office.wait_for_notice(unit, "decision_renumbered")
         assert office.case(nomination).decision_number == "3128/QĐ-UBND"
         await office.note_run(nomination)
 
 
 async def put_entry_right(office: Office, decision_id: str, number: int) -> None:
-    """The decision is woken for it, as its nominations are."""
+    """Correct the entry, which reopens the decision and its nominations."""
     issued = office.decision(decision_id)
     leave = office.database.register.assignment_on(issued, issued.dated_on)
     correcting = CorrectEntry(office.clerk, number, issued.dated_on, assignment=leave, reason="Gõ nhầm số")
@@ -82,7 +84,7 @@ async def entry_annulled(office: Office) -> None:
     case = DecisionCase(office.decision(draft), office.rulebook, woken=True)
     await office.start("DecisionWorkflow", issued.chain, case, AnnulEntry(office.signer))
     await office.reaches((first, second), "in_signing")
-    await office.is_told(FIRST, "decision_entry_annulled")
+    await office.wait_for_notice(FIRST, "decision_entry_annulled")
     for nomination in (first, second):
         await office.note_run(nomination)
     await office.withdraw(second)
@@ -130,7 +132,7 @@ async def handed_in_by_the_office(office: Office) -> None:
 
 
 async def changed_after_it_was_prepared(office: Office) -> None:
-    """A name is left out: the paper that says it is dropped, and one drawn anew is signed."""
+    """A name is left out: the paper that has it is dropped, and a new rendering is signed."""
     first, second, draft = await office.bring_to_signer()
     await office.prepare(draft)
     old = office.with_signature(draft, "paper", SIGNATURE, office.signer.account_id)
@@ -162,7 +164,7 @@ async def sent_back_after_it_was_signed(office: Office) -> None:
 
 
 async def numbered_and_forgotten(office: Office) -> None:
-    """The number stands in the book alone: the paper still gets it, once, and no other number."""
+    """The number is only in the audit log: the paper still gets it, once, and no other."""
     first, _, draft = await office.bring_to_signer()
     await office.prepare_and_sign(draft)
     written = await office.forget(office.decision(draft), Number(office.clerk))
@@ -173,13 +175,13 @@ async def numbered_and_forgotten(office: Office) -> None:
     filled = office.decision(draft)
     assert filled.numbered_paper is not None
     assert filled.number == written.decision.number == "01/QĐ-UBND"
-    assert office.database.records.receipt(filled.chain, written.receipt.key) == written.receipt
+    assert office.database.records.find_act_receipt(filled.chain, written.receipt.key) == written.receipt
     await office.issue(draft)
     await office.reaches(first, "awarded")
 
 
 async def number_put_right(office: Office) -> None:
-    """A mistyped number, twice over: the paper is filled in anew each time, then sealed."""
+    """A number is mistyped twice: the paper is filled in again each time, then sealed."""
     first, _, draft = await office.bring_to_signer()
     await office.prepare_and_sign(draft)
     await office.number(draft)
@@ -210,7 +212,7 @@ async def number_released(office: Office) -> None:
 
 
 async def withdrawn_after_it_was_signed(office: Office) -> None:
-    """A unit that comes too late is told so at once, however long the clerk takes."""
+    """A unit that withdraws too late is refused at once, however long the clerk takes."""
     first, second, draft = await office.bring_to_signer()
     await office.prepare_and_sign(draft)
     with pytest.raises(AlreadySigned):
@@ -223,14 +225,14 @@ async def withdrawn_after_it_was_signed(office: Office) -> None:
 
 
 async def forget_signature(office: Office, draft: str, signed: DocumentReference) -> None:
-    """Write the signature into the book alone."""
+    """Record the signature in the audit log without its workflow knowing."""
     signer = office.signer
     leave = office.database.register.assignment_for(signer.account_id, "bac-kan", await office.now())
     await office.forget(office.decision(draft), Sign(signer, signed, leave, is_looked_up=True))
 
 
 async def signed_and_forgotten(office: Office) -> None:
-    """The signature stands in the book alone: the clerk hears of it with the next act."""
+    """The signature is only in the audit log: the clerk learns of it with the next act."""
     first, _, draft = await office.bring_to_signer()
     await office.prepare(draft)
     signed = office.with_signature(draft, "paper", SIGNATURE, office.signer.account_id)
@@ -245,16 +247,16 @@ async def signed_and_forgotten(office: Office) -> None:
 
 
 async def issued_and_forgotten(office: Office) -> None:
-    """The issue stands in the book alone, and nobody sends it again: the watch makes it good."""
+    """The issue is only in the audit log, and nobody resends it: the periodic check recovers it."""
     first, second, draft = await office.bring_to_signer()
     await office.prepare_and_sign(draft)
     records = office.database.records
-    watch = ForgottenActs(records, office.client, office.repairs.restart_if_lost)
-    assert await watch.look(await office.now() + 2 * SETTLED_AFTER) == 0  # the signature is known
+    watch = LostUpdateRecovery(records, office.client, office.repairs.restart_if_lost)
+    assert await watch.recover_lost_acts(await office.now() + 2 * SETTLED_AFTER) == 0  # the signature is known
     await office.number(draft)
     sealed = office.with_signature(draft, "numbered_paper", SEAL, seal_holder_id("bac-kan"))
     at = (await office.forget(office.decision(draft), Issue(office.clerk, sealed))).receipt.at
-    watch = ForgottenActs(records, office.client, office.repairs.restart_if_lost)
-    assert await watch.look(at + SETTLED_AFTER) == 0  # it may still be on its way
-    assert await watch.look(at + 2 * SETTLED_AFTER) == 1
+    watch = LostUpdateRecovery(records, office.client, office.repairs.restart_if_lost)
+    assert await watch.recover_lost_acts(at + SETTLED_AFTER) == 0  # it may still be on its way
+    assert await watch.recover_lost_acts(at + 2 * SETTLED_AFTER) == 1
     await office.reaches((first, second), "awarded")

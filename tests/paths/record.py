@@ -1,4 +1,4 @@
-"""What the record does to a case at its appraisal, each told once."""
+"""How the subject's record affects a case at its appraisal."""
 
 from dataclasses import replace
 from datetime import UTC, date, datetime
@@ -19,7 +19,7 @@ from suyton.domain.rules.terms import (
     Unproven,
 )
 from suyton.domain.units.organisation import Province, Unit
-from tests.support.desk import FIRST, INVENTED, SECOND
+from tests.support.case_driver import FIRST, INVENTED, SECOND
 from tests.support.office import Office
 
 RATED = Condition("rating", Measure.RATING, INVENTED, (RatingLevel.GOOD.value,))
@@ -49,27 +49,27 @@ def asks(office: Office, *conditions: Condition, unproven: Unproven = Unproven.N
     office.rulebook = replace(office.rulebook, general=general, unproven=unproven)
 
 
-def kept(office: Office, nomination: str) -> dict[str, str]:
-    """What the book keeps of the last act."""
-    return dict(office.database.records.chain(f"nomination:{nomination}")[-1].entry.facts)
+def last_audit_facts(office: Office, nomination: str) -> dict[str, str]:
+    """Return what the audit log records of the last act."""
+    return dict(office.database.records.list_chain_entries(f"nomination:{nomination}")[-1].entry.facts)
 
 
 async def appraised_with_record(office: Office) -> None:
-    """The record proves the claim: it passes, and the book says on which ground."""
+    """The record proves the claim: it passes, and the audit log names the ground."""
     asks(office, RATED, unproven=Unproven.REFUSE)
     on_record(office, FIRST, Rating(2023, RatingLevel.GOOD))
     nomination = await office.bring_one("in_appraisal")
     await office.pass_to_council(nomination)
-    facts = kept(office, nomination)
+    facts = last_audit_facts(office, nomination)
     assert (facts["verdict"], facts["verdict_ground"]) == ("eligible", "by_record")
 
 
 async def appraised_with_open_questions(office: Office) -> None:
-    """Nothing is on record: it passes, and the book says what is still open and who let it pass."""
+    """Nothing is on record: it passes, and the audit log says what is open and who passed it."""
     asks(office, RATED)
     nomination = await office.bring_one("in_appraisal")
     await office.appraise(nomination)
-    facts = kept(office, nomination)
+    facts = last_audit_facts(office, nomination)
     assert (facts["verdict"], facts["open_questions"]) == ("cannot_tell", "rating:2023")
     assert facts["let_pass_by"] == office.standing.name
 

@@ -1,4 +1,4 @@
-"""The workflows that are no case: each looks through the book, or tells somebody of it."""
+"""The workflows that are not cases: each verifies the audit log or notifies somebody from it."""
 
 import asyncio
 from dataclasses import replace
@@ -9,12 +9,12 @@ from uuid import uuid4
 import activities.subscriptions
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.accounts import Account
-from suyton.adapters.webhooks import with_fresh_key
+from suyton.adapters.webhooks import add_new_signing_key
 from suyton.domain.calendar import HANOI
-from suyton.domain.letters import MailWish
+from suyton.domain.email_preferences import EmailPreferences
 from suyton.domain.subscription import EndSubscription, Subscribe
 from tests.adapters.persistence.test_own_rules import DAY, PROVINCE, set_by
-from tests.support.desk import FIRST
+from tests.support.case_driver import FIRST
 from tests.support.office import Office
 from tests.support.people import ADMINISTRATOR
 from workflows.letters import LettersWorkflow
@@ -25,47 +25,47 @@ from workflows.verification import VerificationWorkflow
 
 
 async def book_looked_through(office: Office) -> None:
-    """Every chain is walked, and all hold."""
+    """Every audit chain is verified, and all are intact."""
     await office.open_round()
     handle = await office.run(VerificationWorkflow.run, f"verification:{uuid4().hex}")
     found = await handle.result()
     assert (found.chains > 0, found.broken) == (True, 0)
-    assert office.database.verifications.latest() == (found,)
+    assert office.database.verifications.list_latest_results() == (found,)
 
 
 async def told_what_happens(office: Office) -> None:
-    """A system is subscribed that cannot be reached, spell after spell, until that is ended."""
+    """A subscriber stays unreachable through repeated retries, until its subscription is ended."""
     now = await office.now()
-    asked = with_fresh_key(Subscribe(ADMINISTRATOR, "Văn thư", "https://127.0.0.1:1/"), Secrets())
-    case = asked.subscription(f"s-{uuid4().hex[:10]}", "bac-kan", now)
+    request = add_new_signing_key(Subscribe(ADMINISTRATOR, "Văn thư", "https://127.0.0.1:1/"), Secrets())
+    case = request.build_subscription(f"s-{uuid4().hex[:10]}", "bac-kan", now)
     subscriptions = office.database.subscriptions
-    subscriptions.do(case, asked, "begun", now, office.rulebook)
-    with patch.object(activities.subscriptions, "SPELL", timedelta(seconds=1)):
+    subscriptions.apply_request(case, request, "begun", now, office.rulebook)
+    with patch.object(activities.subscriptions, "RUN_DURATION", timedelta(seconds=1)):
         handle = await office.run(SubscriptionWorkflow.run, case.chain, case.id)
         await asyncio.sleep(3)
         ended = EndSubscription(ADMINISTRATOR, "Ngừng dùng")
-        subscriptions.do(case, ended, "ended", await office.now(), office.rulebook)
+        subscriptions.apply_request(case, ended, "ended", await office.now(), office.rulebook)
         await handle.result()
-    assert [one.answer for one in subscriptions.unsent(case.id).items] == ["inside"]
+    assert [one.answer for one in subscriptions.list_undelivered_events(case.id).items] == ["inside"]
 
 
 async def portal_told(office: Office) -> None:
-    """The portal hears of the whole book, some at a time."""
+    """The whole audit log is reported to the portal, in batches."""
     await office.open_round()
     handle = await office.run(PortalWorkflow.run, f"portal:{uuid4().hex}")
-    assert await handle.result() == office.database.order.last()
+    assert await handle.result() == office.database.order.assign_and_get_last_position()
 
 
 async def letters_sent(office: Office) -> None:
-    """Whoever wants to be written to hears of the scores that are awaited."""
+    """Whoever has opted in gets an e-mail about the scores that are awaited."""
     accounts, officer, now = office.database.accounts, office.officer(FIRST), datetime.now(UTC)
     accounts.save_account(Account(officer.account_id, officer.account_id, officer.name), None)
     for held in officer.appointments:
-        accounts.appoint(officer.account_id, held)
+        accounts.add_appointment(officer.account_id, held)
     office.database.organisation.save_province(PROVINCE)
     today = replace(DAY, day=now.astimezone(HANOI).date(), is_worked=True)
     set_by(office.database, today, "today")  # also when the tests run on a day off
-    office.database.letters.choose(MailWish(officer.account_id, "a@example.vn", "vi", now))
+    office.database.letters.save_preferences(EmailPreferences(officer.account_id, "a@example.vn", "vi", now))
     await office.open_round()
     handle = await office.run(LettersWorkflow.run, f"letters:{uuid4().hex}")
     assert await handle.result() == 1
@@ -75,4 +75,4 @@ async def reminded(office: Office) -> None:
     """A morning on which no unit applies a model."""
     handle = await office.run(RemindersWorkflow.run, f"reminders:{uuid4().hex}")
     await handle.result()
-    assert not office.database.records.notices(office.officer(FIRST), datetime.now(UTC)).items
+    assert not office.database.records.list_notices(office.officer(FIRST), datetime.now(UTC)).items

@@ -7,13 +7,13 @@ from decimal import Decimal
 import pytest
 
 from suyton.domain.errors import CheckedByAnother, CriterionUnexplained, ScoredByTable
-from suyton.domain.round.requests import AssignChecks, SubmitSelfScore, proposed_checks
+from suyton.domain.round.requests import AssignChecks, SubmitSelfScore, suggest_cross_checkers
 from suyton.domain.round.score_table import FinalSheet, ScoreTable, SheetKind, SheetLine
 from suyton.domain.round.sheets import AdoptSheets, CrossCheckSheet, SubmitSelfSheet
 from tests.factories.blanks import FLAG
 from tests.factories.sheets import TABLE, lines, own
 from tests.support.acting import adopting
-from tests.support.desk import FIRST, SECOND
+from tests.support.case_driver import FIRST, SECOND
 from tests.support.office import Office
 
 
@@ -44,15 +44,15 @@ async def settle_scores(office: Office, version: int) -> None:
 
 
 async def scored_by_table(office: Office) -> None:
-    """A second version voids what was scored; three sheets are kept; the best alone may have the flag."""
+    """A second version voids the scores; three sheets are stored; only the best may have the flag."""
     await office.open_round()
     flags = [await office.propose(unit, FLAG) for unit in (FIRST, SECOND)]
     await adopt_table(office)
     await fill(office, FIRST, own(0), 1)
     await adopt_table(office, replace(TABLE, bonus_maximum=Decimal(3)), "Hạ mức điểm thưởng")
     assert office.round.scores[0].self_score is None
-    told = office.database.records.notices(office.officer(FIRST), await office.now()).items
-    adopted = [one for one in told if one.code == "score_table_adopted"]
+    notices = office.database.records.list_notices(office.officer(FIRST), await office.now()).items
+    adopted = [one for one in notices if one.code == "score_table_adopted"]
     assert {one.facts["version"] for one in adopted} == {"1", "2"}
     typed = SubmitSelfScore(office.officer(FIRST), FIRST, Decimal(98))
     with pytest.raises(ScoredByTable):
@@ -63,7 +63,7 @@ async def scored_by_table(office: Office) -> None:
         await check(office, FIRST, SECOND, lines(lower), 2)
     await check(office, FIRST, SECOND, lines(lower, {"I.1": "Một chỉ tiêu chậm"}), 2)
     await settle_scores(office, 2)
-    _three_are_kept(office)
+    _check_three_sheets_stored(office)
     await office.open_ballot()
     await office.reaches(flags[0], "in_ballot")
     await office.reaches(flags[1], "not_acclaimed")
@@ -73,10 +73,10 @@ async def scored_by_table(office: Office) -> None:
 
 
 async def checked_as_assigned(office: Office) -> None:
-    """The leader says who checks whom; whoever's score is changed by others is told, with the reason."""
+    """The leader assigns the checks; a unit whose score others change is notified, with the reason."""
     await office.open_round()
     await adopt_table(office)
-    next_in_turn = proposed_checks(office.round)
+    next_in_turn = suggest_cross_checkers(office.round)
     await office.act(office.round_chain, AssignChecks(office.leader, next_in_turn))
     checker = {one.unit_id: one.by_unit_id for one in next_in_turn}
     await fill_all(office, 1)
@@ -89,9 +89,9 @@ async def checked_as_assigned(office: Office) -> None:
     now = await office.now()
 
     def told(unit: str, code: str) -> list[tuple[str, ...]]:
-        every = office.database.records.notices(office.officer(unit), now).items
-        wanted = ("unit", "before", "after", "reason")
-        return [tuple(one.facts[name] for name in wanted if name in one.facts) for one in every if one.code == code]
+        every = office.database.records.list_notices(office.officer(unit), now).items
+        fact_names = ("unit", "before", "after", "reason")
+        return [tuple(one.facts[name] for name in fact_names if name in one.facts) for one in every if one.code == code]
 
     assert told(checker[FIRST], "check_assigned") == [(FIRST,)]
     assert told(FIRST, "score_checked") == [("99.0", "98.5", "I.1: Một chỉ tiêu chậm")]
@@ -100,21 +100,21 @@ async def checked_as_assigned(office: Office) -> None:
     assert told(SECOND, "score_adopted") == [("98.0", "97.0", "I.2: Hội nghị trừ một điểm")]
 
 
-def _three_are_kept(office: Office) -> None:
-    """The totals are those of the sheets, and each sheet is found under the name the state has."""
+def _check_three_sheets_stored(office: Office) -> None:
+    """Assert that the totals match the sheets, and each sheet is stored under the state's hash."""
     first, second = office.round.scores[:2]
     assert first.self_score == Decimal("99.0")
     assert first.cross_score == first.final_score == Decimal("98.5")
     assert (second.self_score, second.final_score) == (Decimal("98.0"), Decimal("97.0"))
-    sheets = office.database.records.score_sheets(office.round)
+    sheets = office.database.records.get_score_sheets_by_hash(office.round)
     assert len(sheets) == 2 * len(office.units) + 1
-    for kind, kept in (
+    for kind, stored in (
         (SheetKind.SELF, first.self_sheet),
         (SheetKind.CROSS, first.cross_sheet),
         (SheetKind.FINAL, first.final_sheet),
     ):
-        assert kept is not None
-        sheet = sheets[kept.sha256]
-        assert (sheet.kind, sheet.sha256, sheet.unit_id) == (kind, kept.sha256, FIRST)
+        assert stored is not None
+        sheet = sheets[stored.sha256]
+        assert (sheet.kind, sheet.sha256, sheet.unit_id) == (kind, stored.sha256, FIRST)
     assert first.cross_sheet is not None
     assert sheets[first.cross_sheet.sha256].lines[0].reason == "Một chỉ tiêu chậm"

@@ -1,4 +1,4 @@
-"""Ties that lead to a second ballot among those tied, each told once."""
+"""Ties that lead to a second ballot among those tied."""
 
 import pytest
 
@@ -8,21 +8,21 @@ from suyton.domain.round import requests as round_requests
 from suyton.domain.rules.terms import TieRule
 from tests.paths import over_time
 from tests.paths.tie import WHY, tie_in_bloc
-from tests.support.desk import TWO_DAYS, UNITS
+from tests.support.case_driver import TWO_DAYS, UNITS
 from tests.support.office import Office
 
 
 async def voted_on_again_in_the_bloc(office: Office) -> None:
     """Equal votes, one place: before the leader may choose, a second ballot settles it."""
     first, second = await tie_in_bloc(office, TieRule.CASTING, second_ballots=1)
-    (task,) = office.database.records.awaited(office.round_chain)
+    (task,) = office.database.records.list_case_tasks(office.round_chain)
     assert (task.act, task.role) == ("hold_second_ballot", "bloc_leader")
     chosen = round_requests.BreakTie(office.leader, (second,), WHY)
     with pytest.raises(SecondBallotDue):
         await office.act(office.round_chain, chosen)
     await office.hold_second_ballot(office.round_chain, office.leader)
     ballot_id = f"{office.round_id}.b2"
-    held = office.database.records.ballot(ballot_id)
+    held = office.database.records.get_ballot_view(ballot_id)
     assert [one.nomination_id for one in held.ballot.slate] == [first, second]
     await office.vote_again(ballot_id, office.officers, {first: len(UNITS), second: 1})
     await office.reaches(first, "acclaimed")
@@ -38,8 +38,8 @@ async def tied_again_in_the_bloc(office: Office) -> None:
     """The second ballot ends in a tie too: none is left, and by the rules nobody goes in."""
     first, second = await tie_in_bloc(office, TieRule.NOBODY, second_ballots=1)
     await office.hold_second_ballot(office.round_chain, office.leader)
-    said = {first: len(UNITS), second: len(UNITS)}
-    await office.vote_again(f"{office.round_id}.b2", office.officers, said)
+    yes_votes = {first: len(UNITS), second: len(UNITS)}
+    await office.vote_again(f"{office.round_id}.b2", office.officers, yes_votes)
     for nomination in (first, second):
         await office.reaches(nomination, "not_acclaimed")
         assert office.case(nomination).outcome == "bloc_tie_lost"
@@ -58,8 +58,8 @@ async def voted_on_again_at_the_council(office: Office) -> None:
     with pytest.raises(NotInTheChair):
         await office.hold_second_ballot(f"sitting:{sitting}", office.members[1])
     await office.hold_second_ballot(f"sitting:{sitting}", office.members[0])
-    said = {first: 1, second: len(there)}
-    await office.vote_again(f"{sitting}.again1", there, said)
+    yes_votes = {first: 1, second: len(there)}
+    await office.vote_again(f"{sitting}.again1", there, yes_votes)
     await office.opine(sitting, absent, {first: Choice.NO, second: Choice.YES})
     await office.reaches(second, "awaiting_decision")
     await office.reaches(first, "not_recommended")
@@ -77,11 +77,11 @@ async def too_few_vote_again_in_the_bloc(office: Office) -> None:
     for nomination in (first, second):
         await office.becomes(nomination, "ballot_without_quorum")
         assert office.stage(nomination) == "in_ballot"
-    (task,) = office.database.records.awaited(office.round_chain)
+    (task,) = office.database.records.list_case_tasks(office.round_chain)
     assert (task.act, task.role) == ("hold_second_ballot", "bloc_leader")
     await office.hold_second_ballot(office.round_chain, office.leader)
-    said = {first: 1, second: len(office.officers)}
-    await office.vote_again(f"{office.round_id}.b3", office.officers, said)
+    yes_votes = {first: 1, second: len(office.officers)}
+    await office.vote_again(f"{office.round_id}.b3", office.officers, yes_votes)
     await office.reaches(second, "acclaimed")
     await office.reaches(first, "not_acclaimed")
 
@@ -117,7 +117,7 @@ async def too_few_vote_again_at_the_council(office: Office) -> None:
         await office.becomes(nomination, "ballot_without_quorum")
         assert office.stage(nomination) == "in_council"
     await office.hold_second_ballot(chain, chair)
-    said = {first: 1, second: len(office.members)}
-    await office.vote_again(f"{sitting}.again2", office.members, said)
+    yes_votes = {first: 1, second: len(office.members)}
+    await office.vote_again(f"{sitting}.again2", office.members, yes_votes)
     await office.reaches(second, "awaiting_decision")
     await office.reaches(first, "not_recommended")

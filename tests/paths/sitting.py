@@ -1,4 +1,4 @@
-"""A hold, a missing quorum or a change of members while a body votes, each told once."""
+"""A hold, a missing quorum or a change of members while a body votes."""
 
 from dataclasses import replace
 
@@ -8,7 +8,7 @@ from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.errors import CaseHeld, NotASeat, NotAuthorised
 from suyton.domain.units.organisation import Seat
-from tests.support.desk import FIRST
+from tests.support.case_driver import FIRST
 from tests.support.office import Office
 from tests.support.people import member
 from workflows.messages import VotersLeft
@@ -46,11 +46,11 @@ async def held_at_the_report(office: Office) -> None:
     case = office.case(nomination)
     assert case.outcome == "held_at_report"
     assert "chưa có kết luận" in case.reason
-    await office.is_told(FIRST, "nomination_not_acclaimed")
+    await office.wait_for_notice(FIRST, "nomination_not_acclaimed")
 
 
 async def put_off_twice(office: Office) -> None:
-    """Too few come twice: the item is told each time, and the third date has its vote."""
+    """Too few come twice: the item is signalled each time, and is voted on at the third date."""
     sitting, nomination = await office.bring_to_council()
     for _ in range(2):
         await office.attend(sitting, office.members[:9])
@@ -62,7 +62,7 @@ async def put_off_twice(office: Office) -> None:
         await office.opine(sitting, absent, {nomination: Choice.YES})
     await office.vote(office.members[:12], [nomination])
     await office.reaches(nomination, "awaiting_decision")
-    tags = [line.entry.tag for line in office.database.records.chain(f"nomination:{nomination}")]
+    tags = [line.entry.tag for line in office.database.records.list_chain_entries(f"nomination:{nomination}")]
     assert tags.count("council:nomination:put_off") == 2
 
 
@@ -78,8 +78,9 @@ async def members_leave_while_the_council_votes(office: Office) -> None:
 
 
 async def members_change_while_opinions_are_asked(office: Office) -> None:
-    """The seats of the day it was called answer: one who joins may not, one who leaves the
-    council's list still may, and whose appointment has ended acts no more; N stays 15."""
+    """The members on the day of convening answer: one who joins later may not, one who leaves the council's list still
+    may, and one whose appointment has ended may not. N stays 15.
+    """
     sitting, nomination = await office.bring_to_council()
     await office.attend(sitting, office.members[:12])
     newcomer, left, ended = member(16), office.members[13], office.members[14]

@@ -8,7 +8,7 @@ from suyton.domain.errors import ActedOnSince
 from suyton.domain.nomination.requests import PassAppraisal, Refuse, Resubmit, ReturnForSupplement, TakeBack
 from suyton.domain.round.requests import TakeBackRoundAct
 from suyton.domain.sitting.requests import AddItems, CorrectPresence, RecordOpinion, TakeBackSittingAct
-from tests.support.desk import DOSSIER, FIRST
+from tests.support.case_driver import DOSSIER, FIRST
 from tests.support.office import Office
 
 
@@ -27,14 +27,14 @@ async def passed_by_mistake(office: Office) -> None:
 
 
 async def returned_by_mistake(office: Office) -> None:
-    """The unit is told of the return, and that it is taken back; once it has answered, it is not."""
+    """The unit is notified of the return and of its undo; once it has answered, no undo works."""
     nomination = await office.bring_one("in_appraisal")
     chain = f"nomination:{nomination}"
     back = ReturnForSupplement(office.standing, "Thiếu báo cáo")
     await office.act(chain, back)
     await office.act(chain, TakeBack(office.standing))
     assert office.stage(nomination) == "in_appraisal"
-    await office.is_told(FIRST, "act_taken_back")
+    await office.wait_for_notice(FIRST, "act_taken_back")
     await office.act(chain, back)
     await office.act(chain, Resubmit(office.officer(FIRST), dossier=DOSSIER, remark="Đã bổ sung"))
     with pytest.raises(ActedOnSince):
@@ -45,15 +45,15 @@ async def refused_by_mistake(office: Office) -> None:
     """The case was over, and goes on as if nothing had been."""
     nomination = await office.bring_one("in_appraisal")
     await office.on(nomination, Refuse(office.standing, "Không đúng đối tượng"))
-    await office.is_told(FIRST, "nomination_refused")
+    await office.wait_for_notice(FIRST, "nomination_refused")
     await office.wake(nomination, TakeBack(office.standing, "Nhầm hồ sơ"))
     assert office.stage(nomination) == "in_appraisal"
-    await office.is_told(FIRST, "act_taken_back")
+    await office.wait_for_notice(FIRST, "act_taken_back")
     await office.pass_to_council(nomination)
 
 
 async def drafted_by_mistake(office: Office) -> None:
-    """The draft leaves the signer's desk, and its names await another."""
+    """The draft is withdrawn from its signer, and its nominations await another."""
     nomination = await office.bring_one("awaiting_decision")
     wrong = await office.lay(nomination)
     await office.act(f"decision:{wrong}", TakeBackDraft(office.standing, "Nhầm danh sách"))
@@ -117,4 +117,4 @@ async def put_right_at_a_sitting(office: Office) -> None:
     await office.vote([*members[2:13], members[14]], [first, second])
     tally = (await office.concludes(sitting)).tally
     assert [line.yes for line in tally.lines] == [15, 15]
-    assert office.database.records.chain(chain)[-1].entry.attachments == (scan,)
+    assert office.database.records.list_chain_entries(chain)[-1].entry.attachments == (scan,)

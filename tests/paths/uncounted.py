@@ -1,4 +1,4 @@
-"""A ballot whose papers cannot be opened, told on a server whose time can be moved."""
+"""A ballot whose papers cannot be decrypted, played on a time-skipping server."""
 
 from datetime import timedelta
 from pathlib import Path as File
@@ -21,11 +21,11 @@ async def key_lost_in_the_bloc(office: Office) -> None:
     key_file(office, ballot_id).unlink()
     await office.reaches(nomination, "in_ballot")
     await office.vote(office.officers, [nomination])
-    await _is_told_once(office)
+    await _check_notified_once(office)
     await office.environment.sleep(A_DAY)
     await office.reaches(nomination, "in_bloc")
     assert office.case(nomination).outcome == "ballot_uncounted"
-    void = office.database.records.ballot(ballot_id)
+    void = office.database.records.get_ballot_view(ballot_id)
     assert (void.stage, void.tally) == (BallotStage.VOID, None)
     await office.put_to_vote(nomination)
     await office.acclaim(nomination)
@@ -33,17 +33,17 @@ async def key_lost_in_the_bloc(office: Office) -> None:
 
 @over_time
 async def key_brought_back_to_the_bloc(office: Office) -> None:
-    """The folder comes back within the day: the papers are counted as if nothing had been."""
+    """The key folder is back within the day, and the papers are counted as usual."""
     nomination = await office.bring_one("in_bloc")
     ballot_id = await office.open_ballot()
     file = key_file(office, ballot_id)
-    away = file.rename(file.with_suffix(".away"))
+    moved_key = file.rename(file.with_suffix(".away"))
     await office.reaches(nomination, "in_ballot")
     await office.vote(office.officers, [nomination])
-    await _is_told_once(office)
+    await _check_notified_once(office)
     await office.environment.sleep(timedelta(hours=5))
-    await _is_told_once(office)
-    away.rename(file)
+    await _check_notified_once(office)
+    moved_key.rename(file)
     await office.environment.sleep(timedelta(hours=1))
     await office.reaches(nomination, "acclaimed")
     assert not file.exists()
@@ -51,13 +51,13 @@ async def key_brought_back_to_the_bloc(office: Office) -> None:
 
 @over_time
 async def key_lost_at_the_council(office: Office) -> None:
-    """The sitting is called as before: presence is recorded anew and the council votes again."""
+    """The sitting stays convened: presence is recorded again and the council votes again."""
     sitting, nomination = await office.bring_to_council()
     await office.attend(sitting, office.members)
     ballot_id = office.sitting(sitting).ballot_id
     key_file(office, ballot_id).unlink()
     await office.vote(office.members, [nomination])
-    await _is_told_once(office)
+    await _check_notified_once(office)
     await office.environment.sleep(A_DAY)
     held = office.sitting(sitting)
     assert (held.stage, held.present, held.ballot_id) == ("convened", (), ballot_id)
@@ -75,14 +75,14 @@ async def second_ballot_unopened(office: Office) -> None:
     ballot_id = f"{office.round_id}.b2"
     key_file(office, ballot_id).unlink()
     await office.vote_again(ballot_id, office.officers, {first: len(office.officers), second: 1})
-    await _is_told_once(office)
+    await _check_notified_once(office)
     await office.environment.sleep(A_DAY)
-    assert office.database.records.ballot(ballot_id).stage is BallotStage.VOID
+    assert office.database.records.get_ballot_view(ballot_id).stage is BallotStage.VOID
     assert office.round.stage == "tied"
     await office.becomes(first, "ballot_uncounted")
     await office.hold_second_ballot(office.round_chain, office.leader)
-    said = {first: 1, second: len(office.officers)}
-    await office.vote_again(f"{office.round_id}.b3", office.officers, said)
+    yes_votes = {first: 1, second: len(office.officers)}
+    await office.vote_again(f"{office.round_id}.b3", office.officers, yes_votes)
     await office.reaches(second, "acclaimed")
     await office.reaches(first, "not_acclaimed")
 
@@ -98,7 +98,7 @@ async def key_lost_of_one_item(office: Office) -> None:
     await office.item_closes(sitting, first)
     await office.open_item(sitting, second)
     await office.vote(office.members, [second])
-    await _is_told_once(office)
+    await _check_notified_once(office)
     await office.environment.sleep(A_DAY)
     await office.reaches(second, "awaiting_decision")
     await office.becomes(first, "item_put_off")
@@ -108,16 +108,15 @@ async def key_lost_of_one_item(office: Office) -> None:
 
 
 def key_file(office: Office, ballot_id: str) -> File:
-    """Where the key of a ballot is kept."""
     keys = office.database.ballot_keys
     assert isinstance(keys, FolderKeys)
-    return keys.file_of(ballot_id)
+    return keys.get_key_path(ballot_id)
 
 
-async def _is_told_once(office: Office) -> None:
+async def _check_notified_once(office: Office) -> None:
     """The standing body has one notice, which names the folder."""
     await office.environment.sleep(timedelta(minutes=1))
-    page = office.database.records.notices(office.standing, await office.now(), limit=200)
-    told = [notice for notice in page.items if notice.code == "ballot_key_missing"]
-    assert len(told) == 1
-    assert told[0].facts["folder"].endswith("ballot-keys")
+    page = office.database.records.list_notices(office.standing, await office.now(), limit=200)
+    notices = [notice for notice in page.items if notice.code == "ballot_key_missing"]
+    assert len(notices) == 1
+    assert notices[0].facts["folder"].endswith("ballot-keys")

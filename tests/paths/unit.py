@@ -12,7 +12,7 @@ from suyton.domain.nomination.requests import ReturnForSupplement, Withdraw
 from suyton.domain.round.requests import ExtendScoring, ReportRound
 from suyton.domain.units.organisation import BlocYear, Province, Unit, UnitEnding, UnitName
 from tests.factories.blanks import MERIT
-from tests.support.desk import FIRST, SECOND
+from tests.support.case_driver import FIRST, SECOND
 from tests.support.office import Office
 from tests.support.people import LONG_AGO
 
@@ -24,7 +24,7 @@ async def renamed_before_the_signature(office: Office) -> None:
     decision = await office.lay(nomination)
     now = await office.now()
     name = UnitName("Sở Dân tộc và Tôn giáo", now.astimezone(HANOI).date(), "12/NQ-HĐND")
-    office.database.units.rename(FIRST, name, office.standing, "renamed", now)
+    office.database.units.rename_unit(FIRST, name, office.standing, "renamed", now)
     await office.sign(decision)
     await office.reaches(nomination, "awarded")
     (recipient,) = office.decision(decision).recipients
@@ -44,10 +44,10 @@ async def merged_and_carried_on(office: Office) -> None:
     now = await office.now()
     yesterday = now.astimezone(HANOI).date() - timedelta(days=1)
     ending = UnitEnding(yesterday, "7/NQ-HĐND", SECOND)
-    office.database.units.end(FIRST, ending, office.standing, "merged", now)
+    office.database.units.merge_or_dissolve(FIRST, ending, office.standing, "merged", now)
     await office.on(nomination, Withdraw(officer_of(office, SECOND), "Đơn vị đã sáp nhập"))
     assert office.stage(nomination) == "withdrawn"
-    entered = office.database.records.chain(f"nomination:{nomination}")[-1].entry
+    entered = office.database.records.list_chain_entries(f"nomination:{nomination}")[-1].entry
     assert (entered.account_id, entered.on_behalf_of) == (SECOND, FIRST)
 
 
@@ -83,5 +83,5 @@ def officer_of(office: Office, unit_id: str) -> Actor:
     """The unit's officer with all that follows from it, as the API finds them."""
     accounts = office.database.accounts
     accounts.save_account(Account(unit_id, unit_id, unit_id), None)
-    accounts.appoint(unit_id, Appointment(Role.UNIT_OFFICER, unit_id, LONG_AGO))
-    return accounts.actor(unit_id)
+    accounts.add_appointment(unit_id, Appointment(Role.UNIT_OFFICER, unit_id, LONG_AGO))
+    return accounts.get_actor(unit_id)

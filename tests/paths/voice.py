@@ -1,11 +1,11 @@
-"""Members come, go and are answered for while the council votes; each has one voice on an item."""
+"""Members come, go and answer in writing while the council votes; each has one vote on an item."""
 
 import pytest
 
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.errors import ScanOfAnotherMember
 from suyton.domain.rules.terms import VoteBy
-from suyton.domain.sitting.minutes import minutes_of
+from suyton.domain.sitting.minutes import build_sitting_minutes
 from suyton.domain.sitting.requests import CloseItem, CorrectPresence, RecordOpinion, RemoveOpinion, TakeBackSittingAct
 from tests.support.office import Office
 
@@ -27,7 +27,7 @@ async def members_come_and_go_between_items(office: Office) -> None:
     await office.item_closes(sitting, second)
     for one in (*members[:3], members[14]):
         await office.opine(sitting, one, {first: Choice.YES, second: Choice.YES})
-    lines = minutes_of(await office.concludes(sitting)).lines
+    lines = build_sitting_minutes(await office.concludes(sitting)).lines
     figures = [(one.issued, one.returned, one.opinions, one.yes, one.no) for one in lines]
     assert figures == [(14, 13, 2, 7, 8), (12, 12, 3, 15, 0)]
     await office.reaches(first, "not_recommended")
@@ -51,9 +51,9 @@ async def entered_opinions_are_put_right(office: Office) -> None:
     await office.act(chain, RemoveOpinion(office.secretary, wronged.account_id, "Ghi nhầm"))
     await enter(right.account_id, b"right")
     await office.act(chain, TakeBackSittingAct(office.secretary))
-    told = await office.notices(wronged)
-    assert (told["opinion_entered"], told["opinion_removed"]) == (1, 1)
-    assert "sitting_act_taken_back" not in told
+    received = await office.notices(wronged)
+    assert (received["opinion_entered"], received["opinion_removed"]) == (1, 1)
+    assert "sitting_act_taken_back" not in received
     await enter(right.account_id, b"right")
     for one in (third, wronged):
         await office.opine(sitting, one, {nomination: Choice.NO})

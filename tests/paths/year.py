@@ -11,7 +11,7 @@ from suyton.domain.round.bloc_round import check_may_propose
 from suyton.domain.round.requests import LaunchYear, OpenScoring, Register, ReviewYear
 from tests.factories.blanks import FLAG, MERIT
 from tests.paths import over_time
-from tests.support.desk import FIRST, SECOND
+from tests.support.case_driver import FIRST, SECOND
 from tests.support.office import Office
 
 
@@ -24,8 +24,8 @@ async def begun_with_a_plan(office: Office) -> None:
         aims = Register(office.officer(unit), unit, (FLAG, MERIT), "100% hồ sơ đúng hạn")
         await office.act(office.round_chain, aims)
     await office.environment.sleep(timedelta(days=45))
-    told = [(await office.notices(office.officer(unit)))["registration_awaited"] for unit in office.units]
-    assert told == [2, 1, 1, 1, 1]
+    notices = [(await office.notices(office.officer(unit)))["registration_awaited"] for unit in office.units]
+    assert notices == [2, 1, 1, 1, 1]
     late = Register(office.officer(FIRST), FIRST, (MERIT,), "Không có hồ sơ quá hạn")
     with pytest.raises(ReasonMissing):
         await office.act(office.round_chain, late)

@@ -1,8 +1,7 @@
 """The order of commands in each recorded history, as a fingerprint that a reader can compare.
 
-A history that is recorded anew is one long line that differs everywhere. Its fingerprint differs
-only if its workflow gives Temporal other commands, or in another order, and then cases that are
-running would break.
+A history that is recorded again is one long line that differs everywhere. Its fingerprint differs only if its workflow
+gives Temporal other commands, or in another order, and then running cases would break.
 """
 
 import base64
@@ -17,15 +16,15 @@ ORDERS = HISTORIES / "orders.txt"
 
 
 def read() -> dict[str, str]:
-    """The fingerprints kept, by history."""
+    """Return the stored fingerprints, by history."""
     lines = ORDERS.read_text(encoding="utf-8").splitlines()
     return {name: order for order, name in (line.split("  ") for line in lines)}
 
 
 def add_new() -> None:
-    """Keep those of histories that have none yet; one that is kept is never changed here."""
-    kept = {file.stem: order_of(file) for file in HISTORIES.glob("*.json")} | read()
-    lines = (f"{order}  {name}\n" for name, order in sorted(kept.items()))
+    """Store the fingerprints of new histories; a stored one is never changed here."""
+    fingerprints = {file.stem: order_of(file) for file in HISTORIES.glob("*.json")} | read()
+    lines = (f"{order}  {name}\n" for name, order in sorted(fingerprints.items()))
     ORDERS.write_text("".join(lines), encoding="utf-8")
 
 
@@ -38,18 +37,18 @@ def order_of(file: Path) -> str:
 
 def _commands(events: list[dict[str, Any]]) -> Iterator[str]:
     for event in events:
-        told = next(value for name, value in event.items() if name.endswith("Attributes"))
-        if "workflowTaskCompletedEventId" in told:
-            kind = told.get("activityType", told.get("workflowType", {})).get("name", "")
-            name = told.get("signalName") or _marked(told) or kind
+        attributes = next(value for name, value in event.items() if name.endswith("Attributes"))
+        if "workflowTaskCompletedEventId" in attributes:
+            kind = attributes.get("activityType", attributes.get("workflowType", {})).get("name", "")
+            name = attributes.get("signalName") or _marked(attributes) or kind
             yield f"{event['eventType']} {name}"
 
 
-def _marked(told: dict[str, Any]) -> str:
-    """What a marker stands for: a local activity, or a patch."""
-    if "markerName" not in told:
+def _marked(attributes: dict[str, Any]) -> str:
+    """Return what a marker stands for: a local activity, or a patch."""
+    if "markerName" not in attributes:
         return ""
-    details = told["details"]
-    (said,) = (details.get("data") or details["patch-data"])["payloads"]
-    held = json.loads(base64.b64decode(said["data"]))
+    details = attributes["details"]
+    (marker,) = (details.get("data") or details["patch-data"])["payloads"]
+    held = json.loads(base64.b64decode(marker["data"]))
     return str(held.get("activity_type") or held)

@@ -1,4 +1,4 @@
-"""The invariants, as questions to the service's views and the ledger after each step."""
+"""The invariants, checked against the service's views and the ledger after each step."""
 
 import re
 from collections import Counter
@@ -8,13 +8,13 @@ from datetime import date, datetime
 from itertools import product
 from typing import Any
 
-from api.services.papers.of_decisions import with_later_changes
-from api.services.queries.honours import find_honoured
-from api.services.visibility import visibility_of
+from api.services.papers.of_decisions import apply_later_amendments
+from api.services.queries.honours import list_subjects_with_awards
+from api.services.visibility import compute_visibility
 from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.invariants import Invariant
-from suyton.domain.nomination.procedure import CLOSED
+from suyton.domain.nomination.procedure import CLOSED_STAGES
 from tests.simulation.ledger import Award, Ledger
 from tests.simulation.moves import MOVES, ROWS, STARTED_BY, UNDOS
 from tests.simulation.view import View
@@ -96,11 +96,13 @@ class Checks:
             yield from compare(Invariant.ONE_VOICE, kind, step.chain, has_answered, True)
 
     def _is_count_hindered(self) -> bool:
-        """Tell whether a vote without its key is still open. Acts are put off while it is counted."""
+        """Whether a vote without its key is still open. Acts are deferred while it is counted."""
         voting = self._view.list_states("round", "balloting")
         voting += self._view.list_states("sitting", "voting")
         return any(
-            ballot.ballot.id in self._world.lost_keys for case in voting for ballot in self._records.ballots(case.chain)
+            ballot.ballot.id in self._world.lost_keys
+            for case in voting
+            for ballot in self._records.list_ballot_views(case.chain)
         )
 
     def _check_overtaken(self, change, code: str) -> Findings:
@@ -246,9 +248,9 @@ class Checks:
         notes, grant = self._ledger.notes[case.id], award.grant
         pairs = {}
         if award.cancellation is None:
-            papers = with_later_changes(self._world.container.papers, self._records.decision(grant.id))
+            papers = apply_later_amendments(self._world.container.papers, self._records.get_decision(grant.id))
             printed = [one for one in papers.standing if one.nomination_id == case.id]
-            shown = [(one.honoured_name, one.particulars.post) for one in printed]
+            printed_names = [(one.honoured_name, one.particulars.post) for one in printed]
             pairs["the standing of a granted award"] = case.stage, "awarded"
             pairs["the number in the case"] = case.decision_number, grant.number
             if case.destroyed_at is None:
@@ -256,7 +258,7 @@ class Checks:
                 if case.subject_id or award.name != grant.printed[case.id][0]:
                     pairs["the name in the case"] = case.honoured_name, award.name
                 pairs["the post in the case"] = case.particulars.post, award.post
-                pairs["name and post on the certificate"] = shown, [(award.name, award.post)]
+                pairs["name and post on the certificate"] = printed_names, [(award.name, award.post)]
             if notes.is_owed_change and not any(
                 (task.subject, task.act) == (case.chain, "correct") for task in self._view.tasks
             ):
@@ -303,21 +305,21 @@ class Checks:
     def _check_counts(self, sitting) -> Findings:
         voters = self._ledger.voters
         for line in sitting.tally.lines if sitting.tally else ():
-            heard = voters[sitting.chain, line.nomination_id] | voters[sitting.chain, ""]
-            if (counted := line.yes + line.no + line.abstain) > min(len(heard), sitting.members):
-                detail = f"{sitting.chain}: {counted} votes of {sorted(heard)}"
+            voted = voters[sitting.chain, line.nomination_id] | voters[sitting.chain, ""]
+            if (counted := line.yes + line.no + line.abstain) > min(len(voted), sitting.members):
+                detail = f"{sitting.chain}: {counted} votes of {sorted(voted)}"
                 yield Finding(Invariant.ONE_VOICE, "more votes than members who answered", detail)
         scans = [one.paper.sha256 for one in sitting.opinions if one.paper]
         if len(set(scans)) < len(scans):
             yield Finding(Invariant.ONE_VOICE, "one scan answers for two members", sitting.chain)
-        for ballot in self._records.ballots(sitting.chain):
+        for ballot in self._records.list_ballot_views(sitting.chain):
             lines = ballot.tally.lines if ballot.tally and not ballot.tally.quorum_met else ()
             if any(line.yes or line.no for line in lines):
                 kind = "a count without a quorum is opened"
                 yield Finding(Invariant.VISIBILITY, kind, ballot.ballot.id)
 
     def _check_voices(self, sitting, now: datetime) -> Findings:
-        """Check that no member has two voices on an item, and that whoever missed it is asked."""
+        """Check that no member has two votes on an item, and that whoever missed it is asked."""
         rule, ledger = Invariant.ONE_VOICE, self._ledger
         votes = () if sitting.second else sitting.item_votes
         boxes = {vote.nomination_id: vote.ballot_id for vote in votes}
@@ -347,10 +349,10 @@ class Checks:
             if entry.tag == "council:sitting:cancelled":
                 if not any(one.role == "council_member" for one in sent):
                     yield Finding(rule, "members are not told of a cancellation", entry.chain)
-            elif entry.chain.startswith("nomination:") and entry.stage_to in CLOSED:
+            elif entry.chain.startswith("nomination:") and entry.stage_to in CLOSED_STAGES:
                 is_new = entry.stage_from != entry.stage_to or "higher_decision" in entry.tag
-                is_told = any(one.role == "unit_officer" for one in sent)
-                if is_new and not is_told and step.move not in UNDOS:
+                is_notified = any(one.role == "unit_officer" for one in sent)
+                if is_new and not is_notified and step.move not in UNDOS:
                     kind = f"the unit is not told of {entry.tag}"
                     yield Finding(rule, kind, entry.chain)
 
@@ -418,23 +420,23 @@ class Checks:
             for day, case in days.items():
                 if day < now.date() and not self._view.states[case.chain].destroyed_at:
                     path = f"/nominations/{case_id}?on={day}"
-                    shown = (await self._world.request("so-noi-vu", path)).json()
+                    response_body = (await self._world.request("so-noi-vu", path)).json()
                     kind = "a past day is shown otherwise than it ended"
-                    pair = (shown.get("stage"), shown.get("reason")), (case.stage, case.reason)
+                    pair = (response_body.get("stage"), response_body.get("reason")), (case.stage, case.reason)
                     found += compare(Invariant.ONE_SOURCE, kind, path, *pair)
         for one in list_violations(self._view.database):
             found.append(Finding(one.invariant, f"suyton verify reports {one.invariant}", str(one)))
-        if broken := list(self._records.broken_links()):
+        if broken := list(self._records.find_broken_audit_links()):
             found.append(Finding("audit_log", "its hash chain is broken", str(broken)))
         return found
 
     def _check_lists(self, now: datetime) -> Findings:
         database, office = self._view.database, self._view.actors["so-noi-vu"]
-        visibility = visibility_of(self._records, office, now)
+        visibility = compute_visibility(self._records, office, now)
         listed = {
             honour.nomination_id
-            for unit in self._records.units()
-            for line in find_honoured(database, visibility, office, "", unit.id, now)
+            for unit in self._records.list_units()
+            for line in list_subjects_with_awards(database, visibility, office, "", unit.id, now)
             for honour in line.subject.honours
         }
         for case in self._view.list_states("nomination", "awarded"):

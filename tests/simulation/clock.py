@@ -34,10 +34,10 @@ class Clock:
         """Until when workflows are waiting, each with its workflow's id."""
         self.set(START)
 
-    def set(self, moment: datetime) -> None:
+    def set(self, timestamp: datetime) -> None:
         real = time_machine.escape_hatch.datetime.datetime.now(UTC)
-        self._offsets.append((real, moment - real))
-        self._traveller.move_to(moment.timestamp())
+        self._offsets.append((real, timestamp - real))
+        self._traveller.move_to(timestamp.timestamp())
 
     def workflow_now(self) -> datetime:
         real = self._server_now()

@@ -49,8 +49,8 @@ async def take_every_row(postgres_server: str = "") -> AsyncIterator[Report]:
     taken: set[Row] = set()
     reports = {}
     for opening in OPENINGS:
-        wanted = list_missed(taken) if opening is OPENINGS[-1] else ()
-        reports[opening] = await explore(Game(opening=opening, wanted=wanted), postgres_server)
+        missing = list_missed(taken) if opening is OPENINGS[-1] else ()
+        reports[opening] = await explore(Game(opening=opening, wanted=missing), postgres_server)
         taken |= reports[opening].taken
         yield reports[opening]
     for row in list_missed(taken):
@@ -64,7 +64,7 @@ def _find_way_to(row: Row, reports: dict) -> Game | None:
     ways = [
         Game(opening=opening, opening_steps=steps, wanted=[row])
         for opening, report in reports.items()
-        for (noun, stage), steps in report.reached.items()
-        if noun == row.noun and stage in row.transition.at
+        for (case_type, stage), steps in report.reached.items()
+        if case_type == row.noun and stage in row.transition.at
     ]
     return min(ways, key=lambda game: game.opening_steps, default=None)

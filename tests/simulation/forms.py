@@ -1,4 +1,4 @@
-"""Fills in a move's address and body: by a field's name, else by its type, else from the example."""
+"""Fills in a move's URL and body: by a field's name, else by its type, else from the example."""
 
 import re
 from dataclasses import dataclass, field
@@ -11,10 +11,10 @@ from typing import Annotated, Any, Union, get_args, get_origin
 
 from pydantic import AwareDatetime
 
-from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN
+from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN_TEMPLATES_DIR
 from suyton.domain.authority import Role
 from suyton.domain.rules.terms import CommendationKind
-from suyton.domain.sitting.voice import list_unreturned
+from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from suyton.ports.documents import SIGNATURE
 from tests.fixtures.province import rule_packs
 from tests.simulation.moves import Move
@@ -63,7 +63,7 @@ class Form:
     files: list[bytes] = field(default_factory=list)
 
     def fill(self) -> tuple[str, dict[str, Any]]:
-        """Return the address and the body. Raises NothingFits."""
+        """Return the URL and the body. Raises NothingFits."""
         is_possible = NEEDS.get(self.move.name)
         if is_possible and not is_possible(self.state) and self.chance(0.98):
             raise NothingFits
@@ -139,7 +139,7 @@ class Form:
         return self.pick([one for one in own if one in UNITS] or UNITS)
 
     def nomination(self, *stages: str) -> Any:
-        """Return the nomination that the move is wanted for, or any at these stages."""
+        """Return the move's target nomination, or any at these stages."""
         if self.case and self.case.chain.startswith("nomination:"):
             return self.case.state
         return self.pick(self.view.list_states("nomination", *stages))
@@ -166,10 +166,10 @@ def _propose(form: Form) -> dict[str, Any]:
     if own := [one for one in withdrawn if one.unit_id == body["unit_id"] and form.chance(0.3)]:
         award, kind = own[0].award_id, own[0].kind.value
     award, kind = form.given.get("award_id", award), form.given.get("kind", kind)
-    rule = rule_packs().for_year(2026).award(award)
+    rule = rule_packs().select_rulebook_for_year(2026).award(award)
     if "round_id" in form.given or (rounds and form.chance(0.4)):
         award, kind = form.given.get("award_id") or form.pick(BLOC_AWARDS), "merit"
-        rule = rule_packs().for_year(2026).award(award)
+        rule = rule_packs().select_rulebook_for_year(2026).award(award)
         body |= {"round_id": form.pick(rounds).id}
     elif "individual" in rule.subjects and (kind == "merit" or form.chance(0.85)):
         person = form.rng.randrange(len(NAMES))
@@ -210,8 +210,8 @@ def _pick_award(form: Form) -> tuple[str, str]:
         for one in grant.standing
         if grant.kind == "grant" and (form.view.states[f"nomination:{one.nomination_id}"].stage == "awarded")
     ]
-    wanted = [one for one in named if form.case and one[1] == form.case.id]
-    return form.pick(wanted or named)
+    matching = [one for one in named if form.case and one[1] == form.case.id]
+    return form.pick(matching or named)
 
 
 def _correct(form: Form) -> dict[str, Any]:
@@ -231,7 +231,7 @@ def _cancel(form: Form) -> dict[str, Any]:
 def _vote(form: Form) -> dict[str, Any]:
     """Say yes to most. In a bloc everybody often agrees to all, which makes ties."""
     if form.move.noun == "ballot":
-        items = form.view.database.records.ballot(form.case.id).ballot.slate
+        items = form.view.database.records.get_ballot_view(form.case.id).ballot.slate
     else:
         items = form.state.agenda
     if form.chance(0.6):
@@ -241,7 +241,7 @@ def _vote(form: Form) -> dict[str, Any]:
 
 
 def _hand_in_signed(form: Form) -> dict[str, Any]:
-    """Sign the prepared file as a signer's own program would."""
+    """Sign the prepared file as a signer's own software would."""
     prepared = form.pick([form.state.paper] if form.state.paper else [])
     with form.view.store.open(prepared.sha256) as file:
         fingerprint = certificate_of(form.state.signer_id).fingerprint
@@ -275,13 +275,13 @@ def _set_rule(form: Form) -> dict[str, Any]:
 
 
 def _use_template(form: Form) -> dict[str, Any]:
-    form.files.append(content := (BUILT_IN / "submission_letter.docx").read_bytes())
+    form.files.append(content := (BUILT_IN_TEMPLATES_DIR / "submission_letter.docx").read_bytes())
     return {"draft": "submission_letter", "template": refer_to(content, "draft_template", WORD)}
 
 
 @cache
 def _make_certificates() -> tuple[bytes, bytes]:
-    """Return an authority's certificate and a signer's. Neither names an address to fetch from."""
+    """Return an authority's certificate and a signer's. Neither names a URL to fetch from."""
     authority = Authority.root("Simulation")
     return authority.own.pem, authority.issue("Signer").pem
 
@@ -320,7 +320,7 @@ NEEDS = {
     "decision.decline_annulment": lambda case: case.annulment_request,
     "decision.word_merit": lambda case: case.kind == "grant",
     "round.dispute_check": lambda case: any(one.is_checked_otherwise for one in case.scores),
-    "sitting.record_opinion": list_unreturned,
+    "sitting.record_opinion": list_seats_owing_opinion,
     "record.carry": lambda subject: subject.id != subject.unit_id,
     "record.part": lambda subject: subject.earlier_id,
 }
@@ -358,9 +358,9 @@ def _reason(form: Form) -> str:
 
 def _present(form: Form) -> list[str]:
     seats = [seat.account_id for seat in form.state.seats]
-    away = form.rng.sample(seats, form.rng.choices((0, 1, 2), (4, 6, 1))[0])
-    came = [one.account_id for one in form.state.stand_ins if one.member_id in away]
-    return [one for one in seats if one not in away] + came
+    absent = form.rng.sample(seats, form.rng.choices((0, 1, 2), (4, 6, 1))[0])
+    came = [one.account_id for one in form.state.stand_ins if one.member_id in absent]
+    return [one for one in seats if one not in absent] + came
 
 
 def _present_now(form: Form) -> list[str]:
@@ -461,7 +461,7 @@ BY_NAME = {
     "present": _present,
     "sitting.correct_presence.present": _present_now,
     "sitting.remove_opinion.member_id": lambda f: f.pick(f.state.opinions).account_id,
-    "member_id": lambda f: f.pick(list_unreturned(f.state) or f.state.seats).account_id,
+    "member_id": lambda f: f.pick(list_seats_owing_opinion(f.state) or f.state.seats).account_id,
     "sitting.account_id": _stand_in,
     "sitting.nomination_id": lambda f: f.pick(f.state.agenda).nomination_id,
     "sitting.ballot_id": lambda f: f.pick(one.ballot_id for one in f.state.item_votes if not one.is_closed),

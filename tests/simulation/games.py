@@ -60,5 +60,5 @@ async def explore(game: Game, postgres_server: str = "", *, ends_at: float = mat
                 await run.play(step)
             while len(report.steps) < game.steps:
                 await run.play(step := player.choose(run.next_number, run.now))
-                player.hear(step, report.answers.get(step.number) == "done")
+                player.learn_from_result(step, report.answers.get(step.number) == "done")
     return report

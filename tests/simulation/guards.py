@@ -91,25 +91,33 @@ class Guard:
 
 
 GUARDS = {
-    Invariant.ONE_VOICE: Guard("suyton.domain.sitting.voice._find_items_cast", changing_attendance),
-    Invariant.TWO_ACCOUNTS: Guard("suyton.adapters.persistence.paper_entries._check_not_drafter", drafter_issues),
-    Invariant.CONFIRM_WHAT_YOU_SAW: Guard("suyton.domain.request.Request.check_revision", undo_after_a_colleague),
-    Invariant.DATES_IN_ORDER: Guard("suyton.domain.decision.prints.check_signing_day", signed_before_the_draft),
-    Invariant.MONEY_FOLLOWS_DATE: Guard("suyton.domain.decision.issue.check_wage", wage_rises_after_the_signature),
+    Invariant.ONE_VOICE: Guard("suyton.domain.sitting.vote_entitlement._list_items_voted_by_seat", changing_attendance),
+    Invariant.TWO_ACCOUNTS: Guard(
+        "suyton.adapters.persistence.paper_entries._check_not_entered_by_drafter", drafter_issues
+    ),
+    Invariant.CONFIRM_WHAT_YOU_SAW: Guard(
+        "suyton.domain.request.Request.check_expected_revision", undo_after_a_colleague
+    ),
+    Invariant.DATES_IN_ORDER: Guard("suyton.domain.decision.prints.check_signing_date_order", signed_before_the_draft),
+    Invariant.MONEY_FOLLOWS_DATE: Guard(
+        "suyton.domain.decision.issue.check_prizes_match_wage", wage_rises_after_the_signature
+    ),
     Invariant.ONE_SOURCE: Guard(
-        "suyton.domain.decision.citing.check_follows_grant", grant_changes_under_its_correction
+        "suyton.domain.decision.citing.check_change_matches_grant", grant_changes_under_its_correction
     ),
     Invariant.PAPER_MATCHES_PRINT: Guard(
-        "suyton.domain.decision.prints.check_unchanged", draft_changes_after_the_print
+        "suyton.domain.decision.prints.check_unchanged_since_print", draft_changes_after_the_print
     ),
     Invariant.UNIQUE_NUMBERS: Guard(
-        "suyton.adapters.persistence.signing.give_number", one_number_twice, lambda *given: given[-1]
+        "suyton.adapters.persistence.signing.allocate_number", one_number_twice, lambda *given: given[-1]
     ),
-    Invariant.NO_DEAD_END: Guard("suyton.domain.nomination.tasks._answer", complaint_about_a_refusal),
+    Invariant.NO_DEAD_END: Guard("suyton.domain.nomination.tasks._list_complaint_tasks", complaint_about_a_refusal),
     Invariant.OUTCOME_ANNOUNCED: Guard(
-        "suyton.adapters.persistence.member_notices._list_recipients", sitting_is_cancelled
+        "suyton.adapters.persistence.member_notices._list_notice_recipients", sitting_is_cancelled
     ),
-    Invariant.VISIBILITY: Guard("api.services.visibility.may_read", outsider_reads_a_refusal, lambda *_: True),
+    Invariant.VISIBILITY: Guard(
+        "api.services.visibility.may_read_unit_data", outsider_reads_a_refusal, lambda *_: True
+    ),
 }
 
 

@@ -1,4 +1,4 @@
-"""The simulation's own account of what people were told is done. It uses none of the domain's rules."""
+"""The simulation's own record of the acts that were acknowledged. It uses none of the domain's rules."""
 
 import re
 from collections import defaultdict
@@ -75,18 +75,18 @@ class Ledger:
 
     def enter(self, step: Step, receipt: dict[str, Any], view: View) -> None:
         """Note an act that was accepted."""
-        noun, _, move = step.move.partition(".")
+        case_type, _, move = step.move.partition(".")
         case_id = receipt.get("chain", step.chain).partition(":")[2]
-        if noun in {"nomination", "sitting"} or move == "strike_recipient":
+        if case_type in {"nomination", "sitting"} or move == "strike_recipient":
             self.secrets.add(step.filled_in)
-        if noun == "nomination":
+        if case_type == "nomination":
             self._enter_on_nomination(case_id, move, step.body, receipt["stage"])
         elif move == "word_merit":
             self.merits |= {(case_id, one): step.body["merit"] for one in step.body["nomination_ids"]}
-        elif noun == "decision":
+        elif case_type == "decision":
             self._enter_on_decision(view.states[receipt["chain"]], move, step)
-        elif noun == "ballot":
-            self._enter_paper(view.database.records.ballot(case_id).ballot, step.login)
+        elif case_type == "ballot":
+            self._enter_paper(view.database.records.get_ballot_view(case_id).ballot, step.login)
         elif move in {"give_opinion", "record_opinion"}:
             self.voters[step.chain, ""].add(step.body.get("member_id", step.login))
             if move == "give_opinion":

@@ -9,7 +9,7 @@ from typing import Any, get_args
 
 import suyton.domain
 from api.routes import ROUTES
-from api.web.routing import PREFIX
+from api.web.routing import API_PREFIX
 from suyton.domain.procedure import Procedure, Transition
 
 
@@ -75,8 +75,8 @@ def _find_rows() -> Iterator[Row]:
         for one in vars(importlib.import_module(module.name)).values():
             if isinstance(one, Procedure):
                 found[one.noun] = one
-    for noun, procedure in sorted(found.items()):
-        yield from (Row(noun, transition) for transition in procedure.transitions)
+    for case_type, procedure in sorted(found.items()):
+        yield from (Row(case_type, transition) for transition in procedure.transitions)
 
 
 def _find_moves() -> Iterator[Move]:
@@ -90,22 +90,22 @@ def _find_moves() -> Iterator[Move]:
             continue
         if takes_upload and route.name not in UPLOADS:
             continue
-        noun, rows = "ballot", ()
+        case_type, rows = "ballot", ()
         if tag:
             first = next(row for row in ROWS if row.transition.tag == tag[1])
-            noun, acts = first.noun, {first.transition.act, SAME_ROUTE.get(first.transition.act)}
-            rows = tuple(row for row in ROWS if row.noun == noun and row.transition.act in acts)
+            case_type, acts = first.noun, {first.transition.act, SAME_ROUTE.get(first.transition.act)}
+            rows = tuple(row for row in ROWS if row.noun == case_type and row.transition.act in acts)
         fields = bodies[0].model_fields if bodies else {}
         example = bodies[0].model_config["json_schema_extra"]["examples"][0] if bodies else {}
         takes_revision = any(one.name == REVISION for one in route.dependant.query_params)
-        path = route.path.removeprefix(PREFIX)
-        name = f"{noun}.{route.name}"
-        yield Move(noun, name, path, fields, example, rows, takes_revision, takes_upload)
+        path = route.path.removeprefix(API_PREFIX)
+        name = f"{case_type}.{route.name}"
+        yield Move(case_type, name, path, fields, example, rows, takes_revision, takes_upload)
 
 
 ROWS = tuple(_find_rows())
 MOVES = {move.name: move for move in _find_moves()}
-READS = tuple(route.path.removeprefix(PREFIX) for route in ROUTES if "GET" in route.methods)
+READS = tuple(route.path.removeprefix(API_PREFIX) for route in ROUTES if "GET" in route.methods)
 
 STARTED_BY = {
     "place_on_agenda": ("sitting.convene", "sitting.convene", "sitting.add_items"),
@@ -126,8 +126,8 @@ def find_moves_for(subject: str, act: str) -> list[Move]:
     """Return the moves by which the task ``act`` on the case ``subject`` is done."""
     if act in STARTED_BY:
         return [MOVES[name] for name in STARTED_BY[act]]
-    noun = subject.partition(":")[0].replace("subject", "fact")
-    return [move for move in MOVES.values() if move.noun == noun and act in move.acts]
+    case_type = subject.partition(":")[0].replace("subject", "fact")
+    return [move for move in MOVES.values() if move.noun == case_type and act in move.acts]
 
 
 def find_row(tag: str, stage_from: str) -> Row | None:

@@ -117,13 +117,13 @@ async def annulled_entries(d: Director) -> None:
 
 async def years_later(d: Director) -> None:
     """Awards become models of good practice. After 22 years the dossiers go."""
-    shown, lost, kept = [await d.appraise(unit) for unit in UNITS[:3]]
-    grant = await d.issue(shown, lost, kept)
+    shown, lost, retained = [await d.appraise(unit) for unit in UNITS[:3]]
+    grant = await d.issue(shown, lost, retained)
     forwarded = await d.appraise(UNITS[3], ABOVE)
     await d.issue(forwarded)
     for granted in (False, True):
         await d.do("nomination.record_higher_decision", forwarded, granted=granted)
-    model, *_ = [await d.do("exemplar.open_exemplar", one) for one in (shown, lost, kept)]
+    model, *_ = [await d.do("exemplar.open_exemplar", one) for one in (shown, lost, retained)]
     await d.do("exemplar.write_exemplar", model, people=[])
     await d.do_all(model, "record_consent", "publish_exemplar")
     await d.do("exemplar.correct_exemplar", model, people=[])
@@ -133,9 +133,9 @@ async def years_later(d: Director) -> None:
     await d.do_all(model, "return_exemplar", "withdraw_consent", "record_consent")
     await d.do_all(model, "retire_exemplar", "withdraw_consent", "forget_exemplar")
     await d.do("decision.issue_on_paper", await d.do("decision.cancel", lost))
-    await d.do("nomination.keep_dossier", kept)
+    await d.do("nomination.keep_dossier", retained)
     await d.wait(22 * 365)
-    await d.do("nomination.destroy_dossier", kept)
+    await d.do("nomination.destroy_dossier", retained)
     await d.do("province.hand_over")
 
 

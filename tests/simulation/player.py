@@ -81,15 +81,15 @@ class Player:
             name: self._rng.choice((0.4, 1, 1, 2)) for name in sorted({*MOVES, *(move.noun for move in MOVES.values())})
         }
 
-    def hear(self, step: Step, is_done: bool) -> None:
+    def learn_from_result(self, step: Step, is_done: bool) -> None:
         """Learn from an answer, so that few steps go to what is refused again and again."""
         for what in (step.move, (step.move, step.chain)):
             self._refused[what] = 0 if is_done else self._refused[what] + 1
 
-    def seek(self, wanted: Sequence[Row], number: int, now: datetime) -> Step | None:
-        """Try the least tried of the wanted rows that are still missing; None if none can be."""
+    def seek(self, target_rows: Sequence[Row], number: int, now: datetime) -> Step | None:
+        """Try the least tried of the target rows that are still missing; None if none can be."""
         self._number, self._now = number, now
-        missing = (row for row in wanted if row not in self._taken)
+        missing = (row for row in target_rows if row not in self._taken)
         for row in sorted(missing, key=self._sought.__getitem__):
             for _ in range(30 if self._sought[row] < TRIES_A_ROW else 0):
                 try:
@@ -166,13 +166,13 @@ class Player:
         if task.act == "give_opinion" and self._is_early_for_opinions(task.subject):
             raise NothingFits
         move = self._pick(find_moves_for(task.subject, task.act))
-        noun = task.subject.partition(":")[0].replace("subject", "fact")
-        case = self._pick(one for one in self._view.list_cases(noun) if one.chain == task.subject)
-        if move.name == "round.open_ballot" and noun == "nomination":
+        case_type = task.subject.partition(":")[0].replace("subject", "fact")
+        case = self._pick(one for one in self._view.list_cases(case_type) if one.chain == task.subject)
+        if move.name == "round.open_ballot" and case_type == "nomination":
             round_ = self._view.states[f"round:{case.state.round_id}"]
             case = Case(round_.chain, round_.stage, round_)
-        elif (move.noun != noun and not move.opens) or task.act not in move.acts | {"cast"}:
-            return self._start(move, case if move.opens or move.noun == noun else None)
+        elif (move.noun != case_type and not move.opens) or task.act not in move.acts | {"cast"}:
+            return self._start(move, case if move.opens or move.noun == case_type else None)
         holders = (
             login for login, actor in self._view.actors.items() if actor.holds(task.role, task.scope_id, self._now)
         )
@@ -249,7 +249,7 @@ class Player:
         return replace(step, number=self._number, at=self._now)
 
     def _read(self) -> Step:
-        """Read any address of the API; or ask for a paper about another unit's employee."""
+        """Read any URL of the API, or ask for a paper about another unit's employee."""
         login = self._pick((OUTSIDER, self._pick(self._view.actors)))
         if self._rng.random() < 0.1:
             propose = MOVES["nomination.propose"]
@@ -262,8 +262,8 @@ class Player:
         return Step(self._number, self._now, login, "read", path)
 
     def _pick_id(self, name: str) -> str:
-        noun = name.removesuffix("_id").replace("subject", "fact")
-        return self._pick(self._view.list_cases(noun), lambda one: one.chain).id
+        case_type = name.removesuffix("_id").replace("subject", "fact")
+        return self._pick(self._view.list_cases(case_type), lambda one: one.chain).id
 
     def _wait(self) -> Step:
         days = self._rng.choices((1, 3, 12, 45), (5, 3, 2, 1))[0]

@@ -29,13 +29,13 @@ async def minimise(items: Sequence[T], fails: Callable[[list[T]], Awaitable[bool
 def _find_related(report: Report, finding: Finding, steps: list[Step]) -> list[Step]:
     """Keep the last step, and those that changed the finding's cases or what these rest on."""
     known = {chain for chains in report.touched.values() for chain in chains}
-    wanted = {one for one in known if one.partition(":")[2] in finding.detail} | {steps[-1].chain}
+    related_chains = {one for one in known if one.partition(":")[2] in finding.detail} | {steps[-1].chain}
     kept = []
     for step in reversed(steps):
         touched = report.touched.get(step.number, set())
-        if step is steps[-1] or touched & wanted:
+        if step is steps[-1] or touched & related_chains:
             kept.insert(0, step)
-            wanted |= touched | {one for one in known if one.partition(":")[2] in str(step)}
+            related_chains |= touched | {one for one in known if one.partition(":")[2] in str(step)}
     return kept
 
 

@@ -1,4 +1,4 @@
-"""Tells when the workflows have done all that follows from an act, so that no step races with it."""
+"""Detects when the workflows have done all that follows from an act, so that no step races with it."""
 
 import asyncio
 from collections.abc import Awaitable

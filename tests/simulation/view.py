@@ -48,11 +48,11 @@ class View:
             tasks = session.scalars(select(TaskRow)).all()
         self.tasks = sorted(tasks, key=lambda t: (t.subject, t.act, t.scope_id, t.account_id))
         for chain in filter(is_workflow, self.touched):
-            self.states[chain] = self.database.records.case(chain)
+            self.states[chain] = self.database.records.get_case(chain)
         if not self.actors or not all(map(is_workflow, self.touched)):
             accounts = self.database.accounts
-            everyone = sorted(accounts.accounts(), key=lambda one: one.id)
-            self.actors = {one.id: accounts.actor(one.id) for one in everyone if one.active}
+            everyone = sorted(accounts.list_accounts(), key=lambda one: one.id)
+            self.actors = {one.id: accounts.get_actor(one.id) for one in everyone if one.active}
 
     def _read_new(self, session: Session, table) -> list:
         newer = select(table).where(table.id > self._last_ids[table]).order_by(table.id)
@@ -65,39 +65,39 @@ class View:
     def touched(self) -> list[str]:
         return sorted({entry.chain for entry in self.entries})
 
-    def list_states(self, noun: str, *stages: str) -> list[Any]:
-        found = (self.states[one] for one in sorted(self.states) if one.startswith(f"{noun}:"))
+    def list_states(self, case_type: str, *stages: str) -> list[Any]:
+        found = (self.states[one] for one in sorted(self.states) if one.startswith(f"{case_type}:"))
         return [state for state in found if not stages or state.stage in stages]
 
     def list_subjects(self) -> list[Any]:
         subjects_of = self.database.subject_records.subjects_of
         return sorted((one for unit in UNITS for one in subjects_of(unit)), key=lambda one: one.id)
 
-    def list_cases(self, noun: str) -> list[Case]:
+    def list_cases(self, case_type: str) -> list[Case]:
         """List what the acts of a procedure can be done to. An empty stage matches every row."""
-        return sorted(self._find_cases(noun), key=lambda case: case.chain)
+        return sorted(self._find_cases(case_type), key=lambda case: case.chain)
 
-    def _find_cases(self, noun: str) -> list[Case]:
+    def _find_cases(self, case_type: str) -> list[Case]:
         database = self.database
         stored = {
-            "movement": database.movements.every,
-            "exemplar": database.exemplars.every,
-            "account": lambda: [one for one in database.people.every(PROVINCE) if one.id != OUTSIDER],
-            "subscription": lambda: database.subscriptions.of_provinces([PROVINCE]),
+            "movement": database.movements.list_movements,
+            "exemplar": database.exemplars.list_exemplars,
+            "account": lambda: [one for one in database.people.list_province_staff(PROVINCE) if one.id != OUTSIDER],
+            "subscription": lambda: database.subscriptions.list_for_provinces([PROVINCE]),
         }
         stageless = {
             "province": lambda: [PROVINCE],
             "bloc": lambda: [BLOC],
             "unit": lambda: set(database.records.list_administered_units(PROVINCE)) - {OUTSIDER},
             "ballot": lambda: {t.subject[7:] for t in self.tasks if t.subject[:7] == "ballot:"},
-            "assignment": lambda: [one.id for one in database.accounts.assignments(PROVINCE)],
+            "assignment": lambda: [one.id for one in database.accounts.list_signing_assignments(PROVINCE)],
         }
-        if noun in stageless:
-            return [Case(f"{noun}:{one}", "") for one in stageless[noun]()]
-        if noun in {"fact", "fact_year", "record"}:
+        if case_type in stageless:
+            return [Case(f"{case_type}:{one}", "") for one in stageless[case_type]()]
+        if case_type in {"fact", "fact_year", "record"}:
             return [Case(f"subject:{one.id}", "", one) for one in self.list_subjects()]
-        if noun == "certificate":
+        if case_type == "certificate":
             bound = database.certificates.all_bound(PROVINCE)
-            return [Case(f"{noun}:{one.certificate.fingerprint}", "", one) for one in bound]
-        states = stored[noun]() if noun in stored else self.list_states(noun)
+            return [Case(f"{case_type}:{one.certificate.fingerprint}", "", one) for one in bound]
+        states = stored[case_type]() if case_type in stored else self.list_states(case_type)
         return [Case(one.chain, one.stage, one) for one in states]

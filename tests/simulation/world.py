@@ -25,7 +25,7 @@ from suyton.adapters.payloads.converter import DATA_CONVERTER
 from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
 from suyton.adapters.persistence.database import Database
 from suyton.demo import province
-from tests.factories.registers import LOG_KEYS, QUICK_HASHER
+from tests.factories.databases import LOG_KEYS, QUICK_HASHER
 from tests.fixtures.database import new_postgres_database
 from tests.fixtures.province import rule_packs
 from tests.fixtures.service import application, settings_for
@@ -120,7 +120,7 @@ class World:
         self._tokens: dict[str, str] = {}
         self._relay = next(one for one in self.container.background_tasks if isinstance(one, TurnoutRelay))
 
-    async def advance_to(self, moment: datetime) -> None:
+    async def advance_to(self, timestamp: datetime) -> None:
         """Let the workflows finish, then let time pass and fire the deadlines on the way.
 
         Raises TimeoutError if a workflow is stuck.
@@ -132,12 +132,12 @@ class World:
                 await self._traffic.wait_until_quiet(temporal)
             waiting = dict(deadlines)
             token = min(waiting, key=waiting.get, default=None)
-            if token is None or waiting[token][0] > moment:
+            if token is None or waiting[token][0] > timestamp:
                 break
             until, workflow_id = deadlines.pop(token)
             self._clock.set(max(until, datetime.now(UTC)))
             await send_signal(temporal, workflow_id, TIME_PASSED, None)
-        self._clock.set(moment)
+        self._clock.set(timestamp)
 
     def lose_ballot_keys(self) -> None:
         for key in self.container.settings.ballot_keys_dir.glob("*.key"):
@@ -151,7 +151,7 @@ class World:
             return await self.request(step.login, step.path, {}, key, {"file": step.files[0]})
         for content in step.files:
             stored = self.container.store.put(io.BytesIO(content), "application/pdf", "file", "other")
-            self.database.handed_in.note(stored, step.login, stored.name, datetime.now(UTC))
+            self.database.handed_in.record_upload(stored, step.login, stored.name, datetime.now(UTC))
         return await self.request(step.login, step.path, step.body, key)
 
     async def request(self, login: str, path: str, body=None, key="", files=None) -> httpx.Response:
@@ -184,9 +184,9 @@ async def new_world(postgres_server: str = "") -> AsyncIterator[World]:
             keys = {"ballot_keys": build_ballot_keys(settings), "log_keys": LOG_KEYS}
             database = stack.enter_context(Database.connect(url, hasher=QUICK_HASHER, **keys))
             database.migrate()
-            province.load(database, path=PROVINCE_FILE)
+            province.load_province_file(database, path=PROVINCE_FILE)
             bind_plain(database)
-            database.rulebooks.keep(rule_packs().packs(), START)
+            database.rulebooks.save_rulebooks(rule_packs().packs(), START)
             converter = with_rules_by_hash(DATA_CONVERTER, database.rulebooks)
             client = Client(**server.client.config() | {"data_converter": converter, "interceptors": [traffic]})
             app = application(settings, database, client)

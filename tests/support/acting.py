@@ -1,4 +1,4 @@
-"""What people ask, and the act that a workflow makes of it, for tests that need no workflow."""
+"""Turn a request into the act that a workflow would make of it, for tests without a workflow."""
 
 from datetime import datetime
 from typing import Any
@@ -12,7 +12,7 @@ from suyton.domain.round.sheets import AdoptScoreTable
 
 def act_of(request: Request[Any], at: datetime, key: str = "k1") -> Act:
     """The act with the reason and the papers that the request gives."""
-    return Act(key, request.actor, at, request.reason_given, request.attached)
+    return Act(key, request.actor, at, request.reason_given, request.attached_files)
 
 
 def adopting(leader: Actor, table: ScoreTable, reason: str = "") -> AdoptScoreTable:

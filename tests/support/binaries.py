@@ -61,7 +61,7 @@ def lack_of_node() -> str:
 
 
 def lack_of_pdfsig() -> str:
-    """Why no second reader of signatures can be asked; empty when it can."""
+    """Return why pdfsig cannot be used, or an empty value if it can."""
     return "" if shutil.which("pdfsig") else "no pdfsig (Poppler) is installed here"
 
 
@@ -78,7 +78,7 @@ def lack_of_itext() -> str:
 
 
 def verapdf() -> str:
-    """The program that looks whether a paper is what it claims; empty where there is none."""
+    """Return the veraPDF executable, or an empty value if there is none."""
     provided = Path(".venv/verapdf/bin/verapdf")
     return shutil.which("verapdf") or (str(provided.absolute()) if provided.exists() else "")
 

@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 
 from suyton.domain.authority import Role
-from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Choices, Voter, count
+from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, Choice, Choices, Voter, tally_ballot
 from suyton.domain.ballot.published import PublishedCount, PublishedPaper
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Citation, Ratio
@@ -37,26 +37,26 @@ def ballot(voters: int = 10) -> Ballot:
     )
 
 
-def sealed_sum(number: int) -> str:
-    """Stands where the sum of a sealed paper stands."""
+def fake_paper_hash(number: int) -> str:
     return sha256(f"sealed {number}".encode()).hexdigest()
 
 
 def published(voters: int = 10, *, health: str = "yyyyyyyyn", culture: str = "nnnnnnnny") -> PublishedCount:
     """A count of papers given by their first letters, one letter a paper: y, n or a."""
-    said = {choice.value[0]: choice for choice in Choice}
+    choice_by_letter = {choice.value[0]: choice for choice in Choice}
     papers: list[Choices] = [
-        {HEALTH: said[one], CULTURE: said[other]} for one, other in zip(health, culture, strict=True)
+        {HEALTH: choice_by_letter[one], CULTURE: choice_by_letter[other]}
+        for one, other in zip(health, culture, strict=True)
     ]
     held = ballot(voters)
     ranking = ((HEALTH,), (CULTURE,))
     return PublishedCount(
         ballot=held,
-        sealed=tuple(sorted(sealed_sum(n) for n in range(len(papers)))),
+        sealed=tuple(sorted(fake_paper_hash(n) for n in range(len(papers)))),
         papers=tuple(PublishedPaper(paper) for paper in papers),
         opinions=(),
         ranking=ranking,
-        tally=count(held, papers, ranking),
+        tally=tally_ballot(held, papers, ranking),
     )
 
 

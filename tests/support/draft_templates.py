@@ -1,7 +1,7 @@
-"""The Word templates that come along, made anew: ``python -m tests.support.draft_templates``.
+"""Regenerate the built-in Word templates: ``python -m tests.support.draft_templates``.
 
-Laid out by Decree 30/2020/NĐ-CP, Annex I: A4, margins 20, 20, 30 and 20 mm,
-Times New Roman. What stands in braces is a field of the draft; ``/drafts/fields`` lists them all.
+The layout follows Decree 30/2020/NĐ-CP, Annex I: A4, margins 20, 20, 30 and 20 mm, Times New Roman. Text in braces is a
+field of the draft; ``/drafts/fields`` lists them all.
 """
 
 from collections.abc import Iterable
@@ -15,7 +15,7 @@ from docx.oxml import OxmlElement
 from docx.oxml.ns import qn
 from docx.shared import Mm, Pt
 
-from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN
+from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN_TEMPLATES_DIR
 from suyton.domain.documents import DocumentKind
 
 LEFT, CENTRE, BOTH = (WD_ALIGN_PARAGRAPH.LEFT, WD_ALIGN_PARAGRAPH.CENTER, WD_ALIGN_PARAGRAPH.JUSTIFY)
@@ -94,7 +94,7 @@ def cells(document: Any, widths: Iterable[float], *, ruled: bool = False) -> lis
 
 
 def _stand_whole(table: Any) -> None:
-    """No room beside the text, and no row broken over two pages."""
+    """Remove the padding beside the text, and keep each row on one page."""
     margins = OxmlElement("w:tblCellMar")
     for side in ("left", "right"):
         margin = OxmlElement(f"w:{side}")
@@ -148,14 +148,14 @@ def sign_off(document: Any, recipients: str) -> None:
 
 def table(document: Any, items: str, columns: Iterable[tuple[str, str, float]]) -> None:
     """A ruled table with a row for each of ``items``: head, field and width in mm."""
-    wanted = list(columns)
-    head = cells(document, [width for _, _, width in wanted], ruled=True)
-    for cell, (name, _, _) in zip(head, wanted, strict=True):
+    column_list = list(columns)
+    head = cells(document, [width for _, _, width in column_list], ruled=True)
+    for cell, (name, _, _) in zip(head, column_list, strict=True):
         line(cell, name, align=CENTRE, size=12, bold=True)
     found = document.tables[-1]
     for row, texts in (
         (found.add_row(), [f"{{%tr for one in {items} %}}"]),
-        (found.add_row(), [field for _, field, _ in wanted]),
+        (found.add_row(), [field for _, field, _ in column_list]),
         (found.add_row(), ["{%tr endfor %}"]),
     ):
         for cell, text in zip(row.cells, texts, strict=False):
@@ -308,7 +308,7 @@ MADE = {
 }
 
 
-def main(folder: Path = BUILT_IN) -> None:
+def main(folder: Path = BUILT_IN_TEMPLATES_DIR) -> None:
     for kind, make in MADE.items():
         document = make()
         document.core_properties.title = ""

@@ -1,4 +1,4 @@
-"""Everything that a service keeps, laid out in lines, for tests that look for what must not be there."""
+"""Dump everything that a service stores as lines, for tests that search for leaks."""
 
 import base64
 import hashlib
@@ -80,20 +80,20 @@ def payloads(message: Message) -> Iterator[Payload]:
 
 
 def forms_of(choices: Choices, size: int) -> set[bytes]:
-    """What would give a paper away: its usual writings, and their sums, in their usual letters.
+    """List what would reveal a paper: its usual serializations and their hashes, in common encodings.
 
-    ``size`` is that of the padded paper. Every one of these can be computed by whoever wants to
-    try whether a given voter chose a given way.
+    ``size`` is that of the padded paper. Anyone who wants to test a guess at a voter's choices can compute all of
+    these.
     """
-    plain = {*_writings(choices), paper.write_paper(PublishedPaper(choices), size)}
-    sums = {
+    plain = {*_serializations(choices), paper.serialize_padded_paper(PublishedPaper(choices), size)}
+    hashes = {
         hashlib.new(name, writing, usedforsecurity=False).digest()
         for name, writing in product(("md5", "sha1", "sha256", "blake2b"), plain)
     }
-    return plain | {letters for one in plain | sums for letters in _letters(one)}
+    return plain | {encoded for one in plain | hashes for encoded in _encodings(one)}
 
 
-def _writings(choices: Choices) -> Iterator[bytes]:
+def _serializations(choices: Choices) -> Iterator[bytes]:
     ordered = dict(sorted(choices.items()))
     wholes: tuple[Mapping[str, Any], ...] = (
         choices,
@@ -104,14 +104,14 @@ def _writings(choices: Choices) -> Iterator[bytes]:
     for whole, separators in product(wholes, ((",", ":"), (", ", ": "))):
         yield json.dumps(whole, ensure_ascii=False, separators=separators).encode()
         yield json.dumps(whole, separators=separators).encode()
-    for said in (list(choices.values()), list(ordered.values())):
-        yield json.dumps(said).encode()
-        yield json.dumps(said, separators=(",", ":")).encode()
-        yield ",".join(said).encode()
-        yield "".join(said).encode()
+    for values in (list(choices.values()), list(ordered.values())):
+        yield json.dumps(values).encode()
+        yield json.dumps(values, separators=(",", ":")).encode()
+        yield ",".join(values).encode()
+        yield "".join(values).encode()
 
 
-def _letters(one: bytes) -> Iterator[bytes]:
+def _encodings(one: bytes) -> Iterator[bytes]:
     yield one.hex().encode()
     yield base64.b64encode(one).rstrip(b"=")
     yield base64.urlsafe_b64encode(one).rstrip(b"=")

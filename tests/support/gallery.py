@@ -1,7 +1,7 @@
-"""The README's pictures, taken of the story that ``make run`` plays: ``make pictures``.
+"""Take the README's screenshots of the story that ``make run`` plays: ``make pictures``.
 
-Each is taken in English and in Vietnamese. With an address, ``python -m tests.support.gallery
-http://127.0.0.1:8080`` takes them of a service that runs already.
+Each is taken in English and in Vietnamese. With a URL, ``python -m tests.support.gallery http://127.0.0.1:8080`` takes
+them of a service that is already running.
 """
 
 import asyncio
@@ -17,7 +17,7 @@ from pathlib import Path
 from PIL import Image
 from playwright.async_api import Browser, async_playwright
 
-from suyton.process import free_port
+from suyton.process import find_free_port
 from tests.fixtures.browser import QUIET
 from tests.pages.signing_in import enter
 from tests.support import binaries
@@ -54,8 +54,8 @@ async def take_all(site: str) -> None:
         for language, locale in LANGUAGES.items():
             (FOLDER / language).mkdir(parents=True, exist_ok=True)
             for name, login, where, window in TAKEN:
-                address = where.replace("{question}", QUESTIONS[language])
-                picture = await take(chromium, site, locale, login, address, window)
+                url = where.replace("{question}", QUESTIONS[language])
+                picture = await take(chromium, site, locale, login, url, window)
                 keep(FOLDER / language / f"{name}.png", picture)
         await chromium.close()
 
@@ -84,9 +84,9 @@ def keep(file: Path, picture: bytes) -> None:
 
 @contextmanager
 def demonstration() -> Iterator[str]:
-    """A service of its own that has played the story; gives its address."""
+    """Run a service that has played the story, and yield its URL."""
     with tempfile.TemporaryDirectory() as folder:
-        home, port = Path(folder) / "var", free_port()
+        home, port = Path(folder) / "var", find_free_port()
         processes = Processes(Path(folder))
         processes.start("serve", suyton("serve", "--port", str(port), "--var", str(home)))
         try:

@@ -1,4 +1,4 @@
-"""A ballot that is open, and the application before which its voters stand. No Temporal is needed."""
+"""An open ballot, and the application through which its voters vote. No Temporal is needed."""
 
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -28,7 +28,7 @@ class Hall:
     ballot: Ballot
 
     @property
-    def address(self) -> str:
+    def ballot_path(self) -> str:
         return f"/ballots/{self.ballot.id}"
 
     @property
@@ -37,29 +37,29 @@ class Hall:
         return [voter.id for voter in self.ballot.roll]
 
     def casts(self) -> list[SealedEntry]:
-        """The book's entries of papers put in."""
-        entries = self.database.records.chain(f"ballot:{self.ballot.id}")
-        return [sealed for sealed in entries if sealed.entry.tag == CAST_TAG]
+        """The audit entries of the papers that were cast."""
+        entries = self.database.records.list_chain_entries(f"ballot:{self.ballot.id}")
+        return [hashed for hashed in entries if hashed.entry.tag == CAST_TAG]
 
     def close(self) -> int:
         """Close the box; how many papers it holds, by the roll."""
         return self.database.box.close(self.ballot.id, "close", datetime.now(UTC)).cast
 
     def check_agreement(self) -> int:
-        """Once closed: papers, marks on the roll and entries are as many, and each sum is there."""
+        """Assert that papers, marks on the roll and audit entries agree in number and hashes."""
         cast = self.close()
         opened = self.database.box.papers(self.ballot.id)
-        sums = sorted(sealed.entry.facts["paper"] for sealed in self.casts())
-        assert list(opened.sealed) == sums
-        assert len(opened.papers) == cast == len(sums)
-        assert list(self.database.records.broken_links()) == []
+        hashes = sorted(hashed.entry.facts["paper"] for hashed in self.casts())
+        assert list(opened.sealed) == hashes
+        assert len(opened.papers) == cast == len(hashes)
+        assert list(self.database.records.find_broken_audit_links()) == []
         return cast
 
 
 async def open_hall(database: Database, folder: Path) -> Hall:
     """The bloc of 2023 on an empty, migrated database, its box just opened."""
     settle(database)
-    there = Registrar(database, rule_packs().for_year(2023), datetime.now(UTC))
+    there = Registrar(database, rule_packs().select_rulebook_for_year(2023), datetime.now(UTC))
     round_, _ = there.put_to_vote("vhxh", 2023, LEADER, [(unit, MERIT) for unit in CANDIDATES])
     app = await build_app(database, folder)
-    return Hall(app, database, database.records.ballot(round_.ballot_id).ballot)
+    return Hall(app, database, database.records.get_ballot_view(round_.ballot_id).ballot)

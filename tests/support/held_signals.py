@@ -17,8 +17,8 @@ class HeldSignals:
     acts: set[str] = field(default_factory=set)
 
     def install(self, monkeypatch):
-        monkeypatch.setattr("workflows.base.outbox.SHORT_LIST", BATCH)
-        monkeypatch.setattr("suyton.domain.placing.SHORT_LIST", BATCH)
+        monkeypatch.setattr("workflows.base.outbox.MAX_SYNCHRONOUS_LIST_SIZE", BATCH)
+        monkeypatch.setattr("suyton.domain.placing.MAX_SYNCHRONOUS_LIST_SIZE", BATCH)
         monkeypatch.setattr("workflows.base.outbox.SIGNALS_AT_ONCE", BATCH)
         for name in ("signal_nominations", "signal_or_reopen"):
             monkeypatch.setattr(signals, name, self._held(getattr(signals, name)))

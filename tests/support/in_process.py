@@ -13,7 +13,7 @@ from workflows.connection import connect
 
 
 async def build_app(database: Database, folder: Path, papers: DecisionPapers | None = None, **settings: Any) -> FastAPI:
-    """Over this register, with its Temporal away; ``papers`` draws real ones."""
+    """Build the application on this database, without Temporal; ``papers`` renders real ones."""
     client = await connect(NO_SERVER, lazy=True)
     return application(settings_for(folder, **settings), database, client, papers)
 

@@ -1,4 +1,4 @@
-"""Ask the invariants of a database on which tests have acted."""
+"""Check the invariants of a database on which tests have acted."""
 
 from datetime import UTC, datetime, timedelta
 
@@ -16,5 +16,5 @@ def list_violations(database: Database) -> list[Violation]:
 
 async def assert_invariants_hold(database: Database) -> None:
     """Wait until the last signals have arrived and nothing is violated."""
-    database.rulebooks.keep(rule_packs().packs(), datetime.now(UTC))  # for the base wages
+    database.rulebooks.save_rulebooks(rule_packs().packs(), datetime.now(UTC))  # for the base wages
     await until(lambda: list_violations(database), lambda found: not found)

@@ -8,15 +8,15 @@ from pathlib import Path
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import grant_service_role
 from suyton.demo import province, signing
-from suyton.demo.province_file import read_province
-from suyton.process import free_port
-from tests.factories.registers import QUICK_HASHER
+from suyton.demo.province_file import read_province_file
+from suyton.process import find_free_port
+from tests.factories.databases import QUICK_HASHER
 from tests.support.processes import Processes, answers, processes, suyton, temporal_server
 from tests.support.waiting import PATIENCE_SECONDS
 
 
-def service_address(owners: str) -> str:
-    """The same database by the role in which the service works, which owns nothing on PostgreSQL."""
+def service_role_url(owners: str) -> str:
+    """Return the same database's URL for the service's role, which owns nothing on PostgreSQL."""
     return owners.replace("//suyton@", "//suyton_service:any@")
 
 
@@ -32,7 +32,7 @@ class Machine:
 
     @property
     def keys_folder(self) -> Path:
-        """Where the worker keeps the keys of ballots."""
+        """The folder in which the worker stores ballot keys."""
         return self.folder / "ballot-keys"
 
     @property
@@ -45,10 +45,10 @@ class Machine:
         with Database.connect(self.database_url, hasher=QUICK_HASHER) as database:
             database.migrate()
             if database.engine.dialect.name == "postgresql":
-                grant_service_role(database.engine, service_address(self.database_url))
-            province.load(database)
+                grant_service_role(database.engine, service_role_url(self.database_url))
+            province.load_province_file(database)
             signing.create_and_bind_demo_keys(
-                read_province(province.BAC_KAN),
+                read_province_file(province.BAC_KAN),
                 database.accounts,
                 database.certificates,
                 keys=self.folder / "signing-keys",
@@ -57,17 +57,17 @@ class Machine:
         self.start_temporal()
         self._started.start("api", suyton("api"))
         self.start_worker()
-        self.await_engine()
+        self.await_temporal()
 
     def start_temporal(self) -> None:
         server = temporal_server(self._temporal_port, self.folder / "temporal.db")
         self._started.start("temporal", server)
 
     def start_worker(self, *stricken: str) -> None:
-        """A worker; with words of tests.support.stricken_worker, one that is struck at that point."""
-        wanted = ["-m", "tests.support.stricken_worker", *stricken] if stricken else []
+        """Start a worker; with arguments for tests.support.stricken_worker, one that fails there."""
+        arguments = ["-m", "tests.support.stricken_worker", *stricken] if stricken else []
         command = suyton("worker")
-        self._started.start("worker", [command[0], *wanted] if wanted else command)
+        self._started.start("worker", [command[0], *arguments] if arguments else command)
 
     def start_api(self) -> None:
         """Start it again and wait until it serves."""
@@ -82,8 +82,8 @@ class Machine:
         """Wait until a process has ended by itself."""
         self._started.await_death(name, seconds)
 
-    def await_engine(self) -> None:
-        answers(f"{self.base_url}/health/ready", wanted={"engine": "ok"})
+    def await_temporal(self) -> None:
+        answers(f"{self.base_url}/health/ready", expected={"engine": "ok"})
 
     def run(self, *arguments: str) -> tuple[int, str]:
         """What a ``suyton`` command says."""
@@ -91,7 +91,7 @@ class Machine:
         return ended.returncode, ended.stdout + ended.stderr
 
     def verify(self) -> tuple[int, str]:
-        """What ``suyton verify`` says of the book."""
+        """Run ``suyton verify``, and return its exit status and output."""
         return self.run("verify")
 
     def assert_invariants_hold(self) -> None:
@@ -102,7 +102,7 @@ class Machine:
 
     @contextmanager
     def database(self) -> Iterator[Database]:
-        """The register behind the service's back."""
+        """Direct access to the database, bypassing the service."""
         with Database.connect(self.database_url) as opened:
             yield opened
 
@@ -110,9 +110,9 @@ class Machine:
 @contextmanager
 def running_machine(folder: Path, database_url: str) -> Iterator[Machine]:
     """Everything started; whatever still runs at the end is killed."""
-    ports = free_port(), free_port()
+    ports = find_free_port(), find_free_port()
     environ = {
-        "SUYTON_DATABASE_URL": service_address(database_url),
+        "SUYTON_DATABASE_URL": service_role_url(database_url),
         "SUYTON_OWNER_DATABASE_URL": database_url if database_url.startswith("postgresql") else "",
         "SUYTON_TEMPORAL_ADDRESS": f"127.0.0.1:{ports[0]}",
         "SUYTON_ENGINE_DATABASE_URLS": f"sqlite:///{folder / 'temporal.db'}",

@@ -100,16 +100,16 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def pytest_sessionfinish(session: pytest.Session) -> None:
-    """One of several processes side by side tells the one that reports."""
-    if (told := getattr(session.config, "workeroutput", None)) is not None:
-        told["not_run"] = session.config.stash[_not_run]
+    """Pass an xdist worker's list to the process that reports."""
+    if (worker_output := getattr(session.config, "workeroutput", None)) is not None:
+        worker_output["not_run"] = session.config.stash[_not_run]
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_testnodedown(node: Any) -> None:
-    """Each of them collects every test, so that the list of one is the list of all."""
-    told = getattr(node, "workeroutput", {}).get("not_run", [])
-    node.config.stash[_not_run] = [(name, lack) for name, lack in told]
+    """Take one worker's list as complete, because each worker collects every test."""
+    reported = getattr(node, "workeroutput", {}).get("not_run", [])
+    node.config.stash[_not_run] = [(name, lack) for name, lack in reported]
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:

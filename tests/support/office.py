@@ -16,7 +16,7 @@ from suyton.domain.ballot.ballot import Choice
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import decision as drafting
 from suyton.domain.decision.certificates import seal_holder_id
-from suyton.domain.decision.decision import Decision, recipients_of
+from suyton.domain.decision.decision import Decision, build_recipients
 from suyton.domain.decision.requests import Draft, Issue, IssueOnPaper, Number, Prepare, Sign
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion, RefusalGround
@@ -31,7 +31,7 @@ from suyton.domain.units.organisation import Council, Seat
 from suyton.ports import Paperwork
 from suyton.ports.documents import SEAL, SIGNATURE
 from tests.factories.blanks import MERIT, blank_decision, blank_sitting
-from tests.support.bloc_desk import BlocDesk
+from tests.support.bloc_driver import BlocDriver
 from tests.support.people import CLERK, SECRETARY, SIGNER, STANDING, member
 from tests.support.plain_papers import certificate_of, plain_paperwork, signed_by
 from tests.support.waiting import until
@@ -39,7 +39,7 @@ from workflows.messages import DecisionCase, SittingCase
 
 
 @dataclass
-class Office(BlocDesk):
+class Office(BlocDriver):
     """A bloc, and the province above it."""
 
     standing: Actor = STANDING
@@ -165,7 +165,7 @@ class Office(BlocDesk):
     # --- the council -------------------------------------------------------------------------------
 
     def sitting(self, sitting_id: str) -> Sitting:
-        return self.database.records.sitting(sitting_id)
+        return self.database.records.get_sitting(sitting_id)
 
     async def convene(self, nominations: Sequence[str], body: Station = Station.COUNCIL, **terms: Any) -> str:
         """A sitting over these, in a minute; ``terms`` sets further fields of it."""
@@ -175,9 +175,9 @@ class Office(BlocDesk):
             f"s-{uuid4().hex[:8]}",
             self.council,
             now,
-            seats=self.council.seats_of(body),
+            seats=self.council.list_seats(body),
             body=body,
-            agenda=tuple(map(drafting.build_candidate, listed)),
+            agenda=tuple(map(drafting.build_ballot_candidate, listed)),
             meets_at=now + timedelta(minutes=1),
             pack_id=self.rulebook.pack_id,
         )
@@ -226,7 +226,7 @@ class Office(BlocDesk):
     # --- the decision ------------------------------------------------------------------------------
 
     def decision(self, decision_id: str) -> Decision:
-        return self.database.records.decision(decision_id)
+        return self.database.records.get_decision(decision_id)
 
     async def draft(self, nominations: Sequence[str], award: str = MERIT, **terms: Any) -> str:
         """A draft before the signer; ``terms`` sets further fields of the decision."""
@@ -237,10 +237,10 @@ class Office(BlocDesk):
             award,
             "Tặng thưởng",
             now,
-            recipients=recipients_of(listed),
+            recipients=build_recipients(listed),
             signer_id=self.signer.account_id,
             signer_name=self.signer.name,
-            kind=drafting.decision_kind_for(listed),
+            kind=drafting.choose_decision_kind(listed),
         )
         decision = replace(blank, **terms)
         case = DecisionCase(decision, self.rulebook, history_limit_events=self.history_limit_events)
@@ -254,7 +254,7 @@ class Office(BlocDesk):
         listed = self.database.register.nominations_named(named)
         return await self.draft(
             named,
-            recipients=drafting.recipients_of_change(issued, listed, names or {}),
+            recipients=drafting.build_change_recipients(issued, listed, names or {}),
             refers_to=issued.id,
             refers_to_number=issued.number,
             **terms,

@@ -30,7 +30,7 @@ class OnlineAuthority:
     issued: dict[int, Issued] = field(default_factory=dict)
 
     def issue(self, name: str, **more) -> Issued:
-        """Issue a certificate that names both addresses."""
+        """Issue a certificate that names both the CRL and the OCSP URL."""
         crl_url, ocsp_url = (x509.UniformResourceIdentifier(self.url + path) for path in ("/crl", "/ocsp"))
         extensions = (
             x509.CRLDistributionPoints([x509.DistributionPoint([crl_url], None, None, None)]),

@@ -11,7 +11,7 @@ import pypdfium2
 from PIL import ImageDraw
 
 from suyton.domain.calendar import HANOI
-from tests.api.callers import MERIT, Json, Program, fresh_key, program
+from tests.api.callers import MERIT, ApiClient, Json, fresh_key, sign_in_client
 from tests.support.waiting import until
 
 DOSSIER = ("submission_letter", "achievement_report", "achievement_confirmation")
@@ -37,13 +37,13 @@ def photograph(printed: bytes, *, shows_footer=True) -> list[bytes]:
     return photos
 
 
-async def settled(person: Program, path: str, body: Json) -> httpx.Response:
+async def settled(person: ApiClient, path: str, body: Json) -> httpx.Response:
     """Send an act again for as long as the service asks for that."""
     key = fresh_key()
     return await until(lambda: person.act(path, body, key=key), lambda answer: answer.status_code != 503)
 
 
-async def done(person: Program, path: str, body: Json) -> str:
+async def done(person: ApiClient, path: str, body: Json) -> str:
     """Do an act that must succeed, and return the id of its case."""
     answer = await settled(person, path, body)
     assert answer.is_success, answer.text
@@ -53,16 +53,16 @@ async def done(person: Program, path: str, body: Json) -> str:
 @dataclass
 class PaperOffice:
     client: httpx.AsyncClient
-    unit: Program
-    standing: Program
-    clerk: Program
-    signer: Program
-    chairman: Program
+    unit: ApiClient
+    standing: ApiClient
+    clerk: ApiClient
+    signer: ApiClient
+    chairman: ApiClient
 
     @classmethod
     async def sign_in(cls, client):
         logins = ("so-y-te", "so-noi-vu", "van-thu", "pho-chu-tich", "chu-tich")
-        return cls(client, *[await program(client, login) for login in logins])
+        return cls(client, *[await sign_in_client(client, login) for login in logins])
 
     async def draft(self, *names, signer_id="pho-chu-tich"):
         """Bring one deed for each name into a draft; return its path and the nominations."""
@@ -79,8 +79,8 @@ class PaperOffice:
             }
             cases.append(await done(self.unit, "/nominations", proposal))
             await done(self.standing, f"/nominations/{cases[-1]}/appraisal", {"remark": "Đủ"})
-        wanted = {"title": "Tặng Bằng khen", "award_id": MERIT, "signer_id": signer_id}
-        draft = await done(self.standing, "/decisions", wanted | {"nomination_ids": cases})
+        body = {"title": "Tặng Bằng khen", "award_id": MERIT, "signer_id": signer_id}
+        draft = await done(self.standing, "/decisions", body | {"nomination_ids": cases})
         await self.reach("in_signing", *cases)
         return f"/decisions/{draft}", cases
 

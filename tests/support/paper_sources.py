@@ -1,13 +1,13 @@
-"""What papers are drawn from in tests: the same faces on every machine, our own templates."""
+"""What papers are rendered from in tests: the same fonts on every machine, and our own templates."""
 
 from functools import cache
 
 from api.services.papers.sources import PaperSources
 from suyton.adapters.documents.decision_papers import DecisionRenderer
-from suyton.adapters.documents.drafts.docx_drafts import DocxDrafts
-from suyton.adapters.documents.offices import Heading, IssuingOffices, no_province_settings
+from suyton.adapters.documents.drafts.docx_drafts import WordDraftRenderer
+from suyton.adapters.documents.offices import IssuingOffices, ProvinceSettingsLookup, find_no_province_settings
 from suyton.adapters.documents.rendering import TypstRenderer
-from suyton.adapters.documents.signing.appearance import Appearances
+from suyton.adapters.documents.signing.appearance import AppearanceRenderer
 from suyton.adapters.documents.signing.number_fields import NumberFields
 from suyton.adapters.persistence.database import Database
 from suyton.ports import Rulebooks
@@ -20,27 +20,26 @@ PUBLIC_URL = "https://thidua.example.vn"
 
 @cache
 def _renderer() -> TypstRenderer:
-    """One for all tests: it keeps what it has read of templates and faces."""
+    """Share one renderer among all tests, because it caches templates and fonts."""
     return TypstRenderer(system_fonts=False)
 
 
 @cache
-def drawn_papers(heading: Heading = no_province_settings) -> DecisionRenderer:
-    """Decisions as they are laid before their signer."""
-    fields = NumberFields(Appearances(system_fonts=False))
+def rendered_papers(heading: ProvinceSettingsLookup = find_no_province_settings) -> DecisionRenderer:
+    """Render decisions as they are submitted for signature."""
+    fields = NumberFields(AppearanceRenderer(system_fonts=False))
     return DecisionRenderer(_renderer(), fields, IssuingOffices(None, heading), PUBLIC_URL)
 
 
 def paper_sources(database: Database, rulebooks: Rulebooks | None = None) -> PaperSources:
-    """Over this register."""
     return PaperSources(
         database.records,
         database.subject_records,
         rulebooks or rule_packs(),
         _renderer(),
-        drawn_papers(),
-        DocxDrafts(),
-        IssuingOffices(None, database.centres.heading),
+        rendered_papers(),
+        WordDraftRenderer(),
+        IssuingOffices(None, database.centres.find_province_and_settings),
         HeldFiles(),
         Wording.load(),
         database.register.recipients_on,

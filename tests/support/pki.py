@@ -1,9 +1,9 @@
-"""Certification authorities, certificates, lists of revocations and keys for tests (RFC 5280).
+"""Certificate authorities, certificates, revocation lists and keys for tests (RFC 5280).
 
-``authority = Authority.root("CA thử nghiệm")``; ``chairman = authority.issue("Nông Văn A")``;
-``lay_trust(folder, authority)`` writes what ``SUYTON_TRUST_DIR`` expects: ``roots``,
-``intermediates`` and ``crls``. ``chairman.p12("secret")`` is a PKCS#12 file with its chain.
-``government_chain()`` gives a root and an authority that sign with RSA and SHA-1.
+``authority = Authority.root("CA thử nghiệm")``; ``chairman = authority.issue("Nông Văn A")``; ``write_trust(folder,
+authority)`` writes what ``SUYTON_TRUST_DIR`` expects: ``roots``, ``intermediates`` and ``crls``.
+``chairman.p12("secret")`` is a PKCS#12 file with its chain. ``government_chain()`` gives a root and an authority that
+sign with RSA and SHA-1.
 """
 
 import hashlib
@@ -157,20 +157,20 @@ def government_chain() -> tuple[Authority, Authority]:
     return root, root.below("Co quan chung thuc so thu nghiem")
 
 
-def lay_trust(folder: Path, *authorities: Authority) -> Path:
+def write_trust(folder: Path, *authorities: Authority) -> Path:
     """Write the trust folder: roots, intermediates, and each authority's list of revocations."""
-    parts = {part: folder / part for part in ("roots", "intermediates", "crls")}
-    for part in parts.values():
+    subfolders = {part: folder / part for part in ("roots", "intermediates", "crls")}
+    for part in subfolders.values():
         part.mkdir(parents=True, exist_ok=True)
     for number, authority in enumerate(authorities):
         certificate = authority.own.certificate
-        part = parts["roots" if certificate.issuer == certificate.subject else "intermediates"]
+        part = subfolders["roots" if certificate.issuer == certificate.subject else "intermediates"]
         (part / f"{number}.pem").write_bytes(certificate.public_bytes(Encoding.PEM))
-        (parts["crls"] / f"{number}.crl").write_bytes(authority.crl())
+        (subfolders["crls"] / f"{number}.crl").write_bytes(authority.crl())
     return folder
 
 
-def lay_keys(folder: Path, keys: Mapping[str, Issued], password: str) -> Path:
+def write_keys(folder: Path, keys: Mapping[str, Issued], password: str) -> Path:
     """Write the folder of keys: one PKCS#12 file for each holder, such as ``seal:bac-kan``."""
     folder.mkdir(parents=True, exist_ok=True)
     for holder, issued in keys.items():

@@ -42,7 +42,7 @@ trailer <</Root 1 0 R>>
 
 
 def pdf(said: str = "", *, size: int = 0) -> bytes:
-    """A small PDF that says something in a comment, filled up to ``size`` bytes."""
+    """Build a small PDF with this text in a comment, padded to ``size`` bytes."""
     start, end = EMPTY_PAGE.removesuffix("%%EOF").encode(), b"\n%%EOF"
     comment = b"%" + said.encode()
     return start + comment.ljust(size - len(start) - len(end), b"x") + end
@@ -163,6 +163,6 @@ def plain_paperwork(store: DocumentStore | None = None) -> Paperwork:
 
 
 def bind_plain(database: Database) -> None:
-    """Enter the certificates of everyone who signs here; again changes nothing."""
+    """Bind the certificates of everyone who signs here. Repeating it changes nothing."""
     for holder in HOLDERS:
         database.certificates.bind(bound_to(holder), ADMINISTRATOR, holder, LONG_AGO)

@@ -62,7 +62,7 @@ class Processes:
         )
 
     def kill(self, name: str) -> None:
-        """SIGKILL, as a power cut would: nothing is finished, nothing is said."""
+        """Send SIGKILL, as a power cut would: the process finishes and reports nothing."""
         self.send(name, signal.SIGKILL)
         self._running.pop(name).wait(STOP_SECONDS)
 
@@ -124,14 +124,14 @@ def put_back(backup: Path, database: Path) -> None:
     backup.replace(database)
 
 
-def answers(url: str, *, wanted: Mapping[str, str] | None = None) -> None:
-    """Wait until a service answers 200, with these words in its JSON."""
+def answers(url: str, *, expected: Mapping[str, str] | None = None) -> None:
+    """Wait until a service answers 200, with these values in its JSON."""
     give_up_at = time.monotonic() + START_SECONDS
     with httpx.Client(timeout=5) as http:
         while time.monotonic() < give_up_at:
             with contextlib.suppress(httpx.HTTPError):
                 answer = http.get(url)
-                if answer.status_code == 200 and (not wanted or wanted.items() <= answer.json().items()):
+                if answer.status_code == 200 and (not expected or expected.items() <= answer.json().items()):
                     return
             time.sleep(0.1)
     raise AssertionError(f"{url} did not answer within {START_SECONDS} s")

@@ -18,7 +18,7 @@ PACKAGES = ("workflows", "activities", "api", "suyton", "bench", "tests")
 QUICK_SET = (
     "tests/api/test_described.py",
     "tests/architecture",
-    "tests/pages/test_out_of_sight.py",
+    "tests/pages/test_hidden_data.py",
     "tests/pages/test_pages_act.py",
     "tests/pages/test_pages_render.py",
     "tests/adapters/persistence/test_migrations.py",

@@ -1,4 +1,4 @@
-"""Another system that is told what happens, written with the specification's own library."""
+"""A webhook receiver, written with the specification's own library."""
 
 import asyncio
 from collections.abc import Callable
@@ -9,14 +9,14 @@ from standardwebhooks import Webhook, WebhookAsymmetric, WebhookVerificationErro
 from starlette.requests import Request
 from starlette.responses import Response
 
-from suyton.adapters.webhooks import public_keys
+from suyton.adapters.webhooks import list_public_keys
 from suyton.domain.subscription import Subscription
 
 Json = dict[str, Any]
 
 
 class Receiver:
-    """Keeps what it takes; ``mood`` says how it answers an event, and 204 is well."""
+    """Stores the events that it accepts; ``mood`` sets its response, and 204 is success."""
 
     def __init__(self) -> None:
         self.taken: list[Json] = []
@@ -28,14 +28,14 @@ class Receiver:
         self.known: WebhookAsymmetric | Webhook | None = None
         self._came = asyncio.Event()
         self.app = FastAPI()
-        self.app.add_route("/", self.hear, methods=["POST"])
+        self.app.add_route("/", self.handle_request, methods=["POST"])
 
     def learn(self, subscription: Subscription) -> None:
         """Enter the endpoint's id and the keys that its page shows."""
-        keys = public_keys(subscription, subscription.stage_since)
+        keys = list_public_keys(subscription, subscription.stage_since)
         self.known = WebhookAsymmetric(subscription.id, list(keys))
 
-    async def hear(self, request: Request) -> Response:
+    async def handle_request(self, request: Request) -> Response:
         if self.known is None:
             return Response(status_code=401)
         if challenge := request.headers.get("webhook-challenge"):

@@ -7,19 +7,19 @@ import pytest
 
 
 def each_of(rows: Mapping[str, Sequence[Any]]) -> Callable[[Callable[..., None]], Callable[[], None]]:
-    """Give a check the arguments of every row; each row that fails is told under its name."""
+    """Run a check on every row, and report each failing row by its name."""
 
     def of_all(check: Callable[..., None]) -> Callable[[], None]:
         def test() -> None:
-            faults: list[BaseException] = []
+            errors: list[BaseException] = []
             for name, given in rows.items():
                 try:
                     check(*given)
                 except (Exception, pytest.fail.Exception) as error:
                     error.add_note(f"in the row {name}")
-                    faults.append(error)
-            if faults:
-                raise BaseExceptionGroup(f"{len(faults)} of {len(rows)} rows fail", faults)
+                    errors.append(error)
+            if errors:
+                raise BaseExceptionGroup(f"{len(errors)} of {len(rows)} rows fail", errors)
 
         test.__doc__ = check.__doc__
         return test

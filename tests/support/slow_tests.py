@@ -10,5 +10,5 @@ KEPT = tuple(_LISTS["kept"])
 
 
 def is_slow(test_id: str) -> bool:
-    """Tell whether the list leaves this test to ``make proof``."""
+    """Return whether the list leaves this test to ``make proof``."""
     return test_id.startswith(SLOW) and not test_id.startswith(KEPT)

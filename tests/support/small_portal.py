@@ -1,7 +1,7 @@
-"""A public-service portal as public code speaks to one: it keeps what it is told, and what people file.
+"""A fake public-service portal, modelled on public client code. It stores reports and filed dossiers.
 
-It is as strict as the real one is known to be: nobody without a session, no dossier begun twice, no
-progress of a dossier that it does not know.
+It is as strict as the real one is known to be: no call without a session, no dossier begun twice, no progress of a
+dossier that it does not know.
 """
 
 from base64 import b64encode
@@ -27,7 +27,7 @@ class SmallPortal:
         """The dossier at which it breaks down."""
         self.app = FastAPI()
         self.app.post("/login")(self._sign_in)
-        self.app.post("/share")(self._asked)
+        self.app.post("/share")(self._dispatch)
 
     def file(self, number: str, filer: str, *papers: str, person: str = "", content: bytes = pdf()) -> None:
         """Somebody files a dossier with these papers, for themselves or for a person."""
@@ -46,45 +46,45 @@ class SmallPortal:
             ],
         }
 
-    def _sign_in(self, asked: Json) -> Json:
-        is_right = asked == {"username": "bac-kan", "password": "secret"}
+    def _sign_in(self, body: Json) -> Json:
+        is_right = body == {"username": "bac-kan", "password": "secret"}
         return {"error_code": "0", "session": SESSION} if is_right else NO
 
-    def _asked(self, asked: Json) -> Json:
-        if (asked["session"], asked["madonvi"]) != (SESSION, "000.00.00.H03"):
+    def _dispatch(self, body: Json) -> Json:
+        if (body["session"], body["madonvi"]) != (SESSION, "000.00.00.H03"):
             return NO
-        if self.stumbles_over and self.stumbles_over in str(asked):
+        if self.stumbles_over and self.stumbles_over in str(body):
             raise HTTPException(500)
-        answer = getattr(self, f"_{asked['service']}", lambda _: NO)
-        return {"error_code": "00"} | answer(asked)
+        answer = getattr(self, f"_{body['service']}", lambda _: NO)
+        return {"error_code": "00"} | answer(body)
 
-    def _TraCuuHoSo(self, asked: Json) -> Json:  # noqa: N802 (the portal's names)
-        found = self.dossiers.get(asked["MaHoSo"])
+    def _TraCuuHoSo(self, body: Json) -> Json:  # noqa: N802 (the portal's names)
+        found = self.dossiers.get(body["MaHoSo"])
         return {"result": [found] if found else []}
 
-    def _LayDanhSachHoSo(self, asked: Json) -> Json:  # noqa: N802
-        wanted = {name: asked[name] for name in ("MaTTHC", "TrangThaiHoSo")}
-        return {"result": [one for one in self.dossiers.values() if one | wanted == one]}
+    def _LayDanhSachHoSo(self, body: Json) -> Json:  # noqa: N802
+        filters = {name: body[name] for name in ("MaTTHC", "TrangThaiHoSo")}
+        return {"result": [one for one in self.dossiers.values() if one | filters == one]}
 
-    def _getfile(self, asked: Json) -> Json:
-        return {"result": b64encode(self.files[asked["DuongDan"]]).decode()}
+    def _getfile(self, body: Json) -> Json:
+        return {"result": b64encode(self.files[body["DuongDan"]]).decode()}
 
-    def _DongBoHoSoMC(self, asked: Json) -> Json:  # noqa: N802
-        for one in asked["data"]:
-            if (one["MaHoSo"] in self.dossiers) != (asked["isUpdating"] == "True"):
+    def _DongBoHoSoMC(self, body: Json) -> Json:  # noqa: N802
+        for one in body["data"]:
+            if (one["MaHoSo"] in self.dossiers) != (body["isUpdating"] == "True"):
                 return NO
             self.dossiers[one["MaHoSo"]] = one
         return {}
 
-    def _CapNhatTienDoHoSoMC(self, asked: Json) -> Json:  # noqa: N802
-        if any(one["MaHoSo"] not in self.dossiers for one in asked["data"]):
+    def _CapNhatTienDoHoSoMC(self, body: Json) -> Json:  # noqa: N802
+        if any(one["MaHoSo"] not in self.dossiers for one in body["data"]):
             return NO
-        self.progress += asked["data"]
+        self.progress += body["data"]
         return {}
 
 
 class PlainPortal:
-    """The Portal port: hears of the book two entries at a time, and remembers from where."""
+    """A fake Portal port that takes two audit entries at a time, and records each start position."""
 
     def __init__(self, order: AuditLogOrder) -> None:
         self._order = order
@@ -92,5 +92,5 @@ class PlainPortal:
 
     def tell(self, place: int) -> int:
         self.heard_from.append(place)
-        self._order.last()
-        return max((one.place for one in self._order.after(place, 2)), default=place)
+        self._order.assign_and_get_last_position()
+        return max((one.place for one in self._order.list_entries_after(place, 2)), default=place)

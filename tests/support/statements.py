@@ -1,4 +1,4 @@
-"""How many statements a question comes to, counted where they leave for the database."""
+"""Count the SQL statements of a query as they are sent to the database."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,8 @@
-"""A worker that is struck at one point of a count or of a paper's way: ``python -m tests.support.stricken_worker die opened``.
+"""A worker that fails at one point of a count or of a paper's path: ``python -m tests.support.stricken_worker die
+opened``.
 
-``die`` is SIGKILL, as when the machine loses power there. ``hold FOLDER`` waits there: it makes
-the file ``held`` in the folder and goes on once ``go`` lies beside it.
+``die`` is SIGKILL, as when the machine loses power there. ``hold FOLDER`` waits there: it creates the file ``held`` in
+the folder, and continues once a file ``go`` appears in it.
 """
 
 import os
@@ -16,14 +17,14 @@ from typing import Any
 import worker
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.persistence.ballot_box import SqlBallotBox
-from suyton.adapters.persistence.register import SqlRegister
+from suyton.adapters.persistence.case_repository import SqlCaseRepository
 from suyton.domain.decision.decision import Decision
 from suyton.domain.procedure import Step
 from suyton.ports import RecordedDecision
 
 POINTS: dict[str, tuple[Any, str]] = {
     "opened": (SqlBallotBox, "papers"),
-    "recording": (count_file, "sum_of"),
+    "recording": (count_file, "hash_count_text"),
     "recorded": (SqlBallotBox, "record_count"),
     "key_gone": (SqlBallotBox, "drop_key"),
 }
@@ -56,16 +57,16 @@ def strike_after(point: str, strike: Callable[[], None]) -> None:
 
 def strike_once_written(tag: str, strike: Callable[[], None]) -> None:
     """Let ``strike`` happen each time that an act of this tag has been written."""
-    original = SqlRegister.record_decision
+    original = SqlCaseRepository.record_decision
 
     @wraps(original)
-    def struck(register: SqlRegister, step: Step[Decision], *notices: Any) -> RecordedDecision:
+    def struck(register: SqlCaseRepository, step: Step[Decision], *notices: Any) -> RecordedDecision:
         answer = original(register, step, *notices)
         if step.entry.tag == tag:
             strike()
         return answer
 
-    setattr(SqlRegister, "record_decision", struck)  # noqa: B010 (a method is not assigned to)
+    setattr(SqlCaseRepository, "record_decision", struck)  # noqa: B010 (a method is not assigned to)
 
 
 def die() -> None:

@@ -1,4 +1,4 @@
-"""Changing the past as someone would who owns the database: past the guards of its book."""
+"""Change the past as the database's owner could, bypassing the audit log's guards."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -18,7 +18,7 @@ from suyton.adapters.persistence.tables.audit_log import (
     MarkRow,
     TileRow,
 )
-from suyton.domain.audit import GENESIS, seal, with_personal_data_hash
+from suyton.domain.audit import GENESIS_HASH, compute_entry_hash, with_personal_data_hash
 
 GUARDED = ("audit_entries", "audit_marks", "audit_places")
 Copy = dict[str, list[dict[str, Any]]]
@@ -27,7 +27,7 @@ Copy = dict[str, list[dict[str, Any]]]
 
 @contextmanager
 def unguarded(database: Database) -> Iterator[Connection]:
-    """A transaction that the triggers of the book do not see; they are gone afterwards."""
+    """Open a transaction without the audit log's triggers; they stay dropped afterwards."""
     with database.engine.begin() as connection:
         for table in GUARDED:
             if connection.dialect.name == "postgresql":
@@ -71,9 +71,10 @@ def put_back(database: Database, copy: Copy, *, but: str = "") -> None:
                 connection.execute(table.insert(), copy[table.name])
 
 
-def seal_anew(database: Database) -> None:
-    """Make a book that was rewritten whole again: places without a gap, every chain sealed from its
-    first entry on, and no trace of what was seen or signed before."""
+def rehash_audit_log(database: Database) -> None:
+    """Make a rewritten audit log consistent again: gapless positions, every chain rehashed from its first entry, and no
+    trace of what was seen or signed before.
+    """
     with unguarded(database) as connection, Session(connection) as session:
         places = session.scalars(select(AuditPositionRow).order_by(AuditPositionRow.place)).all()
         for row in places:
@@ -83,13 +84,13 @@ def seal_anew(database: Database) -> None:
             row.place = number
         heads = {row.chain: row for row in session.scalars(select(ChainRow))}
         for head in heads.values():
-            head.length, head.hash = 0, GENESIS
+            head.length, head.hash = 0, GENESIS_HASH
         for one in session.scalars(select(EntryRow).order_by(EntryRow.chain, EntryRow.sequence)):
             head = heads[one.chain]
             one.previous_hash, one.sequence = head.hash, head.length + 1
             entry = chained_entry_from_row(one).entry
             entry = with_personal_data_hash(entry, entry.salt) if entry.salt else entry
-            one.told_sum, one.hash = entry.told_sum, seal(head.hash, one.sequence, entry)
+            one.told_sum, one.hash = entry.told_sum, compute_entry_hash(head.hash, one.sequence, entry)
             head.length, head.hash = one.sequence, one.hash
         for kind in (MarkRow, TileRow, CheckpointRow):
             session.execute(delete(kind))

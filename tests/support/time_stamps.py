@@ -15,10 +15,10 @@ from tests.support.small_servers import answering
 
 
 class TimeStamps(ThreadingHTTPServer):
-    """``at`` is the time it attests; ``is_away`` makes it answer nothing of use."""
+    """``at`` is the time that it attests; ``is_away`` makes its responses unusable."""
 
     def __init__(self, authority: Issued, at: datetime) -> None:
-        super().__init__(("127.0.0.1", 0), _Desk)
+        super().__init__(("127.0.0.1", 0), _TimeStampHandler)
         self.url = f"http://127.0.0.1:{self.server_port}/"
         self.stamper = stamper(authority, at)
         self.is_away = False
@@ -45,15 +45,15 @@ def stamper(authority: Issued, at: datetime) -> DummyTimeStamper:
     )
 
 
-class _Desk(BaseHTTPRequestHandler):
+class _TimeStampHandler(BaseHTTPRequestHandler):
     server: TimeStamps
 
     def do_POST(self) -> None:
-        asked = tsp.TimeStampReq.load(self.rfile.read(int(self.headers["Content-Length"])))
+        stamp_request = tsp.TimeStampReq.load(self.rfile.read(int(self.headers["Content-Length"])))
         if self.server.is_away:
             self.send_error(503)
             return
-        content = self.server.stamper.request_tsa_response(asked).dump()
+        content = self.server.stamper.request_tsa_response(stamp_request).dump()
         self.send_response(200)
         self.send_header("Content-Type", "application/timestamp-reply")
         self.send_header("Content-Length", str(len(content)))

@@ -11,12 +11,12 @@ import httpx
 
 from suyton.client import Json
 from suyton.demo import bloc_story
-from suyton.demo.player import Player
+from suyton.demo.player import StoryPlayer
 from suyton.demo.second_round import CERTIFICATE
 from suyton.demo.site import Site
 from suyton.demo.story_file import CandidateScript, RoundScript
 from suyton.domain.ballot.ballot import Choice
-from suyton.domain.ballot.published import CAST_TAG, PublishedCount, examine
+from suyton.domain.ballot.published import CAST_TAG, PublishedCount, verify_published_count
 from tests.fixtures.province import PASSWORD
 from tests.support.machine import Machine
 
@@ -28,7 +28,7 @@ SCRIPT = RoundScript(
     "vhxh", 2024, "pho-khoi", tuple(CandidateScript(u, CERTIFICATE, Decimal(90), Decimal(90), 0) for u in UNITS)
 )
 NOMINATED = SCRIPT.candidates[:3]
-NAMES = tuple(bloc_story.nomination_id(SCRIPT, one) for one in NOMINATED)
+NAMES = tuple(bloc_story.build_nomination_id(SCRIPT, one) for one in NOMINATED)
 ROUND = f"/rounds/{SCRIPT.id}"
 BALLOT = f"{SCRIPT.id}.b1"
 PATIENCE_SECONDS = 50
@@ -43,16 +43,16 @@ def paper_of(unit: str) -> dict[str, str]:
 
 @dataclass
 class WatchedBallot:
-    """The ballot's voters, each signed in, and what they have been told so far."""
+    """The ballot's voters, each signed in, and the responses that they have got so far."""
 
     machine: Machine
-    player: Player
+    player: StoryPlayer
     http: httpx.Client
     receipts: dict[str, Json] = field(default_factory=dict)
 
     def send(self, unit: str) -> httpx.Response:
         """One request with the unit's paper, always under the same key."""
-        headers = self.player.site.person(unit).headers | {"Idempotency-Key": "paper"}
+        headers = self.player.site.get_signed_in_user(unit).headers | {"Idempotency-Key": "paper"}
         url = f"{self.machine.base_url}/api/v1/ballots/{BALLOT}/papers"
         return self.http.post(url, json={"choices": paper_of(unit)}, headers=headers)
 
@@ -72,34 +72,37 @@ class WatchedBallot:
 
     def await_count(self) -> Json:
         """The round once the process has counted."""
-        return self.player.wait_past(SCRIPT.leader_login, ROUND, {"balloting"})
+        return self.player.wait_until_past_stages(SCRIPT.leader_login, ROUND, {"balloting"})
 
 
 @contextmanager
 def open_ballot(machine: Machine) -> Iterator[WatchedBallot]:
     """Take the bloc's year to an open ballot of ten units over three nominations."""
     with Site(machine.base_url, PASSWORD) as service, httpx.Client(timeout=30) as http:
-        player = Player(service, "fault", lambda line: None)
+        player = StoryPlayer(service, "fault", lambda line: None)
         _take_to_the_ballot(player)
         yield WatchedBallot(machine, player, http)
 
 
-def _take_to_the_ballot(player: Player) -> None:
+def _take_to_the_ballot(player: StoryPlayer) -> None:
     bloc_story.open_round(player, SCRIPT)
     for candidate in NOMINATED:
-        bloc_story.propose(player, SCRIPT, candidate)
+        bloc_story.submit_nomination(player, SCRIPT, candidate)
     bloc_story.score_by_totals(player, SCRIPT)
     closes_at = {"closes_at": "2090-01-01T00:00:00Z"}
-    player.act(SCRIPT.leader_login, f"{ROUND}/ballot", "ballot", closes_at, "")
+    player.perform_act(SCRIPT.leader_login, f"{ROUND}/ballot", "ballot", closes_at, "")
 
 
 def all_agree(ballot: WatchedBallot) -> None:
-    """Published box, roll, book, receipts, totals: one story; the key gone; the book sound."""
+    """Assert that published box, roll, audit log, receipts and totals agree.
+
+    The key must be gone, and the audit log intact.
+    """
     with ballot.machine.database() as database:
         published = database.box.published(BALLOT)
         turnout = database.box.turnout(BALLOT)
-        chain = database.records.chain(f"ballot:{BALLOT}")
-        broken = list(database.records.broken_links())
+        chain = database.records.list_chain_entries(f"ballot:{BALLOT}")
+        broken = list(database.records.find_broken_audit_links())
     casts = [one for one in chain if one.entry.tag == CAST_TAG]
     receipts = ballot.receipts.values()
     assert sorted(published.sealed) == sorted(str(receipt["paper"]) for receipt in receipts)
@@ -114,12 +117,12 @@ def all_agree(ballot: WatchedBallot) -> None:
 
 
 def totals_are_what_was_voted(published: PublishedCount) -> None:
-    """Counted anew from what the voters sent, not from the box."""
-    assert examine(published).faults == ()
+    """Recount from what the voters sent, not from the box."""
+    assert verify_published_count(published).discrepancies == ()
     sent = [paper_of(unit) for unit in UNITS]
     assert Multiset(tuple(sorted(one.choices.items())) for one in published.papers) == Multiset(
         tuple(sorted(paper.items())) for paper in sent
     )
     for line in published.tally.lines:
-        said = [paper[line.nomination_id] for paper in sent]
-        assert (line.yes, line.no, line.abstain) == tuple(map(said.count, Choice))
+        votes = [paper[line.nomination_id] for paper in sent]
+        assert (line.yes, line.no, line.abstain) == tuple(map(votes.count, Choice))

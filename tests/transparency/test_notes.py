@@ -6,7 +6,7 @@ from hashlib import sha256
 import pytest
 from cryptography.hazmat.primitives.asymmetric.mldsa import MLDSA44PrivateKey
 
-from suyton.transparency.notes import LOG, WITNESS, Note, NoteSignature, SigningKey, Verifier, encode_body
+from suyton.transparency.notes import LOG, WITNESS, Note, NoteSignature, SigningKey, Verifier, encode_base64
 from suyton.transparency.tree import ProofFault
 from suyton.transparency.witnesses import Witness
 
@@ -31,42 +31,45 @@ NOW = datetime(2026, 3, 4, 5, 6, 7, tzinfo=UTC)
 
 
 def test_published_notes_are_read_and_signed_to_the_letter():
-    note, key = Note.read(SIGNED), SigningKey.read(PETERS_OWN)
+    note, key = Note.parse_unverified(SIGNED), SigningKey.parse_private_key(PETERS_OWN)
     assert str(note) == SIGNED
-    assert (str(key.verifier), key.written()) == (PETER, PETERS_OWN)
-    assert note.signatures[0] == key.sign(note.text, NOW)
-    assert all(note.signed_at(Verifier.read(one)) for one in (PETER, ENOCH))
-    assert Note.read(C2SP).signed_at(Verifier.read(FOO))
-    assert Note.read(C2SP).signed_at(key.verifier) is None
+    assert (str(key.public_key), key.serialize_private_key()) == (PETER, PETERS_OWN)
+    assert note.signatures[0] == key.sign_note(note.text, NOW)
+    assert all(note.verify_and_get_signing_time(Verifier.parse_public_key(one)) for one in (PETER, ENOCH))
+    assert Note.parse_unverified(C2SP).verify_and_get_signing_time(Verifier.parse_public_key(FOO))
+    assert Note.parse_unverified(C2SP).verify_and_get_signing_time(key.public_key) is None
 
 
 def test_a_note_with_a_false_signature_of_a_known_key_is_refused():
-    altered = Note.read(SIGNED.replace("your problem,", "my problem,"))
+    altered = Note.parse_unverified(SIGNED.replace("your problem,", "my problem,"))
     with pytest.raises(ProofFault, match="PeterNeumann"):
-        altered.signed_at(Verifier.read(PETER))
+        altered.verify_and_get_signing_time(Verifier.parse_public_key(PETER))
 
 
 def test_a_witness_signs_the_time_too():
-    key = SigningKey.new("noivu.example.vn", WITNESS)
-    note = Note("x\n", (key.sign("x\n", NOW),))
-    assert Note.read(str(note)).signed_at(Verifier.read(str(key.verifier))) == NOW
+    key = SigningKey.generate_key("noivu.example.vn", WITNESS)
+    note = Note("x\n", (key.sign_note("x\n", NOW),))
+    assert (
+        Note.parse_unverified(str(note)).verify_and_get_signing_time(Verifier.parse_public_key(str(key.public_key)))
+        == NOW
+    )
 
 
 def test_a_witness_may_have_a_key_that_quantum_computers_do_not_break():
     """C2SP, tlog-cosignature: ML-DSA-44 signs a structure in place of the text."""
     key, name, root = MLDSA44PrivateKey.generate(), b"w.example/1", bytes(range(32))
-    text = f"example.vn/log\n7\n{encode_body(root)}\n"
+    text = f"example.vn/log\n7\n{encode_base64(root)}\n"
     time = int(NOW.timestamp()).to_bytes(8)
     message = b"subtree/v1\n\x00\x0bw.example/1" + time + b"\x0eexample.vn/log"
     message += (0).to_bytes(8) + (7).to_bytes(8) + root
-    told = b"\x06" + key.public_key().public_bytes_raw()
-    key_id = sha256(name + b"\n" + told).digest()[:4]
-    witness = Verifier.read(f"w.example/1+{key_id.hex()}+{encode_body(told)}")
-    assert Witness.read(f"{witness}=https://w.example").key == witness
+    encoded_key = b"\x06" + key.public_key().public_bytes_raw()
+    key_id = sha256(name + b"\n" + encoded_key).digest()[:4]
+    witness = Verifier.parse_public_key(f"w.example/1+{key_id.hex()}+{encode_base64(encoded_key)}")
+    assert Witness.parse_key_and_url(f"{witness}=https://w.example").key == witness
     line = NoteSignature("w.example/1", key_id, time + key.sign(message))
-    assert Note.read(str(Note(text, (line,)))).signed_at(witness) == NOW
+    assert Note.parse_unverified(str(Note(text, (line,)))).verify_and_get_signing_time(witness) == NOW
     with pytest.raises(ProofFault):
-        Note(text.replace("7", "8"), (line,)).signed_at(witness)
+        Note(text.replace("7", "8"), (line,)).verify_and_get_signing_time(witness)
 
 
 @pytest.mark.parametrize("cut", range(0, len(PETER), 5))
@@ -74,9 +77,9 @@ def test_a_key_with_anything_changed_is_none(cut):
     for changed in (PETER[:cut], f"{PETER[:cut]}A{PETER[cut + 1 :]}"):
         if changed != PETER:
             with pytest.raises(ProofFault):
-                Verifier.read(changed)
+                Verifier.parse_public_key(changed)
     with pytest.raises(ProofFault):
-        SigningKey.read(PETERS_OWN[: cut + 12])
+        SigningKey.parse_private_key(PETERS_OWN[: cut + 12])
 
 
 @pytest.mark.parametrize(
@@ -96,10 +99,10 @@ def test_a_key_with_anything_changed_is_none(cut):
 )
 def test_what_is_no_note_is_refused(written):
     with pytest.raises(ProofFault):
-        Note.read(written)
+        Note.parse_unverified(written)
 
 
 @pytest.mark.parametrize("name", ["", "a b", "a+b", "a\n"])
 def test_a_key_needs_a_name_that_a_note_has_room_for(name):
     with pytest.raises(ProofFault):
-        SigningKey.new(name, LOG)
+        SigningKey.generate_key(name, LOG)

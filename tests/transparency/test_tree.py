@@ -7,18 +7,18 @@ from hypothesis import given
 from hypothesis import strategies as some
 from tamperlog import merkle
 
-from suyton.transparency.notes import decode_body
+from suyton.transparency.notes import decode_base64_or_empty
 from suyton.transparency.tree import (
     EMPTY_ROOT,
-    TILE,
+    HASHES_PER_TILE,
     Hashes,
+    MerkleTree,
     ProofFault,
-    Tree,
-    check_consistency,
-    check_inclusion,
-    fold_hashes,
+    check_consistency_proof,
+    check_inclusion_proof,
+    compute_subtree_root,
+    count_tile_hashes,
     hash_leaf,
-    width_of,
 )
 
 LEAVES = ("", "00", "10", "2021", "3031", "40414243", "5051525354555657", "606162636465666768696a6b6c6d6e6f")
@@ -35,17 +35,17 @@ ROOTS = (
 """The eight leaves of Certificate Transparency's reference implementation, and their trees."""
 
 
-def tree_of(leaves: Hashes, size: int | None = None) -> Tree:
+def tree_of(leaves: Hashes, size: int | None = None) -> MerkleTree:
     """A tree over these hashes of leaves, or over the first of them."""
     size = len(leaves) if size is None else size
 
     def read_tile(level: int, index: int, width: int) -> Hashes:
-        assert 0 < width == width_of(size, level, index)
-        step = TILE**level
-        starts = range(index * TILE * step, (index * TILE + width) * step, step)
-        return [fold_hashes(leaves[start : start + step]) for start in starts]
+        assert 0 < width == count_tile_hashes(size, level, index)
+        step = HASHES_PER_TILE**level
+        starts = range(index * HASHES_PER_TILE * step, (index * HASHES_PER_TILE + width) * step, step)
+        return [compute_subtree_root(leaves[start : start + step]) for start in starts]
 
-    return Tree(size, read_tile)
+    return MerkleTree(size, read_tile)
 
 
 HASHES = [hash_leaf(bytes.fromhex(leaf)) for leaf in LEAVES]
@@ -54,55 +54,59 @@ MANY = [hash_leaf(number.to_bytes(4)) for number in range(70_000)]
 
 @pytest.mark.parametrize("size", range(1, 9))
 def test_the_published_trees_come_to_the_published_roots(size):
-    assert tree_of(HASHES, size).root().hex() == ROOTS[size - 1]
+    assert tree_of(HASHES, size).compute_root_hash().hex() == ROOTS[size - 1]
 
 
 def test_an_empty_tree_is_the_hash_of_nothing():
-    assert tree_of([]).root() == EMPTY_ROOT == merkle.merkle_root([])
+    assert tree_of([]).compute_root_hash() == EMPTY_ROOT == merkle.merkle_root([])
 
 
 def test_every_proof_of_small_trees_is_the_other_implementations():
     for size in range(1, 34):
         tree, leaves = tree_of(MANY, size), MANY[:size]
-        assert tree.root() == merkle.merkle_root(leaves)
+        assert tree.compute_root_hash() == merkle.merkle_root(leaves)
         for index in range(size):
-            assert tree.inclusion(index) == merkle.inclusion_proof(index, leaves)
-            check_inclusion(MANY[index], index, size, tree.inclusion(index), tree.root())
+            assert tree.build_inclusion_proof(index) == merkle.inclusion_proof(index, leaves)
+            check_inclusion_proof(MANY[index], index, size, tree.build_inclusion_proof(index), tree.compute_root_hash())
         for old in range(1, size + 1):
-            path = tree.consistency(old)
+            path = tree.build_consistency_proof(old)
             assert path == merkle.consistency_proof(old, leaves)
-            check_consistency(old, tree_of(MANY, old).root(), size, tree.root(), path)
+            check_consistency_proof(old, tree_of(MANY, old).compute_root_hash(), size, tree.compute_root_hash(), path)
 
 
 @pytest.mark.parametrize("size", [255, 256, 257, 511, 512, 65_535, 65_536, 65_537, 70_000])
 def test_tiles_of_several_levels_hold_the_same_tree(size):
     tree, leaves = tree_of(MANY, size), MANY[:size]
-    assert tree.root() == merkle.merkle_root(leaves)
+    assert tree.compute_root_hash() == merkle.merkle_root(leaves)
     for index in {0, 255, size // 2, size - 1} - {size}:
-        merkle.verify_inclusion(index, size, MANY[index], tree.inclusion(index), tree.root())
+        merkle.verify_inclusion(index, size, MANY[index], tree.build_inclusion_proof(index), tree.compute_root_hash())
     for old, new in pairwise(sorted({1, 128, 255, size // 3, size - 1, size})):
-        later, earlier = tree_of(MANY, new), tree_of(MANY, old).root()
-        merkle.verify_consistency(old, earlier, new, later.root(), later.consistency(old))
+        later, earlier = tree_of(MANY, new), tree_of(MANY, old).compute_root_hash()
+        merkle.verify_consistency(old, earlier, new, later.compute_root_hash(), later.build_consistency_proof(old))
 
 
 @given(some.data())
 def test_a_proof_with_anything_changed_is_refused(data):
     size = data.draw(some.integers(2, 600))
     old = data.draw(some.integers(1, size - 1))
-    tree, earlier = tree_of(MANY, size), tree_of(MANY, old).root()
-    path, way = tree.inclusion(old), tree.consistency(old)
+    tree, earlier = tree_of(MANY, size), tree_of(MANY, old).compute_root_hash()
+    path, way = tree.build_inclusion_proof(old), tree.build_consistency_proof(old)
     for changed in _changed(path, data.draw(some.integers(0, 30))):
         with pytest.raises(ProofFault):
-            check_inclusion(MANY[old], old, size, changed, tree.root())
+            check_inclusion_proof(MANY[old], old, size, changed, tree.compute_root_hash())
     for changed in _changed(way, data.draw(some.integers(0, 30))):
         with pytest.raises(ProofFault):
-            check_consistency(old, earlier, size, tree.root(), changed)
+            check_consistency_proof(old, earlier, size, tree.compute_root_hash(), changed)
     for leaf, index in ((MANY[old - 1], old), (MANY[old], old - 1), (MANY[old], size)):
         with pytest.raises(ProofFault):
-            check_inclusion(leaf, index, size, path, tree.root())
-    for before, after in ((tree.root(), tree.root()), (earlier, earlier), (EMPTY_ROOT, tree.root())):
+            check_inclusion_proof(leaf, index, size, path, tree.compute_root_hash())
+    for before, after in (
+        (tree.compute_root_hash(), tree.compute_root_hash()),
+        (earlier, earlier),
+        (EMPTY_ROOT, tree.compute_root_hash()),
+    ):
         with pytest.raises(ProofFault):
-            check_consistency(old, before, size, after, way)
+            check_consistency_proof(old, before, size, after, way)
 
 
 def _changed(path: list[bytes], where: int) -> list[list[bytes]]:
@@ -113,13 +117,13 @@ def _changed(path: list[bytes], where: int) -> list[list[bytes]]:
 
 
 def test_a_tree_does_not_shrink_and_grows_from_nothing():
-    root = tree_of(HASHES).root()
-    check_consistency(0, EMPTY_ROOT, 8, root, [])
+    root = tree_of(HASHES).compute_root_hash()
+    check_consistency_proof(0, EMPTY_ROOT, 8, root, [])
     for old, before in ((9, root), (0, root), (8, EMPTY_ROOT)):
         with pytest.raises(ProofFault):
-            check_consistency(old, before, 8, root, [])
+            check_consistency_proof(old, before, 8, root, [])
     with pytest.raises(ProofFault):
-        check_consistency(0, EMPTY_ROOT, 0, root, [])
+        check_consistency_proof(0, EMPTY_ROOT, 0, root, [])
 
 
 ARGON = 961_984_013, "dwlueapdd7LaOEnX2W2Wp9v2XE+KzejHRQGHwEx0oaM="
@@ -161,5 +165,5 @@ BETWEEN = [
 
 def test_a_log_of_a_billion_leaves_is_checked_as_it_is_served():
     (old, before), (size, root) = EARLIER, ARGON
-    path = [decode_body(one) for one in BETWEEN]
-    check_consistency(old, decode_body(before), size, decode_body(root), path)
+    path = [decode_base64_or_empty(one) for one in BETWEEN]
+    check_consistency_proof(old, decode_base64_or_empty(before), size, decode_base64_or_empty(root), path)

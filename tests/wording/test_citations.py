@@ -1,4 +1,4 @@
-"""Where a rule stands is said in the reader's language, for every source in the rule packs."""
+"""Every source in the rule packs is cited in the reader's language."""
 
 import re
 
@@ -14,11 +14,11 @@ VIETNAMESE = re.compile(r"[àáâãèéêìíòóôõùúýăđĩũơư\u1ea0-\u
 
 
 @pytest.mark.parametrize("province", ["bac-kan", "son-ha"])
-def test_every_source_is_said_in_english(province):
-    editions = RulePacks.load(overlay=province).editions()
+def test_every_source_is_cited_in_english(province):
+    editions = RulePacks.load(overlay=province).list_editions()
     sources = {one.source for edition in editions for one in edition.provisions}
-    said = {WORDING.cited("en", source) for source in sources}
-    assert not [one for one in said if VIETNAMESE.search(NAMES.sub("", one))]
+    citations = {WORDING.translate_citation("en", source) for source in sources}
+    assert not [one for one in citations if VIETNAMESE.search(NAMES.sub("", one))]
 
 
 @pytest.mark.parametrize(
@@ -36,6 +36,6 @@ def test_every_source_is_said_in_english(province):
         ),
     ],
 )
-def test_a_source_is_said_phrase_by_phrase(source, vietnamese, english):
-    assert WORDING.cited("vi", source) == vietnamese
-    assert WORDING.cited("en", source) == english
+def test_a_source_is_translated_phrase_by_phrase(source, vietnamese, english):
+    assert WORDING.translate_citation("vi", source) == vietnamese
+    assert WORDING.translate_citation("en", source) == english

@@ -1,4 +1,4 @@
-"""Both languages say the same things, about everything there is to say."""
+"""Both languages have the same texts, and everything that needs a text has one."""
 
 import re
 import string
@@ -13,31 +13,31 @@ import pytest
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, Choice, LineResult
 from suyton.domain.calendar import HANOI
-from suyton.domain.event import TYPES
+from suyton.domain.event import EVENT_TYPES
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import Condition, Measure
 from suyton.wording import LANGUAGES, Language, Wording
-from suyton.wording.figures import shown_clock
-from suyton.wording.wording import read_sentences
-from tests.domain.nouns import NOUNS
+from suyton.wording.locale_formats import format_time_with_weekday
+from suyton.wording.wording import read_message_files
+from tests.domain.case_types import CASE_TYPES
 from tests.fixtures.province import rule_packs
 
 ROOT = Path(__file__).parent.parent.parent
 WORDING = Wording.load()
 
-STAGES = (BallotStage, *(noun.stages for noun in NOUNS.values()))
-ACTS = tuple(noun.acts for noun in NOUNS.values())
+STAGES = (BallotStage, *(noun.stages for noun in CASE_TYPES.values()))
+ACTS = tuple(noun.acts for noun in CASE_TYPES.values())
 both_languages = pytest.mark.parametrize("language", LANGUAGES)
 
 
 def placeholders(sentence: str) -> set[tuple[str, str]]:
-    """Facts with their form; that a language tells one from many, or groups digits, is its own matter."""
+    """Return the placeholders and their formats, ignoring plurals and digit grouping."""
     found = ((name, spec or "") for _, name, spec, _ in string.Formatter().parse(sentence) if name)
     return {(name, "" if "|" in spec or spec == "number" else spec) for name, spec in found}
 
 
 def missing(language: Language, keys: set[str]) -> set[str]:
-    return {key for key in keys if not WORDING.has(language, key)}
+    return {key for key in keys if not WORDING.has_message(language, key)}
 
 
 def test_both_languages_have_the_same_keys():
@@ -46,8 +46,8 @@ def test_both_languages_have_the_same_keys():
 
 @both_languages
 def test_no_key_stands_in_two_files(language):
-    """The later file would win, and its sentence be said for both things."""
-    times = Counter(key for key, _ in read_sentences(language))
+    """The later file would win, and its sentence would be used for both things."""
+    times = Counter(key for key, _ in read_message_files(language))
     assert [key for key in times if times[key] > 1] == []
 
 
@@ -57,7 +57,7 @@ def test_both_languages_take_the_same_facts_in_the_same_form():
     assert differing == set()
 
 
-def test_no_sentence_is_empty_and_every_letter_is_composed():
+def test_no_sentence_is_empty_and_every_character_is_composed():
     for sentences in WORDING.sentences.values():
         for key, sentence in sentences.items():
             assert sentence.strip(), key
@@ -67,24 +67,24 @@ def test_no_sentence_is_empty_and_every_letter_is_composed():
 @both_languages
 def test_every_stage_has_a_name_for_the_office_and_one_for_the_unit(language):
     codes = {stage.value for stages in STAGES for stage in stages}
-    wanted = {f"stage.{reader}.{code}" for code in codes for reader in ("office", "unit")}
-    assert missing(language, wanted) == set()
+    required = {f"stage.{reader}.{code}" for code in codes for reader in ("office", "unit")}
+    assert missing(language, required) == set()
 
 
 @both_languages
 def test_every_act_role_choice_and_result_has_a_name(language):
-    wanted = {f"act.{act.value}" for acts in ACTS for act in acts} | {"act.cast"}
-    wanted |= {f"role.{role.value}" for role in Role}
-    wanted |= {f"choice.{choice.value}" for choice in Choice}
-    wanted |= {f"result.{result.value}" for result in LineResult}
-    wanted |= {f"post.{post}" for post in ("chair", "vice_chair", "member")}
-    wanted |= {f"capacity.{capacity}" for capacity in ("chairman", "for_the_chairman")}
-    assert missing(language, wanted) == set()
+    required = {f"act.{act.value}" for acts in ACTS for act in acts} | {"act.cast"}
+    required |= {f"role.{role.value}" for role in Role}
+    required |= {f"choice.{choice.value}" for choice in Choice}
+    required |= {f"result.{result.value}" for result in LineResult}
+    required |= {f"post.{post}" for post in ("chair", "vice_chair", "member")}
+    required |= {f"capacity.{capacity}" for capacity in ("chairman", "for_the_chairman")}
+    assert missing(language, required) == set()
 
 
 @both_languages
-def test_every_act_in_the_book_has_a_name(language):
-    tags = {kind for kinds in TYPES.values() for kind in kinds}
+def test_every_act_in_the_audit_log_has_a_name(language):
+    tags = {kind for kinds in EVENT_TYPES.values() for kind in kinds}
     assert missing(language, {f"tag.{tag}" for tag in tags}) == set()
 
 
@@ -109,9 +109,9 @@ def test_every_paper_that_a_pack_asks_for_has_a_name(language):
 
 @both_languages
 def test_everything_that_a_pack_lets_attest_or_count_has_a_name(language):
-    asked = [condition for award in AWARDS for condition in conditions(award)]
+    all_conditions = [condition for award in AWARDS for condition in conditions(award)]
     named = {Measure.ATTESTED: "attestation", Measure.SHARE: "counted_share"}
-    keys = {f"{named[one.measure]}.{code}" for one in asked if one.measure in named for code in one.any_of}
+    keys = {f"{named[one.measure]}.{code}" for one in all_conditions if one.measure in named for code in one.any_of}
     assert len(keys) > len(named)
     assert missing(language, keys) == set()
 
@@ -130,27 +130,27 @@ def keys_in(text: str) -> set[str]:
 @both_languages
 def test_every_key_that_pages_and_templates_use_exists(language):
     keys = keys_in(read_pages((ROOT / "api" / "pages").rglob("*.py")))
-    keys |= {f"noun.{noun}" for noun in ("nomination", "round", "ballot", "sitting", "decision")}
+    keys |= {f"noun.{case_type}" for case_type in ("nomination", "round", "ballot", "sitting", "decision")}
     assert len(keys) > 100
     assert missing(language, keys) == set()
 
 
 def test_no_page_sentence_lies_unused():
     text = read_pages((ROOT / "api").rglob("*.py"))
-    used = keys_in(text) | {f"page.{noun}.title" for noun in re.findall(r'"([a-z]+)"', text)}
+    used = keys_in(text) | {f"page.{page_name}.title" for page_name in re.findall(r'"([a-z]+)"', text)}
     written = {key for key in WORDING.sentences["vi"] if key.startswith(("page.", "fault."))}
     assert written - used == set()
 
 
-def test_codes_in_facts_are_said_by_their_names():
-    said = WORDING.say("vi", "error.not_authorised", act="return_for_supplement", roles="bloc_leader, unit_officer")
-    assert "Trả lại để bổ sung" in said
-    assert "Khối trưởng, Cán bộ đơn vị" in said
+def test_codes_in_facts_are_displayed_by_their_names():
+    message = WORDING.say("vi", "error.not_authorised", act="return_for_supplement", roles="bloc_leader, unit_officer")
+    assert "Trả lại để bổ sung" in message
+    assert "Khối trưởng, Cán bộ đơn vị" in message
 
 
-def test_times_in_facts_are_said_in_vietnam_time():
-    said = WORDING.say("en", "error.deadline_in_past", given="2023-12-27T17:30:00+00:00")
-    assert "28 Dec 2023, 00:30" in said
+def test_times_in_facts_are_displayed_in_vietnam_time():
+    message = WORDING.say("en", "error.deadline_in_past", given="2023-12-27T17:30:00+00:00")
+    assert "28 Dec 2023, 00:30" in message
 
 
 def test_a_fact_that_is_not_given_shows_its_name_instead_of_failing():
@@ -159,11 +159,11 @@ def test_a_fact_that_is_not_given_shows_its_name_instead_of_failing():
 
 def test_an_unknown_code_is_shown_as_it_stands():
     assert "quite_new" in WORDING.say("vi", "error.dossier_incomplete", missing="quite_new")
-    assert WORDING.term("vi", "paper", "quite_new") == "quite_new"
+    assert WORDING.get_label("vi", "paper", "quite_new") == "quite_new"
 
 
 def test_further_terms_join_the_wording_without_changing_it():
-    more = WORDING.with_terms({"vi": {"award.flag": "Cờ thi đua"}})
+    more = WORDING.copy_with_extra_terms({"vi": {"award.flag": "Cờ thi đua"}})
     assert "Cờ thi đua" in more.say("vi", "error.mixed_awards", awards="flag")
     assert "flag" in WORDING.say("vi", "error.mixed_awards", awards="flag")
 
@@ -178,14 +178,14 @@ def test_further_terms_join_the_wording_without_changing_it():
         ("Sở Y tế", "Sở Y tế"),
     ],
 )
-def test_a_name_begins_small_inside_a_sentence(name, inside):
-    said = WORDING.say("vi", "named.nomination", name=name, award_id="", year=2026)
-    assert f"cho {inside}, năm" in said
+def test_a_name_starts_in_lower_case_inside_a_sentence(name, inside):
+    message = WORDING.say("vi", "named.nomination", name=name, award_id="", year=2026)
+    assert f"cho {inside}, năm" in message
 
 
 @pytest.mark.parametrize(("day", "written"), [(27, "17:00 Chủ Nhật 27/12/2026"), (28, "17:00 thứ Hai 28/12/2026")])
 def test_a_weekday_within_a_sentence_keeps_its_capital(day, written):
-    assert shown_clock(datetime(2026, 12, day, 17, tzinfo=HANOI)) == written
+    assert format_time_with_weekday(datetime(2026, 12, day, 17, tzinfo=HANOI)) == written
 
 
 @pytest.mark.parametrize(("before", "said"), [("38.0", "38"), ("None", "–")])

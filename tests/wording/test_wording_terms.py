@@ -1,7 +1,7 @@
-"""One thing has one name: names that mislead, or that a thing had before, are never used again.
+"""One thing has one name: misleading and former names are never used again.
 
-docs/glossary.md has the names to use. Read are all sentences in suyton/wording, and for the
-Vietnamese names also what papers say: their templates, Word drafts and builders.
+docs/glossary.md has the names to use. The tests read all sentences in suyton/wording and, for the Vietnamese names,
+also the papers' templates, Word drafts and builders.
 """
 
 import re
@@ -101,8 +101,8 @@ UNDERSTOOD = "deed_asked."
 
 
 @cache
-def said(language: Language) -> dict[str, str]:
-    """What people read, by its key or its file, in small letters."""
+def user_facing_texts(language: Language) -> dict[str, str]:
+    """Return the texts that people read, in lower case, by key or file."""
     found = {
         key: _without_facts(sentence)
         for key, sentence in Wording.load().sentences[language].items()
@@ -125,8 +125,8 @@ def _without_facts(sentence: str) -> str:
 
 
 def _text_of(draft: Path) -> str:
-    with ZipFile(draft) as parts:
-        return re.sub(r"<[^>]+>", "", parts.read("word/document.xml").decode())
+    with ZipFile(draft) as archive:
+        return re.sub(r"<[^>]+>", "", archive.read("word/document.xml").decode())
 
 
 @cache
@@ -146,12 +146,12 @@ NAMES = [
 @pytest.mark.parametrize(("language", "name", "better"), NAMES, ids=lambda one: str(one))
 def test_nothing_is_called_by_a_name_that_misleads(language, name, better):
     word = re.compile(rf"(?<!\w){re.escape(name)}(?!\w)")
-    places = [place for place, text in said(language).items() if word.search(_without_quotes(text))]
+    places = [place for place, text in user_facing_texts(language).items() if word.search(_without_quotes(text))]
     if name in {"annul", "annulled"}:  # a mistaken paper entry is annulled; an award is cancelled
-        places = [place for place in places if "entry" not in said(language)[place]]
+        places = [place for place in places if "entry" not in user_facing_texts(language)[place]]
     assert places == [], f"say “{better}” instead of “{name}”"
 
 
 @pytest.mark.parametrize("phrase", QUOTED)
 def test_what_is_excepted_still_stands_somewhere(phrase):
-    assert any(phrase in text for language in LANGUAGES for text in said(language).values())
+    assert any(phrase in text for language in LANGUAGES for text in user_facing_texts(language).values())

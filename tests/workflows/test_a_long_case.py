@@ -10,7 +10,7 @@ import pytest
 import suyton.adapters.rules
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.keeping import KeptRulebooks, archive_rulebooks
+from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision
@@ -24,7 +24,7 @@ from suyton.domain.units.organisation import UnitName
 from tests.factories.blanks import MERIT
 from tests.fixtures.offices import office_on
 from tests.paths.unit import settle
-from tests.support.desk import FIRST, SECOND
+from tests.support.case_driver import FIRST, SECOND
 from tests.support.office import Office
 from tests.support.people import CHAIRMAN, LONG_AGO, person
 from workflows.messages import NominationCase
@@ -67,7 +67,7 @@ def enact(home: Path, day: date) -> None:
     (home / "packs" / "next" / "pack.toml").write_text(NEW_LAW.format(since=day), "utf-8")
 
 
-def opened(home: Path, database: Database) -> KeptRulebooks:
+def opened(home: Path, database: Database) -> ArchivedRulebooks:
     """What a process that starts now judges by."""
     return archive_rulebooks(RulePacks.load(home), database.rulebooks)
 
@@ -76,26 +76,26 @@ def in_hanoi(at: datetime) -> date:
     return at.astimezone(HANOI).date()
 
 
-async def proposed(office: Office, unit: str, books: KeptRulebooks) -> Nomination:
+async def proposed(office: Office, unit: str, rulebooks: ArchivedRulebooks) -> Nomination:
     """A sudden achievement put forward today, under the rules that the API would choose."""
     now = await office.now()
-    book = books.in_force("").for_case(SUDDEN, now.year, in_hanoi(now)).only([MERIT])
+    rules = rulebooks.in_force("").select_rulebook_for_case(SUDDEN, now.year, in_hanoi(now)).only([MERIT])
     draft = replace(
         office.draft_nomination(unit, MERIT, now),
         id=f"{now.year}.{unit}.{MERIT}.cuu-nguoi-{unit}",
         round_id="",
         bloc_id="",
         kind=SUDDEN,
-        route=book.award(MERIT).route(SUDDEN),
+        route=rules.award(MERIT).route(SUDDEN),
         achievement_id=f"cuu-nguoi-{unit}",
         achieved_from=in_hanoi(now),
         achieved_to=in_hanoi(now),
-        pack_id=book.pack_id,
-        pack_sha256=book.pack_sha256,
-        pack_reason=book.chosen_because,
+        pack_id=rules.pack_id,
+        pack_sha256=rules.pack_sha256,
+        pack_reason=rules.chosen_because,
     )
     request = Propose(office.officer(unit), "Cứu người trong lũ", PAPERS)
-    case = NominationCase(draft, book)
+    case = NominationCase(draft, rules)
     await office.start("NominationWorkflow", draft.chain, case, request)
     return office.case(draft.id)
 
@@ -108,7 +108,7 @@ async def reassigned(office: Office, decision: str) -> None:
         await office.sign(decision)
     office.signer = person("pho-chu-tich-2", (Role.VICE_CHAIRMAN, "bac-kan"))
     assignment = Assignment("pc-2", "bac-kan", CHAIRMAN.account_id, office.signer.account_id, LONG_AGO)
-    office.database.accounts.assign(assignment, CHAIRMAN, "given-2", now)
+    office.database.accounts.record_signing_assignment(assignment, CHAIRMAN, "given-2", now)
     other = Reassign(office.standing, office.signer.account_id, "Hết phân công", office.signer.name)
     await office.act(f"decision:{decision}", other)
     await office.sign(decision)
@@ -123,7 +123,7 @@ def check_issued(issued: Decision) -> None:
     assert (issued.signer_id, issued.assignment_id) == ("pho-chu-tich-2", "pc-2")
 
 
-def check_kept(case: Nomination, proposed_as: Nomination) -> None:
+def check_unchanged(case: Nomination, proposed_as: Nomination) -> None:
     """The case keeps its pack, its name as put forward, and its three dates in their order."""
     assert case.pack_id == proposed_as.pack_id
     assert case.unit_name == FIRST
@@ -143,12 +143,12 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time
         assert (old.stage, old.pack_id.partition(".")[0]) == ("in_appraisal", "2026-10")
 
         enact(home, change)
-        books = opened(home, sqlite_database)
+        rulebooks = opened(home, sqlite_database)
         await time_skipping.sleep(timedelta(days=40))
         now = await office.now()
         name = UnitName(NEW_NAME, in_hanoi(now), "12/NQ-HĐND")
-        sqlite_database.units.rename(FIRST, name, office.standing, "renamed", now)
-        young = await proposed(office, SECOND, books)
+        sqlite_database.units.rename_unit(FIRST, name, office.standing, "renamed", now)
+        young = await proposed(office, SECOND, rulebooks)
         assert young.pack_id.partition("+")[0] == "next"
         assert young.due_at is not None
         assert young.due_at - now < timedelta(days=20)  # three working days, wherever Tết falls
@@ -156,17 +156,17 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time
         assert old.due_at - begun > timedelta(days=20)  # twenty
 
         await office.appraise(old.id)
-        old_book = books.of(sqlite_database.records.nomination(old.id))
-        assert (old_book.pack_id, old_book.pack_sha256) == (old.pack_id, old.pack_sha256)
-        office.rulebook = old_book.to_vote_on([MERIT])
+        old_rules = rulebooks.of(sqlite_database.records.get_nomination(old.id))
+        assert (old_rules.pack_id, old_rules.pack_sha256) == (old.pack_id, old.pack_sha256)
+        office.rulebook = old_rules.to_vote_on([MERIT])
         decision = await office.lay(old.id)
         await reassigned(office, decision)
         await office.reaches(old.id, "awarded")
         await office.ends(old.id)
 
-        issued = sqlite_database.records.decision(decision)
+        issued = sqlite_database.records.get_decision(decision)
         check_issued(issued)
-        assert [one.entry.tag for one in sqlite_database.records.chain(issued.chain)] == [
+        assert [one.entry.tag for one in sqlite_database.records.list_chain_entries(issued.chain)] == [
             "standing:decision:drafted",
             "standing:decision:reassigned",
             "signer:decision:prepared",
@@ -175,5 +175,5 @@ async def test_a_case_keeps_its_rules_while_law_name_wage_and_signer_change(time
             "decision:decision:filled",
             "clerk:decision:issued",
         ]
-        check_kept(sqlite_database.records.nomination(old.id), old)
-        assert list(sqlite_database.records.broken_links()) == []
+        check_unchanged(sqlite_database.records.get_nomination(old.id), old)
+        assert list(sqlite_database.records.find_broken_audit_links()) == []

@@ -1,4 +1,4 @@
-"""How a client speaks to a Temporal server that is not on this machine: by TLS."""
+"""A client connects to a remote Temporal server by TLS."""
 
 import asyncio
 import ssl
@@ -14,12 +14,12 @@ from workflows.connection import connect_from_settings
 
 
 async def test_a_key_never_goes_out_in_the_clear(tmp_path):
-    heard: asyncio.Future[bytes] = asyncio.get_running_loop().create_future()
+    received: asyncio.Future[bytes] = asyncio.get_running_loop().create_future()
 
     async def listen(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         first = await reader.read(1)
-        if not heard.done():
-            heard.set_result(first)
+        if not received.done():
+            received.set_result(first)
         writer.close()
 
     async with await asyncio.start_server(listen, "127.0.0.1", 0) as server:
@@ -27,7 +27,7 @@ async def test_a_key_never_goes_out_in_the_clear(tmp_path):
         settings = replace(settings_for(tmp_path, temporal_api_key="k"), temporal_address=f"127.0.0.1:{port}")
         with suppress(RuntimeError):
             await asyncio.wait_for(connect_from_settings(settings), 20)
-        assert await heard == b"\x16", "a TLS handshake"
+        assert await received == b"\x16", "a TLS handshake"
 
 
 @asynccontextmanager

@@ -25,18 +25,18 @@ CANCELLING = {
 async def resend(office, chain):
     unheard = find_missed_signals(office.database, (), timedelta())
     assert [one.chain for one in unheard] == [chain]
-    await office.repairs.mend(unheard)
+    await office.repairs.restart_workflows(unheard)
 
 
-async def test_a_cancellation_that_its_case_never_heard_of_is_sent_again(office):
+async def test_a_cancellation_that_its_case_never_received_is_sent_again(office):
     nomination, grant = await granted(office)
     draft = office.decision(await office.draft_change(grant, **CANCELLING))
     await office.client.get_workflow_handle(draft.chain).terminate("lost")
-    now, register = await office.now(), office.database.register
+    now, repository = await office.now(), office.database.register
     today = now.astimezone(HANOI).date()
-    scan, authority = office.keep(b"%PDF-1.7 scanned"), register.assignment_on(draft, today)
+    scan, authority = office.keep(b"%PDF-1.7 scanned"), repository.assignment_on(draft, today)
     entry = IssueOnPaper(office.clerk, 9, today, scan=scan, assignment=authority)
-    register.record_decision(entry.step(draft, Act("entry", office.clerk, now), office.rulebook))
+    repository.record_decision(entry.validate_and_apply(draft, Act("entry", office.clerk, now), office.rulebook))
 
     await resend(office, draft.chain)
     await office.reaches(nomination, "in_recovery")
@@ -63,7 +63,7 @@ async def test_a_running_case_goes_on_from_its_repaired_number(office):
     awards.rewrite(case.chain, {"at": await office.now()}, recovery=wrong)
 
     (violation,) = list_violations(office.database)
-    office.database.data_repairs.repair(violation, datetime.now(UTC))
+    office.database.data_repairs.repair_violation(violation, datetime.now(UTC))
     recovered = RecordRecovery(office.standing, True, case.recovery.money_due_vnd, "Đã thu")
     after = await office.on(nomination, recovered)
     assert (after.stage, after.recovery.cancelled_by) == ("award_cancelled", "02/QĐ-UBND")

@@ -1,7 +1,7 @@
-"""An act that is in the book although its workflow has forgotten it.
+"""An act that is in the audit log although its workflow has forgotten it.
 
-A local activity writes before Temporal knows that the act was accepted. A worker or server that
-dies in between leaves exactly this behind; here the act is written as that activity would have.
+A local activity writes before Temporal knows that the act was accepted. A worker or server that dies in between leaves
+exactly this behind; here the act is written as that activity would have.
 """
 
 import asyncio
@@ -17,7 +17,7 @@ from suyton.domain.round.requests import OpenBallot
 from suyton.ports.documents import SIGNATURE
 from tests.fixtures.offices import at_work, close, office_of
 from tests.paths.paper import forget_signature
-from tests.support.desk import DOSSIER, UNITS
+from tests.support.case_driver import DOSSIER, UNITS
 from tests.workflows.test_lists_and_withdrawal import withdraw
 
 
@@ -31,7 +31,7 @@ async def test_a_forgotten_signature_still_reaches_every_recipient(office):
     await office.number(drafted)
     await office.issue(drafted)
     await office.reaches((one, other), "awarded")
-    assert list(office.database.records.broken_links()) == []
+    assert list(office.database.records.find_broken_audit_links()) == []
 
 
 async def test_the_same_act_sent_again_is_answered_with_its_first_receipt(office):
@@ -52,7 +52,7 @@ async def test_another_act_is_judged_by_the_state_that_the_forgotten_one_left(of
     with pytest.raises(WrongStage):
         await office.on(name, request)
     assert office.stage(name) == "withdrawn"
-    assert len(office.database.records.chain(f"nomination:{name}")) == 2
+    assert len(office.database.records.list_chain_entries(f"nomination:{name}")) == 2
 
 
 async def test_a_forgotten_proposal_goes_its_way_once_the_unit_asks_again(office):
@@ -61,7 +61,7 @@ async def test_a_forgotten_proposal_goes_its_way_once_the_unit_asks_again(office
     new = office.draft_nomination(UNITS[0], "provincial_certificate_of_merit", await office.now())
     await office.forget(new, Propose(unit, "Thành tích", DOSSIER))
     assert await office.propose(UNITS[0], key="forgotten") == new.id
-    assert len(office.database.records.chain(new.chain)) == 1
+    assert len(office.database.records.list_chain_entries(new.chain)) == 1
     await office.score()
     await office.open_ballot()
     await office.reaches(new.id, "in_ballot")
@@ -86,12 +86,14 @@ async def test_a_nomination_that_has_forgotten_its_appraisal_stays_on_the_agenda
     assert [one.nomination_id for one in office.sitting(sitting).agenda] == [name]
 
 
-async def test_a_case_that_was_asked_while_no_worker_was_there_still_looks_in_the_book(dev_server, sqlite_database):
-    """Temporal may then hand over the signal with the question, as if it had been heard before."""
+async def test_a_case_that_was_queried_while_no_worker_was_there_still_looks_in_the_audit_log(
+    dev_server, sqlite_database
+):
+    """Temporal may then deliver the signal with the query, as if it had been received before."""
     office = office_of(dev_server, sqlite_database)
     async with at_work(office):
         name = await office.bring_one("in_appraisal")
-        known = sqlite_database.records.nomination(name)
+        known = sqlite_database.records.get_nomination(name)
         await office.forget(known, PassAppraisal(office.standing, "Đủ hồ sơ"))
     case = office.client.get_workflow_handle(known.chain)
     questions = [asyncio.create_task(case.query("known")) for _ in range(9)]

@@ -6,7 +6,7 @@ from suyton.domain.errors import NoSecondBallot, WrongStage
 from suyton.domain.round.requests import BreakTie, HoldSecondBallot
 from suyton.domain.rules.terms import TieRule
 from tests.paths.tie import WHY, tie_in_bloc
-from tests.support.desk import UNITS
+from tests.support.case_driver import UNITS
 
 
 async def test_a_forgotten_second_ballot_still_gets_its_box_and_its_count(office):
@@ -14,11 +14,11 @@ async def test_a_forgotten_second_ballot_still_gets_its_box_and_its_count(office
     await office.forget(office.round, HoldSecondBallot(office.leader, await office.soon(days=1)))
     with pytest.raises(WrongStage):  # another one, of which the book knows better
         await office.hold_second_ballot(office.round_chain, office.leader)
-    said = {first: 1, second: len(UNITS)}
-    await office.vote_again(f"{office.round_id}.b2", office.officers, said)
+    yes_votes = {first: 1, second: len(UNITS)}
+    await office.vote_again(f"{office.round_id}.b2", office.officers, yes_votes)
     await office.reaches(second, "acclaimed")
     await office.reaches(first, "not_acclaimed")
-    assert list(office.database.records.broken_links()) == []
+    assert list(office.database.records.find_broken_audit_links()) == []
 
 
 async def test_none_is_held_where_a_withdrawal_has_made_room(office):

@@ -14,7 +14,7 @@ from workflows.base import options
 
 async def check_undo(office, chain, undo, actor, seen):
     """The undo is refused at the revision ``seen``, and done at the current one."""
-    now = len(office.database.records.chain(chain))
+    now = len(office.database.records.list_chain_entries(chain))
     assert now > seen
     with pytest.raises(CaseChanged):
         await office.act(chain, undo(actor, "Nhầm", expected_revision=seen))

@@ -18,15 +18,17 @@ async def test_a_letter_cannot_be_corrected_to_a_day_after_its_answer(office, is
     draft = await office.lay(nomination)
     await office.issue_on_paper(draft, 7)
     await office.reaches(nomination, "forwarded")
-    letter, register = office.decision(draft), office.database.register
+    letter, repository = office.decision(draft), office.database.register
     in_two_days = await office.soon(days=2)
 
     def correct(days):
         day = letter.dated_on + timedelta(days)
-        leave = register.assignment_on(letter, day)
+        leave = repository.assignment_on(letter, day)
         request = CorrectEntry(office.clerk, 7, day, assignment=leave, reason="Nhầm ngày")
         act = Act("correct", office.clerk, in_two_days, request.reason)
-        return office.database.paper_entries.preview(request.step(letter, act, office.rulebook))
+        return office.database.paper_entries.preview_paper_entry(
+            request.validate_and_apply(letter, act, office.rulebook)
+        )
 
     assert correct(1).dated_on > letter.dated_on
     answer = RecordHigherDecision(office.standing, is_granted, "12/TTg", letter.dated_on, remark="Đã xét")

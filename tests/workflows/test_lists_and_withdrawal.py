@@ -10,7 +10,7 @@ from suyton.domain.decision.decision import DecisionStage
 from suyton.domain.errors import AlreadySigned, DocumentNotPrepared, DomainError, NominationNotReady, WrongStage
 from suyton.domain.round.requests import ReportRound
 from tests.fixtures.offices import office_on
-from tests.support.desk import UNITS
+from tests.support.case_driver import UNITS
 from tests.support.office import Office
 from tests.support.waiting import until
 from workflows.base.ids import update_id
@@ -21,7 +21,7 @@ async def withdraw(office: Office, nomination: str, key: str = "withdraw") -> st
     unit = office.case(nomination).unit_id
     chain, done_as = f"nomination:{nomination}", update_id(unit, key)
     refused = ""
-    while office.database.records.receipt(chain, done_as) is None:
+    while office.database.records.find_act_receipt(chain, done_as) is None:
         if refused:
             return refused
         try:
@@ -54,7 +54,7 @@ async def test_a_sitting_and_a_withdrawal_at_once_agree_on_the_agenda(office, he
 
 @pytest.mark.parametrize("head_start", [0.0, 0.01, 0.02, 0.04])
 async def test_a_draft_a_withdrawal_and_a_signature_at_once_agree_on_the_names(office, head_start):
-    kept, leaving = nominations = await office.bring(2, "awaiting_decision")
+    staying, leaving = nominations = await office.bring(2, "awaiting_decision")
 
     async def drafted_and_signed() -> str:
         drafted = await office.draft(nominations)
@@ -74,18 +74,18 @@ async def test_a_draft_a_withdrawal_and_a_signature_at_once_agree_on_the_names(o
         assert outcome == "withdrawn"
         return
     assert isinstance(drafted, str)
-    await office.reaches(kept, "awarded")
+    await office.reaches(staying, "awarded")
     signed = office.decision(drafted)
     named = {recipient.nomination_id for recipient in signed.standing}
     assert signed.stage is DecisionStage.ISSUED
     if outcome == "withdrawn":
         await office.reaches(leaving, "withdrawn")
-        assert named == {kept}
+        assert named == {staying}
     else:
         assert outcome in {AlreadySigned.code, WrongStage.code}
         await office.reaches(leaving, "awarded")
-        assert named == {kept, leaving}
-    assert list(office.database.records.broken_links()) == []
+        assert named == {staying, leaving}
+    assert list(office.database.records.find_broken_audit_links()) == []
 
 
 async def test_one_that_withdrew_from_a_failed_ballot_may_stand_in_the_next(time_skipping, sqlite_database):
@@ -100,7 +100,7 @@ async def test_one_that_withdrew_from_a_failed_ballot_may_stand_in_the_next(time
 
 
 @pytest.mark.parametrize("head_start", [0.0, 0.005, 0.01, 0.015, 0.02])
-async def test_a_proposal_while_the_round_reports_is_refused_or_told_its_outcome(office, head_start):
+async def test_a_proposal_while_the_round_reports_is_refused_or_notified_of_its_outcome(office, head_start):
     await office.open_round()
     await office.score()
     report = ReportRound(office.leader, remark="Không có đơn vị đề nghị")

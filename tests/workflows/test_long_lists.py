@@ -1,4 +1,4 @@
-"""An act on a long list answers first. Its nominations hear afterwards, in order and once."""
+"""An act on a long list answers first. Its nominations are signalled afterwards, in order and once."""
 
 import asyncio
 
@@ -36,12 +36,12 @@ async def appraised(office, *route):
 
 
 async def shows(office, chain, placed, total=NAMES):
-    wanted = PlacingProgress(placed, total)
-    await until(lambda: office.database.records.placing(chain), lambda now: now == wanted)
+    expected = PlacingProgress(placed, total)
+    await until(lambda: office.database.records.get_nomination_update_progress(chain), lambda now: now == expected)
 
 
 def tags(office, name):
-    return [one.entry.tag for one in office.database.records.chain(f"nomination:{name}")]
+    return [one.entry.tag for one in office.database.records.list_chain_entries(f"nomination:{name}")]
 
 
 async def accepted(office, chain, count):
@@ -63,7 +63,7 @@ async def test_a_short_list_is_signalled_before_the_answer(office, held):
     assert before.count("external_workflow_execution_signaled_event_attributes") == BATCH
 
 
-async def test_the_next_act_waits_and_each_name_hears_both_in_order(office, held):
+async def test_the_next_act_waits_and_each_name_receives_both_in_order(office, held):
     names = await appraised(office)
     held.acts = {A.PLACE_ON_DECISION}
     chain = f"decision:{await office.draft(names)}"
@@ -71,7 +71,7 @@ async def test_the_next_act_waits_and_each_name_hears_both_in_order(office, held
     request = TakeBackDraft(office.standing, "Trình nhầm")
     next_act = asyncio.create_task(office.act(chain, request))
     await accepted(office, chain, 2)
-    assert len(office.database.records.chain(chain)) == 1
+    assert len(office.database.records.list_chain_entries(chain)) == 1
     await release(office.client, chain, A.PLACE_ON_DECISION)
     await next_act
     await office.client.get_workflow_handle(chain).result()
@@ -118,14 +118,14 @@ async def test_the_count_knows_who_withdrew_before_hearing_of_the_ballot(office,
     await office.withdraw(last)
     await office.ends(last)
     await office.vote(office.officers, [last])
-    await until(lambda: office.database.records.ballot(office.round.ballot_id).stage != "open")
+    await until(lambda: office.database.records.get_ballot_view(office.round.ballot_id).stage != "open")
     await release(office.client, office.round_chain, A.PLACE_ON_SLATE)
     tally = await until(lambda: office.round.tally)
     assert last not in {line.nomination_id for line in tally.lines}
     await shows(office, office.round_chain, NAMES)
 
 
-async def test_who_asks_to_leave_an_issued_decision_hears_of_the_award_first(office, held):
+async def test_who_asks_to_leave_an_issued_decision_is_notified_of_the_award_first(office, held):
     names = await appraised(office)
     draft = await office.lay(*names)
     held.acts = {A.AWARD}
@@ -167,7 +167,7 @@ async def test_a_closed_list_needs_repair_only_once_its_workflow_is_lost(office,
     await shows(office, chain, BATCH)
 
     async def find_gaps():
-        return [one for one in await office.repairs.compare() if one.chain == chain]
+        return [one for one in await office.repairs.list_out_of_sync_cases() if one.chain == chain]
 
     assert await find_gaps() == []
     violations = office.database.consistency.find_violations()
@@ -176,6 +176,6 @@ async def test_a_closed_list_needs_repair_only_once_its_workflow_is_lost(office,
     held.acts = set()
     gaps = await find_gaps()
     assert [one.gap for one in gaps] == [Gap.UNHEARD]
-    await office.repairs.mend(gaps)
+    await office.repairs.restart_workflows(gaps)
     await shows(office, chain, NAMES)
     assert {len(tags(office, one)) for one in names} == {4}

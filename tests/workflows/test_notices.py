@@ -14,14 +14,14 @@ from temporalio import workflow
 from activities.register import RegisterActivities
 from api.schemas.examples import EXEMPLAR, MOVEMENT
 from suyton.adapters.persistence import assignments
-from suyton.adapters.persistence.exemplars import list_notices, list_reminders
-from suyton.adapters.persistence.member_notices import list_member_notices
-from suyton.adapters.persistence.movements import invitations
-from suyton.adapters.persistence.signer_notices import list_signer_notices
-from suyton.adapters.persistence.stalled_drafts import make_print_notice, make_return_notice
-from suyton.adapters.persistence.substitute_notices import list_absence_notices, make_acted_for_notice
+from suyton.adapters.persistence.exemplars import build_exemplar_notices, build_uptake_reminders
+from suyton.adapters.persistence.member_notices import build_council_member_notices
+from suyton.adapters.persistence.movements import build_movement_invitations
+from suyton.adapters.persistence.signer_notices import build_signer_notices
+from suyton.adapters.persistence.stalled_drafts import make_print_notice, make_signer_unable_notice
+from suyton.adapters.persistence.substitute_notices import build_absence_notices, make_substitute_acted_notice
 from suyton.adapters.persistence.undo_notices import make_undo_notice
-from suyton.domain.authority import PROCESS, PaperAssignment, Role
+from suyton.domain.authority import SYSTEM_ACTOR, PaperAssignment, Role
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine, Turnout, Voter
 from suyton.domain.decision.assignment import ENDED, ENTERED, revoke_assignment
 from suyton.domain.decision.decision import PROCEDURE, DecisionStage, strike_nomination
@@ -29,8 +29,8 @@ from suyton.domain.decision.requests import REQUESTS as ON_DECISIONS
 from suyton.domain.decision.requests import StrikeRecipient
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable, TooManyVotes
 from suyton.domain.exemplar.exemplar import ExemplarAct, Uptake, UptakeStanding
-from suyton.domain.exemplar.following import step_by_process
-from suyton.domain.nomination.bodies import AFTER_THE_DECISION, UNDOING_AN_ENTRY, BodyAct
+from suyton.domain.exemplar.lifecycle import build_automatic_step
+from suyton.domain.nomination.bodies import AWARD_CHANGING_ACTS, ENTRY_ANNULMENT_ACTS, BodyAct
 from suyton.domain.nomination.incidents import Complaint, Consultation
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import REQUESTS as ON_NOMINATIONS
@@ -101,7 +101,7 @@ def nomination_notices() -> list[Awaitable[None]]:
     about = NominationNotices(lambda: CASE, rulebook())
     ends = [stage for stage in NominationStage if replace(CASE, stage=stage).is_closed]
     returned = replace(CASE, last_act=LastAct("return_for_supplement", Role.STANDING_OFFICER, ""))
-    later = (*AFTER_THE_DECISION, NominationAct.NOTE_NUMBER, *UNDOING_AN_ENTRY)
+    later = (*AWARD_CHANGING_ACTS, NominationAct.NOTE_NUMBER, *ENTRY_ANNULMENT_ACTS)
     return [
         *(NominationNotices(partial(replace, CASE, stage=at), rulebook()).send_outcome() for at in ends),
         about.send_reminder(),
@@ -187,11 +187,11 @@ def exemplar_notices():
     standing = UptakeStanding.CONFIRMED
     due = Uptake(NOW.date(), NOW.date(), 1, 2, NOW)
     model = replace(EXEMPLAR, uptakes={"a": due, "b": replace(due, standing=standing)})
-    yield from list_reminders(model, NOW)
-    step = step_by_process(model, ExemplarAct.FOLLOW_AWARD, Act("k", PROCESS, NOW))
-    yield from list_notices(step_by_process(model, ExemplarAct.LOSE_AWARD, Act("k", PROCESS, NOW)))
-    for told in ({"stage_from": "to_publish"}, {"tag": "unit:uptake:begun"}, {"facts": {"unit": "b"}}):
-        yield from list_notices(replace(step, entry=replace(step.entry, **told)))
+    yield from build_uptake_reminders(model, NOW)
+    step = build_automatic_step(model, ExemplarAct.FOLLOW_AWARD, Act("k", SYSTEM_ACTOR, NOW))
+    yield from build_exemplar_notices(build_automatic_step(model, ExemplarAct.LOSE_AWARD, Act("k", SYSTEM_ACTOR, NOW)))
+    for sent in ({"stage_from": "to_publish"}, {"tag": "unit:uptake:begun"}, {"facts": {"unit": "b"}}):
+        yield from build_exemplar_notices(replace(step, entry=replace(step.entry, **sent)))
 
 
 def assignment_notices():
@@ -199,15 +199,15 @@ def assignment_notices():
     ended = revoke_assignment(entered, Act("k", someone(Role.RECORDS_CLERK), NOW, "Ghi nhầm"))
     for tag in (ENTERED, ENDED):
         step = replace(ended, entry=replace(ended.entry, tag=tag))
-        yield from assignments.list_notices(step, "Vi Thị Hoài An")
+        yield from assignments.build_assignment_notices(step, "Vi Thị Hoài An")
 
 
 def signer_notices():
     before = replace(decision(), stage=DecisionStage.IN_SIGNING, dated_on=NOW.date())
-    step = strike_nomination(before, "n", Act("k", PROCESS, NOW, "Ghi nhầm"))
+    step = strike_nomination(before, "n", Act("k", SYSTEM_ACTOR, NOW, "Ghi nhầm"))
     for row in PROCEDURE.transitions:
         after = replace(step.state, signer_id="another")
-        yield from list_signer_notices(before, Step(after, replace(step.entry, tag=row.tag)))
+        yield from build_signer_notices(before, Step(after, replace(step.entry, tag=row.tag)))
 
 
 def member_notices():
@@ -215,7 +215,7 @@ def member_notices():
     step = cases.done(convened, Cancel(someone(Role.COUNCIL_SECRETARY), "Trùng lịch"))
     entered = replace(voting, opinions=(Opinion("a", "A", {}, NOW, paper=cases.paper("other")),))
     for before, after in ((convened, step.state), (voting, entered), (entered, voting)):
-        yield from list_member_notices(before, Step(after, step.entry))
+        yield from build_council_member_notices(before, Step(after, step.entry))
 
 
 def substitute_notices():
@@ -223,26 +223,26 @@ def substitute_notices():
     step = cases.done(sitting(SittingStage.CONVENED), Cancel(someone(Role.COUNCIL_SECRETARY), "x"))
     entry = replace(step.entry, facts=facts)
     people = (Person(one, one, one, "bac-kan", PersonStage.AT_WORK, NOW) for one in ("lan", "mai"))
-    yield from list_absence_notices(entry, *people)
-    yield make_acted_for_notice(entry)
+    yield from build_absence_notices(entry, *people)
+    yield make_substitute_acted_notice(entry)
 
 
 def undo_notice():
     draft = replace(decision(), stage=DecisionStage.IN_SIGNING)
-    entry = strike_nomination(draft, "n", Act("k", PROCESS, NOW, "Ghi nhầm")).entry
+    entry = strike_nomination(draft, "n", Act("k", SYSTEM_ACTOR, NOW, "Ghi nhầm")).entry
     return make_undo_notice(entry, entry, draft.title)
 
 
 def test_every_notice_says_a_whole_sentence(sent):
     async def all_of_them() -> None:
         every = (nomination_notices, decision_notices, round_notices, sitting_notices)
-        for one in (one for noun in every for one in noun()):
+        for one in (one for list_notices in every for one in list_notices()):
             await one
 
     asyncio.run(all_of_them())
     sent += [
-        *invitations(MOVEMENT, [UNIT], NOW),
-        make_return_notice(decision(), NOW),
+        *build_movement_invitations(MOVEMENT, [UNIT], NOW),
+        make_signer_unable_notice(decision(), NOW),
         make_print_notice(replace(decision(), due_at=NOW), NOW),
         *exemplar_notices(),
         *assignment_notices(),
@@ -253,8 +253,8 @@ def test_every_notice_says_a_whole_sentence(sent):
     ]
     for notice in sent:
         for language in LANGUAGES:
-            said = WORDING.say(language, f"notice.{notice.code}", **notice.facts)
-            assert not re.search(r"{\w+}", said), f"{notice.code} lacks a fact: {said}"
+            message = WORDING.say(language, f"notice.{notice.code}", **notice.facts)
+            assert not re.search(r"{\w+}", message), f"{notice.code} lacks a fact: {message}"
     written = {key for key in WORDING.sentences["vi"] if key.startswith("notice.")}
     assert written == {f"notice.{notice.code}" for notice in sent}
 
@@ -263,7 +263,7 @@ def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
     order = "“Huân chương Lao động” hạng Ba"
     facts = {"unit": "Bà Hạnh", "award": "state_order", "number": "9/QĐ-CTN"}
     whole = facts | {"order": order, "granting": "posthumous"}
-    said = [
+    messages = [
         WORDING.say(
             "vi",
             "notice.nomination_awarded",
@@ -271,5 +271,5 @@ def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
         )
         for one in (whole, facts)
     ]
-    assert f"được truy tặng {order} theo" in said[0]
-    assert "được tặng state_order theo" in said[1], "one that was written before there were orders"
+    assert f"được truy tặng {order} theo" in messages[0]
+    assert "được tặng state_order theo" in messages[1], "one that was written before there were orders"

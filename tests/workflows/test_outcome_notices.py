@@ -6,13 +6,13 @@ from suyton.domain.nomination.incidents import RefusalGround
 from suyton.domain.nomination.requests import KeepDossier, RecordHigherDecision, Resubmit
 from suyton.domain.rules.terms import Station
 from tests.paths.paper import put_entry_right
-from tests.support.desk import FIRST
+from tests.support.case_driver import FIRST
 from tests.support.waiting import until
 
 
-async def told(office, code, fact):
+async def notice_facts(office, code, fact):
     """List one fact of each notice of this code that the unit has, sorted."""
-    page = office.database.records.notices(office.officer(FIRST), await office.now(), limit=200)
+    page = office.database.records.list_notices(office.officer(FIRST), await office.now(), limit=200)
     return sorted(one.facts[fact] for one in page.items if one.code == code)
 
 
@@ -23,7 +23,7 @@ async def test_a_second_refusal_is_announced_with_its_reason(office):
     await office.refuse(case, "2", RefusalGround.STANDARDS)
     await office.wake(case, KeepDossier(office.standing, (await office.now()).date(), "Tòa hỏi"))
     await office.ends(case)
-    assert await told(office, "nomination_refused", "reason") == ["1", "2"]
+    assert await notice_facts(office, "nomination_refused", "reason") == ["1", "2"]
 
 
 async def test_a_higher_levels_answer_is_announced_again_with_its_corrected_number(office):
@@ -35,7 +35,7 @@ async def test_a_higher_levels_answer_is_announced_again_with_its_corrected_numb
     for number in ("1/QĐ-TTg", "2/QĐ-TTg", "2/QĐ-TTg"):
         await office.wake(case, RecordHigherDecision(office.standing, True, number, today))
     await office.ends(case)
-    assert await told(office, "nomination_awarded", "number") == ["1/QĐ-TTg", "2/QĐ-TTg"]
+    assert await notice_facts(office, "nomination_awarded", "number") == ["1/QĐ-TTg", "2/QĐ-TTg"]
 
 
 async def test_a_renumbered_correction_is_announced_with_its_own_number_and_not_again(office):
@@ -45,10 +45,10 @@ async def test_a_renumbered_correction_is_announced_with_its_own_number_and_not_
     terms = {"kind": DecisionKind.CORRECT, "explanation": "Sai tên"}
     correction = await office.draft_change(grant, {case: "Tên đúng"}, **terms)
     await office.issue_on_paper(correction, 20)
-    await office.is_told(FIRST, "award_corrected")
+    await office.wait_for_notice(FIRST, "award_corrected")
     for number in (21, 22):
         await office.client.get_workflow_handle(f"decision:{correction}").result()
         await put_entry_right(office, correction, number)
-    numbers = await until(lambda: told(office, "decision_renumbered", "number"), lambda found: len(found) >= 2)
+    numbers = await until(lambda: notice_facts(office, "decision_renumbered", "number"), lambda found: len(found) >= 2)
     assert numbers == ["21/QĐ-UBND", "22/QĐ-UBND"]
-    await office.is_told(FIRST, "award_corrected")
+    await office.wait_for_notice(FIRST, "award_corrected")

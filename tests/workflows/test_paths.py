@@ -1,7 +1,7 @@
-"""Every way a nomination can go, on the real dev server.
+"""Every path that a nomination can take, on the real dev server.
 
-Each path is played once, every other one on the other database: that a case is kept alike on both
-is what the tests of persistence say.
+Each path is played once, alternating between the two databases. The persistence tests show that both store a case
+alike.
 """
 
 from collections.abc import Iterator, Mapping
@@ -28,7 +28,7 @@ async def test_a_case_can_go_this_way(path, dev_server, database):
     async with office_on(dev_server, database) as office:
         await path(office)
         await assert_invariants_hold(database)
-        assert list(database.records.broken_links()) == []
+        assert list(database.records.find_broken_audit_links()) == []
 
 
 @pytest.mark.parametrize(("path", "database_url"), list(played(PATHS_OVER_TIME)), indirect=["database_url"])
@@ -36,4 +36,4 @@ async def test_a_case_can_go_this_way_over_time(path, time_skipping, database):
     async with office_on(time_skipping, database) as office:
         await path(office)
         await assert_invariants_hold(database)
-        assert list(database.records.broken_links()) == []
+        assert list(database.records.find_broken_audit_links()) == []

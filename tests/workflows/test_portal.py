@@ -1,4 +1,4 @@
-"""The portal is told by a schedule: each run goes on where the last one ended."""
+"""A schedule reports progress to the portal, and each run continues where the last one ended."""
 
 from temporalio.client import (
     Schedule,
@@ -18,8 +18,8 @@ from workflows.portal import PortalWorkflow
 
 async def test_each_run_goes_on_where_the_last_one_ended(dev_server, sqlite_database):
     client, portal = dev_server.client, PlainPortal(sqlite_database.order)
-    telling = ScheduleActionStartWorkflow(PortalWorkflow.run, id="portal-by-turns", task_queue="portal")
-    schedule = await client.create_schedule("portal-by-turns", Schedule(telling, ScheduleSpec()))
+    reporting = ScheduleActionStartWorkflow(PortalWorkflow.run, id="portal-by-turns", task_queue="portal")
+    schedule = await client.create_schedule("portal-by-turns", Schedule(reporting, ScheduleSpec()))
 
     async def told() -> None:
         """One run from its beginning to its end."""
@@ -30,7 +30,7 @@ async def test_each_run_goes_on_where_the_last_one_ended(dev_server, sqlite_data
         run = begun.info.recent_actions[-1].action
         assert isinstance(run, ScheduleActionExecutionStartWorkflow)
         handle = client.get_workflow_handle(run.workflow_id, run_id=run.first_execution_run_id, result_type=int)
-        assert await handle.result() == sqlite_database.order.last()
+        assert await handle.result() == sqlite_database.order.assign_and_get_last_position()
 
     paperwork = plain_paperwork()
     async with build_worker(client, sqlite_database, paperwork, portal=portal, task_queue="portal"):

@@ -28,7 +28,7 @@ from tests.support.people import CHAIRMAN
 from tests.support.plain_papers import PlainChecker, certificate_of, signed_by
 
 SEALED_BY = seal_holder_id("bac-kan")
-CERTIFICATE_FAULTS = (CertificateExpired, CertificateRevoked, CertificateUntrusted)
+CERTIFICATE_ERRORS = (CertificateExpired, CertificateRevoked, CertificateUntrusted)
 FILES: dict[str, type[DomainError]] = {
     "unsigned": NotSigned,
     "altered": DocumentAltered,
@@ -53,21 +53,21 @@ def spoilt(office: Office, before: DocumentReference, how: str, field: str) -> D
 
 
 async def refused_signature(
-    office: Office, draft: str, wanted: type[DomainError], document: DocumentReference | None
+    office: Office, draft: str, expected: type[DomainError], document: DocumentReference | None
 ) -> None:
     """The signature is refused, and everything is as it was."""
     before = office.decision(draft)
-    with pytest.raises(wanted):
+    with pytest.raises(expected):
         await office.act(f"decision:{draft}", Sign(office.signer, document))
     assert office.decision(draft) == before
 
 
 async def refused_seal(
-    office: Office, draft: str, wanted: type[DomainError], document: DocumentReference | None
+    office: Office, draft: str, expected: type[DomainError], document: DocumentReference | None
 ) -> None:
     """The seal is refused; the decision keeps its number, and is not issued."""
     before = office.decision(draft)
-    with pytest.raises(wanted):
+    with pytest.raises(expected):
         await office.act(f"decision:{draft}", Issue(office.clerk, document))
     after = office.decision(draft)
     assert after == before
@@ -87,14 +87,14 @@ async def test_no_file_but_the_prepared_one_rightly_signed_is_taken(office):
     await office.prepare(draft)
     paper = office.decision(draft).paper
     assert paper is not None
-    for how, wanted in FILES.items():
-        await refused_signature(office, draft, wanted, spoilt(office, paper, how, SIGNATURE))
+    for how, expected in FILES.items():
+        await refused_signature(office, draft, expected, spoilt(office, paper, how, SIGNATURE))
     await refused_signature(office, draft, DocumentNotPrepared, None)
     await signed_at_last(office, draft)
     numbered = office.decision(draft).numbered_paper
     assert numbered is not None
-    for how, wanted in FILES.items():
-        await refused_seal(office, draft, wanted, spoilt(office, numbered, how, SEAL))
+    for how, expected in FILES.items():
+        await refused_seal(office, draft, expected, spoilt(office, numbered, how, SEAL))
     await refused_seal(office, draft, DocumentNotPrepared, None)
     assert office.stage(first) == "in_signing", "nobody is told before it is issued"
     await office.issue(draft)
@@ -106,22 +106,22 @@ async def test_a_certificate_that_does_not_hold_signs_and_seals_nothing(office):
     assert isinstance(checker, PlainChecker)
     _, _, draft = await office.bring_to_signer()
     await office.prepare(draft)
-    for fault in CERTIFICATE_FAULTS:
-        checker.troubles = {certificate_of("pho-chu-tich").fingerprint: fault}
+    for error in CERTIFICATE_ERRORS:
+        checker.troubles = {certificate_of("pho-chu-tich").fingerprint: error}
         signed = office.with_signature(draft, "paper", SIGNATURE, "pho-chu-tich")
-        await refused_signature(office, draft, fault, signed)
+        await refused_signature(office, draft, error, signed)
     checker.troubles = {}
     await signed_at_last(office, draft)
-    for fault in CERTIFICATE_FAULTS:
-        checker.troubles = {certificate_of(SEALED_BY).fingerprint: fault}
+    for error in CERTIFICATE_ERRORS:
+        checker.troubles = {certificate_of(SEALED_BY).fingerprint: error}
         sealed = office.with_signature(draft, "numbered_paper", SEAL, SEALED_BY)
-        await refused_seal(office, draft, fault, sealed)
+        await refused_seal(office, draft, error, sealed)
     checker.troubles = {}
     await office.issue(draft)
     assert office.decision(draft).stage is DecisionStage.ISSUED
 
 
-async def test_a_file_drawn_before_the_draft_changed_is_signed_no_more(office):
+async def test_a_file_rendered_before_the_draft_changed_is_signed_no_more(office):
     first, _, draft = await office.bring_to_signer()
     await office.prepare(draft)
     old = office.with_signature(draft, "paper", SIGNATURE, "pho-chu-tich")

@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.sitting.requests import Postpone
 from tests.fixtures.offices import at_work, close, office_of, office_on
-from tests.support.desk import FIRST
+from tests.support.case_driver import FIRST
 from tests.support.waiting import until
 from workflows.messages import RoundCase
 

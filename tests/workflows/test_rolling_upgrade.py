@@ -60,7 +60,7 @@ async def test_repair_resends_an_ignored_last_signal(office):
         await office.client.get_workflow_handle(f"decision:{decision}").result()
         await assert_signal_ignored(office, nomination, "in_signing")
     async with at_work(office):
-        gaps = await office.repairs.compare()
-        await office.repairs.mend(gap for gap in gaps if gap.chain == f"decision:{decision}")
+        gaps = await office.repairs.list_out_of_sync_cases()
+        await office.repairs.restart_workflows(gap for gap in gaps if gap.chain == f"decision:{decision}")
         await office.reaches(nomination, "awarded")
         await close(office)

@@ -1,4 +1,4 @@
-"""A round scored by a large table: its state stays small, and it goes on as new in the middle."""
+"""A round scored by a large table keeps a small state, and continues as new midway."""
 
 from decimal import Decimal
 
@@ -50,7 +50,7 @@ async def test_sixty_criteria_of_twelve_units_keep_the_state_small(office):
     round_ = office.round
     assert {line.final_score for line in round_.scores} == {Decimal("84.00")}
     assert size_of(round_) < STATE_AT_MOST_BYTES
-    sheets = office.database.records.score_sheets(round_)
+    sheets = office.database.records.get_score_sheets_by_hash(round_)
     assert len(sheets) == 3 * UNITS
     assert sum(map(size_of, sheets.values())) > 4 * STATE_AT_MOST_BYTES
 
@@ -67,10 +67,10 @@ async def test_a_round_that_goes_on_as_new_still_knows_its_table_and_sheets(dev_
         assert described.run_id not in office.started, "another run holds the case by now"
         round_ = office.round
         assert round_.line(first).cross_score == Decimal("98.0")
-        assert len(sqlite_database.records.score_sheets(round_)) == len(office.units) + 1
+        assert len(sqlite_database.records.get_score_sheets_by_hash(round_)) == len(office.units) + 1
 
 
-async def test_a_sheet_that_its_workflow_forgot_is_taken_up_from_the_register(office):
+async def test_a_sheet_that_its_workflow_forgot_is_recovered_from_the_database(office):
     await office.open_round()
     await adopt_table(office)
     first, second = office.units[:2]
@@ -83,4 +83,4 @@ async def test_a_sheet_that_its_workflow_forgot_is_taken_up_from_the_register(of
     assert receipt == written
     lower = lines(own(0) | {"I.1": "57"}, {"I.1": "Chậm"})
     await check(office, first, second, lower, 1)
-    assert list(office.database.records.broken_links()) == []
+    assert list(office.database.records.find_broken_audit_links()) == []

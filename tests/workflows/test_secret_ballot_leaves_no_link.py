@@ -1,4 +1,4 @@
-"""A whole secret ballot, and then everything that the service keeps: no choice is tied to a voter."""
+"""After a whole secret ballot, nothing that the service stores links a choice to a voter."""
 
 import base64
 import hashlib
@@ -25,11 +25,11 @@ from suyton.adapters.payloads.codec import AesGcmCodec, with_payload_encryption
 from suyton.adapters.payloads.keys import PayloadKeys
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, Choices
-from suyton.domain.ballot.published import PublishedPaper, examine
+from suyton.domain.ballot.published import PublishedPaper, verify_published_count
 from suyton.domain.units.organisation import Bloc, BlocYear
 from tests.adapters.persistence import samples
-from tests.api.callers import code, program
-from tests.factories.registers import QUICK_HASHER
+from tests.api.callers import code, sign_in_client
+from tests.factories.databases import QUICK_HASHER
 from tests.fixtures.browser import served
 from tests.fixtures.offices import office_on
 from tests.fixtures.province import settle
@@ -41,15 +41,15 @@ from tests.support.waiting import until
 KEYS = PayloadKeys({"k1": b"1" * 32})
 VOTERS, BALLOTS = 5, 120
 """A place that chance alone leaves out: once in ten billion runs."""
-WHAT_MAY_BE_SAID = b"'yes', 'no' or 'abstain'"
+ALLOWED_TEXT = b"'yes', 'no' or 'abstain'"
 """Every choice there is, as whoever sent another word is told."""
 NOISY = ("sqlalchemy", "uvicorn", "httpx", "temporalio", "suyton", "asyncio")
 """Loggers that may be turned up as far as they go: whoever runs the service can do so."""
 
 
 @dataclass
-class Kept:
-    """What was found at one moment, by where it lay."""
+class StoredData:
+    """Everything that was stored at one time, by its location."""
 
     tables: dict[str, dumps.Lines]
     elsewhere: dict[str, dumps.Lines]
@@ -79,21 +79,21 @@ class Polling:
     def ballot_id(self) -> str:
         return f"{self.office.round_id}.b1"
 
-    async def cast(self, voter: str, said: Mapping[str, str]) -> httpx.Response:
-        """Send a paper and keep the whole answer, as a person may keep a picture of it."""
-        caller = await program(self.site, voter)
-        answer = await caller.act(f"/ballots/{self.ballot_id}/papers", {"choices": said})
-        told = b"\n".join(b"%s: %s" % pair for pair in answer.headers.raw)
-        self.answers.append(told + answer.content)
+    async def cast(self, voter: str, choices: Mapping[str, str]) -> httpx.Response:
+        """Cast a paper and save the whole response, as a voter might save a screenshot."""
+        caller = await sign_in_client(self.site, voter)
+        answer = await caller.act(f"/ballots/{self.ballot_id}/papers", {"choices": choices})
+        header_bytes = b"\n".join(b"%s: %s" % pair for pair in answer.headers.raw)
+        self.answers.append(header_bytes + answer.content)
         return answer
 
-    async def kept(self) -> Kept:
-        """Everything there is now: tables, files, decoded histories, logs, traces, output, answers."""
+    async def collect_stored_data(self) -> StoredData:
+        """Collect tables, files, decoded histories, logs, traces, output and responses."""
         formatter = PlainFormatter()
-        self.traces.flush()
+        self.traces.flush_spans()
         self.printed += [text.encode() for text in self.capfd.readouterr()]
         chains = list(dict.fromkeys(self.office.started.values()))
-        return Kept(
+        return StoredData(
             dumps.rows(self.database.engine),
             {
                 "files": dumps.files_of(self.database.engine),
@@ -123,7 +123,7 @@ async def polling(
         closing(Traces(spans)) as traces,
     ):
         settle(database)
-        traces.trace_statements(database.engine)
+        traces.trace_sql_statements(database.engine)
         async with _open(dev_server, database, tmp_path, traces) as (office, site):
             yield Polling(office, database, site, caplog, capfd, keys, traces, spans)
 
@@ -132,7 +132,7 @@ async def polling(
 async def _open(
     server: WorkflowEnvironment, database: Database, folder: Path, traces: Traces
 ) -> AsyncIterator[tuple[Office, httpx.AsyncClient]]:
-    """The bloc's ballot, open, each of its units standing in it; and the API before it."""
+    """Open the bloc's ballot, with each of its units as a candidate, and serve the API."""
     config = server.client.config()
     config["data_converter"] = with_payload_encryption(pydantic_data_converter, KEYS)
     config["interceptors"] = traces.interceptors
@@ -145,8 +145,8 @@ async def _open(
         app = application(settings_for(folder), database, environment.client)
         traces.trace_requests(app)
         async with (
-            served(app, log_config=None, log_level="debug") as address,
-            httpx.AsyncClient(base_url=address, timeout=30) as site,
+            served(app, log_config=None, log_level="debug") as url,
+            httpx.AsyncClient(base_url=url, timeout=30) as site,
         ):
             await office.bring(len(office.units), "in_ballot")
             yield office, site
@@ -159,8 +159,8 @@ def papers_of(office: Office) -> dict[str, Choices]:
     return {unit: dict(zip(slate, pattern, strict=True)) for unit, pattern in zip(office.units, patterns, strict=False)}
 
 
-def givers_away(papers: dict[str, Choices], size: int) -> set[bytes]:
-    """Whatever would tell a paper, of every voter."""
+def revealing_values(papers: dict[str, Choices], size: int) -> set[bytes]:
+    """Return everything that would reveal any voter's paper."""
     return {form for choices in papers.values() for form in dumps.forms_of(choices, size)}
 
 
@@ -183,12 +183,12 @@ async def put_in(polling: Polling, voter: str, papers: dict[str, Choices]) -> No
     assert answer.status_code == 200, answer.text
 
 
-async def test_nothing_that_is_kept_of_a_secret_ballot_ties_a_choice_to_a_voter(polling):
+async def test_nothing_that_is_stored_of_a_secret_ballot_ties_a_choice_to_a_voter(polling):
     office, database = polling.office, polling.database
     papers = papers_of(office)
     assert len({tuple(choices.values()) for choices in papers.values()}) == len(office.units)
-    size = paper.size_for(database.records.ballot(polling.ballot_id).ballot)
-    telling = givers_away(papers, size)
+    size = paper.compute_padded_size(database.records.get_ballot_view(polling.ballot_id).ballot)
+    revealing = revealing_values(papers, size)
 
     await refused(polling, papers)
     for voter in office.units[1:-1]:
@@ -197,12 +197,12 @@ async def test_nothing_that_is_kept_of_a_secret_ballot_ties_a_choice_to_a_voter(
     secrets = {key.read_bytes(), bytes.fromhex(key.read_text())}
 
     # While it is open: sealed papers, and no word of what any of them says.
-    open_box = await polling.kept()
+    open_box = await polling.collect_stored_data()
     # The search sees what it is meant to see: histories opened by the key, and every statement.
     assert any("Thành tích".encode() in event for event in open_box.elsewhere["histories"])
     for place in ("logs", "traces"):
         assert any(b"INSERT INTO ballot_papers" in line for line in open_box.elsewhere[place])
-    check_silent(open_box.lines(), telling | secrets)
+    check_silent(open_box.lines(), revealing | secrets)
     assert len(open_box.tables["ballot_papers"]) == len(office.units) - 1
 
     await put_in(polling, office.units[-1], papers)
@@ -212,26 +212,26 @@ async def test_nothing_that_is_kept_of_a_secret_ballot_ties_a_choice_to_a_voter(
 
     # Counted: the opened papers stand in what is published (and so in the database's file, whole),
     # and nowhere else.
-    counted = await polling.kept()
-    check_silent(counted.lines("ballot_counts", "files"), telling | secrets)
+    counted = await polling.collect_stored_data()
+    check_silent(counted.lines("ballot_counts", "files"), revealing | secrets)
     assert counted.tables["ballot_papers"] == []
     assert list(polling.keys.iterdir()) == []
     published = database.box.published(polling.ballot_id)
     (row,) = counted.tables["ballot_counts"]
-    assert row == b"|".join((polling.ballot_id.encode(), count_file.to_text(published).encode()))
-    assert not examine(published).wrong
+    assert row == b"|".join((polling.ballot_id.encode(), count_file.serialize_count(published).encode()))
+    assert not verify_published_count(published).discrepancy_count
     assert {frozenset(one.choices.items()) for one in published.papers} == {
         frozenset(choices.items()) for choices in papers.values()
     }
 
 
-def check_silent(lines: list[bytes], telling: set[bytes]) -> None:
-    """No line says a choice, or anything from which a paper could be told."""
+def check_silent(lines: list[bytes], revealing: set[bytes]) -> None:
+    """Assert that no line contains a choice, or anything that would reveal a paper."""
     assert len(lines) > 500  # there was something to look at
-    said = (line.replace(WHAT_MAY_BE_SAID, b"") for line in lines)
-    assert [line[:300] for line in said if dumps.A_CHOICE.search(line)] == []
+    stripped = (line.replace(ALLOWED_TEXT, b"") for line in lines)
+    assert [line[:300] for line in stripped if dumps.A_CHOICE.search(line)] == []
     whole = b"".join(set(lines))
-    found = [form for form in telling if form in whole]
+    found = [form for form in revealing if form in whole]
     assert [line[:300] for line in lines if any(form in line for form in found)] == []
 
 
@@ -247,36 +247,38 @@ CHOICES: Choices = {"2023.a": Choice.YES, "2023.b": Choice.ABSTAIN, "2023.c": Ch
         b"u1 yes,abstain,no",
         hashlib.sha256(b"yes,abstain,no").hexdigest().encode(),
         base64.b64encode(b"yes,abstain,no"),
-        hashlib.md5(paper.write_paper(PublishedPaper(CHOICES), 200)).digest(),
+        hashlib.md5(paper.serialize_padded_paper(PublishedPaper(CHOICES), 200)).digest(),
     ],
 )
-def test_the_search_finds_what_would_tell(planted):
-    telling = givers_away({"u1": CHOICES}, 200)
+def test_the_search_finds_what_would_reveal_a_paper(planted):
+    revealing = revealing_values({"u1": CHOICES}, 200)
     silent = [b'{"yes": 3, "no": 1, "abstain": 0}'] * 501
-    check_silent(silent, telling)
+    check_silent(silent, revealing)
     with pytest.raises(AssertionError):
-        check_silent([*silent, b"u1|" + planted], telling)
+        check_silent([*silent, b"u1|" + planted], revealing)
 
 
-def test_over_many_ballots_a_voters_paper_comes_out_at_every_place(sqlite_database):
-    """Neither the order of casting, nor that of the roll, nor that of the sums is that of the papers."""
+def test_over_many_ballots_a_voters_paper_comes_out_at_every_position(sqlite_database):
+    """The papers' order follows neither the casting order, nor the roll, nor the hashes."""
     box, patterns = sqlite_database.box, list(product(Choice, repeat=2))
     met: set[tuple[int, int]] = set()
-    beside: set[tuple[int, int]] = set()
+    position_pairs: set[tuple[int, int]] = set()
     for number in range(BALLOTS):
         ballot = samples.unit_ballot(VOTERS, f"2023.vhxh.b{number}")
         slate = [one.nomination_id for one in ballot.slate]
         box.open(ballot, "open", samples.NOW)
-        said = [dict(zip(slate, pattern, strict=True)) for pattern in patterns[:VOTERS]]
+        votes = [dict(zip(slate, pattern, strict=True)) for pattern in patterns[:VOTERS]]
         receipts = [
             box.cast(ballot.id, samples.officer(voter.id), choices, voter.id, samples.NOW)
-            for voter, choices in zip(ballot.roll, said, strict=True)
+            for voter, choices in zip(ballot.roll, votes, strict=True)
         ]
         box.close(ballot.id, "close", samples.NOW)
         opened = box.papers(ballot.id)
-        places = [[one.choices for one in opened.papers].index(choices) for choices in said]
+        places = [[one.choices for one in opened.papers].index(choices) for choices in votes]
         met |= set(enumerate(places))
-        beside |= {(opened.sealed.index(receipt.paper), place) for receipt, place in zip(receipts, places, strict=True)}
+        position_pairs |= {
+            (opened.sealed.index(receipt.paper), place) for receipt, place in zip(receipts, places, strict=True)
+        }
     every = set(product(range(VOTERS), repeat=2))
     assert met == every
-    assert beside == every
+    assert position_pairs == every

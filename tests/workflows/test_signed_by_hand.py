@@ -5,7 +5,7 @@ from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.rules.terms import Station
 from tests.paths.decision import granted
 from tests.paths.paper import put_entry_right
-from tests.support.desk import FIRST
+from tests.support.case_driver import FIRST
 
 
 async def test_a_letter_is_never_published_and_its_number_can_be_put_right(office):
@@ -17,7 +17,7 @@ async def test_a_letter_is_never_published_and_its_number_can_be_put_right(offic
     await office.ends(nomination)
     assert office.decision(letter).published_at is None
     await put_entry_right(office, letter, 28)
-    await office.is_told(FIRST, "decision_renumbered")
+    await office.wait_for_notice(FIRST, "decision_renumbered")
     assert office.case(nomination).decision_number == "28/TTr-UBND"
     await office.note_run(nomination)
 
@@ -30,7 +30,7 @@ async def test_what_is_taken_back_names_the_cancellation_by_its_right_number(off
     await office.reaches(nomination, "in_recovery")
     await office.note_run(nomination)
     await put_entry_right(office, draft, 51)
-    await office.is_told(FIRST, "decision_renumbered")
+    await office.wait_for_notice(FIRST, "decision_renumbered")
     recovery = office.case(nomination).recovery
     assert recovery is not None
     assert recovery.cancelled_by == "51/QĐ-UBND"

@@ -1,4 +1,4 @@
-"""Each workflow of a case tells where it stands, and Temporal's own page says the same."""
+"""Each case's workflow reports its status, and the Temporal Web UI shows the same."""
 
 from tests.factories.blanks import FLAG
 from tests.fixtures.offices import office_on
@@ -12,12 +12,12 @@ async def status(office: Office, chain: str) -> CaseStatus:
 
 
 async def waits_for(office: Office, chain: str) -> tuple[str, str, set[str]]:
-    told = await status(office, chain)
-    assert told.last_act is not None
-    return told.stage, told.waits_for, {task.act for task in told.awaited}
+    reported = await status(office, chain)
+    assert reported.last_act is not None
+    return reported.stage, reported.waits_for, {task.act for task in reported.awaited}
 
 
-async def test_a_case_and_what_it_lies_with_tell_who_is_awaited(dev_server, database):
+async def test_a_case_and_the_body_that_has_it_report_who_is_awaited(dev_server, database):
     async with office_on(dev_server, database) as office:
         await office.open_round()
         flag = await office.propose("ban-dan-toc", FLAG)

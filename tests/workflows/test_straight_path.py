@@ -3,7 +3,7 @@
 from suyton.domain.ballot.ballot import Choice
 from tests.factories.blanks import FLAG
 from tests.fixtures.offices import office_on
-from tests.support.desk import UNITS
+from tests.support.case_driver import UNITS
 
 
 async def test_a_flag_and_a_certificate_go_from_proposal_to_signature(dev_server, database):
@@ -30,5 +30,5 @@ async def test_a_flag_and_a_certificate_go_from_proposal_to_signature(dev_server
         flags = await office.lay(flag, award=FLAG)
         await office.sign(flags)
         await office.reaches(flag, "awarded")
-        assert database.records.nomination(flag).decision_number.endswith("/QĐ-UBND")
-        assert list(database.records.broken_links()) == []
+        assert database.records.get_nomination(flag).decision_number.endswith("/QĐ-UBND")
+        assert list(database.records.find_broken_audit_links()) == []

@@ -1,4 +1,4 @@
-"""On Temporal's own page a case can be found by what it is about, and read."""
+"""In the Temporal Web UI a case can be found by its subject, and read."""
 
 import json
 from functools import partial
@@ -8,8 +8,8 @@ import httpx
 import pytest
 from temporalio.client import WorkflowHandle
 
-from suyton.domain.round.bloc_round import round_id
-from tests.api.callers import in_days, program
+from suyton.domain.round.bloc_round import build_round_id
+from tests.api.callers import in_days, sign_in_client
 from tests.fixtures.service import running
 from tests.fixtures.temporal import running_dev_server
 from tests.support.waiting import until
@@ -28,10 +28,10 @@ async def test_a_case_is_named_and_found(tmp_path, is_prepared):
             running(server.client, tmp_path) as service,
             httpx.AsyncClient(base_url=service.base_url, timeout=30) as caller,
         ):
-            leader = await program(caller, "pho-khoi")
+            leader = await sign_in_client(caller, "pho-khoi")
             opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(30)}
             await leader.do("/rounds", opening, 201)
-            name = round_id("vhxh", 2024)
+            name = build_round_id("vhxh", 2024)
             case = server.client.get_workflow_handle(round_workflow_id(name))
             await is_named(case, is_found=is_prepared)
             at_scoring = f'EmulationYear = 2024 AND Stage = "scoring" AND WorkflowId = "{case.id}"'
@@ -49,7 +49,7 @@ async def test_a_case_is_named_and_found(tmp_path, is_prepared):
 
 
 async def is_named(case: WorkflowHandle[Any, Any], *, is_found: bool) -> None:
-    """Check what Temporal's own page shows of this round."""
-    shown = await case.describe()
-    assert await shown.static_summary() == "Khối thi đua Văn hóa - Xã hội 2024"
-    assert shown.typed_search_attributes.get(ABOUT) == (["2024", "vhxh"] if is_found else None)
+    """Check what the Temporal Web UI shows of this round."""
+    description = await case.describe()
+    assert await description.static_summary() == "Khối thi đua Văn hóa - Xã hội 2024"
+    assert description.typed_search_attributes.get(ABOUT) == (["2024", "vhxh"] if is_found else None)

@@ -1,4 +1,4 @@
-"""Months pass: reminders come once, nothing is approved by silence, long cases go on as new."""
+"""Months pass: reminders come once, nothing is approved by silence, long cases continue as new."""
 
 from collections import Counter
 from datetime import timedelta
@@ -11,14 +11,14 @@ from suyton.domain.errors import ConsultationOpen, NotAuthorised, WrongStage
 from suyton.domain.nomination.requests import Consult, PassAppraisal, Resubmit, ReturnForSupplement, Withdraw
 from suyton.domain.round.requests import ExtendBallot
 from tests.fixtures.offices import office_on
-from tests.support.desk import FIRST, UNITS
+from tests.support.case_driver import FIRST, UNITS
 from tests.support.office import Office
 from tests.support.people import person
 from workflows.base import ids
 
 
-async def told(office: Office, role: Role, scope_id: str) -> Counter[str]:
-    """How often each notice was left for whoever holds a role."""
+async def count_notices(office: Office, role: Role, scope_id: str) -> Counter[str]:
+    """Count each kind of notice that was sent to the holders of a role."""
     return await office.notices(person("reader", (role, scope_id)))
 
 
@@ -27,7 +27,7 @@ async def test_a_forgotten_dossier_is_reminded_of_once_and_never_passes_by_silen
         nomination = await office.bring_one("in_appraisal")
         await time_skipping.sleep(timedelta(days=120))
         assert office.stage(nomination) == "in_appraisal"
-        standing = await told(office, Role.STANDING_OFFICER, "so-noi-vu")
+        standing = await count_notices(office, Role.STANDING_OFFICER, "so-noi-vu")
         assert standing["nomination_reminder"] == 1
         assert standing["nomination_overdue"] == 1
         await office.pass_to_council(nomination)
@@ -36,16 +36,16 @@ async def test_a_forgotten_dossier_is_reminded_of_once_and_never_passes_by_silen
 async def test_an_agency_that_stays_silent_is_noted_once_and_its_silence_is_no_consent(time_skipping, sqlite_database):
     async with office_on(time_skipping, sqlite_database) as office:
         nomination = await office.bring_one("in_appraisal")
-        asked = Consult(office.standing, "so-tai-chinh", "Thuế?", "Sở Tài chính")
-        await office.on(nomination, asked)
+        request = Consult(office.standing, "so-tai-chinh", "Thuế?", "Sở Tài chính")
+        await office.on(nomination, request)
         await time_skipping.sleep(timedelta(days=120))
-        case = sqlite_database.records.nomination(nomination)
+        case = sqlite_database.records.get_nomination(nomination)
         assert (case.stage, case.outcome) == ("in_appraisal", "agency_silent")
         with pytest.raises(ConsultationOpen):
             await office.appraise(nomination)
-        chairman = await told(office, Role.CHAIRMAN, "bac-kan")
+        chairman = await count_notices(office, Role.CHAIRMAN, "bac-kan")
         assert chairman == {"agency_silent": 1, "nomination_overdue": 1}
-        entries = sqlite_database.records.chain(case.chain)
+        entries = sqlite_database.records.list_chain_entries(case.chain)
         noted = [one for one in entries if one.entry.tag == "agency:consultation:silent"]
         assert len(noted) == 1
 
@@ -55,7 +55,7 @@ async def test_a_draft_waits_for_its_signer_for_months(time_skipping, sqlite_dat
         nomination = await office.bring_one("awaiting_decision")
         decision = await office.lay(nomination)
         await time_skipping.sleep(timedelta(days=90))
-        signer = await told(office, Role.VICE_CHAIRMAN, "bac-kan")
+        signer = await count_notices(office, Role.VICE_CHAIRMAN, "bac-kan")
         assert signer == {}, "the notices are for the one signer, not for every vice-chairman"
         codes = await office.notices(office.signer)
         assert codes == {"decision_to_sign": 1, "decision_reminder": 1, "decision_overdue": 1}
@@ -63,13 +63,13 @@ async def test_a_draft_waits_for_its_signer_for_months(time_skipping, sqlite_dat
         await office.reaches(nomination, "awarded")
 
 
-async def test_a_unit_without_a_score_is_reminded_and_the_leader_told(time_skipping, sqlite_database):
+async def test_a_unit_without_a_score_is_reminded_and_the_leader_notified(time_skipping, sqlite_database):
     async with office_on(time_skipping, sqlite_database) as office:
         await office.open_round(timedelta(days=20))
         await time_skipping.sleep(timedelta(days=30))
-        unit = await told(office, Role.UNIT_OFFICER, FIRST)
+        unit = await count_notices(office, Role.UNIT_OFFICER, FIRST)
         assert (unit["scores_reminder"], unit["scores_overdue"]) == (1, 1)
-        leader = await told(office, Role.BLOC_LEADER, office.bloc)
+        leader = await count_notices(office, Role.BLOC_LEADER, office.bloc)
         assert leader["scores_overdue"] == 1
 
 
@@ -85,8 +85,8 @@ async def test_a_ballot_closes_at_its_extended_deadline(time_skipping, sqlite_da
         assert office.stage(nomination) == "in_ballot"
         await time_skipping.sleep(timedelta(days=6))
         await office.reaches(nomination, "acclaimed")
-        late = await told(office, Role.UNIT_OFFICER, UNITS[4])
-        early = await told(office, Role.UNIT_OFFICER, FIRST)
+        late = await count_notices(office, Role.UNIT_OFFICER, UNITS[4])
+        early = await count_notices(office, Role.UNIT_OFFICER, FIRST)
         assert (late["ballot_reminder"], early["ballot_reminder"]) == (1, 0)
 
 
@@ -108,7 +108,7 @@ async def test_a_long_case_goes_on_as_new_and_knows_its_receipts(dev_server, sql
         assert await office.runs_of(office.round_chain) > 1
         assert await office.act(chain, back, key="back") == receipt
         assert first.stage == "reported"
-        assert list(sqlite_database.records.broken_links()) == []
+        assert list(sqlite_database.records.find_broken_audit_links()) == []
 
 
 async def test_a_refused_act_leaves_nothing_in_the_history(office):
@@ -116,9 +116,9 @@ async def test_a_refused_act_leaves_nothing_in_the_history(office):
     chain = ids.nomination_workflow_id(nomination)
     handle = office.client.get_workflow_handle(chain)
     before = [event.event_id for event in (await handle.fetch_history()).events]
-    stranger = person("stranger", (Role.UNIT_OFFICER, UNITS[2]))
+    outsider = person("stranger", (Role.UNIT_OFFICER, UNITS[2]))
     with pytest.raises(NotAuthorised):
-        await office.act(chain, Withdraw(stranger, "Không phải của tôi"))
+        await office.act(chain, Withdraw(outsider, "Không phải của tôi"))
     with pytest.raises(WrongStage):
         await office.act(chain, PassAppraisal(office.standing, "Đủ hồ sơ"))
     assert [event.event_id for event in (await handle.fetch_history()).events] == before
@@ -128,8 +128,8 @@ async def test_an_act_sent_twice_is_one_act(office):
     await office.open_round()
     await office.propose(FIRST, key="once")
     nomination = await office.propose(FIRST, key="once")
-    entries = office.database.records.chain(f"nomination:{nomination}")
-    assert [sealed.entry.tag for sealed in entries] == ["unit:nomination:proposed"]
+    entries = office.database.records.list_chain_entries(f"nomination:{nomination}")
+    assert [hashed.entry.tag for hashed in entries] == ["unit:nomination:proposed"]
 
 
 async def test_a_refused_start_leaves_nothing_and_ends(time_skipping, sqlite_database):
@@ -144,4 +144,4 @@ async def test_a_refused_start_leaves_nothing_and_ends(time_skipping, sqlite_dat
         chain = ids.nomination_workflow_id(office.of("stranger"))
         status = (await office.client.get_workflow_handle(chain).describe()).status
         assert status is WorkflowExecutionStatus.COMPLETED
-        assert sqlite_database.records.chain(chain) == ()
+        assert sqlite_database.records.list_chain_entries(chain) == ()

@@ -4,11 +4,11 @@ from datetime import UTC, datetime, time, timedelta
 
 from suyton.adapters.persistence.decision_queries import DecisionFilter
 from suyton.adapters.persistence.nomination_queries import NominationFilter
-from suyton.domain.calendar import HANOI, end_of, format_official_date
-from suyton.domain.decision.issue import decision_date, signed_on
-from suyton.domain.yearly_table import period_of
-from suyton.papers.certificate import certificates_of
-from suyton.papers.money_table import money_table_of
+from suyton.domain.calendar import HANOI, end_of_day, format_official_date
+from suyton.domain.decision.issue import get_decision_date, get_signing_date
+from suyton.domain.yearly_table import get_reporting_period
+from suyton.papers.certificate import build_certificate_pages
+from suyton.papers.money_table import build_prize_money_table
 from tests.fixtures.offices import office_on
 from tests.papers.samples import OFFICE
 from tests.support.office import Office
@@ -28,30 +28,33 @@ async def test_a_decision_belongs_to_the_year_of_its_number(time_skipping, sqlit
         await office.reaches(nomination, "awarded")
 
         records = sqlite_database.records
-        decision, case = records.decision(decision_id), records.nomination(nomination)
-        assert (signed_on(decision), decision_date(decision)) == (new_years_eve, new_year)
+        decision, case = records.get_decision(decision_id), records.get_nomination(nomination)
+        assert (get_signing_date(decision), get_decision_date(decision)) == (new_years_eve, new_year)
         assert decision.number == "01/QĐ-UBND"
-        assert records.next_number(decision, new_year.year) == "02/QĐ-UBND"
-        assert records.next_number(decision, new_years_eve.year) == "01/QĐ-UBND"
+        assert records.peek_next_decision_number(decision, new_year.year) == "02/QĐ-UBND"
+        assert records.peek_next_decision_number(decision, new_years_eve.year) == "01/QĐ-UBND"
         found = [
-            {one.id for one in records.decisions(wanted=DecisionFilter(dated_in=year)).items}
+            {one.id for one in records.list_decisions(filters=DecisionFilter(dated_in=year)).items}
             for year in (new_years_eve.year, new_year.year)
         ]
         assert found == [set(), {decision_id}]
 
-        certificate = certificates_of(decision, OFFICE, office.rulebook, decision_date(decision))
-        money = money_table_of(decision, OFFICE, office.rulebook, signed_on(decision), decision_date(decision))
+        certificate = build_certificate_pages(decision, OFFICE, office.rulebook, get_decision_date(decision))
+        money = build_prize_money_table(
+            decision, OFFICE, office.rulebook, get_signing_date(decision), get_decision_date(decision)
+        )
         assert certificate["decision"] == {"number": decision.number, "dated": format_official_date(new_year)}
-        assert certificate["dated"] == OFFICE.dated(new_year)
+        assert certificate["dated"] == OFFICE.format_place_and_date(new_year)
         assert money["decision"]["dated"] == format_official_date(new_year)
 
         [honour] = sqlite_database.subject_records.record(case.honoured_id).honours
         assert (honour.year, honour.decided_on) == (case.year, new_year)
         counted = [
-            records.sorts(NominationFilter(decided=period_of(year))) for year in (new_years_eve.year, new_year.year)
+            records.count_by_report_category(NominationFilter(decided=get_reporting_period(year)))
+            for year in (new_years_eve.year, new_year.year)
         ]
         assert [sum(one.values()) for one in counted] == [0, 1]
-        assert records.figures(NominationFilter(), datetime.now(UTC)).years == {case.year: 1}
+        assert records.compute_statistics(NominationFilter(), datetime.now(UTC)).years == {case.year: 1}
 
 
 async def _sleep_until(office: Office, at: datetime) -> None:
@@ -69,7 +72,7 @@ async def test_a_decision_numbered_in_the_old_year_stays_there_though_sealed_in_
         await _sleep_until(office, datetime.combine(last_day, time(8), HANOI) + timedelta(days=2))
         await office.issue(decision_id)
         await office.reaches(nomination, "awarded")
-        case = sqlite_database.records.nomination(nomination)
-        assert case.decided_at == end_of(last_day)
+        case = sqlite_database.records.get_nomination(nomination)
+        assert case.decided_at == end_of_day(last_day)
         [honour] = sqlite_database.subject_records.record(case.honoured_id).honours
         assert honour.decided_on == last_day

@@ -1,4 +1,4 @@
-"""What no database takes is refused once; the case goes on with the next act."""
+"""What the database cannot store is refused once, and the case continues with the next act."""
 
 from datetime import datetime
 from decimal import Decimal
@@ -9,12 +9,12 @@ from suyton.domain.errors import CaseFull, Unrecordable
 from suyton.domain.round.requests import ExtendScoring, SubmitSelfScore
 from suyton.domain.sitting.requests import RecordDiffering
 from tests.fixtures.offices import office_on
-from tests.support.desk import FIRST
+from tests.support.case_driver import FIRST
 
 BEYOND_TIME = datetime.fromisoformat("9999-12-31T23:59:59-12:00")
 
 
-async def test_a_text_and_a_time_that_cannot_be_kept_do_not_stop_the_case(dev_server, database):
+async def test_a_text_and_a_time_that_cannot_be_stored_do_not_stop_the_case(dev_server, database):
     async with office_on(dev_server, database) as office:
         await office.open_round()
         score = SubmitSelfScore(office.officer(FIRST), FIRST, Decimal(97), "NUL \0")
@@ -44,4 +44,4 @@ async def test_nobody_can_write_so_much_that_a_case_stands_still(dev_server, sql
         with pytest.raises(CaseFull):
             await write_without_end()
         await office.act(chain, RecordDiffering(other, "Tôi không đồng ý."))
-        assert len(sqlite_database.records.sitting(sitting_id).differing) == 17
+        assert len(sqlite_database.records.get_sitting(sitting_id).differing) == 17

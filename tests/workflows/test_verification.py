@@ -1,4 +1,4 @@
-"""The book is looked through without anyone asking, and what was found is kept."""
+"""The audit log is verified automatically, and the result is stored."""
 
 import asyncio
 
@@ -29,13 +29,13 @@ def two_cases_one_changed(database: Database) -> str:
 
 
 @pytest.mark.timeout(30)
-async def test_a_new_installation_looks_through_its_book_by_itself(sqlite_database):
+async def test_a_new_installation_verifies_its_audit_log_by_itself(sqlite_database):
     changed = two_cases_one_changed(sqlite_database)
     async with running_dev_server() as server:
         client = server.client
         await asyncio.gather(prepare_namespace(client), prepare_namespace(client))
         async with build_worker(client, sqlite_database, plain_paperwork()):
-            found, *_ = await until(sqlite_database.verifications.latest)
+            found, *_ = await until(sqlite_database.verifications.list_latest_results)
         assert (found.chains, found.broken) == (2, 1)
         assert [link.chain for link in found.links] == [changed]
         schedule = client.get_schedule_handle(VERIFICATION)
@@ -52,4 +52,4 @@ async def test_a_walk_that_was_ended_is_not_made_again(database):
     database.register.record_round(samples.opened_round(2024))
     assert await ActivityEnvironment().run(activities.verify_book, "run-1") == first
     assert (await ActivityEnvironment().run(activities.verify_book, "run-2")).chains == 3
-    assert [one.id for one in database.verifications.latest(5)] == ["run-2", "run-1"]
+    assert [one.id for one in database.verifications.list_latest_results(5)] == ["run-2", "run-1"]

@@ -20,7 +20,7 @@ from suyton.adapters.payloads.keys import PayloadKeys
 from suyton.adapters.persistence import subscriptions
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.subscriptions import Unsent
-from suyton.adapters.webhooks import Webhooks, shared_secrets, with_fresh_key
+from suyton.adapters.webhooks import HttpWebhookSender, add_new_signing_key, list_hmac_secrets
 from suyton.domain.authority import Role
 from suyton.domain.subscription import ChangeKey, OnSubscription, SendAgain, Subscribe, Subscription
 from suyton.ports import SendResult
@@ -49,16 +49,16 @@ class Subscribed:
     def do(self, request: OnSubscription) -> None:
         """What the administrator does."""
         rulebook, now = rule_packs().packs()[-1], datetime.now(UTC)
-        self.database.subscriptions.do(self.case, request, uuid4().hex, now, rulebook)
+        self.database.subscriptions.apply_request(self.case, request, uuid4().hex, now, rulebook)
 
     async def refused(self) -> Unsent:
         """The first event that its receiver has not taken."""
-        unsent = partial(self.database.subscriptions.unsent, self.case.id)
+        unsent = partial(self.database.subscriptions.list_undelivered_events, self.case.id)
         return await until(lambda: next((one for one in unsent().items if one.answer), None))
 
     @property
     def now(self) -> Subscription:
-        return self.database.subscriptions.subscription(self.case.id)
+        return self.database.subscriptions.get_subscription(self.case.id)
 
     def happens(self, unit_id: str) -> str:
         return happens(self.database, unit_id)
@@ -73,20 +73,20 @@ def happens(database: Database, unit_id: str) -> str:
 async def subscribed(dev_server: WorkflowEnvironment, sqlite_database: Database) -> AsyncIterator[Subscribed]:
     settle(sqlite_database)
     client, queue, receiver = dev_server.client, f"webhooks-{uuid4().hex}", Receiver()
-    courier = Webhooks(sqlite_database, "https://thidua.example.vn", PublicSender(inside=True), CLOSING)
-    worker = build_worker(client, sqlite_database, plain_paperwork(), courier=courier, task_queue=queue)
-    async with served(receiver.app) as address, worker:
-        asked = with_fresh_key(Subscribe(ADMINISTRATOR, "Văn thư", address), CLOSING)
-        case = asked.subscription(f"s-{uuid4().hex[:10]}", "bac-kan", datetime.now(UTC))
+    sender = HttpWebhookSender(sqlite_database, "https://thidua.example.vn", PublicSender(inside=True), CLOSING)
+    worker = build_worker(client, sqlite_database, plain_paperwork(), courier=sender, task_queue=queue)
+    async with served(receiver.app) as url, worker:
+        request = add_new_signing_key(Subscribe(ADMINISTRATOR, "Văn thư", url), CLOSING)
+        case = request.build_subscription(f"s-{uuid4().hex[:10]}", "bac-kan", datetime.now(UTC))
         running = await client.start_workflow(SubscriptionWorkflow.run, case.id, id=case.chain, task_queue=queue)
         province = Subscribed(sqlite_database, receiver, case, running)
-        province.do(asked)
+        province.do(request)
         yield province
         with suppress(RPCError):  # it has ended by itself
             await running.terminate()
 
 
-async def test_a_receiver_is_told_once_it_has_shown_that_it_holds_the_key(subscribed):
+async def test_a_receiver_is_notified_once_it_has_shown_that_it_holds_the_key(subscribed):
     subscribed.receiver.learn(subscribed.now)
     await subscribed.receiver.has(subscribed.happens("so-y-te"), 2)
     subscribed.receiver.check_order()
@@ -95,8 +95,8 @@ async def test_a_receiver_is_told_once_it_has_shown_that_it_holds_the_key(subscr
 
 async def test_a_receiver_may_know_a_shared_secret_alone(subscribed):
     """As the libraries of most languages do: `v1` of Standard Webhooks."""
-    kept = subscribed.database.subscriptions.receiver(subscribed.case.id)
-    (secret,) = shared_secrets(kept, CLOSING, datetime.now(UTC))
+    stored = subscribed.database.subscriptions.get_delivery_state(subscribed.case.id)
+    (secret,) = list_hmac_secrets(stored, CLOSING, datetime.now(UTC))
     subscribed.receiver.known = Webhook(secret)
     await subscribed.receiver.has(subscribed.happens("so-y-te"), 2)
 
@@ -104,7 +104,7 @@ async def test_a_receiver_may_know_a_shared_secret_alone(subscribed):
 @pytest.fixture
 def soon(monkeypatch: pytest.MonkeyPatch) -> None:
     """What failed is tried again after a second, and then for as long as it takes."""
-    monkeypatch.setattr(subscriptions, "RETRIES", (timedelta(seconds=1),) * 100)
+    monkeypatch.setattr(subscriptions, "RETRY_DELAYS", (timedelta(seconds=1),) * 100)
 
 
 async def test_a_receiver_that_fails_on_one_case_gets_the_others_meanwhile(subscribed, soon):
@@ -114,7 +114,7 @@ async def test_a_receiver_that_fails_on_one_case_gets_the_others_meanwhile(subsc
     faulty, well = subscribed.happens("so-y-te"), subscribed.happens("ban-dan-toc")
     await receiver.has(well, 2)
     assert (await subscribed.refused()).answer == "500"
-    held_up = subscribed.database.subscriptions.unsent(subscribed.case.id).items
+    held_up = subscribed.database.subscriptions.list_undelivered_events(subscribed.case.id).items
     assert [one.chain for one in held_up] == [faulty] * 2
 
     receiver.mood = lambda event: 204
@@ -127,7 +127,7 @@ async def test_a_receiver_that_lost_its_key_gets_all_once_it_has_the_new_one(sub
     receiver.learn(subscribed.now)
     await receiver.has(subscribed.happens("so-y-te"), 2)
 
-    subscribed.do(with_fresh_key(ChangeKey(ADMINISTRATOR), CLOSING))
+    subscribed.do(add_new_signing_key(ChangeKey(ADMINISTRATOR), CLOSING))
     # For a week the key of before will do.
     await receiver.has(subscribed.happens("so-tu-phap"), 2)
 
@@ -140,16 +140,16 @@ async def test_a_receiver_that_lost_its_key_gets_all_once_it_has_the_new_one(sub
     receiver.check_order()
 
 
-async def test_a_receiver_that_is_slow_or_away_misses_nothing(subscribed, soon, monkeypatch):
+async def test_a_receiver_that_is_slow_or_unavailable_misses_nothing(subscribed, soon, monkeypatch):
     receiver = subscribed.receiver
     receiver.learn(subscribed.now)
     await receiver.has(subscribed.case.chain, 1)
-    monkeypatch.setattr(outbound_http, "PATIENCE_SECONDS", 1)
+    monkeypatch.setattr(outbound_http, "TIMEOUT_SECONDS", 1)
     receiver.pause = 3
     late = subscribed.happens("so-y-te")
     assert (await subscribed.refused()).answer == "slow"
     receiver.pause = 0
-    monkeypatch.setattr(outbound_http, "PATIENCE_SECONDS", 20)
+    monkeypatch.setattr(outbound_http, "TIMEOUT_SECONDS", 20)
     await receiver.has(late, 2)
     receiver.check_order()
 
@@ -161,23 +161,23 @@ async def test_a_receiver_that_wants_no_more_is_left_alone(subscribed):
     await subscribed.running.result()
     assert subscribed.now.is_closed
     assert len(subscribed.receiver.seen) == 1
-    assert list(subscribed.database.records.broken_links()) == []
+    assert list(subscribed.database.records.find_broken_audit_links()) == []
 
 
-async def test_a_receiver_hears_what_it_chose_when_it_wants_to_by_a_key_that_nobody_reads(sqlite_database):
+async def test_a_receiver_gets_what_it_chose_when_it_wants_to_by_a_key_that_nobody_reads(sqlite_database):
     settle(sqlite_database)
-    kept, receiver = sqlite_database.subscriptions, Receiver()
+    subscription_store, receiver = sqlite_database.subscriptions, Receiver()
     rulebook, now = rule_packs().packs()[-1], datetime.now(UTC)
-    async with served(receiver.app) as address:
-        asked = Subscribe(ADMINISTRATOR, "Văn thư", address, ("unit:nomination:proposed",))
-        asked = with_fresh_key(asked, CLOSING)
-        case = asked.subscription("s-choosy", "bac-kan", now)
-        kept.do(case, asked, "subscribe", now, rulebook)
-        receiver.learn(kept.subscription(case.id))
+    async with served(receiver.app) as url:
+        request = Subscribe(ADMINISTRATOR, "Văn thư", url, ("unit:nomination:proposed",))
+        request = add_new_signing_key(request, CLOSING)
+        case = request.build_subscription("s-choosy", "bac-kan", now)
+        subscription_store.apply_request(case, request, "subscribe", now, rulebook)
+        receiver.learn(subscription_store.get_subscription(case.id))
 
-        async def sent(closing: Secrets = CLOSING) -> SendResult:
-            courier = Webhooks(sqlite_database, "https://t.vn", PublicSender(inside=True), closing)
-            while (came := await courier.send(case.id)) is SendResult.SOME:
+        async def sent(cipher: Secrets = CLOSING) -> SendResult:
+            sender = HttpWebhookSender(sqlite_database, "https://t.vn", PublicSender(inside=True), cipher)
+            while (came := await sender.send(case.id)) is SendResult.SOME:
                 pass
             return came
 
@@ -192,28 +192,28 @@ async def test_a_receiver_hears_what_it_chose_when_it_wants_to_by_a_key_that_nob
         happens(sqlite_database, "so-tu-phap")
         await sent()
         assert len(receiver.seen) == 2, "it asked to be left in peace"
-        (waiting,) = kept.unsent(case.id).items
+        (waiting,) = subscription_store.list_undelivered_events(case.id).items
         assert waiting.due_at is not None
         assert waiting.due_at > now + timedelta(hours=2)
 
-        kept.do(case, SendAgain(ADMINISTRATOR), "again", datetime.now(UTC), rulebook)
+        subscription_store.apply_request(case, SendAgain(ADMINISTRATOR), "again", datetime.now(UTC), rulebook)
         await sent(Secrets(PayloadKeys({"k2": b"2" * 32, "k1": b"1" * 32})))
         assert [one["case"] for one in receiver.taken][1] == late
         assert len(receiver.taken) == 3
 
         happens(sqlite_database, "so-tai-chinh")
         await sent(Secrets(PayloadKeys({"k3": b"3" * 32})))
-        (unsigned,) = kept.unsent(case.id).items
+        (unsigned,) = subscription_store.list_undelivered_events(case.id).items
         assert unsigned.answer == "401", "nothing signs once the key file is lost"
-    (signs,) = kept.receiver(case.id).signing_keys.values()
-    assert signs.startswith("k2 "), "the payload key of before may leave its file"
-    assert "whsk_" not in f"{signs}{kept.subscription(case.id)}"
+    (signing_key,) = subscription_store.get_delivery_state(case.id).signing_keys.values()
+    assert signing_key.startswith("k2 "), "the payload key of before may leave its file"
+    assert "whsk_" not in f"{signing_key}{subscription_store.get_subscription(case.id)}"
 
 
 async def test_whoever_holds_no_key_is_sent_nothing(subscribed):
-    """Anybody may give somebody else's address."""
+    """Anybody may enter somebody else's URL."""
     subscribed.receiver.learn(replace(subscribed.now, id="s-another"))
     subscribed.happens("so-y-te")
-    asked = await subscribed.refused()
-    assert (asked.place, asked.answer) == (0, "unproved")
+    attempt = await subscribed.refused()
+    assert (attempt.place, attempt.answer) == (0, "unproved")
     assert subscribed.receiver.seen == []

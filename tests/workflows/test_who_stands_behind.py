@@ -1,19 +1,19 @@
-"""What the process enters on a nomination is read back with whoever decided in the other case."""
+"""A nomination's automatic entries are read back with whoever decided in the other case."""
 
 from suyton.domain.audit import Cause
 from tests.fixtures.offices import office_on
 from tests.paths.tie import tie_broken_in_the_bloc
-from tests.support.desk import FIRST, SECOND
+from tests.support.case_driver import FIRST, SECOND
 from tests.support.office import Office
 
 
 def causes(office: Office, nomination: str) -> dict[str, Cause | None]:
-    """Of each act on it, by its tag."""
-    book = office.database.records.chain(f"nomination:{nomination}")
-    return {one.entry.tag: one.caused_by for one in book}
+    """Return the cause of each act on the nomination, by its tag."""
+    entries = office.database.records.list_chain_entries(f"nomination:{nomination}")
+    return {one.entry.tag: one.caused_by for one in entries}
 
 
-async def test_counts_and_signature_are_told_with_their_people(dev_server, database):
+async def test_counts_and_signature_are_reported_with_their_people(dev_server, database):
     async with office_on(dev_server, database) as office:
         nomination = await office.bring_one("awaiting_decision")
         decision = await office.award(nomination)

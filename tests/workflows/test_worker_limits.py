@@ -5,7 +5,7 @@ import threading
 
 import pytest
 
-from suyton.adapters.persistence.register import SqlRegister
+from suyton.adapters.persistence.case_repository import SqlCaseRepository
 from suyton.domain.rules.terms import Station
 from tests.fixtures.offices import office_on
 from tests.support.waiting import until
@@ -16,14 +16,14 @@ from worker import WORKFLOW_TASKS
 async def test_32_cases_at_once_take_turns_and_are_all_answered(dev_server, sqlite_database, monkeypatch):
     assert sqlite_database.connections > WORKFLOW_TASKS, "else the threads would be the limit"
     units, route = [f"u{number}" for number in range(32)], (Station.APPRAISAL, Station.DECISION)
-    waiting, released, record = set(), threading.Event(), SqlRegister.record_nomination
+    waiting, released, record = set(), threading.Event(), SqlCaseRepository.record_nomination
 
     def record_late(register, step, *more, **named):
         waiting.add(step.state.id)
         released.wait(30)
         return record(register, step, *more, **named)
 
-    monkeypatch.setattr(SqlRegister, "record_nomination", record_late)
+    monkeypatch.setattr(SqlCaseRepository, "record_nomination", record_late)
     async with office_on(dev_server, sqlite_database) as office:
         proposing = asyncio.gather(*(office.propose_outside_bloc(*route, unit=u) for u in units))
         try:

@@ -29,21 +29,21 @@ async def worker_of(server: WorkflowEnvironment, database: Database, version: st
 
 
 async def make_current(client: Client, version: str) -> None:
-    """As an operator does, once Temporal has heard of the version."""
-    wanted = SetWorkerDeploymentCurrentVersionRequest(
+    """Make the version current as an operator does, once Temporal knows of it."""
+    request = SetWorkerDeploymentCurrentVersionRequest(
         namespace=client.namespace, deployment_name=DEPLOYMENT, build_id=version
     )
     while True:
         try:
-            await client.workflow_service.set_worker_deployment_current_version(wanted)
+            await client.workflow_service.set_worker_deployment_current_version(request)
         except RPCError:
             await asyncio.sleep(0.1)
         else:
             return
 
 
-async def are(client: Client, wanted: Mapping[str, bool]) -> None:
-    await until(lambda: list_temporal_workers(client), lambda found: found == wanted)
+async def are(client: Client, expected: Mapping[str, bool]) -> None:
+    await until(lambda: list_temporal_workers(client), lambda found: found == expected)
 
 
 @pytest.mark.timeout(60)

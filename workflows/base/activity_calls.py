@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 from temporalio import workflow
 from temporalio.exceptions import ActivityError, ApplicationError
 
-from activities.failures import refusal_in, to_failure
+from activities.failures import find_refusal_in_causes, to_application_error
 from activities.register import StepWithNotices
 from suyton.domain.procedure import Step
 from suyton.ports import Notice
@@ -29,17 +29,17 @@ async def call_activity(activity: Callable[[Any, Any], R], argument: object) -> 
                 activity, argument, **options.LOCAL_ACTIVITY_OPTIONS, summary=_summarize(argument)
             )
         except (ActivityError, ApplicationError) as failure:
-            if refusal_in(failure) is not None:
+            if find_refusal_in_causes(failure) is not None:
                 raise
             workflow.logger.warning("database.unavailable", extra={"activity": activity.__name__})
             return await workflow.execute_activity_method(
                 activity, argument, **options.RETRY_FOREVER_OPTIONS, summary=_summarize(argument)
             )
     except ActivityError as failure:
-        refusal = refusal_in(failure)
+        refusal = find_refusal_in_causes(failure)
         if refusal is None:
             raise
-        raise to_failure(refusal) from failure
+        raise to_application_error(refusal) from failure
 
 
 def _summarize(argument: object) -> str | None:
@@ -53,10 +53,7 @@ def _summarize(argument: object) -> str | None:
 
 
 async def wait_until(is_done: Callable[[], bool], at: datetime | None, label: str = "") -> bool:
-    """Wait for `is_done`, at most until `at` (None: forever); return whether it holds.
-
-    `label` names the timer in the Temporal Web UI.
-    """
+    """Wait for `is_done` until `at` (None: forever); return whether it holds. `label` names the timer."""
     if at is None:
         await workflow.wait_condition(is_done)
         return True

@@ -12,7 +12,7 @@ from temporalio import workflow
 from temporalio.exceptions import ApplicationError
 
 from activities.ballots import BallotActivities, BallotCount, BoxAct, RollChange
-from activities.failures import refusal_in
+from activities.failures import find_refusal_in_causes
 from suyton.domain.ballot.ballot import Ballot, Choice, Tally, Turnout
 from suyton.domain.errors import BallotKeyMissing, DomainError, PaperUnreadable, TooManyVotes
 from workflows.base.activity_calls import call_activity
@@ -53,7 +53,7 @@ class BallotWatch:
         await workflow.wait_condition(lambda: self._ballot_id == get_ballot_id())
 
     def update_turnout(self, turnout: VotesCast, ballot_id: str) -> None:
-        """Ignore signals that are out of order or for another ballot."""
+        """Update the turnout, ignoring signals that are out of order or for another ballot."""
         if turnout.ballot_id == ballot_id:
             self.votes_cast = max(self.votes_cast, turnout.cast)
 
@@ -104,7 +104,7 @@ class BallotWatch:
             try:
                 return await call_activity(BallotActivities.count_box, count_input)
             except ApplicationError as failure:
-                refusal = refusal_in(failure)
+                refusal = find_refusal_in_causes(failure)
                 if not isinstance(refusal, BallotKeyMissing | PaperUnreadable | TooManyVotes):
                     raise
             if not has_notified:
@@ -115,8 +115,5 @@ class BallotWatch:
             await workflow.sleep(COUNT_RETRY_INTERVAL)
 
     async def discard_votes(self, ballot_id: str) -> Tally | None:
-        """Destroy the votes of a closed box without counting them.
-
-        Return the tally if a timed-out attempt to count finished after all; that tally stands.
-        """
+        """Destroy a closed box's votes uncounted; if a timed-out count finished after all, return its tally."""
         return await call_activity(BallotActivities.void_box, BoxAct(ballot_id, "void", workflow.now()))

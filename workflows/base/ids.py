@@ -1,7 +1,4 @@
-"""Names in Temporal: the task queue, schedule ids, workflow ids and update ids.
-
-A case's workflow id is also the name of its chain in the audit log.
-"""
+"""Names in Temporal: task queue, schedule, update and workflow ids. A workflow id names its audit chain."""
 
 TASK_QUEUE = "suyton"
 

@@ -14,18 +14,18 @@ from temporalio import workflow
 
 from activities.ballots import BallotActivities
 from activities.register import RegisterActivities
-from suyton.domain.authority import Role, bloc_year_scope
+from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import Tally
 from suyton.domain.decision import requests as on_decision
 from suyton.domain.decision.decision import Decision
 from suyton.domain.errors import DomainError
-from suyton.domain.nomination.bodies import AFTER_THE_DECISION, UNDOING_AN_ENTRY, BodyAct
-from suyton.domain.nomination.nomination import Nomination, has_new_outcome, scopes
-from suyton.domain.nomination.notices import list_notice_facts
+from suyton.domain.nomination.bodies import AWARD_CHANGING_ACTS, ENTRY_ANNULMENT_ACTS, BodyAct
+from suyton.domain.nomination.nomination import Nomination, build_role_scopes, has_new_outcome
+from suyton.domain.nomination.notices import build_notification_facts
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.nomination.requests import TakeBack, find_notified_role
-from suyton.domain.nomination.tasks import awaited_tasks
+from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.procedure import CaseT
 from suyton.domain.request import Request
 from suyton.domain.round import requests as on_round
@@ -34,7 +34,7 @@ from suyton.domain.round.bloc_round import BlocRound, RoundStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting import requests as on_sitting
 from suyton.domain.sitting.state import Sitting, SittingAct, SittingStage
-from suyton.domain.sitting.voice import list_unreturned
+from suyton.domain.sitting.vote_entitlement import list_seats_owing_opinion
 from suyton.ports import Notice
 from workflows.base import patches
 from workflows.base.activity_calls import call_activity
@@ -42,12 +42,12 @@ from workflows.base.activity_calls import call_activity
 NO_FACTS: Mapping[str, str] = {}
 
 Cause = Request[Any] | BodyAct | Tally | None
-"""What led to an act: a person's request, a list's signal or a count."""
+"""The cause of an act: a user's request, a signal from a round, sitting or decision, or a count."""
 
 
 @dataclass(frozen=True)
 class RecordedAct(Generic[CaseT]):
-    """An act, as far as its notices depend on it."""
+    """The details of an act that determine its notices."""
 
     cause: Cause
     before: CaseT
@@ -77,12 +77,12 @@ class Notices(ABC, Generic[CaseT]):
             self._announced = after
 
     def _build_for_act(self, act: RecordedAct[CaseT]) -> Iterator[Notice]:
-        """Yield the notice that the request declares (`Request.told`). Subclasses add more."""
+        """Yield the notice that the request declares (`Request.notice`). Subclasses add more."""
         request = act.cause
-        if isinstance(request, Request) and (declared := request.tells(self._case)):
+        if isinstance(request, Request) and (declared := request.get_notice(self._case)):
             role, code = declared
-            scope_id = request.scopes(self._case)[role]
-            yield self._build(code, role, scope_id, request.facts_told(self._case))
+            scope_id = request.get_role_scopes(self._case)[role]
+            yield self._build(code, role, scope_id, request.build_notice_facts(self._case))
 
     def _build_for_new_stage(self, before: CaseT) -> Iterable[Notice]:
         """Return the notices for the stage that the case has reached, whichever act led there."""
@@ -151,7 +151,7 @@ class NominationNotices(Notices[Nomination]):
     def __init__(
         self, get_state: Callable[[], Nomination], rulebook: Rulebook, announced: Nomination | None = None
     ) -> None:
-        """Take as `announced` the closed state that a reopened run starts from."""
+        """Set up the notices; in a reopened run, `announced` is the closed state that it starts from."""
         super().__init__(get_state)
         self._rulebook = rulebook
         self._announced = announced
@@ -191,19 +191,19 @@ class NominationNotices(Notices[Nomination]):
                 yield from self._build_for_later_decision(body)
             case TakeBack() if before.last_act and (role := find_notified_role(before)) is not None:
                 agency = [one.agency_id for one in before.consultations][-1:]
-                scope_id = scopes(before, *agency)[role]
+                scope_id = build_role_scopes(before, *agency)[role]
                 yield self._build("act_taken_back", role, scope_id, {"act": before.last_act.act})
         yield from super()._build_for_act(act)
 
     def _build_for_later_decision(self, body: BodyAct) -> Iterator[Notice]:
-        """Notify the unit once of a change to its award, although a decision may signal it again."""
-        if body.act in AFTER_THE_DECISION:
+        """Build the unit's notice of a change to its award, keyed so that a repeated signal adds none."""
+        if body.act in AWARD_CHANGING_ACTS:
             code = "award_corrected" if body.act is NominationAct.CORRECT else "award_cancelled"
             yield self._build_for_unit(code, occasion=body.key)
         if body.act is NominationAct.NOTE_NUMBER:
             facts = {"number": body.decision_number} if body.decision_number else {}
             yield self._build_for_unit("decision_renumbered", facts, body.key)
-        if body.act in UNDOING_AN_ENTRY:
+        if body.act in ENTRY_ANNULMENT_ACTS:
             facts = {"number": body.facts["number"]}
             yield self._build_for_unit("decision_entry_annulled", facts, body.key)
 
@@ -211,7 +211,7 @@ class NominationNotices(Notices[Nomination]):
         return self._build_for_unit(f"nomination_{self._case.stage.value}")
 
     def _build_for_task_owners(self, code: str) -> Iterator[Notice]:
-        for task in awaited_tasks(self._case):
+        for task in list_open_tasks(self._case):
             yield self._build(code, task.role, task.scope_id)
 
     def _build_for_unit(self, code: str, facts: Mapping[str, str] = NO_FACTS, occasion: str = "") -> Notice:
@@ -219,7 +219,7 @@ class NominationNotices(Notices[Nomination]):
 
     def _build_escalation(self, code: str) -> Notice:
         role = self._rulebook.escalation_role
-        return self._build(code, role, scopes(self._case)[role])
+        return self._build(code, role, build_role_scopes(self._case)[role])
 
     @property
     def _occasion_key(self) -> str:
@@ -227,7 +227,7 @@ class NominationNotices(Notices[Nomination]):
 
     @property
     def _common_facts(self) -> Mapping[str, str]:
-        return list_notice_facts(self._case)
+        return build_notification_facts(self._case)
 
 
 class DecisionNotices(Notices[Decision]):
@@ -253,7 +253,7 @@ class DecisionNotices(Notices[Decision]):
         yield from super()._build_for_act(act)
 
     def _build_for_struck_name(self, nomination_id: str) -> Iterator[Notice]:
-        """Notify the standing body and the unit that the signer struck a name out, and why."""
+        """Build notices for the standing body and the unit that the signer struck a name out, and why."""
         case = self._case
         name = next(one for one in case.recipients if one.nomination_id == nomination_id)
         facts = {"unit": name.honoured_name, "reason": name.struck}
@@ -371,7 +371,7 @@ class RoundNotices(Notices[BlocRound]):
         return self._build(code, Role.UNIT_OFFICER, unit_id, {**facts, "reason": reason}, variant=variant)
 
     def _build_for_unregistered(self, variant: str = "") -> Iterator[Notice]:
-        """Notify each unregistered unit of the deadline to register under the bloc's plan."""
+        """Build each unregistered unit's notice of the deadline to register under the bloc's plan."""
         until = self._case.registrations_due_at
         facts = {"until": until.isoformat() if until else ""}
         for line in self._case.scores:
@@ -388,7 +388,7 @@ class RoundNotices(Notices[BlocRound]):
             yield self._build(code, Role.UNIT_OFFICER, line.unit_id, facts, variant=variant)
 
     def _build_for_leader(self, code: str, facts: Mapping[str, str] = NO_FACTS) -> Notice:
-        leading = bloc_year_scope(self._case.bloc_id, self._case.year)
+        leading = build_bloc_year_scope(self._case.bloc_id, self._case.year)
         return self._build(code, Role.BLOC_LEADER, leading, facts)
 
     def _build_for_office(self, code: str, facts: Mapping[str, str] = NO_FACTS) -> Notice:
@@ -464,7 +464,7 @@ class SittingNotices(Notices[Sitting]):
         return self._build_for_members("items_added", {"items": items}, str(case.revision))
 
     def _build_act_undone(self, before: Sitting) -> Iterator[Notice]:
-        """Notify every member that an act was undone; `before` is the state before the undo."""
+        """Build every member's notice that an act was undone; `before` is the state before the undo."""
         if before.last_act is None:
             return
         is_opinion = before.last_act.act == SittingAct.RECORD_OPINION
@@ -475,8 +475,8 @@ class SittingNotices(Notices[Sitting]):
             yield self._build_for_member("sitting_act_taken_back", seat.account_id, facts, variant)
 
     def _build_opinion_requests(self, variant: str) -> Iterator[Notice]:
-        """Ask the members who miss items for their written opinions."""
-        for seat in list_unreturned(self._case):
+        """Build the notices that ask members for written opinions on the items that they miss."""
+        for seat in list_seats_owing_opinion(self._case):
             yield self._build_for_member("opinion_asked", seat.account_id, variant=variant)
 
     def _build_for_tie(self) -> Iterator[Notice]:
@@ -512,5 +512,5 @@ class SittingNotices(Notices[Sitting]):
 
 def _describe_tie(tally: Tally | None) -> tuple[str, Mapping[str, str]]:
     """Return the code and facts (the tied names) of the notice about a tie."""
-    names = ", ".join(line.unit_name for line in ties.open_ties(tally))
-    return "tie_again" if ties.is_due(tally) else "tie_open", {"names": names}
+    names = ", ".join(line.unit_name for line in ties.list_open_ties(tally))
+    return "tie_again" if ties.needs_second_ballot(tally) else "tie_open", {"names": names}

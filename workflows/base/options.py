@@ -38,7 +38,7 @@ RETRY_FOREVER_OPTIONS = RegularActivityOptions(
     # The act was accepted and must be written eventually; only a refusal stops the retries.
     retry_policy=RetryPolicy(initial_interval=timedelta(seconds=1), maximum_interval=timedelta(minutes=1)),
 )
-"""For the same reads and writes during a database outage."""
+"""For database reads and writes during a database outage."""
 
 PORTAL_ACTIVITY_OPTIONS = RegularActivityOptions(
     # It runs for about 20 seconds, plus the portal's responses for the last dossier.
@@ -62,16 +62,14 @@ WEBHOOK_ACTIVITY_OPTIONS = HeartbeatActivityOptions(
     heartbeat_timeout=timedelta(minutes=1),
     retry_policy=RetryPolicy(initial_interval=timedelta(seconds=1), maximum_interval=timedelta(minutes=1)),
 )
-"""For sending webhooks."""
 
 START_WITHIN = timedelta(minutes=1)
 """A workflow whose starting act was refused has nothing to do and ends after this long."""
 
 PLACED_WITHIN = timedelta(seconds=5)
-"""A recipient normally handles its placing in a draft in milliseconds; after this it is stuck."""
+"""The longest wait for a nomination to join a draft. It normally takes milliseconds."""
 
 PLACED_POLL_INTERVAL = timedelta(milliseconds=100)
-"""The polling interval while waiting for recipients to be placed in a draft."""
 
 MAX_UNPLACED = 50
 """With more recipients than this still to be placed, an act is refused instead of waiting."""
@@ -83,7 +81,7 @@ COUNT_RETRY_INTERVAL = timedelta(minutes=15)
 """The retry interval of a count. Votes stay unreadable until someone restores the key folder."""
 
 COUNT_WITHIN = timedelta(days=1)
-"""After this the ballot's key counts as lost, and the body votes again."""
+"""How long a count is retried. After that the ballot's key counts as lost, and the body votes again."""
 
 RECEIPTS_KEPT = 200
 """Receipts carried across continue-as-new. Older ones are looked up in the database."""
@@ -96,7 +94,7 @@ that limit too.
 """
 
 SHORT_BYTES = 2_000
-"""How much one act may still add to a case that exceeds `CASE_BYTES`."""
+"""The most bytes that one act may still add to a case that exceeds `CASE_BYTES`."""
 
 NOMINATIONS_PER_BATCH = 100
 """Nominations per activity result: 300 came to 385 kB, and Temporal warns at 256 kB."""

@@ -6,11 +6,11 @@ from itertools import takewhile
 
 from temporalio import workflow
 
-from suyton.domain.nomination.bodies import Done
-from suyton.domain.placing import SHORT_LIST
+from suyton.domain.nomination.bodies import AddressedAct
+from suyton.domain.placing import MAX_SYNCHRONOUS_LIST_SIZE
 from workflows.base.options import SIGNALS_AT_ONCE
 
-SendBatch = Callable[[Sequence[Done]], Awaitable[None]]
+SendBatch = Callable[[Sequence[AddressedAct]], Awaitable[None]]
 
 
 class Outbox:
@@ -22,13 +22,13 @@ class Outbox:
 
     def __init__(self, *, answers_first: bool) -> None:
         self.answers_first = answers_first
-        self._queue: list[tuple[Done, SendBatch]] = []
+        self._queue: list[tuple[AddressedAct, SendBatch]] = []
         self._sender: asyncio.Task[None] | None = None
 
-    async def send_or_queue(self, acts: Iterable[Done], send_batch: SendBatch) -> None:
+    async def send_or_queue(self, acts: Iterable[AddressedAct], send_batch: SendBatch) -> None:
         """Send the acts now, or queue them if they are many or others are queued already."""
         acts = tuple(acts)
-        if not (self.answers_first and (self.is_sending or len(acts) > SHORT_LIST)):
+        if not (self.answers_first and (self.is_sending or len(acts) > MAX_SYNCHRONOUS_LIST_SIZE)):
             await send_batch(acts)
             return
         self._queue += [(act, send_batch) for act in acts]
@@ -41,10 +41,7 @@ class Outbox:
 
     @property
     def is_sending(self) -> bool:
-        """Whether signals are queued or in flight.
-
-        Raises any exception of the sending task, which would otherwise go unnoticed.
-        """
+        """Whether signals are queued or in flight. Re-raises the sending task's error, so that it is noticed."""
         if self._sender is None or self._sender.cancelled():
             return False
         if self._sender.done():
@@ -60,8 +57,8 @@ class Outbox:
             send, batch = self._take_batch()
             await send(batch)
 
-    def _take_batch(self) -> tuple[SendBatch, list[Done]]:
-        """Take the next signals of one act: those of two acts could overtake each other."""
+    def _take_batch(self) -> tuple[SendBatch, list[AddressedAct]]:
+        """Take the next batch from a single act's signals, since those of two acts could overtake each other."""
         _, send = self._queue[0]
         same_act = takewhile(lambda queued: queued[1] is send, self._queue[:SIGNALS_AT_ONCE])
         batch = [act for act, _ in same_act]

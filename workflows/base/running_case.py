@@ -15,15 +15,15 @@ from typing import Any, Generic, NoReturn, Protocol, TypeVar
 from temporalio import workflow
 from temporalio.exceptions import ApplicationError
 
-from activities.failures import refusal_in, refusals
+from activities.failures import convert_refusals, find_refusal_in_causes
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import PROCESS
+from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import CaseFull, StaleRevision
-from suyton.domain.nomination.bodies import Done
-from suyton.domain.nomination.limits import reminder_at
+from suyton.domain.nomination.bodies import AddressedAct
+from suyton.domain.nomination.limits import compute_reminder_time
 from suyton.domain.procedure import Act, Case, Step
-from suyton.domain.request import Request, name_of
+from suyton.domain.request import Request, get_request_name
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.task import Task
 from suyton.ports import Notice
@@ -87,14 +87,11 @@ class RunningCase(Generic[T]):
     def validate_act(self, check: Callable[[Act], object], act: Act) -> None:
         """Run `check` in an update validator. A repeated act passes, so that it gets its receipt."""
         if act.key not in self._receipts:
-            with refusals(self.state.revision):
+            with convert_refusals(self.state.revision):
                 check(act)
 
     def check_state_size(self, after: T) -> None:
-        """Raise `CaseFull` if a long text is added to a case near Temporal's payload limit.
-
-        Short acts still pass, so that one user cannot block the others by filling the case.
-        """
+        """Raise `CaseFull` for a long text near Temporal's payload limit. Short acts pass, so none is blocked."""
         size = measure_payload(after)
         if size > options.CASE_BYTES and size - measure_payload(self.state) > options.SHORT_BYTES:
             raise CaseFull()
@@ -121,16 +118,13 @@ class RunningCase(Generic[T]):
     async def try_apply_act(
         self, transition: Transition[T], act: Act, *, before_write: Callback = do_nothing, cause: Cause = None
     ) -> bool:
-        """Apply an act from a signal or a timer; return False if it is refused.
-
-        A refusal based on a stale state, in the workflow or compared with the database, is retried.
-        """
+        """Apply a signal's or timer's act; return False if refused. A refusal due to stale state is retried."""
         while True:
             revision = self.state.revision
             try:
                 await self.apply_act(transition, act, before_write=before_write, cause=cause)
             except Exception as failure:
-                refusal = refusal_in(failure)
+                refusal = find_refusal_in_causes(failure)
                 if refusal is None:
                     raise
             else:
@@ -160,7 +154,7 @@ class RunningCase(Generic[T]):
 
     async def _write_act(self, transition: Transition[T], act: Act, before_write: Callback, cause: Cause) -> Receipt:
         while True:
-            with refusals(self.state.revision):
+            with convert_refusals(self.state.revision):
                 step = transition(act)
             await before_write()
             try:
@@ -210,7 +204,7 @@ class RunningCase(Generic[T]):
             return await action()
 
     async def signal_nominations(
-        self, acts: Iterable[Done], if_ended: Callable[[NominationWithdrawn], Awaitable[None]] | None = None
+        self, acts: Iterable[AddressedAct], if_ended: Callable[[NominationWithdrawn], Awaitable[None]] | None = None
     ) -> None:
         """Signal acts to nominations in order, and call `if_ended` for each that has ended.
 
@@ -218,7 +212,7 @@ class RunningCase(Generic[T]):
         draft, and be ignored. For a long list this returns before they are sent (see `Outbox`).
         """
 
-        async def send_batch(batch: Sequence[Done]) -> None:
+        async def send_batch(batch: Sequence[AddressedAct]) -> None:
             async with self._signal_lock:
                 undelivered = await signals.signal_nominations(batch)
             if if_ended is not None:
@@ -227,10 +221,10 @@ class RunningCase(Generic[T]):
 
         await self.outbox.send_or_queue(acts, send_batch)
 
-    async def signal_or_reopen(self, acts: Iterable[Done], rulebook: Rulebook) -> None:
+    async def signal_or_reopen(self, acts: Iterable[AddressedAct], rulebook: Rulebook) -> None:
         """Signal nominations in order, and reopen those whose workflow has ended."""
 
-        async def send_batch(batch: Sequence[Done]) -> None:
+        async def send_batch(batch: Sequence[AddressedAct]) -> None:
             async with self._signal_lock:
                 await signals.signal_or_reopen(batch, rulebook)
 
@@ -280,7 +274,7 @@ def build_user_act(request: Request[Any]) -> Act:
 
 def build_system_act(key: str, reason: str = "", attachments: tuple[DocumentReference, ...] = ()) -> Act:
     """Build an act that no user performs: a count, a timer, or another workflow's signal."""
-    return Act(key, PROCESS, workflow.now(), reason, attachments)
+    return Act(key, SYSTEM_ACTOR, workflow.now(), reason, attachments)
 
 
 class CaseWorkflow(ABC, Generic[T]):
@@ -308,7 +302,7 @@ class CaseWorkflow(ABC, Generic[T]):
 
         def check(act: Act) -> None:
             after = self._compute_step(request, act).state
-            request.check_new(self._state, act.at)
+            request.check_before_accepting(self._state, act.at)
             self._case.check_state_size(after)
 
         self._case.validate_act(check, build_user_act(request))
@@ -323,12 +317,12 @@ class CaseWorkflow(ABC, Generic[T]):
         )
 
     def _compute_step(self, request: Request[T], act: Act) -> Step[T]:
-        step = self._add_run_state(request).step(self._state, act, self._rulebook)
-        request.check_revision(self._state.revision)  # last, so only authorised users see it
+        step = self._add_run_state(request).validate_and_apply(self._state, act, self._rulebook)
+        request.check_expected_revision(self._state.revision)  # last, so only authorised users see it
         return step
 
     def _add_run_state(self, request: Request[T]) -> Request[T]:
-        """Add to the request what only this run knows, such as withdrawals since the count."""
+        """Add to the request the state that only this run has, such as withdrawals since the count."""
         return request
 
     # --- database and recovery -------------------------------------------------------------------
@@ -366,9 +360,9 @@ class CaseWorkflow(ABC, Generic[T]):
             await self._case.catch_up_with_database()
 
     @workflow.signal
-    async def say_again(self, restarted: Unheard) -> None:
+    async def say_again(self, unheard: Unheard) -> None:
         """Resend this case's signals, because it or a related case was restarted."""
-        workflow.logger.info("signals.resent", extra={"restarted": restarted.chain})
+        workflow.logger.info("signals.resent", extra={"restarted": unheard.chain})
         await self.resend_all_signals()
 
     # --- queries ---------------------------------------------------------------------------------
@@ -408,7 +402,7 @@ class CaseWorkflow(ABC, Generic[T]):
     def _list_tasks(self) -> tuple[Task, ...]: ...
 
     def _find_list_id(self) -> str:
-        """Return the workflow id of the list that holds the case, if any."""
+        """Return the workflow id of the round, sitting or decision that holds the case, if any."""
         return ""
 
     def _find_decision_label(self) -> str:
@@ -471,7 +465,7 @@ class CaseWorkflow(ABC, Generic[T]):
         The beginning is the time of an act, never the present: a reminder that fell due during an
         outage is still sent, also by a run that continues or repairs the case.
         """
-        at, since = reminder_at(due_at, self._rulebook), self._state.stage_since
+        at, since = compute_reminder_time(due_at, self._rulebook), self._state.stage_since
         began = max(since, self._case.deadline_moved_at or since)
         return None if at is not None and at <= began and self._case.writes_less else at
 
@@ -515,10 +509,7 @@ def user_act(handler: UpdateHandler[W, R]) -> UpdateHandler[W, R]:
 
 
 def handles_updates(*request_classes: type[Request[Any]]) -> Callable[[type[W]], type[W]]:
-    """Give a workflow class an update and a validator for each request class, unless it has them.
-
-    The added update records the act, and the added validator is `validate_request`.
-    """
+    """Add each request class's missing update, which records the act, and validator (`validate_request`)."""
 
     def decorate(cls: type[W]) -> type[W]:
         for request_class in request_classes:
@@ -539,7 +530,7 @@ def _add_update(cls: type[CaseWorkflow[Any]], request_class: type[Request[Any]])
     record.__annotations__ = {"request": request_class, "return": Receipt}
     validate.__annotations__ = {"request": request_class, "return": None}
     record.__doc__ = request_class.__doc__
-    name = name_of(request_class)
+    name = get_request_name(request_class)
     if name not in vars(cls):
         setattr(cls, name, workflow.update(name=name)(user_act(record)))
     if not hasattr(cls, f"validate_{name}"):

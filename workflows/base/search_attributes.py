@@ -16,7 +16,7 @@ ABOUT = SearchAttributeKey.for_keyword_list("About")
 AWARD = SearchAttributeKey.for_keyword("Award")
 UNIT = SearchAttributeKey.for_keyword("Unit")
 YEAR = SearchAttributeKey.for_int("EmulationYear")
-"""Not “Year”, which is reserved in Temporal's query language."""
+"""The emulation year. Not named “Year”, which is reserved in Temporal's query language."""
 STAGE = SearchAttributeKey.for_keyword("Stage")
 """The case's stage; the workflow keeps it up to date."""
 
@@ -45,10 +45,7 @@ def build_child_search_attributes(workflow_id: str, case: AnyCase) -> TypedSearc
 
 
 def upsert_stage_attribute(stage: str) -> None:
-    """Update the `Stage` search attribute, if the workflow started with it.
-
-    It is missing in older runs, and in namespaces where it is not registered.
-    """
+    """Update `Stage` if the run started with it; older runs and namespaces that lack it did not."""
     current = workflow.info().typed_search_attributes.get(STAGE)
     if current not in {None, stage}:
         workflow.upsert_search_attributes([STAGE.value_set(stage)])

@@ -14,7 +14,7 @@ from temporalio.exceptions import ApplicationError, WorkflowAlreadyStartedError
 
 from activities.register import RegisterActivities
 from suyton.domain.nomination import incidents
-from suyton.domain.nomination.bodies import BodyAct, Done
+from suyton.domain.nomination.bodies import AddressedAct, BodyAct
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.rules.rulebook import Rulebook
@@ -86,14 +86,14 @@ async def _signal_nomination(nomination_id: str, name: str, argument: object) ->
     return await _send_signal(ids.nomination_workflow_id(nomination_id), name, argument)
 
 
-async def signal_nominations(acts: Iterable[Done]) -> tuple[str, ...]:
+async def signal_nominations(acts: Iterable[AddressedAct]) -> tuple[str, ...]:
     """Signal acts to nominations concurrently; return the ids of those that have ended."""
     acts = tuple(acts)
     delivered = await asyncio.gather(*(_signal_nomination(id_, LIST_SIGNALS[sent.act], sent) for id_, sent in acts))
     return tuple(id_ for (id_, _), arrived in zip(acts, delivered, strict=True) if not arrived)
 
 
-async def signal_or_reopen(acts: Iterable[Done], rulebook: Rulebook) -> None:
+async def signal_or_reopen(acts: Iterable[AddressedAct], rulebook: Rulebook) -> None:
     """Signal acts to nominations, and restart the workflows of those that have ended."""
     await asyncio.gather(*(_signal_or_reopen_one(id_, act, rulebook) for id_, act in acts))
 
@@ -163,14 +163,14 @@ def find_list_id(nomination: Nomination, stage: NominationStage) -> str | None:
 
 
 async def signal_withdrawal(nomination: Nomination, left: NominationStage, key: str = "") -> None:
-    """Signal the round or sitting of the stage that was `left`. A decision must be asked first."""
+    """Signal the withdrawal to the round or sitting of the stage `left`. For a draft, use `request_strike`."""
     list_id = find_list_id(nomination, left)
     if list_id is not None and left is not NominationStage.IN_SIGNING:
         await _send_signal(list_id, "nomination_withdrawn", build_withdrawal(nomination, key))
 
 
 async def decline_placing(nomination: Nomination, placing: BodyAct) -> None:
-    """Signal a list that placed the nomination too late to leave it off."""
+    """Tell a round, sitting or decision that listed the nomination too late to leave it off."""
     if find_list_id(nomination, nomination.stage) != placing.source:
         withdrawal = build_withdrawal(nomination, placing.key)
         await _send_signal(placing.source, "nomination_withdrawn", withdrawal)

@@ -11,105 +11,105 @@ from api.errors import ApiFault, SignInRefused
 from api.pages.accounts.sign_in import render_passkey_prompt
 from api.pages.base.context import PageContext, PasskeyNeeded, SignedIn
 from api.pages.base.form_handling import form_route
-from api.pages.base.forms import Form, FormError, local_path, read_key_secret
+from api.pages.base.forms import Form, FormError, read_key_password_or_pin, to_safe_local_path
 from api.web.auth import passkeys
-from api.web.auth.identity import admit_person, read_session_secret
-from api.web.routing import page_router
+from api.web.auth.identity import authenticate_with_password, read_session_secret
+from api.web.routing import create_page_router
 from suyton.adapters.persistence.accounts import Account
 
-router = page_router()
+router = create_page_router()
 
 
-def _account(ctx: PageContext) -> Account:
-    return ctx.container.database.accounts.account(ctx.actor.account_id)
+def _get_own_account(ctx: PageContext) -> Account:
+    return ctx.container.database.accounts.get_account(ctx.actor.account_id)
 
 
-def _require_existing_passkey(ctx: SignedIn) -> PageContext:
-    """Return the page context; raise `PasskeyNeeded` if the user has a passkey yet to confirm."""
-    if ctx.actor.is_unproved and ctx.container.database.passkeys.has(ctx.actor.account_id):
+def _require_passkey_if_enrolled(ctx: SignedIn) -> PageContext:
+    if ctx.actor.is_unproved and ctx.container.database.passkeys.has_passkey(ctx.actor.account_id):
         raise PasskeyNeeded(ctx, "/account")
     return ctx
 
 
-ChangingKeys = Annotated[PageContext, Depends(_require_existing_passkey)]
+PasskeyEditContext = Annotated[PageContext, Depends(_require_passkey_if_enrolled)]
 
 
 @router.get("/prove")
-def show_key_proof(ctx: SignedIn) -> Response:
-    """Ask the user to confirm with a passkey, or redirect them to register their first."""
-    if not ctx.container.database.passkeys.has(ctx.actor.account_id):
-        return RedirectResponse(f"/account/keys/new?next={quote(_next(ctx))}", 303)
-    return _ask_for_key(ctx)
+def show_passkey_confirmation(ctx: SignedIn) -> Response:
+    """Ask for the user's passkey, or redirect a user who has none to register one."""
+    if not ctx.container.database.passkeys.has_passkey(ctx.actor.account_id):
+        return RedirectResponse(f"/account/keys/new?next={quote(_read_next_path(ctx))}", 303)
+    return _render_confirmation_prompt(ctx)
 
 
-def _next(ctx: PageContext) -> str:
-    return local_path(ctx.given("next"))
+def _read_next_path(ctx: PageContext) -> str:
+    return to_safe_local_path(ctx.get_form_or_query_value("next"))
 
 
-def _ask_for_key(ctx: PageContext) -> Response:
-    return render_passkey_prompt(ctx, read_session_secret(ctx.request), _account(ctx), _next(ctx), to="/prove")
+def _render_confirmation_prompt(ctx: PageContext) -> Response:
+    return render_passkey_prompt(
+        ctx, read_session_secret(ctx.request), _get_own_account(ctx), _read_next_path(ctx), to="/prove"
+    )
 
 
 @router.post("/prove")
-@form_route(_ask_for_key, str)
-def prove_key(ctx: SignedIn, form: Form) -> str:
-    """Verify the user's passkey and redirect to `next`."""
-    secret, credential = read_session_secret(ctx.request), form.text("credential")
+@form_route(_render_confirmation_prompt, str)
+def confirm_with_passkey(ctx: SignedIn, form: Form) -> str:
+    secret, credential = read_session_secret(ctx.request), form.get_text("credential")
     try:
-        passkeys.prove(ctx.container, secret, _account(ctx), credential, ctx.now)
+        passkeys.verify_passkey(ctx.container, secret, _get_own_account(ctx), credential, ctx.now)
     except ApiFault:
         raise FormError("key_refused") from None
-    return local_path(form.text("next"))
+    return to_safe_local_path(form.get_text("next"))
 
 
 @router.get("/account/keys/new")
-def show_new_key(ctx: ChangingKeys) -> Response:
-    """Show the page that registers a new passkey on the user's device."""
-    options = passkeys.registration_options(ctx.container, read_session_secret(ctx.request), _account(ctx))
-    next_url = ctx.given("next")
-    return ctx.page(
+def show_passkey_registration(ctx: PasskeyEditContext) -> Response:
+    options = passkeys.build_registration_options(
+        ctx.container, read_session_secret(ctx.request), _get_own_account(ctx)
+    )
+    next_url = ctx.get_form_or_query_value("next")
+    return ctx.render_page(
         "people/new_key.html",
         asked=options,
-        next=local_path(next_url) if next_url else "",
+        next=to_safe_local_path(next_url) if next_url else "",
         is_needed=passkeys.lacks_required_passkey(ctx.container, ctx.actor, ctx.now),
-        asks_password=_is_first_passkey(ctx),
-        works_at=passkeys.address(ctx.container),
+        asks_password=_has_password_but_no_passkey(ctx),
+        works_at=passkeys.get_passkey_origin(ctx.container),
     )
 
 
 @router.post("/account/keys")
-@form_route(show_new_key, str)
-async def add_key(ctx: ChangingKeys, form: Form) -> str:
-    """Add a passkey to the account; it is required from the next sign-in on.
-
-    Adding the first one takes the password, so that an unattended browser is not enough.
-    """
-    if await run_in_threadpool(_is_first_passkey, ctx):
-        account = await run_in_threadpool(_account, ctx)
+@form_route(show_passkey_registration, str)
+async def add_passkey(ctx: PasskeyEditContext, form: Form) -> str:
+    """Register a passkey. The first one needs the password, so that an unattended browser is not enough."""
+    if await run_in_threadpool(_has_password_but_no_passkey, ctx):
+        account = await run_in_threadpool(_get_own_account, ctx)
         try:
-            await admit_person(ctx.request, account.login, read_key_secret(form), ctx.now)
+            await authenticate_with_password(ctx.request, account.login, read_key_password_or_pin(form), ctx.now)
         except SignInRefused:
             raise FormError("password_wrong", "secret") from None
-    await run_in_threadpool(_add_key, ctx, form)
-    return local_path(form.text("next") or "/account")
+    await run_in_threadpool(_register_passkey, ctx, form)
+    return to_safe_local_path(form.get_text("next") or "/account")
 
 
-def _is_first_passkey(ctx: PageContext) -> bool:
-    """Return whether the user has a password but no passkey yet."""
+def _has_password_but_no_passkey(ctx: PageContext) -> bool:
     database, account_id = ctx.container.database, ctx.actor.account_id
-    return not database.passkeys.has(account_id) and database.people.person(account_id).has_password
+    return not database.passkeys.has_passkey(account_id) and database.people.get_person(account_id).has_password
 
 
-def _add_key(ctx: PageContext, form: Form) -> None:
-    name, secret, credential = (form.needed("name"), read_session_secret(ctx.request), form.text("credential"))
+def _register_passkey(ctx: PageContext, form: Form) -> None:
+    name, secret, credential = (
+        form.require_text("name"),
+        read_session_secret(ctx.request),
+        form.get_text("credential"),
+    )
     try:
-        passkeys.add(ctx.container, secret, _account(ctx), name, credential, ctx.now)
+        passkeys.register_passkey(ctx.container, secret, _get_own_account(ctx), name, credential, ctx.now)
     except ApiFault:
         raise FormError("key_refused") from None
 
 
 @router.post("/account/keys/{key_id}/end")
 @form_route(lambda: RedirectResponse("/account", 303), "/account")
-def end_key(key_id: str, ctx: ChangingKeys, form: Form) -> None:
-    """Remove a passkey, for example that of a lost device."""
-    ctx.container.database.passkeys.drop(ctx.actor.account_id, key_id)
+def remove_passkey(key_id: str, ctx: PasskeyEditContext, form: Form) -> None:
+    ctx.container.database.passkeys.delete_passkey(ctx.actor.account_id, key_id)

@@ -11,24 +11,31 @@ from starlette.responses import FileResponse, RedirectResponse, Response
 
 from api.errors import ApiFault, SignInRefused
 from api.pages.base.context import AnyContext, PageContext, PasskeyNeeded, SignInNeeded
-from api.pages.base.forms import OWN_FIELDS, FormError, Refusal, local_path, parse_count, read_posted_form
+from api.pages.base.forms import (
+    CONTROL_FIELDS,
+    FormError,
+    RedisplayedForm,
+    parse_count_or_none,
+    read_posted_form,
+    to_safe_local_path,
+)
 from api.web.auth import passkeys
 from api.web.auth.identity import (
     LANGUAGE_COOKIE,
-    admit_person,
-    begun_session,
-    finish_session,
+    authenticate_with_password,
+    end_browser_session,
+    find_session,
     read_session_secret,
     start_session,
 )
-from api.web.middleware.body_limit import BYTES_PER_MB, WITHOUT_FILES_MB
-from api.web.routing import page_router
-from api.web.templating import STATIC, static_version
+from api.web.middleware.body_limit import BYTES_PER_MB, MAX_BODY_WITHOUT_FILES_MB
+from api.web.routing import create_page_router
+from api.web.templating import STATIC, hash_static_files
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.credentials import SignInSession
 from suyton.wording import LANGUAGES
 
-router = page_router()
+router = create_page_router()
 
 YEAR_SECONDS = 365 * 24 * 3600
 NOT_CARRIED_OVER = frozenset({"csrf", "review"})
@@ -46,27 +53,26 @@ class InterruptedForm:
         return json.dumps([self.to, self.typed])
 
     @classmethod
-    def read(cls, text: str) -> "InterruptedForm | None":
-        """Parse the serialised form; return None if the text is empty or malformed."""
+    def parse_json(cls, text: str) -> "InterruptedForm | None":
         try:
             to, typed = json.loads(text)
-            return cls(local_path(to), tuple((str(name), str(value)) for name, value in typed))
+            return cls(to_safe_local_path(to), tuple((str(name), str(value)) for name, value in typed))
         except (ValueError, TypeError, AttributeError, RecursionError):
             return None
 
 
-def install(app: FastAPI) -> None:
-    """Register the handlers that redirect to the sign-in page and to the passkey prompt."""
-
+def install_sign_in_redirects(app: FastAPI) -> None:
     @app.exception_handler(SignInNeeded)
     async def ask(request: Request, needed: SignInNeeded) -> Response:
         if unsent := await _capture_interrupted_form(request):
-            return await run_in_threadpool(needed.ctx.page, "sign_in.html", next=needed.back, unsent=unsent)
-        return RedirectResponse(f"/sign-in?next={quote(needed.back)}", 303)
+            return await run_in_threadpool(
+                needed.ctx.render_page, "sign_in.html", next=needed.return_url, unsent=unsent
+            )
+        return RedirectResponse(f"/sign-in?next={quote(needed.return_url)}", 303)
 
     @app.exception_handler(PasskeyNeeded)
     async def prove(request: Request, needed: PasskeyNeeded) -> Response:
-        return RedirectResponse(f"/prove?next={quote(needed.back)}", 303)
+        return RedirectResponse(f"/prove?next={quote(needed.return_url)}", 303)
 
 
 async def _capture_interrupted_form(request: Request) -> InterruptedForm | None:
@@ -76,17 +82,17 @@ async def _capture_interrupted_form(request: Request) -> InterruptedForm | None:
     Also for cross-site requests: another site's form would otherwise be offered to whoever signs in
     as if it were their own.
     """
-    size = parse_count(request.headers.get("content-length", ""))
-    if not _is_same_origin(request) or not size or size > WITHOUT_FILES_MB * BYTES_PER_MB:
+    size = parse_count_or_none(request.headers.get("content-length", ""))
+    if not _is_same_origin(request) or not size or size > MAX_BODY_WITHOUT_FILES_MB * BYTES_PER_MB:
         return None
     try:
         form = await read_posted_form(request)
     except HTTPException:
         return None
-    own = ((name, one) for name in sorted(OWN_FIELDS - NOT_CARRIED_OVER) for one in form.many(name))
-    typed = (*own, *form.typed)
+    own = ((name, one) for name in sorted(CONTROL_FIELDS - NOT_CARRIED_OVER) for one in form.get_all_values(name))
+    typed = (*own, *form.user_entered_values)
     await form.fields.close()
-    return None if form.is_secret or not form.act else InterruptedForm(request.url.path, typed)
+    return None if form.has_secret_or_vote or not form.act_name else InterruptedForm(request.url.path, typed)
 
 
 def _is_same_origin(request: Request) -> bool:
@@ -95,120 +101,119 @@ def _is_same_origin(request: Request) -> bool:
 
 @router.get("/")
 def redirect_to_tasks(ctx: AnyContext) -> Response:
-    """Redirect to the user's tasks, or to the sign-in page."""
     return RedirectResponse("/tasks" if ctx.is_signed_in else "/sign-in", 303)
 
 
 @router.get("/sign-in")
-def sign_in_page(ctx: AnyContext, next: str = "/") -> Response:  # noqa: A002 (the field's public name)
-    """Show the sign-in form; ``next`` is the path to go to afterwards."""
+def show_sign_in_form(ctx: AnyContext, next: str = "/") -> Response:  # noqa: A002 (the field's public name)
     if ctx.is_signed_in:
-        return RedirectResponse(local_path(next), 303)
-    return ctx.page("sign_in.html", next=local_path(next), unsent=None)
+        return RedirectResponse(to_safe_local_path(next), 303)
+    return ctx.render_page("sign_in.html", next=to_safe_local_path(next), unsent=None)
 
 
 @router.post("/sign-in")
-async def sign_in(ctx: AnyContext) -> Response:
-    """Start a session. A wrong login and a wrong password get the same response."""
+async def sign_in_with_password(ctx: AnyContext) -> Response:
+    """Sign the user in; a wrong login and a wrong password get the same response."""
     form = await read_posted_form(ctx.request)
-    where = local_path(form.text("next"))
-    unsent = InterruptedForm.read(form.text("unsent")) if _is_same_origin(ctx.request) else None
+    next_path = to_safe_local_path(form.get_text("next"))
+    unsent = InterruptedForm.parse_json(form.get_text("unsent")) if _is_same_origin(ctx.request) else None
     password = form.fields.get("password", "")
     try:
         if is_cross_site_form(ctx) or not isinstance(password, str):
             raise SignInRefused()
-        account = await admit_person(ctx.request, form.text("login"), password, ctx.now)
+        account = await authenticate_with_password(ctx.request, form.get_text("login"), password, ctx.now)
     except SignInRefused:
-        ctx.refusal = Refusal(ctx.say("fault.not_signed_in"), form, 401)
-        return await run_in_threadpool(ctx.page, "sign_in.html", next=where, unsent=unsent)
-    return await run_in_threadpool(complete_sign_in, ctx, account, where, unsent)
+        ctx.refusal = RedisplayedForm(ctx.say("fault.not_signed_in"), form, 401)
+        return await run_in_threadpool(ctx.render_page, "sign_in.html", next=next_path, unsent=unsent)
+    return await run_in_threadpool(complete_sign_in, ctx, account, next_path, unsent)
 
 
-def complete_sign_in(ctx: PageContext, account: Account, where: str, unsent: InterruptedForm | None = None) -> Response:
-    """Start a session, and continue to ``where`` or to the interrupted form.
-
-    A user who has a passkey is asked for it first.
-    """
-    going = RedirectResponse(where, 303)
+def complete_sign_in(
+    ctx: PageContext, account: Account, next_path: str, unsent: InterruptedForm | None = None
+) -> Response:
+    """Start a session; ask for the passkey first if the user has one."""
+    redirect = RedirectResponse(next_path, 303)
     ctx.container.database.credentials.end_session(read_session_secret(ctx.request))
-    secret, session = start_session(ctx.container, going, account, ctx.now)
+    secret, session = start_session(ctx.container, redirect, account, ctx.now)
     if not session.awaits_key:
-        response = _continue_after_sign_in(ctx, session, where, unsent)
+        response = _continue_after_sign_in(ctx, session, next_path, unsent)
     else:
-        response = render_passkey_prompt(ctx, secret, account, where, unsent=unsent)
-    for cookie in going.headers.getlist("set-cookie"):
+        response = render_passkey_prompt(ctx, secret, account, next_path, unsent=unsent)
+    for cookie in redirect.headers.getlist("set-cookie"):
         response.headers.append("set-cookie", cookie)
     return response
 
 
 def _continue_after_sign_in(
-    ctx: PageContext, session: SignInSession, where: str, unsent: InterruptedForm | None
+    ctx: PageContext, session: SignInSession, next_path: str, unsent: InterruptedForm | None
 ) -> Response:
-    actor = ctx.container.database.accounts.actor_of(session.account)
+    actor = ctx.container.database.accounts.build_actor(session.account)
     if unsent is None:
         lacks = passkeys.lacks_required_passkey(ctx.container, actor, ctx.now)
-        return RedirectResponse(f"/account/keys/new?next={quote(where)}" if lacks else where, 303)
+        return RedirectResponse(f"/account/keys/new?next={quote(next_path)}" if lacks else next_path, 303)
     known = replace(ctx, actor=actor, csrf=session.csrf)
-    return known.page("unsent.html", unsent=unsent, next=where)
+    return known.render_page("unsent.html", unsent=unsent, next=next_path)
 
 
 def render_passkey_prompt(
     ctx: PageContext,
-    secret: str,
+    session_secret: str,
     account: Account,
-    where: str,
+    next_path: str,
     *,
     unsent: InterruptedForm | None = None,
     to: str = "/sign-in/key",
 ) -> Response:
-    """Render the passkey prompt; ``secret`` is the session's secret."""
-    options = passkeys.authentication_options(ctx.container, secret, account)
-    return ctx.page(
-        "people/key.html", asked=options, next=where, unsent=unsent, to=to, works_at=passkeys.address(ctx.container)
+    options = passkeys.build_authentication_options(ctx.container, session_secret, account)
+    return ctx.render_page(
+        "people/key.html",
+        asked=options,
+        next=next_path,
+        unsent=unsent,
+        to=to,
+        works_at=passkeys.get_passkey_origin(ctx.container),
     )
 
 
 @router.post("/sign-in/key")
-async def prove_by_key(ctx: AnyContext) -> Response:
-    """Verify the passkey, the second factor after the password."""
+async def sign_in_with_passkey(ctx: AnyContext) -> Response:
+    """Verify the passkey as the second factor, after the password."""
     form, secret = await read_posted_form(ctx.request), read_session_secret(ctx.request)
-    session = await run_in_threadpool(begun_session, ctx.request, ctx.now)
+    session = await run_in_threadpool(find_session, ctx.request, ctx.now)
     if session is None or is_cross_site_form(ctx):
         return RedirectResponse("/sign-in", 303)
-    where = local_path(form.text("next"))
-    unsent = InterruptedForm.read(form.text("unsent")) if _is_same_origin(ctx.request) else None
-    verify = partial(passkeys.prove, ctx.container, secret, session.account, form.text("credential"))
+    next_path = to_safe_local_path(form.get_text("next"))
+    unsent = InterruptedForm.parse_json(form.get_text("unsent")) if _is_same_origin(ctx.request) else None
+    verify = partial(passkeys.verify_passkey, ctx.container, secret, session.account, form.get_text("credential"))
     try:
         await run_in_threadpool(verify, ctx.now)
     except ApiFault:
-        ctx.refusal = Refusal(ctx.say("problem.key_refused"), form, 403)
-        page = partial(render_passkey_prompt, ctx, secret, session.account, where, unsent=unsent)
+        ctx.refusal = RedisplayedForm(ctx.say("problem.key_refused"), form, 403)
+        page = partial(render_passkey_prompt, ctx, secret, session.account, next_path, unsent=unsent)
         return await run_in_threadpool(page)
-    return await run_in_threadpool(_continue_after_sign_in, ctx, session, where, unsent)
+    return await run_in_threadpool(_continue_after_sign_in, ctx, session, next_path, unsent)
 
 
 @router.post("/sign-out")
 async def sign_out(ctx: AnyContext) -> Response:
-    """End the session, in the browser and in the database."""
     form = await read_posted_form(ctx.request)
     response = RedirectResponse("/sign-in", 303)
     try:
-        form.check(ctx.csrf)
+        form.check_csrf_and_texts(ctx.csrf)
     except FormError:
         return response
-    await run_in_threadpool(finish_session, ctx.request, response)
+    await run_in_threadpool(end_browser_session, ctx.request, response)
     return response
 
 
 @router.post("/language")
-async def choose_language(ctx: AnyContext) -> Response:
-    """Store the language in a cookie, and redirect back."""
+async def set_language_cookie(ctx: AnyContext) -> Response:
     form = await read_posted_form(ctx.request)
-    response = RedirectResponse(local_path(form.text("next")), 303)
-    if form.text("language") in LANGUAGES and not is_cross_site_form(ctx):
+    response = RedirectResponse(to_safe_local_path(form.get_text("next")), 303)
+    if form.get_text("language") in LANGUAGES and not is_cross_site_form(ctx):
         response.set_cookie(
             LANGUAGE_COOKIE,
-            form.text("language"),
+            form.get_text("language"),
             max_age=YEAR_SECONDS,
             secure=ctx.container.settings.cookie_secure,
             samesite="lax",
@@ -217,15 +222,15 @@ async def choose_language(ctx: AnyContext) -> Response:
 
 
 @router.get("/static/{version}/{name}")
-def serve_static(version: str, name: str) -> Response:
-    """Serve a static file. Its URL changes with its content, so it is cached for a year."""
+def serve_static_file(version: str, name: str) -> Response:
+    """Serve a static file, cached for a year because its URL changes with its content."""
     file = next((one for one in STATIC.iterdir() if one.name == name), None)
     if file is None:
         raise HTTPException(404)
-    max_age = YEAR_SECONDS if version == static_version() else 0
+    max_age = YEAR_SECONDS if version == hash_static_files() else 0
     return FileResponse(file, headers={"Cache-Control": f"public, max-age={max_age}"})
 
 
 def is_cross_site_form(ctx: AnyContext) -> bool:
-    """Return whether the request is cross-site, for forms that have no CSRF token."""
+    """Return whether another site sent the request. This protects forms that have no CSRF token."""
     return ctx.request.headers.get("sec-fetch-site", "none") not in {"none", "same-origin"}

@@ -11,41 +11,45 @@ from starlette.responses import RedirectResponse, Response
 
 from api.pages.accounts.sign_in import complete_sign_in
 from api.pages.base.context import AnyContext, PageContext
-from api.pages.base.forms import Refusal, local_path, read_posted_form
-from api.services.openid_providers import Attempt, Provider
-from api.web.auth.identity import cookie_name
-from api.web.routing import page_router
+from api.pages.base.forms import RedisplayedForm, read_posted_form, to_safe_local_path
+from api.services.openid_providers import OpenIdProvider, SignInAttempt
+from api.web.auth.identity import get_full_cookie_name
+from api.web.routing import create_page_router
 from suyton.adapters.persistence.accounts import Account
-from suyton.domain.authority import PROCESS
+from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.person import Appoint, Relieve
 
-router = page_router("/sign-in")
+router = create_page_router("/sign-in")
 
 ATTEMPT_COOKIE = "suyton_attempt"
 ATTEMPT_SECONDS = 600
 
 
 @router.get("/with/{provider_id}")
-async def redirect_to_provider(
+async def redirect_to_sso_provider(
     provider_id: str,
     ctx: AnyContext,
     next: str = "/",  # noqa: A002 (the field's public name)
     ties: str = "",
 ) -> Response:
-    """Redirect to the provider. To link it to the current account, ``ties`` is the CSRF token."""
+    """Start single sign-on; if ``ties`` is the CSRF token, link the identity to the current account."""
     from api.web.auth import openid
 
-    provider = _provider(ctx, provider_id)
+    provider = _get_provider_or_404(ctx, provider_id)
     is_linking = bool(ties) and ctx.is_signed_in and compare_digest(ties.encode(), ctx.csrf.encode())
     try:
         url, attempt = await run_in_threadpool(
-            openid.begin, provider, _callback_url(ctx, provider), local_path(next), ties=is_linking
+            openid.start_authorization,
+            provider,
+            _build_callback_url(ctx, provider),
+            to_safe_local_path(next),
+            links_account=is_linking,
         )
     except openid.ProviderRefused:
-        return await _show_refusal(ctx, "fault.provider_away", provider)
+        return await _render_sign_in_error(ctx, "fault.provider_away", provider)
     response = RedirectResponse(url, 303)
     response.set_cookie(
-        cookie_name(ATTEMPT_COOKIE, ctx.container.settings),
+        get_full_cookie_name(ATTEMPT_COOKIE, ctx.container.settings),
         str(attempt),
         max_age=ATTEMPT_SECONDS,
         httponly=True,
@@ -56,73 +60,75 @@ async def redirect_to_provider(
 
 
 @router.get("/back/{provider_id}")
-async def return_from_provider(provider_id: str, ctx: AnyContext) -> Response:
-    """Handle the provider's callback: sign the user in, or link their account."""
+async def handle_sso_callback(provider_id: str, ctx: AnyContext) -> Response:
     from api.web.auth import openid
 
-    provider, name = (_provider(ctx, provider_id), cookie_name(ATTEMPT_COOKIE, ctx.container.settings))
-    attempt = Attempt.read(ctx.request.cookies.get(name, ""))
+    provider, name = (
+        _get_provider_or_404(ctx, provider_id),
+        get_full_cookie_name(ATTEMPT_COOKIE, ctx.container.settings),
+    )
+    attempt = SignInAttempt.parse_json(ctx.request.cookies.get(name, ""))
     if attempt is None or attempt.provider != provider.id:
-        return await _show_refusal(ctx, "fault.provider_refused", provider)
+        return await _render_sign_in_error(ctx, "fault.provider_refused", provider)
     # Behind a proxy, the request's URL differs from the redirect URI given to the provider.
-    sent = f"{_callback_url(ctx, provider)}?{ctx.request.url.query}"
+    sent = f"{_build_callback_url(ctx, provider)}?{ctx.request.url.query}"
     try:
-        claims = await run_in_threadpool(openid.claims_of, provider, _callback_url(ctx, provider), sent, attempt)
+        claims = await run_in_threadpool(
+            openid.exchange_code_for_claims, provider, _build_callback_url(ctx, provider), sent, attempt
+        )
     except openid.ProviderRefused:
-        return await _show_refusal(ctx, "fault.provider_refused", provider)
+        return await _render_sign_in_error(ctx, "fault.provider_refused", provider)
     account = await run_in_threadpool(_find_or_link_account, ctx, provider, attempt, claims)
     if account is None:
-        return await _show_refusal(ctx, "fault.provider_unknown", provider)
-    await _sync_offices(ctx, provider, account, claims)
+        return await _render_sign_in_error(ctx, "fault.provider_unknown", provider)
+    await _sync_offices_from_claims(ctx, provider, account, claims)
     response = await run_in_threadpool(complete_sign_in, ctx, account, attempt.next)
     response.delete_cookie(name, secure=ctx.container.settings.cookie_secure)
     return response
 
 
-def _provider(ctx: PageContext, provider_id: str) -> Provider:
+def _get_provider_or_404(ctx: PageContext, provider_id: str) -> OpenIdProvider:
     if provider_id not in ctx.container.providers:
         raise HTTPException(404)
     return ctx.container.providers[provider_id]
 
 
-def _callback_url(ctx: PageContext, provider: Provider) -> str:
+def _build_callback_url(ctx: PageContext, provider: OpenIdProvider) -> str:
     return f"{ctx.container.settings.public_url}{router.prefix}/back/{provider.id}"
 
 
 def _find_or_link_account(
-    ctx: PageContext, provider: Provider, attempt: Attempt, claims: Mapping[str, Any]
+    ctx: PageContext, provider: OpenIdProvider, attempt: SignInAttempt, claims: Mapping[str, Any]
 ) -> Account | None:
-    """Find the account linked to the provider's subject, or link one now if allowed."""
     credentials, subject = ctx.container.database.credentials, str(claims["sub"])
     if attempt.ties:
-        return credentials.tie(ctx.actor.account_id, provider.id, subject)
-    if known := credentials.tied(provider.id, subject):
+        return credentials.link_external_identity(ctx.actor.account_id, provider.id, subject)
+    if known := credentials.find_by_external_identity(provider.id, subject):
         return known
     login = str(claims.get(provider.login_claim, "")) if provider.login_claim else ""
-    named = credentials.id_of(login) if login else ""
-    return credentials.tie(named, provider.id, subject) if named else None
+    named = credentials.find_id_by_login(login) if login else ""
+    return credentials.link_external_identity(named, provider.id, subject) if named else None
 
 
-async def _sync_offices(ctx: PageContext, provider: Provider, account: Account, claims: Mapping[str, Any]) -> None:
-    """Grant and revoke the offices that the provider manages, according to its claims.
-
-    Other offices stay unchanged, as do those whose claim the provider withheld.
-    """
-    person = await run_in_threadpool(ctx.container.database.people.person, account.id)
-    held = {f"{one.role}/{one.scope_id}" for one in person.held(ctx.now) if not one.in_place_of}
-    claimed = {one.office for one in provider.offices if one.is_in(claims)}
-    lacking = provider.lacking(claims)
+async def _sync_offices_from_claims(
+    ctx: PageContext, provider: OpenIdProvider, account: Account, claims: Mapping[str, Any]
+) -> None:
+    """Grant and end offices to match the claims, except those the provider does not manage or withheld."""
+    person = await run_in_threadpool(ctx.container.database.people.get_person, account.id)
+    held = {f"{one.role}/{one.scope_id}" for one in person.list_unexpired_appointments(ctx.now) if not one.in_place_of}
+    claimed = {one.office for one in provider.offices if one.is_granted_by_claims(claims)}
+    lacking = provider.find_missing_claims(claims)
     withheld = {one.office for one in provider.offices if one.claim in lacking}
     for office in sorted({one.office for one in provider.offices}):
         key = f"{provider.id}:{uuid4().hex}"
         if office in claimed - held:
-            request = Appoint(PROCESS, office, ctx.today, remark=provider.name)
+            request = Appoint(SYSTEM_ACTOR, office, ctx.today, remark=provider.name)
             await ctx.container.acts.do(account.id, key, request)
         elif office in held - claimed - withheld:
-            await ctx.container.acts.do(account.id, key, Relieve(PROCESS, office, provider.name))
+            await ctx.container.acts.do(account.id, key, Relieve(SYSTEM_ACTOR, office, provider.name))
 
 
-async def _show_refusal(ctx: PageContext, sentence: str, provider: Provider) -> Response:
+async def _render_sign_in_error(ctx: PageContext, message_key: str, provider: OpenIdProvider) -> Response:
     form = await read_posted_form(ctx.request)
-    ctx.refusal = Refusal(ctx.say(sentence, name=provider.name), form, 401)
-    return await run_in_threadpool(ctx.page, "sign_in.html", next="/", unsent=None)
+    ctx.refusal = RedisplayedForm(ctx.say(message_key, name=provider.name), form, 401)
+    return await run_in_threadpool(ctx.render_page, "sign_in.html", next="/", unsent=None)

@@ -13,8 +13,8 @@ from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.authority import Role
 from suyton.domain.names import is_same_name, slugify_name
-from suyton.domain.person import LOGIN, AdmitPerson, Appoint, Office, Person
-from suyton.domain.units.centre import NEEDED
+from suyton.domain.person import LOGIN_PATTERN, AdmitPerson, Appoint, Office, Person
+from suyton.domain.units.province_settings import REQUIRED_ROLES
 from suyton.wording import Language
 
 SEATS = 9
@@ -32,16 +32,16 @@ def list_people_columns(ctx: PageContext, *languages: Language) -> list[Column]:
 
 
 def _name_office(ctx: PageContext, office: Office, language: Language) -> str:
-    role = ctx.container.wording.term(language, "role", office.role)
-    return f"{role}, {ctx.names.scope(office.role, office.scope_id)}"
+    role = ctx.container.wording.get_label(language, "role", office.role)
+    return f"{role}, {ctx.name_lookup.get_role_scope_name(office.role, office.scope_id)}"
 
 
 def list_empty_offices(ctx: PageContext) -> Iterator[dict[str, str]]:
     """Yield template rows for each required office that nobody holds."""
-    people = ctx.container.database.people.every(ctx.find_staffed_province())
-    held = {Office(one.role, one.scope_id) for person in people for one in person.held(ctx.now)}
+    people = ctx.container.database.people.list_province_staff(ctx.get_staffed_province_id())
+    held = {Office(one.role, one.scope_id) for person in people for one in person.list_unexpired_appointments(ctx.now)}
     for one in list_offices(ctx):
-        if one.role in {*NEEDED, Role.UNIT_OFFICER} and one not in held:
+        if one.role in {*REQUIRED_ROLES, Role.UNIT_OFFICER} and one not in held:
             for _ in range(SEATS if one.role is Role.COUNCIL_MEMBER else 1):
                 yield {"office": _name_office(ctx, one, ctx.language)}
 
@@ -54,7 +54,7 @@ def _make_login(name: str) -> str:
 def plan_people_import(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
     """Plan the import: admit new people from today, and appoint existing ones to the office."""
     outcome, acts = ListOutcome(), ctx.container.acts
-    known = {one.login: one for one in ctx.container.database.people.every(ctx.find_staffed_province())}
+    known = {one.login: one for one in ctx.container.database.people.list_province_staff(ctx.get_staffed_province_id())}
     owners = {login: one.name for login, one in known.items()}
     roles = {str(one): _name_office(ctx, one, ctx.language) for one in list_offices(ctx)}
     for row in rows:
@@ -95,9 +95,9 @@ def _check_person(row: ListEntry, login: str, owner: str | None) -> Iterator[Cel
         yield row.fault("login", "cell_fault.namesake", login=login)
     elif owner and row.values["name"] and not is_same_name(owner, row.values["name"]):
         yield row.fault("login", "cell_fault.login_of_another", login=login, owner=owner)
-    elif row.values["name"] and not LOGIN.fullmatch(login):
+    elif row.values["name"] and not LOGIN_PATTERN.fullmatch(login):
         yield row.fault("login", "error.login_unfit", login=login)
 
 
 def _holds(person: Person, office: str, at: datetime) -> bool:
-    return office in {str(Office(one.role, one.scope_id)) for one in person.held(at)}
+    return office in {str(Office(one.role, one.scope_id)) for one in person.list_unexpired_appointments(at)}

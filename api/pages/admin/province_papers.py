@@ -8,33 +8,45 @@ from functools import partial
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.admin.provinces import check_archive, check_province_staff, open_acts, render_province_tab
+from api.pages.admin.provinces import (
+    check_archive_access,
+    check_province_staff,
+    list_allowed_province_acts,
+    render_province_tab,
+)
 from api.pages.base.act_forms import (
     FileField,
-    Offer,
-    Offers,
+    FormOptions,
+    FormOptionsByRequest,
+    allow_uploads_for,
     build_form,
     build_forms,
-    do_act,
-    read_act,
-    takes_papers_of,
+    parse_act_request,
+    submit_act_form,
 )
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form
-from api.pages.base.forms import AnyReceipt, Form, Refusal, Review, parse_year
-from api.pages.base.reviews import check_reviewed
+from api.pages.base.forms import AnyReceipt, Form, RedisplayedForm, Review, parse_year
+from api.pages.base.reviews import require_review_confirmed
 from api.schemas.fields import Year
-from api.services.papers.previews import PaperShown, build_inline_preview
-from api.services.papers.samples import sample_draft, sample_paper, samples, template_of
-from api.services.queries.retention import list_awaiting_handover, list_missing_papers, since, title, until
-from api.web.archive_package import pack_year
+from api.services.papers.previews import PdfPreview, build_inline_preview
+from api.services.papers.samples import get_word_template, render_office_samples, render_sample_docx, render_sample_pdf
+from api.services.queries.retention import (
+    format_dossier_title,
+    get_dossier_end_date,
+    get_dossier_start_date,
+    list_awaiting_handover,
+    list_missing_papers,
+)
+from api.web.archive_package import stream_archive_package
 from api.web.files import send_paper
-from api.web.routing import page_router
-from suyton.adapters.rules.retention import retention
+from api.web.routing import create_page_router
+from suyton.adapters.rules.retention import load_retention_periods
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.documents import DocumentKind, DraftPaper
-from suyton.domain.request import name_of
-from suyton.domain.units.centre import (
+from suyton.domain.request import get_request_name
+from suyton.domain.units.document_settings import OwnOffice
+from suyton.domain.units.province_settings import (
     ChooseSigningMode,
     ContinueNumbers,
     DropTemplate,
@@ -45,13 +57,12 @@ from suyton.domain.units.centre import (
     UseTemplate,
     format_office_field,
 )
-from suyton.domain.units.own_papers import OwnOffice
-from suyton.papers.draft_samples import SAMPLED
-from suyton.papers.office import Basis
+from suyton.papers.draft_samples import KINDS_WITH_SAMPLES
+from suyton.papers.office import LegalBasis
 
-router = page_router("/provinces")
+router = create_page_router("/provinces")
 
-GROUPS = {
+LETTERHEAD_FIELD_GROUPS = {
     "standing": (
         ("standing_name",),
         ("standing_parent", "standing_lines"),
@@ -65,9 +76,7 @@ GROUPS = {
 """The letterhead form's fields by group and row. Those that change most often come first."""
 
 
-class PapersPart(StrEnum):
-    """The tabs of the province's page that concern its papers."""
-
+class PaperSettingsTab(StrEnum):
     OFFICE = "office"
     TEMPLATES = "templates"
     NUMBERS = "numbers"
@@ -76,63 +85,60 @@ class PapersPart(StrEnum):
 
 
 @router.get("/{province_id}/office")
-def show_office(province_id: str, ctx: SignedIn) -> Response:
-    """Show the header and footer details of papers, which the administrator can edit."""
+def show_letterhead_settings(province_id: str, ctx: SignedIn) -> Response:
     offices = ctx.container.papers.office_of
-    along = offices.along(province_id)
+    defaults = offices.get_default_office(province_id)
     return render_province_tab(
         ctx,
         province_id,
-        PapersPart.OFFICE,
-        may_enter=EnterOffice.act in open_acts(ctx, province_id),
-        groups=GROUPS,
-        shown_now=_find_own_office(ctx, province_id),
-        along=along.said,
-        laws=[(one.text, _describe_legal_basis(ctx, one)) for one in along.bases if one.is_needed(ctx.today)],
-        looks=_render_previews(ctx, province_id, ctx.refusal) if ctx.refusal else {},
+        PaperSettingsTab.OFFICE,
+        may_enter=EnterOffice.act in list_allowed_province_acts(ctx, province_id),
+        groups=LETTERHEAD_FIELD_GROUPS,
+        shown_now=_get_current_letterhead(ctx, province_id),
+        along=defaults.overridable_details,
+        laws=[(one.text, _describe_legal_basis(ctx, one)) for one in defaults.bases if one.is_unexpired_on(ctx.today)],
+        looks=_render_letterhead_previews(ctx, province_id, ctx.refusal) if ctx.refusal else {},
     )
 
 
 @router.get("/{province_id}/templates")
-def list_templates(province_id: str, ctx: SignedIn) -> Response:
-    """List the papers, each with a sample and the template that it uses."""
+def list_paper_templates(province_id: str, ctx: SignedIn) -> Response:
     sources = ctx.container.papers
-    own = sources.office_of.own(province_id).templates
-    acts = open_acts(ctx, province_id)
-    drafts = ctx.worded("draft", DraftPaper)
-    offers: Offers = {
-        UseTemplate: Offer({"draft": drafts}, papers=[FileField("draft_template", needed=True)]),
-        DropTemplate: Offer({"draft": [one for one in drafts if one[0] in own]}),
+    own = sources.office_of.get_document_settings(province_id).templates
+    acts = list_allowed_province_acts(ctx, province_id)
+    drafts = ctx.build_select_options("draft", DraftPaper)
+    offers: FormOptionsByRequest = {
+        UseTemplate: FormOptions({"draft": drafts}, papers=[FileField("draft_template", needed=True)]),
+        DropTemplate: FormOptions({"draft": [one for one in drafts if one[0] in own]}),
     }
     offered: list[type[OnCentre]] = [UseTemplate, *([DropTemplate] if own else [])]
     return render_province_tab(
         ctx,
         province_id,
-        PapersPart.TEMPLATES,
+        PaperSettingsTab.TEMPLATES,
         own=own,
         drafts=tuple(DraftPaper),
-        sampled=SAMPLED,
-        kinds=[one for one in DocumentKind if one not in SAMPLED],
-        is_own=sources.renderer.is_own,
+        sampled=KINDS_WITH_SAMPLES,
+        kinds=[one for one in DocumentKind if one not in KINDS_WITH_SAMPLES],
+        is_own=sources.renderer.has_custom_template,
         forms=build_forms(ctx, [one for one in offered if one.act in acts], offers),
     )
 
 
 @router.get("/{province_id}/numbers")
 def list_number_series(province_id: str, ctx: SignedIn) -> Response:
-    """List each number series with its next number."""
-    symbols = ctx.container.papers.office_of(province_id).symbols
-    given = ctx.container.database.centres.next_numbers(province_id, ctx.register_year, symbols)
-    may = ContinueNumbers.act in open_acts(ctx, province_id)
-    is_shared = ctx.container.papers.office_of.own(province_id).is_register_shared
-    offers: Offers = {
-        ContinueNumbers: Offer({"symbol": [(one, one) for one in symbols]}),
-        ShareRegister: Offer(defaults={"is_shared": is_shared}),
+    symbols = ctx.container.papers.office_of(province_id).number_series_symbols
+    given = ctx.container.database.centres.peek_next_numbers(province_id, ctx.paper_numbering_year, symbols)
+    may = ContinueNumbers.act in list_allowed_province_acts(ctx, province_id)
+    is_shared = ctx.container.papers.office_of.get_document_settings(province_id).is_register_shared
+    offers: FormOptionsByRequest = {
+        ContinueNumbers: FormOptions({"symbol": [(one, one) for one in symbols]}),
+        ShareRegister: FormOptions(defaults={"is_shared": is_shared}),
     }
     return render_province_tab(
         ctx,
         province_id,
-        PapersPart.NUMBERS,
+        PaperSettingsTab.NUMBERS,
         numbers=given,
         forms=build_forms(ctx, [ContinueNumbers, ShareRegister], offers) if may else [],
     )
@@ -140,153 +146,150 @@ def list_number_series(province_id: str, ctx: SignedIn) -> Response:
 
 @router.get("/{province_id}/signing")
 def show_signing_mode(province_id: str, ctx: SignedIn) -> Response:
-    """Show how the province signs; its administrator chooses it here."""
-    policy = ctx.container.papers.office_of.own(province_id).signing
+    policy = ctx.container.papers.office_of.get_document_settings(province_id).signing
     return render_province_tab(
         ctx,
         province_id,
-        PapersPart.SIGNING,
+        PaperSettingsTab.SIGNING,
         policy=policy,
         modes=tuple(SigningMode),
-        may_choose=ChooseSigningMode.act in open_acts(ctx, province_id),
+        may_choose=ChooseSigningMode.act in list_allowed_province_acts(ctx, province_id),
     )
 
 
 @router.get("/{province_id}/archive")
-def show_archive(province_id: str, ctx: SignedIn) -> Response:
-    """Show a year's dossiers due for the historical archive, and past handovers."""
-    check_archive(ctx, province_id)
-    container, asked = ctx.container, ctx.given("year")
-    taken = container.database.centres.handovers(province_id)
-    known = container.records.years(container.records.visibility_of_centre(province_id))
-    years = range(known.start, ctx.register_year) if known else range(0)
+def show_archive_handover(province_id: str, ctx: SignedIn) -> Response:
+    check_archive_access(ctx, province_id)
+    container, year_param = ctx.container, ctx.get_form_or_query_value("year")
+    handovers = container.database.centres.list_archive_handovers(province_id)
+    known = container.records.get_visible_year_range(container.records.get_provincial_staff_visibility(province_id))
+    years = range(known.start, ctx.paper_numbering_year) if known else range(0)
     of_year = partial(list_awaiting_handover, container.database, container.rulebooks, province_id, today=ctx.today)
     # Default to the oldest year that has dossiers to hand over, and no handover yet.
-    untouched = (one for one in years if one not in {of.year for of in taken} and of_year(one))
-    year = parse_year(asked) or next(untouched, ctx.register_year - 1)
+    untouched = (one for one in years if one not in {of.year for of in handovers} and of_year(one))
+    year = parse_year(year_param) or next(untouched, ctx.paper_numbering_year - 1)
     dossiers = of_year(year)
-    may = dossiers and HandOver.act in open_acts(ctx, province_id)
-    offer = Offer(defaults={"year": year}, hidden=["year"])
+    may = dossiers and HandOver.act in list_allowed_province_acts(ctx, province_id)
+    offer = FormOptions(defaults={"year": year}, hidden=["year"])
     return render_province_tab(
         ctx,
         province_id,
-        PapersPart.ARCHIVE,
+        PaperSettingsTab.ARCHIVE,
         year=year,
         years=years,
-        due=retention().archived_until(year),
-        source=retention().archived_by.source,
+        due=load_retention_periods().compute_handover_deadline(year),
+        source=load_retention_periods().archived_by.source,
         dossiers=dossiers,
-        taken=[one for one in taken if one.year == year],
-        former=[one for one in ctx.names.provinces.values() if one.merged_into == province_id],
-        title_of=partial(title, ctx.term),
-        since=since,
-        until=until,
+        taken=[one for one in handovers if one.year == year],
+        former=[one for one in ctx.name_lookup.provinces_by_id.values() if one.merged_into == province_id],
+        title_of=partial(format_dossier_title, ctx.get_label),
+        since=get_dossier_start_date,
+        until=get_dossier_end_date,
         lacks=partial(list_missing_papers, rulebooks=container.rulebooks),
         forms=[build_form(ctx, HandOver, offer)] if may else [],
     )
 
 
 @router.get("/{province_id}/archive/package")
-def download_archive(province_id: str, year: Year, ctx: SignedIn) -> Response:
-    """Download a year's dossiers as one archive package."""
-    check_archive(ctx, province_id)
-    return pack_year(ctx.container, province_id, year, ctx.now)
+def download_archive_package(province_id: str, year: Year, ctx: SignedIn) -> Response:
+    check_archive_access(ctx, province_id)
+    return stream_archive_package(ctx.container, province_id, year, ctx.now)
 
 
 @router.get("/{province_id}/papers/{kind}")
 def show_sample_paper(province_id: str, kind: DocumentKind, ctx: SignedIn, page: int = 0) -> Response:
-    """Render a sample paper with the province's current settings."""
     check_province_staff(ctx, province_id)
-    paper = sample_paper(ctx.container.papers, province_id, kind, ctx.now)
+    paper = render_sample_pdf(ctx.container.papers, province_id, kind, ctx.now)
     return send_paper(paper, page)
 
 
 @router.get("/{province_id}/drafts/{draft}")
 def download_sample_draft(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
-    """Download a Word draft filled with sample data."""
     check_province_staff(ctx, province_id)
-    return send_paper(sample_draft(ctx.container.papers, province_id, draft, ctx.now))
+    return send_paper(render_sample_docx(ctx.container.papers, province_id, draft, ctx.now))
 
 
 @router.get("/{province_id}/drafts/{draft}/template")
 def download_province_template(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
-    """Download the Word template that the province uses."""
     check_province_staff(ctx, province_id)
-    return send_paper(template_of(ctx.container.papers, draft, province_id))
+    return send_paper(get_word_template(ctx.container.papers, draft, province_id))
 
 
 @router.post("/{province_id}/{part}/acts/{name}")
-@takes_papers_of([UseTemplate])
-async def do_papers_act(province_id: str, part: PapersPart, name: str, ctx: SignedIn) -> Response:
-    """Handle a form submitted from one of the paper settings tabs."""
+@allow_uploads_for([UseTemplate])
+async def submit_paper_settings_act(province_id: str, part: PaperSettingsTab, name: str, ctx: SignedIn) -> Response:
     here = f"/provinces/{province_id}/{part}"
-    again = partial(_PAGES[part], province_id, ctx)
-    if name == name_of(EnterOffice):
-        return await handle_submitted_form(ctx, partial(_enter, ctx, province_id), then=here, again=again)
+    again = partial(_TAB_PAGES[part], province_id, ctx)
+    if name == get_request_name(EnterOffice):
+        return await handle_submitted_form(
+            ctx, partial(_submit_letterhead_changes, ctx, province_id), redirect_to=here, render_form=again
+        )
     allowed = (UseTemplate, DropTemplate, ContinueNumbers, ShareRegister, ChooseSigningMode, HandOver)
-    return await do_act(ctx, f"province:{province_id}", allowed, name, again, then=here)
+    return await submit_act_form(ctx, f"province:{province_id}", allowed, name, again, redirect_to=here)
 
 
 # --- letterhead details ---
 
 
-def _describe_legal_basis(ctx: PageContext, basis: Basis) -> str:
-    """Describe a legal basis of papers, noting if its title is unconfirmed."""
+def _describe_legal_basis(ctx: PageContext, basis: LegalBasis) -> str:
     key = "page.office.law" if basis.confirmed else "page.office.law_unread"
     return ctx.say(key, text=basis.text, since=basis.valid_from)
 
 
-def _find_own_office(ctx: PageContext, province_id: str) -> OwnOffice:
-    """Return the details that papers print today, to prefill the form."""
+def _get_current_letterhead(ctx: PageContext, province_id: str) -> OwnOffice:
     offices = ctx.container.papers.office_of
-    own = offices.own(province_id).office
-    return replace(offices(province_id).said, left_out=own.left_out, bases=own.bases)
+    own = offices.get_document_settings(province_id).office
+    return replace(offices(province_id).overridable_details, left_out=own.left_out, bases=own.bases)
 
 
-def _read_own_office(ctx: PageContext, province_id: str, form: Form) -> EnterOffice:
-    """Read the form into a request with only the province's overrides. Raises FormErrors."""
+def _read_letterhead_form(ctx: PageContext, province_id: str, form: Form) -> EnterOffice:
+    """Parse the letterhead form, keeping only values that override the defaults; raise FormErrors if invalid."""
     offices = ctx.container.papers.office_of
-    typed = read_act(form, EnterOffice, ctx.actor).with_content_sum()
-    own = typed.beyond(
-        offices.along(province_id).said, _find_own_office(ctx, province_id), offices.own(province_id).office
+    typed = parse_act_request(form, EnterOffice, ctx.actor).with_input_hash()
+    own = typed.extract_overrides(
+        offices.get_default_office(province_id).overridable_details,
+        _get_current_letterhead(ctx, province_id),
+        offices.get_document_settings(province_id).office,
     )
     return EnterOffice(ctx.actor, **vars(own), asked=typed.asked)
 
 
-async def _enter(ctx: PageContext, province_id: str, form: Form) -> AnyReceipt:
-    wanted = await run_in_threadpool(_read_own_office, ctx, province_id, form)
-    await check_reviewed(ctx, form, partial(_review_office_changes, ctx, province_id, wanted))
-    return await ctx.container.acts.do(province_id, form.key, wanted)
+async def _submit_letterhead_changes(ctx: PageContext, province_id: str, form: Form) -> AnyReceipt:
+    request = await run_in_threadpool(_read_letterhead_form, ctx, province_id, form)
+    await require_review_confirmed(ctx, form, partial(_review_letterhead_changes, ctx, province_id, request))
+    return await ctx.container.acts.do(province_id, form.idempotency_key, request)
 
 
-def _review_office_changes(ctx: PageContext, province_id: str, request: EnterOffice) -> Review:
-    """Describe the changes for review. Raises if papers could not be rendered with them."""
+def _review_letterhead_changes(ctx: PageContext, province_id: str, request: EnterOffice) -> Review:
+    """Build the review of the changed fields; raise if papers could not be rendered with them."""
     sources = ctx.container.papers
     check_province_staff(ctx, province_id)
-    samples(sources, province_id, request, ctx.now)
-    after = sources.office_of.along(province_id).with_overrides(request)
-    proposed = replace(after.said, left_out=request.left_out, bases=request.bases)
-    before = _find_own_office(ctx, province_id)
-    changed = proposed.changes(before)
-    rows = [(ctx.field(name_of(EnterOffice), name), format_office_field(one)) for name, one in changed.items()] or [
-        (ctx.say("page.office.changes"), ctx.say("page.office.no_changes"))
-    ]
+    render_office_samples(sources, province_id, request, ctx.now)
+    after = sources.office_of.get_default_office(province_id).apply_province_overrides(request)
+    proposed = replace(after.overridable_details, left_out=request.left_out, bases=request.bases)
+    before = _get_current_letterhead(ctx, province_id)
+    changed = proposed.find_changed_fields(before)
+    rows = [
+        (ctx.get_field_label(get_request_name(EnterOffice), name), format_office_field(one))
+        for name, one in changed.items()
+    ] or [(ctx.say("page.office.changes"), ctx.say("page.office.no_changes"))]
     return Review(rows, details=before)
 
 
-def _render_previews(ctx: PageContext, province_id: str, refusal: Refusal) -> Mapping[DocumentKind, PaperShown]:
-    """Render sample papers with the typed details, to show beside the review."""
+def _render_letterhead_previews(
+    ctx: PageContext, province_id: str, refusal: RedisplayedForm
+) -> Mapping[DocumentKind, PdfPreview]:
     if refusal.review is None or not refusal.review.said:
         return {}
-    request = _read_own_office(ctx, province_id, refusal.form)
-    pdfs = samples(ctx.container.papers, province_id, request, ctx.now)
+    request = _read_letterhead_form(ctx, province_id, refusal.form)
+    pdfs = render_office_samples(ctx.container.papers, province_id, request, ctx.now)
     return {kind: build_inline_preview(pdf) for kind, pdf in pdfs.items()}
 
 
-_PAGES: Mapping[PapersPart, Callable[..., Response]] = {
-    PapersPart.OFFICE: show_office,
-    PapersPart.TEMPLATES: list_templates,
-    PapersPart.NUMBERS: list_number_series,
-    PapersPart.SIGNING: show_signing_mode,
-    PapersPart.ARCHIVE: show_archive,
+_TAB_PAGES: Mapping[PaperSettingsTab, Callable[..., Response]] = {
+    PaperSettingsTab.OFFICE: show_letterhead_settings,
+    PaperSettingsTab.TEMPLATES: list_paper_templates,
+    PaperSettingsTab.NUMBERS: list_number_series,
+    PaperSettingsTab.SIGNING: show_signing_mode,
+    PaperSettingsTab.ARCHIVE: show_archive_handover,
 }

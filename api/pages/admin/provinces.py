@@ -11,38 +11,38 @@ from urllib.parse import quote
 from starlette.responses import Response
 
 from api.pages.admin.certificates import list_certificate_holders
-from api.pages.base.act_forms import Offer, build_form, build_forms, do_act, read_act
+from api.pages.base.act_forms import FormOptions, build_form, build_forms, parse_act_request, submit_act_form
 from api.pages.base.case_page import Tab
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.formatting import sort_options_by_name
 from api.pages.base.forms import AnyReceipt, Form
-from api.pages.rounds.blocs import year_to_plan
-from api.services.visibility import check_centre, check_visible
-from api.web.routing import page_router
+from api.pages.rounds.blocs import choose_year_to_plan
+from api.services.visibility import check_is_province_staff, check_visible
+from api.web.routing import create_page_router
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate
-from suyton.domain.decision.decision import format_number
+from suyton.domain.decision.decision import format_decision_number
 from suyton.domain.decision.signing_mode import SigningMode
 from suyton.domain.errors import Unknown
 from suyton.domain.person import Office, Person
-from suyton.domain.round.bloc_round import round_id
-from suyton.domain.units.centre import (
-    NEEDED,
+from suyton.domain.round.bloc_round import build_round_id
+from suyton.domain.units.document_settings import OwnOffice
+from suyton.domain.units.organisation import Province
+from suyton.domain.units.province_settings import (
     PASSKEY_ROLES,
     PROCEDURE,
+    REQUIRED_ROLES,
     CentreAct,
     CentreStage,
     DemandKeys,
     FoundProvince,
     SeatCouncil,
-    scopes,
+    build_role_scopes,
 )
-from suyton.domain.units.organisation import Province
-from suyton.domain.units.own_papers import OwnOffice
 
-router = page_router("/provinces")
+router = create_page_router("/provinces")
 
 ACTS = (SeatCouncil, DemandKeys)
 SIGNED, ISSUED = "signer:decision:signed", "clerk:decision:issued"
@@ -52,17 +52,15 @@ SIGNED, ISSUED = "signer:decision:signed", "clerk:decision:issued"
 # --- creating the province ---
 
 
-def render_province_creation(ctx: PageContext) -> Response:
-    """Render the form that creates the province, the first user's home page until then."""
-    return ctx.page("province/begin.html", form=build_form(ctx, FoundProvince))
+def render_new_province_form(ctx: PageContext) -> Response:
+    return ctx.render_page("province/begin.html", form=build_form(ctx, FoundProvince))
 
 
 @router.post("/acts/found_province")
-@form_route(render_province_creation, "/tasks")
-async def found_first_province(ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Create the first province, with the user as its administrator."""
-    wanted = read_act(form, FoundProvince, ctx.actor)
-    return await ctx.container.acts.province.create_province(ctx.actor, form.key, wanted)
+@form_route(render_new_province_form, "/tasks")
+async def create_first_province(ctx: SignedIn, form: Form) -> AnyReceipt:
+    request = parse_act_request(form, FoundProvince, ctx.actor)
+    return await ctx.container.acts.province.create_province(ctx.actor, form.idempotency_key, request)
 
 
 # --- the setup checklist ---
@@ -70,8 +68,6 @@ async def found_first_province(ctx: SignedIn, form: Form) -> AnyReceipt:
 
 @dataclass(frozen=True)
 class SetupChecklistItem:
-    """One item of the setup checklist, with the URL where it is done."""
-
     name: str
     is_done: bool
     said: str
@@ -80,88 +76,83 @@ class SetupChecklistItem:
     """The required offices, each with the names of its holders."""
 
 
-def set_up(ctx: PageContext) -> Response:
-    """Render the administrator's home: the checklist of what a first round needs."""
-    province_id = ctx.find_staffed_province()
-    province = ctx.names.provinces[province_id]
-    parts = list(_list_setup_items(ctx, province, ctx.container.database.people.every(province_id)))
-    done = sum(one.is_done for one in parts)
-    todos = ctx.container.records.todos(ctx.actor, ctx.now)
-    return ctx.page("province/set_up.html", province=province, parts=parts, done=done, todos=todos)
+def render_setup_checklist(ctx: PageContext) -> Response:
+    province_id = ctx.get_staffed_province_id()
+    province = ctx.name_lookup.provinces_by_id[province_id]
+    items = list(_list_setup_items(ctx, province, ctx.container.database.people.list_province_staff(province_id)))
+    done = sum(one.is_done for one in items)
+    todos = ctx.container.records.list_todos(ctx.actor, ctx.now)
+    return ctx.render_page("province/set_up.html", province=province, parts=items, done=done, todos=todos)
 
 
 def _list_setup_items(ctx: PageContext, province: Province, people: Iterable[Person]) -> Iterator[SetupChecklistItem]:
-    """Yield the checklist items with their current status."""
-    say, records, year = ctx.say, ctx.container.records, year_to_plan(ctx)
+    say, records, year = ctx.say, ctx.container.records, choose_year_to_plan(ctx)
     yield SetupChecklistItem("province", True, province.standing_body_name, f"/provinces/{province.id}")
 
-    units = {one for one in records.units_of([province.id]) if ctx.names.is_active(one)}
+    units = {one for one in records.list_unit_ids([province.id]) if ctx.name_lookup.is_unit_active(one)}
     text = say("page.set_up.units", count=len(units)) if units else say("page.set_up.no_units")
     yield SetupChecklistItem("units", bool(units), text, "/units")
 
-    blocs = {one.id for one in records.blocs() if one.province_id == province.id}
-    planned = {one.bloc_id for one in ctx.container.database.units.bloc_years() if one.year >= year}
+    blocs = {one.id for one in records.list_blocs() if one.province_id == province.id}
+    planned = {one.bloc_id for one in ctx.container.database.units.list_bloc_years() if one.year >= year}
     text = say("page.set_up.blocs", count=len(blocs)) if blocs else say("page.set_up.no_blocs")
     if idle := blocs - planned:
-        named = _abbreviate_unit_names(ctx, map(ctx.names.bloc, idle))
+        named = _format_short_unit_list(ctx, map(ctx.name_lookup.get_bloc_name, idle))
         text += " " + say("page.set_up.idle", names=named, year=year)
     yield SetupChecklistItem("blocs", bool(blocs) and not idle, text, "/blocs")
 
-    yield _offices(ctx, province, units, people)
-    yield _chair(ctx, province)
-    if assigned := _assignments(ctx, province):
+    yield _build_staffing_setup_item(ctx, province, units, people)
+    yield _build_chair_setup_item(ctx, province)
+    if assigned := _build_delegation_setup_item(ctx, province):
         yield assigned
     if blocs:
-        yield _rounds(ctx, blocs, people)
+        yield _build_rounds_setup_item(ctx, blocs, people)
 
-    yield from _signing(ctx, province)
+    yield from _list_signing_setup_items(ctx, province)
 
-    yield from _papers(ctx, province)
+    yield from _list_paper_setup_items(ctx, province)
 
-    yield _rules(ctx, province)
+    yield _build_rules_setup_item(ctx, province)
 
 
-def _signing(ctx: PageContext, province: Province) -> Iterator[SetupChecklistItem]:
-    """Yield the items on signing; only digital signing needs authorities and certificates."""
-    say, policy = ctx.say, ctx.container.papers.office_of.own(province.id).signing
+def _list_signing_setup_items(ctx: PageContext, province: Province) -> Iterator[SetupChecklistItem]:
+    say, policy = ctx.say, ctx.container.papers.office_of.get_document_settings(province.id).signing
     is_chosen = policy.chosen_at is not None
-    text = ctx.term("signing_mode", policy.mode) if is_chosen else say("page.set_up.no_mode")
+    text = ctx.get_label("signing_mode", policy.mode) if is_chosen else say("page.set_up.no_mode")
     yield SetupChecklistItem("signing_mode", is_chosen, text, f"/provinces/{province.id}/signing")
     if policy.mode is SigningMode.PAPER:
         return
 
-    yield _authorities(ctx, province)
+    yield _build_authorities_setup_item(ctx, province)
 
     bound = ctx.container.database.certificates.all_bound(province.id)
-    live = [one.certificate for one in bound if one.is_live(ctx.now)]
-    barred = len(live) - sum(map(ctx.container.health.is_accepted, live))
+    live = [one.certificate for one in bound if one.is_bound_at(ctx.now)]
+    untrusted_count = len(live) - sum(map(ctx.container.health.is_certificate_accepted, live))
     text = say("page.set_up.signatures", count=len(live))
-    if barred:
-        text += " " + say("page.set_up.untrusted", count=barred)
+    if untrusted_count:
+        text += " " + say("page.set_up.untrusted", count=untrusted_count)
     holders = list_certificate_holders(ctx, province.id)
     untried = [
         holders[one.holder]
         for one in bound
-        if one.is_live(ctx.now) and one.holder in holders and not _is_tried(ctx, one)
+        if one.is_bound_at(ctx.now) and one.holder in holders and not _has_certificate_been_used(ctx, one)
     ]
     if untried:
-        text += " " + say("page.set_up.untried", names=_abbreviate_holder_names(ctx, untried))
-    is_done = len(live) > 1 and not barred and not untried
+        text += " " + say("page.set_up.untried", names=_format_short_name_list(ctx, untried))
+    is_done = len(live) > 1 and not untrusted_count and not untried
     yield SetupChecklistItem("signatures", is_done, text, "/certificates")
 
 
-def _is_tried(ctx: PageContext, bound: BoundCertificate) -> bool:
-    """Return whether the certificate has signed a test page or a decision."""
+def _has_certificate_been_used(ctx: PageContext, bound: BoundCertificate) -> bool:
     signed = HistoryFilter(
         account_id="" if bound.is_seal else bound.holder, tag=ISSUED if bound.is_seal else SIGNED, since=bound.bound_at
     )
-    return bound.tried_at is not None or bool(ctx.container.records.history(signed, "", 1).items)
+    return bound.tried_at is not None or bool(ctx.container.records.list_audit_entries(signed, "", 1).items)
 
 
-def _authorities(ctx: PageContext, province: Province) -> SetupChecklistItem:
-    """Build the item on trusted authorities, which warns of those about to expire."""
-    trusted = ctx.container.health.authorities()
-    lapsing = ", ".join(dict.fromkeys(one.name for one in trusted if one.lapses_by(ctx.now)))
+def _build_authorities_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
+    trusted = ctx.container.health.list_trusted_authorities()
+    lapsing = ", ".join(dict.fromkeys(one.name for one in trusted if one.needs_attention_at(ctx.now)))
     text = ctx.say("page.set_up.authorities", count=len(trusted))
     if lapsing:
         text = ctx.say("page.set_up.lapsing", names=lapsing)
@@ -171,10 +162,9 @@ def _authorities(ctx: PageContext, province: Province) -> SetupChecklistItem:
     return SetupChecklistItem("authorities", bool(trusted) and not lapsing, text, here)
 
 
-def _rules(ctx: PageContext, province: Province) -> SetupChecklistItem:
-    """Build the item on the province's own rules, undone if State rules override any."""
-    own = ctx.container.database.rulebooks.own(province.id)
-    if left_out := ctx.rules.left_out(ctx.today):
+def _build_rules_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
+    own = ctx.container.database.rulebooks.get_province_rules(province.id)
+    if left_out := ctx.rules_in_force.list_rejected_rules(ctx.today):
         text = ctx.say("page.set_up.rules_left_out", count=len(left_out))
     elif own.rules or own.days:
         text = ctx.say("page.set_up.set_rules", rules=len(own.rules), days=len(own.days))
@@ -184,11 +174,10 @@ def _rules(ctx: PageContext, province: Province) -> SetupChecklistItem:
     return SetupChecklistItem("rules", not left_out, text, "/rules#own")
 
 
-def _papers(ctx: PageContext, province: Province) -> Iterator[SetupChecklistItem]:
-    """Yield the items on letterhead details, Word templates and decision numbers."""
+def _list_paper_setup_items(ctx: PageContext, province: Province) -> Iterator[SetupChecklistItem]:
     say, here, centres = ctx.say, f"/provinces/{province.id}", ctx.container.database.centres
-    _, own = centres.heading(province.id)
-    has_file = ctx.container.papers.office_of.has_file(province.id)
+    _, own = centres.find_province_and_settings(province.id)
+    has_file = ctx.container.papers.office_of.has_office_file(province.id)
     text = say("page.set_up.from_file" if has_file else "page.set_up.no_office")
     is_entered = own is not None and own.office != OwnOffice()
     if is_entered:
@@ -199,88 +188,85 @@ def _papers(ctx: PageContext, province: Province) -> Iterator[SetupChecklistItem
     text = say("page.set_up.templates", count=count) if count else say("page.set_up.no_templates")
     yield SetupChecklistItem("templates", True, text, f"{here}/templates")
 
-    symbol = ctx.container.papers.office_of(province.id).symbols[0]
-    following = centres.next_numbers(province.id, ctx.register_year, [symbol])[symbol]
-    is_begun = centres.has_numbers(province.id)
-    text = say("page.set_up.numbers", next=format_number(following, symbol))
+    symbol = ctx.container.papers.office_of(province.id).number_series_symbols[0]
+    following = centres.peek_next_numbers(province.id, ctx.paper_numbering_year, [symbol])[symbol]
+    is_begun = centres.has_begun_numbering(province.id)
+    text = say("page.set_up.numbers", next=format_decision_number(following, symbol))
     if not is_begun:
         text += " " + say("page.set_up.no_numbers")
     yield SetupChecklistItem("numbers", is_begun, text, f"{here}/numbers")
 
 
-def _rounds(ctx: PageContext, bloc_ids: set[str], people: Iterable[Person]) -> SetupChecklistItem:
-    """Build the item on rounds, which names who must open the next one.
-
-    It links to that person's page, which has their invitation link if they have yet to sign in.
-    """
+def _build_rounds_setup_item(ctx: PageContext, bloc_ids: set[str], people: Iterable[Person]) -> SetupChecklistItem:
+    """Build the checklist item for rounds, with the page and invitation link of whoever must open the next."""
     led = {
         (one.year, one.bloc_id): one.leader_unit_id
-        for one in ctx.container.database.units.bloc_years()
-        if one.year in ctx.years and one.bloc_id in bloc_ids
+        for one in ctx.container.database.units.list_bloc_years()
+        if one.year in ctx.open_award_years and one.bloc_id in bloc_ids
     }
-    begun = ctx.container.records.rounds_by_id(round_id(bloc, year) for year, bloc in led)
-    idle = sorted(one for one in led if round_id(one[1], one[0]) not in begun)
+    begun = ctx.container.records.find_rounds_by_id(build_round_id(bloc, year) for year, bloc in led)
+    idle = sorted(one for one in led if build_round_id(one[1], one[0]) not in begun)
     if not idle:
         counted = Counter(one.year for one in begun.values())
         year = max(counted, default=ctx.year)
         text = ctx.say("page.set_up.begun", count=counted[year], year=year)
         return SetupChecklistItem("rounds", bool(begun), text, "/blocs")
     (year, bloc), leader = idle[0], Office(Role.UNIT_OFFICER, led[idle[0]])
-    who = next((one for one in people if any(map(leader.matches, one.held(ctx.now)))), None)
-    name = who.name if who else ctx.names.unit(leader.scope_id)
-    text = ctx.say("page.set_up.begins", name=name, bloc=ctx.names.bloc(bloc), year=year)
+    who = next(
+        (one for one in people if any(map(leader.matches_appointment, one.list_unexpired_appointments(ctx.now)))), None
+    )
+    name = who.name if who else ctx.name_lookup.get_unit_name(leader.scope_id)
+    text = ctx.say("page.set_up.begins", name=name, bloc=ctx.name_lookup.get_bloc_name(bloc), year=year)
     if len(idle) > 1:
         text += " " + ctx.say("page.set_up.others_begin", count=len(idle) - 1)
     return SetupChecklistItem("rounds", False, text, f"/people/{who.id}" if who else f"/blocs/{bloc}")
 
 
-def _offices(ctx: PageContext, province: Province, units: set[str], people: Iterable[Person]) -> SetupChecklistItem:
-    """Build the item on who holds the required offices, and which units have no officer."""
+def _build_staffing_setup_item(
+    ctx: PageContext, province: Province, units: set[str], people: Iterable[Person]
+) -> SetupChecklistItem:
     names: dict[tuple[Role, str], list[str]] = defaultdict(list)
     for person in people:
-        for one in person.held(ctx.now):
+        for one in person.list_unexpired_appointments(ctx.now):
             if one.is_live(ctx.now):
                 names[one.role, one.scope_id].append(person.name)
-    held = {role: [name for scope in province.centre for name in names[role, scope]] for role in NEEDED}
-    unstaffed = [ctx.names.unit(one) for one in units if not names[Role.UNIT_OFFICER, one]]
-    text = ctx.say("page.set_up.alone", names=_abbreviate_unit_names(ctx, unstaffed)) if unstaffed else ""
-    listed = tuple((role, _abbreviate_holder_names(ctx, every)) for role, every in held.items())
+    held = {
+        role: [name for scope in province.central_scope_ids for name in names[role, scope]] for role in REQUIRED_ROLES
+    }
+    unstaffed = [ctx.name_lookup.get_unit_name(one) for one in units if not names[Role.UNIT_OFFICER, one]]
+    text = ctx.say("page.set_up.alone", names=_format_short_unit_list(ctx, unstaffed)) if unstaffed else ""
+    listed = tuple((role, _format_short_name_list(ctx, every)) for role, every in held.items())
     return SetupChecklistItem("people", all(held.values()) and not unstaffed, text, "/people", listed)
 
 
-def _chair(ctx: PageContext, province: Province) -> SetupChecklistItem:
-    """Build the item on the council's chair, without whom nobody leads its sittings."""
-    seats = ctx.container.database.accounts.council(province.council_id, ctx.now).seats
+def _build_chair_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
+    seats = ctx.container.database.accounts.get_council(province.council_id, ctx.now).seats
     chair = next((one.name for one in seats if one.post == "chair"), "")
     text = chair or ctx.say("page.set_up.no_chair")
     return SetupChecklistItem("council", bool(chair), text, f"/provinces/{province.id}")
 
 
-def _assignments(ctx: PageContext, province: Province) -> SetupChecklistItem | None:
-    """Build the item on the vice-chairmen's assignments to sign; None if there are no
-    vice-chairmen.
-    """
+def _build_delegation_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem | None:
+    """Build the checklist item for delegated signing; None if the province has no vice-chairman."""
     accounts = ctx.container.database.accounts
-    signing = {one.signer_id for one in accounts.assignments(province.id) if one.is_live(ctx.now)}
-    vices = accounts.holders({Role.VICE_CHAIRMAN}, province.id, ctx.now)
-    barred = [account.name for account, _ in vices if account.id not in signing]
+    signing = {one.signer_id for one in accounts.list_signing_assignments(province.id) if one.is_live(ctx.now)}
+    vices = accounts.list_role_holders({Role.VICE_CHAIRMAN}, province.id, ctx.now)
+    unassigned = [account.name for account, _ in vices if account.id not in signing]
     if not vices:
         return None
     text = ctx.say("page.set_up.assigned", count=len(vices))
-    if barred:
-        text = ctx.say("page.set_up.unassigned", names=_abbreviate_holder_names(ctx, barred))
-    return SetupChecklistItem("assignments", not barred, text, "/people")
+    if unassigned:
+        text = ctx.say("page.set_up.unassigned", names=_format_short_name_list(ctx, unassigned))
+    return SetupChecklistItem("assignments", not unassigned, text, "/people")
 
 
-def _abbreviate_unit_names(ctx: PageContext, names: Iterable[str]) -> str:
-    """Join up to three unit or bloc names, followed by the number of the rest."""
+def _format_short_unit_list(ctx: PageContext, names: Iterable[str]) -> str:
     known = [name for _, name in sort_options_by_name((name, name) for name in names)]
     more = ctx.say("page.left_open", count=len(known) - 3) if len(known) > 3 else ""
     return ", ".join(filter(None, (*known[:3], more)))
 
 
-def _abbreviate_holder_names(ctx: PageContext, names: list[str]) -> str:
-    """Join up to three names; of more, give the first and the number of the others."""
+def _format_short_name_list(ctx: PageContext, names: list[str]) -> str:
     if len(names) > 3:
         return ctx.say("page.set_up.many", first=names[0], others=len(names) - 1)
     return ", ".join(names)
@@ -291,13 +277,12 @@ def _abbreviate_holder_names(ctx: PageContext, names: list[str]) -> str:
 
 @router.get("/{province_id}")
 def show_province(province_id: str, ctx: SignedIn) -> Response:
-    """Show the province's central bodies and the members of its council."""
     check_province_staff(ctx, province_id)
-    province = ctx.names.provinces[province_id]
-    council = ctx.container.database.accounts.council(province.council_id, ctx.now)
+    province = ctx.name_lookup.provinces_by_id[province_id]
+    council = ctx.container.database.accounts.get_council(province.council_id, ctx.now)
     members = [(seat.account_id, seat.name) for seat in council.seats]
     posts = {post: [one.account_id for one in council.seats if one.post == post] for post in ("chair", "vice_chair")}
-    offer = Offer(
+    offer = FormOptions(
         {"chair": members, "vice_chairs": members, "committee": members},
         {
             "founding_decision": council.founding_decision,
@@ -306,8 +291,10 @@ def show_province(province_id: str, ctx: SignedIn) -> Response:
             "committee": [one.account_id for one in council.seats if one.on_committee],
         },
     )
-    keys = Offer({"keyed_roles": ctx.worded("role", PASSKEY_ROLES)}, {"keyed_roles": province.keyed_roles})
-    acts = open_acts(ctx, province_id)
+    keys = FormOptions(
+        {"keyed_roles": ctx.build_select_options("role", PASSKEY_ROLES)}, {"keyed_roles": province.keyed_roles}
+    )
+    acts = list_allowed_province_acts(ctx, province_id)
     offered = [one for one in ACTS if one.act in acts]
     return render_province_tab(
         ctx,
@@ -315,31 +302,27 @@ def show_province(province_id: str, ctx: SignedIn) -> Response:
         "council",
         council=council,
         forms=build_forms(ctx, offered, {SeatCouncil: offer, DemandKeys: keys}),
-        entries=ctx.container.records.chain(f"province:{province_id}"),
+        entries=ctx.container.records.list_chain_entries(f"province:{province_id}"),
     )
 
 
 def check_province_staff(ctx: PageContext, province_id: str) -> None:
     """Raise Unknown unless the user holds an office in this province's central bodies."""
-    check_centre(ctx.names.provinces.values(), ctx.actor, province_id, ctx.now)
+    check_is_province_staff(ctx.name_lookup.provinces_by_id.values(), ctx.actor, province_id, ctx.now)
 
 
-def check_archive(ctx: PageContext, province_id: str) -> None:
-    """Raise Unknown unless the user may read every dossier of this province.
-
-    Administrators may not. Those who carry on the work of a merged province may.
-    """
-    known = province_id in ctx.names.provinces
-    check_visible(known and ctx.visibility.has_all_of(province_id), "province", province_id)
+def check_archive_access(ctx: PageContext, province_id: str) -> None:
+    """Raise Unknown unless the user may read the whole province; a successor's staff may, not administrators."""
+    known = province_id in ctx.name_lookup.provinces_by_id
+    check_visible(known and ctx.visibility.can_read_whole_province(province_id), "province", province_id)
 
 
-def open_acts(ctx: PageContext, province_id: str) -> tuple[CentreAct, ...]:
-    """List the acts that the user may perform on the province."""
-    return PROCEDURE.open_acts(CentreStage.STANDING, ctx.actor, scopes(province_id), ctx.now)
+def list_allowed_province_acts(ctx: PageContext, province_id: str) -> tuple[CentreAct, ...]:
+    return PROCEDURE.open_acts(CentreStage.STANDING, ctx.actor, build_role_scopes(province_id), ctx.now)
 
 
-def render_province_tab(ctx: PageContext, province_id: str, part: str, **facts: Any) -> Response:
-    """Render one tab of the province's page. Raises Unknown if the user may not open it."""
+def render_province_tab(ctx: PageContext, province_id: str, tab: str, **facts: Any) -> Response:
+    """Render a tab of the province's page; raise Unknown if the user may not open it."""
     whole, parts = f"/provinces/{quote(province_id)}", dict[str, str]()
     with suppress(Unknown):
         check_province_staff(ctx, province_id)
@@ -348,20 +331,19 @@ def render_province_tab(ctx: PageContext, province_id: str, part: str, **facts: 
             one: f"{whole}/{one}" for one in ("office", "templates", "print", "numbers", "signing", "authorities")
         }
     with suppress(Unknown):
-        check_archive(ctx, province_id)
+        check_archive_access(ctx, province_id)
         parts["archive"] = f"{whole}/archive"
-    check_visible(part in parts, "province", province_id)
-    return ctx.page(
-        f"province/{part}.html",
-        province=ctx.names.provinces[province_id],
-        here=parts[part],
-        tabs=[Tab(address, ctx.term("province_part", one)) for one, address in parts.items()],
+    check_visible(tab in parts, "province", province_id)
+    return ctx.render_page(
+        f"province/{tab}.html",
+        province=ctx.name_lookup.provinces_by_id[province_id],
+        here=parts[tab],
+        tabs=[Tab(address, ctx.get_label("province_part", one)) for one, address in parts.items()],
         **facts,
     )
 
 
 @router.post("/{province_id}/acts/{name}")
-async def do_province_act(province_id: str, name: str, ctx: SignedIn) -> Response:
-    """Handle a form submitted from the province's page."""
+async def submit_province_act(province_id: str, name: str, ctx: SignedIn) -> Response:
     again = partial(show_province, province_id, ctx)
-    return await do_act(ctx, f"province:{province_id}", ACTS, name, again)
+    return await submit_act_form(ctx, f"province:{province_id}", ACTS, name, again)

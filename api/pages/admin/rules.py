@@ -9,92 +9,99 @@ from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.act_forms import Offer, build_form, read_act, require_request
+from api.pages.base.act_forms import FormOptions, build_form, get_request_class_or_404, parse_act_request
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.formatting import Options
 from api.pages.base.forms import AnyReceipt, Form, Review
-from api.pages.base.reviews import check_reviewed
-from api.schemas.answers import AwardShown
-from api.web.routing import page_router
+from api.pages.base.reviews import require_review_confirmed
+from api.schemas.responses import AwardShown
+from api.web.routing import create_page_router
 from suyton.adapters.rules.own import (
-    SETTABLE,
-    Settable,
+    SETTABLE_RULES,
+    SettableRule,
     Shape,
-    awards_with,
+    build_rule_path,
+    describe_hypothetical_rule,
+    describe_own_rule,
+    format_as_form_values,
+    get_settable_rule,
+    list_awards_for_rule,
+    list_required_paper_kinds,
     list_valid_routes,
-    papers,
-    path_of,
-    settable,
-    state_own,
-    suppose_rule,
-    write_as_typed,
 )
 from suyton.domain.authority import Role
 from suyton.domain.calendar import is_working_day
-from suyton.domain.request import name_of
-from suyton.domain.rules.edition import Edition, Origin, Stated, differences, find_edition_in_force
-from suyton.domain.rules.own import WAGE
-from suyton.domain.units.centre import ON_RULES, OnOwnRules, SetDay, SetRule, TakeBackDay, TakeBackRule
+from suyton.domain.request import get_request_name
+from suyton.domain.rules.edition import Edition, Origin, Stated, find_edition_in_force, list_edition_differences
+from suyton.domain.rules.own import BASE_WAGE_RULE
+from suyton.domain.units.province_settings import (
+    OWN_RULE_REQUESTS,
+    OnOwnRules,
+    SetDay,
+    SetRule,
+    TakeBackDay,
+    TakeBackRule,
+)
 
-router = page_router("/rules")
+router = create_page_router("/rules")
 
-LATEST = 5
-"""How many recent changes to the province's own rules the overview lists."""
+RECENT_CHANGES_SHOWN = 5
 
 
 @router.get("")
-def list_packs(ctx: SignedIn) -> Response:
-    """List the rule packs with their dates and verification status, and the province's own rules."""
-    own = ctx.container.database.rulebooks.own(ctx.province_id)
-    entries = ctx.container.records.chain(f"province:{ctx.province_id}") if own.edition else ()
-    return ctx.page(
+def list_rule_packs(ctx: SignedIn) -> Response:
+    own = ctx.container.database.rulebooks.get_province_rules(ctx.province_id)
+    entries = ctx.container.records.list_chain_entries(f"province:{ctx.province_id}") if own.edition else ()
+    return ctx.render_page(
         "rules/list.html",
-        editions=ctx.rules.editions(),
+        editions=ctx.rules_in_force.list_editions(),
         today=ctx.today,
-        own=[(one, state_own(one)) for one in own.rules],
-        left_out={one: ctx.refused(why) for one, why in ctx.rules.left_out(ctx.today).items()},
-        by_file=[one for one in _current_edition(ctx).provisions if one.origin is Origin.FILE],
+        own=[(one, describe_own_rule(one)) for one in own.rules],
+        left_out={
+            one: ctx.format_domain_error(why) for one, why in ctx.rules_in_force.list_rejected_rules(ctx.today).items()
+        },
+        by_file=[one for one in _get_current_edition(ctx).provisions if one.origin is Origin.FILE],
         days=own.days,
-        changes=[one.entry for one in entries if one.entry.facts.get("edition")][-LATEST:],
-        day_form=build_form(ctx, SetDay, Offer(is_grave=True)) if _may_set_rules(ctx) else None,
+        changes=[one.entry for one in entries if one.entry.facts.get("edition")][-RECENT_CHANGES_SHOWN:],
+        day_form=build_form(ctx, SetDay, FormOptions(is_grave=True)) if _may_set_rules(ctx) else None,
     )
 
 
-def _current_edition(ctx: PageContext) -> Edition:
-    """Return the edition that applies to a case opened today."""
-    return find_edition_in_force(ctx.rules.editions(), ctx.today)
+def _get_current_edition(ctx: PageContext) -> Edition:
+    return find_edition_in_force(ctx.rules_in_force.list_editions(), ctx.today)
 
 
-def _by_path(ctx: PageContext, edition: Edition) -> dict[str, Stated]:
-    """Index the provisions by path, with today's base wage also under ``WAGE``."""
+def _index_provisions_by_path(ctx: PageContext, edition: Edition) -> dict[str, Stated]:
+    """Index the edition's provisions by path, adding today's base wage under ``BASE_WAGE_RULE``."""
     found = {one.path: one for one in edition.provisions}
-    days = [path for path in found if WAGE < path <= f"{WAGE}.{ctx.today}"]
-    return found | ({WAGE: found[max(days)]} if days else {})
+    days = [path for path in found if BASE_WAGE_RULE < path <= f"{BASE_WAGE_RULE}.{ctx.today}"]
+    return found | ({BASE_WAGE_RULE: found[max(days)]} if days else {})
 
 
 def _may_set_rules(ctx: PageContext) -> bool:
-    """Return whether the user may set rules for the province."""
     return ctx.actor.holds(Role.ADMINISTRATOR, ctx.province_id, ctx.now)
 
 
 @router.get("/diff")
 def show_pack_diff(ctx: SignedIn, a: str = "", b: str = "") -> Response:
-    """Show the differences between two editions, by default the last two."""
-    every = ctx.rules.editions()
+    every = ctx.rules_in_force.list_editions()
     read_edition = partial(ctx.container.rulebooks.read, ctx.province_id)
     before, _ = read_edition(a or every[max(0, len(every) - 2)].id)
     after, _ = read_edition(b or every[-1].id)
     earlier = (one for one in (before, after) if one.id not in {it.id for it in every})
-    return ctx.page(
+    return ctx.render_page(
         "rules/diff.html",
         packs=[
-            *((one.id, ctx.pack_said("title", one)) for one in every),
-            *((one.id, ctx.say("page.rulebook.earlier", title=ctx.pack_said("title", one))) for one in earlier),
+            *((one.id, ctx.translate_pack_text("title", one)) for one in every),
+            *(
+                (one.id, ctx.say("page.rulebook.earlier", title=ctx.translate_pack_text("title", one)))
+                for one in earlier
+            ),
         ],
         before=before,
         after=after,
-        found=differences(before, after),
+        found=list_edition_differences(before, after),
     )
 
 
@@ -103,48 +110,46 @@ def show_pack_diff(ctx: SignedIn, a: str = "", b: str = "") -> Response:
 
 @router.get("/own")
 def list_settable_rules(ctx: SignedIn) -> Response:
-    """List the rules that the province may set, with their current values."""
     _require_rule_permission(ctx)
-    today = _current_edition(ctx)
-    now = _by_path(ctx, today)
+    today = _get_current_edition(ctx)
+    now = _index_provisions_by_path(ctx, today)
     offered = (
         one
-        for one in SETTABLE.values()
-        if (not one.is_of_awards or awards_with(one, today.award_ids, now))
+        for one in SETTABLE_RULES.values()
+        if (not one.is_set_per_award or list_awards_for_rule(one, today.award_ids, now))
         and (one.rule in now or one.rule.replace("_working_days", "_days") not in now)
     )
-    groups = groupby(offered, lambda one: one.group)
-    return ctx.page(
+    groups = groupby(offered, lambda one: one.display_group)
+    return ctx.render_page(
         "rules/choice.html",
-        groups=[(name, [(one.rule, now.get(path_of(one.rule))) for one in rules]) for name, rules in groups],
+        groups=[(name, [(one.rule, now.get(build_rule_path(one.rule))) for one in rules]) for name, rules in groups],
     )
 
 
 @router.get("/own/{rule}")
 def show_rule_form(rule: str, ctx: SignedIn, award_id: str = "") -> Response:
-    """Show the form for one rule, beside its current value."""
     _require_rule_permission(ctx)
-    known, today = settable(rule), _current_edition(ctx)
-    by_path = _by_path(ctx, today)
-    awards = awards_with(known, today.award_ids, by_path) if known.is_of_awards else ("",)
+    settable_rule, today = get_settable_rule(rule), _get_current_edition(ctx)
+    by_path = _index_provisions_by_path(ctx, today)
+    awards = list_awards_for_rule(settable_rule, today.award_ids, by_path) if settable_rule.is_set_per_award else ("",)
     if not awards:
         raise HTTPException(404)
-    if award_id not in awards and not (known.is_for_all and not award_id):
+    if award_id not in awards and not (settable_rule.can_be_set_for_all_awards and not award_id):
         award_id = awards[0]
-    by_award = {one: by_path.get(path_of(rule, one)) or by_path.get(path_of(rule)) for one in awards}
-    now = by_award.get(award_id, by_path.get(path_of(rule)))
+    by_award = {one: by_path.get(build_rule_path(rule, one)) or by_path.get(build_rule_path(rule)) for one in awards}
+    now = by_award.get(award_id, by_path.get(build_rule_path(rule)))
     # The next base wage stands beside the present one, and does not replace it.
-    chosen = write_as_typed(known, now) if now and rule != WAGE else ()
-    if known.shape is Shape.WAY:
+    chosen = format_as_form_values(settable_rule, now) if now and rule != BASE_WAGE_RULE else ()
+    if settable_rule.shape is Shape.WAY:
         chosen = ("\n".join(chosen),)
     if ctx.refusal:
-        chosen = tuple("\n".join(one.splitlines()) for one in ctx.sent.many("value"))
-    return ctx.page(
+        chosen = tuple("\n".join(one.splitlines()) for one in ctx.submitted_form.get_all_values("value"))
+    return ctx.render_page(
         "rules/setting.html",
-        known=known,
+        known=settable_rule,
         award_id=award_id,
-        held=list(_group_equal_rules(by_award)),
-        options=_options(ctx, known, award_id, today),
+        held=list(_group_awards_by_rule_value(by_award)),
+        options=_list_rule_value_options(ctx, settable_rule, award_id, today),
         chosen=chosen,
         form=build_form(ctx, SetRule),
     )
@@ -163,8 +168,7 @@ class RuleToday:
     award_ids: tuple[str, ...]
 
 
-def _group_equal_rules(by_award: Mapping[str, Stated | None]) -> Iterator[RuleToday]:
-    """Group the awards that have the same value from the same source."""
+def _group_awards_by_rule_value(by_award: Mapping[str, Stated | None]) -> Iterator[RuleToday]:
     groups: dict[object, list[str]] = {}
     for award_id, one in by_award.items():
         groups.setdefault(one and (one.code, one.facts, one.source), []).append(award_id)
@@ -172,58 +176,64 @@ def _group_equal_rules(by_award: Mapping[str, Stated | None]) -> Iterator[RuleTo
         yield RuleToday(by_award[award_ids[0]], tuple(award_ids))
 
 
-def _options(ctx: PageContext, known: Settable, award_id: str, today: Edition) -> Options:
-    """List a rule's choices, each worded as the provision that it would produce."""
-    if known.shape is Shape.MANY:
-        if known.rule.startswith("general."):
-            return ctx.worded("award", today.award_ids)
-        vocabulary = "role" if known.options else "paper"
-        return ctx.worded(vocabulary, known.options or papers(today.provisions))
-    rows: Iterable[tuple[str, ...]] = ((one,) for one in known.options)
-    if known.shape is Shape.WAY:
-        decided_by = next(one for one in today.of_award(award_id) if one.rest == "decided_by")
-        rows = list_valid_routes(known.rule, dict(decided_by.facts)["value"])
-    return [("\n".join(row), ctx.said(suppose_rule(known.rule, award_id, row))) for row in rows]
+def _list_rule_value_options(ctx: PageContext, settable_rule: SettableRule, award_id: str, edition: Edition) -> Options:
+    if settable_rule.shape is Shape.MANY:
+        if settable_rule.rule.startswith("general."):
+            return ctx.build_select_options("award", edition.award_ids)
+        vocabulary = "role" if settable_rule.options else "paper"
+        return ctx.build_select_options(
+            vocabulary, settable_rule.options or list_required_paper_kinds(edition.provisions)
+        )
+    rows: Iterable[tuple[str, ...]] = ((one,) for one in settable_rule.options)
+    if settable_rule.shape is Shape.WAY:
+        decided_by = next(
+            one for one in edition.list_award_provisions(award_id) if one.path_without_prefix == "decided_by"
+        )
+        rows = list_valid_routes(settable_rule.rule, dict(decided_by.facts)["value"])
+    return [
+        ("\n".join(row), ctx.format_provision(describe_hypothetical_rule(settable_rule.rule, award_id, row)))
+        for row in rows
+    ]
 
 
 @router.post("/acts/{name}")
-async def do_rule_act(name: str, ctx: SignedIn) -> Response:
-    """Review, and on confirmation record, a change to the province's own rules."""
-    kind = require_request(ON_RULES, name)
+async def submit_rule_change(name: str, ctx: SignedIn) -> Response:
+    kind = get_request_class_or_404(OWN_RULE_REQUESTS, name)
     province_id = await run_in_threadpool(lambda: ctx.province_id)
 
-    def describe(request: OnOwnRules) -> Review:
-        found = differences(*ctx.container.acts.province.preview_rule_change(province_id, request))
-        return Review(_describe_change(ctx, request), "rules/change.html", found)
+    def build_change_review(request: OnOwnRules) -> Review:
+        found = list_edition_differences(*ctx.container.acts.province.preview_rule_change(province_id, request))
+        return Review(_describe_rule_request(ctx, request), "rules/change.html", found)
 
-    async def doing(form: Form) -> AnyReceipt:
-        request = read_act(form, kind, ctx.actor)
-        await check_reviewed(ctx, form, partial(describe, request))
-        return await ctx.container.acts.do(province_id, form.key, request)
+    async def review_and_record_change(form: Form) -> AnyReceipt:
+        request = parse_act_request(form, kind, ctx.actor)
+        await require_review_confirmed(ctx, form, partial(build_change_review, request))
+        return await ctx.container.acts.do(province_id, form.idempotency_key, request)
 
-    def again() -> Response:
+    def render_review_or_form() -> Response:
         if ctx.refusal and (review := ctx.refusal.review) and review.said:
-            is_wage = any(one.path.startswith(WAGE) for one in review.details)
+            is_wage = any(one.path.startswith(BASE_WAGE_RULE) for one in review.details)
             follows = ctx.say("page.own_rules.wage_follows") if is_wage else ""
-            return ctx.page(review.page, found=review.details, follows=follows)
+            return ctx.render_page(review.page, found=review.details, follows=follows)
         if kind is SetRule:
-            return show_rule_form(ctx.given("rule"), ctx, ctx.given("award_id"))
-        return list_packs(ctx)
+            return show_rule_form(ctx.get_form_or_query_value("rule"), ctx, ctx.get_form_or_query_value("award_id"))
+        return list_rule_packs(ctx)
 
-    return await handle_submitted_form(ctx, doing, then="/rules", again=again)
+    return await handle_submitted_form(
+        ctx, review_and_record_change, redirect_to="/rules", render_form=render_review_or_form
+    )
 
 
-def _describe_change(ctx: PageContext, request: OnOwnRules) -> Sequence[tuple[str, str]]:
-    """List the review rows that describe the request itself, not its effect on the rules."""
+def _describe_rule_request(ctx: PageContext, request: OnOwnRules) -> Sequence[tuple[str, str]]:
     match request:
         case SetRule() | TakeBackRule():
-            found = [(ctx.say("page.own_rules.rule"), ctx.rule_name(request.rule))]
+            found = [(ctx.say("page.own_rules.rule"), ctx.get_rule_label(request.rule))]
             if request.award_id:
-                found.append((ctx.say("page.award"), ctx.term("award", request.award_id)))
+                found.append((ctx.say("page.award"), ctx.get_label("award", request.award_id)))
         case SetDay() | TakeBackDay():
             found = [(ctx.say("page.own_rules.day"), ctx.say("page.own_rules.on", day=request.day))]
             if isinstance(request, SetDay):
-                is_worked = is_working_day(request.day, ctx.rules.packs()[-1])
+                is_worked = is_working_day(request.day, ctx.rules_in_force.packs()[-1])
                 names = [f"page.own_rules.{one}" for one in ("off", "worked")]
                 found += [
                     (ctx.say("page.own_rules.before"), ctx.say(names[is_worked])),
@@ -231,8 +241,8 @@ def _describe_change(ctx: PageContext, request: OnOwnRules) -> Sequence[tuple[st
                 ]
     if isinstance(request, SetRule | SetDay):
         checked = "confirmed" if request.is_checked else "unconfirmed"
-        source = f"{request.source} ({ctx.term('provision.source', checked)})"
-        found.append((ctx.field(name_of(type(request)), "source"), source))
+        source = f"{request.source} ({ctx.get_label('provision.source', checked)})"
+        found.append((ctx.get_field_label(get_request_name(type(request)), "source"), source))
     return found
 
 
@@ -240,15 +250,13 @@ def _describe_change(ctx: PageContext, request: OnOwnRules) -> Sequence[tuple[st
 
 
 @router.get("/{edition}")
-def show_pack(edition: str, ctx: SignedIn) -> Response:
-    """Show a rule pack: its awards and its general provisions."""
+def show_rule_pack(edition: str, ctx: SignedIn) -> Response:
     found, _ = ctx.container.rulebooks.read(ctx.province_id, edition)
-    return ctx.page("rules/pack.html", edition=found)
+    return ctx.render_page("rules/pack.html", edition=found)
 
 
 @router.get("/{edition}/awards/{award_id}")
 def show_award_rules(edition: str, award_id: str, ctx: SignedIn) -> Response:
-    """Show an award's rules: subjects, grounds, route, deciding authority and prize."""
     found, rulebook = ctx.container.rulebooks.read(ctx.province_id, edition)
-    provided = AwardShown.of(found, rulebook, award_id, ctx.today)
-    return ctx.page("rules/award.html", edition=found, provided=provided, today=ctx.today)
+    provided = AwardShown.from_edition(found, rulebook, award_id, ctx.today)
+    return ctx.render_page("rules/award.html", edition=found, provided=provided, today=ctx.today)

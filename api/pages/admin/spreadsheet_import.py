@@ -16,8 +16,8 @@ from api.pages.admin.people_import import list_empty_offices, list_people_column
 from api.pages.admin.unit_import import list_known_units, list_unit_columns, plan_units_import
 from api.pages.base.bulk_acts import REFRESH_SECONDS, derive_bulk_act_id
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import handle_submitted_form, store_files
-from api.pages.base.forms import PAPER_FIELD, AnyReceipt, ConfirmationNeeded, Form, FormError, Review
+from api.pages.base.form_handling import handle_submitted_form, store_uploaded_files
+from api.pages.base.forms import PAPER_FIELD_PREFIX, AnyReceipt, ConfirmationNeeded, Form, FormError, Review
 from api.pages.base.import_steps import (
     AmbiguousName,
     ListOutcome,
@@ -27,21 +27,21 @@ from api.pages.base.import_steps import (
     group_cell_errors,
 )
 from api.pages.nominations.proposal_import import check_text
-from api.web.files import MEDIA_TYPE, as_file
-from api.web.middleware.body_limit import takes_files
-from api.web.routing import page_router
+from api.web.files import XLSX_MEDIA_TYPE, build_file_response
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.routing import create_page_router
 from suyton.adapters.spreadsheets import choice_lists
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain import person
 from suyton.domain.authority import Role
+from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.documents import DocumentReference
-from suyton.domain.many import ManyActs
 from suyton.domain.units.changes import UNIT_MANAGER_ROLES
 from suyton.wording import LANGUAGES
 
-router = page_router("/lists")
+router = create_page_router("/lists")
 
 MAX_FOREGROUND_IMPORT = 100
 """An import with more new items than this runs in the background."""
@@ -80,11 +80,11 @@ def download_list_template(what: str, ctx: SignedIn) -> Response:
     listing = _require_import_kind(ctx, what)
     written = choice_lists.write(
         (ctx.say("list.title"), ctx.say("list.choices")),
-        ctx.term("entry_list_how", what),
+        ctx.get_label("entry_list_how", what),
         listing.columns(ctx, ctx.language),
         listing.known(ctx),
     )
-    return as_file(written, MEDIA_TYPE, f"{what}.xlsx")
+    return build_file_response(written, XLSX_MEDIA_TYPE, f"{what}.xlsx")
 
 
 @router.get("/{what}")
@@ -98,11 +98,11 @@ def _page(
 ) -> Response:
     messages = group_cell_errors(ctx, faults)
     back = _require_import_kind(ctx, what).then
-    return ctx.page("province/list.html", what=what, back=back, faults=messages, doubts=doubts)
+    return ctx.render_page("province/list.html", what=what, back=back, faults=messages, doubts=doubts)
 
 
 @router.post("/{what}")
-@takes_files
+@accepts_uploads
 async def enter_list(what: str, ctx: SignedIn) -> Response:
     """Import the new rows after a preview; if any row has an error, list all and import nothing."""
     listing = _require_import_kind(ctx, what)
@@ -111,9 +111,9 @@ async def enter_list(what: str, ctx: SignedIn) -> Response:
     def plan(papers: Sequence[DocumentReference], form: Form) -> None:
         nonlocal outcome
         if not papers:
-            raise FormError("file_missing", f"{PAPER_FIELD}{what}_list")
+            raise FormError("file_missing", f"{PAPER_FIELD_PREFIX}{what}_list")
         try:
-            with ctx.container.file_access.opened(ctx.actor, papers[0].sha256, ctx.now) as content:
+            with ctx.container.file_access.open_file_for_user(ctx.actor, papers[0].sha256, ctx.now) as content:
                 filled = choice_lists.read_list(content, listing.columns(ctx, *LANGUAGES))
         except FileUnusable as error:
             outcome.faults.append(CellError("", f"cell_fault.{error.code}", error.facts))
@@ -123,23 +123,23 @@ async def enter_list(what: str, ctx: SignedIn) -> Response:
                 outcome = listing.plan(ctx, filled.rows, form)
             # Ask about similar names first: the answers may resolve what looks like an error.
             hashes = [step.content_hash for step in outcome.steps]
-            is_unseen = form.asks_for_review or not form.confirms(hashes)
+            is_unseen = form.asks_for_review or not form.were_steps_previewed(hashes)
             if outcome.doubts or (is_unseen and not outcome.faults):
                 summary = (*describe_import_steps(ctx, outcome), *describe_skipped_rows(ctx, filled.passed))
                 raise ConfirmationNeeded(Review(summary, "province/list_review.html", hashes))
         if outcome.faults:
             raise FormError("list_faulty", count=str(len(outcome.faults)))
 
-    async def submit(form: Form) -> AnyReceipt | ManyActs | None:
-        papers = await store_files(ctx, form)
+    async def submit(form: Form) -> AnyReceipt | BulkAct | None:
+        papers = await store_uploaded_files(ctx, form)
         await run_in_threadpool(plan, papers, form)
-        return await _run_import_steps(ctx, what, form.key, outcome.steps, papers)
+        return await _run_import_steps(ctx, what, form.idempotency_key, outcome.steps, papers)
 
     def then(done: object) -> str:
-        return f"/lists/{what}/{done.id}" if isinstance(done, ManyActs) else _next_page(ctx, what)
+        return f"/lists/{what}/{done.id}" if isinstance(done, BulkAct) else _next_page(ctx, what)
 
     return await handle_submitted_form(
-        ctx, submit, then=then, again=lambda: _page(ctx, what, outcome.faults, outcome.doubts)
+        ctx, submit, redirect_to=then, render_form=lambda: _page(ctx, what, outcome.faults, outcome.doubts)
     )
 
 
@@ -151,7 +151,7 @@ def _next_page(ctx: PageContext, what: str) -> str:
 
 async def _run_import_steps(
     ctx: PageContext, what: str, key: str, steps: Sequence[ListStep], papers: tuple[DocumentReference, ...]
-) -> AnyReceipt | ManyActs | None:
+) -> AnyReceipt | BulkAct | None:
     """Run the import steps in order, in the background if there are many."""
     if sum(len(step.whom) for step in steps) <= MAX_FOREGROUND_IMPORT:
         receipts = [await step.take(key) for step in steps]
@@ -159,7 +159,7 @@ async def _run_import_steps(
     if what == "people":  # a background task cannot ask for the passkey
         person.PROCEDURE.check_proved(ctx.actor)
     names = {str(nth): step.whom[0] for nth, step in enumerate(steps)}
-    many = ManyActs(
+    many = BulkAct(
         id=derive_bulk_act_id(ctx, key),
         account_id=ctx.actor.account_id,
         act=f"enter_{what}",
@@ -169,7 +169,7 @@ async def _run_import_steps(
         names=names,
         papers=papers,
     )
-    await ctx.container.many_acts.begin(many, lambda nth, _: steps[int(nth)].take(key), at_once=1)
+    await ctx.container.many_acts.start_bulk_act(many, lambda nth, _: steps[int(nth)].take(key), concurrency=1)
     return many
 
 
@@ -177,11 +177,11 @@ async def _run_import_steps(
 def show_list_progress(what: str, many_id: str, ctx: SignedIn) -> Response:
     """Show a background import's progress, reloading until it ends; redirect on success."""
     _require_import_kind(ctx, what)
-    many = ctx.container.database.personal.find_many_acts(ctx.actor.account_id, many_id)
-    if not (many.left or many.refused):
-        return ctx.go_on(many.back)
-    under_way = many.is_under_way(ctx.now)
-    return ctx.page(
+    many = ctx.container.database.personal.get_bulk_act(ctx.actor.account_id, many_id)
+    if not (many.pending_case_ids or many.refused_case_ids):
+        return ctx.redirect_with_receipt(many.back)
+    under_way = many.is_running(ctx.now)
+    return ctx.render_page(
         "province/list_progress.html",
         what=what,
         many=many,

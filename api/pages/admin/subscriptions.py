@@ -5,62 +5,58 @@ from functools import partial
 from fastapi import HTTPException
 from starlette.responses import Response
 
-from api.pages.base.act_forms import build_form, build_forms, do_act, read_act
+from api.pages.base.act_forms import build_form, build_forms, parse_act_request, submit_act_form
 from api.pages.base.context import SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form
-from api.services.visibility import own_subscription
-from api.web.routing import page_router
-from suyton.adapters.webhooks import public_keys, shared_secrets
+from api.services.visibility import get_administered_subscription
+from api.web.routing import create_page_router
+from suyton.adapters.webhooks import list_hmac_secrets, list_public_keys
 from suyton.domain.authority import Role
 from suyton.domain.subscription import PROCEDURE, REQUESTS, Subscribe
 
-router = page_router("/subscriptions")
+router = create_page_router("/subscriptions")
 
 
 @router.get("")
 def list_subscriptions(ctx: SignedIn) -> Response:
-    """List all subscriptions, including ended ones."""
     province_ids = ctx.actor.scopes(Role.ADMINISTRATOR, ctx.now)
     if not province_ids:
         raise HTTPException(404)
-    return ctx.page(
+    return ctx.render_page(
         "subscription/list.html",
-        subscriptions=ctx.container.database.subscriptions.of_provinces(province_ids),
+        subscriptions=ctx.container.database.subscriptions.list_for_provinces(province_ids),
         forms=[build_form(ctx, Subscribe)],
     )
 
 
 @router.post("/acts/subscribe")
 @form_route(list_subscriptions)
-async def begin_subscription(ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Subscribe another system to events."""
-    request = read_act(form, Subscribe, ctx.actor)
-    return await ctx.container.acts.subscriptions.create_subscription(ctx.actor, form.key, request)
+async def create_subscription(ctx: SignedIn, form: Form) -> AnyReceipt:
+    request = parse_act_request(form, Subscribe, ctx.actor)
+    return await ctx.container.acts.subscriptions.create_subscription(ctx.actor, form.idempotency_key, request)
 
 
 @router.get("/{subscription_id}")
 def show_subscription(subscription_id: str, ctx: SignedIn) -> Response:
-    """Show a subscription's keys and secrets, and its undelivered events."""
-    found = own_subscription(ctx.container.database, ctx.actor, subscription_id, ctx.now)
+    found = get_administered_subscription(ctx.container.database, ctx.actor, subscription_id, ctx.now)
     where = {Role.ADMINISTRATOR: found.province_id}
     acts = PROCEDURE.open_acts(found.stage, ctx.actor, where, ctx.now)
-    case, tag, cursor = (ctx.asked.get(name, "") for name in ("case", "tag", "cursor"))
-    receiver = ctx.container.database.subscriptions.receiver(found.id)
+    case, tag, cursor = (ctx.query_params.get(name, "") for name in ("case", "tag", "cursor"))
+    receiver = ctx.container.database.subscriptions.get_delivery_state(found.id)
     cipher = ctx.container.secrets
-    return ctx.page(
+    return ctx.render_page(
         "subscription/page.html",
         subscription=found,
-        keys=public_keys(found, ctx.now),
-        secrets=() if ctx.actor.is_unproved else shared_secrets(receiver, cipher, ctx.now),
-        unsent=ctx.container.database.subscriptions.unsent(found.id, case, tag, cursor),
-        entries=ctx.container.records.chain(found.chain),
+        keys=list_public_keys(found, ctx.now),
+        secrets=() if ctx.actor.is_unproved else list_hmac_secrets(receiver, cipher, ctx.now),
+        unsent=ctx.container.database.subscriptions.list_undelivered_events(found.id, case, tag, cursor),
+        entries=ctx.container.records.list_chain_entries(found.chain),
         forms=build_forms(ctx, [one for one in REQUESTS if one.act in acts], {}),
     )
 
 
 @router.post("/{subscription_id}/acts/{name}")
-async def do_subscription_act(subscription_id: str, name: str, ctx: SignedIn) -> Response:
-    """Handle a form submitted from the subscription's page."""
+async def submit_subscription_act(subscription_id: str, name: str, ctx: SignedIn) -> Response:
     again = partial(show_subscription, subscription_id, ctx)
-    return await do_act(ctx, f"subscription:{subscription_id}", REQUESTS, name, again)
+    return await submit_act_form(ctx, f"subscription:{subscription_id}", REQUESTS, name, again)

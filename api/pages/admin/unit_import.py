@@ -9,12 +9,12 @@ from api.pages.base.context import PageContext
 from api.pages.base.formatting import sort_options_by_name
 from api.pages.base.forms import Form
 from api.pages.base.import_steps import ImportNameMatcher, ListOutcome, ListStep, find_capitals, find_unprintable
-from api.pages.rounds.blocs import year_to_plan
+from api.pages.rounds.blocs import choose_year_to_plan
 from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.names import KnownNames
 from suyton.domain.rules.terms import UnitKind
-from suyton.domain.units.kinds import guess_kind
+from suyton.domain.units.kinds import guess_unit_kind
 from suyton.domain.units.organisation import BlocYear, Unit, UnitHistory
 from suyton.wording import Language
 
@@ -44,37 +44,37 @@ def list_unit_columns(ctx: PageContext, *languages: Language) -> list[Column]:
 
 def list_known_units(ctx: PageContext) -> Iterator[dict[str, str]]:
     """Yield a template row for each active unit, with its bloc in the year being planned."""
-    now = year_to_plan(ctx)
-    year = [one for one in ctx.container.database.units.bloc_years() if one.year == now]
-    for unit_id, name in sort_options_by_name(ctx.names.to_choose(_own_units(ctx))):
-        unit = ctx.names.histories.of(unit_id)
+    now = choose_year_to_plan(ctx)
+    year = [one for one in ctx.container.database.units.list_bloc_years() if one.year == now]
+    for unit_id, name in sort_options_by_name(ctx.name_lookup.list_unit_options(_own_units(ctx))):
+        unit = ctx.name_lookup.unit_histories.get_history(unit_id)
         row = {"name": name, "short_name": unit.short_name_on(ctx.today)}
-        if kind := unit.kind or guess_kind(name):
-            row["kind"] = ctx.term("unit_kind", kind)
+        if kind := unit.kind or guess_unit_kind(name):
+            row["kind"] = ctx.get_label("unit_kind", kind)
         for bloc in year:
             if unit_id in bloc.member_unit_ids:
-                row["bloc"] = ctx.names.bloc(bloc.bloc_id)
+                row["bloc"] = ctx.name_lookup.get_bloc_name(bloc.bloc_id)
                 places = {bloc.leader_unit_id: LEADER, bloc.deputy_unit_id: DEPUTY}
                 if place := places.get(unit_id):
                     row["place"] = ctx.say(f"page.bloc_page.{place}")
-        if ctx.names.is_active(unit_id):
+        if ctx.name_lookup.is_unit_active(unit_id):
             yield row
 
 
 def _own_units(ctx: PageContext) -> dict[str, UnitHistory]:
     """Return only this province's units, since another province may use the same names."""
     kept = ctx.container.records.list_administered_units(ctx.province_id)
-    return {one: ctx.names.histories.of(one) for one in kept}
+    return {one: ctx.name_lookup.unit_histories.get_history(one) for one in kept}
 
 
 def plan_units_import(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
     """Plan the import: new units, then new blocs, then each bloc's members."""
     outcome = ListOutcome()
     own, bloc_ids = _own_units(ctx), ctx.container.records.list_administered_blocs(ctx.province_id)
-    named = {one: (*it.every_name, it.short_name_on(ctx.today)) for one, it in own.items()}
-    units = ImportNameMatcher(named, ctx.names.histories.by_id, ctx.province_id, form, outcome.doubts)
-    named = {one: (ctx.names.blocs[one].name,) for one in bloc_ids}
-    blocs = ImportNameMatcher(named, ctx.names.blocs, ctx.province_id, form, outcome.doubts)
+    named = {one: (*it.all_names, it.short_name_on(ctx.today)) for one, it in own.items()}
+    units = ImportNameMatcher(named, ctx.name_lookup.unit_histories.by_id, ctx.province_id, form, outcome.doubts)
+    named = {one: (ctx.name_lookup.blocs_by_id[one].name,) for one in bloc_ids}
+    blocs = ImportNameMatcher(named, ctx.name_lookup.blocs_by_id, ctx.province_id, form, outcome.doubts)
 
     listed = [(units.find_code(row.values["name"]), row) for row in rows]
     outcome.faults += _check_units(ctx, listed)
@@ -87,13 +87,13 @@ def plan_units_import(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -
         elif row.values["place"]:
             outcome.faults.append(row.fault("bloc", "cell_fault.bloc_missing"))
     for bloc_id, joined in members.items():
-        if bloc_id not in ctx.names.blocs:
+        if bloc_id not in ctx.name_lookup.blocs_by_id:
             row = next(iter(joined.values()))
             outcome.faults += find_capitals(row, "bloc")
             outcome.faults += find_unprintable(ctx, row, "bloc")
             found = partial(ctx.container.acts.units.create_bloc, ctx.actor, name=row.values["bloc"])
             outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
-    known = set(map(_sort_members, ctx.container.database.units.bloc_years()))
+    known = set(map(_sort_members, ctx.container.database.units.list_bloc_years()))
     years = [_plan_year(ctx, bloc_id, joined, known) for bloc_id, joined in members.items()]
     outcome.faults += [one for one in years if isinstance(one, CellError)]
     outcome.steps += [one for one in years if isinstance(one, ListStep)]
@@ -104,7 +104,7 @@ def _enter_units(ctx: PageContext, listed: Sequence[tuple[str, ListEntry]]) -> I
     """Yield the steps that create new units and update the kind of existing ones."""
     acts, new = ctx.container.acts, []
     for unit_id, row in listed:
-        known, name = ctx.names.histories.by_id.get(unit_id), row.values["name"]
+        known, name = ctx.name_lookup.unit_histories.by_id.get(unit_id), row.values["name"]
         kind = UnitKind(row.values["kind"]) if row.values["kind"] else None
         if known is None:
             new.append(Unit(unit_id, name, row.values["short_name"], ctx.province_id, kind))
@@ -127,14 +127,16 @@ def _plan_year(
     )
     if len(leaders) != 1 or len(deputies) != 1:
         return row.fault("bloc", "cell_fault.leaders")
-    year = BlocYear(bloc_id, year_to_plan(ctx), leaders[0], deputies[0], tuple(joined))
+    year = BlocYear(bloc_id, choose_year_to_plan(ctx), leaders[0], deputies[0], tuple(joined))
     if _sort_members(year) in known:
         return None
     wanted = {"leaders": (leaders[0], deputies[0]), "members": tuple(joined)}
     rotate = partial(ctx.container.acts.units.plan_bloc_year, ctx.actor, bloc_id=bloc_id, year=year.year)
     named = row.values["bloc"]
     before = (one for one in known if (one.bloc_id, one.year) == (bloc_id, year.year))
-    if left := [ctx.names.unit(id_) for one in before for id_ in one.member_unit_ids if id_ not in joined]:
+    if left := [
+        ctx.name_lookup.get_unit_name(id_) for one in before for id_ in one.member_unit_ids if id_ not in joined
+    ]:
         named = ctx.say("page.entry_list.leaving", bloc=named, units="; ".join(left))
     return ListStep("bloc_year", (named,), partial(rotate, **wanted))
 
@@ -162,11 +164,11 @@ def _check_units(ctx: PageContext, listed: Sequence[tuple[str, ListEntry]]) -> I
             yield row.fault("name", "cell_fault.no_name", given=name)
         elif unit_id in seen:
             yield row.fault("name", "cell_fault.twice", given=name)
-        elif short_name and names.find(short_name) not in {"", unit_id}:
+        elif short_name and names.find_code_by_name(short_name) not in {"", unit_id}:
             yield row.fault("short_name", "error.short_name_taken", name=short_name)
-        elif unit_id not in ctx.names.histories.by_id:
+        elif unit_id not in ctx.name_lookup.unit_histories.by_id:
             yield from find_capitals(row, "name")
             yield from find_unprintable(ctx, row, "name", "short_name")
         seen.add(unit_id)
         for one in filter(None, (name, short_name)):
-            names.add(unit_id, one)
+            names.add_name(unit_id, one)

@@ -1,4 +1,4 @@
-"""Units over time and the Chairman's assignments, with the forms that change them."""
+"""Pages for units and for the Chairman's delegations of signing."""
 
 from dataclasses import dataclass
 from datetime import date, time
@@ -7,16 +7,16 @@ from functools import partial
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.context import AnyDay, PageContext, SignedIn
-from api.pages.base.form_handling import form_route, store_files
+from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
+from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.formatting import Options
-from api.pages.base.forms import AnyReceipt, Form, Review, read_all
-from api.pages.base.reviews import check_reviewed
+from api.pages.base.forms import AnyReceipt, Form, Review, read_all_fields
+from api.pages.base.reviews import require_review_confirmed
 from api.schemas.fields import MAX_SEARCH_LENGTH
-from api.services.queries.history_search import says
-from api.services.visibility import may_read
-from api.web.middleware.body_limit import takes_files
-from api.web.routing import page_router
+from api.services.queries.history_search import matches_search_query
+from api.services.visibility import may_read_unit_data
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.routing import create_page_router
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import PaperAssignment, Role
@@ -24,236 +24,242 @@ from suyton.domain.decision import assignment as assigning
 from suyton.domain.decision.decision import SIGNER_TASKS
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import UnitKind
-from suyton.domain.units.changes import PROCEDURE, UnitStage, chain_of, own_scopes, scopes, stage_of
-from suyton.domain.units.kinds import guess_kind
+from suyton.domain.units.changes import (
+    PROCEDURE,
+    UnitStage,
+    build_actor_scopes,
+    build_role_scopes,
+    format_unit_chain_name,
+    get_unit_stage,
+)
+from suyton.domain.units.kinds import guess_unit_kind
 from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistory, UnitName
 from workflows.base.ids import update_id
 
-assignments_router = page_router("/assignments")
+assignments_router = create_page_router("/assignments")
 
 
 @assignments_router.get("")
-def list_assignments(ctx: SignedIn) -> Response:
-    """List all assignments, including ended ones."""
+def list_signing_assignments(ctx: SignedIn) -> Response:
     accounts = ctx.container.database.accounts
     chairing = ctx.actor.scopes(Role.CHAIRMAN, ctx.now)
-    entering = _entering(ctx)
-    assignments = [one for province in ctx.names.provinces for one in accounts.assignments(province)]
+    entering = _list_paper_entry_provinces(ctx)
+    assignments = [
+        one for province in ctx.name_lookup.provinces_by_id for one in accounts.list_signing_assignments(province)
+    ]
     ending = {
         one.id for one in assignments if one.province_id in chairing or (one.paper and one.province_id in entering)
     }
-    return ctx.page(
+    return ctx.render_page(
         "unit/assignments.html",
         assignments=assignments,
         laid_before={
-            one.signer_id: _list_drafts_awaiting(ctx, one.signer_id)
+            one.signer_id: _list_drafts_awaiting_signer(ctx, one.signer_id)
             for one in assignments
             if one.id in ending and one.is_live(ctx.now)
         },
         ending=ending,
         is_on_paper=not chairing,
-        signers=_vice_chairmen(ctx, chairing or entering),
+        signers=_list_vice_chairman_options(ctx, chairing or entering),
     )
 
 
-def _entering(ctx: PageContext) -> tuple[str, ...]:
-    """List the provinces in which the user may enter assignments made on paper."""
+def _list_paper_entry_provinces(ctx: PageContext) -> tuple[str, ...]:
+    """List the provinces where the user may record a signing assignment made on paper."""
     entering = assigning.PROCEDURE, assigning.AssignmentAct.ENTER, assigning.AssignmentStage.NEW
-    return tuple(one.id for one in ctx.list_provinces_for(*entering))
+    return tuple(one.id for one in ctx.list_provinces_allowing_act(*entering))
 
 
-def _list_drafts_awaiting(ctx: PageContext, signer_id: str) -> list[str]:
-    """List the names of the drafts that await this signer, who needs an assignment for them."""
-    signer = ctx.container.database.accounts.actor(signer_id)
-    tasks = ctx.container.records.tasks(signer, ctx.now)
+def _list_drafts_awaiting_signer(ctx: PageContext, signer_id: str) -> list[str]:
+    signer = ctx.container.database.accounts.get_actor(signer_id)
+    tasks = ctx.container.records.list_user_tasks(signer, ctx.now)
     ids = [one.subject.partition(":")[2] for one in tasks if one.act in SIGNER_TASKS]
-    return [*map(ctx.decision_name, ctx.container.records.decisions_by_id(ids).values())]
+    return [*map(ctx.format_decision_name, ctx.container.records.find_decisions_by_id(ids).values())]
 
 
-def _vice_chairmen(ctx: PageContext, chairing: tuple[str, ...]) -> Options:
-    """List the vice-chairmen who can be assigned in these provinces, as ``province/account``."""
-    holders = ctx.container.database.accounts.holders
+def _list_vice_chairman_options(ctx: PageContext, province_ids: tuple[str, ...]) -> Options:
+    holders = ctx.container.database.accounts.list_role_holders
     return [
         (f"{province_id}/{account.id}", account.name)
-        for province_id in chairing
-        if not ctx.names.provinces[province_id].merged_into
+        for province_id in province_ids
+        if not ctx.name_lookup.provinces_by_id[province_id].merged_into
         for account, _ in holders({Role.VICE_CHAIRMAN}, province_id, ctx.now)
     ]
 
 
 @assignments_router.post("")
-@takes_files
-@form_route(list_assignments, "/assignments")
+@accepts_uploads
+@form_route(list_signing_assignments, "/assignments")
 async def assign_signer(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Assign a vice-chairman to sign for the Chairman, or enter an assignment made on paper."""
-    province_id, _, signer_id = form.needed("signer").partition("/")
+    province_id, _, signer_id = form.require_text("signer").partition("/")
     is_on_paper = "number" in form.fields
-    has_start = bool(form.text("valid_from")) or not is_on_paper
-    start = form.time("valid_from", alone=time.min) if has_start else None
-    period = start, form.optional_time("valid_to")
-    scans = await store_files(ctx, form) if is_on_paper else ()
+    has_start = bool(form.get_text("valid_from")) or not is_on_paper
+    start = form.parse_datetime("valid_from", default_time=time.min) if has_start else None
+    period = start, form.parse_optional_datetime("valid_to")
+    scans = await store_uploaded_files(ctx, form) if is_on_paper else ()
     paper = None
     if is_on_paper:
-        values = read_all({"number": partial(form.needed, "number"), "decided_on": partial(form.day, "decided_on")})
+        values = read_all_fields(
+            {"number": partial(form.require_text, "number"), "decided_on": partial(form.parse_date, "decided_on")}
+        )
         paper = PaperAssignment(**values)
     assign = ctx.container.acts.assignments.create_assignment
-    return await run_in_threadpool(assign, ctx.actor, form.key, province_id, signer_id, period, paper, scans)
+    return await run_in_threadpool(
+        assign, ctx.actor, form.idempotency_key, province_id, signer_id, period, paper, scans
+    )
 
 
 @assignments_router.post("/{assignment_id}/revocation")
-@form_route(list_assignments, "/assignments")
-def revoke_assignment(assignment_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Revoke an assignment, as the Chairman or as the office that entered it."""
-    act = Act(update_id(ctx.actor.account_id, form.key), ctx.actor, ctx.now, form.text("reason"))
-    from_start = bool(form.text("from_start"))
+@form_route(list_signing_assignments, "/assignments")
+def revoke_signing_assignment(assignment_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    act = Act(update_id(ctx.actor.account_id, form.idempotency_key), ctx.actor, ctx.now, form.get_text("reason"))
+    from_start = bool(form.get_text("from_start"))
     return ctx.container.database.accounts.revoke_assignment(assignment_id, act, from_start=from_start)
 
 
-router = page_router("/units")
+router = create_page_router("/units")
 
 
 @dataclass(frozen=True)
-class UnitLine:
-    """A row of the list of units: the current name, with the former names."""
-
+class UnitListRow:
     id: str
     name: str
     before: tuple[str, ...]
     is_active: bool
     kind: UnitKind | None
     bloc: BlocYear | None
-    """The latest year in which it belonged to a bloc."""
+    """The unit's bloc in the latest year in which it belonged to one."""
 
 
 @router.get("")
-def list_units(ctx: AnyDay, q: str = "") -> Response:
-    """List the units whose current or former name matches ``q``, optionally as of a past day."""
+def list_units(ctx: SignedInAsOfDay, q: str = "") -> Response:
     q = q[:MAX_SEARCH_LENGTH]
-    units, latest = ctx.records.unit_histories().by_id.values(), (ctx.on or date.max).year
+    units, latest = ctx.queries_as_of_day.get_unit_histories().by_id.values(), (ctx.on or date.max).year
     blocs = {
         unit_id: year
-        for year in reversed(ctx.container.database.units.bloc_years())
+        for year in reversed(ctx.container.database.units.list_bloc_years())
         for unit_id in year.member_unit_ids
         if year.year <= latest
     }
-    lines = [_line(ctx, unit, blocs.get(unit.unit_id)) for unit in units]
+    rows = [_build_unit_row(ctx, unit, blocs.get(unit.unit_id)) for unit in units]
     matching = sorted(
-        (line for line in lines if says(" ".join((line.name, *line.before)), q)),
+        (line for line in rows if matches_search_query(" ".join((line.name, *line.before)), q)),
         key=lambda line: vietnamese_sort_key(line.name),
     )
-    where = own_scopes(ctx.acting_person, ctx.now)
-    founds = PROCEDURE.open_acts(UnitStage.NEW, ctx.acting_person, where, ctx.now)
-    unclassified = (one for one in lines if one.kind is None and one.is_active)
-    return ctx.page(
+    where = build_actor_scopes(ctx.actor_for_forms, ctx.now)
+    may_create = PROCEDURE.open_acts(UnitStage.NEW, ctx.actor_for_forms, where, ctx.now)
+    unclassified = (one for one in rows if one.kind is None and one.is_active)
+    return ctx.render_page(
         "unit/list.html",
         units=matching,
         asked=q,
         total=len(units),
-        founds=founds,
-        kinds=kinds_to_choose(ctx),
+        founds=may_create,
+        kinds=list_unit_kind_options(ctx),
         # For unclassified units, guess the kind from the name for the user to confirm.
-        without_kind=[(one, guess_kind(one.name)) for one in unclassified] if founds else [],
+        without_kind=[(one, guess_unit_kind(one.name)) for one in unclassified] if may_create else [],
     )
 
 
-def kinds_to_choose(ctx: PageContext) -> Options:
-    """List the kinds of unit for a select field, with an empty option first."""
-    return [("", ""), *ctx.worded("unit_kind", UnitKind)]
+def list_unit_kind_options(ctx: PageContext) -> Options:
+    return [("", ""), *ctx.build_select_options("unit_kind", UnitKind)]
 
 
 @router.post("")
 @form_route(list_units)
-async def found_new_unit(ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Create a unit, as the standing body."""
+async def create_unit(ctx: SignedIn, form: Form) -> AnyReceipt:
     return await ctx.container.acts.units.create_unit(
         ctx.actor,
-        form.key,
-        form.name("name"),
-        form.text("short_name"),
-        form.needed("decision_number"),
-        form.one_of("kind", UnitKind),
+        form.idempotency_key,
+        form.require_name("name"),
+        form.get_text("short_name"),
+        form.require_text("decision_number"),
+        form.parse_choice("kind", UnitKind),
     )
 
 
 @router.post("/kinds")
 @form_route(list_units, "/units")
-async def classify_units(ctx: SignedIn, form: Form) -> AnyReceipt | None:
-    """Set the kinds of several units, confirming or correcting the guesses."""
+async def set_unit_kinds(ctx: SignedIn, form: Form) -> AnyReceipt | None:
     receipt, classify = None, ctx.container.acts.units.set_unit_kind
-    for unit_id, kind in form.starting("kind:").items():
+    for unit_id, kind in form.get_fields_with_prefix("kind:").items():
         if kind in set(UnitKind):
-            key = f"{form.key}.{unit_id}"
+            key = f"{form.idempotency_key}.{unit_id}"
             receipt = await classify(ctx.actor, key, unit_id, UnitKind(kind))
     return receipt
 
 
-def _line(ctx: PageContext, unit: UnitHistory, bloc: BlocYear | None) -> UnitLine:
+def _build_unit_row(ctx: PageContext, unit: UnitHistory, bloc: BlocYear | None) -> UnitListRow:
     day = ctx.on or ctx.today
     name, later = unit.name_on(day), (one.name for one in unit.names if one.valid_from <= day)
     before = tuple(one for one in dict.fromkeys((unit.founding_name, *later)) if one != name)
-    return UnitLine(unit.unit_id, name, before, unit.is_active_on(day), unit.kind, bloc)
+    return UnitListRow(unit.unit_id, name, before, unit.is_active_on(day), unit.kind, bloc)
 
 
 @router.get("/{unit_id}")
 def show_unit(unit_id: str, ctx: SignedIn) -> Response:
-    """Show a unit: its names, ending, predecessors and audit log."""
-    units = ctx.names.histories
-    unit = units.of(unit_id)
-    province = ctx.container.records.province_of(unit_id)
-    where = scopes(province.standing_body_id, province.id)
-    return ctx.page(
+    units = ctx.name_lookup.unit_histories
+    unit = units.get_history(unit_id)
+    province = ctx.container.records.get_province_of_unit(unit_id)
+    where = build_role_scopes(province.standing_body_id, province.id)
+    return ctx.render_page(
         "unit/page.html",
         unit=unit,
-        may_read=may_read(ctx.visibility, unit_id),
-        blocs=[year for year in ctx.container.database.units.bloc_years() if unit_id in year.member_unit_ids],
-        cases=ctx.container.records.nominations(NominationFilter(unit_id=unit_id, visible_to=ctx.visibility)),
-        joined=[one.unit_id for one in units.merged_into(unit_id)],
-        acts=PROCEDURE.open_acts(stage_of(unit), ctx.actor, where, ctx.now),
+        may_read=may_read_unit_data(ctx.visibility, unit_id),
+        blocs=[year for year in ctx.container.database.units.list_bloc_years() if unit_id in year.member_unit_ids],
+        cases=ctx.container.records.list_nominations(NominationFilter(unit_id=unit_id, visible_to=ctx.visibility)),
+        joined=[one.unit_id for one in units.list_units_merged_into(unit_id)],
+        acts=PROCEDURE.open_acts(get_unit_stage(unit), ctx.actor, where, ctx.now),
         others=[one.unit_id for one in units.by_id.values() if one.unit_id != unit_id and one.is_active_on(ctx.today)],
-        entries=ctx.container.records.chain(chain_of(unit_id)),
-        kinds=kinds_to_choose(ctx),
-        kind=unit.kind or guess_kind(unit.name_on(ctx.today)) or "",
+        entries=ctx.container.records.list_chain_entries(format_unit_chain_name(unit_id)),
+        kinds=list_unit_kind_options(ctx),
+        kind=unit.kind or guess_unit_kind(unit.name_on(ctx.today)) or "",
     )
 
 
 @router.post("/{unit_id}/kind")
 @form_route(show_unit, "/units/{unit_id}")
-async def classify_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Set the unit's kind."""
-    kind = form.one_of("kind", UnitKind)
-    return await ctx.container.acts.units.set_unit_kind(ctx.actor, form.key, unit_id, kind)
+async def set_unit_kind(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    kind = form.parse_choice("kind", UnitKind)
+    return await ctx.container.acts.units.set_unit_kind(ctx.actor, form.idempotency_key, unit_id, kind)
 
 
 @router.post("/{unit_id}/names")
 @form_route(show_unit, "/units/{unit_id}")
 async def rename_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Record a unit's new name, as the standing body."""
-    name = UnitName(form.name("name"), form.day("effective_on"), form.text("decision_number"), form.text("short_name"))
-    return await ctx.container.acts.units.rename_unit(ctx.actor, form.key, unit_id, name)
+    name = UnitName(
+        form.require_name("name"),
+        form.parse_date("effective_on"),
+        form.get_text("decision_number"),
+        form.get_text("short_name"),
+    )
+    return await ctx.container.acts.units.rename_unit(ctx.actor, form.idempotency_key, unit_id, name)
 
 
 @router.post("/{unit_id}/spelling")
 @form_route(show_unit, "/units/{unit_id}")
-async def respell_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Correct a typing error in a unit's name, which needs no decision."""
-    name, short_name = form.name("name"), form.text("short_name")
-    return await ctx.container.acts.units.correct_unit_name(ctx.actor, form.key, unit_id, name, short_name)
+async def correct_unit_spelling(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    """Correct the spelling of a unit's name; unlike renaming, this needs no decision."""
+    name, short_name = form.require_name("name"), form.get_text("short_name")
+    return await ctx.container.acts.units.correct_unit_name(ctx.actor, form.idempotency_key, unit_id, name, short_name)
 
 
 @router.post("/{unit_id}/ending")
 @form_route(show_unit, "/units/{unit_id}")
-async def end_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Record a unit's merger, or its dissolution if the form names no successor."""
-    ending = UnitEnding(form.day("effective_on"), form.text("decision_number"), form.text("successor_id"))
-    await check_reviewed(ctx, form, lambda: _describe_ending(ctx, unit_id, ending))
-    return await ctx.container.acts.units.end_unit(ctx.actor, form.key, unit_id, ending)
+async def merge_or_dissolve_unit(unit_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    ending = UnitEnding(
+        form.parse_date("effective_on"), form.get_text("decision_number"), form.get_text("successor_id")
+    )
+    await require_review_confirmed(ctx, form, lambda: _build_unit_ending_review(ctx, unit_id, ending))
+    return await ctx.container.acts.units.end_unit(ctx.actor, form.idempotency_key, unit_id, ending)
 
 
-def _describe_ending(ctx: PageContext, unit_id: str, ending: UnitEnding) -> Review:
-    rows = [(ctx.say("page.unit"), ctx.names.unit(unit_id))]
+def _build_unit_ending_review(ctx: PageContext, unit_id: str, ending: UnitEnding) -> Review:
+    rows = [(ctx.say("page.unit"), ctx.name_lookup.get_unit_name(unit_id))]
     if ending.successor_id:
-        successor = ctx.names.unit(ending.successor_id)
+        successor = ctx.name_lookup.get_unit_name(ending.successor_id)
         rows.append((ctx.say("page.unit_page.successor"), successor))
-    rows.append((ctx.say("page.unit_page.effective_on"), ctx.day(ending.ended_on)))
+    rows.append((ctx.say("page.unit_page.effective_on"), ctx.format_day(ending.ended_on)))
     rows.append((ctx.say("page.unit_page.by_decision"), ending.decision_number))
     return Review(rows)

@@ -1,1 +1,1 @@
-"""What all pages share: the page context, forms and formatting."""
+"""Code shared by all pages: the page context, forms and formatting."""

@@ -19,12 +19,20 @@ from starlette.responses import Response
 
 from api.pages.base.concurrent_changes import skip_timer_entries
 from api.pages.base.context import PageContext
-from api.pages.base.form_handling import ShowPage, handle_submitted_form, store_files
+from api.pages.base.form_handling import ShowPage, handle_submitted_form, store_uploaded_files
 from api.pages.base.formatting import Options
-from api.pages.base.forms import CHOICE_FIELD, AnyReceipt, Form, FormError, Review, parse_count, read_all
-from api.pages.base.reviews import check_reviewed
-from api.web.middleware.body_limit import Endpoint, takes_files_with
-from api.web.templating import case_address
+from api.pages.base.forms import (
+    CHOICE_FIELD_PREFIX,
+    AnyReceipt,
+    Form,
+    FormError,
+    Review,
+    parse_count_or_none,
+    read_all_fields,
+)
+from api.pages.base.reviews import require_review_confirmed
+from api.web.middleware.body_limit import Endpoint, accepts_uploads_for_acts
+from api.web.templating import build_case_url
 from suyton.domain.authority import Actor, Role
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.documents import DocumentReference
@@ -36,18 +44,18 @@ from suyton.domain.names import has_visible_text
 from suyton.domain.nomination.requests import Consult, ReturnForSupplement
 from suyton.domain.openings import Opening
 from suyton.domain.person import AdmitPerson, DismissPerson, RenamePerson, Successor
-from suyton.domain.procedure import TAKING_BACK, UNDOING
-from suyton.domain.request import Figure, Request, RequestT, kinds, list_input_fields, name_of
+from suyton.domain.procedure import STATE_RESTORING_ACTS, UNDO_ACTS
+from suyton.domain.request import Figure, Request, RequestT, get_request_name, map_field_kinds, map_input_field_types
 from suyton.domain.sitting.state import Guest
-from suyton.domain.units.centre import FoundProvince
-from suyton.domain.units.own_papers import OwnBasis
+from suyton.domain.units.document_settings import OwnBasis
+from suyton.domain.units.province_settings import FoundProvince
 
 OpeningT = TypeVar("OpeningT", bound=Opening)
 
-_CONFIRMING_THE_PAGE = frozenset({ConfirmUptake, DismissPerson})
+_ACTS_WITHOUT_REVIEW_PAGE = frozenset({ConfirmUptake, DismissPerson})
 """Acts that skip the review page, because their own page shows what is being confirmed."""
 
-Outlook = Sequence[tuple[str, str]]
+ActEffects = Sequence[tuple[str, str]]
 """The effects of an act as (label, value) pairs, shown before an irreversible act is recorded."""
 
 
@@ -67,12 +75,11 @@ class Field:
     takes_more: bool = False
     """Whether free text is accepted in addition to the options."""
 
-    def said(self, form: Form) -> str:
-        """Format the submitted value for display, using the labels of the options."""
-        words = dict(self.options)
-        if self.control == "day" and form.text(self.name):
-            return f"{form.day(self.name):%d/%m/%Y}"
-        return "; ".join(words.get(one, one) for one in form.many(self.name) if one)
+    def format_submitted_value(self, form: Form) -> str:
+        labels = dict(self.options)
+        if self.control == "day" and form.get_text(self.name):
+            return f"{form.parse_date(self.name):%d/%m/%Y}"
+        return "; ".join(labels.get(one, one) for one in form.get_all_values(self.name) if one)
 
 
 @dataclass(frozen=True)
@@ -88,8 +95,6 @@ class FileField:
 
 @dataclass(frozen=True)
 class ActForm:
-    """The form of one act."""
-
     name: str
     fields: tuple[Field, ...]
     papers: Sequence[FileField] = ()
@@ -99,18 +104,17 @@ class ActForm:
     """Whether the act is irreversible, and so is reviewed before it is recorded."""
     reveals: bool = False
     """Whether the form first warns of what a vote count may reveal."""
-    outlook: Outlook = ()
+    outlook: ActEffects = ()
     onward: str = ""
     """The URL of the user's next case of the same kind, if this act completes their task."""
 
     @property
     def can_be_filled_in(self) -> bool:
-        """Return whether every choice field has an option or accepts free text."""
         return all(one.options or one.takes_more or one.control not in {"choice", "ticks"} for one in self.fields)
 
 
 @dataclass(frozen=True)
-class Offer:
+class FormOptions:
     """Options, defaults and text that a page adds to the form derived from a request class."""
 
     options: Mapping[str, Options] = field(default_factory=dict)
@@ -120,7 +124,7 @@ class Offer:
     lead: Sequence[str] = ()
     is_grave: bool = False
     reveals: bool = False
-    outlook: Outlook = ()
+    outlook: ActEffects = ()
     hidden: Collection[str] = ()
     """Fields that are not shown and submit their default."""
     phrases: Mapping[str, Sequence[str]] = field(default_factory=dict)
@@ -128,67 +132,66 @@ class Offer:
     takes_more: Collection[str] = ()
 
 
-EMPTY_OFFER = Offer()
-Offers = dict[type[Request[Any]], Offer]
-"""Offers by request class; a missing class gets the plain form."""
+NO_FORM_OPTIONS = FormOptions()
+FormOptionsByRequest = dict[type[Request[Any]], FormOptions]
+"""Form options by request class; a class that is missing gets the plain form."""
 
 
-def offer_unit_choice(units: Options, field: str, **options: Options) -> Offer:
-    """Offer a choice of units, or preselect and hide the field if there is only one."""
+def build_unit_choice(units: Options, field: str, **options: Options) -> FormOptions:
+    """Build form options for choosing a unit; a single unit is preselected and its field hidden."""
     if len(units) == 1:
-        return Offer(options, defaults={field: units[0][0]}, hidden=[field])
-    return Offer({**options, field: units})
+        return FormOptions(options, defaults={field: units[0][0]}, hidden=[field])
+    return FormOptions({**options, field: units})
 
 
-def build_form(ctx: PageContext, kind: type[Request[Any]], offer: Offer = EMPTY_OFFER) -> ActForm:
-    """Build the form of an act in the user's language."""
-    optional = {one.name for one in fields(kind) if one.default is not MISSING}
+def build_form(ctx: PageContext, request_class: type[Request[Any]], offer: FormOptions = NO_FORM_OPTIONS) -> ActForm:
+    optional = {one.name for one in fields(request_class) if one.default is not MISSING}
     form_fields = [
         _build_field(ctx, name, hint, offer, is_required=name not in optional)
-        for name, hint in list_input_fields(kind).items()
-        if kinds(kind).get(name) not in {"files", "file"}
+        for name, hint in map_input_field_types(request_class).items()
+        if map_field_kinds(request_class).get(name) not in {"files", "file"}
     ]
     # Free-text fields come last, because they comment on the choices.
     form_fields.sort(key=lambda one: one.control in _FREE_TEXT_CONTROLS)
-    lead = (*_describe_undo(ctx, kind), *offer.lead)
+    lead = (*_describe_undo(ctx, request_class), *offer.lead)
     extra = offer.papers, lead, offer.is_grave, offer.reveals, offer.outlook
-    return ActForm(name_of(kind), tuple(form_fields), *extra, _next_case_url(ctx, kind))
+    return ActForm(get_request_name(request_class), tuple(form_fields), *extra, _find_next_case_url(ctx, request_class))
 
 
-def _describe_undo(ctx: PageContext, kind: type[Request[Any]]) -> list[str]:
-    """Say which act an undo on the page of a case would take back, and whose it is."""
-    if kind.act not in TAKING_BACK or not ctx.case:
+def _describe_undo(ctx: PageContext, request_class: type[Request[Any]]) -> list[str]:
+    if request_class.act not in STATE_RESTORING_ACTS or not ctx.case_chain:
         return []
-    last = ctx.container.database.watching.written_at({(ctx.case, ctx.seen)}).values()
-    return [ctx.say("page.undoes", by=one.account_name, **ctx.entry_facts(one)) for one in last]
+    last = ctx.container.database.watching.find_entries_by_sequence({(ctx.case_chain, ctx.seen_revision)}).values()
+    return [ctx.say("page.undoes", by=one.account_name, **ctx.format_entry_act_and_time(one)) for one in last]
 
 
-def list_recent_reasons(ctx: PageContext, kind: type[Request[Any]]) -> tuple[str, ...]:
-    """Return the reasons that the user most recently gave for the same act."""
-    tags = {row.tag for row in kind.procedure.transitions if row.act is kind.act}
-    return ctx.container.database.personal.reasons_given(ctx.actor.account_id, tags)
+def list_recent_reasons(ctx: PageContext, request_class: type[Request[Any]]) -> tuple[str, ...]:
+    tags = {row.tag for row in request_class.procedure.transitions if row.act is request_class.act}
+    return ctx.container.database.personal.list_recent_reasons(ctx.actor.account_id, tags)
 
 
-def _next_case_url(ctx: PageContext, kind: type[Request[Any]]) -> str:
-    """Return the URL of the user's next case, if the act is awaited or changes the stage."""
-    moves = any(row.to for row in kind.procedure.transitions if row.act is kind.act)
-    queue = ctx.queue(ctx.case, "" if moves else kind.act.value)
+def _find_next_case_url(ctx: PageContext, request_class: type[Request[Any]]) -> str:
+    """Return the URL of the user's next task, if this act is awaited from them or changes the stage."""
+    moves = any(row.to for row in request_class.procedure.transitions if row.act is request_class.act)
+    queue = ctx.find_task_queue_position(ctx.case_chain, "" if moves else request_class.act.value)
     return queue.after if queue else ""
 
 
-def build_forms(ctx: PageContext, requests: Iterable[type[Request[Any]]], offers: Offers) -> list[ActForm]:
-    """Build the forms of these requests, omitting those with nothing to choose from."""
-    forms = (build_form(ctx, one, offers.get(one, EMPTY_OFFER)) for one in requests)
+def build_forms(
+    ctx: PageContext, requests: Iterable[type[Request[Any]]], offers: FormOptionsByRequest
+) -> list[ActForm]:
+    """Build a form for each request class, leaving out forms that have nothing to choose from."""
+    forms = (build_form(ctx, one, offers.get(one, NO_FORM_OPTIONS)) for one in requests)
     return [form for form in forms if form.can_be_filled_in]
 
 
-def _build_field(ctx: PageContext, name: str, hint: Any, offer: Offer, *, is_required: bool) -> Field:
-    control, options, kind = "", offer.options.get(name, ()), _unwrap_hint(hint)
+def _build_field(ctx: PageContext, name: str, hint: Any, offer: FormOptions, *, is_required: bool) -> Field:
+    control, options, kind = "", offer.options.get(name, ()), _strip_annotated_and_none(hint)
     if name in offer.hidden:
         control = "hidden"
     elif isinstance(kind, type) and issubclass(kind, StrEnum):
         control = "choice"
-        options = options or [(one.value, ctx.term(_enum_wording_prefix(kind), one)) for one in kind]
+        options = options or [(one.value, ctx.get_label(_to_snake_case_enum_name(kind), one)) for one in kind]
     elif kind is bool:
         control = "yes_no"
         options = options or [(one, ctx.say(f"page.{one}")) for one in ("yes", "no")]
@@ -218,91 +221,90 @@ _CONTROLS: dict[Any, str] = {
 }
 
 
-def _enum_wording_prefix(kind: type[StrEnum]) -> str:
-    """Return the wording prefix of an enum, such as `hold_cause` for `HoldCause`."""
+def _to_snake_case_enum_name(kind: type[StrEnum]) -> str:
     return "".join(f"_{char.lower()}" if char.isupper() else char for char in kind.__name__)[1:]
 
 
-def _unwrap_hint(hint: Any) -> Any:
-    """Strip `Annotated` and `None` from a type hint."""
+def _strip_annotated_and_none(hint: Any) -> Any:
     if get_origin(hint) is Annotated:
-        return _unwrap_hint(get_args(hint)[0])
+        return _strip_annotated_and_none(get_args(hint)[0])
     if get_origin(hint) in {Union, UnionType}:
         return next(one for one in get_args(hint) if one is not type(None))
     return hint
 
 
-def takes_papers_of(requests: Iterable[type[Request[Any]]]) -> Callable[[Endpoint], Endpoint]:
-    """Return a route decorator that allows uploads for those acts that take files."""
-    taking = (one for one in requests if {"file", "files"} & {*kinds(one).values()})
-    return takes_files_with(frozenset(map(name_of, taking)))
+def allow_uploads_for(requests: Iterable[type[Request[Any]]]) -> Callable[[Endpoint], Endpoint]:
+    taking = (one for one in requests if {"file", "files"} & {*map_field_kinds(one).values()})
+    return accepts_uploads_for_acts(frozenset(map(get_request_name, taking)))
 
 
-def require_request(requests: Iterable[type[RequestT]], name: str) -> type[RequestT]:
-    """Return the request class with this name, or raise `HTTPException` 404."""
+def get_request_class_or_404(requests: Iterable[type[RequestT]], name: str) -> type[RequestT]:
     for one in requests:
-        if name_of(one) == name:
+        if get_request_name(one) == name:
             return one
     raise HTTPException(404)
 
 
-async def do_act(
+async def submit_act_form(
     ctx: PageContext,
     case: str,
     requests: Iterable[type[Request[Any]]],
     name: str,
-    again: ShowPage,
-    completed: Callable[[Request[Any]], Request[Any]] = lambda request: request,
-    then: str = "",
+    render_form: ShowPage,
+    complete_request: Callable[[Request[Any]], Request[Any]] = lambda request: request,
+    redirect_to: str = "",
 ) -> Response:
-    """Submit the act `name` on the case `noun:id` from the posted form.
+    """Submit the posted form as the act `name` on the case `type:id`.
 
-    Redirects to `then`, by default the page of the case. `completed` adds to the request what the
-    form does not supply; `again` renders the page when the form has to be shown again.
+    Redirect to the case's page by default. `complete_request` adds what the form does not supply.
     """
-    kind = require_request(requests, name)
+    kind = get_request_class_or_404(requests, name)
 
-    async def submit(form: Form) -> AnyReceipt:
-        papers = await store_files(ctx, form)
-        parsed = read_act(form, kind, ctx.actor, papers).with_content_sum()
-        request = await run_in_threadpool(completed, parsed)
-        await check_reviewed(ctx, form, lambda: Review(_describe_act_effects(ctx, case, request)))
-        is_strict = kind.act in UNDOING or kind in _CONFIRMING_THE_PAGE or form.is_confirmation
-        seen = parse_count(form.text("seen")) if is_strict else None
-        return await do_each(ctx, case.partition(":")[2], form.key, split_by_agency(form, request), seen)
+    async def review_and_submit_act(form: Form) -> AnyReceipt:
+        papers = await store_uploaded_files(ctx, form)
+        parsed = parse_act_request(form, kind, ctx.actor, papers).with_input_hash()
+        request = await run_in_threadpool(complete_request, parsed)
+        await require_review_confirmed(ctx, form, lambda: Review(_describe_act_effects(ctx, case, request)))
+        is_strict = kind.act in UNDO_ACTS or kind in _ACTS_WITHOUT_REVIEW_PAGE or form.is_review_confirmation
+        seen = parse_count_or_none(form.get_text("seen")) if is_strict else None
+        return await submit_acts_in_order(
+            ctx, case.partition(":")[2], form.idempotency_key, split_request_by_agency(form, request), seen
+        )
 
-    return await handle_submitted_form(ctx, submit, then=then or case_address(case), again=again)
-
-
-def list_agencies(ctx: PageContext, but: str = "") -> Options:
-    """List the agencies that have an officer with an account, except `but`."""
-    others = {*ctx.names.units} - {but}
-    served = ctx.container.database.accounts.staffed_scopes(Role.AGENCY_OFFICER, others, ctx.now)
-    return [one for one in ctx.names.units.items() if one[0] in served]
+    return await handle_submitted_form(
+        ctx, review_and_submit_act, redirect_to=redirect_to or build_case_url(case), render_form=render_form
+    )
 
 
-def split_by_agency(form: Form, request: Request[Any]) -> tuple[Request[Any], ...]:
-    """Split a consultation into one request per agency; wrap any other request unchanged."""
+def list_agency_options(ctx: PageContext, excluded_id: str = "") -> Options:
+    """List only agencies that have an officer with an account."""
+    others = {*ctx.name_lookup.unit_names_by_id} - {excluded_id}
+    served = ctx.container.database.accounts.list_staffed_scopes(Role.AGENCY_OFFICER, others, ctx.now)
+    return [one for one in ctx.name_lookup.unit_names_by_id.items() if one[0] in served]
+
+
+def split_request_by_agency(form: Form, request: Request[Any]) -> tuple[Request[Any], ...]:
+    """Split a consultation into one request per agency; leave other requests whole."""
     if not isinstance(request, Consult):
         return (request,)
-    named = (one.strip() for given in form.many("agency_id") for one in given.split(","))
+    named = (one.strip() for given in form.get_all_values("agency_id") for one in given.split(","))
     agencies = dict.fromkeys(filter(None, named))
     if not agencies:
         raise FormError("missing", "agency_id")
     return tuple(replace(request, agency_id=one, asked="") for one in agencies)
 
 
-async def do_each(
-    ctx: PageContext, case_id: str, key: str, requests: Sequence[Request[Any]], seen: int | None = None
+async def submit_acts_in_order(
+    ctx: PageContext, case_id: str, key: str, requests: Sequence[Request[Any]], seen_revision: int | None = None
 ) -> AnyReceipt:
-    """Submit several acts on one case in order and return the last receipt.
+    """Submit the acts in order and return the last receipt.
 
-    An agency that was already consulted is skipped, unless all were. The first act is refused if
-    the case has changed since revision `seen`.
+    Agencies that were already consulted are skipped, unless all were. The first act is refused if the case has changed
+    since `seen_revision`.
     """
     receipts: list[AnyReceipt] = []
     chain = f"{requests[0].procedure.noun}:{case_id}"
-    expected = await run_in_threadpool(find_expected_revision, ctx, chain, seen)
+    expected = await run_in_threadpool(find_expected_revision, ctx, chain, seen_revision)
     for nth, request in enumerate(requests):
         try:
             done_as = f"{key}:{nth}" if nth else key
@@ -314,64 +316,69 @@ async def do_each(
     return receipts[-1]
 
 
-def find_expected_revision(ctx: PageContext, chain: str, seen: int | None) -> int | None:
-    """Return the revision that a case should have if no person changed it since `seen`."""
-    if seen is None:
+def find_expected_revision(ctx: PageContext, chain: str, seen_revision: int | None) -> int | None:
+    """Return the revision that the case has if no person changed it since it was seen."""
+    if seen_revision is None:
         return None
-    return skip_timer_entries(seen, ctx.container.database.watching.since(chain, seen))
+    return skip_timer_entries(seen_revision, ctx.container.database.watching.list_entries_after(chain, seen_revision))
 
 
-def _describe_act_effects(ctx: PageContext, case: str, request: Request[Any]) -> Outlook:
-    """Describe the stage after an act and who is notified; raise `DomainError` if not allowed."""
-    noun, _, subject = case.partition(":")
-    state = getattr(ctx.container.records, noun)(subject)
-    stage = request.permit(state, ctx.now).transition.to
-    ctx.seen = min(ctx.seen, state.revision)  # the review names the revision that it describes
-    after = ctx.term("stage.office", stage or state.stage)
-    rows = [(ctx.say("page.review.case"), ctx.case_title(case) or ctx.term("noun", noun))]
+def _describe_act_effects(ctx: PageContext, case: str, request: Request[Any]) -> ActEffects:
+    """Name the next stage and who is notified; raise DomainError if the act is refused."""
+    case_type, _, subject = case.partition(":")
+    state = getattr(ctx.container.records, f"get_{case_type}")(subject)
+    stage = request.require_permission(state, ctx.now).transition.to
+    ctx.seen_revision = min(ctx.seen_revision, state.revision)  # the review names the revision that it describes
+    after = ctx.get_label("stage.office", stage or state.stage)
+    rows = [(ctx.say("page.review.case"), ctx.format_case_title(case) or ctx.get_label("noun", case_type))]
     rows.append((ctx.say("page.review.after"), after))
-    if request.told:
-        role = request.told[0]
-        told = ctx.names.scope(role, request.scopes(state)[role])
-        rows.append((ctx.say("page.review.told"), told))
+    if request.notice:
+        role = request.notice[0]
+        recipient = ctx.name_lookup.get_role_scope_name(role, request.get_role_scopes(state)[role])
+        rows.append((ctx.say("page.review.told"), recipient))
     return rows
 
 
 # --- parsing --------------------------------------------------------------------------------------
 
 
-def read_act(form: Form, kind: type[RequestT], actor: Actor, papers: Sequence[DocumentReference] = ()) -> RequestT:
-    """Parse a form into an act's request, or raise `FormErrors`."""
-    return kind(actor, **_read_fields(form, kind, papers, {}))
+def parse_act_request(
+    form: Form, request_class: type[RequestT], actor: Actor, papers: Sequence[DocumentReference] = ()
+) -> RequestT:
+    return request_class(actor, **_parse_request_fields(form, request_class, papers, {}))
 
 
-def read_opening(
-    form: Form, kind: type[OpeningT], papers: Sequence[DocumentReference] = (), **known: object
+def parse_case_opening_request(
+    form: Form, request_class: type[OpeningT], papers: Sequence[DocumentReference] = (), **known: object
 ) -> OpeningT:
-    """Parse a form into a request that opens a case; the page supplies the fields in `known`."""
-    return kind(**_read_fields(form, kind, papers, known))
+    """Parse the form into a request that opens a case; the page supplies the fields in `known`."""
+    return request_class(**_parse_request_fields(form, request_class, papers, known))
 
 
-def _read_fields(
-    form: Form, kind: type, papers: Sequence[DocumentReference], known: Mapping[str, object]
+def _parse_request_fields(
+    form: Form, request_class: type, papers: Sequence[DocumentReference], known: Mapping[str, object]
 ) -> dict[str, Any]:
-    handed_in = {"files": lambda: tuple(papers), "file": lambda: next(iter(papers), None)}
-    optional = {one.name for one in fields(kind) if one.default is not MISSING}
-    optional |= {blank for blank, instead in _OPTIONAL_IF_FILLED.get(kind, {}).items() if any(form.many(instead))}
+    file_readers = {"files": lambda: tuple(papers), "file": lambda: next(iter(papers), None)}
+    optional = {one.name for one in fields(request_class) if one.default is not MISSING}
+    optional |= {
+        blank
+        for blank, instead in _OPTIONAL_IF_FILLED.get(request_class, {}).items()
+        if any(form.get_all_values(instead))
+    }
     readers = {
-        name: handed_in.get(kinds(kind).get(name, ""))
-        or partial(_read_field, form, name, hint, is_required=name not in optional)
-        for name, hint in list_input_fields(kind).items()
+        name: file_readers.get(map_field_kinds(request_class).get(name, ""))
+        or partial(_parse_form_field, form, name, hint, is_required=name not in optional)
+        for name, hint in map_input_field_types(request_class).items()
         if name not in known
     }
-    for name, is_person in _NAMES.get(kind, {}).items():
-        readers[name] = partial(form.name, name, is_person=is_person)
-    return {**read_all(readers), **known}
+    for name, is_person in _NAME_FIELDS.get(request_class, {}).items():
+        readers[name] = partial(form.require_name, name, is_person=is_person)
+    return {**read_all_fields(readers), **known}
 
 
 _OPTIONAL_IF_FILLED: Mapping[type[Request[Any]], Mapping[str, str]] = {ReturnForSupplement: {"reason": "to_bring"}}
 """Required fields that may be blank if another field, the value here, is filled in."""
-_NAMES: Mapping[type[Request[Any]], Mapping[str, bool]] = {
+_NAME_FIELDS: Mapping[type[Request[Any]], Mapping[str, bool]] = {
     AdmitPerson: {"name": True},
     RenamePerson: {"name": True},
     FoundProvince: {**dict.fromkeys(("name", "standing_body_name", "council_name"), False), "keeper_name": True},
@@ -379,107 +386,102 @@ _NAMES: Mapping[type[Request[Any]], Mapping[str, bool]] = {
 """The name fields of each request, and whether each is a person's name."""
 
 
-def _read_field(form: Form, name: str, hint: Any, *, is_required: bool) -> Any:
-    kind = _unwrap_hint(hint)
-    if not has_visible_text(form.text(name)) and (chosen := form.text(f"{name}.phrase")):
+def _parse_form_field(form: Form, name: str, hint: Any, *, is_required: bool) -> Any:
+    kind = _strip_annotated_and_none(hint)
+    if not has_visible_text(form.get_text(name)) and (chosen := form.get_text(f"{name}.phrase")):
         return chosen
-    if kind is str and (ticked := [one for one in form.many(name) if has_visible_text(one)]):
+    if kind is str and (ticked := [one for one in form.get_all_values(name) if has_visible_text(one)]):
         return ticked[0]
-    if not has_visible_text(form.text(name)):
+    if not has_visible_text(form.get_text(name)):
         if get_origin(hint) in {Union, UnionType}:
             return None
         if is_required and kind in _TYPED_IN:
             raise FormError("missing", name)
     if isinstance(kind, type) and issubclass(kind, StrEnum):
-        return form.one_of(name, kind)
+        return form.parse_choice(name, kind)
     if get_origin(kind) is Literal:
-        return form.one_of(name, get_args(kind))
-    if get_origin(kind) is tuple and _unwrap_hint(get_args(kind)[0]) is str:
-        return tuple(line.strip() for one in form.many(name) for line in one.splitlines() if line.strip())
-    return _READERS.get(hint, _READERS[kind])(form, name)
+        return form.parse_choice(name, get_args(kind))
+    if get_origin(kind) is tuple and _strip_annotated_and_none(get_args(kind)[0]) is str:
+        return tuple(line.strip() for one in form.get_all_values(name) for line in one.splitlines() if line.strip())
+    return _FIELD_PARSERS.get(hint, _FIELD_PARSERS[kind])(form, name)
 
 
 def parse_guests(form: Form, name: str = "guests") -> tuple[Guest, ...]:
     """Parse guests, one per line, as `name, position`."""
-    lines = (line.partition(",") for line in form.text(name).splitlines() if line.strip())
+    lines = (line.partition(",") for line in form.get_text(name).splitlines() if line.strip())
     return tuple(Guest(name.strip(), position.strip()) for name, _, position in lines)
 
 
-def parse_own_bases(form: Form, name: str = "bases") -> tuple[OwnBasis, ...]:
-    """Parse the rows of a province's own legal bases, skipping rows without text."""
-    rows = form.rows(name, "text")
-    return tuple(_basis(form, row) for row in rows if form.text(f"{row}.text"))
+def parse_own_legal_bases(form: Form, name: str = "bases") -> tuple[OwnBasis, ...]:
+    rows = form.list_filled_row_prefixes(name, "text")
+    return tuple(_parse_legal_basis_row(form, row) for row in rows if form.get_text(f"{row}.text"))
 
 
-def _basis(form: Form, row: str) -> OwnBasis:
-    if not form.text(f"{row}.valid_from"):
+def _parse_legal_basis_row(form: Form, row: str) -> OwnBasis:
+    if not form.get_text(f"{row}.valid_from"):
         raise FormError("basis_undated", f"{row}.valid_from")
     return OwnBasis(
-        form.text(f"{row}.text"),
-        form.day(f"{row}.valid_from"),
-        form.optional_day(f"{row}.valid_to"),
-        form.text(f"{row}.source"),
+        form.get_text(f"{row}.text"),
+        form.parse_date(f"{row}.valid_from"),
+        form.parse_optional_date(f"{row}.valid_to"),
+        form.get_text(f"{row}.source"),
     )
 
 
 def parse_successors(form: Form, _: str = "") -> tuple[Successor, ...]:
-    """Parse the successor chosen for each office of a leaver, skipping blank ones."""
-    chosen = form.starting("successor:")
+    chosen = form.get_fields_with_prefix("successor:")
     return tuple(Successor(office, account_id) for office, account_id in chosen.items() if account_id)
 
 
-def parse_gains(form: Form, name: str) -> tuple[Gain, ...]:
-    """Parse the rows of before-and-after measurements."""
+def parse_exemplar_gains(form: Form, name: str) -> tuple[Gain, ...]:
     return tuple(
         Gain(
-            form.needed(f"{row}.what"),
-            form.figure(f"{row}.before"),
-            form.figure(f"{row}.after"),
-            form.text(f"{row}.measure"),
+            form.require_text(f"{row}.what"),
+            form.parse_measurement(f"{row}.before"),
+            form.parse_measurement(f"{row}.after"),
+            form.get_text(f"{row}.measure"),
         )
-        for row in form.rows(name, "what")
+        for row in form.list_filled_row_prefixes(name, "what")
     )
 
 
 def parse_method_steps(form: Form, name: str) -> tuple[MethodStep, ...]:
-    """Parse the steps of a method; a step without days is open-ended."""
+    """Parse the steps of an exemplar's method; a step without days is open-ended."""
     return tuple(
-        MethodStep(form.needed(f"{row}.what"), form.whole(f"{row}.days") if form.text(f"{row}.days") else 0)
-        for row in form.rows(name, "what")
+        MethodStep(
+            form.require_text(f"{row}.what"),
+            form.parse_whole_number(f"{row}.days") if form.get_text(f"{row}.days") else 0,
+        )
+        for row in form.list_filled_row_prefixes(name, "what")
     )
 
 
 def parse_movement_honours(form: Form, name: str) -> tuple[MovementHonour, ...]:
-    """Parse the ticked units and the award chosen for each."""
-    return tuple(MovementHonour(unit, form.needed(f"award:{unit}")) for unit in form.many(name))
+    return tuple(MovementHonour(unit, form.require_text(f"award:{unit}")) for unit in form.get_all_values(name))
 
 
 def parse_vote_choices(form: Form, _: str = "") -> dict[str, Choice]:
-    """Parse a ballot paper or written opinion into choices by nomination id.
-
-    Raises `FormError` for an unknown choice.
-    """
     try:
-        return {name: Choice(choice) for name, choice in form.starting(CHOICE_FIELD).items()}
+        return {name: Choice(choice) for name, choice in form.get_fields_with_prefix(CHOICE_FIELD_PREFIX).items()}
     except ValueError:
         raise FormError("choice_unreadable") from None
 
 
 _TYPED_IN = frozenset({str, date, datetime, Decimal, int})
 """Types whose values are typed in rather than selected."""
-_READERS: dict[Any, Callable[[Form, str], Any]] = {
-    str: Form.text,
-    bool: Form.is_yes,
-    date: Form.day,
-    datetime: Form.time,
-    Decimal: Form.score,
-    Figure: Form.figure,
-    int: Form.whole,
-    tuple[Gain, ...]: parse_gains,
+_FIELD_PARSERS: dict[Any, Callable[[Form, str], Any]] = {
+    str: Form.get_text,
+    bool: Form.parse_yes_no,
+    date: Form.parse_date,
+    datetime: Form.parse_datetime,
+    Decimal: Form.parse_score_field,
+    Figure: Form.parse_measurement,
+    int: Form.parse_whole_number,
+    tuple[Gain, ...]: parse_exemplar_gains,
     tuple[MethodStep, ...]: parse_method_steps,
     tuple[MovementHonour, ...]: parse_movement_honours,
     tuple[Guest, ...]: parse_guests,
-    tuple[OwnBasis, ...]: parse_own_bases,
+    tuple[OwnBasis, ...]: parse_own_legal_bases,
     tuple[Successor, ...]: parse_successors,
     Mapping[str, Choice]: parse_vote_choices,
 }

@@ -13,38 +13,38 @@ from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.act_forms import (
     FileField,
-    Offer,
+    FormOptions,
     build_form,
-    do_each,
     find_expected_revision,
-    list_agencies,
+    list_agency_options,
     list_recent_reasons,
-    read_act,
-    split_by_agency,
+    parse_act_request,
+    split_request_by_agency,
+    submit_acts_in_order,
 )
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import form_route, store_files
-from api.pages.base.forms import Form, FormError, local_path, parse_count
+from api.pages.base.form_handling import form_route, store_uploaded_files
+from api.pages.base.forms import Form, FormError, parse_count_or_none, to_safe_local_path
 from api.pages.base.grouping import group_by
-from api.services.queries.explanations import judge_for_reader
+from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.visibility import may_read_nomination
-from api.web.middleware.body_limit import takes_files
-from api.web.routing import page_router
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.routing import create_page_router
+from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.errors import ActedOnSince, CaseChanged, DomainError
-from suyton.domain.event import TO_UNDO
-from suyton.domain.many import ManyActs
+from suyton.domain.event import UNDO_ACT_BY_TAG
 from suyton.domain.nomination import requests as of_nomination
-from suyton.domain.nomination.appraisal import decisive_findings
+from suyton.domain.nomination.appraisal import list_decisive_findings
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import PROCEDURE
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
 from workflows.base.ids import update_id
 
-router = page_router("/many")
+router = create_page_router("/many")
 
-MOST = 500
-"""The most cases in one bulk act; more than a unit honours in one decision."""
+MAX_BULK_CASES = 500
+"""Set above the number of nominees that a unit honours in one decision."""
 REFRESH_SECONDS = 2
 
 REQUESTS: Mapping[str, type[Request[Any]]] = {
@@ -56,58 +56,54 @@ REQUESTS: Mapping[str, type[Request[Any]]] = {
     "record_higher_decision": of_nomination.RecordHigherDecision,
     "take_back": of_nomination.TakeBack,
 }
-PAPERS = {
+UPLOAD_FIELDS = {
     "answer_consultation": FileField("agency_answer"),
     "record_unit_decision": FileField("award_decision"),
     "record_higher_decision": FileField("higher_decision"),
 }
-"""The upload field of each act; one file serves all cases."""
-PAGES = {"convene": "/sittings/new", "draft": "/decisions/new"}
+"""The file field of each bulk act that takes one; one uploaded file serves all cases."""
+ACTS_WITH_OWN_PAGE = {"convene": "/sittings/new", "draft": "/decisions/new"}
 """Acts that put all cases on one agenda or decision, with the URL of their own page."""
 
 
-def bulk_act_url(act: str, back: str, ids: Sequence[str], **more: str) -> str:
-    """Return the URL of the review of a bulk act; `more` prefills its form."""
-    params = {"act": act, "back": back, **more, "nomination_id": ids}
+def build_bulk_act_url(act: str, back: str, ids: Sequence[str], **prefill: str) -> str:
+    params = {"act": act, "back": back, **prefill, "nomination_id": ids}
     return f"/many?{urlencode(params, doseq=True)}"
 
 
 def derive_bulk_act_id(ctx: PageContext, key: str) -> str:
-    """Derive a bulk act's id from the form's idempotency key, so that resubmitting is harmless."""
+    """Derive the id from the idempotency key, so that resubmitting the form is harmless."""
     return uuid5(NAMESPACE_URL, update_id(ctx.actor.account_id, key)).hex
 
 
 @router.get("")
-def show_chosen(
+def show_bulk_act_review(
     ctx: SignedIn, act: str = "", back: str = "/nominations", waiting_in: str = "", of: str = ""
 ) -> Response:
-    """Show the review of a bulk act on the ticked cases.
-
-    `waiting_in` adds all cases that await the act in one unit; `of` adds those of an earlier bulk
-    act.
-    """
-    ids = ctx.asked.getlist("nomination_id")
+    """Review the ticked cases, plus those awaiting the act in unit `waiting_in` or done in bulk act `of`."""
+    ids = ctx.query_params.getlist("nomination_id")
     if waiting_in:
-        ids += _list_waiting(ctx, act, waiting_in)
+        ids += _list_awaiting_nominations(ctx, act, waiting_in)
     if of:
-        ids += ctx.container.database.personal.find_many_acts(ctx.actor.account_id, of).done
-    if not ids or act not in {*REQUESTS, *PAGES}:
-        return RedirectResponse(local_path(back), 303)
-    if act in PAGES:
-        return RedirectResponse(f"{PAGES[act]}?{_encode_cases(ctx, act, ids[:MOST])}", 303)
-    return _review(ctx, act, ids, local_path(back), of)
+        ids += ctx.container.database.personal.get_bulk_act(ctx.actor.account_id, of).done_case_ids
+    if not ids or act not in {*REQUESTS, *ACTS_WITH_OWN_PAGE}:
+        return RedirectResponse(to_safe_local_path(back), 303)
+    if act in ACTS_WITH_OWN_PAGE:
+        return RedirectResponse(
+            f"{ACTS_WITH_OWN_PAGE[act]}?{_encode_cases_as_query(ctx, act, ids[:MAX_BULK_CASES])}", 303
+        )
+    return _render_bulk_review(ctx, act, ids, to_safe_local_path(back), of)
 
 
-def _list_waiting(ctx: PageContext, act: str, scope_id: str) -> list[str]:
-    """List the nominations on which the user has this task in one scope, most urgent first."""
-    found = (one for one in ctx.tasks if (one.act, one.scope_id) == (act, scope_id))
+def _list_awaiting_nominations(ctx: PageContext, act: str, scope_id: str) -> list[str]:
+    found = (one for one in ctx.user_tasks if (one.act, one.scope_id) == (act, scope_id))
     return [one.subject.removeprefix("nomination:") for one in found]
 
 
-def _encode_cases(ctx: PageContext, act: str, ids: list[str]) -> str:
-    """Encode cases as a query string; for a draft decision, add their award if they share one."""
+def _encode_cases_as_query(ctx: PageContext, act: str, ids: list[str]) -> str:
+    """Encode the case ids as a query string; for a draft decision, add their award if they share one."""
     params = [("nomination_id", one) for one in ids]
-    awards = {one.award_id for one in ctx.container.records.lines_by_id(ids, ctx.visibility).values()}
+    awards = {one.award_id for one in ctx.container.records.find_nomination_rows_by_id(ids, ctx.visibility).values()}
     if act == "draft" and len(awards) == 1:
         params = [("award_id", awards.pop()), *params]
     return urlencode(params)
@@ -115,8 +111,6 @@ def _encode_cases(ctx: PageContext, act: str, ids: list[str]) -> str:
 
 @dataclass(frozen=True)
 class ChosenCase:
-    """A selected case with the result of checking the act against it."""
-
     case: Nomination
     open: int = 0
     """The number of conditions that the record leaves unclear."""
@@ -124,78 +118,76 @@ class ChosenCase:
     """Why the act cannot be done on this case now; empty if it can."""
 
 
-def _review(ctx: PageContext, act: str, ids: list[str], back: str, of: str = "") -> Response:
-    """Render the review: the cases that allow the act, and the others with their reasons.
-
-    `of` is the id of the bulk act to undo.
-    """
-    found = ctx.container.records.nominations_by_id(ids[:MOST])
-    cases = [found[one] for one in ids[:MOST] if one in found]
+def _render_bulk_review(ctx: PageContext, act: str, ids: list[str], back: str, undone_bulk_id: str = "") -> Response:
+    found = ctx.container.records.find_nominations_by_id(ids[:MAX_BULK_CASES])
+    cases = [found[one] for one in ids[:MAX_BULK_CASES] if one in found]
     cases = [one for one in cases if may_read_nomination(ctx.visibility, one)]
     is_undo = act == of_nomination.TakeBack.act
-    changed = _find_overtaken(ctx, cases, of) if of and is_undo else _find_changed(ctx, cases)
+    changed = (
+        _find_cases_acted_on_since(ctx, cases, undone_bulk_id)
+        if undone_bulk_id and is_undo
+        else _find_changed_since_review(ctx, cases)
+    )
     chosen = [
         ChosenCase(one, refusal=changed[one.id]) if one.id in changed else _dry_run_act(ctx, act, one) for one in cases
     ]
     fit = [one for one in chosen if not one.refusal]
     unclear = [one for one in fit if one.open]
-    answers = ctx.given("consultation_id" if ctx.refusal else "agency_id")
-    return ctx.page(
+    answers = ctx.get_form_or_query_value("consultation_id" if ctx.refusal else "agency_id")
+    return ctx.render_page(
         "nomination/many.html",
         act=act,
-        asked=build_form(ctx, REQUESTS[act], _offer(ctx, act, answers, is_explained=bool(unclear))),
+        asked=build_form(
+            ctx, REQUESTS[act], _build_bulk_form_options(ctx, act, answers, requires_remark=bool(unclear))
+        ),
         fit=fit,
         unclear=unclear,
-        groups=group_by(sorted(fit, key=lambda one: not one.open), partial(_name_group, ctx)),
+        groups=group_by(sorted(fit, key=lambda one: not one.open), partial(_format_group_heading, ctx)),
         unfit=[one for one in chosen if one.refusal],
-        most=MOST,
-        beyond=len(ids[MOST:]),
+        most=MAX_BULK_CASES,
+        beyond=len(ids[MAX_BULK_CASES:]),
         back=back,
     )
 
 
-def _find_overtaken(ctx: PageContext, cases: Sequence[Nomination], many_id: str) -> dict[str, str]:
-    """Find the cases whose last act is not that of this batch, each with the refusal in words."""
-    last = ctx.container.database.watching.written_at({(one.chain, one.revision) for one in cases})
-    of_batch = update_id(ctx.actor.account_id, f"{many_id}:")
+def _find_cases_acted_on_since(ctx: PageContext, cases: Sequence[Nomination], bulk_act_id: str) -> dict[str, str]:
+    """Map each case whose last act is not from this bulk act to a refusal message."""
+    last = ctx.container.database.watching.find_entries_by_sequence({(one.chain, one.revision) for one in cases})
+    of_batch = update_id(ctx.actor.account_id, f"{bulk_act_id}:")
     return {
-        one.id: ctx.refused(ActedOnSince())
+        one.id: ctx.format_domain_error(ActedOnSince())
         for one in cases
         if not last[one.chain, one.revision].key.startswith(of_batch)
     }
 
 
-def _find_changed(ctx: PageContext, cases: Sequence[Nomination]) -> dict[str, str]:
-    """Find the cases that have changed since the review that is shown again was first shown."""
+def _find_changed_since_review(ctx: PageContext, cases: Sequence[Nomination]) -> dict[str, str]:
     return {
-        one.id: ctx.refused(CaseChanged())
+        one.id: ctx.format_domain_error(CaseChanged())
         for one in cases
-        if (seen := _read_seen(ctx.sent, one.id)) not in {None, one.revision}
+        if (seen := _read_seen_revision(ctx.submitted_form, one.id)) not in {None, one.revision}
         and find_expected_revision(ctx, one.chain, seen) != one.revision
     }
 
 
-def _read_seen(form: Form, case_id: str) -> int | None:
-    """Read the revision at which the review showed a case."""
-    return parse_count(form.text(f"seen:{case_id}"))
+def _read_seen_revision(form: Form, case_id: str) -> int | None:
+    return parse_count_or_none(form.get_text(f"seen:{case_id}"))
 
 
-def _offer(ctx: PageContext, act: str, agency_id: str, *, is_explained: bool) -> Offer:
-    """Build the offer for a bulk act's form.
-
-    `agency_id` is the agency that answers. `is_explained` makes the remark required: passing
-    unclear cases takes one reason for all of them.
-    """
-    phrases = {name: list_recent_reasons(ctx, REQUESTS[act]) for name in _REASONS.get(act, ())}
-    papers = [PAPERS[act]] if act in PAPERS else []
+def _build_bulk_form_options(ctx: PageContext, act: str, agency_id: str, *, requires_remark: bool) -> FormOptions:
+    phrases = {name: list_recent_reasons(ctx, REQUESTS[act]) for name in _FIELDS_WITH_SUGGESTIONS.get(act, ())}
+    papers = [UPLOAD_FIELDS[act]] if act in UPLOAD_FIELDS else []
     hidden = {"record_unit_decision": "remark", "answer_consultation": "consultation_id"}
-    return Offer(
+    return FormOptions(
         options={
-            "agrees": [("yes", ctx.term("agency_answer", "positive")), ("no", ctx.term("agency_answer", "negative"))],
-            "to_bring": ctx.worded("paper", DOSSIER),
-            "agency_id": list_agencies(ctx) if act == "consult" else [],
+            "agrees": [
+                ("yes", ctx.get_label("agency_answer", "positive")),
+                ("no", ctx.get_label("agency_answer", "negative")),
+            ],
+            "to_bring": ctx.build_select_options("paper", COMMON_PAPER_KINDS),
+            "agency_id": list_agency_options(ctx) if act == "consult" else [],
         },
-        required={"remark": is_explained, "reason": False},
+        required={"remark": requires_remark, "reason": False},
         papers=papers,
         defaults={"consultation_id": agency_id},
         hidden=[hidden.get(act, "")],
@@ -204,110 +196,109 @@ def _offer(ctx: PageContext, act: str, agency_id: str, *, is_explained: bool) ->
     )
 
 
-DOSSIER = ("submission_letter", "achievement_report", "selection_minutes", "confirmation")
-"""The kinds of paper that nearly every dossier has."""
-_REASONS = {"pass_appraisal": ("remark",), "return_for_supplement": ("reason",), "consult": ("question",)}
-"""The fields in which the user's recent entries are suggested, by act."""
+COMMON_PAPER_KINDS = ("submission_letter", "achievement_report", "selection_minutes", "confirmation")
+_FIELDS_WITH_SUGGESTIONS = {
+    "pass_appraisal": ("remark",),
+    "return_for_supplement": ("reason",),
+    "consult": ("question",),
+}
 
 
 def _dry_run_act(ctx: PageContext, act: str, case: Nomination) -> ChosenCase:
-    """Check whether the act would be accepted on a case, without recording anything."""
-    if REQUESTS[act] not in of_nomination.open_requests(case, ctx.actor, ctx.now):
-        return ChosenCase(case, refusal=ctx.term("stage.office", case.stage))
+    if REQUESTS[act] not in of_nomination.list_available_requests(case, ctx.actor, ctx.now):
+        return ChosenCase(case, refusal=ctx.get_label("stage.office", case.stage))
     if act != of_nomination.PassAppraisal.act:
         return ChosenCase(case)
     subject_records = ctx.container.database.subject_records
     try:
         rulebook = ctx.container.rulebooks.of(case)
-        judgement = judge_for_reader(subject_records, case, rulebook, ctx.now, ctx.visibility)
+        judgement = judge_eligibility_for_reader(subject_records, case, rulebook, ctx.now, ctx.visibility)
         request = of_nomination.PassAppraisal(ctx.actor, remark="–", judgement=judgement)
-        request.on(case, request.to_act("", ctx.now), rulebook)
+        request.apply_change(case, request.to_act("", ctx.now), rulebook)
     except DomainError as refusal:
-        return ChosenCase(case, refusal=ctx.refused(refusal))
+        return ChosenCase(case, refusal=ctx.format_domain_error(refusal))
     is_unclear = judgement.verdict.answer is Answer.CANNOT_TELL
-    left = decisive_findings(judgement.verdict, Answer.CANNOT_TELL) if is_unclear else ()
+    left = list_decisive_findings(judgement.verdict, Answer.CANNOT_TELL) if is_unclear else ()
     return ChosenCase(case, open=len(left))
 
 
-def _check_explained(ctx: PageContext, ids: tuple[str, ...]) -> None:
+def _check_no_remark_needed(ctx: PageContext, ids: tuple[str, ...]) -> None:
     """Raise `FormError` if any of the cases can pass appraisal only with a remark."""
-    found = ctx.container.records.nominations_by_id(ids).values()
+    found = ctx.container.records.find_nominations_by_id(ids).values()
     if any(_dry_run_act(ctx, of_nomination.PassAppraisal.act, one).open for one in found):
         raise FormError("missing", "remark")
 
 
-def _name_group(ctx: PageContext, one: ChosenCase) -> str:
-    """Return a case's group heading: “unclear” if a condition is, otherwise its award."""
-    return ctx.say("page.many.unclear") if one.open else ctx.term("award", one.case.award_id)
+def _format_group_heading(ctx: PageContext, chosen: ChosenCase) -> str:
+    return ctx.say("page.many.unclear") if chosen.open else ctx.get_label("award", chosen.case.award_id)
 
 
-def _review_again(ctx: PageContext) -> Response:
-    form = ctx.sent
-    act = form.act if form.act in REQUESTS else "return_for_supplement"
-    return _review(ctx, act, list(form.many("nomination_id"))[:MOST], local_path(form.text("back")))
+def _rerender_bulk_review(ctx: PageContext) -> Response:
+    form = ctx.submitted_form
+    act = form.act_name if form.act_name in REQUESTS else "return_for_supplement"
+    return _render_bulk_review(
+        ctx, act, list(form.get_all_values("nomination_id"))[:MAX_BULK_CASES], to_safe_local_path(form.get_text("back"))
+    )
 
 
 @router.post("")
-@takes_files
-@form_route(_review_again, lambda many: f"/many/{many.id}")
-async def begin_many_acts(ctx: SignedIn, form: Form) -> ManyActs:
-    """Start the act on each selected case and redirect to the results."""
-    if form.act not in REQUESTS:
-        raise FormError("choice_unknown", given=form.act)
-    ticked = tuple(dict.fromkeys(form.many("nomination_id")))
-    if len(ticked) > MOST:
-        raise FormError("too_many_ticked", most=str(MOST))
-    visible = await run_in_threadpool(ctx.container.records.lines_by_id, ticked, ctx.visibility)
+@accepts_uploads
+@form_route(_rerender_bulk_review, lambda many: f"/many/{many.id}")
+async def start_bulk_act(ctx: SignedIn, form: Form) -> BulkAct:
+    if form.act_name not in REQUESTS:
+        raise FormError("choice_unknown", given=form.act_name)
+    ticked = tuple(dict.fromkeys(form.get_all_values("nomination_id")))
+    if len(ticked) > MAX_BULK_CASES:
+        raise FormError("too_many_ticked", most=str(MAX_BULK_CASES))
+    visible = await run_in_threadpool(ctx.container.records.find_nomination_rows_by_id, ticked, ctx.visibility)
     ids = tuple(one for one in ticked if one in visible)
     if not ids:
         raise FormError("no_case_ticked")
-    many = ManyActs(
-        id=derive_bulk_act_id(ctx, form.key),
+    many = BulkAct(
+        id=derive_bulk_act_id(ctx, form.idempotency_key),
         account_id=ctx.actor.account_id,
-        act=form.act,
+        act=form.act_name,
         case_ids=ids,
-        back=local_path(form.text("back")),
+        back=to_safe_local_path(form.get_text("back")),
         beat_at=datetime.now(UTC),
     )
-    papers = await store_files(ctx, form)
-    request = read_act(form, REQUESTS[form.act], ctx.actor, papers)
+    papers = await store_uploaded_files(ctx, form)
+    request = parse_act_request(form, REQUESTS[form.act_name], ctx.actor, papers)
     if isinstance(request, of_nomination.PassAppraisal) and not request.remark:
-        await run_in_threadpool(_check_explained, ctx, ids)
-    requests = split_by_agency(form, request)
-    seen_at = {one: _read_seen(form, one) for one in ids}
-    await ctx.container.many_acts.begin(
-        many, lambda case_id, key: do_each(ctx, case_id, key, requests, seen_at[case_id])
+        await run_in_threadpool(_check_no_remark_needed, ctx, ids)
+    requests = split_request_by_agency(form, request)
+    seen_at = {one: _read_seen_revision(form, one) for one in ids}
+    await ctx.container.many_acts.start_bulk_act(
+        many, lambda case_id, key: submit_acts_in_order(ctx, case_id, key, requests, seen_at[case_id])
     )
     return many
 
 
 @router.get("/{many_id}")
-def show_many_acts(many_id: str, ctx: SignedIn) -> Response:
-    """Show each case's result; the page reloads itself while the bulk act is running."""
-    many = ctx.container.database.personal.find_many_acts(ctx.actor.account_id, many_id)
-    under_way = many.is_under_way(ctx.now)
-    again = () if under_way else (*many.refused, *many.left)
-    return ctx.page(
+def show_bulk_act_results(many_id: str, ctx: SignedIn) -> Response:
+    many = ctx.container.database.personal.get_bulk_act(ctx.actor.account_id, many_id)
+    under_way = many.is_running(ctx.now)
+    again = () if under_way else (*many.refused_case_ids, *many.pending_case_ids)
+    return ctx.render_page(
         "nomination/many_done.html",
         many=many,
         under_way=under_way,
-        cases=ctx.container.records.lines_by_id(many.case_ids, ctx.visibility),
-        again=f"{many.back}&again={many.id}" if many.papers else _url_with_ticked(many.back, again),
-        taking_back=_bulk_undo_url(many) if not under_way else "",
+        cases=ctx.container.records.find_nomination_rows_by_id(many.case_ids, ctx.visibility),
+        again=f"{many.back}&again={many.id}" if many.papers else _add_selection_to_url(many.back, again),
+        taking_back=_build_bulk_undo_url(many) if not under_way else "",
         refresh=REFRESH_SECONDS if under_way else 0,
     )
 
 
-def _bulk_undo_url(many: ManyActs) -> str:
-    """Return the URL that undoes a bulk act; empty if it cannot be undone."""
+def _build_bulk_undo_url(many: BulkAct) -> str:
+    """Build the URL that undoes the bulk act; empty if it cannot be undone."""
     tags = {row.tag for row in PROCEDURE.transitions if row.act == many.act}
-    if not many.done or not tags & TO_UNDO.keys():
+    if not many.done_case_ids or not tags & UNDO_ACT_BY_TAG.keys():
         return ""
     return f"/many?{urlencode({'act': of_nomination.TakeBack.act.value, 'of': many.id, 'back': many.back})}"
 
 
-def _url_with_ticked(back: str, ids: tuple[str, ...]) -> str:
-    """Return the URL `back` with these nominations ticked."""
+def _add_selection_to_url(back: str, ids: tuple[str, ...]) -> str:
     if not ids:
         return back
     ticked = urlencode([("nomination_id", one) for one in ids])

@@ -4,13 +4,11 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import StrEnum
 
-from api.web.templating import task_address
+from api.web.templating import build_task_url
 from suyton.domain.task import Task
 
 
-class StepStanding(StrEnum):
-    """The status of a progress step."""
-
+class StepStatus(StrEnum):
     DONE = "done"
     NOW = "now"
     TO_COME = "to_come"
@@ -23,30 +21,27 @@ class ProgressStep:
     """One step of a case's progress, rendered by `parts/case.html`."""
 
     name: str
-    standing: StepStanding
+    standing: StepStatus
     said: str = ""
     """A formatted date or deadline."""
     is_late: bool = False
 
 
-def mark_steps(way: Iterable[tuple[str, str, str]], now: int, *, is_late: bool) -> Iterator[ProgressStep]:
-    """Yield progress steps, of which the one at index `now` is the current one.
-
-    Each item of `way` is (name, text when done, text while awaited).
-    """
-    for index, (name, done, awaited) in enumerate(way):
-        if index < now:
-            yield ProgressStep(name, StepStanding.DONE, done)
-        elif index == now:
-            yield ProgressStep(name, StepStanding.NOW, awaited, is_late)
+def build_progress_steps(
+    steps: Iterable[tuple[str, str, str]], current_index: int, *, is_late: bool
+) -> Iterator[ProgressStep]:
+    """Yield the progress steps from `steps`, each given as (name, text when done, text while awaited)."""
+    for index, (name, done, awaited) in enumerate(steps):
+        if index < current_index:
+            yield ProgressStep(name, StepStatus.DONE, done)
+        elif index == current_index:
+            yield ProgressStep(name, StepStatus.NOW, awaited, is_late)
         else:
-            yield ProgressStep(name, StepStanding.TO_COME)
+            yield ProgressStep(name, StepStatus.TO_COME)
 
 
 @dataclass(frozen=True)
 class Tab:
-    """A tab of a case page, with its own URL."""
-
     address: str
     name: str
     count: str = ""
@@ -55,7 +50,7 @@ class Tab:
 
 
 @dataclass(frozen=True)
-class Queue:
+class QueuePosition:
     """A case's position among the user's tasks for the same act, with links to its neighbours."""
 
     place: int
@@ -65,11 +60,8 @@ class Queue:
     after: str
 
 
-def find_queue_position(tasks: Iterable[Task], subject: str, act: str = "") -> Queue | None:
-    """Return the position of `subject` among the tasks for the same act; None if it has none.
-
-    The queue wraps around, so that a user who skips a task comes back to it.
-    """
+def find_queue_position(tasks: Iterable[Task], subject: str, act: str = "") -> QueuePosition | None:
+    """Find the case's position among the tasks for the same act; the queue wraps around at its end."""
     every = tuple(tasks)
     own = [task for task in every if task.subject == subject and act in ("", task.act)]
     if not own:
@@ -77,6 +69,6 @@ def find_queue_position(tasks: Iterable[Task], subject: str, act: str = "") -> Q
     alike = [task for task in every if task.act == own[0].act]
     index = alike.index(own[0])
     if len(alike) == 1:
-        return Queue(1, 1, "", "")
+        return QueuePosition(1, 1, "", "")
     around = alike[index - 1], alike[(index + 1) % len(alike)]
-    return Queue(index + 1, len(alike), *(task_address(task) for task in around))
+    return QueuePosition(index + 1, len(alike), *(build_task_url(task) for task in around))

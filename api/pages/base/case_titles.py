@@ -3,13 +3,13 @@
 from collections.abc import Iterable
 from functools import cached_property
 
-from api.pages.base.formatting import Words
+from api.pages.base.formatting import PageFormatter
 from api.pages.base.forms import parse_year
-from api.services.visibility import may_read
+from api.services.visibility import may_read_unit_data
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.decision.decision import DecisionKind
 
-_DECISIONS = {
+_DECISION_TITLE_KEYS = {
     (False, True): "page.history.decision",
     (False, False): "page.history.draft",
     (True, True): "page.history.letter",
@@ -21,7 +21,7 @@ _CASES = frozenset({"ballot", "decision", "round", "sitting"})
 
 
 def find_case_in_fact(fact: str, value: str) -> str:
-    """Return the chain of the case that an audit entry's fact refers to, or an empty string."""
+    """Return the audit chain of the case that the fact names, or an empty string."""
     if fact == "source" and ":" in value:
         return value
     return f"{fact}:{value}" if fact in _CASES else ""
@@ -30,56 +30,57 @@ def find_case_in_fact(fact: str, value: str) -> str:
 class CaseTitles:
     """Looks up the titles of many cases with one database query per case type."""
 
-    def __init__(self, words: Words, visibility: Visibility, chains: Iterable[str]) -> None:
+    def __init__(self, words: PageFormatter, visibility: Visibility, chains: Iterable[str]) -> None:
         self._words = words
         self._visibility = visibility
         every = set(chains)
-        self._found = words.container.records.called({*every, *map(_ballot_owner_chain, every)}, visibility)
+        self._found = words.container.records.find_case_labels(
+            {*every, *map(_get_ballot_owner_chain, every)}, visibility
+        )
 
-    def name(self, chain: str) -> str:
-        """Return the title of a case, or the name of its type if nothing more is known."""
-        noun, _, subject = chain.partition(":")
-        say, names = self._words.say, self._words.names
+    def format_case_title(self, chain: str) -> str:
+        """Return the case's title, or else the name of its type."""
+        case_type, _, subject = chain.partition(":")
+        say, names = self._words.say, self._words.name_lookup
         facts = self._found[chain].facts if chain in self._found else {}
-        match noun:
+        match case_type:
             case "nomination" if facts:
                 return say("page.history.nomination", name=self._found[chain].title, **facts)
             case "decision" if facts:
-                key = _DECISIONS[facts["kind"] == DecisionKind.FORWARD, bool(facts["number"])]
+                key = _DECISION_TITLE_KEYS[facts["kind"] == DecisionKind.FORWARD, bool(facts["number"])]
                 return say(key, title=self._found[chain].title, **facts)
             case "sitting" if facts:
-                return say("page.history.sitting", day=self._words.day_of(facts["meets_at"]))
+                return say("page.history.sitting", day=self._words.to_hanoi_date(facts["meets_at"]))
             case "round":
                 year, _, bloc_id = subject.partition(".")
-                return say("page.history.round", year=year, bloc=names.bloc(bloc_id))
+                return say("page.history.round", year=year, bloc=names.get_bloc_name(bloc_id))
             case "ballot":
-                return say("page.history.ballot", owner=self.name(_ballot_owner_chain(chain)))
-            case "subject" if subject in names.units:
-                return say("page.history.record", name=names.unit(subject))
+                return say("page.history.ballot", owner=self.format_case_title(_get_ballot_owner_chain(chain)))
+            case "subject" if subject in names.unit_names_by_id:
+                return say("page.history.record", name=names.get_unit_name(subject))
             case "unit":
-                return names.unit(subject)
-            case "account" if self._visibility.is_central:
-                return names.people.get(subject, subject)
+                return names.get_unit_name(subject)
+            case "account" if self._visibility.is_provincial_staff:
+                return names.names_by_account_id.get(subject, subject)
             case "bloc":
-                return names.bloc(subject)
-        titles = self._titles if noun in {"movement", "exemplar"} else {}
-        return titles.get(chain) or self._words.term("noun", noun)
+                return names.get_bloc_name(subject)
+        titles = self._movement_and_exemplar_titles if case_type in {"movement", "exemplar"} else {}
+        return titles.get(chain) or self._words.get_label("noun", case_type)
 
     @cached_property
-    def _titles(self) -> dict[str, str]:
-        """The titles of all movements and visible exemplars, of which a province has few."""
+    def _movement_and_exemplar_titles(self) -> dict[str, str]:
         database = self._words.container.database
-        return {one.chain: one.name for one in database.movements.every()} | {
+        return {one.chain: one.name for one in database.movements.list_movements()} | {
             one.chain: one.title
-            for one in database.exemplars.every()
-            if one.title and (one.is_public or may_read(self._visibility, one.unit_id))
+            for one in database.exemplars.list_exemplars()
+            if one.title and (one.is_public or may_read_unit_data(self._visibility, one.unit_id))
         }
 
 
-def _ballot_owner_chain(chain: str) -> str:
+def _get_ballot_owner_chain(chain: str) -> str:
     """Return the chain of a ballot's round or sitting; return any other chain unchanged."""
-    noun, _, subject = chain.partition(":")
-    if noun != "ballot":
+    case_type, _, subject = chain.partition(":")
+    if case_type != "ballot":
         return chain
     owner = subject.rpartition(".")[0]
     return f"round:{owner}" if parse_year(owner.partition(".")[0]) else f"sitting:{owner}"

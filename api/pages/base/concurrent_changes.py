@@ -14,29 +14,24 @@ from suyton.domain.nomination.procedure import PROCEDURE as OF_NOMINATIONS
 from suyton.domain.round.bloc_round import PROCEDURE as OF_ROUNDS
 from suyton.domain.sitting.state import PROCEDURE as OF_SITTINGS
 
-_TAGS: Mapping[str, frozenset[tuple[str, str]]] = {
+_ACT_TAGS_BY_CASE_TYPE: Mapping[str, frozenset[tuple[str, str]]] = {
     procedure.noun: frozenset((row.act.value, row.tag) for row in procedure.transitions)
     for procedure in (OF_NOMINATIONS, OF_ROUNDS, OF_SITTINGS, OF_DECISIONS)
 }
-"""The (act, audit tag) pairs of each case type."""
 
 
 def find_last_stage_change(entries: Iterable[Entry]) -> Entry | None:
-    """Return the last entry that changed the case's stage, if any."""
     moving = [entry for entry in entries if entry.stage_from != entry.stage_to]
     return moving[-1] if moving else None
 
 
-def skip_timer_entries(seen: int, entries: Iterable[Entry]) -> int:
-    """Advance the revision `seen` past the timer and count entries that directly follow it.
-
-    These raise a case's revision without changing its stage, and do not affect a user's decision.
-    """
+def skip_timer_entries(seen_revision: int, entries: Iterable[Entry]) -> int:
+    """Advance the revision past the automatic entries right after it: they change no stage or user's decision."""
     for entry in entries:
         if entry.role != Role.PROCESS or entry.stage_from != entry.stage_to:
             break
-        seen += 1
-    return seen
+        seen_revision += 1
+    return seen_revision
 
 
 def find_conflicting_entry(act: str, entries: Iterable[Entry], actor: Actor, at: datetime) -> Entry | None:
@@ -50,7 +45,7 @@ def find_conflicting_entry(act: str, entries: Iterable[Entry], actor: Actor, at:
     """
     found = None
     for entry in entries:
-        tags = _TAGS.get(entry.chain.partition(":")[0], frozenset())
+        tags = _ACT_TAGS_BY_CASE_TYPE.get(entry.chain.partition(":")[0], frozenset())
         if entry.role == Role.PROCESS or act not in {name for name, _ in tags}:
             continue
         is_ours = actor.holds(Role(entry.role), entry.scope_id, at)

@@ -1,7 +1,7 @@
 """The page context: the user, visibility and rendering of one HTML request.
 
-Pages hold no business rules. They ask the domain which acts are allowed, and their forms submit the
-same acts as the JSON API, through `sent_forms.py`.
+Pages hold no business rules. They ask the domain which acts are allowed, and their forms submit the same acts as the
+JSON API, through `form_handling.py`.
 """
 
 from collections import Counter
@@ -20,36 +20,36 @@ from starlette.datastructures import FormData, QueryParams
 from starlette.responses import HTMLResponse, RedirectResponse, Response
 
 from api.errors import RETRY_AFTER_SECONDS
-from api.pages.base.case_page import Queue, find_queue_position
+from api.pages.base.case_page import QueuePosition, find_queue_position
 from api.pages.base.case_titles import CaseTitles, find_case_in_fact
-from api.pages.base.formatting import Words
+from api.pages.base.formatting import PageFormatter
 from api.pages.base.forms import (
     RECEIPT_COOKIE,
     RECEIPT_SECONDS,
     AnyReceipt,
     Form,
-    Refusal,
+    RedisplayedForm,
     receipt_from_cookie,
     receipt_to_cookie,
 )
 from api.pages.base.menu import REFERENCE_MENU, CountedBookmark, MenuItem, build_work_menu
-from api.pages.base.nomination_filter import parse_past_day, read_filter
+from api.pages.base.nomination_filter import parse_nomination_filter, parse_past_day
 from api.services.queries.explanations import DeadlineSources
 from api.services.visibility import (
     check_visible,
-    find_decision,
-    find_round,
-    find_sitting,
+    compute_visibility,
+    get_staff_province_id,
+    get_user_province_id,
+    get_visible_decision,
+    get_visible_round,
+    get_visible_sitting,
     may_read_nomination,
-    province_for,
-    staffed_province,
-    visibility_of,
 )
-from api.web.auth.identity import identify_browser, language_of
+from api.web.auth.identity import get_request_language, identify_browser
 from api.web.auth.passkeys import needs_passkey_check
-from api.web.container import Container, container_of
-from api.web.exemplars import find_exemplar
-from api.web.templating import Names, case_address, case_at
+from api.web.container import Container, get_app_container
+from api.web.exemplars import get_visible_exemplar
+from api.web.templating import DisplayNames, build_case_url, parse_case_from_path
 from suyton.adapters.persistence.form_drafts import FormDraft
 from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
 from suyton.adapters.persistence.personal import Bookmark, Sidebar
@@ -58,7 +58,7 @@ from suyton.adapters.spreadsheets.workbook import TABLE_ENDINGS
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.decision import Decision
-from suyton.domain.documents import is_list, is_scan
+from suyton.domain.documents import is_scan_paper_kind, is_table_paper_kind
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.nomination.nomination import Nomination
@@ -78,11 +78,8 @@ POSITION_PARAMS = ("cursor", "case", "nomination_id")
 
 
 @dataclass
-class PageContext(Words):
-    """The context of one page request: the user, the dependencies and rendering.
-
-    `actor` is `NOBODY` unless the user is signed in.
-    """
+class PageContext(PageFormatter):
+    """One page request: the user (`actor` is `NOBODY` unless signed in), the dependencies and rendering."""
 
     request: Request
     container: Container
@@ -94,39 +91,35 @@ class PageContext(Words):
     about: str = ""
     saved_at: datetime | None = None
     """When the restored form draft was saved, if one is shown."""
-    refusal: Refusal | None = None
+    refusal: RedisplayedForm | None = None
     """A submitted form that was not carried out and is rendered again."""
 
     @cached_property
     def visibility(self) -> Visibility:
-        """What the user may read."""
-        provinces = self.names.provinces.values
-        return visibility_of(self.container.records, self.actor, self.now, provinces)
+        provinces = self.name_lookup.provinces_by_id.values
+        return compute_visibility(self.container.records, self.actor, self.now, provinces)
 
     @cached_property
     def province_id(self) -> str:
-        """The id of the province whose rules apply to the user."""
-        provinces = self.names.provinces.values()
-        return province_for(self.container.records, self.actor, self.now, provinces)
+        provinces = self.name_lookup.provinces_by_id.values()
+        return get_user_province_id(self.container.records, self.actor, self.now, provinces)
 
     @cached_property
-    def rules(self) -> RulesInForce:
-        """The province's rules for new cases."""
+    def rules_in_force(self) -> RulesInForce:
         return self.container.rulebooks.in_force(self.province_id)
 
     @cached_property
-    def years(self) -> tuple[int, ...]:
-        """The province's working years; after New Year, the year just ended comes first."""
-        return self.rules.years_worked_on(self.today)
+    def open_award_years(self) -> tuple[int, ...]:
+        """The award years that are open today; after New Year, the year just ended comes first."""
+        return self.rules_in_force.list_open_award_years(self.today)
 
     @property
     def year(self) -> int:
         """The year that pages show by default."""
-        return self.years[0]
+        return self.open_award_years[0]
 
     @property
-    def register_year(self) -> int:
-        """The year under which today's papers are numbered and filed."""
+    def paper_numbering_year(self) -> int:
         return self.today.year
 
     @property
@@ -134,39 +127,32 @@ class PageContext(Words):
         return self.actor is not NOBODY
 
     @cached_property
-    def seen(self) -> int:
-        """The number of audit entries on this page's case; forms and JavaScript send it back."""
-        return self.container.database.watching.lengths([self.case]).get(self.case, 0)
+    def seen_revision(self) -> int:
+        """The number of audit entries of this page's case; forms and JavaScript send it back."""
+        return self.container.database.watching.get_chain_lengths([self.case_chain]).get(self.case_chain, 0)
 
     @property
-    def address(self) -> str:
-        """This page's path and query string."""
+    def current_url(self) -> str:
         url = self.request.url
         return f"{url.path}?{url.query}" if url.query else url.path
 
     @property
-    def asked(self) -> QueryParams:
-        """The query parameters."""
+    def query_params(self) -> QueryParams:
         return self.request.query_params
 
     @property
-    def sent(self) -> Form:
+    def submitted_form(self) -> Form:
         """The submitted form that is being shown again, or an empty form."""
         return self.refusal.form if self.refusal else Form(FormData())
 
-    def given(self, name: str) -> str:
-        """Return a value from the form being shown again, or without one from the query string."""
-        return self.sent.text(name) if self.refusal else self.asked.get(name, "")
+    def get_form_or_query_value(self, name: str) -> str:
+        return self.submitted_form.get_text(name) if self.refusal else self.query_params.get(name, "")
 
-    def address_with(self, path: str = "", /, **changes: object) -> str:
-        """Return this list's URL with changed query parameters and its position reset.
-
-        None or "" removes a parameter. A list's whole state is in its URL, so that it can be
-        shared, bookmarked, exported and returned to after an act.
-        """
+    def build_url_with_params(self, path: str = "", /, **changes: object) -> str:
+        """Change query parameters and reset the paging. None or "" removes a parameter."""
         unchanged = [
             (name, value)
-            for name, value in self.asked.multi_items()
+            for name, value in self.query_params.multi_items()
             if value and name not in changes and name not in POSITION_PARAMS
         ]
         query = urlencode([*unchanged, *((name, value) for name, value in changes.items() if value)])
@@ -174,258 +160,234 @@ class PageContext(Words):
         return f"{path}?{query}" if query else path
 
     @property
-    def records(self) -> RegisterQueries:
-        """The database queries, as of the past day that the page shows, if any."""
-        return self.container.records.as_of(self.on)
+    def queries_as_of_day(self) -> RegisterQueries:
+        return self.container.records.with_past_day(self.on)
 
-    def find_round(self, round_id: str) -> BlocRound:
-        return find_round(self.records, self.visibility, round_id)
+    def get_visible_round(self, round_id: str) -> BlocRound:
+        return get_visible_round(self.queries_as_of_day, self.visibility, round_id)
 
-    def find_sitting(self, sitting_id: str) -> Sitting:
-        return find_sitting(self.records, self.visibility, sitting_id)
+    def get_visible_sitting(self, sitting_id: str) -> Sitting:
+        return get_visible_sitting(self.queries_as_of_day, self.visibility, sitting_id)
 
-    def find_decision(self, decision_id: str) -> Decision:
-        return find_decision(self.records, self.visibility, decision_id)
+    def get_visible_decision(self, decision_id: str) -> Decision:
+        return get_visible_decision(self.queries_as_of_day, self.visibility, decision_id)
 
-    def find_staffed_province(self) -> str:
+    def get_staffed_province_id(self) -> str:
         """Return the province in whose central offices the user works, or raise `Unknown`."""
-        return staffed_province(self.names.provinces.values(), self.actor, self.now)
+        return get_staff_province_id(self.name_lookup.provinces_by_id.values(), self.actor, self.now)
 
-    def list_provinces_for(self, procedure: Procedure[Any, Any], act: StrEnum, stage: StrEnum) -> tuple[Province, ...]:
-        """List the provinces in which the user may do an act that opens a case."""
-
-        def may_act(one: Province) -> bool:
+    def list_provinces_allowing_act(
+        self, procedure: Procedure[Any, Any], act: StrEnum, stage: StrEnum
+    ) -> tuple[Province, ...]:
+        def allows_act(province: Province) -> bool:
             where = {
-                Role.STANDING_OFFICER: one.standing_body_id,
-                Role.COUNCIL_SECRETARY: one.council_id,
-                Role.RECORDS_CLERK: one.id,
+                Role.STANDING_OFFICER: province.standing_body_id,
+                Role.COUNCIL_SECRETARY: province.council_id,
+                Role.RECORDS_CLERK: province.id,
             }
-            return act in procedure.open_acts(stage, self.acting_person, where, self.now)
+            return act in procedure.open_acts(stage, self.actor_for_forms, where, self.now)
 
-        return tuple(filter(may_act, self.names.provinces.values()))
+        return tuple(filter(allows_act, self.name_lookup.provinces_by_id.values()))
 
-    def first_known_day(self, chain: str) -> date | None:
-        """Return the first day for which a round, sitting or decision has a past view."""
-        return self.container.records.first_known_day(chain)
+    def find_first_snapshot_day(self, chain: str) -> date | None:
+        return self.container.records.find_first_snapshot_day(chain)
 
     @property
-    def acting_person(self) -> Actor:
-        """The actor to offer acts to; `NOBODY` when a past day is shown."""
+    def actor_for_forms(self) -> Actor:
+        """The user, or `NOBODY` when a past day is shown, so that no act is offered."""
         return NOBODY if self.on else self.actor
 
     @property
-    def past_day_query(self) -> str:
-        """The query string that makes a link show the same past day as this page."""
+    def past_day_query_string(self) -> str:
         return f"?on={self.on}" if self.on else ""
 
     @cached_property
-    def tasks(self) -> tuple[Task, ...]:
-        """The user's tasks, soonest due first."""
-        return self.container.records.tasks(self.actor, self.now)
+    def user_tasks(self) -> tuple[Task, ...]:
+        return self.container.records.list_user_tasks(self.actor, self.now)
 
-    def tasks_near(self, *cases: str) -> tuple[Task, ...]:
-        """List the user's tasks on these cases, and those for the same acts on other cases.
-
-        An office may have thousands of tasks, and a case page needs few. The result is cached.
-        """
+    def list_tasks_for_same_acts(self, *cases: str) -> tuple[Task, ...]:
+        """List and cache the user's tasks on these cases or for the same acts; all tasks may be thousands."""
         if cases not in self._near:
-            self._near[cases] = self.container.records.tasks_near(cases, self.actor, self.now)
+            self._near[cases] = self.container.records.list_tasks_for_same_acts(cases, self.actor, self.now)
         return self._near[cases]
 
     @property
-    def menu(self) -> tuple[MenuItem, ...]:
-        """The user's menu; pages that are not in it can still be opened by URL."""
+    def work_menu(self) -> tuple[MenuItem, ...]:
         # Skip the count query if the tasks are already loaded.
         if "tasks" in vars(self):
-            pieces = {one.piece: one.subject.partition(":")[0] for one in self.tasks}
+            pieces = {one.piece: one.subject.partition(":")[0] for one in self.user_tasks}
             waiting = Counter(pieces.values())
         else:
-            found = self.container.records.open_counts(self.actor, self.now)
+            found = self.container.records.count_tasks_by_case_type(self.actor, self.now)
             waiting = Counter({noun: one.tasks for noun, one in found.items()})
         return build_work_menu(self.actor, waiting, self.now)
 
     @property
-    def looking_up(self) -> tuple[MenuItem, ...]:
+    def reference_menu(self) -> tuple[MenuItem, ...]:
         return REFERENCE_MENU
 
     @cached_property
-    def beside(self) -> Sidebar:
-        """The user's bookmarks and number of unread notices."""
-        return self.container.database.personal.beside(self.actor, self.now)
+    def sidebar_data(self) -> Sidebar:
+        return self.container.database.personal.read_sidebar(self.actor, self.now)
 
-    def cases(self, given: QueryParams) -> NominationFilter:
-        """Parse query parameters into a nomination filter limited to what the user may read."""
-        return read_filter(given, self.visibility, self.actor, self.now, self.names)
+    def parse_nomination_filter(self, params: QueryParams) -> NominationFilter:
+        return parse_nomination_filter(params, self.visibility, self.actor, self.now, self.name_lookup)
 
     @property
-    def kept(self) -> tuple[CountedBookmark, ...]:
-        """The user's bookmarks with their current counts."""
-        return tuple(map(self._count_bookmark, self.beside.links))
+    def counted_bookmarks(self) -> tuple[CountedBookmark, ...]:
+        return tuple(map(self._add_case_count_to_bookmark, self.sidebar_data.links))
 
-    def _count_bookmark(self, link: Bookmark) -> CountedBookmark:
-        """Add a count to a bookmark, but only if it filters for open cases, which are few."""
+    def _add_case_count_to_bookmark(self, link: Bookmark) -> CountedBookmark:
+        """Add the number of matching cases, but only to a filter on open cases, which are few."""
         path, _, query = link.address.partition("?")
         params = QueryParams(query)
         if path != "/nominations" or not params.get("only"):
             return CountedBookmark(link, None, is_late=False)
-        found = self.container.records.stages(self.cases(params), self.now).values()
+        found = self.container.records.count_cases_by_stage(self.parse_nomination_filter(params), self.now).values()
         return CountedBookmark(link, sum(one.cases for one in found), is_late=params["only"] == "late")
 
     @property
-    def appointments(self) -> list[Appointment]:
-        """The user's current appointments; the first determines their home page."""
+    def current_appointments(self) -> list[Appointment]:
+        """The user's current appointments; the first one determines their home page."""
         return [one for one in self.actor.appointments if one.is_live(self.now)]
 
     @property
-    def capacity(self) -> tuple[str, str]:
-        """The labels of the role and scope of the user's first appointment."""
-        if not (held := self.appointments):
+    def main_role_and_scope_labels(self) -> tuple[str, str]:
+        if not (held := self.current_appointments):
             return "", ""
-        return self.term("role", held[0].role), self.names.scope(held[0].role, held[0].scope_id)
+        return self.get_label("role", held[0].role), self.name_lookup.get_role_scope_name(
+            held[0].role, held[0].scope_id
+        )
 
     @property
-    def roles(self) -> tuple[str, ...]:
-        """The labels of the user's current roles, each with its scope."""
-        return tuple(dict.fromkeys(map(self.office, self.appointments)))
+    def role_labels(self) -> tuple[str, ...]:
+        return tuple(dict.fromkeys(map(self.format_office, self.current_appointments)))
 
-    def retold(self, kept: str) -> str:
-        """Translate a sentence that the service wrote to the audit log into the user's language."""
-        return self.container.wording.retold(self.language, kept)
+    def translate_stored_reason(self, text: str) -> str:
+        return self.container.wording.translate_stored_reason(self.language, text)
 
-    def queue(self, subject: str, act: str = "") -> Queue | None:
-        """Return a case's position in the user's task queue; None on a past day."""
-        return None if self.on else find_queue_position(self.tasks_near(subject), subject, act)
+    def find_task_queue_position(self, subject: str, act: str = "") -> QueuePosition | None:
+        return None if self.on else find_queue_position(self.list_tasks_for_same_acts(subject), subject, act)
 
-    def next_after(self, done: str) -> Task | None:
-        """Return the user's next task after an act on `done`, preferring the same case type.
-
-        Returns None if the case on this page still has a task for the user.
-        """
-        if any(task.subject == self.case for task in self.tasks):
+    def find_next_task(self, finished_case: str) -> Task | None:
+        """Find the user's next task, of the same case type if possible; None while this page's case has a task."""
+        if any(task.subject == self.case_chain for task in self.user_tasks):
             return None
-        noun = done.partition(":")[0]
-        return min(self.tasks, key=lambda task: task.subject.split(":")[0] != noun, default=None)
+        case_type = finished_case.partition(":")[0]
+        return min(self.user_tasks, key=lambda task: task.subject.split(":")[0] != case_type, default=None)
 
     @cached_property
-    def case(self) -> str:
-        """The case (`noun:id`) that this page shows; empty on other pages."""
-        return case_at(self.request.url.path)
+    def case_chain(self) -> str:
+        """The case (`type:id`) that this page shows; empty on other pages."""
+        return parse_case_from_path(self.request.url.path)
 
     @cached_property
-    def place(self) -> str:
+    def form_draft_path(self) -> str:
         """The path under which this page's form drafts are saved, whichever URL led to it.
 
         A page may override it, and may describe its drafts in `about`.
         """
-        return case_address(self.case) if self.case else self.request.url.path
+        return build_case_url(self.case_chain) if self.case_chain else self.request.url.path
 
     @property
-    def drafts(self) -> tuple[FormDraft, ...]:
-        """The user's saved but unsent forms, newest first."""
-        return self.container.database.form_drafts.of(self.actor.account_id, self.now)
+    def saved_form_drafts(self) -> tuple[FormDraft, ...]:
+        return self.container.database.form_drafts.list_drafts(self.actor.account_id, self.now)
 
-    def begun(self) -> Refusal | None:
-        """Restore the user's latest form draft for this page, if there is one."""
+    def restore_form_draft(self) -> RedisplayedForm | None:
         drafts = self.container.database.form_drafts
-        found = next(iter(drafts.of(self.actor.account_id, self.now, self.place)), None)
+        found = next(iter(drafts.list_drafts(self.actor.account_id, self.now, self.form_draft_path)), None)
         if found is None:
             return None
         self.saved_at = found.saved_at
         form = Form(FormData([("act", found.act), *found.typed]))
-        return Refusal("", form, 200, papers=found.papers)
+        return RedisplayedForm("", form, 200, papers=found.papers)
 
-    def case_title(self, chain: str) -> str:
-        """Return the display title of a case; empty if the user may not read it."""
-        noun, _, subject = chain.partition(":")
+    def format_case_title(self, chain: str) -> str:
+        """Return the case's title, or an empty string if the user may not read the case."""
+        case_type, _, subject = chain.partition(":")
         records = self.container.records
         try:
-            if noun == "nomination":
-                nomination = records.nomination(subject)
-                check_visible(may_read_nomination(self.visibility, nomination), noun, subject)
-                award = self.term("award_short", nomination.named_award)
+            if case_type == "nomination":
+                nomination = records.get_nomination(subject)
+                check_visible(may_read_nomination(self.visibility, nomination), case_type, subject)
+                award = self.get_label("award_short", nomination.named_award)
                 return f"{nomination.honoured_name}, {award}"
-            if noun == "decision":
-                decision = find_decision(records, self.visibility, subject)
-                award = self.term("award_short", decision.award_id)
-                return f"{self.decision_name(decision)}, {award}"
-            if noun == "exemplar":
-                return find_exemplar(self.container, subject, self.visibility).title
-            return records.round(subject).bloc_name if noun == "round" else ""
+            if case_type == "decision":
+                decision = get_visible_decision(records, self.visibility, subject)
+                award = self.get_label("award_short", decision.award_id)
+                return f"{self.format_decision_name(decision)}, {award}"
+            if case_type == "exemplar":
+                return get_visible_exemplar(self.container, subject, self.visibility).title
+            return records.get_round(subject).bloc_name if case_type == "round" else ""
         except Unknown:
             return ""
 
-    def way_to(self, chain: str) -> str:
-        """Return the URL of an audit chain's page; empty if there is none for this user."""
+    def find_case_url(self, chain: str) -> str:
+        """Return the URL of the case's page, or an empty string if it has none for this user."""
         is_admin_only = chain.startswith("subscription:")
         if is_admin_only and not self.actor.scopes(Role.ADMINISTRATOR, self.now):
             return ""
-        return case_address(chain)
+        return build_case_url(chain)
 
-    def told_in(self, entries: Iterable[SealedEntry]) -> Mapping[tuple[str, str], str]:
-        """Map each fact of these audit entries that refers to a case to that case's title."""
+    def map_facts_to_case_titles(self, entries: Iterable[SealedEntry]) -> Mapping[tuple[str, str], str]:
         facts = {fact for one in entries for fact in one.entry.facts.items()}
         cases = {fact: case for fact in facts if (case := find_case_in_fact(*fact))}
         titles = CaseTitles(self, self.visibility, cases.values())
-        return {fact: titles.name(case) for fact, case in cases.items()}
+        return {fact: titles.format_case_title(case) for fact, case in cases.items()}
 
     @cached_property
-    def dues(self) -> DeadlineSources:
+    def deadline_sources(self) -> DeadlineSources:
         return DeadlineSources(self.container.records, self.container.rulebooks)
 
-    def clocks(self, nomination: Nomination) -> tuple[ExplanationLine, ...]:
-        """Return a nomination's running and paused deadlines, with their legal clauses."""
-        return self.dues.clocks(nomination, self.now)
+    def explain_deadlines(self, nomination: Nomination) -> tuple[ExplanationLine, ...]:
+        return self.deadline_sources.list_nomination_deadlines(nomination, self.now)
 
-    def pack_said(self, what: str, edition: Edition) -> str:
+    def translate_pack_text(self, field_name: str, edition: Edition) -> str:
         """Translate a rule pack's `title` or `because`, falling back to the pack's own text."""
-        text = self.term(f"pack_{what}", edition.pack)
-        return str(getattr(edition, what)) if text == edition.pack else text
+        text = self.get_label(f"pack_{field_name}", edition.base_pack_name)
+        return str(getattr(edition, field_name)) if text == edition.base_pack_name else text
 
-    def fresh_key(self) -> str:
-        """Return a new idempotency key, so that submitting a form twice does one act."""
+    def generate_idempotency_key(self) -> str:
         return uuid4().hex
 
-    def endings_of(self, paper: str) -> str:
-        """Return the file extensions accepted for this kind of paper."""
-        if is_scan(paper):
+    def get_accepted_extensions(self, paper_kind: str) -> str:
+        if is_scan_paper_kind(paper_kind):
             return ".pdf,.jpg,.jpeg,.png"
-        return TABLE_ENDINGS if is_list(paper) else self.file_endings
+        return TABLE_ENDINGS if is_table_paper_kind(paper_kind) else self.allowed_upload_extensions
 
-    def takes_several(self, paper: str) -> bool:
-        """Return whether the upload field for this kind of paper accepts several files."""
-        return is_scan(paper)
+    def accepts_multiple_files(self, paper_kind: str) -> bool:
+        return is_scan_paper_kind(paper_kind)
 
     @property
-    def file_endings(self) -> str:
-        """The allowed upload extensions, formatted for a file input's `accept` attribute."""
+    def allowed_upload_extensions(self) -> str:
         kinds = self.container.settings.upload_kinds
         more = (".jpeg", ".jpe", ".jfif") if "jpg" in kinds else ()
         return ",".join((*(f".{kind}" for kind in kinds), *more))
 
-    def page(self, template: str, *, refresh: int = 0, **facts: object) -> Response:
+    def render_page(self, template: str, *, refresh: int = 0, **facts: object) -> Response:
         """Render a template as the response; `refresh` reloads the page after that many seconds.
 
-        Browsers do not cache it (see `SafeHeaders`). Going back fetches a new idempotency key, so a
+        Browsers do not cache it (see `SecurityHeadersMiddleware`). Going back fetches a new idempotency key, so a
         form that is filled in again counts as a new act.
         """
         receipt_cookie, refusal = self.request.cookies.get(RECEIPT_COOKIE, ""), self.refusal
-        if refusal is None and self.case and facts.get("forms"):
-            refusal = self.begun()
+        if refusal is None and self.case_chain and facts.get("forms"):
+            refusal = self.restore_form_draft()
         elif refusal is not None and refusal.review is not None and refusal.review.said:
             template = refusal.review.page
         with self.container.database.read_snapshot():
             body = self.container.environment.get_template(template).render(
                 ctx=self,
                 say=self.say,
-                term=self.term,
-                spoken=self.spoken,
-                said=self.said,
-                cited=partial(self.container.wording.cited, self.language),
-                retold=self.retold,
-                time=self.time,
-                number=self.number,
-                names=self.names,
-                now=self.moment,
+                term=self.get_label,
+                spoken=self.format_explanation_line,
+                said=self.format_provision,
+                cited=partial(self.container.wording.translate_citation, self.language),
+                retold=self.translate_stored_reason,
+                time=self.format_time,
+                number=self.format_number,
+                names=self.name_lookup,
+                now=self.as_of_time,
                 refusal=refusal,
                 receipt=receipt_from_cookie(receipt_cookie),
                 path=self.request.url.path,
@@ -441,9 +403,9 @@ class PageContext(Words):
             response.delete_cookie(RECEIPT_COOKIE)
         return response
 
-    def go_on(self, address: str, receipt: AnyReceipt | None = None) -> Response:
-        """Redirect to `address`, passing the receipt in a cookie to be shown once."""
-        response = RedirectResponse(address, 303)
+    def redirect_with_receipt(self, url: str, receipt: AnyReceipt | None = None) -> Response:
+        """Redirect to `url`, passing the receipt in a cookie so that it is shown once."""
+        response = RedirectResponse(url, 303)
         if receipt is not None:
             response.set_cookie(
                 RECEIPT_COOKIE,
@@ -456,76 +418,71 @@ class PageContext(Words):
         return response
 
 
-def build_context(request: Request) -> PageContext:
-    """Create the page context, with the user identified if the session is valid."""
-    container = container_of(request)
-    ctx = PageContext(request, container, language_of(request), datetime.now(UTC))
+def build_page_context(request: Request) -> PageContext:
+    container = get_app_container(request)
+    ctx = PageContext(request, container, get_request_language(request), datetime.now(UTC))
     with container.database.outside_moment():
         found = identify_browser(request, ctx.now)
     if found is None or found.session is None:
         return ctx
-    ctx.names.provinces = dict(found.provinces)
+    ctx.name_lookup.provinces_by_id = dict(found.provinces)
     ctx.actor = replace(found.actor, is_unproved=needs_passkey_check(found, ctx.now))
     ctx.csrf = found.session.csrf
     request.state.actor = ctx.actor
     return ctx
 
 
-AnyContext = Annotated[PageContext, Depends(build_context)]
+AnyContext = Annotated[PageContext, Depends(build_page_context)]
 
 
 class SignInNeeded(Exception):
     """The user must sign in, and is then redirected back."""
 
     def __init__(self, ctx: PageContext, then: str = "") -> None:
-        """Take in `then` the URL to return to after a form that cannot be reloaded."""
         self.ctx = ctx
         self._then = then
         super().__init__()
 
     @property
-    def back(self) -> str:
+    def return_url(self) -> str:
         path = self.ctx.request.url.path
         page, is_act, _ = path.partition("/acts/")
         if self.ctx.request.method == "GET" or is_act:
             return page
-        return self._then or case_address(self.ctx.case) or "/"
+        return self._then or build_case_url(self.ctx.case_chain) or "/"
 
 
 class PasskeyNeeded(SignInNeeded):
     """The user must confirm with their passkey before continuing."""
 
 
-def signed_in(ctx: AnyContext) -> PageContext:
-    """Return the page context, or raise `SignInNeeded` if the user is not signed in."""
+def require_signed_in(ctx: AnyContext) -> PageContext:
     if not ctx.is_signed_in:
         raise SignInNeeded(ctx)
-    if ctx.case and ctx.request.method == "GET":
+    if ctx.case_chain and ctx.request.method == "GET":
         # Read the revision before the case, so that the page is never older than its revision.
-        _ = ctx.seen
+        _ = ctx.seen_revision
     return ctx
 
 
-SignedIn = Annotated[PageContext, Depends(signed_in)]
+SignedIn = Annotated[PageContext, Depends(require_signed_in)]
 
 
-def require_passkey(ctx: SignedIn) -> PageContext:
-    """Return the page context, or raise `PasskeyNeeded` if passkey confirmation is pending."""
+def require_passkey_confirmation(ctx: SignedIn) -> PageContext:
     if ctx.actor.is_unproved:
         raise PasskeyNeeded(ctx)
     return ctx
 
 
-Proved = Annotated[PageContext, Depends(require_passkey)]
+PasskeyConfirmed = Annotated[PageContext, Depends(require_passkey_confirmation)]
 
 
-def apply_past_day(ctx: SignedIn, on: str = "") -> PageContext:
-    """Return the page context, set to the past day in the query parameter `on`, if any."""
+def apply_past_day_param(ctx: SignedIn, on: str = "") -> PageContext:
     ctx.on = parse_past_day(on, ctx.now)
     if ctx.on:
         # Show units under the names that they had on that day.
-        ctx.names = Names(ctx.container.records, ctx.container.database.accounts, ctx.on)
+        ctx.name_lookup = DisplayNames(ctx.container.records, ctx.container.database.accounts, ctx.on)
     return ctx
 
 
-AnyDay = Annotated[PageContext, Depends(apply_past_day)]
+SignedInAsOfDay = Annotated[PageContext, Depends(apply_past_day_param)]

@@ -7,10 +7,10 @@ from urllib.parse import unquote
 from fastapi import Request
 from starlette.responses import Response
 
-from api.pages.base.context import PageContext, build_context
+from api.pages.base.context import PageContext, build_page_context
 from api.schemas.fields import MAX_SEARCH_LENGTH
-from api.web.auth.identity import language_of
-from api.web.container import container_of
+from api.web.auth.identity import get_request_language
+from api.web.container import get_app_container
 from suyton.adapters.persistence.search import Found
 
 FIRST_UNAVAILABLE_STATUS = 429
@@ -18,33 +18,31 @@ FIRST_UNAVAILABLE_STATUS = 429
 
 
 def render_error_page(request: Request, status: int, title: str, sentence: str, seconds: str = "") -> Response:
-    """Render an error page with the given status, title and message."""
-    ctx = PageContext(request, container_of(request), language_of(request), datetime.now(UTC))
+    ctx = PageContext(request, get_app_container(request), get_request_language(request), datetime.now(UTC))
     if status >= FIRST_UNAVAILABLE_STATUS:
-        response = ctx.page("error_away.html", title=title, sentence=sentence, seconds=seconds)
+        response = ctx.render_page("error_away.html", title=title, sentence=sentence, seconds=seconds)
     else:
-        ctx = build_context(request)
+        ctx = build_page_context(request)
         # The user may not be allowed to read the case in the URL, so reveal nothing about it.
-        ctx.case = ""
-        response = ctx.page(
-            "error.html", title=title, sentence=sentence, status=status, meant=suggest_pages(ctx, status)
+        ctx.case_chain = ""
+        response = ctx.render_page(
+            "error.html", title=title, sentence=sentence, status=status, meant=suggest_pages_after_404(ctx, status)
         )
     response.status_code = status
     return response
 
 
-GUESSES = 5
+MAX_SUGGESTIONS = 5
 """The most searches tried, each with one more trailing word dropped, and the most results."""
 
 
-def suggest_pages(ctx: PageContext, status: int) -> tuple[Found, ...]:
-    """Suggest pages after a 404 by searching for the words of the URL."""
+def suggest_pages_after_404(ctx: PageContext, status: int) -> tuple[Found, ...]:
     if status != 404 or not ctx.is_signed_in:
         return ()
     path = unquote(ctx.request.url.path)[:MAX_SEARCH_LENGTH]
     words = re.split(r"[^\w]+", path.strip("/"))[-12:]
-    for last in range(len(words), max(0, len(words) - GUESSES), -1):
-        found = ctx.container.records.find(" ".join(words[1:last]), ctx.visibility, GUESSES)
+    for last in range(len(words), max(0, len(words) - MAX_SUGGESTIONS), -1):
+        found = ctx.container.records.search_everything(" ".join(words[1:last]), ctx.visibility, MAX_SUGGESTIONS)
         if found:
             return found
     return ()

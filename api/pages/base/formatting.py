@@ -7,48 +7,51 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from functools import cached_property, partial
 
-from api.pages.base.forms import PAPER_FIELD, FieldError, FormError
+from api.pages.base.forms import PAPER_FIELD_PREFIX, FieldError, FormError
 from api.services.queries.case_names import replace_ids_with_names
 from api.services.queries.finding_text import format_entry_actor, format_needed_change, format_refusal_facts
 from api.web.container import Container
-from api.web.templating import Names
+from api.web.templating import DisplayNames
 from suyton.adapters.persistence.decision_queries import DecisionLine
 from suyton.domain.alphabet import vietnamese_sort_key
-from suyton.domain.audit import IN_PLACE_OF, INPUT_HASH_FACT, Cause, Entry, SealedEntry, SignatureStatus
+from suyton.domain.audit import IN_PLACE_OF_FACT, INPUT_HASH_FACT, Cause, Entry, SealedEntry, SignatureStatus
 from suyton.domain.authority import Actor, Appointment, Role
-from suyton.domain.calendar import HANOI, end_of
+from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision.decision import Decision, DecisionKind
 from suyton.domain.errors import DomainError
 from suyton.domain.nomination.limits import ExplanationLine
 from suyton.domain.person import Office, Person, parse_office
 from suyton.domain.rules.edition import Stated
-from suyton.domain.rules.own import WAGE
+from suyton.domain.rules.own import BASE_WAGE_RULE
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import Ground
 from suyton.domain.sitting.minutes import LineMinutes
 from suyton.domain.yearly_table import TableLine, YearlyTable
 from suyton.ports import Notice
 from suyton.wording import Language
-from suyton.wording.figures import shown_day, shown_near_day, shown_number, shown_time
+from suyton.wording.locale_formats import (
+    format_day_and_month,
+    format_local_date,
+    format_local_number,
+    format_local_time,
+)
 
 Options = Sequence[tuple[str, str]]
 """The options of a select field, as pairs of value and label."""
 
 
 def sort_options_by_name(named: Iterable[tuple[str, str]], *, are_people: bool = False) -> Options:
-    """Sort pairs of id and name by name, in Vietnamese alphabetical order."""
     return sorted(named, key=lambda one: vietnamese_sort_key(one[1], is_person=are_people))
 
 
 TIMESTAMP_FACTS = frozenset({"closes_at", "meets_at", "until", "scores_due_at", "valid_from", "valid_to"})
-"""The names of facts whose values are ISO timestamps."""
 
-DAYS = frozenset({"effective_on", "begins_on", "ends_on", "day_off", "day_worked", "day_taken_back"})
+DATE_FACTS = frozenset({"effective_on", "begins_on", "ends_on", "day_off", "day_worked", "day_taken_back"})
 
-OUR_VALUE = "giá trị mặc định của phần mềm"
+SOFTWARE_DEFAULT_SOURCE = "giá trị mặc định của phần mềm"
 """The source that rule packs cite where no legal text sets a value."""
 
-CODED = (
+FACT_VOCABULARIES = (
     "capacity",
     "choice",
     "award",
@@ -65,18 +68,18 @@ CODED = (
 )
 """Vocabularies in which a fact's value may be a code."""
 
-OF_RULES = (
+RULE_VOCABULARIES = (
     *("tie", "paper_form", "candidates", "recusal", "silence", "unproven", "stand_ins"),
     *("unreturned", "voting_form", "equal_scores", "year_plan", "role", "station", "paper"),
 )
 """Vocabularies in which the value of a province's own rule may be a code."""
 
-_OF_A_SHEET = re.compile(r"(?:(.+):)?(criterion|sheet|place|checker)(?::(.+))?")
+_SHEET_FACT_PATTERN = re.compile(r"(?:(.+):)?(criterion|sheet|place|checker)(?::(.+))?")
 """Matches the name of a score sheet fact, optionally prefixed by unit and suffixed by criterion."""
-_OPINION = re.compile(r"opinion:(.+):([a-z]+)")
+_OPINION_FACT_PATTERN = re.compile(r"opinion:(.+):([a-z]+)")
 """Matches the name of the fact for a written opinion: the member, then the choice or remark."""
-_REASON_OF = re.compile(r"(.+):reason")
-_COUNT = re.compile(r"(\d+/\d+) ([a-z_]+)")
+_REASON_FACT_PATTERN = re.compile(r"(.+):reason")
+_VOTE_COUNT_PATTERN = re.compile(r"(\d+/\d+) ([a-z_]+)")
 """A line of a count, such as ``9/7 carried``."""
 
 
@@ -85,9 +88,7 @@ HALF_A_YEAR = 183
 
 
 @dataclass(frozen=True)
-class Due:
-    """A deadline for display: its formatted day, and how far off it is."""
-
+class DeadlineView:
     at: datetime
     day: str
     days: int
@@ -95,7 +96,7 @@ class Due:
     is_late: bool
 
 
-class Words:
+class PageFormatter:
     """Formats messages and values in the user's language. The base class of `PageContext`."""
 
     container: Container
@@ -107,12 +108,10 @@ class Words:
 
     @property
     def today(self) -> date:
-        """The current date in Hanoi."""
-        return self.day_of(self.now)
+        return self.to_hanoi_date(self.now)
 
     @staticmethod
-    def day_of(at: datetime) -> date:
-        """Return the date of a timestamp in Hanoi."""
+    def to_hanoi_date(at: datetime) -> date:
         return at.astimezone(HANOI).date()
 
     @property
@@ -120,317 +119,282 @@ class Words:
         return self.today - timedelta(days=1)
 
     @cached_property
-    def names(self) -> Names:
-        return Names(self.container.records, self.container.database.accounts, self.today)
+    def name_lookup(self) -> DisplayNames:
+        return DisplayNames(self.container.records, self.container.database.accounts, self.today)
 
     def say(self, key: str, /, **facts: object) -> str:
         return self.container.wording.say(self.language, key, **facts)
 
-    def term(self, vocabulary: str, code: object) -> str:
-        return self.container.wording.term(self.language, vocabulary, str(code))
+    def get_label(self, vocabulary: str, code: object) -> str:
+        return self.container.wording.get_label(self.language, vocabulary, str(code))
 
-    def _find_term(self, vocabularies: Iterable[str], code: str) -> str:
-        """Return the code's label from the first vocabulary that has it, or an empty string."""
-        worded = (self.term(vocabulary, code) for vocabulary in vocabularies)
+    def _find_first_label(self, vocabularies: Iterable[str], code: str) -> str:
+        worded = (self.get_label(vocabulary, code) for vocabulary in vocabularies)
         return next((label for label in worded if label != code), "")
 
-    def field(self, act: str, name: str) -> str:
-        """Return the label of a field in an act's form."""
+    def get_field_label(self, act: str, name: str) -> str:
         own = f"field_of.{act}.{name}"
-        return self.say(own if self.container.wording.has(self.language, own) else f"field.{name}")
+        return self.say(own if self.container.wording.has_message(self.language, own) else f"field.{name}")
 
-    def fault(self, act: str, wrong: FieldError) -> str:
-        """Format a field error for the summary above the form: field label, then message."""
-        own, every = f"field_of.{act}.{wrong.field}", f"field.{wrong.field}"
-        known = next((key for key in (own, every) if self.container.wording.has(self.language, key)), "")
-        kind = wrong.field.removeprefix(PAPER_FIELD)
-        where = self.say(known) if known else self.term("paper", kind)
-        is_unnamed = where == wrong.field
-        return wrong.sentence if is_unnamed else f"{where}: {wrong.sentence}"
+    def format_field_error(self, act: str, error: FieldError) -> str:
+        own, every = f"field_of.{act}.{error.field}", f"field.{error.field}"
+        known = next((key for key in (own, every) if self.container.wording.has_message(self.language, key)), "")
+        kind = error.field.removeprefix(PAPER_FIELD_PREFIX)
+        where = self.say(known) if known else self.get_label("paper", kind)
+        is_unnamed = where == error.field
+        return error.sentence if is_unnamed else f"{where}: {error.sentence}"
 
-    def button(self, act: str) -> str:
-        """Return the label of an act's button, falling back to the act's name."""
-        return self._find_term(("button", "act"), act) or act
+    def get_button_label(self, act: str) -> str:
+        return self._find_first_label(("button", "act"), act) or act
 
-    def todo(self, act: str) -> str:
-        """Return an act's short label for task lists."""
-        return self._find_term(("todo", "act"), act) or act
+    def get_task_label(self, act: str) -> str:
+        return self._find_first_label(("todo", "act"), act) or act
 
-    def hint(self, name: str) -> str:
-        """Return a field's help text, or an empty string."""
+    def get_field_help_text(self, name: str) -> str:
         key = f"hint.{name}"
-        return self.say(key) if self.container.wording.has(self.language, key) else ""
+        return self.say(key) if self.container.wording.has_message(self.language, key) else ""
 
-    def time(self, at: datetime | None) -> str:
-        return "" if at is None else shown_time(at, self.language)
+    def format_time(self, at: datetime | None) -> str:
+        return "" if at is None else format_local_time(at, self.language)
 
-    def day(self, day: date) -> str:
-        return shown_day(day, self.language)
+    def format_day(self, day: date) -> str:
+        return format_local_date(day, self.language)
 
     @property
-    def moment(self) -> datetime:
-        """The time as of which the page is shown: now, or the end of a past day."""
-        return end_of(self.on) if self.on else self.now
+    def as_of_time(self) -> datetime:
+        """Now, or the end of the past day that the page shows."""
+        return end_of_day(self.on) if self.on else self.now
 
-    def due(self, at: datetime) -> Due:
-        """Describe a deadline relative to the page's time, by the calendar in Vietnam."""
-        days = (self.day_of(at) - self.day_of(self.moment)).days
-        format_day = shown_near_day if abs(days) < HALF_A_YEAR else shown_day
-        return Due(at, format_day(self.day_of(at), self.language), days, at < self.moment)
+    def describe_deadline(self, at: datetime) -> DeadlineView:
+        days = (self.to_hanoi_date(at) - self.to_hanoi_date(self.as_of_time)).days
+        formatter = format_day_and_month if abs(days) < HALF_A_YEAR else format_local_date
+        return DeadlineView(at, formatter(self.to_hanoi_date(at), self.language), days, at < self.as_of_time)
 
-    def distance(self, at: datetime) -> str:
-        """Format the time until a deadline: “còn 3 ngày”, “hôm nay”, “quá 2 ngày”."""
-        found = self.due(at)
+    def format_days_to_deadline(self, at: datetime) -> str:
+        found = self.describe_deadline(at)
         if found.days == 0:
             return self.say("page.due.passed_today" if found.is_late else "page.due.today")
         return self.say("page.due.late" if found.is_late else "page.due.left", days=abs(found.days))
 
-    def since(self, at: datetime) -> str:
-        """Format the day on which something began: “hôm nay”, “10/12”."""
-        found = self.due(at)
+    def format_start_day(self, at: datetime) -> str:
+        found = self.describe_deadline(at)
         is_today = found.days == 0 and not self.on
         return self.say("page.due.today") if is_today else found.day
 
-    def waited(self, at: datetime) -> str:
-        """Format the number of days that something has waited since ``at``."""
-        days = -self.due(at).days
+    def format_days_waited(self, at: datetime) -> str:
+        days = -self.describe_deadline(at).days
         return self.say("page.home.days", count=days) if days else self.say("page.due.today")
 
-    def clock(self, at: datetime) -> str:
-        """Format a past timestamp, without the date if it is today."""
+    def format_recent_time(self, at: datetime) -> str:
+        """Format a time, leaving out the date if it is today."""
         there = at.astimezone(HANOI)
-        return f"{there:%H:%M}" if there.date() == self.today else self.time(at)
+        return f"{there:%H:%M}" if there.date() == self.today else self.format_time(at)
 
-    def number(self, value: Decimal | None) -> str:
-        """Format a number for the language, such as 96,5 in Vietnamese."""
-        return "" if value is None else shown_number(value, self.language)
+    def format_number(self, value: Decimal | None) -> str:
+        return "" if value is None else format_local_number(value, self.language)
 
-    def outcome_name(self, outcome: str, *, own: bool) -> str:
-        """Return an outcome's label for the office, or with ``own`` for the nominating unit."""
-        return self.term("outcome.unit" if own else "outcome.office", outcome)
+    def get_outcome_label(self, outcome: str, *, for_own_unit: bool) -> str:
+        return self.get_label("outcome.unit" if for_own_unit else "outcome.office", outcome)
 
-    def notice(self, notice: Notice) -> str:
-        """Return the text of a notice."""
+    def format_notice(self, notice: Notice) -> str:
         return self.say(f"notice.{notice.code}", **notice.told)
 
-    def who(self, sealed: SealedEntry, *besides: str) -> str:
-        """Name the actor of an audit entry; for an automatic one, the person who caused it."""
-        entry = sealed.entry
-        if name := format_entry_actor(self.container.wording, self.language, sealed, *besides):
+    def format_actor_name(self, hashed_entry: SealedEntry, *besides: str) -> str:
+        """Name who made the audit entry; for an automatic entry, the person who caused it."""
+        entry = hashed_entry.entry
+        if name := format_entry_actor(self.container.wording, self.language, hashed_entry, *besides):
             return name
         if entry.role == Role.PROCESS:
-            return self.term("role", entry.role)
+            return self.get_label("role", entry.role)
         return ", ".join((entry.account_name or self.say("page.history.destroyed"), *besides))
 
-    def done_by(self, sealed: SealedEntry) -> str:
+    def format_actor_and_capacity(self, hashed_entry: SealedEntry) -> str:
         """Say who did an act, in whose place, and on behalf of which unit or body."""
-        entry, by = sealed.entry, sealed.caused_by or sealed.entry
-        absent = by.in_place_of if isinstance(by, Cause) else entry.facts.get(IN_PLACE_OF)
+        entry, by = hashed_entry.entry, hashed_entry.caused_by or hashed_entry.entry
+        absent = by.in_place_of if isinstance(by, Cause) else entry.facts.get(IN_PLACE_OF_FACT)
         besides = []
         if absent:
-            besides.append(self.say("page.in_place_of", name=self.names.people[absent]))
-        is_entered = sealed.signature is not None and bool(sealed.signature.entered_by)
+            besides.append(self.say("page.in_place_of", name=self.name_lookup.names_by_account_id[absent]))
+        is_entered = hashed_entry.signature is not None and bool(hashed_entry.signature.entered_by)
         if by.on_behalf_of and not is_entered:
-            besides.append(self.say("page.on_behalf_of", scope=self.behalf(sealed)))
-        return self.who(sealed, *besides)
+            besides.append(self.say("page.on_behalf_of", scope=self.format_represented_party(hashed_entry)))
+        return self.format_actor_name(hashed_entry, *besides)
 
-    def behalf(self, sealed: SealedEntry) -> str:
+    def format_represented_party(self, hashed_entry: SealedEntry) -> str:
         """Name on whose behalf an act was done; for a signature, on whose behalf its signer signed."""
-        signature, by = sealed.signature, sealed.caused_by or sealed.entry
+        signature, by = hashed_entry.signature, hashed_entry.caused_by or hashed_entry.entry
         if signature and signature.entered_by:
             is_current = signature.status is SignatureStatus.CURRENT
-            return self.names.people.get(signature.on_behalf_of, "") if is_current else ""
-        return self.names.scope(by.role, by.on_behalf_of) if by.on_behalf_of else ""
+            return self.name_lookup.names_by_account_id.get(signature.on_behalf_of, "") if is_current else ""
+        return self.name_lookup.get_role_scope_name(by.role, by.on_behalf_of) if by.on_behalf_of else ""
 
-    def entry_facts(self, entry: Entry) -> dict[str, str]:
-        """Return an audit entry's action and time, as parameters for a message."""
-        return {"what": self.term("tag", entry.tag), "at": self.clock(entry.at)}
+    def format_entry_act_and_time(self, entry: Entry) -> dict[str, str]:
+        return {"what": self.get_label("tag", entry.tag), "at": self.format_recent_time(entry.at)}
 
-    def spoken(self, line: ExplanationLine) -> str:
-        """Return the text of one line of an explanation."""
+    def format_explanation_line(self, line: ExplanationLine) -> str:
         return self.say(f"explanation.{line.code}", **dict(line.facts))
 
-    def said(self, one: Stated) -> str:
-        """Return the text of a rule pack's provision."""
-        return self.say(f"provision.{one.code}", **dict(one.facts))
+    def format_provision(self, provision: Stated) -> str:
+        return self.say(f"provision.{provision.code}", **dict(provision.facts))
 
-    def rule_name(self, rule: str, *, is_short: bool = False) -> str:
-        """Return the label of a rule such as ``council_ballot.quorum``; ``is_short`` omits its
-        group.
-        """
-        if rule.startswith(f"{WAGE}."):  # each base wage is stored under its date
-            rule = WAGE
+    def get_rule_label(self, rule: str, *, is_short: bool = False) -> str:
+        if rule.startswith(f"{BASE_WAGE_RULE}."):  # each base wage is stored under its date
+            rule = BASE_WAGE_RULE
         head, _, key = rule.rpartition(".")
         vocabulary = {"route": "kind", "prize": "subject_kind"}.get(head, "rule_name")
-        name = self.term(vocabulary, key)
+        name = self.get_label(vocabulary, key)
         if is_short or head in {"", "limit", "policy", "money", "general"}:
             return name
-        return f"{self.term('rule_name', head)}: {name}"
+        return f"{self.get_label('rule_name', head)}: {name}"
 
-    def refused(self, error: DomainError) -> str:
-        """Return the message for a domain error."""
-        return self.why_not(error.code, error.facts)
+    def format_domain_error(self, error: DomainError) -> str:
+        return self.format_refusal_message(error.code, error.facts)
 
-    def format_form_error(self, fault: FormError) -> str:
-        """Return the message for a form error."""
-        return self.say(f"fault.{fault.code}", **fault.facts)
+    def format_form_error(self, error: FormError) -> str:
+        return self.say(f"fault.{error.code}", **error.facts)
 
-    def why_not(self, code: str, facts: Mapping[str, str]) -> str:
-        """Return the message for a refusal, given its stored code and facts."""
+    def format_refusal_message(self, code: str, facts: Mapping[str, str]) -> str:
         container, language = self.container, self.language
         named = replace_ids_with_names(container.database, container.wording, language, facts, self.actor, self.now)
         return self.say(f"error.{code}", **format_refusal_facts(container.wording, language, named))
 
-    def clause(self, source: str) -> str:
-        """Shorten a rule's citation for a case's pages; the rule pages show it in full."""
-        if OUR_VALUE not in source.casefold():
-            return self.container.wording.cited(self.language, source)
+    def format_short_citation(self, source: str) -> str:
+        if SOFTWARE_DEFAULT_SOURCE not in source.casefold():
+            return self.container.wording.translate_citation(self.language, source)
         followed = source.partition(", theo ")[2]
         if not followed:
             return self.say("page.explain.our_value")
-        return self.container.wording.cited(self.language, followed)
+        return self.container.wording.translate_citation(self.language, followed)
 
-    def name_of(self, one: AwardRule | Ground | TableLine | YearlyTable) -> str:
-        """Return the Vietnamese or English name, according to the user's language."""
-        return one.name_vi if self.language == "vi" else one.name_en
+    def get_localized_name(self, item: AwardRule | Ground | TableLine | YearlyTable) -> str:
+        return item.name_vi if self.language == "vi" else item.name_en
 
-    def decision_name(self, decision: Decision | DecisionLine) -> str:
-        """Name a decision by its recipients, prefixed with its kind unless it is a grant."""
+    def format_decision_name(self, decision: Decision | DecisionLine) -> str:
         name = decision.honoured_name
         if decision.names > 1:
             name = self.say("page.decisions.and_more", name=name, count=decision.names - 1)
         if decision.kind is DecisionKind.GRANT:
             return name
-        return f"{self.term('decision_kind', decision.kind)}: {name}"
+        return f"{self.get_label('decision_kind', decision.kind)}: {name}"
 
-    def unit_as_written(self, unit_id: str, written: str) -> str:
-        """Return a unit's name as recorded in a case, with its current name if that differs."""
-        printed = self.names.unit_printed(unit_id)
-        if printed in (written, unit_id):
-            return written
-        return self.say("page.units.formerly", printed=printed, name=written)
+    def format_recorded_unit_name(self, unit_id: str, recorded_name: str) -> str:
+        """Format the unit's recorded name, adding its current name if that differs."""
+        printed = self.name_lookup.get_current_or_successor_name(unit_id)
+        if printed in (recorded_name, unit_id):
+            return recorded_name
+        return self.say("page.units.formerly", printed=printed, name=recorded_name)
 
-    def worded(self, vocabulary: str, codes: Iterable[object]) -> Options:
-        """Build select options from codes, labelled from a vocabulary."""
-        return [(str(code), self.term(vocabulary, code)) for code in codes]
+    def build_select_options(self, vocabulary: str, codes: Iterable[object]) -> Options:
+        return [(str(code), self.get_label(vocabulary, code)) for code in codes]
 
-    def vocabulary(self, prefix: str) -> list[str]:
-        """List the codes that have a label under ``prefix``, in the order of the wording file."""
+    def list_vocabulary_codes(self, prefix: str) -> list[str]:
         start = f"{prefix}."
         terms = self.container.wording.sentences[self.language]
         return [key.removeprefix(start) for key in terms if key.startswith(start)]
 
     @property
     def award_choices(self) -> Options:
-        """Every award of every pack, by id and name."""
         ids = dict.fromkeys(a.id for pack in self.container.rulebooks.packs() for a in pack.awards)
-        return self.worded("award", ids)
+        return self.build_select_options("award", ids)
 
     @property
     def bloc_choices(self) -> Options:
-        return sort_options_by_name((bloc.id, bloc.name) for bloc in self.names.blocs.values())
+        return sort_options_by_name((bloc.id, bloc.name) for bloc in self.name_lookup.blocs_by_id.values())
 
     @property
     def unit_choices(self) -> Options:
-        return sort_options_by_name(self.names.units.items())
+        return sort_options_by_name(self.name_lookup.unit_names_by_id.items())
 
     @property
     def person_choices(self) -> Options:
-        return sort_options_by_name(self.names.people.items(), are_people=True)
+        return sort_options_by_name(self.name_lookup.names_by_account_id.items(), are_people=True)
 
-    def percent(self, line: LineMinutes) -> str:
-        """Format a share as a percentage with two decimals, such as 86,67 % in Vietnamese."""
-        return f"{self.number(Decimal(line.hundredths).scaleb(-2))} %"
+    def format_vote_percentage(self, line: LineMinutes) -> str:
+        return f"{self.format_number(Decimal(line.hundredths).scaleb(-2))} %"
 
-    def fact_name(self, name: str) -> str:
-        """Return a fact's label, replacing unit and nomination ids in it with their names."""
-        if explained := _REASON_OF.fullmatch(name):
-            return f"{self.named(explained[1])} ({self.say('page.reason').lower()})"
-        if opinion := _OPINION.fullmatch(name):
+    def format_audit_fact_label(self, name: str) -> str:
+        if explained := _REASON_FACT_PATTERN.fullmatch(name):
+            return f"{self.resolve_id_to_name(explained[1])} ({self.say('page.reason').lower()})"
+        if opinion := _OPINION_FACT_PATTERN.fullmatch(name):
             remark = opinion[2] == "remark"
-            label = self.say("page.remark") if remark else self.term("choice", opinion[2])
-            return f"{self.named(opinion[1])}: {label.lower()}"
-        if sheet := _OF_A_SHEET.fullmatch(name):
+            label = self.say("page.remark") if remark else self.get_label("choice", opinion[2])
+            return f"{self.resolve_id_to_name(opinion[1])}: {label.lower()}"
+        if sheet := _SHEET_FACT_PATTERN.fullmatch(name):
             unit, what, code = sheet.groups(default="")
             label = self.say(f"sheet_fact.{what}", code=code)
-            return f"{self.named(unit)}: {label}" if unit else label
-        return self._find_term(("fact", "field"), name) or self.named(name)
+            return f"{self.resolve_id_to_name(unit)}: {label}" if unit else label
+        return self._find_first_label(("fact", "field"), name) or self.resolve_id_to_name(name)
 
-    def fact_value(self, name: str, value: str) -> str:
-        """Format a fact's value: times in Vietnam time, codes and ids as their names."""
-        if say := self._facts.get(name):
+    def format_audit_fact_value(self, name: str, value: str) -> str:
+        if say := self._formatters_by_fact_name.get(name):
             return say(value)
-        if (opinion := _OPINION.fullmatch(name)) and opinion[2] != "remark":
-            return "; ".join(self.named(one) for one in value.split(", "))
-        if counted := _COUNT.fullmatch(value):
-            return f"{counted[1]}, {self.term('result', counted[2])}"
-        return self._find_term(CODED, value) or self.named(value)
+        if (opinion := _OPINION_FACT_PATTERN.fullmatch(name)) and opinion[2] != "remark":
+            return "; ".join(self.resolve_id_to_name(one) for one in value.split(", "))
+        if counted := _VOTE_COUNT_PATTERN.fullmatch(value):
+            return f"{counted[1]}, {self.get_label('result', counted[2])}"
+        return self._find_first_label(FACT_VOCABULARIES, value) or self.resolve_id_to_name(value)
 
     @cached_property
-    def _facts(self) -> Mapping[str, Callable[[str], str]]:
-        """The formatters of the facts that need their own, by fact name."""
-
-        def each(say: Callable[[str], str]) -> Callable[[str], str]:
-            return lambda value: "; ".join(map(say, value.split(", ")))
+    def _formatters_by_fact_name(self) -> Mapping[str, Callable[[str], str]]:
+        def make_list_formatter(format_item: Callable[[str], str]) -> Callable[[str], str]:
+            return lambda value: "; ".join(map(format_item, value.split(", ")))
 
         return {
             INPUT_HASH_FACT: lambda value: value[:12],
-            **dict.fromkeys(DAYS, lambda value: self.day(date.fromisoformat(value))),
-            **dict.fromkeys(TIMESTAMP_FACTS, lambda value: self.time(datetime.fromisoformat(value))),
-            "aims": each(partial(self.term, "award_short")),
-            "draft": partial(self.term, "draft"),
-            "signing_mode": partial(self.term, "signing_mode"),
-            "taken_back": partial(self.term, "act"),
-            "to_bring": each(partial(self.term, "paper")),
-            **dict.fromkeys(("member_units", "honours", "exemplary"), each(self.names.unit)),
-            "keyed_roles": each(partial(self.term, "role")),
-            "office": lambda value: self.office(parse_office(value)),
-            **dict.fromkeys(("vice_chairs", "committee"), each(self.named)),
-            "open_questions": each(partial(format_needed_change, self.container.wording, self.language)),
-            "published": self._say_published,
-            "own_rule": self.rule_name,
-            "own_value": each(self._own_value),
-            "checked": partial(self.term, "provision.source"),
-            "verdict_ground": self._ground,
+            **dict.fromkeys(DATE_FACTS, lambda value: self.format_day(date.fromisoformat(value))),
+            **dict.fromkeys(TIMESTAMP_FACTS, lambda value: self.format_time(datetime.fromisoformat(value))),
+            "aims": make_list_formatter(partial(self.get_label, "award_short")),
+            "draft": partial(self.get_label, "draft"),
+            "signing_mode": partial(self.get_label, "signing_mode"),
+            "taken_back": partial(self.get_label, "act"),
+            "to_bring": make_list_formatter(partial(self.get_label, "paper")),
+            **dict.fromkeys(
+                ("member_units", "honours", "exemplary"), make_list_formatter(self.name_lookup.get_unit_name)
+            ),
+            "keyed_roles": make_list_formatter(partial(self.get_label, "role")),
+            "office": lambda value: self.format_office(parse_office(value)),
+            **dict.fromkeys(("vice_chairs", "committee"), make_list_formatter(self.resolve_id_to_name)),
+            "open_questions": make_list_formatter(partial(format_needed_change, self.container.wording, self.language)),
+            "published": self._format_published_fact,
+            "own_rule": self.get_rule_label,
+            "own_value": make_list_formatter(self._format_rule_value),
+            "checked": partial(self.get_label, "provision.source"),
+            "verdict_ground": self._get_award_ground_name,
         }
 
-    def _say_published(self, value: str) -> str:
+    def _format_published_fact(self, value: str) -> str:
         """Format a decision's publication time, or the hash of a ballot's published count."""
         if value.isalnum():
             return self.say("page.history.published_count", sha256=value)
-        return self.time(datetime.fromisoformat(value))
+        return self.format_time(datetime.fromisoformat(value))
 
-    def _own_value(self, code: str) -> str:
-        """Format one part of a rule's value, such as ``3/4`` or ``casting``."""
-        return self._find_term(OF_RULES, code) or code
+    def _format_rule_value(self, code: str) -> str:
+        return self._find_first_label(RULE_VOCABULARIES, code) or code
 
-    def _ground(self, ground_id: str) -> str:
+    def _get_award_ground_name(self, ground_id: str) -> str:
         awards = (award for pack in self.container.rulebooks.packs() for award in pack.awards)
         grounds = (ground for award in awards for ground in award.grounds)
-        return next((self.name_of(one) for one in grounds if one.id == ground_id), ground_id)
+        return next((self.get_localized_name(one) for one in grounds if one.id == ground_id), ground_id)
 
-    def office(self, held: Office | Appointment) -> str:
-        """Format an office as its role and scope."""
-        where = self.names.scope(held.role, held.scope_id)
-        return f"{self.term('role', held.role)}, {where}"
+    def format_office(self, held: Office | Appointment) -> str:
+        where = self.name_lookup.get_role_scope_name(held.role, held.scope_id)
+        return f"{self.get_label('role', held.role)}, {where}"
 
-    def name_with_offices(self, person: Person) -> str:
-        """Return a person's name with their offices, to distinguish namesakes."""
-        offices = map(self.office, person.held(self.now))
+    def format_name_with_offices(self, person: Person) -> str:
+        offices = map(self.format_office, person.list_unexpired_appointments(self.now))
         return ", ".join(dict.fromkeys((person.name, *offices)))
 
-    def period(self, held: Appointment) -> str:
-        """Format an appointment's period, including its last day."""
-        first = self.day(self.day_of(held.valid_from))
-        if held.valid_to is None:
+    def format_appointment_period(self, appointment: Appointment) -> str:
+        first = self.format_day(self.to_hanoi_date(appointment.valid_from))
+        if appointment.valid_to is None:
             return self.say("page.people.since", first=first)
-        last = self.day(self.day_of(held.valid_to - timedelta(microseconds=1)))
+        last = self.format_day(self.to_hanoi_date(appointment.valid_to - timedelta(microseconds=1)))
         return self.say("page.people.period", first=first, last=last)
 
-    def named(self, subject: str) -> str:
-        """Resolve the id of a person, unit or nomination to a name; return others unchanged."""
+    def resolve_id_to_name(self, subject: str) -> str:
+        """Return the name of a person, unit or nomination; return any other id unchanged."""
         year, _, rest = subject.partition(".")
         parts = rest.split(".")
         if year.isdecimal() and len(parts) == 3:
-            return f"{self.names.unit(parts[1])} – {self.term('award', parts[2])}"
-        return self.names.people.get(subject) or self.names.unit(subject)
+            return f"{self.name_lookup.get_unit_name(parts[1])} – {self.get_label('award', parts[2])}"
+        return self.name_lookup.names_by_account_id.get(subject) or self.name_lookup.get_unit_name(subject)

@@ -18,39 +18,39 @@ from starlette.requests import Request
 from api.schemas.fields import (
     MAX_TEXT_LENGTH,
     UNPRINTABLE,
-    check_date_range,
+    check_date_in_range,
+    check_datetime_in_range,
     check_document_reference,
-    check_time_range,
 )
-from api.web.auth.identity import language_of
-from api.web.middleware.body_limit import MAX_ANONYMOUS_FIELDS, MOST_FIELDS, may_carry_files
+from api.web.auth.identity import get_request_language
+from api.web.middleware.body_limit import MAX_ANONYMOUS_FIELDS, MOST_FIELDS, is_upload_route
 from api.web.openapi import KEY_LENGTH
-from api.web.templating import case_address
-from suyton.domain.audit import Receipt, sum_of
+from api.web.templating import build_case_url
+from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.ballot.ballot import BallotReceipt
 from suyton.domain.ballot.published import CAST_TAG
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentReference
-from suyton.domain.event import TO_UNDO
-from suyton.domain.names import fix_all_caps, has_visible_text, tidy
+from suyton.domain.event import UNDO_ACT_BY_TAG
+from suyton.domain.names import fix_all_caps, has_visible_text, normalize_typed_text
 from suyton.domain.sitting.state import SittingAct
 from suyton.wording import Language
 
 EnumT = TypeVar("EnumT", bound=StrEnum)
 
-MOST_FILES = 1000
+MAX_FILES = 1000
 """More than any form has file fields; size limits are in `api/web/middleware/body_limit.py`."""
 
-PAPER_FIELD = "paper:"
-"""A file field is named `paper:<kind>`; files stored by an earlier attempt come as `kept`."""
-OWN_FIELDS = frozenset({"csrf", "act", "key", "kept", "review", "seen", "onward", "confirms"})
+PAPER_FIELD_PREFIX = "paper:"
+"""A file field is named `paper:<kind>`; files stored by an earlier attempt come in the field `kept`."""
+CONTROL_FIELDS = frozenset({"csrf", "act", "key", "kept", "review", "seen", "onward", "confirms"})
 """Control fields that the page adds to a form and the user does not fill in."""
-SECRETS = frozenset({"secret", "password", "again"})
-PASTED = "pasted"
+SECRET_FIELDS = frozenset({"secret", "password", "again"})
+PASTED_TABLE_FIELD = "pasted"
 """The field for a table pasted from a spreadsheet, which has a higher length limit."""
-CHOICE_FIELD = "choice:"
+CHOICE_FIELD_PREFIX = "choice:"
 """The prefix of a choice on a ballot paper; the nomination id follows it."""
-VOTING = frozenset({"cast", SittingAct.GIVE_OPINION.value, SittingAct.RECORD_OPINION.value})
+VOTE_REVEALING_ACTS = frozenset({"cast", SittingAct.GIVE_OPINION.value, SittingAct.RECORD_OPINION.value})
 """Forms that disclose how somebody votes, if only through a remark."""
 
 
@@ -58,14 +58,11 @@ MAX_DRAFT_CHARS = 200_000
 """The most characters in a saved form draft; the longest score sheet needs a tenth."""
 MAX_STORED_URL_CHARS = 2000
 """The most characters in a stored URL; one with a hundred ticked cases is too long."""
-DAY_ENDS = time(23, 59)
+END_OF_DAY = time(23, 59)
 
 
 class FormError(Exception):
-    """A validation error in a form; `code` names a message under `fault.` in the wording.
-
-    `field` names the invalid field, if the error concerns one.
-    """
+    """A validation error; `code` names a message under `fault.` in the wording, `field` any invalid field."""
 
     def __init__(self, code: str, field: str = "", /, **facts: str) -> None:
         self.code = code
@@ -74,257 +71,221 @@ class FormError(Exception):
         super().__init__(code)
 
     @property
-    def faults(self) -> "tuple[FormError, ...]":
+    def all_errors(self) -> "tuple[FormError, ...]":
         return (self,)
 
 
 class FormErrors(FormError):
     """Several validation errors, so that the user can fix all fields at once."""
 
-    def __init__(self, faults: Sequence[FormError]) -> None:
-        self._faults = tuple(faults)
-        super().__init__(faults[0].code, faults[0].field, **faults[0].facts)
+    def __init__(self, errors: Sequence[FormError]) -> None:
+        self._faults = tuple(errors)
+        super().__init__(errors[0].code, errors[0].field, **errors[0].facts)
 
     @property
-    def faults(self) -> tuple[FormError, ...]:
+    def all_errors(self) -> tuple[FormError, ...]:
         return self._faults
 
 
-def check_capitals(name: str, field: str = "", *, is_person: bool = False) -> None:
-    """Raise `FormError`, suggesting the usual spelling, if a name is typed all in capitals."""
+def check_not_all_caps(name: str, field: str = "", *, is_person: bool = False) -> None:
     better = fix_all_caps(name, is_person=is_person)
     if better != name:
         raise FormError("in_capitals", field, better=better)
 
 
-def read_all(readers: Mapping[str, Callable[[], Any]]) -> dict[str, Any]:
-    """Call each field's reader and return the values, or raise `FormErrors` with all errors."""
+def read_all_fields(readers: Mapping[str, Callable[[], Any]]) -> dict[str, Any]:
+    """Call each field's reader and return the values; raise `FormErrors` with all errors at once."""
     read: dict[str, Any] = {}
-    faults: list[FormError] = []
+    errors: list[FormError] = []
     for name, reader in readers.items():
         try:
             read[name] = reader()
         except FormError as error:
-            faults += error.faults
-    if faults:
-        raise FormErrors(faults)
+            errors += error.all_errors
+    if errors:
+        raise FormErrors(errors)
     return read
 
 
 @dataclass(frozen=True)
 class Form:
-    """A posted form; `act` identifies which of the page's forms it is."""
+    """A posted form; `act_name` identifies which of the page's forms it is."""
 
     fields: FormData
     stored: list[DocumentReference] = field(default_factory=list)
     """The uploads stored so far; a browser cannot refill a file input."""
     language: Language = "vi"
 
-    def check(self, csrf: str) -> None:
-        """Raise `FormError` if the CSRF token is wrong or a text is too long or unprintable.
-
-        The form then shows unprintable characters as “�”.
-        """
-        if not compare_digest(self.text("csrf").encode(), csrf.encode()):
+    def check_csrf_and_texts(self, csrf: str) -> None:
+        """Raise `FormError` if the CSRF token is wrong or a text is too long or unprintable."""
+        if not compare_digest(self.get_text("csrf").encode(), csrf.encode()):
             raise FormError("not_from_here")
         for name, value in self.fields.multi_items():
             text = value if isinstance(value, str) else ""
             if UNPRINTABLE.search(name + text):
                 raise FormError("text_unprintable")
-            if len(text) > (MAX_DRAFT_CHARS if name == PASTED else MAX_TEXT_LENGTH):
+            if len(text) > (MAX_DRAFT_CHARS if name == PASTED_TABLE_FIELD else MAX_TEXT_LENGTH):
                 raise FormError("text_too_long", name, most=str(MAX_TEXT_LENGTH))
 
     @property
     def asks_for_review(self) -> bool:
-        """Whether the form was submitted to preview its act."""
-        return self.text("review") == "first"
+        return self.get_text("review") == "first"
 
     @property
-    def is_confirmation(self) -> bool:
-        """Whether the form comes from a review page."""
-        return bool(self.text("confirms"))
+    def is_review_confirmation(self) -> bool:
+        return bool(self.get_text("confirms"))
 
-    def confirms(self, hashes: Iterable[str]) -> bool:
-        """Return whether the preview that this form confirms, if any, showed all these steps.
-
-        Fewer steps than were shown are fine: the form may have been sent before.
-        """
-        return not self.is_confirmation or set(hashes) <= set(self.many("confirms"))
+    def were_steps_previewed(self, step_hashes: Iterable[str]) -> bool:
+        """Return whether the confirmed preview, if any, showed all these steps; a resent form may have fewer."""
+        return not self.is_review_confirmation or set(step_hashes) <= set(self.get_all_values("confirms"))
 
     @property
-    def act(self) -> str:
-        return self.text("act")
+    def act_name(self) -> str:
+        return self.get_text("act")
 
     @property
-    def key(self) -> str:
-        """The form's idempotency key, so that submitting it twice does one act."""
-        key = self.text("key")
+    def idempotency_key(self) -> str:
+        key = self.get_text("key")
         if not 0 < len(key) <= KEY_LENGTH:
             raise FormError("key_missing")
         return key
 
-    def text(self, name: str) -> str:
+    def get_text(self, name: str) -> str:
         value = self.fields.get(name, "")
-        return _mark_unprintable(value).strip() if isinstance(value, str) else ""
+        return _replace_unprintable_chars(value).strip() if isinstance(value, str) else ""
 
-    def needed(self, name: str) -> str:
-        """Return a required text, or raise `FormError` if it is blank."""
-        if not has_visible_text(self.text(name)):
+    def require_text(self, name: str) -> str:
+        if not has_visible_text(self.get_text(name)):
             raise FormError("missing", name)
-        return self.text(name)
+        return self.get_text(name)
 
-    def name(self, name: str, *, is_person: bool = False) -> str:
-        """Return a required name, or raise `FormError` if it is blank or all in capitals."""
-        check_capitals(self.needed(name), name, is_person=is_person)
-        return self.text(name)
+    def require_name(self, name: str, *, is_person: bool = False) -> str:
+        """Return the name in the field; raise `FormError` if it is blank or all in capitals."""
+        check_not_all_caps(self.require_text(name), name, is_person=is_person)
+        return self.get_text(name)
 
-    def many(self, name: str) -> tuple[str, ...]:
-        return tuple(_mark_unprintable(value) for value in self.fields.getlist(name) if isinstance(value, str))
+    def get_all_values(self, name: str) -> tuple[str, ...]:
+        return tuple(_replace_unprintable_chars(value) for value in self.fields.getlist(name) if isinstance(value, str))
 
     @property
-    def typed(self) -> Iterator[tuple[str, str]]:
+    def user_entered_values(self) -> Iterator[tuple[str, str]]:
         """The (name, value) pairs of all text fields except secrets and control fields."""
         for name, value in self.fields.multi_items():
-            if isinstance(value, str) and name not in OWN_FIELDS | SECRETS:
-                yield name, _mark_unprintable(value)
+            if isinstance(value, str) and name not in CONTROL_FIELDS | SECRET_FIELDS:
+                yield name, _replace_unprintable_chars(value)
 
     @property
-    def is_secret(self) -> bool:
-        """Whether the form holds a password, a PIN or a vote, and so must never be stored."""
-        secret_fields = (name in SECRETS or name.startswith(CHOICE_FIELD) for name in self.fields)
-        return self.act in VOTING or any(secret_fields)
+    def has_secret_or_vote(self) -> bool:
+        secret_fields = (name in SECRET_FIELDS or name.startswith(CHOICE_FIELD_PREFIX) for name in self.fields)
+        return self.act_name in VOTE_REVEALING_ACTS or any(secret_fields)
 
-    def starting(self, prefix: str) -> dict[str, str]:
-        """Return the text fields whose name starts with `prefix`, keyed by the rest of the name."""
-        return {name.removeprefix(prefix): self.text(name) for name in self.fields if name.startswith(prefix)}
+    def get_fields_with_prefix(self, prefix: str) -> dict[str, str]:
+        """Return the values of the fields with this prefix, keyed by the rest of their names."""
+        return {name.removeprefix(prefix): self.get_text(name) for name in self.fields if name.startswith(prefix)}
 
-    def time(self, name: str, alone: time = DAY_ENDS) -> datetime:
-        """Parse a date and time in Vietnam time into UTC, or raise `FormError`.
-
-        `alone` is the time for a date without one; the default, the end of the day, suits
-        deadlines.
-        """
+    def parse_datetime(self, name: str, default_time: time = END_OF_DAY) -> datetime:
+        """Parse the field as Vietnam time and return UTC. The default time, 23:59, suits deadlines."""
         try:
-            return check_time_range(parse_vietnam_datetime(self.text(name), alone)).astimezone(UTC)
+            return check_datetime_in_range(parse_vietnam_datetime(self.get_text(name), default_time)).astimezone(UTC)
         except ValueError:
-            raise FormError("time_unreadable", name, given=self.text(name)) from None
+            raise FormError("time_unreadable", name, given=self.get_text(name)) from None
 
-    def one_of(self, name: str, choices: Iterable[EnumT]) -> EnumT:
-        """Return the selected member of `choices`, or raise `FormError`."""
-        chosen = find_choice(choices, self.text(name))
+    def parse_choice(self, name: str, choices: Iterable[EnumT]) -> EnumT:
+        chosen = find_choice(choices, self.get_text(name))
         if chosen is None:
-            raise FormError("choice_unknown", name, given=self.text(name))
+            raise FormError("choice_unknown", name, given=self.get_text(name))
         return chosen
 
-    def day(self, name: str) -> date:
-        """Parse a date, or raise `FormError`."""
+    def parse_date(self, name: str) -> date:
         try:
-            return check_date_range(parse_vietnam_datetime(self.text(name)).date())
+            return check_date_in_range(parse_vietnam_datetime(self.get_text(name)).date())
         except ValueError:
-            raise FormError("day_unreadable", name, given=self.text(name)) from None
+            raise FormError("day_unreadable", name, given=self.get_text(name)) from None
 
-    def optional_day(self, name: str) -> date | None:
-        return self.day(name) if self.text(name) else None
+    def parse_optional_date(self, name: str) -> date | None:
+        return self.parse_date(name) if self.get_text(name) else None
 
-    def is_yes(self, name: str) -> bool:
-        """Parse a yes/no choice, or raise `FormError` if neither was selected."""
-        given = self.text(name)
+    def parse_yes_no(self, name: str) -> bool:
+        given = self.get_text(name)
         if given not in {"yes", "no"}:
             raise FormError("choice_unknown", name, given=given)
         return given == "yes"
 
-    def optional_time(self, name: str) -> datetime | None:
-        return self.time(name) if self.text(name) else None
+    def parse_optional_datetime(self, name: str) -> datetime | None:
+        return self.parse_datetime(name) if self.get_text(name) else None
 
-    def score(self, name: str) -> Decimal:
-        """Parse a score with a decimal comma or point, or raise `FormError`."""
-        return parse_score(self.text(name), name)
+    def parse_score_field(self, name: str) -> Decimal:
+        return parse_score(self.get_text(name), name)
 
-    def figure(self, name: str) -> Decimal:
-        """Parse a measurement such as `12,5` or `1.240`, or raise `FormError`.
-
-        The thousands separator depends on the form's language.
-        """
-        given = self.text(name)
+    def parse_measurement(self, name: str) -> Decimal:
+        """Accept `12,5` or `1.240`; the thousands separator depends on the form's language."""
+        given = self.get_text(name)
         apart, point = (".", ",") if self.language == "vi" else (",", ".")
         if re.fullmatch(rf"-?[1-9]\d{{0,2}}([{apart}]\d{{3}})+([{point}]\d+)?", given):
             given = given.replace(apart, "")
         try:
             return parse_score(given)
         except FormError:
-            raise FormError("figure_unreadable", name, given=self.text(name)) from None
+            raise FormError("figure_unreadable", name, given=self.get_text(name)) from None
 
-    def rows(self, name: str, first: str) -> Iterator[str]:
-        """Yield the prefixes `name.0`, `name.1`, … of non-blank rows; each has a field `first`."""
-        present = takewhile(lambda row: f"{row}.{first}" in self.fields, (f"{name}.{at}" for at in count()))
-        return (row for row in present if any(self.starting(f"{row}.").values()))
+    def list_filled_row_prefixes(self, name: str, first_field: str) -> Iterator[str]:
+        """Yield `name.0`, `name.1`, … for the rows that are not blank."""
+        present = takewhile(lambda row: f"{row}.{first_field}" in self.fields, (f"{name}.{at}" for at in count()))
+        return (row for row in present if any(self.get_fields_with_prefix(f"{row}.").values()))
 
-    def whole(self, name: str) -> int:
-        """Parse a whole number, such as a year or an amount, or raise `FormError`.
-
-        A paper's number may be followed by its symbol, as in `3127/QĐ-UBND`.
-        """
-        given = self.text(name)
+    def parse_whole_number(self, name: str) -> int:
+        """Parse a whole number, ignoring a paper's symbol after it, as in `3127/QĐ-UBND`."""
+        given = self.get_text(name)
         found = re.fullmatch(r"(\d{1,15})(?:/[^\W\d].*)?", given)
         if found is None:
             raise FormError("number_unreadable", name, given=given)
         return int(found[1])
 
-    def file(self, name: str) -> UploadFile | None:
-        """Return the file uploaded in a field, if any."""
+    def find_uploaded_file(self, name: str) -> UploadFile | None:
         chosen = self.fields.get(name)
         return chosen if isinstance(chosen, UploadFile) and chosen.filename else None
 
-    def required_file(self, name: str) -> UploadFile:
-        """Return the file uploaded in a field, or raise `FormError`."""
-        chosen = self.file(name)
+    def require_uploaded_file(self, name: str) -> UploadFile:
+        chosen = self.find_uploaded_file(name)
         if chosen is None:
             raise FormError("file_missing", name)
         return chosen
 
     @property
-    def uploads(self) -> tuple[tuple[str, UploadFile], ...]:
-        """The uploaded files, each with its kind of paper."""
+    def uploads_with_paper_kind(self) -> tuple[tuple[str, UploadFile], ...]:
         return tuple(
-            (name.removeprefix(PAPER_FIELD), value)
+            (name.removeprefix(PAPER_FIELD_PREFIX), value)
             for name, value in self.fields.multi_items()
-            if name.startswith(PAPER_FIELD) and isinstance(value, UploadFile) and value.filename
+            if name.startswith(PAPER_FIELD_PREFIX) and isinstance(value, UploadFile) and value.filename
         )
 
     @property
-    def kept(self) -> tuple[DocumentReference, ...]:
-        """The files stored by an earlier attempt, so that they need not be uploaded again."""
+    def previously_stored_files(self) -> tuple[DocumentReference, ...]:
         try:
-            return tuple(_paper(value) for value in self.many("kept"))
+            return tuple(_parse_document_reference(value) for value in self.get_all_values("kept"))
         except (ValueError, TypeError, RecursionError):
             raise FormError("paper_unreadable") from None
 
 
 async def read_posted_form(request: Request) -> Form:
-    """Parse the posted form; files are accepted only on routes marked with `takes_files`.
-
-    Raises `BodyRefused`, or `HTTPException` 400 if the body cannot be parsed.
-    """
-    most = MOST_FILES if may_carry_files(request.scope) else 0
+    """Parse the form, with files only on `accepts_uploads` routes; raise `BodyRefused` or `HTTPException` 400."""
+    most = MAX_FILES if is_upload_route(request.scope) else 0
     fields = MOST_FIELDS if hasattr(request.state, "actor") else MAX_ANONYMOUS_FIELDS
     sent = await request.form(max_files=most, max_fields=fields)
-    return Form(sent, language=language_of(request))
+    return Form(sent, language=get_request_language(request))
 
 
-def read_key_secret(form: Form, or_file: str = "") -> str:
-    """Read the password or PIN of a key, or raise `FormError`.
-
-    If the form has no such field and `or_file` is set, the error names that missing file instead.
-    """
-    if or_file and "secret" not in form.fields:
-        raise FormError("file_missing", f"{PAPER_FIELD}{or_file}")
+def read_key_password_or_pin(form: Form, alternative_paper: str = "") -> str:
+    """Return the field `secret`; if the form has none, the FormError asks for `alternative_paper`, if given."""
+    if alternative_paper and "secret" not in form.fields:
+        raise FormError("file_missing", f"{PAPER_FIELD_PREFIX}{alternative_paper}")
     if not form.fields.get("secret"):
         raise FormError("secret_missing", "secret")
     return read_form_password(form, "secret")
 
 
 def read_form_password(form: Form, name: str) -> str:
-    """Read a password without stripping its spaces, or raise `FormError` if it is empty."""
+    """Return the password without stripping spaces; raise `FormError` if it is empty."""
     given = form.fields.get(name)
     if not isinstance(given, str) or not given:
         raise FormError("missing", name)
@@ -333,24 +294,18 @@ def read_form_password(form: Form, name: str) -> str:
 
 _CLOCK = r"(?P<hour>\d{1,2})[:hg](?P<minute>\d{2})"
 _DAY = r"(?P<day>\d{1,2})[/.-](?P<month>\d{1,2})[/.-](?P<year>\d{4})"
-_TYPED = [re.compile(form) for form in (rf"{_DAY}(?:,? +{_CLOCK})?", rf"{_CLOCK},? +{_DAY}")]
+_DATETIME_PATTERNS = [re.compile(form) for form in (rf"{_DAY}(?:,? +{_CLOCK})?", rf"{_CLOCK},? +{_DAY}")]
 
 
-def parse_vietnam_datetime(text: str, alone: time = time.min) -> datetime:
-    """Parse `31/12/2026 17:00`, `17:00 31/12/2026`, `31/12/2026` or ISO text as Vietnam time.
-
-    `alone` is the time for a date without one.
-
-    Raises:
-        ValueError: the format is unknown or the date does not exist.
-    """
-    found = next(filter(None, (form.fullmatch(text) for form in _TYPED)), None)
+def parse_vietnam_datetime(text: str, default_time: time = time.min) -> datetime:
+    """Parse `31/12/2026 17:00`, `17:00 31/12/2026`, `31/12/2026` or ISO format; else raise ValueError."""
+    found = next(filter(None, (form.fullmatch(text) for form in _DATETIME_PATTERNS)), None)
     if found is not None:
         text = "{year}-{month:0>2}-{day:0>2}".format(**found.groupdict())
         if found["hour"]:
             text += f"T{found['hour']:0>2}:{found['minute']}"
     parsed = datetime.fromisoformat(text)
-    return datetime.combine(parsed, parsed.time() if "T" in text else alone, HANOI)
+    return datetime.combine(parsed, parsed.time() if "T" in text else default_time, HANOI)
 
 
 def parse_score(text: str, field: str = "") -> Decimal:
@@ -362,7 +317,6 @@ def parse_score(text: str, field: str = "") -> Decimal:
 
 
 def parse_criterion_points(text: str, criterion: str, field: str = "") -> Decimal:
-    """Parse a criterion's points, or raise a `FormError` that names the criterion."""
     try:
         return parse_score(text)
     except FormError:
@@ -370,26 +324,23 @@ def parse_criterion_points(text: str, criterion: str, field: str = "") -> Decima
 
 
 def find_choice(choices: Iterable[EnumT], text: str | None) -> EnumT | None:
-    """Return the member of `choices` that equals `text`, or None."""
     return next((one for one in choices if one == text), None)
 
 
-def parse_count(text: str) -> int | None:
-    """Parse a non-negative integer that the page put into a field or URL; None if invalid."""
+def parse_count_or_none(text: str) -> int | None:
     return int(text) if re.fullmatch(r"\d{1,9}", text, re.ASCII) else None
 
 
 def parse_year(text: str) -> int:
-    """Parse a year from 1000 to 2999; return 0 if invalid."""
+    """Parse a year from 1000 to 2999; return 0 for any other text."""
     return int(text) if re.fullmatch(r"[12]\d{3}", text, re.ASCII) else 0
 
 
-def _mark_unprintable(text: str) -> str:
-    """Normalise a text and replace unprintable characters with “�”."""
-    return UNPRINTABLE.sub("�", tidy(text))
+def _replace_unprintable_chars(text: str) -> str:
+    return UNPRINTABLE.sub("�", normalize_typed_text(text))
 
 
-def _paper(value: str) -> DocumentReference:
+def _parse_document_reference(value: str) -> DocumentReference:
     return check_document_reference(DocumentReference(**json.loads(value)))
 
 
@@ -399,50 +350,43 @@ RECEIPT_SECONDS = 60
 AnyReceipt = Receipt | BallotReceipt
 
 
-def receipt_chain(receipt: AnyReceipt) -> str:
-    """Return the case (`noun:id`) that a receipt is for."""
+def get_receipt_chain(receipt: AnyReceipt) -> str:
     return receipt.chain if isinstance(receipt, Receipt) else f"ballot:{receipt.ballot_id}"
 
 
-def receipt_case_url(receipt: AnyReceipt) -> str:
-    """Return the URL of the case that a receipt is for."""
-    return case_address(receipt_chain(receipt))
+def build_receipt_case_url(receipt: AnyReceipt) -> str:
+    return build_case_url(get_receipt_chain(receipt))
 
 
-_FORM = re.compile(r"([a-z_:]{1,60})\.(\d{1,9})\.([0-9a-f]{12})\.([a-z]+:[\w.%-]{1,300})", re.ASCII)
+_RECEIPT_COOKIE_PATTERN = re.compile(r"([a-z_:]{1,60})\.(\d{1,9})\.([0-9a-f]{12})\.([a-z]+:[\w.%-]{1,300})", re.ASCII)
 
 
 @dataclass(frozen=True)
-class ShownReceipt:
-    """A receipt as the next page shows it: audit tag, sequence number, short hash and case."""
-
+class ReceiptView:
     tag: str
     sequence: int
     seal: str
     chain: str
 
     @property
-    def undone_by(self) -> str:
-        """The act that undoes this one while nobody else has acted on the case; empty if none."""
-        return TO_UNDO.get(self.tag, "")
+    def undo_act_name(self) -> str:
+        """The name of the act that undoes this one; empty if it cannot be undone."""
+        return UNDO_ACT_BY_TAG.get(self.tag, "")
 
 
 def receipt_to_cookie(receipt: AnyReceipt) -> str:
     tag = receipt.tag if isinstance(receipt, Receipt) else CAST_TAG
-    noun, _, case = receipt_chain(receipt).partition(":")
-    return f"{tag}.{receipt.sequence}.{receipt.hash[:12]}.{noun}:{quote(case, safe='')}"
+    case_type, _, case = get_receipt_chain(receipt).partition(":")
+    return f"{tag}.{receipt.sequence}.{receipt.hash[:12]}.{case_type}:{quote(case, safe='')}"
 
 
-def receipt_from_cookie(said: str) -> ShownReceipt | None:
-    """Parse a receipt cookie; return None if it is empty or malformed."""
-    found = _FORM.fullmatch(said)
-    return found and ShownReceipt(found[1], int(found[2]), found[3], unquote(found[4]))
+def receipt_from_cookie(cookie: str) -> ReceiptView | None:
+    found = _RECEIPT_COOKIE_PATTERN.fullmatch(cookie)
+    return found and ReceiptView(found[1], int(found[2]), found[3], unquote(found[4]))
 
 
 @dataclass(frozen=True)
 class FieldError:
-    """An error message, with the name of the form field that it concerns, if any."""
-
     sentence: str
     field: str = ""
 
@@ -460,11 +404,11 @@ class Review:
     @property
     def content_hash(self) -> str:
         # Ignore whitespace: a hidden field may return line breaks in another form.
-        return sum_of([(name, value.split()) for name, value in self.said], self.details)
+        return hash_user_input([(name, value.split()) for name, value in self.said], self.details)
 
 
 class ConfirmationNeeded(Exception):
-    """Nothing was recorded: show the review, or without one the form as it was filled in."""
+    """Raised before anything is recorded, to show the review or, without one, the form as it was filled in."""
 
     def __init__(self, review: Review | None = None) -> None:
         self.review = review or Review()
@@ -472,7 +416,7 @@ class ConfirmationNeeded(Exception):
 
 
 @dataclass(frozen=True)
-class Refusal:
+class RedisplayedForm:
     """A form that was not carried out and is shown again: refused, or awaiting confirmation."""
 
     sentence: str
@@ -487,25 +431,22 @@ class Refusal:
     review: Review | None = None
     """Set if there is no error and the user only has to confirm."""
 
-    def typed(self, act: str, name: str, default: str) -> str:
-        """Return the submitted value of a field if the form is `act`, otherwise `default`."""
-        if self.form.act != act or name not in self.form.fields:
+    def get_submitted_value(self, act: str, name: str, default: str) -> str:
+        if self.form.act_name != act or name not in self.form.fields:
             return default
-        return self.form.text(name)
+        return self.form.get_text(name)
 
-    def chosen(self, act: str, name: str, default: tuple[str, ...]) -> tuple[str, ...]:
-        """Return the ticked values of a field if the form is `act`, otherwise `default`."""
-        return self.form.many(name) if self.form.act == act else default
+    def get_submitted_choices(self, act: str, name: str, default: tuple[str, ...]) -> tuple[str, ...]:
+        return self.form.get_all_values(name) if self.form.act_name == act else default
 
-    def wrong(self, act: str, name: str) -> str:
-        """Return the error message for a field of the form `act`, or an empty string."""
-        if self.form.act != act:
+    def get_field_error(self, act: str, name: str) -> str:
+        if self.form.act_name != act:
             return ""
         return next((one.sentence for one in self.faults if one.field == name), "")
 
 
-def local_path(url: str) -> str:
-    """Return the URL if it is a path on this site, otherwise `/`, to prevent open redirects."""
+def to_safe_local_path(url: str) -> str:
+    """Return the URL if it is a path on this site, else `/`, to prevent open redirects."""
     try:
         parts = urlsplit(url)
     except ValueError:

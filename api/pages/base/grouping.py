@@ -8,7 +8,7 @@ KeyT = TypeVar("KeyT")
 
 
 def group_by(items: Iterable[ItemT], key: Callable[[ItemT], KeyT]) -> dict[KeyT, tuple[ItemT, ...]]:
-    """Group items by key, adjacent or not, in the order of first appearance."""
+    """Group items by key; unlike `itertools.groupby`, they need not be adjacent."""
     groups: dict[KeyT, list[ItemT]] = {}
     for one in items:
         groups.setdefault(key(one), []).append(one)

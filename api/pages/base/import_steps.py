@@ -11,7 +11,7 @@ from api.pages.base.grouping import group_by
 from suyton.adapters.spreadsheets.choice_lists import ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import SkippedRow
-from suyton.domain.audit import Receipt, sum_of
+from suyton.domain.audit import Receipt, hash_user_input
 from suyton.domain.errors import NameHasLineBreak, SignUnprintable
 from suyton.domain.names import KnownNames, fix_all_caps
 
@@ -39,7 +39,7 @@ class ListStep:
     @property
     def content_hash(self) -> str:
         """The hash by which a confirmation names the step that its preview showed."""
-        return sum_of(self.what, self.whom, self._hashed_arguments)[:16]
+        return hash_user_input(self.what, self.whom, self._hashed_arguments)[:16]
 
     @property
     def _hashed_arguments(self) -> dict[str, Any]:
@@ -48,7 +48,7 @@ class ListStep:
 
     async def take(self, key: str) -> Receipt:
         """Do the act, under an idempotency key derived from `key` and the act's content."""
-        content = sum_of(_HASHED_NAMES[self.what], self._hashed_arguments)
+        content = hash_user_input(_HASHED_NAMES[self.what], self._hashed_arguments)
         return await self.act(key=f"{key}.{content[:16]}")
 
 
@@ -100,16 +100,16 @@ class ImportNameMatcher:
 
     def find_code(self, name: str) -> str:
         """Return the existing or a new code for a name, and remember it for later rows."""
-        alike = "" if self._known.find(name) else self._known.find_alike(name)
+        alike = "" if self._known.find_code_by_name(name) else self._known.find_code_by_similar_name(name)
         if alike in self._names:  # stored already, not just in an earlier row
             doubt = AmbiguousName(name, alike, self._names[alike])
-            answer = self._form.text(doubt.field)
+            answer = self._form.get_text(doubt.field)
             if answer == alike:
-                self._known.add(alike, name)
+                self._known.add_name(alike, name)
             elif answer != NEW and doubt not in self._doubts:
                 self._doubts.append(doubt)
-        code = self._known.find_code(name, self._taken, self._province_id)
-        self._known.add(code, name)
+        code = self._known.find_or_generate_code(name, self._taken, self._province_id)
+        self._known.add_name(code, name)
         return code
 
 
@@ -125,7 +125,7 @@ def find_unprintable(ctx: PageContext, row: ListEntry, *columns: str) -> Iterato
     """Yield an error for each name in a row that cannot be printed on a paper."""
     for column in columns:
         try:
-            ctx.container.papers.renderer.check_name(row.values[column])
+            ctx.container.papers.renderer.check_name_printable(row.values[column])
         except (SignUnprintable, NameHasLineBreak) as refusal:
             yield row.fault(column, f"error.{refusal.code}", **refusal.facts)
 

@@ -20,19 +20,19 @@ class MenuItem:
     """The number of the user's tasks on that page."""
 
 
-CENTRE = frozenset({Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY, Role.AUDITOR})
-SIGNERS = frozenset({Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.RECORDS_CLERK})
-ASSIGNING = frozenset({Role.CHAIRMAN, Role.STANDING_OFFICER, Role.RECORDS_CLERK})
-IN_BLOCS = frozenset({Role.UNIT_OFFICER, *BLOC_ROLES})
-COUNCIL = frozenset({Role.COUNCIL_MEMBER, Role.CHAIRMAN, Role.VICE_CHAIRMAN})
+PROVINCE_STAFF_ROLES = frozenset({Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY, Role.AUDITOR})
+SIGNING_ROLES = frozenset({Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.RECORDS_CLERK})
+ASSIGNMENT_ROLES = frozenset({Role.CHAIRMAN, Role.STANDING_OFFICER, Role.RECORDS_CLERK})
+UNIT_AND_BLOC_ROLES = frozenset({Role.UNIT_OFFICER, *BLOC_ROLES})
+COUNCIL_ROLES = frozenset({Role.COUNCIL_MEMBER, Role.CHAIRMAN, Role.VICE_CHAIRMAN})
 
-_WORK: tuple[tuple[str, str, str, frozenset[Role], tuple[str, ...]], ...] = (
-    ("/signing", "page.signing.title", "pen", SIGNERS, ("decision",)),
-    ("/nominations", "page.nominations.title", "file", CENTRE | IN_BLOCS, ("nomination",)),
-    ("/blocs", "page.blocs.title", "bloc", CENTRE | IN_BLOCS, ("round", "movement")),
-    ("/sittings", "page.sittings.title", "meet", CENTRE | COUNCIL, ("sitting",)),
+_WORK_MENU_ENTRIES: tuple[tuple[str, str, str, frozenset[Role], tuple[str, ...]], ...] = (
+    ("/signing", "page.signing.title", "pen", SIGNING_ROLES, ("decision",)),
+    ("/nominations", "page.nominations.title", "file", PROVINCE_STAFF_ROLES | UNIT_AND_BLOC_ROLES, ("nomination",)),
+    ("/blocs", "page.blocs.title", "bloc", PROVINCE_STAFF_ROLES | UNIT_AND_BLOC_ROLES, ("round", "movement")),
+    ("/sittings", "page.sittings.title", "meet", PROVINCE_STAFF_ROLES | COUNCIL_ROLES, ("sitting",)),
     ("/decisions", "page.decisions.title", "medal", frozenset(Role), ()),
-    ("/assignments", "page.assignments.title", "key", ASSIGNING, ()),
+    ("/assignments", "page.assignments.title", "key", ASSIGNMENT_ROLES, ()),
     ("/people", "page.people.title", "bloc", OPERATOR_ROLES, ()),
     ("/certificates", "page.certificates.title", "pen", frozenset({Role.ADMINISTRATOR}), ()),
     ("/subscriptions", "page.subscriptions.title", "bell", frozenset({Role.ADMINISTRATOR}), ("subscription",)),
@@ -52,14 +52,13 @@ REFERENCE_MENU = (
 """The reference pages, shown to every role."""
 
 
-def build_work_menu(actor: Actor, waiting: Counter[str], now: datetime) -> tuple[MenuItem, ...]:
-    """Build the menu for the user's roles; `waiting` holds their task counts by case type."""
+def build_work_menu(actor: Actor, task_counts: Counter[str], now: datetime) -> tuple[MenuItem, ...]:
     held = {one.role for one in actor.appointments if one.is_live(now)}
     return (
-        MenuItem("/tasks", "page.tasks.title", "inbox", waiting.total()),
+        MenuItem("/tasks", "page.tasks.title", "inbox", task_counts.total()),
         *(
-            MenuItem(address, label, icon, sum(waiting[noun] for noun in nouns))
-            for address, label, icon, roles, nouns in _WORK
+            MenuItem(address, label, icon, sum(task_counts[noun] for noun in nouns))
+            for address, label, icon, roles, nouns in _WORK_MENU_ENTRIES
             if held & roles
         ),
     )

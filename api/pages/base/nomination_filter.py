@@ -8,21 +8,21 @@ from typing import TypeVar
 from starlette.datastructures import QueryParams
 
 from api.pages.base.forms import find_choice, parse_year
-from api.schemas.fields import MAX_SEARCH_LENGTH, MOST_NAMES
-from api.web.templating import Names
+from api.schemas.fields import MAX_NOMINATIONS_PER_CASE, MAX_SEARCH_LENGTH
+from api.web.templating import DisplayNames
 from suyton.adapters.persistence.nomination_queries import CaseListRow, CaseOrder, NominationFilter, Visibility
 from suyton.adapters.persistence.transactions import Page
-from suyton.adapters.rules.yearly_tables import yearly_tables
+from suyton.adapters.rules.yearly_tables import load_yearly_tables
 from suyton.domain.authority import Actor
-from suyton.domain.calendar import HANOI, end_of, is_over
+from suyton.domain.calendar import HANOI, end_of_day, has_day_ended
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import CLOSED, NominationStage
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
-from suyton.domain.yearly_table import MovementSort, TableLine, YearlyTable, period_of
+from suyton.domain.yearly_table import MovementCategory, TableLine, YearlyTable, get_reporting_period
 
 _S = NominationStage
 
-STATIONS: Mapping[str, tuple[NominationStage, ...]] = {
+STAGES_BY_STATION: Mapping[str, tuple[NominationStage, ...]] = {
     "bloc": (_S.IN_BLOC, _S.IN_BALLOT, _S.AWAITING_FRESH_BALLOT, _S.ACCLAIMED, _S.AWAITING_UNIT_DECISION, _S.RETURNED),
     "appraisal": (_S.IN_APPRAISAL,),
     "to_council": (_S.AWAITING_COUNCIL,),
@@ -33,80 +33,76 @@ STATIONS: Mapping[str, tuple[NominationStage, ...]] = {
 }
 """The stages, grouped as users know them, in the order of the procedure."""
 
-STATIONS_HERE = {name: stages for name, stages in STATIONS.items() if CLOSED.isdisjoint(stages)}
-"""The stations at which a case is still open in the province."""
+OPEN_STATIONS = {name: stages for name, stages in STAGES_BY_STATION.items() if CLOSED_STAGES.isdisjoint(stages)}
+"""The stations (groups of stages) at which a case is still open in the province."""
 
 
-def read_filter(
-    given: QueryParams, visibility: Visibility, actor: Actor, now: datetime, names: Names
+def parse_nomination_filter(
+    params: QueryParams, visibility: Visibility, actor: Actor, now: datetime, names: DisplayNames
 ) -> NominationFilter:
     """Parse query parameters into a nomination filter, ignoring invalid values."""
-    stage, only = given.get("stage", ""), given.get("only", "")
-    due_from, due_before = _parse_due_month(given.get("due", ""))
-    on = parse_past_day(given.get("on", ""), now)
-    moment = end_of(on) if on else now
-    counted = parse_table_cell(given.get("counted", ""))
+    stage, only = params.get("stage", ""), params.get("only", "")
+    due_from, due_before = _parse_due_month(params.get("due", ""))
+    on = parse_past_day(params.get("on", ""), now)
+    as_of = end_of_day(on) if on else now
+    counted = parse_table_cell(params.get("counted", ""))
     return NominationFilter(
-        bloc_id=given.get("bloc_id", ""),
-        unit_id=given.get("unit_id", ""),
-        award_id=given.get("award_id", ""),
-        year=parse_year(given.get("year", "")),
-        stages=STATIONS.get("honoured" if counted else stage) or tuple(one for one in NominationStage if one == stage),
-        kind=find_choice(CommendationKind, given.get("kind")),
-        subject_kind=find_choice(SubjectKind, given.get("subject_kind")),
-        occupation=find_choice(Occupation, given.get("occupation")),
+        bloc_id=params.get("bloc_id", ""),
+        unit_id=params.get("unit_id", ""),
+        award_id=params.get("award_id", ""),
+        year=parse_year(params.get("year", "")),
+        stages=STAGES_BY_STATION.get("honoured" if counted else stage)
+        or tuple(one for one in NominationStage if one == stage),
+        kind=find_choice(CommendationKind, params.get("kind")),
+        subject_kind=find_choice(SubjectKind, params.get("subject_kind")),
+        occupation=find_choice(Occupation, params.get("occupation")),
         counted=(counted.row, counted.column) if counted else (),
-        decided=period_of(counted.year) if counted else None,
-        text=given.get("text", "")[:MAX_SEARCH_LENGTH],
+        decided=get_reporting_period(counted.year) if counted else None,
+        text=params.get("text", "")[:MAX_SEARCH_LENGTH],
         is_open=only in {"open", "late"},
-        late=min(moment, due_before or moment) if only == "late" else due_before,
+        late=min(as_of, due_before or as_of) if only == "late" else due_before,
         due_from=due_from,
         awaits=(actor, now) if only == "mine" and not on else None,
         visible_to=visibility,
-        units=names.histories,
+        units=names.unit_histories,
         on=on,
-        is_credited=given.get("credited") == "yes",
+        is_credited=params.get("credited") == "yes",
     )
 
 
-def parse_past_day(said: str, now: datetime) -> date | None:
+def parse_past_day(text: str, now: datetime) -> date | None:
     """Parse an ISO date; return None if it is invalid or the day is not over yet."""
     try:
-        day = date.fromisoformat(said)
+        day = date.fromisoformat(text)
     except ValueError:
         return None
-    return day if is_over(day, now) else None
+    return day if has_day_ended(day, now) else None
 
 
 @dataclass(frozen=True)
-class TableFigure:
-    """A cell of a yearly statistics table."""
-
+class YearlyTableCell:
     year: int
     table: YearlyTable
     row: TableLine
     column: TableLine
 
     @property
-    def code(self) -> str:
+    def cell_code(self) -> str:
         return f"{self.year}.{self.table.code}.{self.row.number}.{self.column.number}"
 
-    def counts(self, sort: MovementSort) -> bool:
-        return self.row.counts(sort) and self.column.counts(sort)
+    def includes_movement_sort(self, sort: MovementCategory) -> bool:
+        return self.row.matches_category(sort) and self.column.matches_category(sort)
 
 
-def parse_table_cell(code: str, *, of_movements: bool = False) -> TableFigure | None:
-    """Parse a cell code such as `2026.0603.05.1` (year, table, row, column); None if invalid.
-
-    `of_movements` selects tables of movements instead of tables of honours.
-    """
+def parse_table_cell(code: str, *, of_movements: bool = False) -> YearlyTableCell | None:
+    """Parse `2026.0603.05.1` (year, table, row, column) as a cell of honours or movements; None if invalid."""
     year, table, row, column = (*code.split("."), "", "", "", "")[:4]
-    found = yearly_tables().get(table)
-    if found is None or found.is_of_movements != of_movements or not parse_year(year):
+    found = load_yearly_tables().get(table)
+    if found is None or found.is_about_movements != of_movements or not parse_year(year):
         return None
     at_row = next((one for one in found.rows if row and one.number == row), None)
     at_column = next((one for one in found.columns if one.number == column), None)
-    return TableFigure(parse_year(year), found, at_row, at_column) if at_row and at_column else None
+    return YearlyTableCell(parse_year(year), found, at_row, at_column) if at_row and at_column else None
 
 
 def _parse_due_month(text: str) -> tuple[datetime | None, datetime | None]:
@@ -130,29 +126,28 @@ class SortOrder:
     turned: bool
 
     @property
-    def code(self) -> str:
+    def query_value(self) -> str:
         return f"-{self.by}" if self.turned else self.by.value
 
-    def after(self, by: str) -> str:
-        """Return the `order` parameter for a click on a column: sort by it, or reverse it."""
-        return f"-{by}" if by == self.by and not self.turned else by
+    def get_order_after_click(self, column: str) -> str:
+        """Return the order that sorts by `column`, reversed if the list is already sorted by it."""
+        return f"-{column}" if column == self.by and not self.turned else column
 
 
-def parse_sort_order(params: QueryParams, usual: CaseOrder) -> SortOrder:
-    """Parse the query parameter `order`, falling back to `usual`."""
+def parse_sort_order(params: QueryParams, default: CaseOrder) -> SortOrder:
     text = params.get("order", "")
     by = find_choice(CaseOrder, text.removeprefix("-"))
-    return SortOrder(by, text.startswith("-")) if by else SortOrder(usual, turned=False)
+    return SortOrder(by, text.startswith("-")) if by else SortOrder(default, turned=False)
 
 
 ListedT = TypeVar("ListedT", bound=Nomination | CaseListRow)
 
 
-def list_with_chosen(
-    query: Callable[..., Page[ListedT]], filters: NominationFilter, chosen: tuple[str, ...]
+def list_cases_with_selected(
+    query: Callable[..., Page[ListedT]], filters: NominationFilter, selected_ids: tuple[str, ...]
 ) -> tuple[ListedT, ...]:
-    """List up to `MOST_NAMES` matching cases, followed by the chosen ones beyond that limit."""
-    page = query(filters, limit=MOST_NAMES)
-    further = tuple({*chosen} - {one.id for one in page.items}) if page.next_cursor else ()
-    more = query(replace(filters, ids=further), limit=MOST_NAMES).items if further else ()
+    """List up to `MAX_NOMINATIONS_PER_CASE` matching cases, followed by the chosen ones beyond that limit."""
+    page = query(filters, limit=MAX_NOMINATIONS_PER_CASE)
+    further = tuple({*selected_ids} - {one.id for one in page.items}) if page.next_cursor else ()
+    more = query(replace(filters, ids=further), limit=MAX_NOMINATIONS_PER_CASE).items if further else ()
     return (*page.items, *more)

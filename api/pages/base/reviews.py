@@ -13,30 +13,31 @@ from suyton.domain.errors import DomainError
 from workflows.base.ids import update_id
 
 
-async def check_reviewed(
-    ctx: PageContext, form: Form, describe: Callable[[], Review], *, is_required: bool = False
+async def require_review_confirmed(
+    ctx: PageContext, form: Form, build_review: Callable[[], Review], *, is_required: bool = False
 ) -> None:
-    """Raise ConfirmationNeeded if the form asks for a review, or confirms one that is outdated.
+    """Raise ConfirmationNeeded if the form asks for a review, or confirms an outdated one.
 
-    ``describe`` runs in a thread and may refuse the act. With ``is_required`` the review is shown
-    even to a form that does not ask for it.
+    ``build_review`` runs in a thread and may refuse the act. With ``is_required`` the review is shown even to a form
+    that does not ask for it.
     """
-    if is_required or form.asks_for_review or form.is_confirmation:
-        await run_in_threadpool(_compare, ctx, form, describe)
+    if is_required or form.asks_for_review or form.is_review_confirmation:
+        await run_in_threadpool(_check_review_hash, ctx, form, build_review)
 
 
-def _compare(ctx: PageContext, form: Form, describe: Callable[[], Review]) -> None:
+def _check_review_hash(ctx: PageContext, form: Form, build_review: Callable[[], Review]) -> None:
     try:
-        review = describe()
-        if review.content_hash not in form.many("confirms"):
+        review = build_review()
+        if review.content_hash not in form.get_all_values("confirms"):
             raise ConfirmationNeeded(review)
     except (ConfirmationNeeded, DomainError, FormError):
         # A confirmation that is sent twice finds the changes of its own act.
-        if not is_repeated(ctx, form):
+        if not is_repeated_confirmation(ctx, form):
             raise
 
 
-def is_repeated(ctx: PageContext, form: Form) -> bool:
-    """Tell whether the form is a confirmation whose act is already recorded."""
+def is_repeated_confirmation(ctx: PageContext, form: Form) -> bool:
     account_id = ctx.actor.account_id
-    return form.is_confirmation and ctx.container.records.has_act(account_id, update_id(account_id, form.key))
+    return form.is_review_confirmation and ctx.container.records.has_used_idempotency_key(
+        account_id, update_id(account_id, form.idempotency_key)
+    )

@@ -1,4 +1,4 @@
-"""What the pages offer a person for signing or sealing one decision."""
+"""The ways in which the user can sign or seal a decision."""
 
 from dataclasses import dataclass, replace
 from urllib.parse import quote
@@ -6,49 +6,46 @@ from urllib.parse import quote
 from api.pages.base.context import PageContext
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.decision import Decision, DecisionAct, DecisionStage
-from suyton.domain.decision.signing_mode import SigningWays
+from suyton.domain.decision.signing_mode import AllowedSigningMethods
 
 
 @dataclass(frozen=True)
 class SigningOptions:
     """How the next signature can be made: the signer's on a draft, afterwards the office's seal."""
 
-    ways: SigningWays
+    ways: AllowedSigningMethods
     has_key: bool
     """Whether the service holds the key. Without one no page asks for a PIN."""
     has_certificate: bool
     print_url: str
-    """The draft to print for signing; empty where it cannot be signed on paper."""
+    """The URL of the draft to print for signing; empty if it cannot be signed on paper."""
     is_overtaken: bool = False
     """Whether it is a draft that changes an award that can no longer be changed."""
 
     @property
-    def is_digital(self) -> bool:
-        """Whether to offer a digital signature, by the key in the service or by outside software."""
+    def can_sign_digitally(self) -> bool:
         return self.ways.digital and (self.has_key or self.has_certificate)
 
     @property
     def hidden_acts(self) -> set[DecisionAct]:
         """The acts that would be refused, or could not be completed."""
         digital = {DecisionAct.PREPARE, DecisionAct.SIGN, DecisionAct.HAND_IN}
-        hidden = set() if self.is_digital else digital
+        hidden = set() if self.can_sign_digitally else digital
         return hidden if self.ways.on_paper else hidden | {DecisionAct.ISSUE_ON_PAPER}
 
 
-def find_signing_options(ctx: PageContext, decision: Decision) -> SigningOptions:
-    """Look up the province's signing mode, and the key and certificate needed next."""
-    ways = ctx.container.database.laid_drafts.ways_of(decision, ctx.now)
+def build_signing_options(ctx: PageContext, decision: Decision) -> SigningOptions:
+    ways = ctx.container.database.laid_drafts.get_signing_options(decision, ctx.now)
     if decision.stage is not DecisionStage.IN_SIGNING:
         has_key = ctx.container.has_key(seal_holder_id(decision.province_id))
         ways = replace(ways, digital=True, on_paper=False)
         return SigningOptions(ways, has_key, ways.seal_has_certificate, print_url="")
-    if decision.refers_to and not ctx.on and ctx.container.database.laid_drafts.is_overtaken(decision):
+    if decision.refers_to and not ctx.on and ctx.container.database.laid_drafts.is_change_obsolete(decision):
         ways = replace(ways, digital=False, on_paper=False)
         return SigningOptions(ways, False, False, print_url="", is_overtaken=True)
-    has_key, url = ctx.container.has_key(decision.signer_id), print_url(decision)
+    has_key, url = ctx.container.has_key(decision.signer_id), build_print_url(decision)
     return SigningOptions(ways, has_key, ways.signer_has_certificate, url if ways.on_paper else "")
 
 
-def print_url(decision: Decision) -> str:
-    """Return the URL of the draft as it is printed for signing."""
+def build_print_url(decision: Decision) -> str:
     return f"/decisions/{quote(decision.id)}/papers/drawn/printed_draft"

@@ -8,51 +8,57 @@ from markupsafe import Markup, escape
 from starlette.responses import Response
 
 from api.pages.base.context import AnyContext, PageContext
-from api.web.api_reference import GROUPS, DescribedOperation, group_of, operations, position_in_group
-from api.web.routing import page_router
+from api.web.api_reference import (
+    GROUPS,
+    DescribedOperation,
+    get_operation_group,
+    get_position_in_group,
+    list_api_operations,
+)
+from api.web.routing import create_page_router
 
-router = page_router("/api/v1/docs")
+router = create_page_router("/api/v1/docs")
 
 
 @router.get("")
-def overview(ctx: AnyContext, q: str = "") -> Response:
-    """List the groups of operations; with `q`, the operations that contain all of its words."""
-    every = list(operations(ctx.request.app.openapi()))
-    words, many = q.split(), Counter(group_of(one.id) for one in every)
-    return ctx.page(
+def show_api_overview(ctx: AnyContext, q: str = "") -> Response:
+    all_operations = list(list_api_operations(ctx.request.app.openapi()))
+    words, group_sizes = q.split(), Counter(get_operation_group(one.id) for one in all_operations)
+    return ctx.render_page(
         "manual/overview.html",
-        groups=[(group, many[group]) for group in GROUPS],
-        found=[(group_of(one.id), one) for one in every if one.says(words, _title_operation(ctx, one))]
+        groups=[(group, group_sizes[group]) for group in GROUPS],
+        found=[
+            (get_operation_group(one.id), one)
+            for one in all_operations
+            if one.matches_search_words(words, _get_operation_title(ctx, one))
+        ]
         if words
         else None,
         q=q,
         address=str(ctx.container.settings.public_url or ctx.request.base_url).rstrip("/"),
-        titled=lambda one: _title_operation(ctx, one),
+        titled=lambda one: _get_operation_title(ctx, one),
     )
 
 
 @router.get("/{group}")
-def of_group(group: str, ctx: AnyContext) -> Response:
-    """Show the operations of one group."""
+def show_operation_group(group: str, ctx: AnyContext) -> Response:
     if group not in GROUPS:
         raise HTTPException(404)
-    return ctx.page(
+    return ctx.render_page(
         "manual/group.html",
         group=group,
         groups=tuple(GROUPS),
-        operations=sorted(operations(ctx.request.app.openapi(), group), key=position_in_group),
-        titled=lambda one: _title_operation(ctx, one),
-        marked=mark_code,
+        operations=sorted(list_api_operations(ctx.request.app.openapi(), group), key=get_position_in_group),
+        titled=lambda one: _get_operation_title(ctx, one),
+        marked=render_inline_code,
     )
 
 
-def _title_operation(ctx: PageContext, one: DescribedOperation) -> str:
-    """Return an act's translated name if there is one, otherwise the English summary."""
-    key = f"act.{one.name}"
-    is_act = one.method != "GET" and ctx.container.wording.has(ctx.language, key)
-    return ctx.say(key) if is_act and ctx.language != "en" else one.summary
+def _get_operation_title(ctx: PageContext, operation: DescribedOperation) -> str:
+    key = f"act.{operation.name}"
+    is_act = operation.method != "GET" and ctx.container.wording.has_message(ctx.language, key)
+    return ctx.say(key) if is_act and ctx.language != "en" else operation.summary
 
 
-def mark_code(text: str) -> Markup:
-    """Escape text as HTML and turn backtick spans into `<code>` elements."""
+def render_inline_code(text: str) -> Markup:
     return Markup(re.sub(r"`+([^`]+)`+", r"<code>\1</code>", str(escape(text))))  # noqa: S704

@@ -4,49 +4,46 @@ from starlette.responses import Response
 
 from api.pages.base.context import SignedIn
 from api.pages.base.form_handling import form_route
-from api.pages.base.forms import MAX_STORED_URL_CHARS, Form, FormError, local_path
-from api.web.routing import page_router
-from suyton.adapters.persistence.personal import MOST_LINKS
+from api.pages.base.forms import MAX_STORED_URL_CHARS, Form, FormError, to_safe_local_path
+from api.web.routing import create_page_router
+from suyton.adapters.persistence.personal import MAX_BOOKMARKS
 
-router = page_router()
+router = create_page_router()
 
 MAX_BOOKMARK_NAME_LENGTH = 80
 
 
 @router.get("/links")
-def list_kept_links(ctx: SignedIn) -> Response:
-    """List the user's bookmarks."""
-    return ctx.page("links.html", kept=ctx.kept)
+def list_bookmarks(ctx: SignedIn) -> Response:
+    return ctx.render_page("links.html", kept=ctx.counted_bookmarks)
 
 
 @router.post("/links")
-@form_route(list_kept_links, str)
-def keep_link(ctx: SignedIn, form: Form) -> str:
-    """Bookmark a page of this site under a name, and redirect back to it."""
-    name, address = form.text("name")[:MAX_BOOKMARK_NAME_LENGTH], local_path(form.text("address"))
+@form_route(list_bookmarks, str)
+def add_bookmark(ctx: SignedIn, form: Form) -> str:
+    name, url = form.get_text("name")[:MAX_BOOKMARK_NAME_LENGTH], to_safe_local_path(form.get_text("address"))
     if not name:
         raise FormError("link_unnamed")
-    if len(address) > MAX_STORED_URL_CHARS:
+    if len(url) > MAX_STORED_URL_CHARS:
         raise FormError("link_too_long")
     personal = ctx.container.database.personal
-    if not personal.keep(ctx.actor.account_id, name, address):
-        raise FormError("links_full", most=str(MOST_LINKS))
-    return address
+    if not personal.save_bookmark(ctx.actor.account_id, name, url):
+        raise FormError("links_full", most=str(MAX_BOOKMARKS))
+    return url
 
 
 @router.post("/links/{link_id}/drop")
-@form_route(list_kept_links, "/links")
-def drop_link(link_id: int, ctx: SignedIn, form: Form) -> None:
-    """Delete a bookmark."""
-    ctx.container.database.personal.drop(ctx.actor.account_id, link_id)
+@form_route(list_bookmarks, "/links")
+def delete_bookmark(link_id: int, ctx: SignedIn, form: Form) -> None:
+    ctx.container.database.personal.delete_bookmark(ctx.actor.account_id, link_id)
 
 
 @router.get("/notices")
 def list_notices(ctx: SignedIn, cursor: str = "") -> Response:
-    """List the user's notices, newest first, and mark them as seen."""
+    """List the user's notices; opening the first page marks them as seen."""
     personal, account_id = ctx.container.database.personal, ctx.actor.account_id
-    seen_at = personal.seen_at(account_id)
+    seen_at = personal.find_notices_seen_at(account_id)
     if not cursor:
         personal.mark_notices_seen(account_id, ctx.now)
-    notices = ctx.container.records.notices(ctx.actor, ctx.now, cursor)
-    return ctx.page("notices.html", notices=notices, seen_at=seen_at)
+    notices = ctx.container.records.list_notices(ctx.actor, ctx.now, cursor)
+    return ctx.render_page("notices.html", notices=notices, seen_at=seen_at)

@@ -1,1 +1,1 @@
-"""Pages of emulation movements and their models."""
+"""Pages of emulation movements and their exemplars."""

@@ -9,26 +9,26 @@ from starlette.responses import Response
 from api.pages.base.act_forms import (
     ActForm,
     FileField,
-    Offer,
-    Offers,
+    FormOptions,
+    FormOptionsByRequest,
+    allow_uploads_for,
     build_form,
     build_forms,
-    do_act,
-    offer_unit_choice,
-    read_act,
-    takes_papers_of,
+    build_unit_choice,
+    parse_act_request,
+    submit_act_form,
 )
-from api.pages.base.context import AnyDay, PageContext, SignedIn
-from api.pages.base.form_handling import form_route, store_files
+from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
+from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.forms import AnyReceipt, Form
 from api.pages.base.nomination_filter import parse_table_cell
-from api.pages.nominations.nomination_list import label_table_cell
-from api.pages.reports.yearly_tables import launched_in
-from api.pages.rounds.aims import list_unit_aims, registering
-from api.web.middleware.body_limit import takes_files
-from api.web.routing import page_router
+from api.pages.nominations.nomination_list import format_table_cell_label
+from api.pages.reports.yearly_tables import list_movements_launched_in
+from api.pages.rounds.aims import build_registration_form_options, list_unit_award_targets
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.routing import create_page_router
 from suyton.adapters.persistence.nomination_queries import NominationFilter
-from suyton.adapters.persistence.transactions import read_all
+from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.domain.authority import Role
 from suyton.domain.movement.movement import (
     PROCEDURE,
@@ -40,79 +40,79 @@ from suyton.domain.movement.movement import (
     list_movement_awards,
 )
 from suyton.domain.rules.terms import CommendationKind
-from suyton.domain.yearly_table import sort_of
+from suyton.domain.yearly_table import classify_movement
 
-router = page_router("/movements")
+router = create_page_router("/movements")
 
 
 @router.get("")
-def list_movements(ctx: AnyDay) -> Response:
-    """List movements, latest end first, or only those counted in a cell of a yearly table."""
-    launches = ctx.acting_person.scopes(Role.STANDING_OFFICER, ctx.now)
-    plan = Offer(papers=[FileField("year_plan")])
-    cell = parse_table_cell(ctx.asked.get("counted", ""), of_movements=True)
-    return ctx.page(
+def list_movements(ctx: SignedInAsOfDay) -> Response:
+    can_launch = ctx.actor_for_forms.scopes(Role.STANDING_OFFICER, ctx.now)
+    plan = FormOptions(papers=[FileField("year_plan")])
+    cell = parse_table_cell(ctx.query_params.get("counted", ""), of_movements=True)
+    return ctx.render_page(
         "movement/list.html",
-        figure=label_table_cell(ctx, cell),
-        movements=[one for one in launched_in(ctx, cell.year) if cell.counts(sort_of(one))]
+        figure=format_table_cell_label(ctx, cell),
+        movements=[
+            one
+            for one in list_movements_launched_in(ctx, cell.year)
+            if cell.includes_movement_sort(classify_movement(one))
+        ]
         if cell
-        else ctx.container.database.movements.every(ctx.on),
-        forms=[build_form(ctx, LaunchMovement, plan)] if launches else [],
+        else ctx.container.database.movements.list_movements(ctx.on),
+        forms=[build_form(ctx, LaunchMovement, plan)] if can_launch else [],
     )
 
 
 @router.post("/acts/launch_movement")
-@takes_files
+@accepts_uploads
 @form_route(list_movements)
 async def launch_movement(ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Record a movement that the Chairman launches."""
-    request = read_act(form, LaunchMovement, ctx.actor, await store_files(ctx, form))
-    return await ctx.container.acts.movements.launch_movement(ctx.actor, form.key, request)
+    request = parse_act_request(form, LaunchMovement, ctx.actor, await store_uploaded_files(ctx, form))
+    return await ctx.container.acts.movements.launch_movement(ctx.actor, form.idempotency_key, request)
 
 
 @router.get("/{movement_id}")
-def show_movement(movement_id: str, ctx: AnyDay) -> Response:
-    """Show a movement's plan and each unit's registration and nominations."""
-    movement = ctx.container.database.movements.movement(movement_id, ctx.on)
+def show_movement(movement_id: str, ctx: SignedInAsOfDay) -> Response:
+    movement = ctx.container.database.movements.get_movement(movement_id, ctx.on)
     filters = NominationFilter(
         kind=CommendationKind.MOVEMENT, achievement_id=movement.id, visible_to=ctx.visibility, on=ctx.on
     )
-    cases = read_all(partial(ctx.container.records.lines, filters))
-    awards = list_movement_awards(ctx.rules.for_case(CommendationKind.MOVEMENT, ctx.year, ctx.today))
-    return ctx.page(
+    cases = iterate_all_items(partial(ctx.container.records.list_nomination_rows, filters))
+    awards = list_movement_awards(
+        ctx.rules_in_force.select_rulebook_for_case(CommendationKind.MOVEMENT, ctx.year, ctx.today)
+    )
+    return ctx.render_page(
         "movement/page.html",
         movement=movement,
-        aims=list_unit_aims(movement.registrations, cases),
-        forms=_forms(ctx, movement, awards),
+        aims=list_unit_award_targets(movement.registrations, cases),
+        forms=_build_unit_forms(ctx, movement, awards),
         awards=awards,
-        may_review=ctx.acting_person.holds(Role.STANDING_OFFICER, movement.standing_body_id, ctx.now),
+        may_review=ctx.actor_for_forms.holds(Role.STANDING_OFFICER, movement.standing_body_id, ctx.now),
     )
 
 
-def _forms(ctx: PageContext, movement: Movement, awards: Iterable[str]) -> list[ActForm]:
-    """Build the forms for units; the review has its own table on the page."""
-    units = [*filter(ctx.names.is_active, ctx.acting_person.scopes(Role.UNIT_OFFICER, ctx.now))]
-    where = {Role.UNIT_OFFICER: units[0]} if units else {}
-    acts = PROCEDURE.open_acts(movement.stage, ctx.acting_person, where, ctx.now)
-    joined = ctx.names.to_choose(one for one in units if one in movement.registrations)
-    offers: Offers = {
-        JoinMovement: registering(ctx, units, awards, movement.registrations),
-        ReportMovement: offer_unit_choice(joined, "unit_id"),
+def _build_unit_forms(ctx: PageContext, movement: Movement, awards: Iterable[str]) -> list[ActForm]:
+    units = [*filter(ctx.name_lookup.is_unit_active, ctx.actor_for_forms.scopes(Role.UNIT_OFFICER, ctx.now))]
+    role_scopes = {Role.UNIT_OFFICER: units[0]} if units else {}
+    acts = PROCEDURE.open_acts(movement.stage, ctx.actor_for_forms, role_scopes, ctx.now)
+    joined = ctx.name_lookup.list_unit_options(one for one in units if one in movement.registrations)
+    offers: FormOptionsByRequest = {
+        JoinMovement: build_registration_form_options(ctx, units, awards, movement.registrations),
+        ReportMovement: build_unit_choice(joined, "unit_id"),
     }
     return build_forms(ctx, [one for one in REQUESTS if one.act in acts], offers)
 
 
 @router.get("/{movement_id}/proposal")
 def redirect_to_movement_proposal(movement_id: str, ctx: SignedIn, unit_id: str = "") -> Response:
-    """Redirect to the proposal form, prefilled with the movement and the unit's reviewed award."""
-    movement = ctx.container.database.movements.movement(movement_id)
-    params = {"unit_id": unit_id, "award_id": movement.award_for(unit_id), "kind": "movement"}
-    return ctx.go_on(f"/proposals?{urlencode({**params, 'achievement': movement.name})}")
+    movement = ctx.container.database.movements.get_movement(movement_id)
+    params = {"unit_id": unit_id, "award_id": movement.find_unit_award_id(unit_id), "kind": "movement"}
+    return ctx.redirect_with_receipt(f"/proposals?{urlencode({**params, 'achievement': movement.name})}")
 
 
 @router.post("/{movement_id}/acts/{name}")
-@takes_papers_of(REQUESTS)
+@allow_uploads_for(REQUESTS)
 async def do_movement_act(movement_id: str, name: str, ctx: SignedIn) -> Response:
-    """Submit an act on a movement."""
-    again = partial(show_movement, movement_id, ctx)
-    return await do_act(ctx, f"movement:{movement_id}", REQUESTS, name, again)
+    redisplay = partial(show_movement, movement_id, ctx)
+    return await submit_act_form(ctx, f"movement:{movement_id}", REQUESTS, name, redisplay)

@@ -7,74 +7,85 @@ from starlette.datastructures import QueryParams
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.exports import FileKind, export_rows, truncate_export
-from api.pages.base.nomination_filter import STATIONS, SortOrder, TableFigure, parse_sort_order, parse_table_cell
-from api.web.routing import page_router
-from suyton.adapters.persistence.nomination_queries import CaseListRow, CaseOrder, Facet, NominationFilter, urgent_first
-from suyton.adapters.persistence.transactions import Page, read_pages
+from api.pages.base.exports import FileKind, export_rows_as_file, truncate_export
+from api.pages.base.nomination_filter import (
+    STAGES_BY_STATION,
+    SortOrder,
+    YearlyTableCell,
+    parse_sort_order,
+    parse_table_cell,
+)
+from api.web.routing import create_page_router
+from suyton.adapters.persistence.nomination_queries import (
+    CaseListRow,
+    CaseOrder,
+    Facet,
+    NominationFilter,
+    sort_urgent_first,
+)
+from suyton.adapters.persistence.transactions import Page, iterate_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.authority import Role
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.terms import CommendationKind
 
-ROWS = 100
+PAGE_SIZE = 100
 
 
-router = page_router()
+router = create_page_router()
 
 
 @router.get("/nominations")
 def list_nominations(ctx: SignedIn, cursor: str = "") -> Response:
-    """List the nominations that the user may read, filtered by the query parameters."""
-    params, records = ctx.asked, ctx.container.records
-    filters, order = ctx.cases(params), parse_sort_order(params, CaseOrder.NEWEST)
+    params, records = ctx.query_params, ctx.container.records
+    filters, order = ctx.parse_nomination_filter(params), parse_sort_order(params, CaseOrder.NEWEST)
     ctx.on = filters.on
-    awards = records.facets(filters, Facet.AWARD)
-    return ctx.page(
+    awards = records.count_cases_by_facet(filters, Facet.AWARD)
+    return ctx.render_page(
         "nomination/list.html",
         may_propose=bool(ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)),
-        cases=_read_page(ctx, filters, order, cursor, ROWS),
+        cases=_load_nomination_page(ctx, filters, order, cursor, PAGE_SIZE),
         total=awards.get(filters.award_id, 0) if filters.award_id else sum(awards.values()),
         awards=list(awards.items())[:AWARDS_SHOWN],
-        years=[(year, str(year)) for year in reversed(records.years(ctx.visibility))],
-        asked=list(_list_filters(ctx, params)),
+        years=[(year, str(year)) for year in reversed(records.get_visible_year_range(ctx.visibility))],
+        asked=list(_list_active_filters(ctx, params)),
         stages=[one for one in NominationStage if one is not NominationStage.NEW],
         order=order,
         ticked=params.getlist("nomination_id"),
-        acts=() if ctx.on else list_bulk_acts(ctx),
+        acts=() if ctx.on else list_allowed_bulk_acts(ctx),
     )
 
 
 AWARDS_SHOWN = 5
 
 
-def _read_page(
-    ctx: PageContext, asked: NominationFilter, order: SortOrder, cursor: str, rows: int
+def _load_nomination_page(
+    ctx: PageContext, filters: NominationFilter, order: SortOrder, cursor: str, limit: int
 ) -> Page[CaseListRow]:
-    """Read one page; unless an order or kind is requested, open sudden cases come first."""
-    page = ctx.container.records.lines(asked, order.by, cursor, rows, turned=order.turned)
-    if ctx.asked.get("order") or asked.kind:
+    """Load a page of nominations, with open sudden cases first unless an order or a kind is requested."""
+    page = ctx.container.records.list_nomination_rows(filters, order.by, cursor, limit, turned=order.turned)
+    if ctx.query_params.get("order") or filters.kind:
         return page
     if not (cursor or page.next_cursor):
-        return Page(tuple(urgent_first(page.items)), "")
-    sudden = replace(asked, kind=CommendationKind.SUDDEN, is_open=True)
-    first = {one.id: one for one in ctx.container.records.lines(sudden, limit=ROWS).items}
+        return Page(tuple(sort_urgent_first(page.items)), "")
+    sudden = replace(filters, kind=CommendationKind.SUDDEN, is_open=True)
+    first = {one.id: one for one in ctx.container.records.list_nomination_rows(sudden, limit=PAGE_SIZE).items}
     others = (one for one in page.items if one.id not in first)
     return Page((*(() if cursor else first.values()), *others), page.next_cursor)
 
 
-def _list_filters(ctx: PageContext, params: QueryParams) -> Iterator[tuple[str, str, str]]:
+def _list_active_filters(ctx: PageContext, params: QueryParams) -> Iterator[tuple[str, str, str]]:
     """Yield (name, value, label) for each active filter."""
     formatters: Mapping[str, Callable[[str], str]] = {
         "text": "“{}”".format,
-        "bloc_id": ctx.names.bloc,
-        "unit_id": ctx.names.unit,
+        "bloc_id": ctx.name_lookup.get_bloc_name,
+        "unit_id": ctx.name_lookup.get_unit_name,
         "year": str,
-        "stage": lambda code: ctx.term("stations" if code in STATIONS else "stage.office", code),
-        "kind": lambda code: ctx.term("kind", code),
-        "subject_kind": lambda code: ctx.term("subject_kind", code),
-        "occupation": lambda code: ctx.term("occupation", code),
-        "counted": lambda code: label_table_cell(ctx, parse_table_cell(code)),
+        "stage": lambda code: ctx.get_label("stations" if code in STAGES_BY_STATION else "stage.office", code),
+        "kind": lambda code: ctx.get_label("kind", code),
+        "subject_kind": lambda code: ctx.get_label("subject_kind", code),
+        "occupation": lambda code: ctx.get_label("occupation", code),
+        "counted": lambda code: format_table_cell_label(ctx, parse_table_cell(code)),
         "due": lambda month: ctx.say("page.list.due", month=month.removeprefix("-")),
     }
     yield from (
@@ -84,20 +95,18 @@ def _list_filters(ctx: PageContext, params: QueryParams) -> Iterator[tuple[str, 
     )
 
 
-def label_table_cell(ctx: PageContext, cell: TableFigure | None) -> str:
-    """Return the label of the table cell whose cases are listed; empty for None."""
+def format_table_cell_label(ctx: PageContext, cell: YearlyTableCell | None) -> str:
     if cell is None:
         return ""
-    row, column = ctx.name_of(cell.row), ctx.name_of(cell.column)
+    row, column = ctx.get_localized_name(cell.row), ctx.get_localized_name(cell.column)
     return f"{cell.table.code}, {cell.year}: {row}, {column}"
 
 
-def list_bulk_acts(ctx: PageContext) -> tuple[str, ...]:
-    """Return the bulk acts that the user may do."""
-    return MANY if ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now) else ()
+def list_allowed_bulk_acts(ctx: PageContext) -> tuple[str, ...]:
+    return BULK_ACT_NAMES if ctx.actor.scopes(Role.STANDING_OFFICER, ctx.now) else ()
 
 
-MANY = ("pass_appraisal", "return_for_supplement", "consult", "convene", "draft")
+BULK_ACT_NAMES = ("pass_appraisal", "return_for_supplement", "consult", "convene", "draft")
 
 
 # --- files ---------------------------------------------------------------------------------------
@@ -105,25 +114,24 @@ MANY = ("pass_appraisal", "return_for_supplement", "consult", "convene", "draft"
 
 @router.get("/nominations.{kind}")
 def export_nominations(kind: FileKind, ctx: SignedIn) -> Response:
-    """Export the filtered nominations as a file."""
-    filters = ctx.cases(ctx.asked)
-    order = parse_sort_order(ctx.asked, CaseOrder.NEWEST)
-    pages = read_pages(lambda cursor: _read_page(ctx, filters, order, cursor, 1000))
-    rows = truncate_export(ctx, (_row(ctx, one) for page in pages for one in page))
-    return export_rows(ctx, kind, f"de-nghi-{filters.on or ctx.today:%Y-%m-%d}", COLUMNS, rows)
+    filters = ctx.parse_nomination_filter(ctx.query_params)
+    order = parse_sort_order(ctx.query_params, CaseOrder.NEWEST)
+    pages = iterate_pages(lambda cursor: _load_nomination_page(ctx, filters, order, cursor, 1000))
+    rows = truncate_export(ctx, (_build_export_row(ctx, one) for page in pages for one in page))
+    return export_rows_as_file(ctx, kind, f"de-nghi-{filters.on or ctx.today:%Y-%m-%d}", EXPORT_COLUMNS, rows)
 
 
-COLUMNS = ("honoured", "unit", "award", "year", "stage", "since", "until", "number")
+EXPORT_COLUMNS = ("honoured", "unit", "award", "year", "stage", "since", "until", "number")
 
 
-def _row(ctx: PageContext, one: CaseListRow) -> tuple[Value, ...]:
+def _build_export_row(ctx: PageContext, case: CaseListRow) -> tuple[Value, ...]:
     return (
-        one.honoured_name,
-        one.unit_name,
-        ctx.term("award", one.award_id),
-        one.year,
-        ctx.term("stage.office", one.stage),
-        ctx.day_of(one.stage_since),
-        ctx.day_of(one.due_at) if one.due_at else None,
-        one.decision_number,
+        case.honoured_name,
+        case.unit_name,
+        ctx.get_label("award", case.award_id),
+        case.year,
+        ctx.get_label("stage.office", case.stage),
+        ctx.to_hanoi_date(case.stage_since),
+        ctx.to_hanoi_date(case.due_at) if case.due_at else None,
+        case.decision_number,
     )

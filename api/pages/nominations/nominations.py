@@ -1,7 +1,4 @@
-"""The page of one nomination: progress, papers, eligibility, scores, votes, history and acts.
-
-Each tab has its own URL; the header and the acts appear on all of them.
-"""
+"""The page of one nomination, with a URL per tab: papers, eligibility, scores, votes and history."""
 
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
@@ -13,16 +10,16 @@ from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.act_forms import (
     FileField,
-    Offer,
-    Offers,
+    FormOptions,
+    FormOptionsByRequest,
+    allow_uploads_for,
     build_forms,
-    do_act,
-    list_agencies,
+    list_agency_options,
     list_recent_reasons,
-    takes_papers_of,
+    submit_act_form,
 )
-from api.pages.base.case_page import ProgressStep, StepStanding, Tab
-from api.pages.base.context import AnyDay, PageContext, SignedIn
+from api.pages.base.case_page import ProgressStep, StepStatus, Tab
+from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.rounds.scores import build_score_grid
 from api.services.papers import of_decisions, of_nominations, previews, sources
 from api.services.queries.explanations import (
@@ -30,16 +27,16 @@ from api.services.queries.explanations import (
     FindingShown,
     build_eligibility_response,
     find_rulebook,
-    judge_for_reader,
-    tasks_of,
+    judge_eligibility_for_reader,
+    list_tasks_around_nomination,
 )
 from api.services.queries.finding_text import format_used_fact
-from api.services.queries.retention import Archived, find_archived, list_missing_papers
-from api.services.visibility import check_visible, find_visible_nomination, may_read, may_read_round
-from api.web.routing import page_router
-from api.web.templating import Awaited, case_address, gather_tasks, paper_address
+from api.services.queries.retention import HandoverStatus, find_handover_status, list_missing_papers
+from api.services.visibility import check_visible, get_visible_nomination, may_read_round, may_read_unit_data
+from api.web.routing import create_page_router
+from api.web.templating import PendingAct, build_case_url, build_paper_download_url, group_pending_tasks
 from suyton.adapters.documents.uploads.previews import PREVIEWABLE_MEDIA_TYPES
-from suyton.adapters.rules.retention import retention
+from suyton.adapters.rules.retention import load_retention_periods
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import Role
 from suyton.domain.documents import MEDIA_TYPES, DocumentKind, DocumentReference
@@ -49,27 +46,33 @@ from suyton.domain.nomination.explanation import (
     ROUTE_COMPLETED_STAGES,
     Explanation,
     Stop,
-    explain,
-    last_at_station,
-    stations_left,
+    explain_case_status,
+    find_last_station_stage,
+    map_station_exit_times,
 )
 from suyton.domain.nomination.explanation import StationStanding as Stand
 from suyton.domain.nomination.incidents import HoldCause, Outcome
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.tasks import awaited_tasks
+from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
 from suyton.domain.round.bloc_round import BlocRound, RoundAct, RoundStage
-from suyton.domain.round.score_table import ScoreLine, ranks
+from suyton.domain.round.score_table import ScoreLine, compute_unit_ranks
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import Station, SubjectKind, Unproven
-from suyton.domain.sitting.minutes import LineMinutes, MinutesData, RoundMinutes, minutes_of, minutes_of_round
-from suyton.domain.sitting.sitting import COUNTED
+from suyton.domain.sitting.minutes import (
+    LineMinutes,
+    MinutesData,
+    RoundMinutes,
+    build_round_minutes,
+    build_sitting_minutes,
+)
+from suyton.domain.sitting.sitting import COUNTED_STAGES
 from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.domain.task import Task
 
-router = page_router("/nominations/{nomination_id}")
+router = create_page_router("/nominations/{nomination_id}")
 
 
 OUTCOMES_SHOWN_ELSEWHERE = frozenset(
@@ -89,37 +92,35 @@ class NominationView:
         """Load the nomination, or raise `Unknown` if the user may not read it."""
         self._ctx = ctx
         self._records = ctx.container.records
-        self.nomination = find_visible_nomination(self._records, ctx.visibility, nomination_id, ctx.on)
-        self.address = case_address(self.nomination.chain)
+        self.nomination = get_visible_nomination(self._records, ctx.visibility, nomination_id, ctx.on)
+        self.address = build_case_url(self.nomination.chain)
         self.is_own = ctx.actor.holds(Role.UNIT_OFFICER, self.nomination.unit_id, ctx.now)
         # A record may hold a disciplinary measure, so the unit and central offices read it, not the
         # bloc.
-        self.reads_record = may_read(ctx.visibility, self.nomination.unit_id)
-        self.is_central = ctx.visibility.has_all_of(self.nomination.province_id)
+        self.reads_record = may_read_unit_data(ctx.visibility, self.nomination.unit_id)
+        self.is_central = ctx.visibility.can_read_whole_province(self.nomination.province_id)
 
     @cached_property
     def rulebook(self) -> Rulebook:
         return self._ctx.container.rulebooks.of(self.nomination)
 
     @cached_property
-    def rule(self) -> AwardRule:
-        """The rule of the nomination's award."""
+    def award_rule(self) -> AwardRule:
         return self.rulebook.award(self.nomination.award_id)
 
     @cached_property
-    def entries(self) -> tuple[SealedEntry, ...]:
-        """The case's audit entries."""
-        return self._records.chain(self.nomination.chain, self._ctx.visibility)
+    def audit_entries(self) -> tuple[SealedEntry, ...]:
+        return self._records.list_chain_entries(self.nomination.chain, self._ctx.visibility)
 
     @cached_property
-    def tasks(self) -> tuple[Task, ...]:
-        """The open tasks on the case and its current body; its own unit sees no other unit's."""
-        found = tasks_of(self._records, self.nomination, self._ctx.visibility)
+    def open_tasks(self) -> tuple[Task, ...]:
+        """The tasks on the case and its round or sitting; a unit sees no other unit's."""
+        found = list_tasks_around_nomination(self._records, self.nomination, self._ctx.visibility)
         if not self.is_own:
             return found
-        return tuple(one for one in found if one.role != Role.UNIT_OFFICER or self._is_units(one))
+        return tuple(one for one in found if one.role != Role.UNIT_OFFICER or self._is_nominating_units_task(one))
 
-    def _is_units(self, task: Task) -> bool:
+    def _is_nominating_units_task(self, task: Task) -> bool:
         """Return whether the task is the unit's own work, not a cross-check of another unit."""
         return task.scope_id == self.nomination.unit_id and task.act != RoundAct.CROSS_CHECK_SCORE
 
@@ -128,23 +129,23 @@ class NominationView:
         """The user's own tasks; those of the round only if they fall to the case's unit."""
         return [
             task
-            for task in self._ctx.tasks_near(*dict.fromkeys(one.subject for one in self.tasks))
-            if task in self.tasks and (not task.subject.startswith("round:") or (self.is_own and self._is_units(task)))
+            for task in self._ctx.list_tasks_for_same_acts(*dict.fromkeys(one.subject for one in self.open_tasks))
+            if task in self.open_tasks
+            and (not task.subject.startswith("round:") or (self.is_own and self._is_nominating_units_task(task)))
         ]
 
     @cached_property
-    def why(self) -> Explanation:
-        """The explanation of why the case is at its current stage."""
-        entries = [sealed.entry for sealed in self.entries]
-        left_at = last_at_station(entries)
-        return explain(self.nomination, self.rulebook, self.tasks, self._ctx.moment, left_at)
+    def stage_explanation(self) -> Explanation:
+        entries = [sealed.entry for sealed in self.audit_entries]
+        left_at = find_last_station_stage(entries)
+        return explain_case_status(self.nomination, self.rulebook, self.open_tasks, self._ctx.as_of_time, left_at)
 
     @cached_property
-    def round(self) -> BlocRound | None:
+    def bloc_round(self) -> BlocRound | None:
         """The case's round, if it has one and the user may read it."""
         if not self.nomination.round_id:
             return None
-        round_ = self._records.round(self.nomination.round_id)
+        round_ = self._records.get_round(self.nomination.round_id)
         return round_ if may_read_round(self._ctx.visibility, round_) else None
 
     @cached_property
@@ -152,7 +153,7 @@ class NominationView:
         """The sitting that reviews or reviewed the case; only for the central offices."""
         if not self.nomination.sitting_id or not self.is_central:
             return None
-        return self._records.sitting(self.nomination.sitting_id)
+        return self._records.get_sitting(self.nomination.sitting_id)
 
     @cached_property
     def eligibility(self) -> EligibilityShown | None:
@@ -161,12 +162,14 @@ class NominationView:
             return None
         ctx = self._ctx
         subject_records = ctx.container.database.subject_records
-        judgement = judge_for_reader(subject_records, self.nomination, self.rulebook, ctx.now, ctx.visibility)
+        judgement = judge_eligibility_for_reader(
+            subject_records, self.nomination, self.rulebook, ctx.now, ctx.visibility
+        )
         return build_eligibility_response(self.nomination, judgement, ctx.container.wording, ctx.language)
 
     @cached_property
-    def conditions(self) -> Mapping[Answer, list[FindingShown]]:
-        """The findings for the ground that is closest to being met, grouped by answer."""
+    def findings_by_answer(self) -> Mapping[Answer, list[FindingShown]]:
+        """The findings for the ground that is closest to being met."""
         found = self.eligibility.findings if self.eligibility else ()
         ground = self.eligibility.ground if self.eligibility else ""
         near = [one for one in found if one.ground in {"", ground}]
@@ -174,114 +177,108 @@ class NominationView:
 
     @property
     def is_past_retention(self) -> bool:
-        """Whether the dossier's retention period has ended."""
-        until = retention().keep_until(self.nomination, self.rule.decided_by)
+        until = load_retention_periods().compute_last_retention_day(self.nomination, self.award_rule.decided_by)
         return until is not None and until < self._ctx.today
 
     @property
-    def archived(self) -> Archived | None:
-        """The dossier's status in the historical archive; only for the central offices."""
+    def archive_status(self) -> HandoverStatus | None:
+        """The dossier's handover to the archive; None unless the user is in the province's central offices."""
         if not self.is_central:
             return None
-        return find_archived(self._ctx.container.database, self._ctx.container.rulebooks, self.nomination)
+        return find_handover_status(self._ctx.container.database, self._ctx.container.rulebooks, self.nomination)
 
     @property
-    def missing(self) -> list[str]:
-        """The kinds of paper requested from the unit, or required by the rules and missing."""
+    def missing_paper_kinds(self) -> list[str]:
         lacking = list_missing_papers(self.nomination, self._ctx.container.rulebooks)
         return list(dict.fromkeys((*self.nomination.to_bring, *lacking)))
 
     @property
-    def latest(self) -> str:
-        """The code of an open case's latest outcome, unless the page shows it elsewhere."""
+    def latest_outcome(self) -> str:
+        """The outcome of the last act; empty if the case is closed or the page shows it elsewhere."""
         is_shown_elsewhere = self.nomination.is_closed or self.nomination.outcome in OUTCOMES_SHOWN_ELSEWHERE
         return "" if is_shown_elsewhere else self.nomination.outcome
 
     @cached_property
     def may_resubmit(self) -> bool:
-        """Whether the user may resubmit the dossier."""
-        return of_nomination.Resubmit in of_nomination.open_requests(self.nomination, self._ctx.actor, self._ctx.now)
+        return of_nomination.Resubmit in of_nomination.list_available_requests(
+            self.nomination, self._ctx.actor, self._ctx.now
+        )
 
     @property
-    def is_late(self) -> bool:
-        """Whether an awaited party has missed a deadline."""
-        return any(party.late for party in self.why.awaited)
+    def has_missed_deadline(self) -> bool:
+        return any(party.late for party in self.stage_explanation.awaited)
 
     @property
-    def may_record(self) -> bool:
-        """Whether the user may add facts to the nominee's record."""
+    def may_add_subject_facts(self) -> bool:
         body, now = self.nomination.standing_body_id, self._ctx.now
         return self.is_own or self._ctx.actor.holds(Role.STANDING_OFFICER, body, now)
 
     @cached_property
-    def score(self) -> ScoreLine | None:
+    def unit_scores(self) -> ScoreLine | None:
         """The unit's scores in the round; None for a person, whom blocs do not score."""
-        if self.round is None or self.nomination.subject_id:
+        if self.bloc_round is None or self.nomination.subject_id:
             return None
-        return self.round.line(self.nomination.unit_id)
+        return self.bloc_round.line(self.nomination.unit_id)
 
     @property
-    def rank(self) -> int:
-        """The unit's rank in its bloc; 0 before the scores are adopted."""
-        if self.round is None or self.score is None or self.score.final_score is None:
+    def rank_in_bloc(self) -> int:
+        """The unit's rank, or 0 before the scores are adopted."""
+        if self.bloc_round is None or self.unit_scores is None or self.unit_scores.final_score is None:
             return 0
-        return ranks(self.round.scores)[self.score.unit_id]
+        return compute_unit_ranks(self.bloc_round.scores)[self.unit_scores.unit_id]
 
     @cached_property
-    def votes(self) -> list["BodyVote"]:
-        """The votes of the bloc and the council, as far as the user may see them."""
-        found = [self._bloc_vote(self.round)] if self.round else []
+    def bloc_and_council_votes(self) -> list["BodyVote"]:
+        found = [self._build_bloc_vote(self.bloc_round)] if self.bloc_round else []
         if self.nomination.review_body:
-            found.append(self._council_vote())
+            found.append(self._build_council_vote())
         return found
 
-    def _bloc_vote(self, round_: BlocRound) -> "BodyVote":
-        again, name = round_.second, self.nomination.id
-        is_on_latest = again is None or name in {one.nomination_id for one in again.slate}
+    def _build_bloc_vote(self, round_: BlocRound) -> "BodyVote":
+        second_ballot, nomination_id = round_.second, self.nomination.id
+        is_on_latest = second_ballot is None or nomination_id in {one.nomination_id for one in second_ballot.slate}
         is_open = round_.stage is RoundStage.BALLOTING and is_on_latest
-        minutes = minutes_of_round(round_, find_rulebook(self._ctx.container.rulebooks, round_))
+        minutes = build_round_minutes(round_, find_rulebook(self._ctx.container.rulebooks, round_))
         return BodyVote(
             body=round_.bloc_name,
-            is_secret=self.rule.bloc_ballot.secret,
+            is_secret=self.award_rule.bloc_ballot.secret,
             at=round_.ballot_closes_at if is_on_latest else None,
             is_open=is_open,
-            ballot_id=round_.ballot_id if again is None or is_on_latest else again.first.ballot_id,
-            counted=None if is_open else self._counted(minutes),
+            ballot_id=round_.ballot_id if second_ballot is None or is_on_latest else second_ballot.first.ballot_id,
+            counted=None if is_open else self._find_vote_totals(minutes),
         )
 
-    def _council_vote(self) -> "BodyVote":
-        is_secret, sitting = self.rule.council_ballot.secret, self.sitting
+    def _build_council_vote(self) -> "BodyVote":
+        is_secret, sitting = self.award_rule.council_ballot.secret, self.sitting
         if sitting is None:
-            body = self._ctx.term("station", self.nomination.review_body)
+            body = self._ctx.get_label("station", self.nomination.review_body)
             return BodyVote(body=body, is_secret=is_secret, is_hidden=not self.is_central)
-        is_counted = sitting.stage in COUNTED
+        is_counted = sitting.stage in COUNTED_STAGES
         return BodyVote(
             body=sitting.council_name,
             is_secret=is_secret,
             at=sitting.meets_at,
             is_open=sitting.stage is SittingStage.VOTING,
             ballot_id=sitting.ballot_id,
-            counted=self._counted(minutes_of(sitting)) if is_counted else None,
+            counted=self._find_vote_totals(build_sitting_minutes(sitting)) if is_counted else None,
         )
 
-    def _counted(self, minutes: RoundMinutes | MinutesData | None) -> "VoteTotals | None":
+    def _find_vote_totals(self, minutes: RoundMinutes | MinutesData | None) -> "VoteTotals | None":
         lines = minutes.lines if minutes else ()
-        mine = (one for one in lines if one.nomination_id == self.nomination.id)
-        return next((VoteTotals(one, minutes.quorum_needed) for one in mine if minutes), None)
+        own_lines = (one for one in lines if one.nomination_id == self.nomination.id)
+        return next((VoteTotals(one, minutes.quorum_needed) for one in own_lines if minutes), None)
 
 
-class PastCase(NominationView):
-    """A read-only view of a nomination at the end of the past day that the page shows."""
-
-    @cached_property
-    def entries(self) -> tuple[SealedEntry, ...]:
-        """The case's audit entries up to that day."""
-        return tuple(one for one in super().entries if one.entry.at <= self._ctx.moment)
+class PastNominationView(NominationView):
+    """A read-only view of a nomination as it was at the end of a past day."""
 
     @cached_property
-    def tasks(self) -> tuple[Task, ...]:
-        """The tasks that were open on the case itself."""
-        return awaited_tasks(self.nomination)
+    def audit_entries(self) -> tuple[SealedEntry, ...]:
+        return tuple(one for one in super().audit_entries if one.entry.at <= self._ctx.as_of_time)
+
+    @cached_property
+    def open_tasks(self) -> tuple[Task, ...]:
+        return list_open_tasks(self.nomination)
 
     own_tasks: list[Task] = []  # noqa: RUF012
     sitting: Sitting | None = None
@@ -289,23 +286,18 @@ class PastCase(NominationView):
 
 @dataclass(frozen=True)
 class VoteTotals:
-    """The case's line of a vote count, and the quorum."""
-
     line: LineMinutes
     quorum: int
 
 
 @dataclass(frozen=True, kw_only=True)
 class BodyVote:
-    """One body's vote on the case."""
-
     body: str
     is_secret: bool
     at: datetime | None = None
     """When the ballot closes or closed, or when the body meets."""
     is_open: bool = False
     is_hidden: bool = False
-    """Whether the count is hidden from the user."""
     ballot_id: str = ""
     counted: VoteTotals | None = None
 
@@ -313,68 +305,63 @@ class BodyVote:
 # --- progress -------------------------------------------------------------------------------------
 
 
-def steps(case: NominationView, ctx: PageContext) -> Iterator[ProgressStep]:
-    """Yield a case's progress steps, up to the step at which it ended, if it did.
-
-    A finished step shows its date, the current one its deadline, and a future one the days allowed.
-    """
+def build_progress_steps(case: NominationView, ctx: PageContext) -> Iterator[ProgressStep]:
+    """Yield the steps up to the case's end, each with its date, its deadline or the days allowed."""
     nomination = case.nomination
-    left = stations_left(nomination, (sealed.entry for sealed in case.entries))
+    left_at = map_station_exit_times(nomination, (sealed.entry for sealed in case.audit_entries))
     if nomination.proposed_at:
         yield _make_done_step(ctx, "proposed", nomination.proposed_at)
-    for stop in case.why.route:
+    for stop in case.stage_explanation.route:
         if stop.standing is Stand.DONE:
-            yield _make_done_step(ctx, stop.station, left.get(stop.station))
+            yield _make_done_step(ctx, stop.station, left_at.get(stop.station))
         elif stop.standing is Stand.HERE:
             yield _make_current_step(case, ctx, stop.station)
         elif stop.standing is Stand.ENDED_HERE:
-            ended = ctx.due(nomination.stage_since).day
-            yield ProgressStep(ctx.term("step", stop.station), StepStanding.ENDED, ended)
+            ended = ctx.describe_deadline(nomination.stage_since).day
+            yield ProgressStep(ctx.get_label("step", stop.station), StepStatus.ENDED, ended)
         elif stop.standing is Stand.TO_COME:
-            given = _time_given(ctx, stop)
-            yield ProgressStep(ctx.term("step", stop.station), StepStanding.TO_COME, given)
+            time_allowed = _format_days_allowed(ctx, stop)
+            yield ProgressStep(ctx.get_label("step", stop.station), StepStatus.TO_COME, time_allowed)
     if nomination.stage is NominationStage.FORWARDED:
         awaited = ctx.say("page.nomination.decided_above")
-        yield ProgressStep(ctx.term("step", "awarded"), StepStanding.NOW, awaited)
+        yield ProgressStep(ctx.get_label("step", "awarded"), StepStatus.NOW, awaited)
     elif nomination.stage in ROUTE_COMPLETED_STAGES:
         is_above = nomination.is_decided_above
-        at = nomination.decided_at if is_above else left.get(nomination.route[-1])
+        at = nomination.decided_at if is_above else left_at.get(nomination.route[-1])
         yield _make_done_step(ctx, "awarded", at)
     elif not nomination.is_closed:
-        yield ProgressStep(ctx.term("step", "awarded"), StepStanding.TO_COME)
+        yield ProgressStep(ctx.get_label("step", "awarded"), StepStatus.TO_COME)
 
 
 def _make_done_step(ctx: PageContext, name: str, at: datetime | None) -> ProgressStep:
-    return ProgressStep(ctx.term("step", name), StepStanding.DONE, ctx.due(at).day if at else "")
+    return ProgressStep(ctx.get_label("step", name), StepStatus.DONE, ctx.describe_deadline(at).day if at else "")
 
 
 def _make_current_step(case: NominationView, ctx: PageContext, station: Station) -> ProgressStep:
-    name, agency_role = ctx.term("step", station), Role.AGENCY_OFFICER
-    limits = [one.until for one in case.tasks if one.until and one.role != agency_role]
+    name, agency_role = ctx.get_label("step", station), Role.AGENCY_OFFICER
+    limits = [one.until for one in case.open_tasks if one.until and one.role != agency_role]
     if case.nomination.is_held:
-        return ProgressStep(name, StepStanding.NOW, ctx.say("page.nomination.held"))
+        return ProgressStep(name, StepStatus.NOW, ctx.say("page.nomination.held"))
     if case.sitting and case.sitting.stage is SittingStage.CONVENED:
-        meets = ctx.due(case.sitting.meets_at).day
-        return ProgressStep(name, StepStanding.NOW, ctx.say("page.nomination.meets", day=meets))
+        meets = ctx.describe_deadline(case.sitting.meets_at).day
+        return ProgressStep(name, StepStatus.NOW, ctx.say("page.nomination.meets", day=meets))
     until = min(limits, default=None)
     if until is None:
-        return ProgressStep(name, StepStanding.NOW)
-    return ProgressStep(name, StepStanding.NOW, ctx.distance(until), ctx.due(until).is_late)
+        return ProgressStep(name, StepStatus.NOW)
+    return ProgressStep(name, StepStatus.NOW, ctx.format_days_to_deadline(until), ctx.describe_deadline(until).is_late)
 
 
-def _time_given(ctx: PageContext, stop: Stop) -> str:
-    """Format the working days that the rules allow a station; empty if they set none."""
-    given = (dict(one.facts).get("days") for one in stop.rules)
-    days = next(filter(None, given), None)
+def _format_days_allowed(ctx: PageContext, stop: Stop) -> str:
+    day_limits = (dict(one.facts).get("days") for one in stop.rules)
+    days = next(filter(None, day_limits), None)
     return ctx.say("page.nomination.within", days=days) if days else ""
 
 
-def describe_case_holder(case: NominationView, ctx: PageContext, awaited: list[Awaited]) -> str:
-    """Describe who has the case and since when; empty once it is closed."""
+def describe_who_has_case(case: NominationView, ctx: PageContext, awaited: list[PendingAct]) -> str:
     people = [who for one in awaited for who in one.people]
     if case.nomination.is_closed or not people:
         return ""
-    day = ctx.since(min(one.since for one in awaited))
+    day = ctx.format_start_day(min(one.since for one in awaited))
     if case.own_tasks:
         return ctx.say("page.nomination.with_you", day=day)
     if len(people) > 1:
@@ -387,16 +374,14 @@ def describe_case_holder(case: NominationView, ctx: PageContext, awaited: list[A
 
 @dataclass(frozen=True)
 class PaperPreview:
-    """The preview of a paper: its pages, its text, or why it cannot be shown."""
-
-    leaves: previews.PaperShown | None = None
+    leaves: previews.PdfPreview | None = None
     text: str = ""
     fault: str = ""
 
 
 @dataclass(frozen=True)
 class CasePaper:
-    """A paper of the case: its key in the URL, label, download URL and lazy preview."""
+    """A paper of a nomination; `file` is its download URL and `look` builds its preview."""
 
     key: str
     name: str
@@ -407,92 +392,90 @@ class CasePaper:
     """The URL of an editable Word draft."""
 
 
-def papers_of(case: NominationView, ctx: PageContext) -> Iterator[CasePaper]:
+def list_case_papers(case: NominationView, ctx: PageContext) -> Iterator[CasePaper]:
     """Yield the uploaded papers, the achievement report first, then the generated ones."""
     nomination, folder = case.nomination, f"{case.address}/papers"
     report = DocumentKind.ACHIEVEMENT_REPORT
     for paper in sorted(nomination.dossier, key=lambda one: one.kind != report):
-        name, look = (_label_uploaded_paper(case, ctx, paper), partial(_preview_uploaded_paper, ctx, paper))
-        key, file = paper.sha256[:12], paper_address(paper)
-        yield CasePaper(key, name, file, look, size=paper.size)
+        name, build_preview = (_format_upload_label(case, ctx, paper), partial(_preview_uploaded_paper, ctx, paper))
+        key, file = paper.sha256[:12], build_paper_download_url(paper)
+        yield CasePaper(key, name, file, build_preview, size=paper.size)
     kinds = {paper.kind for paper in nomination.dossier}
     of_case = ctx.container.papers, nomination.id
     reader = sources.Reader(ctx.actor, ctx.now, ctx.visibility)
-    for kind in reversed(of_nominations.nomination_papers(ctx.visibility, nomination)):
-        name, file = ctx.term("paper", kind), f"{folder}/{kind}"
+    for kind in reversed(of_nominations.list_nomination_paper_kinds(ctx.visibility, nomination)):
+        name, file = ctx.get_label("paper", kind), f"{folder}/{kind}"
         if kind in kinds:
             name = ctx.say("page.nomination.by_template", name=name)
         word = f"{folder}/drafts/{kind}"
-        render = partial(of_nominations.nomination_paper, *of_case, kind, reader)
+        render = partial(of_nominations.render_nomination_pdf, *of_case, kind, reader)
         yield CasePaper(kind, name, file, partial(_preview_rendered_paper, ctx, render, file), word=word)
-    for notice in of_decisions.notices(ctx.visibility, nomination):
-        name, file = ctx.term("drawn", notice), f"{folder}/notices/{notice}"
-        render = partial(of_decisions.render_notice, *of_case, notice, ctx.visibility)
+    for notice in of_decisions.list_result_notices(ctx.visibility, nomination):
+        name, file = ctx.get_label("drawn", notice), f"{folder}/notices/{notice}"
+        render = partial(of_decisions.render_result_notice, *of_case, notice, ctx.visibility)
         yield CasePaper(notice, name, file, partial(_preview_rendered_paper, ctx, render, file))
 
 
-def _label_uploaded_paper(case: NominationView, ctx: PageContext, paper: DocumentReference) -> str:
-    """Return a paper's label, adding sender and date if the dossier has several of its kind."""
-    name = ctx.term("paper", paper.kind)
+def _format_upload_label(case: NominationView, ctx: PageContext, paper: DocumentReference) -> str:
+    """Label an upload by its kind, adding sender and date if the dossier has several of that kind."""
+    name = ctx.get_label("paper", paper.kind)
     if sum(one.kind == paper.kind for one in case.nomination.dossier) == 1:
         return name
-    sent = next(sealed.entry for sealed in case.entries if paper in sealed.entry.attachments)
+    sent = next(sealed.entry for sealed in case.audit_entries if paper in sealed.entry.attachments)
     is_own = sent.role == Role.UNIT_OFFICER
     key = "page.nomination.by_unit" if is_own else "page.nomination.by_bloc"
-    return ctx.say(key, name=name, day=ctx.due(sent.at).day)
+    return ctx.say(key, name=name, day=ctx.describe_deadline(sent.at).day)
 
 
-def _preview_rendered_paper(ctx: PageContext, render: Callable[[], sources.RenderedFile], file: str) -> PaperPreview:
+def _preview_rendered_paper(ctx: PageContext, render: Callable[[], sources.RenderedFile], url: str) -> PaperPreview:
     try:
-        return PaperPreview(previews.build_paper_preview(render().content, file))
+        return PaperPreview(previews.build_paper_preview(render().content, url))
     except DomainError as refusal:  # such as a character in no font; still show the case
-        return PaperPreview(fault=ctx.refused(refusal))
+        return PaperPreview(fault=ctx.format_domain_error(refusal))
 
 
-TEXT_AT_MOST = 100_000
-"""How many bytes of a text file are previewed."""
+MAX_TEXT_PREVIEW_BYTES = 100_000
 
 
 def _preview_uploaded_paper(ctx: PageContext, paper: DocumentReference) -> PaperPreview:
     try:
         if paper.media_type in PREVIEWABLE_MEDIA_TYPES:
-            address, words = f"/papers/{paper.sha256}", ctx.container.previews.words(paper.sha256)
-            return PaperPreview(previews.PaperShown(address, words, paper.sha256))
+            url, page_texts = f"/papers/{paper.sha256}", ctx.container.previews.words(paper.sha256)
+            return PaperPreview(previews.PdfPreview(url, page_texts, paper.sha256))
         if paper.media_type == MEDIA_TYPES["txt"]:
             with ctx.container.store.open(paper.sha256) as content:
-                return PaperPreview(text=content.read(TEXT_AT_MOST).decode(errors="replace"))
+                return PaperPreview(text=content.read(MAX_TEXT_PREVIEW_BYTES).decode(errors="replace"))
     except DomainError:  # unreadable, or missing from the store
         return PaperPreview(fault=ctx.say("page.nomination.not_opened"))
     return PaperPreview(fault=ctx.say("page.nomination.not_shown"))
 
 
-def tabs(case: NominationView, ctx: PageContext) -> Iterator[Tab]:
-    """Yield the tabs that the user may see, each with a count or short summary."""
-    say, here = ctx.say, case.address
-    papers = list(papers_of(case, ctx))
-    address = here
+def build_nomination_tabs(case: NominationView, ctx: PageContext) -> Iterator[Tab]:
+    say, case_url = ctx.say, case.address
+    papers = list(list_case_papers(case, ctx))
+    papers_url = case_url
     if case.may_resubmit:
         count = len(case.nomination.to_bring)
-        yield Tab(here, say("page.to_bring.title"), str(count) if count else "")
-        address = f"{here}?paper={papers[0].key}"
-    is_open = "paper" in ctx.asked
-    yield Tab(address, say("page.nomination.papers"), str(len(papers)), is_open)
+        yield Tab(case_url, say("page.to_bring.title"), str(count) if count else "")
+        papers_url = f"{case_url}?paper={papers[0].key}"
+    is_open = "paper" in ctx.query_params
+    yield Tab(papers_url, say("page.nomination.papers"), str(len(papers)), is_open)
     if case.reads_record:
-        unclear = len(case.conditions[Answer.CANNOT_TELL])
+        unclear = len(case.findings_by_answer[Answer.CANNOT_TELL])
         summary = say("page.nomination.unclear", count=unclear) if unclear else ""
-        yield Tab(f"{here}/eligibility", say("page.nomination.eligibility"), summary)
-    if case.score:
-        score = case.score.final_score or case.score.latest
-        yield Tab(f"{here}/scores", say("page.nomination.scores"), ctx.number(score))
-    if case.votes:
-        counted = [one.counted.line for one in case.votes if one.counted]
+        yield Tab(f"{case_url}/eligibility", say("page.nomination.eligibility"), summary)
+    if case.unit_scores:
+        score = case.unit_scores.final_score or case.unit_scores.latest
+        yield Tab(f"{case_url}/scores", say("page.nomination.scores"), ctx.format_number(score))
+    if case.bloc_and_council_votes:
+        counted = [one.counted.line for one in case.bloc_and_council_votes if one.counted]
         summary = f"{counted[-1].yes}/{counted[-1].of}" if counted else ""
-        yield Tab(f"{here}/votes", say("page.nomination.votes"), summary)
-    yield Tab(f"{here}/history", say("page.nomination.history"), str(len(case.entries)))
+        yield Tab(f"{case_url}/votes", say("page.nomination.votes"), summary)
+    yield Tab(f"{case_url}/history", say("page.nomination.history"), str(len(case.audit_entries)))
 
 
 @router.get("")
-def show_papers(nomination_id: str, ctx: AnyDay, paper: str = "") -> Response:
+def show_nomination_papers(nomination_id: str, ctx: SignedInAsOfDay, paper: str = "") -> Response:
     """Show a nomination with a preview of one paper, by default the first.
 
     A user who must complete the dossier sees what is missing instead. With `on`, the case is shown
@@ -503,64 +486,58 @@ def show_papers(nomination_id: str, ctx: AnyDay, paper: str = "") -> Response:
     case = NominationView(ctx, nomination_id)
     if case.may_resubmit and not paper:
         return _render_nomination_tab(ctx, case, "to_bring", done_here="resubmit")
-    papers = list(papers_of(case, ctx))
+    papers = list(list_case_papers(case, ctx))
     chosen = next((one for one in papers if one.key == paper), papers[0])
     return _render_nomination_tab(ctx, case, "papers", papers=papers, chosen=chosen, look=chosen.look())
 
 
 def render_past_nomination(ctx: PageContext, nomination_id: str) -> Response:
-    """Render a nomination's progress, papers and history as of a past day, without acts."""
-    case = PastCase(ctx, nomination_id)
-    awaited = gather_tasks(case.tasks, ctx.names, ctx.dues)
-    return ctx.page(
+    case = PastNominationView(ctx, nomination_id)
+    awaited = group_pending_tasks(case.open_tasks, ctx.name_lookup, ctx.deadline_sources)
+    return ctx.render_page(
         "nomination/then.html",
         case=case,
         nomination=case.nomination,
-        steps=list(steps(case, ctx)),
+        steps=list(build_progress_steps(case, ctx)),
         awaited=awaited,
-        holder=describe_case_holder(case, ctx, awaited),
+        holder=describe_who_has_case(case, ctx, awaited),
     )
 
 
 @router.get("/eligibility")
 def show_eligibility(nomination_id: str, ctx: SignedIn) -> Response:
-    """Show which conditions are met or not met, and what would settle the unclear ones."""
     case = NominationView(ctx, nomination_id)
     check_visible(case.reads_record, "nomination", nomination_id)
-    grounds = {ground.id: ctx.name_of(ground) for ground in case.rule.grounds}
-    said = partial(format_used_fact, ctx.container.wording, ctx.language)
-    return _render_nomination_tab(ctx, case, "eligibility", grounds=grounds, used_said=said)
+    grounds = {ground.id: ctx.get_localized_name(ground) for ground in case.award_rule.grounds}
+    format_fact = partial(format_used_fact, ctx.container.wording, ctx.language)
+    return _render_nomination_tab(ctx, case, "eligibility", grounds=grounds, used_said=format_fact)
 
 
 @router.get("/scores")
-def show_scores(nomination_id: str, ctx: SignedIn) -> Response:
-    """Show the unit's score in the round, by criterion if the bloc has a score table."""
+def show_nomination_scores(nomination_id: str, ctx: SignedIn) -> Response:
     case = NominationView(ctx, nomination_id)
-    round_, line = case.round, case.score
+    round_, line = case.bloc_round, case.unit_scores
     if round_ is None or line is None:
         raise Unknown(noun="nomination", id=nomination_id)
-    cells = build_score_grid(ctx, round_).of_unit(line) if round_.table else ()
+    cells = build_score_grid(ctx, round_).list_unit_cells(line) if round_.table else ()
     return _render_nomination_tab(ctx, case, "scores", criteria=cells)
 
 
 @router.get("/votes")
-def show_votes(nomination_id: str, ctx: SignedIn) -> Response:
-    """Show the bloc's and the council's votes on the nomination."""
+def show_nomination_votes(nomination_id: str, ctx: SignedIn) -> Response:
     case = NominationView(ctx, nomination_id)
-    check_visible(bool(case.votes), "nomination", nomination_id)
+    check_visible(bool(case.bloc_and_council_votes), "nomination", nomination_id)
     return _render_nomination_tab(ctx, case, "votes")
 
 
 @router.get("/history")
 def show_nomination_history(nomination_id: str, ctx: SignedIn) -> Response:
-    """Show the nomination's audit log and the rules that determine its route."""
     return _render_nomination_tab(ctx, NominationView(ctx, nomination_id), "history")
 
 
 @router.get("/explain")
 def redirect_to_history(nomination_id: str) -> Response:
-    """Redirect to the explanation on the history tab."""
-    return RedirectResponse(f"{case_address(f'nomination:{nomination_id}')}/history#why", 308)
+    return RedirectResponse(f"{build_case_url(f'nomination:{nomination_id}')}/history#why", 308)
 
 
 def _find_namesakes(ctx: PageContext, case: Nomination) -> tuple[Nomination, ...]:
@@ -568,59 +545,57 @@ def _find_namesakes(ctx: PageContext, case: Nomination) -> tuple[Nomination, ...
     is_appraiser = case.stage is NominationStage.IN_APPRAISAL and ctx.actor.holds(
         Role.STANDING_OFFICER, case.standing_body_id, ctx.now
     )
-    return ctx.container.records.namesakes_of(case) if is_appraiser else ()
+    return ctx.container.records.list_namesake_nominations(case) if is_appraiser else ()
 
 
 def _render_nomination_tab(
     ctx: PageContext, case: NominationView, part: str, *, done_here: str = "", **facts: Any
 ) -> Response:
-    """Render one tab with the case's header and acts.
-
-    `done_here` names an act whose form is the tab itself.
-    """
+    """Render one tab; `done_here` names an act whose form is the tab itself."""
     nomination = case.nomination
-    offered = of_nomination.open_requests(nomination, ctx.actor, ctx.now)
+    offered = of_nomination.list_available_requests(nomination, ctx.actor, ctx.now)
     if of_nomination.DestroyDossier in offered and not case.is_past_retention:
         offered = tuple(one for one in offered if one is not of_nomination.DestroyDossier)
     here = [one for one in offered if one is not of_nomination.Propose]
-    forms = build_forms(ctx, here, _offers(ctx, case, here))
+    forms = build_forms(ctx, here, _build_act_form_options(ctx, case, here))
     awaited_acts = {task.act for task in case.own_tasks}
-    awaited = gather_tasks(case.tasks, ctx.names, ctx.dues)
-    return ctx.page(
+    awaited = group_pending_tasks(case.open_tasks, ctx.name_lookup, ctx.deadline_sources)
+    return ctx.render_page(
         f"nomination/{part}.html",
         case=case,
         nomination=nomination,
-        steps=list(steps(case, ctx)),
-        tabs=list(tabs(case, ctx)),
+        steps=list(build_progress_steps(case, ctx)),
+        tabs=list(build_nomination_tabs(case, ctx)),
         # The acts that the user has a task for come first.
         forms=sorted(forms, key=lambda form: form.name not in awaited_acts),
         may_propose=of_nomination.Propose in offered,
         done_here=done_here,
         namesakes=_find_namesakes(ctx, nomination),
         awaited=awaited,
-        holder=describe_case_holder(case, ctx, awaited),
+        holder=describe_who_has_case(case, ctx, awaited),
         **facts,
     )
 
 
-def _offer_appraisal(ctx: PageContext, case: NominationView, phrases: tuple[str, ...]) -> Offer:
-    """Build the offer for passing appraisal, which needs a remark if conditions are unclear."""
+def _build_appraisal_form_options(ctx: PageContext, case: NominationView, phrases: tuple[str, ...]) -> FormOptions:
+    """Build the options; a remark is required if conditions are unclear and the rules still allow a pass."""
     papers = [FileField("appraisal")]
     if case.eligibility is None or case.eligibility.answer is not Answer.CANNOT_TELL:
-        return Offer(papers=papers, phrases={"remark": phrases})
+        return FormOptions(papers=papers, phrases={"remark": phrases})
     may_pass = case.rulebook.unproven is Unproven.NOTE
-    unclear = len(case.conditions[Answer.CANNOT_TELL])
+    unclear = len(case.findings_by_answer[Answer.CANNOT_TELL])
     lead = [ctx.say("page.eligibility.open", count=unclear)] if may_pass else []
-    return Offer(papers=papers, lead=lead, required={"remark": may_pass}, phrases={"remark": phrases})
+    return FormOptions(papers=papers, lead=lead, required={"remark": may_pass}, phrases={"remark": phrases})
 
 
-def _offers(ctx: PageContext, case: NominationView, offered: Collection[type[Request[Nomination]]]) -> Offers:
-    """Build the case-specific options, defaults and file fields of each act's form."""
-    say, term, nomination = ctx.say, ctx.term, case.nomination
-    have = {paper.kind: paper.name for paper in nomination.dossier}
+def _build_act_form_options(
+    ctx: PageContext, case: NominationView, offered: Collection[type[Request[Nomination]]]
+) -> FormOptionsByRequest:
+    say, term, nomination = ctx.say, ctx.get_label, case.nomination
+    file_names = {paper.kind: paper.name for paper in nomination.dossier}
     open_questions, body = nomination.open_consultations, nomination.standing_body_id
     consultations = [(one.id, f"{one.agency_name}: {one.question}") for one in open_questions]
-    own = {
+    answerable_ids = {
         one.id
         for one in open_questions
         if ctx.actor.holds(Role.AGENCY_OFFICER, one.agency_id, ctx.now)
@@ -629,20 +604,22 @@ def _offers(ctx: PageContext, case: NominationView, offered: Collection[type[Req
     answers = ("yes", term("agency_answer", "positive")), ("no", term("agency_answer", "negative"))
     causes = [one for one in HoldCause if one not in {HoldCause.CONSULTATION, HoldCause.UNSAID}]
     holds = [(one.id, f"{term('hold_cause', one.cause)}: {one.note or one.reason}") for one in nomination.open_holds]
-    agencies = list_agencies(ctx, nomination.unit_id) if of_nomination.Consult in offered else ()
+    agencies = list_agency_options(ctx, nomination.unit_id) if of_nomination.Consult in offered else ()
     due = nomination.recovery.money_left_vnd if nomination.recovery else None
-    asked_for = nomination.to_bring
-    needed = case.rule.papers(nomination.kind, nomination.ground_id)
+    requested_papers = nomination.to_bring
+    needed = case.award_rule.papers(nomination.kind, nomination.ground_id)
     particulars, is_person = (nomination.particulars, nomination.subject_kind is SubjectKind.INDIVIDUAL)
     publication = nomination.publication
     objections = [(one.id, one.text) for one in publication.open_objections] if publication else []
 
-    def recent_reasons(kind: type[Request[Nomination]]) -> tuple[str, ...]:
+    def list_reasons_if_offered(kind: type[Request[Nomination]]) -> tuple[str, ...]:
         return list_recent_reasons(ctx, kind) if kind in offered else ()
 
     return {
-        of_nomination.PassAppraisal: _offer_appraisal(ctx, case, recent_reasons(of_nomination.PassAppraisal)),
-        of_nomination.Resubmit: Offer(
+        of_nomination.PassAppraisal: _build_appraisal_form_options(
+            ctx, case, list_reasons_if_offered(of_nomination.PassAppraisal)
+        ),
+        of_nomination.Resubmit: FormOptions(
             defaults={
                 "summary": nomination.summary,
                 "honorific": particulars.honorific or "",
@@ -651,46 +628,45 @@ def _offers(ctx: PageContext, case: NominationView, offered: Collection[type[Req
             },
             hidden=() if is_person else ("honorific", "post", "address"),
             papers=[
-                FileField(kind, kind in asked_for, "" if kind in asked_for else have.get(kind, ""))
-                for kind in dict.fromkeys((*asked_for, *needed))
+                FileField(kind, kind in requested_papers, "" if kind in requested_papers else file_names.get(kind, ""))
+                for kind in dict.fromkeys((*requested_papers, *needed))
             ],
         ),
-        of_nomination.RecordUnitDecision: Offer(papers=[FileField("award_decision")]),
-        of_nomination.ReturnForSupplement: Offer(
-            {"to_bring": ctx.worded("paper", dict.fromkeys((*needed, "confirmation")))},
+        of_nomination.RecordUnitDecision: FormOptions(papers=[FileField("award_decision")]),
+        of_nomination.ReturnForSupplement: FormOptions(
+            {"to_bring": ctx.build_select_options("paper", dict.fromkeys((*needed, "confirmation")))},
             required={"reason": False},
-            phrases={"reason": recent_reasons(of_nomination.ReturnForSupplement)},
+            phrases={"reason": list_reasons_if_offered(of_nomination.ReturnForSupplement)},
             takes_more=["to_bring"],
         ),
-        of_nomination.Refuse: Offer(required={"ground": True}, is_grave=True),
-        of_nomination.Withdraw: Offer(is_grave=True),
-        of_nomination.OpenHold: Offer({"cause": ctx.worded("hold_cause", causes)}, is_grave=True),
-        of_nomination.CloseHold: Offer({"hold_id": holds}),
-        of_nomination.Consult: Offer({"agency_id": agencies}, takes_more=["agency_id"]),
-        of_nomination.AnswerConsultation: Offer(
-            {"consultation_id": [one for one in consultations if one[0] in own], "agrees": answers},
+        of_nomination.Refuse: FormOptions(required={"ground": True}, is_grave=True),
+        of_nomination.Withdraw: FormOptions(is_grave=True),
+        of_nomination.OpenHold: FormOptions({"cause": ctx.build_select_options("hold_cause", causes)}, is_grave=True),
+        of_nomination.CloseHold: FormOptions({"hold_id": holds}),
+        of_nomination.Consult: FormOptions({"agency_id": agencies}, takes_more=["agency_id"]),
+        of_nomination.AnswerConsultation: FormOptions(
+            {"consultation_id": [one for one in consultations if one[0] in answerable_ids], "agrees": answers},
             papers=[FileField("agency_answer")],
         ),
-        of_nomination.CloseConsultation: Offer({"consultation_id": consultations}),
-        of_nomination.AnswerObjection: Offer({"objection_id": objections}),
-        of_nomination.RecordRecovery: Offer(lead=[] if due is None else [say("page.incident.money_due", due=due)]),
+        of_nomination.CloseConsultation: FormOptions({"consultation_id": consultations}),
+        of_nomination.AnswerObjection: FormOptions({"objection_id": objections}),
+        of_nomination.RecordRecovery: FormOptions(
+            lead=[] if due is None else [say("page.incident.money_due", due=due)]
+        ),
     }
 
 
 @router.post("/acts/{name}")
-@takes_papers_of(of_nomination.REQUESTS)
+@allow_uploads_for(of_nomination.REQUESTS)
 async def do_nomination_act(nomination_id: str, name: str, ctx: SignedIn) -> Response:
-    """Submit an act on a nomination."""
-
-    def with_papers_kept(request: Request[Nomination]) -> Request[Nomination]:
-        """Add to a resubmission the dossier's papers that were not replaced."""
+    def add_unreplaced_papers(request: Request[Nomination]) -> Request[Nomination]:
         if not isinstance(request, of_nomination.Resubmit):
             return request
         replaced = {paper.kind for paper in request.dossier}
-        before = ctx.container.records.nomination(nomination_id).dossier
-        kept = (paper for paper in before if paper.kind not in replaced)
-        return replace(request, dossier=(*kept, *request.dossier))
+        before = ctx.container.records.get_nomination(nomination_id).dossier
+        unreplaced = (paper for paper in before if paper.kind not in replaced)
+        return replace(request, dossier=(*unreplaced, *request.dossier))
 
-    again = partial(show_papers, nomination_id, ctx)
+    redisplay = partial(show_nomination_papers, nomination_id, ctx)
     chain = f"nomination:{nomination_id}"
-    return await do_act(ctx, chain, of_nomination.REQUESTS, name, again, with_papers_kept)
+    return await submit_act_form(ctx, chain, of_nomination.REQUESTS, name, redisplay, add_unreplaced_papers)

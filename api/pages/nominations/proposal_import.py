@@ -17,39 +17,39 @@ from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.bulk_acts import derive_bulk_act_id
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import handle_submitted_form, store_files
-from api.pages.base.forms import ConfirmationNeeded, Form, FormError, Refusal, read_posted_form
+from api.pages.base.form_handling import handle_submitted_form, store_uploaded_files
+from api.pages.base.forms import ConfirmationNeeded, Form, FormError, RedisplayedForm, read_posted_form
 from api.pages.base.grouping import group_by
 from api.pages.base.import_steps import describe_skipped_rows, group_cell_errors
 from api.pages.nominations import proposals
 from api.schemas.fields import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
-from api.services.queries.explanations import judge_for_reader
+from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.queries.finding_text import format_finding, format_refusal_facts
-from api.web.files import MEDIA_TYPE, as_file
-from api.web.middleware.body_limit import takes_files
-from api.web.routing import page_router
+from api.web.files import XLSX_MEDIA_TYPE, build_file_response
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.routing import create_page_router
 from suyton.adapters.spreadsheets import choice_lists
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import SkippedRow
-from suyton.domain.audit import Receipt, sum_of
+from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import AlreadyProposed, DomainError, Unknown
-from suyton.domain.many import ManyActs
 from suyton.domain.names import canonicalize_name
-from suyton.domain.nomination.appraisal import decisive_findings
+from suyton.domain.nomination.appraisal import list_decisive_findings
 from suyton.domain.nomination.candidature import Candidature
-from suyton.domain.nomination.particulars import OF_PEOPLE, Honorific, Particulars, asks_for_order
+from suyton.domain.nomination.particulars import INDIVIDUAL_ONLY_FIELDS, Honorific, Particulars, requires_state_order
 from suyton.domain.nomination.requests import Propose
-from suyton.domain.record.keeping import Subject
+from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.record import Answer
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.short_forms import guess_occupation
 from suyton.wording import LANGUAGES, Language
 
-router = page_router("/proposals/list")
+router = create_page_router("/proposals/list")
 
 ACT = "propose"
 LIST = "proposal_list"
@@ -87,7 +87,7 @@ class BulkProposalOffer:
 
 def list_offers(ctx: PageContext) -> tuple[BulkProposalOffer, ...]:
     """List the bulk proposals that the user may submit today."""
-    found = group_by(proposals.openings(ctx), lambda one: (one.unit_id, one.year, one.kind))
+    found = group_by(proposals.list_proposable_awards(ctx), lambda one: (one.unit_id, one.year, one.kind))
     return tuple(BulkProposalOffer(*key, every) for key, every in found.items())
 
 
@@ -130,7 +130,7 @@ def _columns(ctx: PageContext, offer: BulkProposalOffer, *languages: Language) -
 
     def choices(vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
         every = list(dict.fromkeys(codes))
-        say = ctx.container.wording.term
+        say = ctx.container.wording.get_label
         return {say(language, vocabulary, one): one for language in languages for one in every}
 
     grounds = {
@@ -186,13 +186,13 @@ def _particulars(
     }
     used = {"address"}
     if any(SubjectKind.INDIVIDUAL in rule.subjects for rule in rules):
-        used |= OF_PEOPLE
-    if any(map(asks_for_order, rules)):
+        used |= INDIVIDUAL_ONLY_FIELDS
+    if any(map(requires_state_order, rules)):
         used |= {"state_order"}
     return [
         Column(
             one.name,
-            ctx.field(ACT, one.name),
+            ctx.get_field_label(ACT, one.name),
             24,
             offered.get(one.name, {}),
             also_headed=("Giới tính",) if one.name == "honorific" else (),
@@ -214,11 +214,13 @@ def download_proposal_template(ctx: SignedIn, unit_id: str = "", year: str = "",
     titles = (ctx.say("list.title"), ctx.say("list.choices"))
     written = choice_lists.write(
         titles,
-        ctx.say("list.hint", unit=ctx.names.unit(offer.unit_id)),
+        ctx.say("list.hint", unit=ctx.name_lookup.get_unit_name(offer.unit_id)),
         columns,
         [_fill_known_row(ctx, one) for one in people if one.id != offer.unit_id],
     )
-    return as_file(written, MEDIA_TYPE, f"danh-sach-de-nghi-{offer.year}-{offer.unit_id}-{offer.kind}.xlsx")
+    return build_file_response(
+        written, XLSX_MEDIA_TYPE, f"danh-sach-de-nghi-{offer.year}-{offer.unit_id}-{offer.kind}.xlsx"
+    )
 
 
 def _fill_known_row(ctx: PageContext, one: Subject) -> dict[str, str]:
@@ -226,7 +228,7 @@ def _fill_known_row(ctx: PageContext, one: Subject) -> dict[str, str]:
     initiatives = ctx.container.database.subject_records.record(one.id).initiatives
     return {
         "subject_name": one.name,
-        "subject_kind": ctx.term("subject_kind", one.kind),
+        "subject_kind": ctx.get_label("subject_kind", one.kind),
         "initiatives": "\n".join(each.name for each in initiatives if not each.used_for),
     }
 
@@ -253,7 +255,7 @@ class ListedProposal:
     @property
     def content_hash(self) -> str:
         """The hash by which a confirmation names the row that its preview showed."""
-        return sum_of(self.wanted, self.summary, self.answer)[:16]
+        return hash_user_input(self.wanted, self.summary, self.answer)[:16]
 
 
 @dataclass(frozen=True)
@@ -319,9 +321,9 @@ def _read_proposing_rows(
 
     Raises FileUnusable.
     """
-    if offer.kind is CommendationKind.SUDDEN and not form.text("achievement"):
+    if offer.kind is CommendationKind.SUDDEN and not form.get_text("achievement"):
         raise FileUnusable("deed_missing")
-    with ctx.container.file_access.opened(ctx.actor, sheet.sha256, ctx.now) as content:
+    with ctx.container.file_access.open_file_for_user(ctx.actor, sheet.sha256, ctx.now) as content:
         filled = choice_lists.read_list(content, _columns(ctx, offer, *LANGUAGES))
     proposing = [row for row in filled.rows if row.faults or row.values["award_id"] or row.values["summary"]]
     if not proposing:
@@ -344,16 +346,16 @@ def _read_row(ctx: PageContext, offer: BulkProposalOffer, form: Form, row: ListE
     initiatives = values.pop("initiatives", "")
     opening = offer.opening(rule.id)
     values["year"] = str(opening.year)
-    filled = Form(FormData([*(one for one in form.typed if one[0] not in values), *values.items()]))
-    summary = filled.needed("subject_name") and filled.needed("summary")
-    candidature = proposals.read_candidature(ctx, filled, opening.round, offer.unit_id, rule.id)
-    proposals.check_subject_capitals(candidature, filled)
+    filled = Form(FormData([*(one for one in form.user_entered_values if one[0] not in values), *values.items()]))
+    summary = filled.require_text("subject_name") and filled.require_text("summary")
+    candidature = proposals.parse_candidature(ctx, filled, opening.round, offer.unit_id, rule.id)
+    proposals.check_name_not_all_caps(candidature, filled)
     proposals.check_occupation(candidature)
-    proposals.check_order(candidature, rule)
+    proposals.check_state_order_given(candidature, rule)
     candidature = replace(
         candidature,
-        achieved_from=filled.optional_day("achieved_from"),
-        achieved_to=filled.optional_day("achieved_to"),
+        achieved_from=filled.parse_optional_date("achieved_from"),
+        achieved_to=filled.parse_optional_date("achieved_to"),
         initiatives=_resolve_initiatives(ctx, candidature, initiatives),
     )
     return _judge_row(ctx, candidature, summary)
@@ -366,8 +368,8 @@ def _judge_row(ctx: PageContext, candidature: Candidature, summary: str) -> List
     except AlreadyProposed:
         return ListedProposal(candidature, summary)
     records = ctx.container.database.subject_records
-    verdict = judge_for_reader(records, case.nomination, case.rulebook, ctx.now, ctx.visibility).verdict
-    why = () if verdict.answer is Answer.ELIGIBLE else decisive_findings(verdict, verdict.answer)
+    verdict = judge_eligibility_for_reader(records, case.nomination, case.rulebook, ctx.now, ctx.visibility).verdict
+    why = () if verdict.answer is Answer.ELIGIBLE else list_decisive_findings(verdict, verdict.answer)
     findings = (format_finding(ctx.container.wording, ctx.language, one.code, dict(one.facts)) for one in why)
     return ListedProposal(candidature, summary, verdict.answer, tuple(findings))
 
@@ -418,7 +420,7 @@ def _resolve_initiatives(ctx: PageContext, candidature: Candidature, text: str) 
 def _to_cell_errors(ctx: PageContext, row: ListEntry, error: FormError | DomainError) -> Iterator[CellError]:
     """Convert an error into cell errors, placed at the name if it concerns no single cell."""
     if isinstance(error, FormError):
-        for one in error.faults:
+        for one in error.all_errors:
             at = one.field if one.field in row.places else "subject_name"
             yield row.fault(at, f"fault.{one.code}", **one.facts)
         return
@@ -436,18 +438,18 @@ def show_proposal_upload(ctx: SignedIn, unit_id: str = "", year: str = "", kind:
     offer = _find_bulk_offer(ctx, unit_id, year, kind)
     if offer is None:
         return RedirectResponse("/proposals", 303)
-    ctx.place = offer.address
-    ctx.refusal = ctx.begun()
+    ctx.form_draft_path = offer.address
+    ctx.refusal = ctx.restore_form_draft()
     if again:
-        papers = ctx.container.database.personal.find_many_acts(ctx.actor.account_id, again).papers
-        ctx.refusal = Refusal("", Form(FormData({"act": ACT})), 200, papers=papers)
+        papers = ctx.container.database.personal.get_bulk_act(ctx.actor.account_id, again).papers
+        ctx.refusal = RedisplayedForm("", Form(FormData({"act": ACT})), 200, papers=papers)
     return _render_upload_page(ctx, offer)
 
 
 def _render_upload_page(ctx: PageContext, offer: BulkProposalOffer, read: ParsedProposalList | None = None) -> Response:
     if read is None:
-        read = read_list(ctx, offer, ctx.sent, ctx.refusal.papers if ctx.refusal else ())
-    return ctx.page(
+        read = read_list(ctx, offer, ctx.submitted_form, ctx.refusal.papers if ctx.refusal else ())
+    return ctx.render_page(
         "nomination/proposal_list.html",
         offer=offer,
         others=[one for one in list_offers(ctx) if one.unit_id == offer.unit_id],
@@ -458,36 +460,39 @@ def _render_upload_page(ctx: PageContext, offer: BulkProposalOffer, read: Parsed
 
 
 @router.post("")
-@takes_files
+@accepts_uploads
 async def send_proposal_list(ctx: SignedIn) -> Response:
     """Preview the uploaded list, and on confirmation submit all its proposals."""
     typed = await read_posted_form(ctx.request)
-    params = (typed.text(one) for one in ("unit_id", "year", "kind"))
+    params = (typed.get_text(one) for one in ("unit_id", "year", "kind"))
     offer = await run_in_threadpool(_find_bulk_offer, ctx, *params)
     if offer is None:
         return RedirectResponse("/proposals", 303)
-    ctx.place = offer.address
+    ctx.form_draft_path = offer.address
     ctx.about = ctx.say("page.proposal_list.title")
     personal = ctx.container.database.personal
     read: ParsedProposalList | None = None
 
-    async def doing(form: Form) -> ManyActs:
+    async def doing(form: Form) -> BulkAct:
         nonlocal read
-        papers = await store_files(ctx, form)
-        many_id = derive_bulk_act_id(ctx, form.key)
+        papers = await store_uploaded_files(ctx, form)
+        many_id = derive_bulk_act_id(ctx, form.idempotency_key)
         with suppress(Unknown):  # on a resubmission the proposals already exist
-            many = await run_in_threadpool(personal.find_many_acts, ctx.actor.account_id, many_id)
+            many = await run_in_threadpool(personal.get_bulk_act, ctx.actor.account_id, many_id)
             if many.papers == papers:
                 return many
         read = await run_in_threadpool(read_list, ctx, offer, form, papers)
         if form.asks_for_review or read.faults or read.lacking or not read.new:
             raise ConfirmationNeeded
-        if not form.confirms(one.content_hash for one in read.new):
+        if not form.were_steps_previewed(one.content_hash for one in read.new):
             raise FormError("plan_changed")
         return await _begin_many(ctx, offer, many_id, read, papers)
 
     return await handle_submitted_form(
-        ctx, doing, then=lambda many: f"/many/{many.id}", again=lambda: _render_upload_page(ctx, offer, read)
+        ctx,
+        doing,
+        redirect_to=lambda many: f"/many/{many.id}",
+        render_form=lambda: _render_upload_page(ctx, offer, read),
     )
 
 
@@ -497,25 +502,27 @@ async def _begin_many(
     many_id: str,
     read: ParsedProposalList,
     papers: tuple[DocumentReference, ...],
-) -> ManyActs:
+) -> BulkAct:
     """Start the bulk act that submits each new proposal with the shared papers."""
     new = {one.wanted.nomination_id: one for one in read.new}
     dossier = tuple(one for one in papers if one.kind != LIST)
-    many = ManyActs(
+    many = BulkAct(
         id=many_id,
         account_id=ctx.actor.account_id,
         act=ACT,
         case_ids=tuple(new),
         back=offer.address,
         beat_at=datetime.now(UTC),
-        names={id_: one.wanted.subject_name or ctx.names.unit(offer.unit_id) for id_, one in new.items()},
+        names={
+            id_: one.wanted.subject_name or ctx.name_lookup.get_unit_name(offer.unit_id) for id_, one in new.items()
+        },
         papers=papers,
     )
 
     async def propose(case_id: str, key: str) -> Receipt:
         one = new[case_id]
         openings = ctx.container.acts.openings
-        return await openings.propose(ctx.actor, key, one.wanted, one.summary, dossier)
+        return await openings.propose_nomination(ctx.actor, key, one.wanted, one.summary, dossier)
 
-    await ctx.container.many_acts.begin(many, propose)
+    await ctx.container.many_acts.start_bulk_act(many, propose)
     return many

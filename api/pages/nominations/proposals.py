@@ -12,35 +12,35 @@ from starlette.datastructures import FormData
 from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import handle_submitted_form, save_form_draft, store_files
+from api.pages.base.form_handling import handle_submitted_form, save_form_draft, store_uploaded_files
 from api.pages.base.forms import (
-    PAPER_FIELD,
+    PAPER_FIELD_PREFIX,
     AnyReceipt,
     ConfirmationNeeded,
     Form,
     FormError,
     FormErrors,
-    Refusal,
+    RedisplayedForm,
     Review,
-    check_capitals,
+    check_not_all_caps,
     find_choice,
     parse_year,
-    read_all,
+    read_all_fields,
     read_posted_form,
 )
-from api.pages.base.reviews import check_reviewed
-from api.pages.rounds.rounds import may_propose
-from api.services.acts.openings import choose_nomination_rulebook, draft_nomination
+from api.pages.base.reviews import require_review_confirmed
+from api.pages.rounds.rounds import can_unit_still_propose
+from api.services.acts.openings import build_initial_nomination, choose_nomination_rulebook
 from api.services.acts.printable_text import check_printable
-from api.services.acts.proposal_defaults import whom
+from api.services.acts.proposal_defaults import resolve_subject_by_name
 from api.services.papers.of_nominations import NominationPaper, render_unsent_paper
 from api.services.papers.sources import Ending, Reader
-from api.services.queries.explanations import EligibilityShown, build_eligibility_response, judge_for_reader
-from api.services.visibility import check_visible, may_read
+from api.services.queries.explanations import EligibilityShown, build_eligibility_response, judge_eligibility_for_reader
+from api.services.visibility import check_visible, may_read_unit_data
 from api.web.files import send_paper
-from api.web.middleware.body_limit import takes_files
-from api.web.routing import page_router
-from api.web.templating import case_address
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.routing import create_page_router
+from api.web.templating import build_case_url
 from suyton.domain.authority import Role
 from suyton.domain.decision.issue import calculate_prize
 from suyton.domain.documents import DocumentReference
@@ -49,25 +49,25 @@ from suyton.domain.names import is_same_name, strip_namesake_suffix
 from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
-    check_dated,
+    check_candidature_dates,
+    resolve_achievement,
     resolve_candidature_route,
-    with_achievement,
 )
-from suyton.domain.nomination.nomination import check_dossier, nomination_id
-from suyton.domain.nomination.particulars import Honorific, Particulars, asks_for_order
+from suyton.domain.nomination.nomination import build_nomination_id, check_dossier_complete
+from suyton.domain.nomination.particulars import Honorific, Particulars, requires_state_order
 from suyton.domain.nomination.requests import Propose
-from suyton.domain.record.keeping import Subject
+from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.record import Initiative
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
-from suyton.domain.rules.terms import NEVER_THE_UNIT, CommendationKind, Ground, Occupation, Station, SubjectKind
-from suyton.domain.units.kinds import is_for
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Ground, Occupation, Station, SubjectKind
+from suyton.domain.units.kinds import is_award_open_to_kind
 from suyton.domain.units.organisation import Province
 
-router = page_router()
+router = create_page_router()
 
-Drafts = Sequence[tuple[str, str]]
-"""Pairs of URL and label for the papers that the service generates."""
+DownloadLinks = Sequence[tuple[str, str]]
+"""Pairs of URL and label."""
 
 
 # --- open awards ---
@@ -75,7 +75,7 @@ Drafts = Sequence[tuple[str, str]]
 
 @dataclass(frozen=True)
 class OpenAwards:
-    """Awards for which a unit may put somebody forward now: in its bloc's round, or all year."""
+    """Awards that a unit may propose now, in its bloc's round or at any time of year."""
 
     unit_id: str
     year: int
@@ -83,53 +83,53 @@ class OpenAwards:
     awards: tuple[AwardRule, ...]
     round: BlocRound | None = None
 
-    def address(self, award_id: str) -> str:
-        """Return the URL of the proposal form for one of the awards."""
-        return proposal_form_url(self.round, Candidature(self.unit_id, award_id, self.year, kind=self.kind))
+    def build_form_url(self, award_id: str) -> str:
+        return build_proposal_form_url(self.round, Candidature(self.unit_id, award_id, self.year, kind=self.kind))
 
 
-def proposal_form_url(round_: BlocRound | None, wanted: Candidature) -> str:
-    """Return the URL of the proposal form for a unit, award and kind of commendation."""
-    params = {"unit_id": wanted.unit_id, "award_id": wanted.award_id}
+def build_proposal_form_url(round_: BlocRound | None, candidature: Candidature) -> str:
+    params = {"unit_id": candidature.unit_id, "award_id": candidature.award_id}
     if round_ is not None:
-        return f"{case_address(round_.chain)}/proposal?{urlencode(params)}"
-    return f"/proposals?{urlencode({'year': wanted.year, **params, 'kind': wanted.kind.value})}"
+        return f"{build_case_url(round_.chain)}/proposal?{urlencode(params)}"
+    return f"/proposals?{urlencode({'year': candidature.year, **params, 'kind': candidature.kind.value})}"
 
 
-def openings(ctx: PageContext) -> list[OpenAwards]:
-    """List the awards that the user's units may propose today, bloc rounds first."""
+def list_proposable_awards(ctx: PageContext) -> list[OpenAwards]:
     held = ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)
-    units = sorted(filter(ctx.names.is_active, held))
-    rounds = ctx.container.records.rounds_under_way(ctx.visibility.round_ids)
+    units = sorted(filter(ctx.name_lookup.is_unit_active, held))
+    rounds = ctx.container.records.list_open_rounds(ctx.visibility.round_ids)
     return [
-        *(opening for unit in units for one in rounds for opening in _in_round(ctx, one, unit)),
-        *(opening for unit in units for opening in _all_year(ctx, unit)),
+        *(opening for unit in units for one in rounds for opening in _list_awards_open_in_round(ctx, one, unit)),
+        *(opening for unit in units for opening in _list_awards_open_all_year(ctx, unit)),
     ]
 
 
-def _in_round(ctx: PageContext, round_: BlocRound, unit: str) -> Iterator[OpenAwards]:
-    if may_propose(round_, unit):
+def _list_awards_open_in_round(ctx: PageContext, round_: BlocRound, unit: str) -> Iterator[OpenAwards]:
+    if can_unit_still_propose(round_, unit):
         rulebook = ctx.container.rulebooks.of(round_)
-        awards = _awards(ctx, unit, rulebook, CommendationKind.MERIT, True)
+        awards = _list_award_rules_for_unit(ctx, unit, rulebook, CommendationKind.MERIT, True)
         yield OpenAwards(unit, round_.year, CommendationKind.MERIT, awards, round_)
 
 
-def _all_year(ctx: PageContext, unit: str) -> Iterator[OpenAwards]:
-    rules = ctx.container.rulebooks.in_force(ctx.container.records.province_of(unit).id)
-    for year, kind in product(rules.years_worked_on(ctx.today), CommendationKind):
-        if awards := _awards(ctx, unit, rules.for_case(kind, year, ctx.today), kind, False):
+def _list_awards_open_all_year(ctx: PageContext, unit: str) -> Iterator[OpenAwards]:
+    rules = ctx.container.rulebooks.in_force(ctx.container.records.get_province_of_unit(unit).id)
+    for year, kind in product(rules.list_open_award_years(ctx.today), CommendationKind):
+        if awards := _list_award_rules_for_unit(
+            ctx, unit, rules.select_rulebook_for_case(kind, year, ctx.today), kind, False
+        ):
             yield OpenAwards(unit, year, kind, awards)
 
 
-def _awards(
+def _list_award_rules_for_unit(
     ctx: PageContext, unit_id: str, rulebook: Rulebook, kind: CommendationKind, in_bloc: bool
 ) -> tuple[AwardRule, ...]:
     """List the unit's awards of this kind whose route starts in a bloc, or outside one."""
-    unit_kind = ctx.names.histories.of(unit_id).kind
+    unit_kind = ctx.name_lookup.unit_histories.get_history(unit_id).kind
     return tuple(
         rule
         for rule in rulebook.awards
-        if is_for(rule, unit_kind) and any((way[0] is Station.BLOC) is in_bloc for way in rule.ways(kind).values())
+        if is_award_open_to_kind(rule, unit_kind)
+        and any((way[0] is Station.BLOC) is in_bloc for way in rule.ways(kind).values())
     )
 
 
@@ -145,7 +145,7 @@ class AwardRequirements:
     rulebook: Rulebook
     subjects: tuple[SubjectKind, ...]
     is_named: bool
-    """Whether a subject's name is required, because the subject cannot be the unit itself."""
+    """Whether a subject's name is required, because the subject cannot be the unit."""
     grounds: tuple[Ground, ...]
     papers: tuple[str, ...]
     people: tuple[Subject, ...]
@@ -160,150 +160,160 @@ class AwardRequirements:
     prize_vnd: int
 
 
-def _gather_requirements(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> AwardRequirements:
-    """Collect the data for the proposal form. Raises AwardUnknown or RouteUnknown."""
-    where, rulebook = _find_venue_and_rulebook(ctx, round_, wanted)
-    rule = rulebook.award(wanted.award_id)
-    subjects = rule.subjects_for(wanted.kind)
+def _gather_award_requirements(
+    ctx: PageContext, round_: BlocRound | None, candidature: Candidature
+) -> AwardRequirements:
+    """Gather the award's requirements; raise AwardUnknown or RouteUnknown if the rules lack award or route."""
+    venue, rulebook = _get_venue_and_rulebook(ctx, round_, candidature)
+    rule = rulebook.award(candidature.award_id)
+    subjects = rule.subjects_for(candidature.kind)
     if round_ is not None:  # a bloc ranks its units, and nobody within them
-        subjects = tuple(one for one in subjects if one not in NEVER_THE_UNIT)
-    if wanted.subject_kind not in subjects:
-        wanted = replace(wanted, subject_kind=subjects[0])
-    fitting = tuple(one for one in rule.grounds if wanted.kind in one.kinds and wanted.subject_kind in one.subjects)
-    if wanted.ground_id not in {one.id for one in fitting}:
-        wanted = replace(wanted, ground_id=fitting[0].id if fitting else "")
+        subjects = tuple(one for one in subjects if one not in NON_UNIT_SUBJECT_KINDS)
+    if candidature.subject_kind not in subjects:
+        candidature = replace(candidature, subject_kind=subjects[0])
+    fitting = tuple(
+        one for one in rule.grounds if candidature.kind in one.kinds and candidature.subject_kind in one.subjects
+    )
+    if candidature.ground_id not in {one.id for one in fitting}:
+        candidature = replace(candidature, ground_id=fitting[0].id if fitting else "")
     records = ctx.container.database.subject_records
-    people = records.subjects_of(wanted.unit_id)
-    known = next((one for one in people if one.id == (wanted.subject_id or wanted.unit_id)), None)
-    case = draft_nomination(wanted, where, rulebook, ctx.now)
-    judgement = judge_for_reader(records, case, rulebook, ctx.now, ctx.visibility)
+    people = records.subjects_of(candidature.unit_id)
+    known = next((one for one in people if one.id == (candidature.subject_id or candidature.unit_id)), None)
+    case = build_initial_nomination(candidature, venue, rulebook, ctx.now)
+    judgement = judge_eligibility_for_reader(records, case, rulebook, ctx.now, ctx.visibility)
     return AwardRequirements(
-        wanted,
+        candidature,
         rule,
         rulebook,
         subjects,
-        _is_named(rule, wanted),
+        _needs_subject_name(rule, candidature),
         fitting,
-        rule.papers(wanted.kind, wanted.ground_id),
+        rule.papers(candidature.kind, candidature.ground_id),
         people,
-        any(_are_namesakes(one.name, wanted.subject_name) for one in people),
+        any(_are_namesakes(one.name, candidature.subject_name) for one in people),
         records.record(known.id).initiatives if known else (),
-        () if wanted.kind is CommendationKind.MERIT else ctx.container.records.achievements_of(wanted.unit_id),
+        ()
+        if candidature.kind is CommendationKind.MERIT
+        else ctx.container.records.list_unit_achievements(candidature.unit_id),
         build_eligibility_response(case, judgement, ctx.container.wording, ctx.language),
-        _prize(ctx, rule, rulebook, wanted),
+        _estimate_prize_vnd(ctx, rule, rulebook, candidature),
     )
 
 
-def _are_namesakes(one: str, other: str) -> bool:
-    return is_same_name(strip_namesake_suffix(one), strip_namesake_suffix(other))
+def _are_namesakes(name: str, other_name: str) -> bool:
+    return is_same_name(strip_namesake_suffix(name), strip_namesake_suffix(other_name))
 
 
-def _find_venue_and_rulebook(
-    ctx: PageContext, round_: BlocRound | None, wanted: Candidature
+def _get_venue_and_rulebook(
+    ctx: PageContext, round_: BlocRound | None, candidature: Candidature
 ) -> tuple[BlocRound | Province, Rulebook]:
     """Return the round or province in which the case would open, and its rulebook."""
-    where = round_ or ctx.container.records.province_of(wanted.unit_id)
-    return where, choose_nomination_rulebook(ctx.container.rulebooks, wanted, where, ctx.today)
+    venue = round_ or ctx.container.records.get_province_of_unit(candidature.unit_id)
+    return venue, choose_nomination_rulebook(ctx.container.rulebooks, candidature, venue, ctx.today)
 
 
-def _is_named(rule: AwardRule, wanted: Candidature) -> bool:
+def _needs_subject_name(rule: AwardRule, candidature: Candidature) -> bool:
     """Return whether the proposal must name a subject. Raises RouteUnknown.
 
     Outside its bloc, a unit cannot propose itself for an award that the bloc gives.
     """
-    in_bloc = rule.route(wanted.kind)[0] is Station.BLOC
-    return wanted.subject_kind in NEVER_THE_UNIT or (in_bloc and not wanted.round_id)
+    in_bloc = rule.route(candidature.kind)[0] is Station.BLOC
+    return candidature.subject_kind in NON_UNIT_SUBJECT_KINDS or (in_bloc and not candidature.round_id)
 
 
-def _prize(ctx: PageContext, rule: AwardRule, rulebook: Rulebook, wanted: Candidature) -> int:
-    """Return the prize in whole VND at today's base wage, or 0 if it is uncertain."""
+def _estimate_prize_vnd(ctx: PageContext, rule: AwardRule, rulebook: Rulebook, candidature: Candidature) -> int:
+    """Estimate the prize at today's base wage; return 0 if it is uncertain."""
     try:
-        order = wanted.particulars.state_order
-        return calculate_prize(rule, wanted.subject_kind, rulebook, ctx.today, order)
+        order = candidature.particulars.state_order
+        return calculate_prize(rule, candidature.subject_kind, rulebook, ctx.today, order)
     except PrizeUncertain:
         return 0
 
 
 @router.get("/proposals")
-def list_open_awards(ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", kind: str = "") -> Response:
-    """List the open awards, or with unit and award show the form for a proposal outside a bloc.
-
-    Query parameters prefill the form.
-    """
+def show_open_awards_or_form(
+    ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "", kind: str = ""
+) -> Response:
+    """List the open awards, or with unit and award show the proposal form, prefilled from query parameters."""
     if not award_id or not _is_unit_officer(ctx, unit_id):
-        return ctx.page("nomination/openings.html", openings=openings(ctx))
-    typed = FormData({**ctx.asked, "year": str(year or ctx.year), "kind": kind})
-    return _open_form(ctx, None, Form(typed), unit_id, award_id)
+        return ctx.render_page("nomination/openings.html", openings=list_proposable_awards(ctx))
+    typed = FormData({**ctx.query_params, "year": str(year or ctx.year), "kind": kind})
+    return _render_form_with_saved_draft(ctx, None, Form(typed), unit_id, award_id)
 
 
 @router.get("/rounds/{round_id}/proposal")
-def show_bloc_proposal(round_id: str, ctx: SignedIn, unit_id: str = "", award_id: str = "") -> Response:
+def show_round_proposal_form(round_id: str, ctx: SignedIn, unit_id: str = "", award_id: str = "") -> Response:
     """List the awards open in a round, or with unit and award show the proposal form."""
-    round_ = ctx.find_round(round_id)
-    if not award_id or not _is_unit_officer(ctx, unit_id) or not may_propose(round_, unit_id):
-        here = [one for one in openings(ctx) if one.round and one.round.id == round_id]
-        if len(here) == 1 and not award_id:
-            return RedirectResponse(here[0].address(_first_unproposed_award(ctx, here[0])), 303)
-        return ctx.page("nomination/openings.html", openings=here)
-    return _open_form(ctx, round_, Form(FormData()), unit_id, award_id)
+    round_ = ctx.get_visible_round(round_id)
+    if not award_id or not _is_unit_officer(ctx, unit_id) or not can_unit_still_propose(round_, unit_id):
+        open_in_round = [one for one in list_proposable_awards(ctx) if one.round and one.round.id == round_id]
+        if len(open_in_round) == 1 and not award_id:
+            return RedirectResponse(
+                open_in_round[0].build_form_url(_pick_first_unproposed_award(ctx, open_in_round[0])), 303
+            )
+        return ctx.render_page("nomination/openings.html", openings=open_in_round)
+    return _render_form_with_saved_draft(ctx, round_, Form(FormData()), unit_id, award_id)
 
 
-def _first_unproposed_award(ctx: PageContext, opening: OpenAwards) -> str:
-    """Return the first award for which the unit itself is not yet proposed, else the first."""
+def _pick_first_unproposed_award(ctx: PageContext, opening: OpenAwards) -> str:
+    """Return the first award that the unit is not yet proposed for, or else the first of all."""
     unit, round_id = opening.unit_id, opening.round.id if opening.round else ""
-    ids = {nomination_id(round_id, unit, rule.id): rule.id for rule in opening.awards}
-    there = ctx.container.records.nominations_by_id(ids)
-    left = (award for case, award in ids.items() if case not in there)
-    return next(left, opening.awards[0].id)
+    ids = {build_nomination_id(round_id, unit, rule.id): rule.id for rule in opening.awards}
+    existing = ctx.container.records.find_nominations_by_id(ids)
+    unproposed = (award for case, award in ids.items() if case not in existing)
+    return next(unproposed, opening.awards[0].id)
 
 
-def _open_form(ctx: PageContext, round_: BlocRound | None, typed: Form, unit_id: str, award_id: str) -> Response:
-    """Render the proposal form, restoring a saved draft if there is one."""
-    wanted = read_candidature(ctx, typed, round_, unit_id, award_id)
-    _set_draft_location(ctx, round_, wanted)
-    ctx.refusal = ctx.begun()
+def _render_form_with_saved_draft(
+    ctx: PageContext, round_: BlocRound | None, form: Form, unit_id: str, award_id: str
+) -> Response:
+    candidature = parse_candidature(ctx, form, round_, unit_id, award_id)
+    _set_draft_location(ctx, round_, candidature)
+    ctx.refusal = ctx.restore_form_draft()
     if ctx.refusal:
-        wanted = read_candidature(ctx, ctx.sent, round_, unit_id, award_id)
-    return _render_proposal_form(ctx, round_, wanted)
+        candidature = parse_candidature(ctx, ctx.submitted_form, round_, unit_id, award_id)
+    return _render_proposal_form(ctx, round_, candidature)
 
 
 def _is_unit_officer(ctx: PageContext, unit_id: str) -> bool:
-    return ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now) and ctx.names.is_active(unit_id)
+    return ctx.actor.holds(Role.UNIT_OFFICER, unit_id, ctx.now) and ctx.name_lookup.is_unit_active(unit_id)
 
 
 def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> Response:
-    requirements = _gather_requirements(ctx, round_, wanted)
+    requirements = _gather_award_requirements(ctx, round_, wanted)
     cut_off = requirements.rule.cut_off_for(wanted.kind)
-    return ctx.page(
+    return ctx.render_page(
         "nomination/proposal.html",
         round=round_,
         asked=requirements,
-        drafts=papers_to_sign(round_, requirements.wanted),
+        drafts=build_links_to_unsigned_papers(round_, requirements.wanted),
         wanted=requirements.wanted,
-        goes_to=goes_to(ctx, round_, requirements),
-        here=proposal_form_url(round_, wanted).partition("?")[0],
+        goes_to=get_first_reviewer_name(ctx, round_, requirements),
+        here=build_proposal_form_url(round_, wanted).partition("?")[0],
         occupations=tuple(Occupation),
         honorifics=tuple(Honorific),
-        asks_for_order=asks_for_order(requirements.rule),
+        asks_for_order=requires_state_order(requirements.rule),
         state_orders=[(one, one) for one in requirements.rule.orders],
-        printed=_name_on_paper(ctx, wanted),
+        printed=_format_printed_name(ctx, wanted),
         last_day=cut_off.day_of(wanted.year) if cut_off else None,
-        within=_within(requirements.rule, wanted) if round_ else "",
+        within=_build_member_proposal_url(requirements.rule, wanted) if round_ else "",
         others=OpenAwards(
             wanted.unit_id,
             wanted.year,
             wanted.kind,
-            _awards(ctx, wanted.unit_id, requirements.rulebook, wanted.kind, round_ is not None),
+            _list_award_rules_for_unit(ctx, wanted.unit_id, requirements.rulebook, wanted.kind, round_ is not None),
             round_,
         ),
     )
 
 
-def _within(rule: AwardRule, wanted: Candidature) -> str:
-    """Return the form's URL for a subject within the unit, whom the bloc does not rank."""
-    if True not in rule.ways(wanted.kind):
+def _build_member_proposal_url(rule: AwardRule, candidature: Candidature) -> str:
+    """Build the form's URL for a person or group within the unit; empty if not allowed."""
+    if True not in rule.ways(candidature.kind):
         return ""
-    return proposal_form_url(None, Candidature(wanted.unit_id, rule.id, wanted.year, kind=wanted.kind))
+    return build_proposal_form_url(
+        None, Candidature(candidature.unit_id, rule.id, candidature.year, kind=candidature.kind)
+    )
 
 
 # --- papers generated before submission ---
@@ -322,245 +332,246 @@ def download_paper_to_sign(
 ) -> Response:
     """Generate the submission letter or report from the form's draft, to sign and upload."""
     check_visible(_is_unit_officer(ctx, unit_id), "unit", unit_id)
-    round_ = ctx.find_round(round_id) if round_id else None
-    typed = Form(FormData({"year": str(year or ctx.year), "kind": kind}))
-    _set_draft_location(ctx, round_, read_candidature(ctx, typed, round_, unit_id, award_id))
-    if begun := ctx.begun():
-        typed = begun.form
-    wanted = read_candidature(ctx, typed, round_, unit_id, award_id)
-    before_sending = ctx.container.acts.openings.before_sending
+    round_ = ctx.get_visible_round(round_id) if round_id else None
+    form = Form(FormData({"year": str(year or ctx.year), "kind": kind}))
+    _set_draft_location(ctx, round_, parse_candidature(ctx, form, round_, unit_id, award_id))
+    if draft := ctx.restore_form_draft():
+        form = draft.form
+    candidature = parse_candidature(ctx, form, round_, unit_id, award_id)
+    before_sending = ctx.container.acts.openings.preview_nomination
     try:
-        case = before_sending(ctx.actor, wanted, typed.text("summary"))
-    except DomainError as lacking:
-        papers = begun.papers if begun else ()
-        ctx.refusal = Refusal(ctx.refused(lacking), typed, 422, papers=papers)
-        return _render_proposal_form(ctx, round_, wanted)
+        case = before_sending(ctx.actor, candidature, form.get_text("summary"))
+    except DomainError as error:
+        papers = draft.papers if draft else ()
+        ctx.refusal = RedisplayedForm(ctx.format_domain_error(error), form, 422, papers=papers)
+        return _render_proposal_form(ctx, round_, candidature)
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
     return send_paper(render_unsent_paper(ctx.container.papers, case, paper, ending, reader))
 
 
-def papers_to_sign(round_: BlocRound | None, wanted: Candidature) -> Mapping[str, Drafts]:
+def build_links_to_unsigned_papers(round_: BlocRound | None, candidature: Candidature) -> Mapping[str, DownloadLinks]:
     """Return download links by kind of paper. Each link first saves the form as a draft."""
-    params = {"unit_id": wanted.unit_id, "award_id": wanted.award_id, "year": wanted.year}
-    place = {"round_id": round_.id} if round_ else {"kind": wanted.kind.value}
-    here = proposal_form_url(round_, wanted).partition("?")[0]
+    params = {"unit_id": candidature.unit_id, "award_id": candidature.award_id, "year": candidature.year}
+    route_params = {"round_id": round_.id} if round_ else {"kind": candidature.kind.value}
+    form_url = build_proposal_form_url(round_, candidature).partition("?")[0]
 
-    def way(paper: str, ending: str) -> str:
-        address = f"/proposals/papers/{paper}.{ending}?{urlencode({**params, **place})}"
-        return f"{here}?{urlencode({'then': address})}"
+    def build_download_url(paper: str, ending: str) -> str:
+        paper_url = f"/proposals/papers/{paper}.{ending}?{urlencode({**params, **route_params})}"
+        return f"{form_url}?{urlencode({'then': paper_url})}"
 
-    return {paper.value: [(way(paper, "docx"), "Word"), (way(paper, "pdf"), "PDF")] for paper in NominationPaper}
+    return {
+        paper.value: [(build_download_url(paper, "docx"), "Word"), (build_download_url(paper, "pdf"), "PDF")]
+        for paper in NominationPaper
+    }
 
 
 # --- submission ---
 
 
 @router.post("/proposals")
-@takes_files
-async def propose_outside(ctx: SignedIn) -> Response:
-    """Submit a proposal whose route does not start in a bloc."""
-    return await _send_proposal(ctx, None)
+@accepts_uploads
+async def propose_outside_bloc(ctx: SignedIn) -> Response:
+    return await _handle_proposal_form(ctx, None)
 
 
 @router.post("/rounds/{round_id}/proposal")
-@takes_files
+@accepts_uploads
 async def propose_in_bloc(round_id: str, ctx: SignedIn) -> Response:
-    """Submit a proposal to the bloc."""
-    return await _send_proposal(ctx, await run_in_threadpool(ctx.find_round, round_id))
+    return await _handle_proposal_form(ctx, await run_in_threadpool(ctx.get_visible_round, round_id))
 
 
-async def _send_proposal(ctx: PageContext, round_: BlocRound | None) -> Response:
-    typed = await read_posted_form(ctx.request)
+async def _handle_proposal_form(ctx: PageContext, round_: BlocRound | None) -> Response:
+    posted = await read_posted_form(ctx.request)
     candidature = await run_in_threadpool(
-        read_candidature, ctx, typed, round_, typed.text("unit_id"), typed.text("award_id")
+        parse_candidature, ctx, posted, round_, posted.get_text("unit_id"), posted.get_text("award_id")
     )
 
     _set_draft_location(ctx, round_, candidature)
 
-    async def doing(form: Form) -> AnyReceipt:
-        papers = await store_files(ctx, form)
-        if form.text("review") == "look":
+    async def validate_and_propose(form: Form) -> AnyReceipt:
+        papers = await store_uploaded_files(ctx, form)
+        if form.get_text("review") == "look":
             await run_in_threadpool(save_form_draft, ctx, form)
             raise ConfirmationNeeded
         is_sudden = candidature.kind is CommendationKind.SUDDEN
         readers: dict[str, Callable[[], Any]] = {
-            "subject_name": lambda: _check_named(ctx, round_, candidature, form),
-            "achievement": lambda: is_sudden and form.needed("achievement"),
+            "subject_name": lambda: _check_subject_name(ctx, round_, candidature, form),
+            "achievement": lambda: is_sudden and form.require_text("achievement"),
             "occupation": lambda: check_occupation(candidature),
-            "state_order": lambda: check_order(candidature, _rule(ctx, round_, candidature)),
-            "achieved_from": lambda: form.optional_day("achieved_from"),
-            "achieved_to": lambda: form.optional_day("achieved_to"),
-            "summary": lambda: form.needed("summary"),
+            "state_order": lambda: check_state_order_given(candidature, _get_award_rule(ctx, round_, candidature)),
+            "achieved_from": lambda: form.parse_optional_date("achieved_from"),
+            "achieved_to": lambda: form.parse_optional_date("achieved_to"),
+            "summary": lambda: form.require_text("summary"),
         }
         if form.asks_for_review:
-            readers["papers"] = lambda: _check_papers(ctx, round_, papers, candidature)
-        read = await run_in_threadpool(read_all, readers)
-        dated = replace(candidature, achieved_from=read["achieved_from"], achieved_to=read["achieved_to"])
-        await check_reviewed(ctx, form, partial(_review, ctx, round_, dated, read["summary"]))
-        return await ctx.container.acts.openings.propose(ctx.actor, form.key, dated, read["summary"], papers)
+            readers["papers"] = lambda: _check_required_papers(ctx, round_, papers, candidature)
+        values = await run_in_threadpool(read_all_fields, readers)
+        dated = replace(candidature, achieved_from=values["achieved_from"], achieved_to=values["achieved_to"])
+        await require_review_confirmed(
+            ctx, form, partial(_build_proposal_review, ctx, round_, dated, values["summary"])
+        )
+        return await ctx.container.acts.openings.propose_nomination(
+            ctx.actor, form.idempotency_key, dated, values["summary"], papers
+        )
 
     return await handle_submitted_form(
         ctx,
-        doing,
-        then=case_address(f"nomination:{candidature.nomination_id}"),
-        again=partial(_render_proposal_form, ctx, round_, candidature),
+        validate_and_propose,
+        redirect_to=build_case_url(f"nomination:{candidature.nomination_id}"),
+        render_form=partial(_render_proposal_form, ctx, round_, candidature),
     )
 
 
-def _review(ctx: PageContext, round_: BlocRound | None, wanted: Candidature, summary: str) -> Review:
-    """Describe the proposal; raise the DomainError that sending it would meet."""
+def _build_proposal_review(ctx: PageContext, round_: BlocRound | None, wanted: Candidature, summary: str) -> Review:
+    """Raise the DomainError that submitting the proposal would raise, if any."""
     check_printable(ctx.container.papers.renderer.check_printable, Propose(ctx.actor, summary), wanted)
-    requirements = _gather_requirements(ctx, round_, wanted)
-    check_dated(wanted, ctx.today)
+    requirements = _gather_award_requirements(ctx, round_, wanted)
+    check_candidature_dates(wanted, ctx.today)
     resolve_candidature_route(wanted, requirements.rule)
     return Review(tuple(_list_review_rows(ctx, round_, wanted, requirements, summary)))
 
 
-def _check_papers(
-    ctx: PageContext, round_: BlocRound | None, papers: tuple[DocumentReference, ...], wanted: Candidature
+def _check_required_papers(
+    ctx: PageContext, round_: BlocRound | None, papers: tuple[DocumentReference, ...], candidature: Candidature
 ) -> None:
-    """Raise FormErrors with one error for each missing paper."""
-    rule = _rule(ctx, round_, wanted)
+    rule = _get_award_rule(ctx, round_, candidature)
     try:
-        check_dossier(rule, papers, wanted.kind, wanted.ground_id)
-    except DossierIncomplete as lacking:
-        kinds = lacking.facts["missing"].split(", ")
-        raise FormErrors([FormError("paper_missing", PAPER_FIELD + one) for one in kinds]) from None
+        check_dossier_complete(rule, papers, candidature.kind, candidature.ground_id)
+    except DossierIncomplete as error:
+        kinds = error.facts["missing"].split(", ")
+        raise FormErrors([FormError("paper_missing", PAPER_FIELD_PREFIX + one) for one in kinds]) from None
 
 
-def check_order(wanted: Candidature, rule: AwardRule) -> None:
-    """Raise FormError if the award needs the name of a state order and none is given."""
-    if asks_for_order(rule) and not wanted.particulars.state_order:
+def check_state_order_given(candidature: Candidature, rule: AwardRule) -> None:
+    if requires_state_order(rule) and not candidature.particulars.state_order:
         raise FormError("missing", "state_order")
 
 
-def _set_draft_location(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> None:
+def _set_draft_location(ctx: PageContext, round_: BlocRound | None, candidature: Candidature) -> None:
     """Set the URL and the title under which the form's draft is saved."""
-    whom = wanted.subject_name or ctx.names.unit(wanted.unit_id)
-    ctx.place = proposal_form_url(round_, wanted)
-    ctx.about = f"{ctx.term('award_short', wanted.award_id)}, {whom}"
+    nominee = candidature.subject_name or ctx.name_lookup.get_unit_name(candidature.unit_id)
+    ctx.form_draft_path = build_proposal_form_url(round_, candidature)
+    ctx.about = f"{ctx.get_label('award_short', candidature.award_id)}, {nominee}"
 
 
 def _list_review_rows(
-    ctx: PageContext, round_: BlocRound | None, wanted: Candidature, asked: AwardRequirements, summary: str
+    ctx: PageContext, round_: BlocRound | None, candidature: Candidature, requirements: AwardRequirements, summary: str
 ) -> Iterator[tuple[str, str]]:
-    """Yield the label and value of each row of the review."""
-    ground = next((one for one in asked.grounds if one.id == wanted.ground_id), None)
-    yield ctx.say("page.proposal.whom"), _name_on_paper(ctx, wanted)
-    award = wanted.particulars.state_order or ctx.term("award", wanted.award_id)
+    ground = next((one for one in requirements.grounds if one.id == candidature.ground_id), None)
+    yield ctx.say("page.proposal.whom"), _format_printed_name(ctx, candidature)
+    award = candidature.particulars.state_order or ctx.get_label("award", candidature.award_id)
     yield ctx.say("page.award"), award
-    yield ctx.say("page.year"), str(wanted.year)
+    yield ctx.say("page.year"), str(candidature.year)
     if ground:
-        yield ctx.say("page.proposal.ground"), ctx.name_of(ground)
-    yield from _list_typed(ctx, wanted, asked)
+        yield ctx.say("page.proposal.ground"), ctx.get_localized_name(ground)
+    yield from _list_optional_review_rows(ctx, candidature, requirements)
     yield ctx.say("page.nomination.summary"), summary
-    yield ctx.say("page.proposal.verdict"), ctx.term("answer", asked.eligibility.answer)
-    if asked.prize_vnd:
-        yield ctx.say("page.proposal.prize"), ctx.say("page.proposal.vnd", vnd=asked.prize_vnd)
-    yield ctx.say("page.proposal.goes_to"), goes_to(ctx, round_, asked)
+    yield ctx.say("page.proposal.verdict"), ctx.get_label("answer", requirements.eligibility.answer)
+    if requirements.prize_vnd:
+        yield ctx.say("page.proposal.prize"), ctx.say("page.proposal.vnd", vnd=requirements.prize_vnd)
+    yield ctx.say("page.proposal.goes_to"), get_first_reviewer_name(ctx, round_, requirements)
 
 
-def _list_typed(ctx: PageContext, wanted: Candidature, asked: AwardRequirements) -> Iterator[tuple[str, str]]:
-    """Yield the review rows of the optional fields that are filled in."""
-    if wanted.occupation:
-        yield ctx.say("page.proposal.occupation"), ctx.term("occupation", wanted.occupation)
-    if wanted.achievement_name:
-        yield ctx.say("page.proposal.achievement"), wanted.achievement_name
-    if wanted.achieved_from:
-        days = dict.fromkeys(filter(None, wanted.period))
-        yield ctx.say("page.proposal.period"), " – ".join(map(ctx.day, days))
-    if used := [one.name for one in asked.initiatives if one.id in wanted.initiatives]:
+def _list_optional_review_rows(
+    ctx: PageContext, candidature: Candidature, requirements: AwardRequirements
+) -> Iterator[tuple[str, str]]:
+    if candidature.occupation:
+        yield ctx.say("page.proposal.occupation"), ctx.get_label("occupation", candidature.occupation)
+    if candidature.achievement_name:
+        yield ctx.say("page.proposal.achievement"), candidature.achievement_name
+    if candidature.achieved_from:
+        days = dict.fromkeys(filter(None, candidature.achievement_period))
+        yield ctx.say("page.proposal.period"), " – ".join(map(ctx.format_day, days))
+    if used := [one.name for one in requirements.initiatives if one.id in candidature.initiatives]:
         yield ctx.say("page.proposal.initiatives"), "; ".join(used)
 
 
-def _name_on_paper(ctx: PageContext, wanted: Candidature) -> str:
-    """Return the nominee's name as papers will print it."""
-    unit = ctx.names.unit(wanted.unit_id)
-    return wanted.particulars.line(wanted.subject_name, unit)
+def _format_printed_name(ctx: PageContext, candidature: Candidature) -> str:
+    unit = ctx.name_lookup.get_unit_name(candidature.unit_id)
+    return candidature.particulars.line(candidature.subject_name, unit)
 
 
-def goes_to(ctx: PageContext, round_: BlocRound | None, asked: AwardRequirements) -> str:
-    """Return the name of the body that reviews the proposal first."""
+def get_first_reviewer_name(ctx: PageContext, round_: BlocRound | None, requirements: AwardRequirements) -> str:
     if round_ is not None:
-        return ctx.names.bloc(round_.bloc_id)
-    first = asked.rule.route(asked.wanted.kind, within=asked.is_named)[0]
+        return ctx.name_lookup.get_bloc_name(round_.bloc_id)
+    first = requirements.rule.route(requirements.wanted.kind, within=requirements.is_named)[0]
     if first is Station.APPRAISAL:
-        return ctx.container.records.province_of(asked.wanted.unit_id).standing_body_name
-    return ctx.term("station", first)
+        return ctx.container.records.get_province_of_unit(requirements.wanted.unit_id).standing_body_name
+    return ctx.get_label("station", first)
 
 
-def _rule(ctx: PageContext, round_: BlocRound | None, wanted: Candidature) -> AwardRule:
-    return _find_venue_and_rulebook(ctx, round_, wanted)[1].award(wanted.award_id)
+def _get_award_rule(ctx: PageContext, round_: BlocRound | None, candidature: Candidature) -> AwardRule:
+    return _get_venue_and_rulebook(ctx, round_, candidature)[1].award(candidature.award_id)
 
 
-def _check_named(ctx: PageContext, round_: BlocRound | None, wanted: Candidature, form: Form) -> None:
-    check_subject_capitals(wanted, form)
-    if not wanted.subject_name and _is_named(_rule(ctx, round_, wanted), wanted):
+def _check_subject_name(ctx: PageContext, round_: BlocRound | None, candidature: Candidature, form: Form) -> None:
+    check_name_not_all_caps(candidature, form)
+    if not candidature.subject_name and _needs_subject_name(_get_award_rule(ctx, round_, candidature), candidature):
         raise FormError("missing", "subject_name")
 
 
-def check_subject_capitals(wanted: Candidature, form: Form) -> None:
+def check_name_not_all_caps(candidature: Candidature, form: Form) -> None:
     """Raise FormError for a name in capitals, unless a record supplies its spelling."""
-    typed = " ".join(form.text("subject_name").split())
-    if typed and strip_namesake_suffix(wanted.subject_name) == strip_namesake_suffix(typed):
-        is_person = wanted.subject_kind in NEVER_THE_UNIT
-        check_capitals(typed, "subject_name", is_person=is_person)
+    typed = " ".join(form.get_text("subject_name").split())
+    if typed and strip_namesake_suffix(candidature.subject_name) == strip_namesake_suffix(typed):
+        is_person = candidature.subject_kind in NON_UNIT_SUBJECT_KINDS
+        check_not_all_caps(typed, "subject_name", is_person=is_person)
 
 
-def check_occupation(wanted: Candidature) -> None:
+def check_occupation(candidature: Candidature) -> None:
     """Raise FormError if an individual has no occupation: the yearly statistics need it."""
-    if wanted.subject_kind is SubjectKind.INDIVIDUAL and wanted.occupation is None:
+    if candidature.subject_kind is SubjectKind.INDIVIDUAL and candidature.occupation is None:
         raise FormError("missing", "occupation")
 
 
-def read_candidature(
-    ctx: PageContext, typed: Form, round_: BlocRound | None, unit_id: str, award_id: str
+def parse_candidature(
+    ctx: PageContext, form: Form, round_: BlocRound | None, unit_id: str, award_id: str
 ) -> Candidature:
-    """Build a candidature from a form that may be incomplete.
+    """Build a candidature from a possibly incomplete form, with defaults for unrecognised choices.
 
-    Unrecognised choices fall back to their defaults.
-
-    Raises:
-        Unknown: the user may not read the unit's record, which the form would reveal.
+    Raises Unknown if the user may not read the unit's record, which the form would reveal.
     """
-    check_visible(may_read(ctx.visibility, unit_id), "unit", unit_id)
-    kind = find_choice(CommendationKind, typed.text("kind")) or CommendationKind.MERIT
-    subject_kind = find_choice(SubjectKind, typed.text("subject_kind")) or SubjectKind.COLLECTIVE
-    name = typed.text("subject_name")
-    if name and (mark := typed.text("namesake")):
+    check_visible(may_read_unit_data(ctx.visibility, unit_id), "unit", unit_id)
+    kind = find_choice(CommendationKind, form.get_text("kind")) or CommendationKind.MERIT
+    subject_kind = find_choice(SubjectKind, form.get_text("subject_kind")) or SubjectKind.COLLECTIVE
+    name = form.get_text("subject_name")
+    if name and (mark := form.get_text("namesake")):
         name = f"{name} ({mark})"
-    subject_id, subject_name = whom(ctx.container.database, unit_id, ctx.names.unit(unit_id), name)
+    subject_id, subject_name = resolve_subject_by_name(
+        ctx.container.database, unit_id, ctx.name_lookup.get_unit_name(unit_id), name
+    )
     candidature = Candidature(
         unit_id=unit_id,
         award_id=award_id,
-        year=round_.year if round_ else parse_year(typed.text("year")),
+        year=round_.year if round_ else parse_year(form.get_text("year")),
         round_id=round_.id if round_ else "",
         kind=kind,
         subject_kind=subject_kind,
         subject_id=subject_id,
         subject_name=subject_name,
-        occupation=find_choice(Occupation, typed.text("occupation")),
-        particulars=_particulars_of(typed, subject_kind, subject_name),
-        ground_id=typed.text("ground_id"),
-        achievement_name=typed.text("achievement"),
-        initiatives=typed.many("initiatives"),
+        occupation=find_choice(Occupation, form.get_text("occupation")),
+        particulars=_parse_subject_particulars(form, subject_kind, subject_name),
+        ground_id=form.get_text("ground_id"),
+        achievement_name=form.get_text("achievement"),
+        initiatives=form.get_all_values("initiatives"),
     )
-    is_deed = bool(candidature.achievement_name)
-    return with_achievement(candidature, ctx.container.records.achievements_of(unit_id) if is_deed else ())
+    has_achievement = bool(candidature.achievement_name)
+    return resolve_achievement(
+        candidature, ctx.container.records.list_unit_achievements(unit_id) if has_achievement else ()
+    )
 
 
-def _particulars_of(typed: Form, kind: SubjectKind, name: str) -> Particulars:
-    """Read the particulars (address, honorific, post…) that apply to this kind of subject."""
-    order = typed.text("state_order")
+def _parse_subject_particulars(form: Form, kind: SubjectKind, name: str) -> Particulars:
+    order = form.get_text("state_order")
     if not name:
         return Particulars(state_order=order)
-    particulars = Particulars(address=typed.text("address"), state_order=order)
+    particulars = Particulars(address=form.get_text("address"), state_order=order)
     if kind is not SubjectKind.INDIVIDUAL:
         return particulars
     return replace(
         particulars,
-        honorific=find_choice(Honorific, typed.text("honorific")),
-        post=typed.text("post"),
-        nationality=typed.text("nationality"),
-        is_posthumous=typed.text("is_posthumous") == "yes",
+        honorific=find_choice(Honorific, form.get_text("honorific")),
+        post=form.get_text("post"),
+        nationality=form.get_text("nationality"),
+        is_posthumous=form.get_text("is_posthumous") == "yes",
     )

@@ -8,23 +8,21 @@ from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.formatting import sort_options_by_name
-from api.pages.nominations.proposals import OpenAwards, openings
+from api.pages.nominations.proposals import OpenAwards, list_proposable_awards
 from api.services.queries.finding_text import format_needed_change, format_used_fact
-from api.services.queries.honours import find_prospect_records
+from api.services.queries.honours import list_nominable_records
 from api.services.visibility import select_units_to_search
-from api.web.routing import page_router
-from suyton.domain.record.prospects import Prospect, prospects
+from api.web.routing import create_page_router
+from suyton.domain.record.prospects import Prospect, list_attainable_awards
 from suyton.domain.record.record import SubjectRecord
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import CommendationKind, Station
 
-router = page_router()
+router = create_page_router()
 
 
 @dataclass(frozen=True)
 class DueAward:
-    """One subject and one award that it is due for."""
-
     subject: SubjectRecord
     award_id: str
     used: tuple[str, ...]
@@ -37,46 +35,47 @@ class DueAward:
 
 @router.get("/prospects")
 def list_prospects(ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "") -> Response:
-    """List the prospects of the user's units, or of ``unit_id``, and of their people.
-
-    Otherwise list those of every unit that the user may read.
-    """
+    """List prospects of ``unit_id`` or the user's units, with their people; else of every readable unit."""
     year = year or ctx.year
-    units, with_people = select_units_to_search(ctx.visibility, ctx.actor, ctx.names.histories, unit_id, ctx.now)
-    records = find_prospect_records(
-        ctx.container.database, ctx.names.histories, units, ctx.today, with_people=with_people
+    units, with_people = select_units_to_search(
+        ctx.visibility, ctx.actor, ctx.name_lookup.unit_histories, unit_id, ctx.now
+    )
+    records = list_nominable_records(
+        ctx.container.database, ctx.name_lookup.unit_histories, units, ctx.today, with_people=with_people
     )
     found = [*_list_due_awards(ctx, year, records)]
-    return ctx.page(
+    return ctx.render_page(
         "record/prospects.html",
         due=[one for one in found if award_id in {"", one.award_id}],
         awards=dict.fromkeys(one.award_id for one in found),
-        years=(*ctx.years, ctx.years[-1] + 1),
+        years=(*ctx.open_award_years, ctx.open_award_years[-1] + 1),
         year=year,
         unit_id=unit_id,
-        units=() if with_people else sort_options_by_name(ctx.names.to_choose(filter(ctx.names.is_active, units))),
+        units=()
+        if with_people
+        else sort_options_by_name(ctx.name_lookup.list_unit_options(filter(ctx.name_lookup.is_unit_active, units))),
     )
 
 
 def _list_due_awards(ctx: PageContext, year: int, records: tuple[SubjectRecord, ...]) -> Iterator[DueAward]:
-    rulebook, open_now = ctx.rules.for_year(year), openings(ctx)
+    rulebook, open_now = ctx.rules_in_force.select_rulebook_for_year(year), list_proposable_awards(ctx)
     wording, language = ctx.container.wording, ctx.language
     for record in records:
-        for one in prospects(record, year, rulebook, ctx.today):
+        for one in list_attainable_awards(record, year, rulebook, ctx.today):
             yield DueAward(
                 record,
                 one.award_id,
                 tuple(format_used_fact(wording, language, fact.partition(" ")[2]) for fact in one.used),
                 tuple(format_needed_change(wording, language, name) for name in one.lacking),
-                _what_if_url(year, record, one),
-                _proposal_url(open_now, year, record, rulebook.award(one.award_id)),
+                _build_what_if_url(year, record, one),
+                _build_proposal_url(open_now, year, record, rulebook.award(one.award_id)),
             )
 
 
-def _what_if_url(year: int, record: SubjectRecord, one: Prospect) -> str:
+def _build_what_if_url(year: int, record: SubjectRecord, prospect: Prospect) -> str:
     params = {
-        "award_id": one.award_id,
-        "ground_id": one.ground_id,
+        "award_id": prospect.award_id,
+        "ground_id": prospect.ground_id,
         "year": year,
         "subject_id": record.subject_id,
         "judge": "yes",
@@ -84,18 +83,18 @@ def _what_if_url(year: int, record: SubjectRecord, one: Prospect) -> str:
     return f"/what-if?{urlencode(params)}"
 
 
-def _proposal_url(open_now: list[OpenAwards], year: int, record: SubjectRecord, rule: AwardRule) -> str:
-    ways = rule.ways(CommendationKind.MERIT)
+def _build_proposal_url(open_awards: list[OpenAwards], year: int, record: SubjectRecord, rule: AwardRule) -> str:
+    routes = rule.ways(CommendationKind.MERIT)
     within = record.subject_id != record.unit_id
-    way = ways.get(within, ways.get(False, ()))
+    route = routes.get(within, routes.get(False, ()))
     fitting = (
-        opening.address(rule.id)
-        for opening in open_now
+        opening.build_form_url(rule.id)
+        for opening in open_awards
         if (opening.unit_id, opening.year) == (record.unit_id, year)
         and opening.kind is CommendationKind.MERIT
-        and bool(opening.round) is (Station.BLOC in way)
+        and bool(opening.round) is (Station.BLOC in route)
         and any(one.id == rule.id for one in opening.awards)
     )
     found = next(fitting, "")
-    whom = urlencode({"subject_kind": record.kind.value, "subject_name": record.name})
-    return f"{found}&{whom}" if found and within else found
+    subject_query = urlencode({"subject_kind": record.kind.value, "subject_name": record.name})
+    return f"{found}&{subject_query}" if found and within else found

@@ -10,25 +10,39 @@ from starlette.concurrency import run_in_threadpool
 from starlette.datastructures import FormData
 from starlette.responses import Response
 
-from api.errors import status_of
+from api.errors import get_http_status
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import form_route, store_files
-from api.pages.base.forms import AnyReceipt, Form, FormError, Refusal, find_choice, parse_year
-from api.schemas.subject_records import fact_of
+from api.pages.base.form_handling import form_route, store_uploaded_files
+from api.pages.base.forms import AnyReceipt, Form, FormError, RedisplayedForm, find_choice, parse_year
+from api.schemas.subject_records import parse_fact
 from api.services.acts.openings import derive_id_from_key
 from api.services.queries.finding_text import format_used_fact
-from api.services.visibility import note_reader, read_record_to_judge, stored_file, stored_record
-from api.web.middleware.body_limit import takes_files
-from api.web.routing import page_router
+from api.services.visibility import (
+    get_visible_subject_file,
+    get_visible_subject_record,
+    load_record_for_verdict,
+    log_sensitive_record_read,
+)
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.routing import create_page_router
 from suyton.domain.authority import Actor, Role
 from suyton.domain.errors import DomainError
 from suyton.domain.names import slugify_name
 from suyton.domain.nomination.explanation import Foresight, list_relevant_facts, preview_claim, with_hypothetical_facts
 from suyton.domain.nomination.incidents import HoldCause
-from suyton.domain.record import carrying
-from suyton.domain.record.carrying import RecordAct, RecordStanding
-from suyton.domain.record.eligibility import parse_would_change
-from suyton.domain.record.keeping import PROCEDURE, YEARS, FactAct, FactStanding, Subject, YearAct, YearStanding, scopes
+from suyton.domain.record import linking
+from suyton.domain.record.eligibility import parse_would_change_code
+from suyton.domain.record.fact_acts import (
+    PROCEDURE,
+    YEAR_PROCEDURE,
+    FactAct,
+    FactStanding,
+    Subject,
+    YearAct,
+    YearStanding,
+    build_role_scopes,
+)
+from suyton.domain.record.linking import RecordAct, RecordStanding
 from suyton.domain.record.record import (
     DISCIPLINE_LEVELS,
     HOLD_CAUSES,
@@ -68,7 +82,7 @@ class FactField:
 _YEAR = FactField("year", "number")
 _AWARD = FactField("award_id", "award", "award")
 
-FIELDS: Mapping[FactKind, tuple[FactField, ...]] = {
+FACT_FORM_FIELDS: Mapping[FactKind, tuple[FactField, ...]] = {
     FactKind.RATING: (_YEAR, FactField("level", "code", "rating_level", tuple(RatingLevel))),
     FactKind.HONOUR: (
         _YEAR,
@@ -102,31 +116,31 @@ FIELDS: Mapping[FactKind, tuple[FactField, ...]] = {
     FactKind.SHARE: (_YEAR, FactField("what", "code", "counted_share"), FactField("value")),
     FactKind.MEMBER_HONOURS: (_YEAR, _AWARD, FactField("count", "number")),
 }
-"""The form of each kind of fact. A test checks that no kind is missing."""
 
 
-def content_typed(kind: FactKind, typed: Mapping[str, str], unit_id: str) -> dict[str, Any]:
+def build_fact_content(kind: FactKind, values: Mapping[str, str], unit_id: str) -> dict[str, Any]:
     """Convert form values into the API's format of a fact, omitting empty fields.
 
     An initiative's id derives from its name and unit: it counts once whoever its authors are, but
     two units may use the same name.
     """
-    content: dict[str, Any] = {field.name: typed[field.name] for field in FIELDS[kind] if typed.get(field.name)}
+    content: dict[str, Any] = {
+        field.name: values[field.name] for field in FACT_FORM_FIELDS[kind] if values.get(field.name)
+    }
     if kind is FactKind.INITIATIVE:
-        content["id"] = slugify_name(f"{typed.get('name', '')} {unit_id}")
+        content["id"] = slugify_name(f"{values.get('name', '')} {unit_id}")
     if kind is FactKind.SHARE and "value" in content:
-        above, _, below = content["value"].partition("/")
-        content["value"] = {"numerator": above.strip(), "denominator": below.strip()}
+        numerator, _, denominator = content["value"].partition("/")
+        content["value"] = {"numerator": numerator.strip(), "denominator": denominator.strip()}
     return content
 
 
-def fact_words(ctx: PageContext, kind: FactKind, content: Fact) -> str:
-    """Format a fact as text, without its year."""
-    return "; ".join(_say_fact(ctx, kind, content))
+def format_fact(ctx: PageContext, kind: FactKind, content: Fact) -> str:
+    return "; ".join(_format_fact_fields(ctx, kind, content))
 
 
-def _say_fact(ctx: PageContext, kind: FactKind, content: Fact) -> Iterator[str]:
-    form_fields = {field.name: field for field in FIELDS[kind]}
+def _format_fact_fields(ctx: PageContext, kind: FactKind, content: Fact) -> Iterator[str]:
+    form_fields = {field.name: field for field in FACT_FORM_FIELDS[kind]}
     for field in fields(content):
         value = getattr(content, field.name)
         form_field = form_fields.get(field.name)
@@ -134,61 +148,56 @@ def _say_fact(ctx: PageContext, kind: FactKind, content: Fact) -> Iterator[str]:
         is_empty = value is None or value == "" or value == () or (value is False and form_field is None)
         if is_empty or field.name in {"id", "achievement_id", "year", "evidence", "nomination_id"}:
             continue
-        words = _value(ctx, form_field.vocabulary if form_field else "", value)
-        yield f"{ctx.term('fact_field', field.name)}: {words}"
+        text = _format_fact_value(ctx, form_field.vocabulary if form_field else "", value)
+        yield f"{ctx.get_label('fact_field', field.name)}: {text}"
 
 
-def _value(ctx: PageContext, vocabulary: str, value: object) -> str:
+def _format_fact_value(ctx: PageContext, vocabulary: str, value: object) -> str:
     if isinstance(value, bool):
         return ctx.say("page.yes" if value else "page.no")
     if isinstance(value, date):
-        return ctx.day(value)
+        return ctx.format_day(value)
     if isinstance(value, tuple):
         return ", ".join(str(one) for one in value)
-    return ctx.term(vocabulary, value) if vocabulary else str(value)
+    return ctx.get_label(vocabulary, value) if vocabulary else str(value)
 
 
 YES, NO = "yes", "no"
-MOST_INITIATIVES = 20
-SUPPOSED = "supposed"
-"""A placeholder for the evidence of a hypothetical fact."""
+MAX_INITIATIVES = 20
+PLACEHOLDER_EVIDENCE = "supposed"
 
 
-def read_facts(given: Mapping[str, str], subject: SubjectKind, claim: Claim) -> tuple[SubjectRecord, Claim]:
-    """Build a hypothetical record and complete the claim from the what-if form.
-
-    Raises FormError, naming the invalid field.
-    """
+def parse_what_if_facts(params: Mapping[str, str], subject: SubjectKind, claim: Claim) -> tuple[SubjectRecord, Claim]:
+    """Build a hypothetical record and claim from the what-if form; raise FormError for an invalid field."""
     record = SubjectRecord("", subject, "", "")
-    for name, value in given.items():
+    for name, value in params.items():
         try:
             if value:
-                record = _suppose_fact(record, claim.year, name, value)
-                claim = _complete_claim(claim, name, value)
+                record = _add_hypothetical_fact(record, claim.year, name, value)
+                claim = _apply_field_to_claim(claim, name, value)
         except (ValueError, KeyError, ZeroDivisionError):
             raise FormError("fact_unreadable", name=name, given=value) from None
-    if given.get("complete") == YES:
-        years = {year for name in given for part in name.split(":") if (year := parse_year(part))}
+    if params.get("complete") == YES:
+        years = {year for name in params for part in name.split(":") if (year := parse_year(part))}
         record = replace(record, known_years=frozenset({claim.year, *years}))
     return record, claim
 
 
-def _suppose_fact(record: SubjectRecord, claimed: int, name: str, value: str) -> SubjectRecord:
-    """Return the record with one field's fact added; ``claimed`` is the year of the claim."""
-    head, parts = parse_would_change(name)
-    first, last = date(claimed, 1, 1), date(claimed, 12, 31)
+def _add_hypothetical_fact(record: SubjectRecord, claim_year: int, name: str, value: str) -> SubjectRecord:
+    head, parts = parse_would_change_code(name)
+    first, last = date(claim_year, 1, 1), date(claim_year, 12, 31)
     match head:
         case "rating":
             rating = Rating(int(parts["year"]), RatingLevel(value))
             return replace(record, ratings=(*record.ratings, rating))
-        case "honour" if _yes(value):
+        case "honour" if _parse_yes_no(value):
             honour = Honour(parts["what"], int(parts["year"]))
             return replace(record, honours=(*record.honours, honour))
         case "attestation":  # its evidence is assumed to exist
-            attested = Attestation(int(parts["year"]), parts["what"], _yes(value), SUPPOSED)
+            attested = Attestation(int(parts["year"]), parts["what"], _parse_yes_no(value), PLACEHOLDER_EVIDENCE)
             return replace(record, attestations=(*record.attestations, attested))
         case "initiative":  # a number of initiatives of one scope, recognised in the claimed year
-            numbers = range(1, _count_initiatives(value) + 1)
+            numbers = range(1, _parse_initiative_count(value) + 1)
             found = (Initiative(f"{parts['what']}-{n}", "", parts["what"], last) for n in numbers)
             return replace(record, initiatives=(*record.initiatives, *found))
         case "share":
@@ -198,7 +207,7 @@ def _suppose_fact(record: SubjectRecord, claimed: int, name: str, value: str) ->
         case "member_honours":
             members = MemberHonours(int(parts["year"]), parts["what"], int(value))
             return replace(record, member_honours=(*record.member_honours, members))
-        case "known_year" if _yes(value):  # asked when the year must be free of discipline
+        case "known_year" if _parse_yes_no(value):  # asked when the year must be free of discipline
             return replace(record, known_years=record.known_years | {int(parts["year"])})
         case "hold":  # a matter under way all through the year
             hold = RecordedHold(HoldCause(value).value, first)
@@ -209,37 +218,34 @@ def _suppose_fact(record: SubjectRecord, claimed: int, name: str, value: str) ->
     return record
 
 
-def _complete_claim(claim: Claim, name: str, value: str) -> Claim:
-    """Return the claim with one field's value applied."""
-    match parse_would_change(name)[0]:
+def _apply_field_to_claim(claim: Claim, name: str, value: str) -> Claim:
+    match parse_would_change_code(name)[0]:
         case "scores":
-            return replace(claim, leads_bloc=_yes(value))
+            return replace(claim, leads_bloc=_parse_yes_no(value))
         case "movement_years":
             return replace(claim, movement_years=int(value))
     return claim
 
 
-def _count_initiatives(value: str) -> int:
-    if not 0 <= int(value) <= MOST_INITIATIVES:
+def _parse_initiative_count(value: str) -> int:
+    if not 0 <= int(value) <= MAX_INITIATIVES:
         raise ValueError(value)
     return int(value)
 
 
-def _yes(value: str) -> bool:
+def _parse_yes_no(value: str) -> bool:
     if value not in {YES, NO}:
         raise ValueError(value)
     return value == YES
 
 
-what_if_router = page_router("/what-if")
+what_if_router = create_page_router("/what-if")
 
 CALENDAR_YEARS = range(1900, 9001)
 
 
 @dataclass(frozen=True)
-class WhatIfTrial:
-    """The state of a what-if check: the input so far, and the result."""
-
+class WhatIfCheck:
     rule: AwardRule | None = None
     claim: Claim | None = None
     asked: tuple[str, ...] = ()
@@ -247,74 +253,72 @@ class WhatIfTrial:
 
 
 @what_if_router.get("")
-def show_what_if(ctx: SignedIn) -> Response:
-    """Show the what-if check: choose award and subject, enter the facts, get the verdict."""
-    given = {name: value.strip() for name, value in ctx.asked.items()}
-    tried = WhatIfTrial()
+def show_what_if_check(ctx: SignedIn) -> Response:
+    params = {name: value.strip() for name, value in ctx.query_params.items()}
+    tried = WhatIfCheck()
     try:
-        tried = _try_claim(ctx, given)
+        tried = _run_what_if_check(ctx, params)
     except FormError as exc:
-        sentence = ctx.say(f"fault.{exc.code}", **_name_field(ctx, exc))
-        ctx.refusal = _refuse_trial(ctx, sentence, 422)
-        tried = _try_claim(ctx, given, without_facts=True)
+        sentence = ctx.say(f"fault.{exc.code}", **_label_field_in_error(ctx, exc))
+        ctx.refusal = _build_what_if_refusal(ctx, sentence, 422)
+        tried = _run_what_if_check(ctx, params, without_facts=True)
     except DomainError as error:
-        ctx.refusal = _refuse_trial(ctx, ctx.refused(error), status_of(error))
-    return ctx.page(
+        ctx.refusal = _build_what_if_refusal(ctx, ctx.format_domain_error(error), get_http_status(error))
+    return ctx.render_page(
         "record/what_if.html",
-        given=given,
+        given=params,
         tried=tried,
         kinds=list(CommendationKind),
         subjects=list(SubjectKind),
         levels=list(RatingLevel),
-        records=_subjects(ctx, given.get("subject_id", "")),
-        change=parse_would_change,
+        records=_list_subject_options(ctx, params.get("subject_id", "")),
+        change=parse_would_change_code,
         used_said=partial(format_used_fact, ctx.container.wording, ctx.language),
-        year=given.get("year") or str(ctx.year),
+        year=params.get("year") or str(ctx.year),
     )
 
 
-def _try_claim(ctx: PageContext, given: dict[str, str], *, without_facts: bool = False) -> WhatIfTrial:
-    if not given.get("award_id"):
-        return WhatIfTrial()
-    kind = find_choice(CommendationKind, given.get("kind")) or CommendationKind.MERIT
-    records, subject_id = ctx.container.database.subject_records, given.get("subject_id", "")
-    stored = stored_record(records, subject_id, ctx.visibility) if subject_id else None
-    chosen = find_choice(SubjectKind, given.get("subject_kind")) or SubjectKind.COLLECTIVE
+def _run_what_if_check(ctx: PageContext, params: dict[str, str], *, without_facts: bool = False) -> WhatIfCheck:
+    if not params.get("award_id"):
+        return WhatIfCheck()
+    kind = find_choice(CommendationKind, params.get("kind")) or CommendationKind.MERIT
+    records, subject_id = ctx.container.database.subject_records, params.get("subject_id", "")
+    stored = get_visible_subject_record(records, subject_id, ctx.visibility) if subject_id else None
+    chosen = find_choice(SubjectKind, params.get("subject_kind")) or SubjectKind.COLLECTIVE
     subject = stored.kind if stored else chosen
-    year = _year(ctx, given, without_facts)
-    rulebook = ctx.rules.for_case(kind, year, ctx.today)
-    rule = rulebook.award(given["award_id"])
+    year = _parse_claim_year(ctx, params, without_facts)
+    rulebook = ctx.rules_in_force.select_rulebook_for_case(kind, year, ctx.today)
+    rule = rulebook.award(params["award_id"])
     claim = Claim(
         award_id=rule.id,
         year=year,
         kind=kind,
-        ground_id=given.get("ground_id", ""),
-        achievement_id=given.get("achievement_id", ""),
+        ground_id=params.get("ground_id", ""),
+        achievement_id=params.get("achievement_id", ""),
     )
-    asked = list_relevant_facts(claim, subject, rulebook)
-    if without_facts or "judge" not in given:
-        return WhatIfTrial(rule, claim, asked)
-    facts = {name: given.get(name, "") for name in (*asked, "hold", "discipline", "complete")}
-    record, whole = read_facts(facts, subject, claim)
+    relevant_facts = list_relevant_facts(claim, subject, rulebook)
+    if without_facts or "judge" not in params:
+        return WhatIfCheck(rule, claim, relevant_facts)
+    facts = {name: params.get(name, "") for name in (*relevant_facts, "hold", "discipline", "complete")}
+    record, full_claim = parse_what_if_facts(facts, subject, claim)
     if stored:
-        read = read_record_to_judge(ctx.container.database, subject_id, ctx.visibility, ctx.actor, ctx.now)
-        record = with_hypothetical_facts(read, record)
-    return WhatIfTrial(rule, claim, asked, preview_claim(record, whole, rulebook, ctx.now))
+        full_record = load_record_for_verdict(ctx.container.database, subject_id, ctx.visibility, ctx.actor, ctx.now)
+        record = with_hypothetical_facts(full_record, record)
+    return WhatIfCheck(rule, claim, relevant_facts, preview_claim(record, full_claim, rulebook, ctx.now))
 
 
-def _subjects(ctx: PageContext, chosen: str) -> list[tuple[str, str]]:
-    """List the subjects whose record the user may start from: their units', and ``chosen``."""
+def _list_subject_options(ctx: PageContext, chosen_id: str) -> list[tuple[str, str]]:
     records = ctx.container.database.subject_records
     units = sorted(ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now))
     found = {one.id: one.name for unit in units for one in records.subjects_of(unit)}
-    if chosen and chosen not in found:
-        found[chosen] = stored_record(records, chosen, ctx.visibility).name
+    if chosen_id and chosen_id not in found:
+        found[chosen_id] = get_visible_subject_record(records, chosen_id, ctx.visibility).name
     return list(found.items())
 
 
-def _year(ctx: PageContext, given: dict[str, str], without_facts: bool) -> int:
-    """Parse the year. If it is invalid raise FormError, or with ``without_facts`` use the default."""
-    text = given.get("year", "")
+def _parse_claim_year(ctx: PageContext, params: dict[str, str], without_facts: bool) -> int:
+    """Parse the year; if it is invalid, raise FormError, or with ``without_facts`` use the default year."""
+    text = params.get("year", "")
     if parse_year(text) in CALENDAR_YEARS:
         return parse_year(text)
     if without_facts:
@@ -322,118 +326,117 @@ def _year(ctx: PageContext, given: dict[str, str], without_facts: bool) -> int:
     raise FormError("year_unreadable", given=text)
 
 
-def _name_field(ctx: PageContext, fault: FormError) -> dict[str, str]:
+def _label_field_in_error(ctx: PageContext, error: FormError) -> dict[str, str]:
     """Return the error's facts, with the field's name replaced by its label."""
-    if "name" not in fault.facts:
-        return fault.facts
-    head, parts = parse_would_change(fault.facts["name"])
-    named = ctx.say("page.what_if.hold") if head == "hold" else ctx.say(f"change.{head}", **parts)
-    return {**fault.facts, "name": named}
+    if "name" not in error.facts:
+        return error.facts
+    head, parts = parse_would_change_code(error.facts["name"])
+    label = ctx.say("page.what_if.hold") if head == "hold" else ctx.say(f"change.{head}", **parts)
+    return {**error.facts, "name": label}
 
 
-def _refuse_trial(ctx: PageContext, sentence: str, status: int) -> Refusal:
-    return Refusal(sentence, Form(FormData(dict(ctx.asked))), status)
+def _build_what_if_refusal(ctx: PageContext, message: str, status: int) -> RedisplayedForm:
+    return RedisplayedForm(message, Form(FormData(dict(ctx.query_params))), status)
 
 
-router = page_router("/subjects")
+router = create_page_router("/subjects")
 
 
 @router.get("/{subject_id}")
-def show_subject(subject_id: str, ctx: SignedIn) -> Response:
-    """Show a subject's record, latest year first."""
+def show_subject_record(subject_id: str, ctx: SignedIn) -> Response:
     records = ctx.container.database.subject_records
-    file = stored_file(records, subject_id, ctx.visibility)
+    file = get_visible_subject_file(records, subject_id, ctx.visibility)
     subject = file.subject
-    note_reader(ctx.container.database, file, ctx.actor, ctx.now)
+    log_sensitive_record_read(ctx.container.database, file, ctx.actor, ctx.now)
     waiting = [one for one in file.facts if one.standing is FactStanding.DECLARED]
-    return ctx.page(
+    return ctx.render_page(
         "record/page.html",
         subject=subject,
         facts=[one for one in file.facts if one.standing is not FactStanding.DECLARED],
         waiting=waiting,
         closed=[one.year for one in file.closed_years],
         others=[one for one in records.subjects_of(subject.unit_id) if one.id != subject.id],
-        may=partial(_may, ctx, subject),
-        may_close=_may_close(ctx, subject),
-        may_carry=_may_carry(ctx, subject),
-        units=[one for one in ctx.unit_choices if one[0] != subject.unit_id and ctx.names.is_active(one[0])],
+        may=partial(_can_act_on_fact, ctx, subject),
+        may_close=_can_close_year(ctx, subject),
+        may_carry=_can_transfer_record(ctx, subject),
+        units=[one for one in ctx.unit_choices if one[0] != subject.unit_id and ctx.name_lookup.is_unit_active(one[0])],
         earlier=records.subject(subject.earlier_id) if subject.earlier_id else None,
-        fields=FIELDS,
-        words=partial(fact_words, ctx),
-        entries=ctx.container.records.chain(subject.chain),
+        fields=FACT_FORM_FIELDS,
+        words=partial(format_fact, ctx),
+        entries=ctx.container.records.list_chain_entries(subject.chain),
         readers=ctx.container.database.personal.list_record_readers(subject_id),
     )
 
 
-def _may(ctx: PageContext, subject: Subject, act: str, standing: FactStanding) -> bool:
-    """Return whether the user may perform this act on a fact of this standing."""
-    open_acts = PROCEDURE.open_acts(standing, ctx.actor, scopes(subject), ctx.now)
+def _can_act_on_fact(ctx: PageContext, subject: Subject, act: str, standing: FactStanding) -> bool:
+    open_acts = PROCEDURE.open_acts(standing, ctx.actor, build_role_scopes(subject), ctx.now)
     return FactAct(act) in open_acts
 
 
-def _may_close(ctx: PageContext, subject: Subject) -> bool:
-    open_acts = YEARS.open_acts(YearStanding.OPEN, ctx.actor, scopes(subject), ctx.now)
+def _can_close_year(ctx: PageContext, subject: Subject) -> bool:
+    open_acts = YEAR_PROCEDURE.open_acts(YearStanding.OPEN, ctx.actor, build_role_scopes(subject), ctx.now)
     return YearAct.CLOSE in open_acts
 
 
-def _may_carry(ctx: PageContext, subject: Subject) -> bool:
-    """Return whether the user may move the record to another unit. A unit's own cannot move."""
-    open_acts = carrying.PROCEDURE.open_acts(RecordStanding.ALONE, ctx.actor, scopes(subject), ctx.now)
+def _can_transfer_record(ctx: PageContext, subject: Subject) -> bool:
+    """Return whether the user may move the record to another unit; a unit's own record cannot move."""
+    open_acts = linking.PROCEDURE.open_acts(RecordStanding.ALONE, ctx.actor, build_role_scopes(subject), ctx.now)
     return subject.id != subject.unit_id and RecordAct.CARRY in open_acts
 
 
 @router.post("/{subject_id}/facts")
-@takes_files
-@form_route(show_subject, "/subjects/{subject_id}")
+@accepts_uploads
+@form_route(show_subject_record, "/subjects/{subject_id}")
 async def declare_fact(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Declare a fact with its evidence, as the unit or the standing body."""
-    kind = form.one_of("fact_kind", FactKind)
-    of_unit = await run_in_threadpool(ctx.container.database.subject_records.subject, subject_id)
-    typed = content_typed(kind, form.starting("fact:"), of_unit.unit_id)
-    content = fact_of(kind, typed)
-    papers = await store_files(ctx, form)
-    await run_in_threadpool(ctx.container.file_access.check_named, ctx.actor, papers)
-    actor, done_as, at = _done_by(ctx, form)
-    fact = derive_id_from_key(done_as, "f"), content, next(iter(papers), None)
+    kind = form.parse_choice("fact_kind", FactKind)
+    subject = await run_in_threadpool(ctx.container.database.subject_records.subject, subject_id)
+    typed = build_fact_content(kind, form.get_fields_with_prefix("fact:"), subject.unit_id)
+    content = parse_fact(kind, typed)
+    papers = await store_uploaded_files(ctx, form)
+    await run_in_threadpool(ctx.container.file_access.check_may_attach, ctx.actor, papers)
+    actor, idempotency_key, at = _get_actor_key_and_time(ctx, form)
+    fact = derive_id_from_key(idempotency_key, "f"), content, next(iter(papers), None)
     declare = ctx.container.database.subject_records.declare
-    return await run_in_threadpool(declare, subject_id, *fact, actor, done_as, at)
+    return await run_in_threadpool(declare, subject_id, *fact, actor, idempotency_key, at)
 
 
 @router.post("/{subject_id}/facts/{fact_id}/confirm")
-@form_route(show_subject, "/subjects/{subject_id}")
+@form_route(show_subject_record, "/subjects/{subject_id}")
 def confirm_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Confirm a fact, as the standing body."""
-    return ctx.container.database.subject_records.confirm(subject_id, fact_id, *_done_by(ctx, form))
+    return ctx.container.database.subject_records.confirm(subject_id, fact_id, *_get_actor_key_and_time(ctx, form))
 
 
 @router.post("/{subject_id}/facts/{fact_id}/strike")
-@form_route(show_subject, "/subjects/{subject_id}")
+@form_route(show_subject_record, "/subjects/{subject_id}")
 def strike_fact(subject_id: str, fact_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Strike a fact, as the standing body."""
-    return ctx.container.database.subject_records.strike(subject_id, fact_id, form.text("reason"), *_done_by(ctx, form))
+    return ctx.container.database.subject_records.strike(
+        subject_id, fact_id, form.get_text("reason"), *_get_actor_key_and_time(ctx, form)
+    )
 
 
 @router.post("/{subject_id}/closed-years")
-@form_route(show_subject, "/subjects/{subject_id}")
-def close_year(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Close a year of the record, as the standing body."""
-    return ctx.container.database.subject_records.close_year(subject_id, form.whole("year"), *_done_by(ctx, form))
+@form_route(show_subject_record, "/subjects/{subject_id}")
+def close_record_year(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    return ctx.container.database.subject_records.close_year(
+        subject_id, form.parse_whole_number("year"), *_get_actor_key_and_time(ctx, form)
+    )
 
 
 @router.post("/{subject_id}/unit")
-@form_route(show_subject)
-def carry_record(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Carry the record over to the person's new unit, as the standing body."""
-    return ctx.container.database.subject_records.carry(subject_id, form.needed("unit_id"), *_done_by(ctx, form))
+@form_route(show_subject_record)
+def transfer_record_to_unit(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    return ctx.container.database.subject_records.carry(
+        subject_id, form.require_text("unit_id"), *_get_actor_key_and_time(ctx, form)
+    )
 
 
 @router.post("/{subject_id}/parting")
-@form_route(show_subject, "/subjects/{subject_id}")
-def part_records(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Separate the records of two different people, as the standing body."""
-    return ctx.container.database.subject_records.part(subject_id, form.text("reason"), *_done_by(ctx, form))
+@form_route(show_subject_record, "/subjects/{subject_id}")
+def separate_subject_records(subject_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    return ctx.container.database.subject_records.part(
+        subject_id, form.get_text("reason"), *_get_actor_key_and_time(ctx, form)
+    )
 
 
-def _done_by(ctx: PageContext, form: Form) -> tuple[Actor, str, datetime]:
-    """Return the actor, the idempotency key and the time of the act."""
-    return ctx.actor, update_id(ctx.actor.account_id, form.key), ctx.now
+def _get_actor_key_and_time(ctx: PageContext, form: Form) -> tuple[Actor, str, datetime]:
+    return ctx.actor, update_id(ctx.actor.account_id, form.idempotency_key), ctx.now

@@ -1,8 +1,4 @@
-"""The audit log page, which turns a question in plain language into filters.
-
-The filters are shown below the question and can be removed one by one. They are all in the URL, so
-that a search can be shared or bookmarked.
-"""
+"""The audit log page, which turns a plain-language question into removable filters held in the URL."""
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -15,26 +11,26 @@ from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.exports import FileKind, export_rows, truncate_export
+from api.pages.base.exports import FileKind, export_rows_as_file, truncate_export
 from api.pages.base.forms import parse_year
 from api.schemas.fields import MAX_SEARCH_LENGTH
 from api.services.queries.history_search import Names, ParsedQuestion, parse_question
-from api.web.routing import page_router
+from api.web.routing import create_page_router
 from suyton.adapters.persistence.audit_queries import HistoryFilter
-from suyton.adapters.persistence.transactions import read_pages
+from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.adapters.spreadsheets.sheet_writing import Value
-from suyton.domain.audit import SealedEntry, SignatureStatus, personal_data_matches_hash, seal
+from suyton.domain.audit import SealedEntry, SignatureStatus, compute_entry_hash, personal_data_matches_hash
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.decision.signatures import SIGNATURE_TAGS
-from suyton.domain.short_forms import ALSO_CALLED
+from suyton.domain.short_forms import ALIASES_BY_CODE
 
-router = page_router()
+router = create_page_router()
 
-SIGNING = ("signed", "signed_for")
+SIGNING_ACTIONS = ("signed", "signed_for")
 """Actions that are attributed to the signer, whoever made the audit entry."""
 TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
-    **dict.fromkeys(SIGNING, SIGNATURE_TAGS),
+    **dict.fromkeys(SIGNING_ACTIONS, SIGNATURE_TAGS),
     "returned": (
         "bloc:nomination:returned",
         "standing:nomination:returned",
@@ -54,117 +50,128 @@ TAGS_BY_ACTION: Mapping[str, tuple[str, ...]] = {
     "assigned": (assigning.GIVEN, assigning.REVOKED, assigning.ENTERED, assigning.ENDED),
     "complained": ("unit:complaint:made", "standing:complaint:answered"),
 }
-"""The actions that users can ask about, each with its audit tags."""
 
-OFFERED = ("signed", "signed_for", "returned", "refused", "waived", "cancelled")
-"""The actions that inspectors ask about most, suggested as filters."""
+SUGGESTED_ACTIONS = ("signed", "signed_for", "returned", "refused", "waived", "cancelled")
 
-BY_UNITS = frozenset({"voted"})
+ACTIONS_DONE_BY_UNITS = frozenset({"voted"})
 """Actions for which a unit filter means “done by the unit”, not “done on the unit's cases”."""
 
-FIELDS = ("chain", "unit_id", "honoured", "bloc_id", "award_id", "year", "account_id", "noun", "tag", "stage")
-DAYS = ("since", "until", "before")
-NOUNS = ("nomination", "round", "ballot", "sitting", "decision", "assignment", "certificate", "subject", "unit", "bloc")
+FILTER_PARAMS = ("chain", "unit_id", "honoured", "bloc_id", "award_id", "year", "account_id", "noun", "tag", "stage")
+DATE_PARAMS = ("since", "until", "before")
+CASE_TYPES = (
+    "nomination",
+    "round",
+    "ballot",
+    "sitting",
+    "decision",
+    "assignment",
+    "certificate",
+    "subject",
+    "unit",
+    "bloc",
+)
 
 
 @router.get("/history")
-def show_history(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
+def show_audit_log(ctx: SignedIn, q: str = "", cursor: str = "") -> Response:
     """Show the filtered audit log, newest first; a question `q` redirects to its filters."""
     if question := " ".join(q.split())[:MAX_SEARCH_LENGTH]:
-        return RedirectResponse(history_question_url(question, question_to_params(ctx, question)), 303)
-    params = ctx.asked
+        return RedirectResponse(build_audit_search_url(question, convert_question_to_filters(ctx, question)), 303)
+    params = ctx.query_params
     question = params.get("question", "")[:MAX_SEARCH_LENGTH]
-    filters = _read_filter(ctx)
+    filters = _parse_audit_filter(ctx)
     oldest_first = params.get("order") == "oldest"
-    found = ctx.container.records.history(filters, cursor, oldest_first=oldest_first)
-    answer = _answer(ctx, params)
-    entries = (*found.items, *(answer.entries if answer else ()))
-    return ctx.page(
+    found = ctx.container.records.list_audit_entries(filters, cursor, oldest_first=oldest_first)
+    summary = _summarise_who_acted(ctx, params)
+    entries = (*found.items, *(summary.entries if summary else ()))
+    return ctx.render_page(
         "history.html",
         history=found,
-        answer=answer,
+        answer=summary,
         asked=params,
-        unknown=_parse_question(ctx, question).unknown if question else (),
-        chips=tuple(_chips(ctx, params)),
-        offered=_offer_filters(ctx, params),
-        turned=ctx.address_with(order="" if oldest_first else "oldest"),
-        further=ctx.address_with(cursor=found.next_cursor) if found.next_cursor else "",
+        unknown=_parse_search_question(ctx, question).unknown if question else (),
+        chips=tuple(_list_active_filter_chips(ctx, params)),
+        offered=_suggest_filter_chips(ctx, params),
+        turned=ctx.build_url_with_params(order="" if oldest_first else "oldest"),
+        further=ctx.build_url_with_params(cursor=found.next_cursor) if found.next_cursor else "",
         called=CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in entries}),
-        broken={one.hash for one in found.items if not matches_entry_hash(one)},
-        nouns=NOUNS,
+        broken={one.hash for one in found.items if not has_valid_entry_hash(one)},
+        nouns=CASE_TYPES,
         deeds=tuple(TAGS_BY_ACTION),
-        tags=ctx.vocabulary("tag"),
-        stages=ctx.vocabulary("stage.office"),
+        tags=ctx.list_vocabulary_codes("tag"),
+        stages=ctx.list_vocabulary_codes("stage.office"),
     )
 
 
-COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book")
+EXPORT_COLUMNS = ("at", "who", "what", "about", "behalf", "reason", "in_book")
 
 
 @router.get("/history.{kind}")
-def export_history(kind: FileKind, ctx: SignedIn) -> Response:
-    """Export the filtered audit log as a file."""
+def export_audit_log(kind: FileKind, ctx: SignedIn) -> Response:
     title = f"lich-su-{ctx.today:%Y-%m-%d}"
-    return export_rows(ctx, kind, title, COLUMNS, truncate_export(ctx, _rows(ctx, kind)), "history_column")
+    return export_rows_as_file(
+        ctx, kind, title, EXPORT_COLUMNS, truncate_export(ctx, _build_export_rows(ctx, kind)), "history_column"
+    )
 
 
-def _rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple[Value, ...]]:
-    """Yield the export rows; a workbook gets real datetimes, so that they sort and filter."""
-    filters, oldest_first = _read_filter(ctx), ctx.asked.get("order") == "oldest"
-    read = partial(ctx.container.records.history, filters, limit=ROWS_AT_ONCE, oldest_first=oldest_first)
-    for page in read_pages(read):
+def _build_export_rows(ctx: PageContext, kind: FileKind) -> Iterator[tuple[Value, ...]]:
+    """Yield a row per audit entry; a workbook gets real datetimes, so that it can be sorted and filtered."""
+    filters, oldest_first = _parse_audit_filter(ctx), ctx.query_params.get("order") == "oldest"
+    load_page = partial(
+        ctx.container.records.list_audit_entries, filters, limit=EXPORT_BATCH_SIZE, oldest_first=oldest_first
+    )
+    for page in iterate_pages(load_page):
         titles = CaseTitles(ctx, ctx.visibility, {one.entry.chain for one in page})
         for one in page:
             entry = one.entry
             yield (
                 entry.at.astimezone(HANOI).replace(tzinfo=None, microsecond=0)
                 if kind == "xlsx"
-                else ctx.time(entry.at),
-                ctx.who(one),
-                ctx.term("tag", entry.tag),
-                titles.name(entry.chain),
-                ctx.behalf(one),
-                ctx.retold(entry.reason),
+                else ctx.format_time(entry.at),
+                ctx.format_actor_name(one),
+                ctx.get_label("tag", entry.tag),
+                titles.format_case_title(entry.chain),
+                ctx.format_represented_party(one),
+                ctx.translate_stored_reason(entry.reason),
                 one.sequence,
             )
 
 
-ROWS_AT_ONCE = 1000
+EXPORT_BATCH_SIZE = 1000
 
 
 # --- from words to filters -----------------------------------------------------------------------
 
 
-def question_to_params(ctx: PageContext, question: str) -> dict[str, str]:
-    """Translate a question in plain language into query parameters."""
-    return {name: value for name, value in _fields(_parse_question(ctx, question)) if value}
+def convert_question_to_filters(ctx: PageContext, question: str) -> dict[str, str]:
+    return {name: value for name, value in _list_question_params(_parse_search_question(ctx, question)) if value}
 
 
-def _parse_question(ctx: PageContext, question: str) -> ParsedQuestion:
+def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:
     """Parse a question; a number that matches no single decision counts as an unknown word."""
     stop_words = ctx.say("page.history.passed_over").split(", ")
-    read = partial(parse_question, question, shortened=("unit_id",), passed_over=stop_words, today=ctx.today)
-    known = dict(_list_names(ctx))
-    found = read(known)
-    if found.unknown and found.meant.get("act") in SIGNING:
-        known["account_id"] = _prefer_signers(ctx)
-        found = read(known)
-    if honoured := _list_honoured(ctx, found):
-        found = read({**known, "honoured": honoured})
-    if not found.number:
-        return found
-    year = found.since.year if found.since else found.year
-    numbered = ctx.container.records.numbered(found.number, ctx.visibility, year)
+    parse = partial(parse_question, question, partial_fields=("unit_id",), stop_words=stop_words, today=ctx.today)
+    known = dict(_list_searchable_names(ctx))
+    parsed = parse(known)
+    if parsed.unknown and parsed.meant.get("act") in SIGNING_ACTIONS:
+        known["account_id"] = _drop_namesakes_of_signers(ctx)
+        parsed = parse(known)
+    if honoured := _find_recipients_in_question(ctx, parsed):
+        parsed = parse({**known, "honoured": honoured})
+    if not parsed.number:
+        return parsed
+    year = parsed.since.year if parsed.since else parsed.year
+    numbered = ctx.container.records.find_decisions_by_number(parsed.number, ctx.visibility, year)
     if len(numbered) != 1:
-        return replace(found, number="", unknown=(found.number, *found.unknown))
+        return replace(parsed, number="", unknown=(parsed.number, *parsed.unknown))
     # A date next to a decision's number is the decision's date, not a filter.
-    about = {**found.meant, "chain": numbered[0].subject}
-    return replace(found, meant=about, year=0, since=None, until=None)
+    about = {**parsed.meant, "chain": numbered[0].subject}
+    return replace(parsed, meant=about, year=0, since=None, until=None)
 
 
-def _prefer_signers(ctx: PageContext) -> Names:
-    """List the accounts without the namesakes of signers, who could not have signed."""
-    signers, people = ctx.container.database.accounts.signer_ids(), ctx.names.people
+def _drop_namesakes_of_signers(ctx: PageContext) -> Names:
+    """List the accounts, except non-signers who have the same name as a signer."""
+    signers, people = ctx.container.database.accounts.list_signer_ids(), ctx.name_lookup.names_by_account_id
     taken = {people[one] for one in signers}
     return [(one, name) for one, name in people.items() if one in signers or name not in taken]
 
@@ -172,14 +179,14 @@ def _prefer_signers(ctx: PageContext) -> Names:
 MAX_PHRASES = 4
 
 
-def _list_honoured(ctx: PageContext, found: ParsedQuestion) -> list[tuple[str, str]]:
-    """List the honoured people whom a question may name; there are too many to list them all.
+def _find_recipients_in_question(ctx: PageContext, parsed: ParsedQuestion) -> list[tuple[str, str]]:
+    """Look up the recipients whom a question may name; there are too many to preload.
 
-    The name of somebody with an account means the honoured person only after “for”.
+    The name of a user with an account means a recipient only after the word “for”.
     """
-    official = ctx.names.people.get(found.meant.get("account_id", ""), "")
-    phrases = sorted(found.unknown, key=len, reverse=True)[:MAX_PHRASES]
-    names = ctx.container.records.honoured_names(filter(None, (official, *phrases)), ctx.visibility)
+    official = ctx.name_lookup.names_by_account_id.get(parsed.meant.get("account_id", ""), "")
+    phrases = sorted(parsed.unknown, key=len, reverse=True)[:MAX_PHRASES]
+    names = ctx.container.records.search_honoured_names(filter(None, (official, *phrases)), ctx.visibility)
     before = ctx.say("page.history.before_honoured").split(", ")
     return [
         *((name, f"{word} {name}") for name in names for word in before),
@@ -187,28 +194,26 @@ def _list_honoured(ctx: PageContext, found: ParsedQuestion) -> list[tuple[str, s
     ]
 
 
-def history_question_url(question: str, asked: Mapping[str, str]) -> str:
-    """Return the URL of the audit log page for a question and its filters."""
-    return f"/history?{urlencode({**asked, 'question': question})}"
+def build_audit_search_url(question: str, filters: Mapping[str, str]) -> str:
+    return f"/history?{urlencode({**filters, 'question': question})}"
 
 
-def _fields(found: ParsedQuestion) -> Iterator[tuple[str, str]]:
-    about = dict(found.meant)
-    deed = about.pop("act", "")
+def _list_question_params(parsed: ParsedQuestion) -> Iterator[tuple[str, str]]:
+    about = dict(parsed.meant)
+    action = about.pop("act", "")
     yield from about.items()
-    yield "year", str(found.year or "")
-    yield "since", found.since.isoformat() if found.since else ""
-    yield "until", found.until.isoformat() if found.until else ""
+    yield "year", str(parsed.year or "")
+    yield "since", parsed.since.isoformat() if parsed.since else ""
+    yield "until", parsed.until.isoformat() if parsed.until else ""
     # For one unit or person, list the whole history and highlight the action, not filter by it.
-    yield "about" if about.keys() & {"unit_id", "honoured"} else "act", deed
+    yield "about" if about.keys() & {"unit_id", "honoured"} else "act", action
 
 
-def _list_names(ctx: PageContext) -> Mapping[str, Names]:
-    """List everything that a question can refer to, under current and former names."""
+def _list_searchable_names(ctx: PageContext) -> Mapping[str, Names]:
     return {
         "unit_id": [
             (unit.unit_id, name)
-            for unit in ctx.names.histories.by_id.values()
+            for unit in ctx.name_lookup.unit_histories.by_id.values()
             for name in (
                 unit.founding_name,
                 unit.founding_short_name,
@@ -219,24 +224,26 @@ def _list_names(ctx: PageContext) -> Mapping[str, Names]:
         ],
         "bloc_id": [
             (bloc.id, name)
-            for bloc in ctx.names.blocs.values()
+            for bloc in ctx.name_lookup.blocs_by_id.values()
             for name in (bloc.name, bloc.name.replace(" thi đua", ""))
         ],
-        "account_id": list(ctx.names.people.items()),
+        "account_id": list(ctx.name_lookup.names_by_account_id.items()),
         "award_id": [
             (award_id, name)
             for award_id, full in ctx.award_choices
-            for name in (full, ctx.term("award_short", award_id), *ALSO_CALLED.get(award_id, ()))
+            for name in (full, ctx.get_label("award_short", award_id), *ALIASES_BY_CODE.get(award_id, ()))
         ],
-        "act": [(deed, word) for deed in TAGS_BY_ACTION for word in ctx.term("deed_asked", deed).split(", ")],
+        "act": [
+            (action, word) for action in TAGS_BY_ACTION for word in ctx.get_label("deed_asked", action).split(", ")
+        ],
     }
 
 
-def _read_filter(ctx: PageContext, deed: str = "") -> HistoryFilter:
-    """Parse the query parameters into a filter, ignoring invalid values; `deed` overrides `act`."""
-    params = ctx.asked
-    deed, unit_id = deed or params.get("act", ""), params.get("unit_id", "")
-    by_unit = params.get("act") in BY_UNITS
+def _parse_audit_filter(ctx: PageContext, action: str = "") -> HistoryFilter:
+    """Parse query parameters into a filter, ignoring invalid values; `action` overrides the parameter `act`."""
+    params = ctx.query_params
+    action, unit_id = action or params.get("act", ""), params.get("unit_id", "")
+    by_unit = params.get("act") in ACTIONS_DONE_BY_UNITS
     person, honoured = params.get("account_id", ""), params.get("honoured", "")
     year = parse_year(params.get("year", ""))
     since, before = (_parse_filter_time(params.get("since", "")), _parse_filter_time(params.get("before", "")))
@@ -255,12 +262,12 @@ def _read_filter(ctx: PageContext, deed: str = "") -> HistoryFilter:
         bloc_id=params.get("bloc_id", ""),
         award_id=params.get("award_id", ""),
         stage=params.get("stage", ""),
-        account_id="" if deed in SIGNING else person,
-        signer_id=person if deed in SIGNING else "",
-        signatures=deed in SIGNING,
+        account_id="" if action in SIGNING_ACTIONS else person,
+        signer_id=person if action in SIGNING_ACTIONS else "",
+        signatures=action in SIGNING_ACTIONS,
         tag=params.get("tag", ""),
-        tags=TAGS_BY_ACTION.get(deed, ()),
-        for_another=deed == "signed_for",
+        tags=TAGS_BY_ACTION.get(action, ()),
+        for_another=action == "signed_for",
         to_bring=params.get("to_bring", ""),
         since=since,
         before=before,
@@ -271,17 +278,17 @@ def _read_filter(ctx: PageContext, deed: str = "") -> HistoryFilter:
 def _parse_filter_time(text: str) -> datetime | None:
     """Parse a `date` or `datetime-local` value as Vietnam time; return None if invalid."""
     try:
-        moment = datetime.fromisoformat(text).replace(tzinfo=HANOI)
+        parsed = datetime.fromisoformat(text).replace(tzinfo=HANOI)
     except ValueError:
         return None
-    return moment if date.min.year < moment.year < date.max.year else None
+    return parsed if date.min.year < parsed.year < date.max.year else None
 
 
 # --- filter chips ---------------------------------------------------------------------------------
 
 
 @dataclass(frozen=True)
-class Chip:
+class FilterChip:
     """A filter's label with the URL that removes or adds the filter."""
 
     words: str
@@ -289,84 +296,83 @@ class Chip:
     count: int | None = None
 
 
-def _chips(ctx: PageContext, params: QueryParams) -> Iterator[Chip]:
-    """Yield a chip for each active filter."""
-    names, year_of_case = ctx.names, bool(params.get("unit_id") or params.get("honoured"))
+def _list_active_filter_chips(ctx: PageContext, params: QueryParams) -> Iterator[FilterChip]:
+    names, year_of_case = ctx.name_lookup, bool(params.get("unit_id") or params.get("honoured"))
     formatters: dict[str, Callable[[str], str]] = {
-        "chain": lambda chain: CaseTitles(ctx, ctx.visibility, {chain}).name(chain),
-        "unit_id": names.unit,
+        "chain": lambda chain: CaseTitles(ctx, ctx.visibility, {chain}).format_case_title(chain),
+        "unit_id": names.get_unit_name,
         "honoured": str,
-        "bloc_id": names.bloc,
-        "award_id": lambda award_id: ctx.term("award", award_id),
-        "account_id": lambda account_id: names.people.get(account_id, account_id),
-        "noun": lambda noun: ctx.term("noun", noun),
-        "tag": lambda tag: ctx.term("tag", tag),
-        "stage": lambda stage: ctx.term("stage.office", stage),
-        "act": lambda deed: ctx.term("deed", deed),
-        "to_bring": lambda paper: ctx.term("paper", paper),
+        "bloc_id": names.get_bloc_name,
+        "award_id": lambda award_id: ctx.get_label("award", award_id),
+        "account_id": lambda account_id: names.names_by_account_id.get(account_id, account_id),
+        "noun": lambda noun: ctx.get_label("noun", noun),
+        "tag": lambda tag: ctx.get_label("tag", tag),
+        "stage": lambda stage: ctx.get_label("stage.office", stage),
+        "act": lambda deed: ctx.get_label("deed", deed),
+        "to_bring": lambda paper: ctx.get_label("paper", paper),
         "year": str,
-        **{name: lambda text: _format_filter_time(ctx, text) for name in DAYS},
+        **{name: lambda text: _format_filter_time(ctx, text) for name in DATE_PARAMS},
     }
-    for name, say in formatters.items():
+    for name, format_value in formatters.items():
         if value := params.get(name):
             label = "year_of_case" if name == "year" and year_of_case else name
-            words = f"{ctx.term('history_field', label)}: {say(value)}"
-            yield Chip(words, ctx.address_with(**{name: "", "question": ""}))
+            words = f"{ctx.get_label('history_field', label)}: {format_value(value)}"
+            yield FilterChip(words, ctx.build_url_with_params(**{name: "", "question": ""}))
 
 
 def _format_filter_time(ctx: PageContext, text: str) -> str:
-    moment = _parse_filter_time(text)
-    if moment is None:
+    parsed = _parse_filter_time(text)
+    if parsed is None:
         return text
-    return ctx.time(moment) if "T" in text else ctx.day(moment.date())
+    return ctx.format_time(parsed) if "T" in text else ctx.format_day(parsed.date())
 
 
-def _offer_filters(ctx: PageContext, given: QueryParams) -> tuple[Chip, ...]:
+def _suggest_filter_chips(ctx: PageContext, params: QueryParams) -> tuple[FilterChip, ...]:
     """Suggest further filters, with counts where the query is cheap."""
-    if given.get("act") == "returned" and not given.get("to_bring"):
-        papers = ctx.container.records.papers_to_bring(_read_filter(ctx)).most_common()
-        return tuple(Chip(ctx.term("paper", one), ctx.address_with(to_bring=one), count) for one, count in papers)
-    if given.get("act") or given.get("tag"):
-        return ()
-    is_narrow = any(given.get(name) for name in NARROW)
-    count = ctx.container.records.tags
-    tags = count(_read_filter(ctx)) if is_narrow else None
-    signed = count(_read_filter(ctx, "signed")) if is_narrow else None
-    return tuple(
-        Chip(
-            ctx.term("deed", deed),
-            ctx.address_with(act=deed, about=""),
-            _count_action(deed, signed if deed in SIGNING else tags),
+    if params.get("act") == "returned" and not params.get("to_bring"):
+        papers = ctx.container.records.count_returns_by_missing_paper(_parse_audit_filter(ctx)).most_common()
+        return tuple(
+            FilterChip(ctx.get_label("paper", one), ctx.build_url_with_params(to_bring=one), count)
+            for one, count in papers
         )
-        for deed in OFFERED
+    if params.get("act") or params.get("tag"):
+        return ()
+    is_narrow = any(params.get(name) for name in NARROW_FILTERS)
+    count = ctx.container.records.count_entries_by_tag
+    tags = count(_parse_audit_filter(ctx)) if is_narrow else None
+    signed = count(_parse_audit_filter(ctx, "signed")) if is_narrow else None
+    return tuple(
+        FilterChip(
+            ctx.get_label("deed", action),
+            ctx.build_url_with_params(act=action, about=""),
+            _count_entries_of_action(action, signed if action in SIGNING_ACTIONS else tags),
+        )
+        for action in SUGGESTED_ACTIONS
     )
 
 
-NARROW = ("unit_id", "honoured", "chain", "account_id")
+NARROW_FILTERS = ("unit_id", "honoured", "chain", "account_id")
 """Filters that leave few enough entries to count them."""
 
 
-def _count_action(deed: str, tags: Mapping[tuple[str, bool], int] | None) -> int | None:
+def _count_entries_of_action(action: str, tag_counts: Mapping[tuple[str, bool], int] | None) -> int | None:
     """Count an action's entries from counts keyed by (tag, done on another's behalf)."""
-    if tags is None:
+    if tag_counts is None:
         return None
     return sum(
         count
-        for (tag, for_another), count in tags.items()
-        if tag in TAGS_BY_ACTION[deed] and (for_another or deed != "signed_for")
+        for (tag, for_another), count in tag_counts.items()
+        if tag in TAGS_BY_ACTION[action] and (for_another or action != "signed_for")
     )
 
 
 # --- the answer ----------------------------------------------------------------------------------
 
-MOST_ANSWERS = 20
-"""No summary is shown for more entries than this."""
+MAX_SUMMARY_ENTRIES = 20
 
 
 @dataclass(frozen=True)
-class Doer:
-    """A person named in a summary, and on whose behalf they acted."""
-
+class ActionPerformer:
     account_id: str
     name: str
     behalf: str = ""
@@ -377,43 +383,47 @@ class HistorySummary:
     """The audit entries of one action, grouped by who did it, latest first."""
 
     deed: str
-    by: Mapping[Doer, Sequence[SealedEntry]]
+    by: Mapping[ActionPerformer, Sequence[SealedEntry]]
 
     @property
     def entries(self) -> tuple[SealedEntry, ...]:
         return tuple(one for done in self.by.values() for one in done)
 
 
-def _answer(ctx: PageContext, given: QueryParams) -> HistorySummary | None:
-    """Summarise who did the requested action; None without another filter or with many entries."""
-    deed = given.get("about") or given.get("act", "")
-    if deed not in TAGS_BY_ACTION or not any(given.get(name) for name in (*FIELDS, *DAYS)):
+def _summarise_who_acted(ctx: PageContext, params: QueryParams) -> HistorySummary | None:
+    """Group the action's entries by who did it; None if it is the only filter or too many entries match."""
+    action = params.get("about") or params.get("act", "")
+    if action not in TAGS_BY_ACTION or not any(params.get(name) for name in (*FILTER_PARAMS, *DATE_PARAMS)):
         return None
-    found = ctx.container.records.history(_read_filter(ctx, deed), limit=MOST_ANSWERS)
+    found = ctx.container.records.list_audit_entries(_parse_audit_filter(ctx, action), limit=MAX_SUMMARY_ENTRIES)
     if found.next_cursor:
         return None
-    by: dict[Doer, list[SealedEntry]] = {}
+    by: dict[ActionPerformer, list[SealedEntry]] = {}
     for one in found.items:
         if not (one.signature and one.signature.status is SignatureStatus.ANNULLED):
-            by.setdefault(_doer(ctx, deed, one), []).append(one)
-    return HistorySummary(deed, by)
+            by.setdefault(_identify_performer(ctx, action, one), []).append(one)
+    return HistorySummary(action, by)
 
 
-def _doer(ctx: PageContext, deed: str, one: SealedEntry) -> Doer:
+def _identify_performer(ctx: PageContext, action: str, audit_entry: SealedEntry) -> ActionPerformer:
     """Return who did the action: the signer for a signature, but the clerk for issuing."""
-    entry, cause, signature = one.entry, one.caused_by, one.signature
-    if signature and deed == "issued":
-        return Doer(entry.account_id, entry.account_name, ctx.names.scope(entry.role, entry.scope_id))
+    entry, cause, signature = audit_entry.entry, audit_entry.caused_by, audit_entry.signature
+    if signature and action == "issued":
+        return ActionPerformer(
+            entry.account_id, entry.account_name, ctx.name_lookup.get_role_scope_name(entry.role, entry.scope_id)
+        )
     if signature:
-        chairman = ctx.names.people.get(signature.on_behalf_of, "")
-        return Doer(signature.account_id, signature.name, chairman)
-    name = cause.name if cause and cause.name else ctx.who(one)
-    return Doer((cause or entry).account_id, name, ctx.behalf(one))
+        chairman = ctx.name_lookup.names_by_account_id.get(signature.on_behalf_of, "")
+        return ActionPerformer(signature.account_id, signature.name, chairman)
+    name = cause.name if cause and cause.name else ctx.format_actor_name(audit_entry)
+    return ActionPerformer((cause or entry).account_id, name, ctx.format_represented_party(audit_entry))
 
 
-def matches_entry_hash(one: SealedEntry) -> bool:
-    """Return whether an audit entry matches its hash, as far as its visible part allows."""
-    if one.is_outline and not one.entry.told_sum:
+def has_valid_entry_hash(audit_entry: SealedEntry) -> bool:
+    """Verify the hash of as much of the audit entry as the user may see."""
+    if audit_entry.is_outline and not audit_entry.entry.told_sum:
         return True  # hashed as a whole, and this user sees only a part
-    is_sealed = seal(one.previous_hash, one.sequence, one.entry) == one.hash
-    return is_sealed and (one.is_outline or personal_data_matches_hash(one.entry))
+    is_hash_valid = (
+        compute_entry_hash(audit_entry.previous_hash, audit_entry.sequence, audit_entry.entry) == audit_entry.hash
+    )
+    return is_hash_valid and (audit_entry.is_outline or personal_data_matches_hash(audit_entry.entry))

@@ -5,26 +5,26 @@ from collections.abc import Iterable
 from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.exports import FileKind, export_rows
-from api.services.queries.honours import find_honoured
-from api.web.routing import page_router
+from api.pages.base.exports import FileKind, export_rows_as_file
+from api.services.queries.honours import list_subjects_with_awards
+from api.web.routing import create_page_router
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.record.honoured import YearsHonoured
 
-router = page_router("/honours")
+router = create_page_router("/honours")
 
 YEARS_SHOWN = 4
 
 
 @router.get("")
-def list_honours(ctx: SignedIn, award_id: str = "", since: int = 0, unit_id: str = "") -> Response:
+def list_honours_by_year(ctx: SignedIn, award_id: str = "", since: int = 0, unit_id: str = "") -> Response:
     """List awards by year, starting with those who have had none since the year `since`."""
     years = range(ctx.year - YEARS_SHOWN + 1, ctx.year + 1)
     since = since or years.start
-    found = _find(ctx, award_id, unit_id)
+    found = _list_years_honoured(ctx, award_id, unit_id)
     waiting = {one.subject.subject_id for one in found if one.last < since}
-    lacking = set(filter(ctx.names.is_active, waiting))
-    return ctx.page(
+    lacking = set(filter(ctx.name_lookup.is_unit_active, waiting))
+    return ctx.render_page(
         "record/honours.html",
         lacking=[one for one in found if one.subject.subject_id in lacking],
         others=[one for one in found if one.subject.subject_id not in lacking],
@@ -37,19 +37,21 @@ def list_honours(ctx: SignedIn, award_id: str = "", since: int = 0, unit_id: str
 
 @router.get(".{kind}")
 def export_honours(kind: FileKind, ctx: SignedIn, award_id: str = "", unit_id: str = "") -> Response:
-    """Export the same list as a file, with every year in which anybody was honoured."""
-    found = _find(ctx, award_id, unit_id)
+    found = _list_years_honoured(ctx, award_id, unit_id)
     years = sorted({year for one in found for year in one.awards})
-    rows = (_row(ctx, one, years) for one in found)
-    return export_rows(ctx, kind, "khen-thuong-theo-nam", ("honoured", "unit", *map(str, years)), rows)
+    rows = (_build_export_row(ctx, one, years) for one in found)
+    return export_rows_as_file(ctx, kind, "khen-thuong-theo-nam", ("honoured", "unit", *map(str, years)), rows)
 
 
-def _row(ctx: PageContext, one: YearsHonoured, years: Iterable[int]) -> tuple[Value, ...]:
-    subject = one.subject
-    who = ctx.names.units.get(subject.subject_id, subject.name), ctx.names.unit(subject.unit_id)
-    by_year = (one.awards.get(year, ()) for year in years)
-    return (*who, *("; ".join(ctx.term("award", id_) for id_ in ids) for ids in by_year))
+def _build_export_row(ctx: PageContext, honoured: YearsHonoured, years: Iterable[int]) -> tuple[Value, ...]:
+    subject = honoured.subject
+    who = (
+        ctx.name_lookup.unit_names_by_id.get(subject.subject_id, subject.name),
+        ctx.name_lookup.get_unit_name(subject.unit_id),
+    )
+    by_year = (honoured.awards.get(year, ()) for year in years)
+    return (*who, *("; ".join(ctx.get_label("award", id_) for id_ in ids) for ids in by_year))
 
 
-def _find(ctx: PageContext, award_id: str, unit_id: str) -> list[YearsHonoured]:
-    return find_honoured(ctx.container.database, ctx.visibility, ctx.actor, award_id, unit_id, ctx.now)
+def _list_years_honoured(ctx: PageContext, award_id: str, unit_id: str) -> list[YearsHonoured]:
+    return list_subjects_with_awards(ctx.container.database, ctx.visibility, ctx.actor, award_id, unit_id, ctx.now)

@@ -8,11 +8,11 @@ from starlette.responses import Response
 
 from api.pages.base.case_titles import CaseTitles
 from api.pages.base.context import SignedIn
-from api.services.queries.recent_acts import RecentAct, find_recent_acts
-from api.web.routing import page_router
+from api.services.queries.recent_acts import RecentAct, list_recent_acts
+from api.web.routing import create_page_router
 from suyton.domain.calendar import HANOI
 
-router = page_router()
+router = create_page_router()
 
 
 @dataclass(frozen=True)
@@ -22,8 +22,7 @@ class RecentActRow:
     acts: tuple[RecentAct, ...]
 
     @property
-    def first(self) -> RecentAct:
-        """The act that represents the row."""
+    def representative_act(self) -> RecentAct:
         return next((one for one in self.acts if one.undone_by), self.acts[0])
 
     @property
@@ -32,13 +31,12 @@ class RecentActRow:
 
 
 @router.get("/recent")
-def show_recent(ctx: SignedIn) -> Response:
-    """List the user's recent acts by day."""
-    found = tuple(find_recent_acts(ctx.container.database, ctx.actor.account_id, ctx.now))
-    deeds = [RecentActRow(tuple(same)) for _, same in groupby(found, lambda one: one.done_with or one.line.hash)]
+def show_recent_acts(ctx: SignedIn) -> Response:
+    found = tuple(list_recent_acts(ctx.container.database, ctx.actor.account_id, ctx.now))
+    rows = [RecentActRow(tuple(same)) for _, same in groupby(found, lambda one: one.bulk_act_id or one.line.hash)]
     chains = {one.line.entry.chain for one in found}
-    return ctx.page(
+    return ctx.render_page(
         "recent.html",
-        days=[(day, tuple(same)) for day, same in groupby(deeds, lambda one: one.day)],
+        days=[(day, tuple(same)) for day, same in groupby(rows, lambda one: one.day)],
         called=CaseTitles(ctx, ctx.visibility, chains),
     )

@@ -4,32 +4,28 @@ from starlette.responses import RedirectResponse, Response
 
 from api.pages.base.context import SignedIn
 from api.pages.base.grouping import group_by
-from api.pages.reports.history import history_question_url, question_to_params
+from api.pages.reports.history import build_audit_search_url, convert_question_to_filters
 from api.schemas.fields import MAX_SEARCH_LENGTH
-from api.services.queries.history_search import cut_number, year_in
-from api.web.routing import page_router
-from api.web.templating import case_address
+from api.services.queries.history_search import extract_first_year, split_off_decision_number
+from api.web.routing import create_page_router
+from api.web.templating import build_case_url
 
-router = page_router()
+router = create_page_router()
 
-MOST = 60
+MAX_RESULTS = 60
 
 
 @router.get("/search")
 def show_search_results(ctx: SignedIn, q: str = "") -> Response:
-    """Show the search results in groups, best first.
-
-    An exact decision number redirects to the decision, and a question to the audit log entries that
-    answer it.
-    """
+    """Show grouped results, best first; redirect a decision number to its page, a question to the audit log."""
     text = " ".join(q.split())[:MAX_SEARCH_LENGTH]
     records = ctx.container.records
-    number, rest = cut_number(text)
-    exact = records.numbered(number, ctx.visibility, year_in(rest)) if number else ()
+    number, rest = split_off_decision_number(text)
+    exact = records.find_decisions_by_number(number, ctx.visibility, extract_first_year(rest)) if number else ()
     if len(exact) == 1:
-        return RedirectResponse(case_address(exact[0].subject), 303)
-    found = records.find(text, ctx.visibility, MOST) if text else ()
-    if text and not found and (question := question_to_params(ctx, text)):
-        return RedirectResponse(history_question_url(text, question), 303)
+        return RedirectResponse(build_case_url(exact[0].subject), 303)
+    found = records.search_everything(text, ctx.visibility, MAX_RESULTS) if text else ()
+    if text and not found and (question := convert_question_to_filters(ctx, text)):
+        return RedirectResponse(build_audit_search_url(text, question), 303)
     groups = group_by(found, lambda one: one.noun)
-    return ctx.page("search.html", q=text, groups=groups, most=MOST, found=found)
+    return ctx.render_page("search.html", q=text, groups=groups, most=MAX_RESULTS, found=found)

@@ -8,33 +8,32 @@ from starlette.responses import Response
 
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.forms import parse_year
-from api.pages.base.nomination_filter import TableFigure
-from api.web.files import MEDIA_TYPE, as_file, send_paper
-from api.web.routing import page_router
+from api.pages.base.nomination_filter import YearlyTableCell
+from api.web.files import XLSX_MEDIA_TYPE, build_file_response, send_paper
+from api.web.routing import create_page_router
 from suyton.adapters.persistence.nomination_queries import NominationFilter
-from suyton.adapters.persistence.statistics import HONOURED
-from suyton.adapters.rules.yearly_tables import yearly_tables
+from suyton.adapters.persistence.statistics import HONOURED_STAGES
+from suyton.adapters.rules.yearly_tables import load_yearly_tables
 from suyton.adapters.spreadsheets.list_writing import workbook
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import Unknown
 from suyton.domain.movement.movement import Movement
-from suyton.domain.round.bloc_round import BlocRound, round_id
+from suyton.domain.round.bloc_round import BlocRound, build_round_id
 from suyton.domain.units.organisation import Province
-from suyton.domain.yearly_table import Counted, TableLine, YearlyTable, period_of, sort_of
-from suyton.papers.yearly_table import yearly_table_of
+from suyton.domain.yearly_table import CategoryCounts, TableLine, YearlyTable, classify_movement, get_reporting_period
+from suyton.papers.yearly_table import build_yearly_table_paper
 
-router = page_router("/statistics/tables")
+router = create_page_router("/statistics/tables")
 
 DECEMBER = 12
 """December counts towards the next year's tables."""
-YEARS = 5
-"""The number of years offered for selection."""
+SELECTABLE_YEARS = 5
 
 
-def province_of(ctx: PageContext) -> Province | None:
+def find_only_visible_province(ctx: PageContext) -> Province | None:
     """Return the province whose cases the user may all read, if there is exactly one."""
-    own = [one for one in ctx.names.provinces.values() if ctx.visibility.has_all_of(one.id)]
+    own = [one for one in ctx.name_lookup.provinces_by_id.values() if ctx.visibility.can_read_whole_province(one.id)]
     return own[0] if len(own) == 1 else None
 
 
@@ -45,77 +44,78 @@ class FilledTable:
     province: Province
     table: YearlyTable
     year: int
-    there: Counted
+    there: CategoryCounts
 
     @property
     def file_name(self) -> str:
         return f"bieu-{self.table.code}-{self.year}"
 
-    def figures(self, row: TableLine) -> tuple[int, ...]:
-        return self.table.figures(self.there, row)
+    def count_row_values(self, row: TableLine) -> tuple[int, ...]:
+        return self.table.count_row_by_column(self.there, row)
 
-    def address(self, row: TableLine, column: TableLine) -> str:
-        """Return the URL of the list behind a figure."""
-        cell = TableFigure(self.year, self.table, row, column)
-        listed = "movements" if self.table.is_of_movements else "nominations"
-        return f"/{listed}?counted={cell.code}"
+    def build_cell_list_url(self, row: TableLine, column: TableLine) -> str:
+        cell = YearlyTableCell(self.year, self.table, row, column)
+        listed = "movements" if self.table.is_about_movements else "nominations"
+        return f"/{listed}?counted={cell.cell_code}"
 
 
-def launched_in(ctx: PageContext, year: int) -> list[Movement | BlocRound]:
+def list_movements_launched_in(ctx: PageContext, year: int) -> list[Movement | BlocRound]:
     """List the thematic movements begun, and the bloc years launched, in a reporting year."""
-    (first, last), visibility, records = period_of(year), ctx.visibility, ctx.container.records
-    blocs = (one.id for one in records.blocs() if visibility.has_all_of(one.province_id))
-    rounds = records.rounds_by_id(round_id(one, year) for one in blocs).values()
+    (first, last), visibility, records = get_reporting_period(year), ctx.visibility, ctx.container.records
+    blocs = (one.id for one in records.list_blocs() if visibility.can_read_whole_province(one.province_id))
+    rounds = records.find_rounds_by_id(build_round_id(one, year) for one in blocs).values()
     return [
         *(
             one
-            for one in ctx.container.database.movements.every()
-            if visibility.has_all_of(one.province_id) and first <= one.begins_on <= last
+            for one in ctx.container.database.movements.list_movements()
+            if visibility.can_read_whole_province(one.province_id) and first <= one.begins_on <= last
         ),
         *(one for one in rounds if one.plan),
     ]
 
 
-def _fill_table(ctx: PageContext, code: str) -> FilledTable:
-    """Compute a table. Raises Unknown if it does not exist or the user may not see it."""
-    table, province = yearly_tables().get(code), province_of(ctx)
+def _compute_yearly_table(ctx: PageContext, code: str) -> FilledTable:
+    """Fill the table with one year's counts; raise Unknown if it does not exist or the user may not see it."""
+    table, province = load_yearly_tables().get(code), find_only_visible_province(ctx)
     if table is None or province is None:
         raise Unknown(noun="yearly_table", id=code)
-    year = parse_year(ctx.asked.get("year", "")) or ctx.year
-    if table.is_of_movements:
-        return FilledTable(province, table, year, Counter(map(sort_of, launched_in(ctx, year))))
-    counted = NominationFilter(stages=HONOURED, decided=period_of(year), visible_to=ctx.visibility)
-    return FilledTable(province, table, year, ctx.container.records.sorts(counted))
+    year = parse_year(ctx.query_params.get("year", "")) or ctx.year
+    if table.is_about_movements:
+        return FilledTable(
+            province, table, year, Counter(map(classify_movement, list_movements_launched_in(ctx, year)))
+        )
+    counted = NominationFilter(stages=HONOURED_STAGES, decided=get_reporting_period(year), visible_to=ctx.visibility)
+    return FilledTable(province, table, year, ctx.container.records.count_by_report_category(counted))
 
 
 @router.get("/{code}.xlsx")
 def download_table_workbook(code: str, ctx: SignedIn) -> Response:
-    """Download the table as a spreadsheet."""
-    filled = _fill_table(ctx, code)
-    headings = ["", ctx.say("page.yearly.number"), *map(ctx.name_of, filled.table.columns)]
-    rows = ((ctx.name_of(row), row.number, *(one or None for one in filled.figures(row))) for row in filled.table.rows)
+    filled = _compute_yearly_table(ctx, code)
+    headings = ["", ctx.say("page.yearly.number"), *map(ctx.get_localized_name, filled.table.columns)]
+    rows = (
+        (ctx.get_localized_name(row), row.number, *(one or None for one in filled.count_row_values(row)))
+        for row in filled.table.rows
+    )
     written = workbook(filled.table.code, headings, rows)
-    return as_file(written, MEDIA_TYPE, f"{filled.file_name}.xlsx")
+    return build_file_response(written, XLSX_MEDIA_TYPE, f"{filled.file_name}.xlsx")
 
 
 @router.get("/{code}.pdf")
-def download_table_paper(code: str, ctx: SignedIn) -> Response:
-    """Download the table as of today, as a PDF ready for signing."""
-    filled, sources = _fill_table(ctx, code), ctx.container.papers
+def download_table_pdf(code: str, ctx: SignedIn) -> Response:
+    filled, sources = _compute_yearly_table(ctx, code), ctx.container.papers
     office = sources.office_of(filled.province.id)
-    content = yearly_table_of(filled.table, filled.there, filled.year, office, ctx.today)
+    content = build_yearly_table_paper(filled.table, filled.there, filled.year, office, ctx.today)
     counted_at = datetime.combine(ctx.today, time(), HANOI)
-    return send_paper(sources.drawn(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name))
+    return send_paper(sources.render_pdf(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name))
 
 
 @router.get("/{code}")
 def show_yearly_table(code: str, ctx: SignedIn) -> Response:
-    """Show the table for the requested year, by default the current working year."""
-    last = ctx.years[-1] + (ctx.today.month == DECEMBER)
-    return ctx.page(
+    last = ctx.open_award_years[-1] + (ctx.today.month == DECEMBER)
+    return ctx.render_page(
         "yearly_table.html",
-        filled=_fill_table(ctx, code),
-        tables=yearly_tables().values(),
-        years=range(last, last - YEARS, -1),
-        period=period_of,
+        filled=_compute_yearly_table(ctx, code),
+        tables=load_yearly_tables().values(),
+        years=range(last, last - SELECTABLE_YEARS, -1),
+        period=get_reporting_period,
     )

@@ -3,53 +3,52 @@
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from api.pages.base.act_forms import Offer, offer_unit_choice
+from api.pages.base.act_forms import FormOptions, build_unit_choice
 from api.pages.base.context import PageContext
 from suyton.adapters.persistence.nomination_queries import CaseListRow
 from suyton.domain.round.plan import Registration
 
 
 @dataclass(frozen=True)
-class Aim:
+class AwardTarget:
     """One award of a unit: whether the unit registered for it, and its nomination."""
 
     award_id: str
     is_registered: bool
     case: CaseListRow | None = None
-    """The nomination for this award, or None if there is none yet."""
 
 
 @dataclass(frozen=True)
-class Aims:
-    """One unit's registration and its progress towards each award."""
-
+class UnitTargets:
     unit_id: str
     registration: Registration | None
-    every: tuple[Aim, ...]
+    every: tuple[AwardTarget, ...]
 
 
-def list_unit_aims(registrations: Mapping[str, Registration | None], cases: Iterable[CaseListRow]) -> list[Aims]:
-    """List aims by unit: the units in `registrations` first, then other nominated units."""
+def list_unit_award_targets(
+    registrations: Mapping[str, Registration | None], cases: Iterable[CaseListRow]
+) -> list[UnitTargets]:
+    """List the units in `registrations` first, then other nominated units."""
     reached: dict[str, list[CaseListRow]] = {unit: [] for unit in registrations}
     for case in cases:
         reached.setdefault(case.unit_id, []).append(case)
-    return [_aims(unit, registrations.get(unit), own) for unit, own in reached.items()]
+    return [_build_unit_targets(unit, registrations.get(unit), own) for unit, own in reached.items()]
 
 
-def _aims(unit: str, registration: Registration | None, cases: Sequence[CaseListRow]) -> Aims:
+def _build_unit_targets(unit: str, registration: Registration | None, cases: Sequence[CaseListRow]) -> UnitTargets:
     aimed_at = registration.award_ids if registration else ()
     begun = {case.award_id for case in cases}
-    reached = (Aim(case.award_id, case.award_id in aimed_at, case) for case in cases)
-    ahead = (Aim(award, True) for award in aimed_at if award not in begun)
-    return Aims(unit, registration, (*reached, *ahead))
+    reached = (AwardTarget(case.award_id, case.award_id in aimed_at, case) for case in cases)
+    ahead = (AwardTarget(award, True) for award in aimed_at if award not in begun)
+    return UnitTargets(unit, registration, (*reached, *ahead))
 
 
-def registering(
-    ctx: PageContext, units: Sequence[str], awards: Iterable[str], made: Mapping[str, Registration | None]
-) -> Offer:
-    """Build the registration offer; for a single unit, prefill its earlier registration."""
-    options = ctx.worded("award_short", awards)
-    offer = offer_unit_choice(ctx.names.to_choose(units), "unit_id", award_ids=options)
-    previous = made.get(units[0]) if len(units) == 1 else None
+def build_registration_form_options(
+    ctx: PageContext, units: Sequence[str], awards: Iterable[str], registrations: Mapping[str, Registration | None]
+) -> FormOptions:
+    """Build the form's options, prefilled with the earlier registration if there is only one unit."""
+    options = ctx.build_select_options("award_short", awards)
+    offer = build_unit_choice(ctx.name_lookup.list_unit_options(units), "unit_id", award_ids=options)
+    previous = registrations.get(units[0]) if len(units) == 1 else None
     so_far = {"award_ids": previous.award_ids, "targets": previous.targets} if previous else {}
     return replace(offer, defaults={**offer.defaults, **so_far})

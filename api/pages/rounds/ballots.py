@@ -8,33 +8,40 @@ from typing import Any
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.act_forms import Offer, parse_vote_choices
-from api.pages.base.candidates import build_candidate_results, find_profiles
+from api.pages.base.act_forms import FormOptions, parse_vote_choices
+from api.pages.base.candidates import build_candidate_results, load_candidate_profiles
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.formatting import Options
-from api.pages.base.forms import CHOICE_FIELD, AnyReceipt, Form, FormError, FormErrors
-from api.services.visibility import find_visible_ballot, receipts_for
-from api.web.routing import page_router
+from api.pages.base.forms import CHOICE_FIELD_PREFIX, AnyReceipt, Form, FormError, FormErrors
+from api.services.visibility import get_visible_ballot, list_vote_receipts
+from api.web.routing import create_page_router
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.persistence.register_queries import BallotView, RegisterQueries
 from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import (
     Ballot,
+    BallotPaperSection,
     BallotStage,
     Candidate,
     Choice,
     LineResult,
-    PaperPart,
     Tally,
     TallyLine,
     Voter,
-    own_lines,
-    parts,
-    voter_of,
+    get_voter_for_actor,
+    list_recused_nominations,
+    split_paper_by_award,
 )
-from suyton.domain.ballot.published import Revealing, arithmetic, examine, own_receipts, receipt_stands, revealing
-from suyton.domain.ballot.ties import SecondBallot, is_due
+from suyton.domain.ballot.published import (
+    Revealing,
+    assess_ballot_secrecy,
+    explain_tally_arithmetic,
+    is_receipt_published,
+    list_own_ballot_receipts,
+    verify_published_count,
+)
+from suyton.domain.ballot.ties import SecondBallot, needs_second_ballot
 from suyton.domain.errors import NotOnRoll, PaperIncomplete, Unknown
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
@@ -43,16 +50,16 @@ from suyton.wording.counts import format_count_finding, format_vote_arithmetic
 
 
 def assess_vote_secrecy(
-    ctx: PageContext, nominations: Iterable[Nomination], papers: int, body: Callable[[AwardRule], BallotRule]
+    ctx: PageContext,
+    nominations: Iterable[Nomination],
+    paper_count: int,
+    get_ballot_rule: Callable[[AwardRule], BallotRule],
 ) -> Revealing:
-    """Work out what a count of at most `papers` papers can reveal about individual votes.
-
-    `body` selects the voting body's ballot rule from each award.
-    """
+    """Work out what a count of at most `paper_count` papers reveals about single votes."""
     one_of_each = {one.award_id: one for one in nominations}
     rulebooks = ctx.container.rulebooks
-    rules = [body(rulebooks.of(one).award(award)) for award, one in one_of_each.items()]
-    return revealing(papers, rules)
+    rules = [get_ballot_rule(rulebooks.of(one).award(award)) for award, one in one_of_each.items()]
+    return assess_ballot_secrecy(paper_count, rules)
 
 
 def may_break_tie(tally: Tally | None, records: RegisterQueries) -> bool:
@@ -61,75 +68,74 @@ def may_break_tie(tally: Tally | None, records: RegisterQueries) -> bool:
     Not while a second ballot is due, unless a tied candidate has withdrawn since: all the others
     may then fit, which the domain decides.
     """
-    if not is_due(tally):
+    if not needs_second_ballot(tally):
         return True
-    return any(records.nomination(line.nomination_id).is_closed for line in ties.open_ties(tally))
+    return any(records.get_nomination(line.nomination_id).is_closed for line in ties.list_open_ties(tally))
 
 
 def list_candidate_options(ctx: PageContext, items: Iterable[Candidate | TallyLine]) -> Options:
-    """List candidates as form options, labelled by unit and award."""
-    return [(one.nomination_id, f"{one.unit_name} – {ctx.term('award', one.award_id)}") for one in items]
+    return [(one.nomination_id, f"{one.unit_name} – {ctx.get_label('award', one.award_id)}") for one in items]
 
 
-def tie_offer(ctx: PageContext, tied: Iterable[TallyLine]) -> Offer:
-    """Offer the tied candidates, so that the chair can tick who is selected."""
+def build_tie_break_form_options(ctx: PageContext, tied: Iterable[TallyLine]) -> FormOptions:
     options = list_candidate_options(ctx, tied)
-    return Offer({"nomination_ids": options}, lead=[ctx.say("page.ballot.tie_lead")])
+    return FormOptions({"nomination_ids": options}, lead=[ctx.say("page.ballot.tie_lead")])
 
 
-def offer_second_ballot(ctx: PageContext, tied: Iterable[TallyLine], second: SecondBallot | None) -> Offer:
-    """Build the offer for a second ballot: its candidates, and why the last one was void."""
-    again = list_candidate_options(ctx, (one for one in tied if one.result is LineResult.TIE_AGAIN))
-    names = "; ".join(name for _, name in again)
-    why = [ctx.retold(second.void)] if second and second.void else []
-    return Offer(lead=[*why, ctx.say("page.ballot.again_lead"), names], reveals=True)
+def build_second_ballot_form_options(
+    ctx: PageContext, tied: Iterable[TallyLine], second: SecondBallot | None
+) -> FormOptions:
+    candidates = list_candidate_options(ctx, (one for one in tied if one.result is LineResult.TIE_AGAIN))
+    names = "; ".join(name for _, name in candidates)
+    why = [ctx.translate_stored_reason(second.void)] if second and second.void else []
+    return FormOptions(lead=[*why, ctx.say("page.ballot.again_lead"), names], reveals=True)
 
 
-router = page_router("/ballots")
+router = create_page_router("/ballots")
 
 
 @router.get("/{ballot_id}")
 def show_ballot(ballot_id: str, ctx: SignedIn) -> Response:
     """Show the voting paper if the user has yet to vote, otherwise the turnout or the count."""
-    view = _view(ctx, ballot_id)
+    view = _get_visible_ballot(ctx, ballot_id)
     ballot, voter = view.ballot, _find_pending_voter(ctx, view)
     facts: dict[str, Any] = {
         "view": view,
         "ballot": ballot,
-        "secrecy": revealing(len(ballot.roll), [line.rule for line in ballot.rules]),
-        "parts": parts(ballot.slate, ballot.rules),
-        "known": find_profiles(ctx.container.records, ballot.slate),
-        "gone": _find_gone(ctx.container.records, ballot.owner),
+        "secrecy": assess_ballot_secrecy(len(ballot.roll), [line.rule for line in ballot.rules]),
+        "parts": split_paper_by_award(ballot.slate, ballot.rules),
+        "known": load_candidate_profiles(ctx.container.records, ballot.slate),
+        "gone": _find_removed_candidates(ctx.container.records, ballot.owner),
     }
     if voter is not None:
-        return ctx.page(
+        return ctx.render_page(
             "ballot/paper.html",
             **facts,
             voter=voter,
-            own=own_lines(ballot.slate, ballot.rules, voter),
+            own=list_recused_nominations(ballot.slate, ballot.rules, voter),
             choices=list(Choice),
-            numbers=_number_candidates(ctx.container.records, ballot),
+            numbers=_get_candidate_numbers(ctx.container.records, ballot),
         )
-    entries = ctx.container.records.chain(f"ballot:{ballot_id}")
-    return ctx.page(
+    entries = ctx.container.records.list_chain_entries(f"ballot:{ballot_id}")
+    return ctx.render_page(
         "ballot/page.html",
         **facts,
         came=build_candidate_results(view.tally),
-        arithmetic=arithmetic(ballot, view.tally) if view.tally else None,
+        arithmetic=explain_tally_arithmetic(ballot, view.tally) if view.tally else None,
         entries=entries,
-        receipts=own_receipts(entries, ctx.actor, ctx.now),
+        receipts=list_own_ballot_receipts(entries, ctx.actor, ctx.now),
     )
 
 
-def _view(ctx: PageContext, ballot_id: str) -> BallotView:
-    return find_visible_ballot(ctx.container.records, ctx.visibility, ballot_id)
+def _get_visible_ballot(ctx: PageContext, ballot_id: str) -> BallotView:
+    return get_visible_ballot(ctx.container.records, ctx.visibility, ballot_id)
 
 
-def _number_candidates(records: RegisterQueries, ballot: Ballot) -> Mapping[str, int]:
+def _get_candidate_numbers(records: RegisterQueries, ballot: Ballot) -> Mapping[str, int]:
     """Return the candidates' numbers: those of the sitting's agenda, or from 1 in a round."""
-    noun, _, owner_id = ballot.owner.partition(":")
-    if noun == "sitting":
-        return records.sitting(owner_id).numbers
+    case_type, _, owner_id = ballot.owner.partition(":")
+    if case_type == "sitting":
+        return records.get_sitting(owner_id).numbers
     return {one.nomination_id: number for number, one in enumerate(ballot.slate, 1)}
 
 
@@ -141,13 +147,12 @@ class CandidateExit:
     at: datetime
 
 
-def _find_gone(records: RegisterQueries, owner: str) -> dict[str, CandidateExit]:
-    """Find the candidates who were withdrawn or set aside, by nomination id."""
-    noun, _, owner_id = owner.partition(":")
-    if noun == "round":
-        withdrawn = records.round(owner_id).withdrawn
+def _find_removed_candidates(records: RegisterQueries, owner: str) -> dict[str, CandidateExit]:
+    case_type, _, owner_id = owner.partition(":")
+    if case_type == "round":
+        withdrawn = records.get_round(owner_id).withdrawn
         return {one.candidate.nomination_id: CandidateExit(Aside.WITHDRAWN, one.at) for one in withdrawn}
-    set_aside = records.sitting(owner_id).set_aside
+    set_aside = records.get_sitting(owner_id).set_aside
     return {one.item.nomination_id: CandidateExit(one.way, one.at) for one in set_aside}
 
 
@@ -156,42 +161,38 @@ def _find_pending_voter(ctx: PageContext, view: BallotView) -> Voter | None:
     if view.stage is not BallotStage.OPEN:
         return None
     try:
-        still = replace(view.ballot, roll=view.turnout.awaited)
-        return voter_of(still, ctx.actor, ctx.now)
+        pending_ballot = replace(view.ballot, roll=view.turnout.awaited)
+        return get_voter_for_actor(pending_ballot, ctx.actor, ctx.now)
     except NotOnRoll:
         return None
 
 
 def parse_default_choice(form: Form) -> Choice | None:
     """Return the choice that the voter applies to all blank lines, if any."""
-    return form.one_of("rest", Choice) if form.text("rest") else None
+    return form.parse_choice("rest", Choice) if form.get_text("rest") else None
 
 
-def list_unanswered_errors(form: Form, asked: Iterable[PaperPart]) -> FormErrors:
-    """Return an error for each unanswered candidate, so that the page can link to it."""
+def build_unanswered_errors(form: Form, paper_sections: Iterable[BallotPaperSection]) -> FormErrors:
     choices = parse_vote_choices(form)
-    blank = [one for part in asked for one in part.candidates if part.is_blank(one, choices)]
+    blank = [one for part in paper_sections for one in part.candidates if part.is_choice_missing(one, choices)]
     return FormErrors(
-        [FormError("unanswered", f"{CHOICE_FIELD}{one.nomination_id}", name=one.unit_name) for one in blank]
+        [FormError("unanswered", f"{CHOICE_FIELD_PREFIX}{one.nomination_id}", name=one.unit_name) for one in blank]
     )
 
 
 @router.post("/{ballot_id}/papers")
 @form_route(show_ballot, "/ballots/{ballot_id}")
-async def cast_paper(ballot_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Cast a vote; the choices are stored only in the ballot box.
-
-    The confirmation step runs in the browser, so the choices are sent only once.
-    """
-    if form.text("unread"):
+async def cast_ballot_paper(ballot_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    """Cast a vote, stored only in the ballot box. The browser does the confirming, so choices are sent once."""
+    if form.get_text("unread"):
         raise FormError("paper_unread")
     try:
         return await ctx.container.acts.votes.cast_vote(
-            ctx.actor, form.key, ballot_id, parse_vote_choices(form), parse_default_choice(form)
+            ctx.actor, form.idempotency_key, ballot_id, parse_vote_choices(form), parse_default_choice(form)
         )
     except PaperIncomplete:
-        ballot = (await run_in_threadpool(_view, ctx, ballot_id)).ballot
-        raise list_unanswered_errors(form, parts(ballot.slate, ballot.rules)) from None
+        ballot = (await run_in_threadpool(_get_visible_ballot, ctx, ballot_id)).ballot
+        raise build_unanswered_errors(form, split_paper_by_award(ballot.slate, ballot.rules)) from None
 
 
 # --- the turnout ---------------------------------------------------------------------------------
@@ -200,10 +201,9 @@ REFRESH_SECONDS = 15
 
 
 @router.get("/{ballot_id}/turnout")
-def show_turnout(ballot_id: str, ctx: SignedIn) -> Response:
-    """Show who has yet to vote; the page reloads itself while the ballot is open."""
-    view = _view(ctx, ballot_id)
-    return ctx.page(
+def show_ballot_turnout(ballot_id: str, ctx: SignedIn) -> Response:
+    view = _get_visible_ballot(ctx, ballot_id)
+    return ctx.render_page(
         "ballot/turnout.html",
         view=view,
         ballot=view.ballot,
@@ -214,50 +214,48 @@ def show_turnout(ballot_id: str, ctx: SignedIn) -> Response:
 
 # --- the count -----------------------------------------------------------------------------------
 
-MOST = 200
-"""The most papers and hashes shown on the page; the download has all of them."""
+MAX_PAPERS_SHOWN = 200
 
 
 @router.get("/{ballot_id}/count")
-def show_count(ballot_id: str, ctx: SignedIn, paper: str = "") -> Response:
+def show_ballot_count(ballot_id: str, ctx: SignedIn, paper: str = "") -> Response:
     """Recount and show the published result; `paper` is a receipt's hash to look up."""
-    view = _view(ctx, ballot_id)
+    view = _get_visible_ballot(ctx, ballot_id)
     try:
         published = ctx.container.database.box.published(ballot_id)
     except Unknown:  # counted before papers were encrypted: only totals were stored
-        return ctx.page("ballot/count.html", ballot=view.ballot, published=None)
+        return ctx.render_page("ballot/count.html", ballot=view.ballot, published=None)
     ballot, wording, paper = published.ballot, ctx.container.wording, paper.strip()
-    found = examine(published)
-    return ctx.page(
+    found = verify_published_count(published)
+    return ctx.render_page(
         "ballot/count.html",
         ballot=ballot,
         published=published,
-        parts=parts(ballot.slate, ballot.rules),
+        parts=split_paper_by_award(ballot.slate, ballot.rules),
         came=build_candidate_results(published.tally),
-        sum=count_file.sum_of(count_file.to_text(published)),
+        sum=count_file.hash_count_text(count_file.serialize_count(published)),
         findings=[(one.holds, format_count_finding(wording, ctx.language, one)) for one in found.findings],
-        wrong=found.wrong,
+        wrong=found.discrepancy_count,
         arithmetic={
             line.nomination_id: format_vote_arithmetic(wording, ctx.language, ballot, line)
             for line in published.tally.lines
         },
         quotas=[line for line in ballot.rules if line.rule.quota is not None],
         asked=paper,
-        stands=receipt_stands(published, paper),
-        most=MOST,
+        stands=is_receipt_published(published, paper),
+        most=MAX_PAPERS_SHOWN,
     )
 
 
-receipts_router = page_router()
+receipts_router = create_page_router()
 
 RECEIPTS_SHOWN = 100
 
 
 @receipts_router.get("/receipts")
-def list_receipts(ctx: SignedIn) -> Response:
-    """List the user's own voting receipts, newest first."""
+def list_own_vote_receipts(ctx: SignedIn) -> Response:
     records = ctx.container.records
-    found = receipts_for(records, ctx.actor, ctx.now)
+    found = list_vote_receipts(records, ctx.actor, ctx.now)
     newest, older = found[:RECEIPTS_SHOWN], found[RECEIPTS_SHOWN:]
-    ballots = {one.ballot_id: records.ballot(one.ballot_id) for one in newest}
-    return ctx.page("ballot/receipts.html", receipts=newest, ballots=ballots, older=older)
+    ballots = {one.ballot_id: records.get_ballot_view(one.ballot_id) for one in newest}
+    return ctx.render_page("ballot/receipts.html", receipts=newest, ballots=ballots, older=older)

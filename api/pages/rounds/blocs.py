@@ -4,144 +4,146 @@ from functools import partial
 
 from starlette.responses import Response
 
-from api.pages.base.act_forms import read_opening
-from api.pages.base.context import AnyDay, PageContext, SignedIn
-from api.pages.base.form_handling import form_route, store_files
+from api.pages.base.act_forms import parse_case_opening_request
+from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
+from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.forms import AnyReceipt, Form, parse_year
-from api.services.visibility import may_read, may_read_round
-from api.web.middleware.body_limit import takes_files
-from api.web.routing import page_router
-from suyton.domain.authority import Role, bloc_year_scope
+from api.services.visibility import may_read_round, may_read_unit_data
+from api.web.middleware.body_limit import accepts_uploads
+from api.web.routing import create_page_router
+from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.openings import YearWithPlan, YearWithScores
-from suyton.domain.round.bloc_round import PROCEDURE, RoundAct, RoundStage, round_id
+from suyton.domain.round.bloc_round import PROCEDURE, RoundAct, RoundStage, build_round_id
 from suyton.domain.units.blocs import PROCEDURE as ROTATION
-from suyton.domain.units.blocs import BlocYearStage, plan_bloc_year, rotation_order
-from suyton.domain.units.changes import own_scopes, scopes
+from suyton.domain.units.blocs import BlocYearStage, list_rotation_order, plan_bloc_year
+from suyton.domain.units.changes import build_actor_scopes, build_role_scopes
 from suyton.domain.units.organisation import Bloc, BlocYear
 
-router = page_router("/blocs")
+router = create_page_router("/blocs")
 
 
 @router.get("")
-def list_blocs(ctx: AnyDay) -> Response:
-    """List the province's blocs, each with its latest round if the user may read it."""
-    records = ctx.records
-    latest = records.latest_rounds(ctx.visibility)
-    founds = ROTATION.open_acts(BlocYearStage.NEW, ctx.acting_person, own_scopes(ctx.acting_person, ctx.now), ctx.now)
-    return ctx.page(
+def list_blocs(ctx: SignedInAsOfDay) -> Response:
+    records = ctx.queries_as_of_day
+    latest = records.find_latest_round_per_bloc(ctx.visibility)
+    creation_acts = ROTATION.open_acts(
+        BlocYearStage.NEW, ctx.actor_for_forms, build_actor_scopes(ctx.actor_for_forms, ctx.now), ctx.now
+    )
+    return ctx.render_page(
         "bloc/list.html",
         # For a past day, a bloc is known only through its rounds.
-        blocs=[one for one in records.blocs() if not ctx.on or one.id in latest],
+        blocs=[one for one in records.list_blocs() if not ctx.on or one.id in latest],
         latest=latest,
-        founds=founds,
-        untold=records.untold("round", ctx.visibility),
+        founds=creation_acts,
+        untold=records.count_cases_without_snapshot("round", ctx.visibility),
     )
 
 
 @router.post("")
 @form_route(list_blocs)
-async def found_new_bloc(ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Create a bloc."""
-    return await ctx.container.acts.units.create_bloc(ctx.actor, form.key, form.name("name"))
+async def create_bloc(ctx: SignedIn, form: Form) -> AnyReceipt:
+    return await ctx.container.acts.units.create_bloc(ctx.actor, form.idempotency_key, form.require_name("name"))
 
 
 @router.get("/{bloc_id}")
 def show_bloc(bloc_id: str, ctx: SignedIn) -> Response:
-    """Show a bloc's leaders by year, its members and its rounds."""
     records = ctx.container.records
-    bloc = records.bloc(bloc_id)
-    rounds = {one.year: one for one in records.rounds(bloc_id=bloc_id).items}
-    years = records.bloc_years(bloc_id)
-    to_name = _list_years_to_appoint(ctx, bloc, years, set(rounds))
-    requested_year = parse_year(ctx.given("year"))
-    year = requested_year if requested_year in to_name else next(iter(to_name), 0)
-    plan = plan_bloc_year(bloc.id, year, years, ctx.names.histories, ctx.today) if year else None
-    members = rotation_order(plan) if plan else ()
+    bloc = records.get_bloc(bloc_id)
+    rounds = {one.year: one for one in records.list_rounds(bloc_id=bloc_id).items}
+    years = records.list_bloc_years(bloc_id)
+    years_to_appoint = _list_years_to_appoint(ctx, bloc, years, set(rounds))
+    requested_year = parse_year(ctx.get_form_or_query_value("year"))
+    year = requested_year if requested_year in years_to_appoint else next(iter(years_to_appoint), 0)
+    plan = plan_bloc_year(bloc.id, year, years, ctx.name_lookup.unit_histories, ctx.today) if year else None
+    members = list_rotation_order(plan) if plan else ()
     free = _list_units_without_bloc(ctx, plan) if plan else ()
-    return ctx.page(
+    return ctx.render_page(
         "bloc/page.html",
         bloc=bloc,
         plan=plan,
-        to_name=to_name,
+        to_name=years_to_appoint,
         leaders=(*members, *free),
         deputies=(*members[1:], *members[:1], *free),
         years=sorted(years, key=lambda one: -one.year),
         rounds={year: one for year, one in rounds.items() if may_read_round(ctx.visibility, one)},
         openable=[
             (year, year)
-            for year in sorted({one.year for one in years} - {*rounds}, key=lambda one: (one not in ctx.years, one))
-            if _may_open(ctx, bloc_id, year)
+            for year in sorted(
+                {one.year for one in years} - {*rounds}, key=lambda one: (one not in ctx.open_award_years, one)
+            )
+            if _can_open_round(ctx, bloc_id, year)
         ],
-        reads_record=partial(may_read, ctx.visibility),
+        reads_record=partial(may_read_unit_data, ctx.visibility),
     )
 
 
-def year_to_plan(ctx: PageContext) -> int:
+def choose_year_to_plan(ctx: PageContext) -> int:
     """Return the first working year in which no bloc has a round, or else the last one."""
-    ids = (round_id(bloc, year) for bloc in ctx.names.blocs for year in ctx.years)
-    begun = {one.year for one in ctx.container.records.rounds_by_id(ids).values()}
-    return next((one for one in ctx.years if one not in begun), ctx.years[-1])
+    ids = (build_round_id(bloc, year) for bloc in ctx.name_lookup.blocs_by_id for year in ctx.open_award_years)
+    begun = {one.year for one in ctx.container.records.find_rounds_by_id(ids).values()}
+    return next((one for one in ctx.open_award_years if one not in begun), ctx.open_award_years[-1])
 
 
-def _list_years_to_appoint(ctx: PageContext, bloc: Bloc, years: tuple[BlocYear, ...], begun: set[int]) -> list[int]:
+def _list_years_to_appoint(
+    ctx: PageContext, bloc: Bloc, years: tuple[BlocYear, ...], years_with_round: set[int]
+) -> list[int]:
     """List the years for which the user may appoint the bloc's leaders.
 
     First comes the latest planned year, or the next if that has a round; then the other working
     years without a round.
     """
-    if not _may_rotate(ctx, bloc):
+    if not _can_appoint_bloc_leaders(ctx, bloc):
         return []
-    latest = max((one.year for one in years), default=year_to_plan(ctx))
-    first = latest + 1 if latest in begun else latest
-    return list(dict.fromkeys(one for one in (first, *ctx.years) if one not in begun))
+    latest = max((one.year for one in years), default=choose_year_to_plan(ctx))
+    first = latest + 1 if latest in years_with_round else latest
+    return list(dict.fromkeys(one for one in (first, *ctx.open_award_years) if one not in years_with_round))
 
 
 def _list_units_without_bloc(ctx: PageContext, plan: BlocYear) -> tuple[str, ...]:
-    """List the active units that belong to no bloc in that bloc's latest year."""
-    latest = {one.bloc_id: one.member_unit_ids for one in reversed(ctx.container.database.units.bloc_years())}
+    latest = {one.bloc_id: one.member_unit_ids for one in reversed(ctx.container.database.units.list_bloc_years())}
     taken = {unit_id for members in latest.values() for unit_id in members}
     units = (unit_id for unit_id, _ in ctx.unit_choices)
-    return tuple(one for one in units if one not in {*taken, *plan.member_unit_ids} and ctx.names.is_active(one))
+    return tuple(
+        one for one in units if one not in {*taken, *plan.member_unit_ids} and ctx.name_lookup.is_unit_active(one)
+    )
 
 
-def _may_rotate(ctx: PageContext, bloc: Bloc) -> bool:
-    province = ctx.container.records.province(bloc.province_id)
-    where = scopes(province.standing_body_id, province.id)
-    return bool(ROTATION.open_acts(BlocYearStage.PLANNED, ctx.actor, where, ctx.now))
+def _can_appoint_bloc_leaders(ctx: PageContext, bloc: Bloc) -> bool:
+    province = ctx.container.records.get_province(bloc.province_id)
+    role_scopes = build_role_scopes(province.standing_body_id, province.id)
+    return bool(ROTATION.open_acts(BlocYearStage.PLANNED, ctx.actor, role_scopes, ctx.now))
 
 
-def _may_open(ctx: PageContext, bloc_id: str, year: int) -> bool:
-    where = bloc_year_scope(bloc_id, year)
-    leads = {Role.BLOC_LEADER: where, Role.BLOC_DEPUTY: where}
-    return RoundAct.OPEN in PROCEDURE.open_acts(RoundStage.NEW, ctx.actor, leads, ctx.now)
+def _can_open_round(ctx: PageContext, bloc_id: str, year: int) -> bool:
+    scope = build_bloc_year_scope(bloc_id, year)
+    role_scopes = {Role.BLOC_LEADER: scope, Role.BLOC_DEPUTY: scope}
+    return RoundAct.OPEN in PROCEDURE.open_acts(RoundStage.NEW, ctx.actor, role_scopes, ctx.now)
 
 
 @router.post("/{bloc_id}/rounds")
 @form_route(show_bloc)
 async def open_round(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Open a bloc's round with a deadline for scores."""
-    opening = read_opening(form, YearWithScores, bloc_id=bloc_id)
-    return await ctx.container.acts.openings.open(ctx.actor, form.key, opening)
+    opening = parse_case_opening_request(form, YearWithScores, bloc_id=bloc_id)
+    return await ctx.container.acts.openings.open_case(ctx.actor, form.idempotency_key, opening)
 
 
 @router.post("/{bloc_id}/launches")
-@takes_files
+@accepts_uploads
 @form_route(show_bloc)
-async def launch_year(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+async def launch_bloc_year(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Open a bloc's round with a plan under which its units register."""
-    opening = read_opening(form, YearWithPlan, await store_files(ctx, form), bloc_id=bloc_id)
-    return await ctx.container.acts.openings.open(ctx.actor, form.key, opening)
+    opening = parse_case_opening_request(form, YearWithPlan, await store_uploaded_files(ctx, form), bloc_id=bloc_id)
+    return await ctx.container.acts.openings.open_case(ctx.actor, form.idempotency_key, opening)
 
 
 @router.post("/{bloc_id}/leaders")
 @form_route(show_bloc)
 async def rotate_bloc_leaders(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Appoint a bloc's leader and deputy, and set its members, for a year."""
     return await ctx.container.acts.units.plan_bloc_year(
         ctx.actor,
-        form.key,
+        form.idempotency_key,
         bloc_id,
-        form.whole("year"),
-        (form.text("leader_unit_id"), form.text("deputy_unit_id")),
-        form.many("member_unit_ids"),
+        form.parse_whole_number("year"),
+        (form.get_text("leader_unit_id"), form.get_text("deputy_unit_id")),
+        form.get_all_values("member_unit_ids"),
     )

@@ -8,51 +8,50 @@ from starlette.responses import Response
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.forms import Form, read_posted_form
 from api.pages.rounds import rounds, score_tables
-from api.web.routing import page_router
+from api.web.routing import create_page_router
 from suyton.adapters.spreadsheets.criteria_lists import TypedCriterion
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
-from suyton.domain.round.criteria_review import CriterionAdvice, weigh_criteria
+from suyton.domain.round.criteria_review import CriterionAdvice, analyse_score_criteria
 
-router = page_router("/rounds/{round_id}/criteria")
+router = create_page_router("/rounds/{round_id}/criteria")
 
 
 @router.get("")
-def review_criteria(round_id: str, ctx: SignedIn) -> Response:
-    """Show how each criterion was scored, with options to keep, change or drop it next year."""
-    round_ = ctx.find_round(round_id)
-    return ctx.page(
+def show_criteria_review(round_id: str, ctx: SignedIn) -> Response:
+    round_ = ctx.get_visible_round(round_id)
+    return ctx.render_page(
         "round/criteria.html",
         round=round_,
-        weighed=list(weigh_criteria(round_, ctx.records.score_sheets(round_))),
-        following=_find_following(ctx, round_),
+        weighed=list(analyse_score_criteria(round_, ctx.queries_as_of_day.get_score_sheets_by_hash(round_))),
+        following=_find_editable_next_round(ctx, round_),
     )
 
 
-def _find_following(ctx: PageContext, round_: BlocRound) -> BlocRound | None:
+def _find_editable_next_round(ctx: PageContext, round_: BlocRound) -> BlocRound | None:
     """Return the bloc's next round if the user may adopt its score table now."""
-    id_ = bloc_round.round_id(round_.bloc_id, round_.year + 1)
-    found = ctx.records.rounds_by_id([id_]).get(id_)
-    return found if found and RoundAct.ADOPT_SCORE_TABLE in rounds.open_acts(ctx, found) else None
+    id_ = bloc_round.build_round_id(round_.bloc_id, round_.year + 1)
+    found = ctx.queries_as_of_day.find_rounds_by_id([id_]).get(id_)
+    return found if found and RoundAct.ADOPT_SCORE_TABLE in rounds.list_allowed_round_acts(ctx, found) else None
 
 
 @router.post("")
-async def begin_next_table(round_id: str, ctx: SignedIn) -> Response:
+async def draft_next_score_table(round_id: str, ctx: SignedIn) -> Response:
     """Open next year's score table in the editor with the review applied; nothing is saved."""
-    return await run_in_threadpool(_begin_next_table, ctx, round_id, await read_posted_form(ctx.request))
+    return await run_in_threadpool(_render_next_score_table, ctx, round_id, await read_posted_form(ctx.request))
 
 
-def _begin_next_table(ctx: PageContext, round_id: str, form: Form) -> Response:
-    round_ = ctx.find_round(round_id)
-    following = _find_following(ctx, round_)
-    if following is None:
-        return ctx.go_on(f"/rounds/{round_id}/criteria")
+def _render_next_score_table(ctx: PageContext, round_id: str, form: Form) -> Response:
+    round_ = ctx.get_visible_round(round_id)
+    next_round = _find_editable_next_round(ctx, round_)
+    if next_round is None:
+        return ctx.redirect_with_receipt(f"/rounds/{round_id}/criteria")
     rows = []
-    for row in score_tables.rows_of(round_.table):
-        advice, name, maximum = (form.text(f"{one}:{row.code}") for one in ("do", "name", "maximum"))
+    for row in score_tables.convert_table_to_rows(round_.table):
+        advice, name, maximum = (form.get_text(f"{one}:{row.code}") for one in ("do", "name", "maximum"))
         if advice == CriterionAdvice.CHANGE:
             rows.append(replace(row, name=name, maximum=maximum))
         elif advice != CriterionAdvice.DROP:
             rows.append(row)
-    ctx.case = following.chain
-    return score_tables.render_table(ctx, following.id, rows=rows or [TypedCriterion()])
+    ctx.case_chain = next_round.chain
+    return score_tables.render_score_table_editor(ctx, next_round.id, rows=rows or [TypedCriterion()])

@@ -13,20 +13,20 @@ from starlette.responses import JSONResponse, Response
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import (
-    PASTED,
+    PASTED_TABLE_FIELD,
     AnyReceipt,
     Form,
     FormError,
-    Refusal,
-    parse_count,
+    RedisplayedForm,
+    parse_count_or_none,
     parse_criterion_points,
     parse_score,
 )
 from api.pages.base.import_steps import describe_skipped_rows
 from api.pages.rounds import rounds
 from api.services.visibility import may_read_round
-from api.web.middleware.body_limit import MOST_FIELDS, takes_files
-from api.web.routing import page_router
+from api.web.middleware.body_limit import MOST_FIELDS, accepts_uploads
+from api.web.routing import create_page_router
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.criteria_lists import CriteriaList, TypedCriterion, read_criteria, read_pasted
 from suyton.adapters.spreadsheets.table_finding import SkippedRow
@@ -35,61 +35,52 @@ from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable
 from suyton.wording import LANGUAGES
 
-_MARKED = frozenset({"x", "có", "yes"})
-"""Cell values which mean that the criterion requires evidence."""
+_EVIDENCE_REQUIRED_MARKS = frozenset({"x", "có", "yes"})
 
-Kinds = dict[str, CriterionKind]
+KindsByLabel = dict[str, CriterionKind]
 
 
-def read_criterion(row: TypedCriterion, kinds: Kinds) -> Criterion:
-    """Parse a typed criterion. Raises FormError if it is invalid."""
+def parse_criterion_row(row: TypedCriterion, kinds: KindsByLabel) -> Criterion:
     if not row.name or row.kind.lower() not in kinds:
-        given = " | ".join(cell for cell in astuple(row) if cell)
-        raise FormError("criterion_unreadable", given=given)
+        row_text = " | ".join(cell for cell in astuple(row) if cell)
+        raise FormError("criterion_unreadable", given=row_text)
     maximum = parse_criterion_points(row.maximum, row.code or row.name)
-    kind, needs_proof = kinds[row.kind.lower()], row.evidence.lower() in _MARKED
+    kind, needs_proof = kinds[row.kind.lower()], row.evidence.lower() in _EVIDENCE_REQUIRED_MARKS
     return Criterion(row.code, row.name, row.group, maximum, kind, needs_proof)
 
 
-def check_codes(criteria: Sequence[Criterion]) -> None:
-    """Raise FormError, naming the rows, if criteria share a code."""
+def check_criterion_codes_unique(criteria: Sequence[Criterion]) -> None:
     for code, times in Counter(one.code for one in criteria).items():
         if code and times > 1:
             rows = (str(nth) for nth, one in enumerate(criteria, start=1) if one.code == code)
             raise FormError("code_twice", code=code, rows=", ".join(rows))
 
 
-def kinds_by_name(labels: Iterable[tuple[str, str]]) -> Kinds:
-    """Index the kinds of criterion by code and label, such as ``bonus`` and ``Điểm thưởng``."""
+def index_criterion_kinds(labels: Iterable[tuple[str, str]]) -> KindsByLabel:
     known = {kind.value: kind for kind in CriterionKind}
     return known | {label.lower(): CriterionKind(code) for code, label in labels}
 
 
-def typed_rows(form: Form) -> list[TypedCriterion]:
-    """Read the editor's rows, skipping blank ones."""
-    numbers = sorted(one for one in map(parse_count, form.starting("name:")) if one is not None)
+def parse_editor_rows(form: Form) -> list[TypedCriterion]:
+    numbers = sorted(one for one in map(parse_count_or_none, form.get_fields_with_prefix("name:")) if one is not None)
     names = TypedCriterion.__dataclass_fields__
-    rows = [TypedCriterion(*(form.text(f"{name}:{number}") for name in names)) for number in numbers]
+    rows = [TypedCriterion(*(form.get_text(f"{name}:{number}") for name in names)) for number in numbers]
     return [row for row in rows if not row.is_blank]
 
 
-def read_rows(ctx: PageContext, form: Form) -> CriteriaList:
-    """Read the uploaded file if there is one, else the editor's rows and then pasted rows.
-
-    Raises FormError.
-    """
+def read_submitted_criteria(ctx: PageContext, form: Form) -> CriteriaList:
+    """Read the uploaded file if any, else the editor's rows and then pasted rows; raise FormError if invalid."""
     try:
-        for _, upload in form.uploads:
+        for _, upload in form.uploads_with_paper_kind:
             return read_criteria(upload.file)
-        pasted = read_pasted("".join(form.many(PASTED)))
+        pasted = read_pasted("".join(form.get_all_values(PASTED_TABLE_FIELD)))
     except FileUnusable as error:
         cause = ctx.say(f"cell_fault.{error.code}", **error.facts)
         raise FormError("table_unreadable", cause=cause) from None
-    return replace(pasted, rows=(*typed_rows(form), *pasted.rows))
+    return replace(pasted, rows=(*parse_editor_rows(form), *pasted.rows))
 
 
-def rows_of(table: ScoreTable | None) -> list[TypedCriterion]:
-    """Convert a score table into editor rows."""
+def convert_table_to_rows(table: ScoreTable | None) -> list[TypedCriterion]:
     return [
         TypedCriterion(
             one.code, one.group, one.name, f"{one.maximum.normalize():f}", one.kind.value, "x" * one.evidence
@@ -98,125 +89,121 @@ def rows_of(table: ScoreTable | None) -> list[TypedCriterion]:
     ]
 
 
-def move_row(rows: Sequence[TypedCriterion], how: str, place: int) -> list[TypedCriterion]:
-    """Apply a row button (remove, below, up or down), and return the new rows."""
+def apply_row_action(rows: Sequence[TypedCriterion], action: str, index: int) -> list[TypedCriterion]:
+    """Return the rows after `action`: remove, below (insert a row), up or down."""
     rows = list(rows)
-    if not 0 <= place < len(rows):
+    if not 0 <= index < len(rows):
         return rows
-    if how == "remove":
-        del rows[place]
-    elif how == "below":
-        rows.insert(place + 1, TypedCriterion(group=rows[place].group))
-    elif how in {"up", "down"}:
-        rows.insert(max(0, place + (1 if how == "down" else -1)), rows.pop(place))
+    if action == "remove":
+        del rows[index]
+    elif action == "below":
+        rows.insert(index + 1, TypedCriterion(group=rows[index].group))
+    elif action in {"up", "down"}:
+        rows.insert(max(0, index + (1 if action == "down" else -1)), rows.pop(index))
     return rows
 
 
-router = page_router("/rounds/{round_id}/score-table")
+router = create_page_router("/rounds/{round_id}/score-table")
 
 
 @router.get("")
 def show_score_table(round_id: str, ctx: SignedIn) -> Response:
-    """Show the current score table, editable for users who may adopt another."""
-    return render_table(ctx, round_id)
+    return render_score_table_editor(ctx, round_id)
 
 
-def render_table(
+def render_score_table_editor(
     ctx: PageContext, round_id: str, rows: Sequence[TypedCriterion] = (), passed: Sequence[SkippedRow] = ()
 ) -> Response:
     """Render the editor with ``rows``, else with this year's table or an earlier one."""
-    round_ = ctx.find_round(round_id)
+    round_ = ctx.get_visible_round(round_id)
     head = rounds.build_round_header(ctx, round_)
-    earlier = _of_an_earlier_year(ctx, round_)
-    begun = rows_of(round_.table or (earlier.table if earlier else None))
+    earlier = _find_earlier_round_with_table(ctx, round_)
+    initial_rows = convert_table_to_rows(round_.table or (earlier.table if earlier else None))
     if ctx.refusal and not rows:
-        begun = typed_rows(ctx.sent)
-    return ctx.page(
+        initial_rows = parse_editor_rows(ctx.submitted_form)
+    return ctx.render_page(
         "round/score_table.html",
         **head,
         table=round_.table,
-        rows=[*(rows or begun), TypedCriterion()],
-        total=_total(ctx, rows or begun),
-        most=rulebook.score_maximum.value if (rulebook := rounds.rulebook_of(ctx, round_)) else "",
+        rows=[*(rows or initial_rows), TypedCriterion()],
+        total=_sum_maximum_points(ctx, rows or initial_rows),
+        most=rulebook.score_maximum.value if (rulebook := rounds.find_case_rulebook(ctx, round_)) else "",
         earlier=earlier,
         may_review=earlier and may_read_round(ctx.visibility, earlier),
         passed=[*describe_skipped_rows(ctx, passed)],
-        kinds=ctx.worded("criterion_kind", CriterionKind),
+        kinds=ctx.build_select_options("criterion_kind", CriterionKind),
         adopting=RoundAct.ADOPT_SCORE_TABLE in head["acts"],
         voided=any(line.self_score is not None for line in round_.scores),
     )
 
 
-def _total(ctx: PageContext, rows: Iterable[TypedCriterion]) -> Decimal:
-    """Add up the maxima of the valid rows, excluding bonuses."""
-    criteria, kinds = [], _kinds(ctx)
+def _sum_maximum_points(ctx: PageContext, rows: Iterable[TypedCriterion]) -> Decimal:
+    """Sum the criteria's maximum points, leaving out invalid rows and bonuses."""
+    criteria, kinds = [], _index_kinds_in_all_languages(ctx)
     for row in rows:
         with suppress(FormError):
-            criteria.append(read_criterion(row, kinds))
+            criteria.append(parse_criterion_row(row, kinds))
     return ScoreTable(tuple(criteria)).total_maximum
 
 
 @router.post("/sum")
-async def sum_score_table(round_id: str, ctx: SignedIn) -> Response:
-    """Return the total of the typed maxima as JSON, without saving anything."""
+async def preview_score_table_total(round_id: str, ctx: SignedIn) -> Response:
     async with ctx.request.form(max_fields=MOST_FIELDS) as fields:
-        total = await run_in_threadpool(lambda: _total(ctx, typed_rows(Form(fields))))
-        return JSONResponse({"total": ctx.number(total), "faults": {}})
+        total = await run_in_threadpool(lambda: _sum_maximum_points(ctx, parse_editor_rows(Form(fields))))
+        return JSONResponse({"total": ctx.format_number(total), "faults": {}})
 
 
-def _of_an_earlier_year(ctx: PageContext, round_: BlocRound) -> BlocRound | None:
-    """Return the bloc's latest earlier round that has a score table."""
-    every = ctx.container.records.rounds(bloc_id=round_.bloc_id).items
-    before = [one for one in every if one.year < round_.year and one.table is not None]
+def _find_earlier_round_with_table(ctx: PageContext, round_: BlocRound) -> BlocRound | None:
+    bloc_rounds = ctx.container.records.list_rounds(bloc_id=round_.bloc_id).items
+    before = [one for one in bloc_rounds if one.year < round_.year and one.table is not None]
     return max(before, key=lambda one: one.year, default=None)
 
 
 @router.get("/rows")
 def redirect_to_score_table(round_id: str, ctx: SignedIn) -> Response:
-    """Redirect a GET of the editor's form URL to the score table."""
-    return ctx.go_on(f"/rounds/{round_id}/score-table")
+    return ctx.redirect_with_receipt(f"/rounds/{round_id}/score-table")
 
 
 @router.post("/rows")
-@takes_files
-async def change_rows(round_id: str, ctx: SignedIn) -> Response:
+@accepts_uploads
+async def edit_score_table_rows(round_id: str, ctx: SignedIn) -> Response:
     """Add, remove or move a row, or load rows from a file, without saving anything."""
     async with ctx.request.form() as fields:
-        return await run_in_threadpool(_change_rows, ctx, round_id, Form(fields))
+        return await run_in_threadpool(_render_edited_rows, ctx, round_id, Form(fields))
 
 
-def _change_rows(ctx: PageContext, round_id: str, form: Form) -> Response:
-    how, _, index = form.text("row").partition(":")
-    place = parse_count(index)
+def _render_edited_rows(ctx: PageContext, round_id: str, form: Form) -> Response:
+    action, _, index = form.get_text("row").partition(":")
+    position = parse_count_or_none(index)
     try:
-        read = read_rows(ctx, form)
+        submitted = read_submitted_criteria(ctx, form)
     except FormError as error:
-        ctx.refusal = Refusal(ctx.format_form_error(error), form, 422)
-        return render_table(ctx, round_id)
-    rows = move_row(read.rows, how, -1 if place is None else place)
+        ctx.refusal = RedisplayedForm(ctx.format_form_error(error), form, 422)
+        return render_score_table_editor(ctx, round_id)
+    rows = apply_row_action(submitted.rows, action, -1 if position is None else position)
     # The pasted text has become rows, and must not be added again.
-    others = [(name, value) for name, value in form.fields.multi_items() if name != PASTED]
-    ctx.refusal = Refusal("", Form(FormData(others)), 200)
-    return render_table(ctx, round_id, rows, read.passed)
+    others = [(name, value) for name, value in form.fields.multi_items() if name != PASTED_TABLE_FIELD]
+    ctx.refusal = RedisplayedForm("", Form(FormData(others)), 200)
+    return render_score_table_editor(ctx, round_id, rows, submitted.passed)
 
 
 @router.post("")
-@form_route(render_table, "/rounds/{round_id}/score-table")
-async def adopt_typed_table(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    """Adopt the typed score table, or a new version of it."""
-    if form.text("paper:criteria_list"):  # this button submits only the file's name
+@form_route(render_score_table_editor, "/rounds/{round_id}/score-table")
+async def adopt_score_table(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+    if form.get_text("paper:criteria_list"):  # this button submits only the file's name
         raise FormError("table_unread")
-    kinds = _kinds(ctx)
-    criteria = tuple(read_criterion(row, kinds) for row in read_rows(ctx, form).rows)
-    check_codes(criteria)
-    bonus = parse_score(form.text("bonus_maximum") or "0")
-    request = AdoptScoreTable(ctx.actor, criteria, form.whole("decimals"), bonus, form.text("reason"))
-    return await ctx.container.acts.do(round_id, form.key, request)
+    kinds = _index_kinds_in_all_languages(ctx)
+    criteria = tuple(parse_criterion_row(row, kinds) for row in read_submitted_criteria(ctx, form).rows)
+    check_criterion_codes_unique(criteria)
+    bonus = parse_score(form.get_text("bonus_maximum") or "0")
+    request = AdoptScoreTable(ctx.actor, criteria, form.parse_whole_number("decimals"), bonus, form.get_text("reason"))
+    return await ctx.container.acts.do(round_id, form.idempotency_key, request)
 
 
-def _kinds(ctx: PageContext) -> Kinds:
-    """Index the kinds of criterion by their labels in every language, for pasted tables."""
-    say = ctx.container.wording.term
-    return kinds_by_name(
-        (kind.value, say(language, "criterion_kind", kind.value)) for kind in CriterionKind for language in LANGUAGES
+def _index_kinds_in_all_languages(ctx: PageContext) -> KindsByLabel:
+    translate = ctx.container.wording.get_label
+    return index_criterion_kinds(
+        (kind.value, translate(language, "criterion_kind", kind.value))
+        for kind in CriterionKind
+        for language in LANGUAGES
     )

@@ -1,1 +1,1 @@
-"""Services that do acts."""
+"""Services that check users' acts and send them to the workflows."""

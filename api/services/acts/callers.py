@@ -13,8 +13,7 @@ DoAct = Callable[[str, str, Any], Awaitable[Receipt]]
 """Performs an act, given the case's id, the idempotency key and the request."""
 
 
-def stamp_act(actor: Actor, key: str) -> tuple[Actor, str, datetime]:
-    """Return the actor, the act's audit log key and the current time."""
+def get_actor_key_and_time(actor: Actor, key: str) -> tuple[Actor, str, datetime]:
     return actor, update_id(actor.account_id, key), datetime.now(UTC)
 
 
@@ -29,7 +28,7 @@ def find_managed_province(database: Database, actor: Actor, at: datetime) -> tup
     Both are empty if there is none, which the domain then refuses.
     """
     scopes = {*actor.scopes(Role.STANDING_OFFICER, at), *actor.scopes(Role.ADMINISTRATOR, at)}
-    for province in database.records.provinces():
+    for province in database.records.list_provinces():
         if scopes & {province.id, province.standing_body_id} and not province.merged_into:
             return province.id, province.standing_body_id
     return "", ""

@@ -22,7 +22,7 @@ from api.services.acts.votes import VoteActs
 from api.services.acts.workflow_cases import WORKFLOW_CASE_TYPES, WorkflowActs
 from api.services.files import FileAccess
 from api.services.papers.sources import PaperSources
-from api.services.temporal.repairs import Repairs
+from api.services.temporal.repairs import WorkflowRepairer
 from api.services.temporal.sender import ActSender, SentAct
 from suyton.adapters.documents.signing.binding import CertificateBinder
 from suyton.adapters.payloads.cipher import Secrets
@@ -48,7 +48,7 @@ class Acts:
         paperwork: Paperwork,
         rulebooks: Rulebooks,
         file_access: FileAccess,
-        repairs: Repairs,
+        repairs: WorkflowRepairer,
         papers: PaperSources,
         wake_turnout_relay: Callable[[], None],
         wake_subscription_starter: Callable[[], None],
@@ -65,17 +65,17 @@ class Acts:
             database.certificates,
             database.read_papers,
             partial(list_base_wages, rulebooks),
-            database.laid_drafts.ways_of,
+            database.laid_drafts.get_signing_options,
         )
         self.enricher = RequestEnricher(database, rulebooks, file_access, papers, sender, self.openings, self.signing)
-        self.accounts = AccountActs(database, rulebooks, papers.renderer.check_name)
+        self.accounts = AccountActs(database, rulebooks, papers.renderer.check_name_printable)
         self.assignments = AssignmentActs(database, file_access)
         self.certificates = CertificateActs(database, papers.store, binder, self.do)
         self.exemplars = ExemplarActs(database, rulebooks, self.do)
         self.movements = MovementActs(database, rulebooks, file_access)
         self.province = ProvinceActs(database, rulebooks, papers, sender, wake_revocation_refresher)
         self.subscriptions = SubscriptionActs(database, rulebooks, secrets, wake_subscription_starter)
-        self.units = UnitActs(database, papers.renderer.check_name)
+        self.units = UnitActs(database, papers.renderer.check_name_printable)
         self.votes = VoteActs(database, wake_turnout_relay)
         self._workflows = WorkflowActs(database, rulebooks, file_access, sender, self.enricher, check_text)
         self._handlers_without_workflow: dict[str, DoAct] = {
@@ -89,8 +89,8 @@ class Acts:
     async def do(self, case_id: str, key: str, request: Request[Any]) -> Receipt:
         """Perform an act on an existing case, through the service for its type of case."""
         request.procedure.check_proved(request.actor)
-        request, case_type = request.with_content_sum(), request.procedure.noun
+        request, case_type = request.with_input_hash(), request.procedure.noun
         if case_type in WORKFLOW_CASE_TYPES:
             return await self._workflows.send_act(SentAct(case_id, request, key))
-        await run_in_threadpool(self._file_access.check_named, request.actor, request.attached)
+        await run_in_threadpool(self._file_access.check_may_attach, request.actor, request.attached_files)
         return await self._handlers_without_workflow[case_type](case_id, key, request)

@@ -5,13 +5,13 @@ from datetime import UTC, datetime
 from typing import Any
 
 from api.services.acts.openings import CaseOpener
-from api.services.acts.paper_entries import attach_scan, try_entry
+from api.services.acts.paper_entries import attach_scan, preview_paper_entry
 from api.services.acts.signing import SigningActs
 from api.services.files import FileAccess
 from api.services.papers.sources import PaperSources
-from api.services.queries.retention import keep_until
+from api.services.queries.retention import get_retention_end_date
 from api.services.temporal.sender import ActSender, SentAct
-from api.services.visibility import colleague
+from api.services.visibility import load_colleague_as_actor
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
@@ -37,7 +37,7 @@ from suyton.domain.round.requests import Register
 from suyton.domain.rules.terms import BaseWage
 from suyton.domain.sitting import people as sitting_people
 from suyton.domain.sitting.requests import AddItems, RecordStandIn
-from suyton.domain.units.kinds import check_is_for
+from suyton.domain.units.kinds import check_award_open_to_unit
 from suyton.ports import Rulebooks
 
 
@@ -64,109 +64,109 @@ class RequestEnricher:
                 reason = self.papers.wording.say("vi", "to_bring.reason", papers=", ".join(papers))
                 return replace(request, reason=reason)
             case Consult() as request:
-                receipt = await self.sender.receipt(act)
+                receipt = await self.sender.find_receipt_async(act)
                 return await run_in_threadpool(self._add_agency, act, request, receipt)
             case Register() as request:
-                if await self.sender.receipt(act) is None:
+                if await self.sender.find_receipt_async(act) is None:
                     await run_in_threadpool(self._check_registered_awards, act, request)
             case RecordStandIn() as request:
                 return await run_in_threadpool(self._add_stand_in_name, act, request)
             case AddItems() as request:
                 await run_in_threadpool(self._check_agenda_items, act, request)
-                await self.sender.wait_for_placing(act, request.nomination_ids)
+                await self.sender.wait_for_pending_updates(act, request.nomination_ids)
             case OnDecision() as request:
-                receipt = await self.sender.receipt(act)
+                receipt = await self.sender.find_receipt_async(act)
                 return await run_in_threadpool(self._enrich_decision_request, act, request, receipt)
         return act.request
 
     def _enrich_decision_request(self, act: SentAct, request: OnDecision, receipt: Receipt | None) -> OnDecision:
         if receipt is None:
-            self.signing.check_mode(act)
+            self.signing.check_signing_mode(act)
         match request:
             case Reassign():
                 return self._add_signer(act, request, receipt)
             case IssueOnPaper() | CorrectEntry() if receipt is None:
-                return self._enrich_paper_entry(self.sender.case(act), request)
+                return self._enrich_paper_entry(self.sender.load_case(act), request)
             case Prepare() | HandInSigned():
-                return replace(request, base_wages=list_base_wages(self.rulebooks, self.sender.case(act)))
+                return replace(request, base_wages=list_base_wages(self.rulebooks, self.sender.load_case(act)))
             case Number():
-                self.signing.check_before_numbering(request.actor, self.sender.case(act))
+                self.signing.check_signature_still_valid(request.actor, self.sender.load_case(act))
         return request
 
     def _add_earliest_day(
         self, act: SentAct, request: DestroyDossier | RecordHigherDecision
     ) -> DestroyDossier | RecordHigherDecision:
         """Add the day that bounds the act: the end of retention, or the date of the submission."""
-        case: Nomination = self.sender.case(act)
+        case: Nomination = self.sender.load_case(act)
         if isinstance(request, DestroyDossier):
-            return replace(request, keep_until=keep_until(case, self.rulebooks))
+            return replace(request, keep_until=get_retention_end_date(case, self.rulebooks))
         # Read from the letter, since the first answer overwrites the nomination's own date.
-        letter = self.database.records.decisions_by_id([case.decision_id]).get(case.decision_id)
+        letter = self.database.records.find_decisions_by_id([case.decision_id]).get(case.decision_id)
         return replace(request, forwarded_on=letter.dated_on if letter else None)
 
     def _add_agency(self, act: SentAct, request: Consult, receipt: Receipt | None) -> Consult:
         """Resolve the agency by id or name; an unknown agency keeps the given name."""
-        now, units = datetime.now(UTC), self.database.records.units()
+        now, units = datetime.now(UTC), self.database.records.list_units()
         id_or_name = request.agency_id
         found = next((one for one in units if one.id == id_or_name or is_same_name(one.name, id_or_name)), None)
         agency = found.id if found else id_or_name
-        name = self.database.records.unit(agency).name if found else id_or_name
-        staffed = self.database.accounts.staffed_scopes(Role.AGENCY_OFFICER, [agency], now)
+        name = self.database.records.get_unit(agency).name if found else id_or_name
+        staffed = self.database.accounts.list_staffed_scopes(Role.AGENCY_OFFICER, [agency], now)
         if receipt is None and not (staffed or request.letter):
-            request.permit(self.sender.case(act), now)  # before revealing anything
+            request.require_permission(self.sender.load_case(act), now)  # before revealing anything
             raise NobodyAnswers(agency=name)
         return replace(request, agency_id=agency, agency_name=name)
 
     def _check_registered_awards(self, act: SentAct, request: Register) -> None:
         """Raise AwardForOthers if the unit registers for an award not open to its kind."""
-        round_, now = self.sender.case(act), datetime.now(UTC)
-        request.permit(round_, now)  # before revealing anything
-        unit = self.database.records.unit_histories().of(request.unit_id)
+        round_, now = self.sender.load_case(act), datetime.now(UTC)
+        request.require_permission(round_, now)  # before revealing anything
+        unit = self.database.records.get_unit_histories().get_history(request.unit_id)
         name, rulebook = unit.name_on(now.astimezone(HANOI).date()), self.rulebooks.of(round_)
         for award_id in request.award_ids:
-            check_is_for(rulebook.award(award_id), unit, name)
+            check_award_open_to_unit(rulebook.award(award_id), unit, name)
 
     def _add_stand_in_name(self, act: SentAct, request: RecordStandIn) -> RecordStandIn:
-        sitting, now = self.sender.case(act), datetime.now(UTC)
+        sitting, now = self.sender.load_case(act), datetime.now(UTC)
         # Check permission first, so that an unauthorised user learns nothing about accounts.
-        request.permit(sitting, now)
-        stand_in = colleague(self.database, request.actor, request.account_id, now)
-        sitting_people.check_appointed(sitting, stand_in, now)
+        request.require_permission(sitting, now)
+        stand_in = load_colleague_as_actor(self.database, request.actor, request.account_id, now)
+        sitting_people.check_stand_in_has_role(sitting, stand_in, now)
         return replace(request, name=stand_in.name)
 
     def _check_agenda_items(self, act: SentAct, request: AddItems) -> None:
         """Raise Unknown unless all nominations belong to the sitting's province."""
-        sitting = self.sender.case(act)
-        request.permit(sitting, datetime.now(UTC))  # before revealing anything
-        self.openings.listed(request.nomination_ids, sitting.province_id)
+        sitting = self.sender.load_case(act)
+        request.require_permission(sitting, datetime.now(UTC))  # before revealing anything
+        self.openings.get_nominations_in_order(request.nomination_ids, sitting.province_id)
 
     def _add_signer(self, act: SentAct, request: Reassign, receipt: Receipt | None) -> Reassign:
-        decision, now = self.sender.case(act), datetime.now(UTC)
+        decision, now = self.sender.load_case(act), datetime.now(UTC)
         if receipt is not None:
             # Already in the audit log, but the workflow may not know: send it again.
             return replace(request, signer_name=decision.signer_name, signer_role=decision.signer_role)
-        request.permit(decision, now)
-        account = colleague(self.database, request.actor, request.signer_id, now)
-        signer = drafting.signer_of(account, decision.province_id, now)
+        request.require_permission(decision, now)
+        account = load_colleague_as_actor(self.database, request.actor, request.signer_id, now)
+        signer = drafting.get_current_signer(account, decision.province_id, now)
         find_assignment = self.database.register.assignment_for
-        drafting.check_assigned(signer, find_assignment(signer.account_id, decision.province_id, now))
+        drafting.check_signer_has_authority(signer, find_assignment(signer.account_id, decision.province_id, now))
         return replace(request, signer_name=signer.name, signer_role=signer.role)
 
     def preview_paper_entry(self, decision: Decision, request: IssueOnPaper | CorrectEntry) -> Decision:
         """Return the decision as this paper entry would leave it; raise as the act would."""
         completed = self._enrich_paper_entry(decision, request)
-        step = try_entry(self.papers, decision, completed, datetime.now(UTC))
-        return self.database.paper_entries.preview(step)
+        step = preview_paper_entry(self.papers, decision, completed, datetime.now(UTC))
+        return self.database.paper_entries.preview_paper_entry(step)
 
     def _enrich_paper_entry(
         self, decision: Decision, request: IssueOnPaper | CorrectEntry
     ) -> IssueOnPaper | CorrectEntry:
         """Add who signed the sheet, their authority on that day, the base wages and the scan."""
         now = datetime.now(UTC)
-        request.permit(decision, now)  # before revealing anything
-        account = colleague(self.database, request.actor, request.signer_id or decision.signer_id, now)
+        request.require_permission(decision, now)  # before revealing anything
+        account = load_colleague_as_actor(self.database, request.actor, request.signer_id or decision.signer_id, now)
         day = min(request.signed_on, now.astimezone(HANOI).date())
-        signer = drafting.signer_on(account, decision.province_id, day)
+        signer = drafting.get_signer_on_date(account, decision.province_id, day)
         signed = replace(decision, signer_id=signer.account_id)
         assignment = self.database.register.assignment_on(signed, request.signed_on)
         wages = list_base_wages(self.rulebooks, decision)

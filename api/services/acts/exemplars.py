@@ -1,15 +1,15 @@
-"""Acts on exemplary models."""
+"""Acts on exemplars."""
 
 from dataclasses import dataclass
 
-from api.services.acts.callers import DoAct, stamp_act
-from api.services.visibility import check_visible, find_visible_nomination, may_read, visibility_of
+from api.services.acts.callers import DoAct, get_actor_key_and_time
+from api.services.visibility import check_visible, compute_visibility, get_visible_nomination, may_read_unit_data
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.errors import ExemplarElsewhere
-from suyton.domain.exemplar.exemplar import exemplar_id
+from suyton.domain.exemplar.exemplar import build_exemplar_id
 from suyton.domain.exemplar.requests import OnExemplar, OpenExemplar, TakeUpExemplar
 from suyton.ports import Rulebooks
 
@@ -21,24 +21,24 @@ class ExemplarActs:
     dispatch_act: DoAct
 
     async def create_exemplar(self, actor: Actor, key: str, request: OpenExemplar) -> Receipt:
-        return await self.dispatch_act(exemplar_id(request.nomination_id), key, request)
+        return await self.dispatch_act(build_exemplar_id(request.nomination_id), key, request)
 
     async def update_exemplar(self, id_: str, key: str, request: OnExemplar) -> Receipt:
         return await run_in_threadpool(self._record_act, id_, key, request)
 
     def _record_act(self, id_: str, key: str, request: OnExemplar) -> Receipt:
-        _, act_id, now = stamp_act(request.actor, key)
+        _, act_id, now = get_actor_key_and_time(request.actor, key)
         records = self.database.records
-        visibility = visibility_of(records, request.actor, now)
+        visibility = compute_visibility(records, request.actor, now)
         if isinstance(request, OpenExemplar):
-            nomination = find_visible_nomination(records, visibility, request.nomination_id)
+            nomination = get_visible_nomination(records, visibility, request.nomination_id)
             province_id = nomination.province_id
         else:
-            model = records.exemplar(id_)
-            is_visible = may_read(visibility, model.unit_id) or model.published_on is not None
+            model = records.get_exemplar(id_)
+            is_visible = may_read_unit_data(visibility, model.unit_id) or model.published_on is not None
             check_visible(is_visible, "exemplar", id_)
             province_id = model.province_id
-        if isinstance(request, TakeUpExemplar) and request.unit_id not in records.units_of([province_id]):
+        if isinstance(request, TakeUpExemplar) and request.unit_id not in records.list_unit_ids([province_id]):
             raise ExemplarElsewhere()
         rulebook = self.rulebooks.in_force(province_id).packs()[-1]
-        return self.database.exemplars.do(id_, request, act_id, now, rulebook)
+        return self.database.exemplars.apply_request(id_, request, act_id, now, rulebook)

@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from api.services.acts.callers import find_managed_province, stamp_act
+from api.services.acts.callers import find_managed_province, get_actor_key_and_time
 from api.services.files import FileAccess
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
@@ -23,16 +23,16 @@ class MovementActs:
 
     async def launch_movement(self, actor: Actor, key: str, request: LaunchMovement) -> Receipt:
         now = datetime.now(UTC)
-        await run_in_threadpool(self.file_access.check_named, actor, request.attached)
+        await run_in_threadpool(self.file_access.check_may_attach, actor, request.attached_files)
         owners = await run_in_threadpool(find_managed_province, self.database, actor, now)
-        return await run_in_threadpool(self._record_act, request.movement(*owners, now), key, request)
+        return await run_in_threadpool(self._record_act, request.build_new_movement(*owners, now), key, request)
 
     async def update_movement(self, movement_id: str, key: str, request: OnMovement) -> Receipt:
-        movement = await run_in_threadpool(self.database.movements.movement, movement_id)
+        movement = await run_in_threadpool(self.database.movements.get_movement, movement_id)
         return await run_in_threadpool(self._record_act, movement, key, request)
 
     def _record_act(self, movement: Movement, key: str, request: OnMovement) -> Receipt:
-        _, act_id, now = stamp_act(request.actor, key)
+        _, act_id, now = get_actor_key_and_time(request.actor, key)
         rules, today = self.rulebooks.in_force(movement.province_id), now.astimezone(HANOI).date()
-        rulebook = rules.for_case(CommendationKind.MOVEMENT, today.year, today)
-        return self.database.movements.do(movement, request, act_id, now, rulebook)
+        rulebook = rules.select_rulebook_for_case(CommendationKind.MOVEMENT, today.year, today)
+        return self.database.movements.apply_request(movement, request, act_id, now, rulebook)

@@ -16,23 +16,28 @@ from api.services.acts.proposal_defaults import fill_proposal_defaults
 from api.services.files import FileAccess
 from api.services.temporal.sender import ActSender, SentAct
 from api.services.temporal.starts import WorkflowStart
-from api.services.visibility import colleague
+from api.services.visibility import load_colleague_as_actor
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import decision
-from suyton.domain.decision.citing import follow_grant
-from suyton.domain.decision.decision import Decision, recipients_of
-from suyton.domain.decision.issue import ALPHABET, LENGTH
-from suyton.domain.decision.requests import NamedCases, check_named
+from suyton.domain.decision.citing import sync_change_with_grant
+from suyton.domain.decision.decision import Decision, build_recipients
+from suyton.domain.decision.issue import LOOKUP_CODE_ALPHABET, LOOKUP_CODE_LENGTH
+from suyton.domain.decision.requests import NamedCases, check_draft_nominations
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, NoCandidates, RoundExists, Unknown, WrongStage
-from suyton.domain.nomination.candidature import Candidature, check_dated, resolve_candidature_route, with_achievement
-from suyton.domain.nomination.nomination import Nomination, check_dossier
+from suyton.domain.nomination.candidature import (
+    Candidature,
+    check_candidature_dates,
+    resolve_achievement,
+    resolve_candidature_route,
+)
+from suyton.domain.nomination.nomination import Nomination, check_dossier_complete
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.requests import Propose, already_proposed_error
+from suyton.domain.nomination.requests import Propose, build_already_proposed_error
 from suyton.domain.openings import (
     Cancellation,
     Convening,
@@ -46,14 +51,14 @@ from suyton.domain.openings import (
 from suyton.domain.procedure import Act
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
-from suyton.domain.round.plan import rules_of_year
+from suyton.domain.round.plan import narrow_rulebook_for_round
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.sitting import items as sitting_items
-from suyton.domain.units.blocs import active_members
-from suyton.domain.units.kinds import check_is_for
+from suyton.domain.units.blocs import list_active_members
+from suyton.domain.units.kinds import check_award_open_to_unit
 from suyton.domain.units.organisation import Province
-from suyton.papers.merits import merit_of
+from suyton.papers.merits import format_merit_citation
 from suyton.papers.office import IssuingOffice
 from suyton.ports import Rulebooks
 from workflows.base.ids import update_id
@@ -61,77 +66,78 @@ from workflows.messages import AnyCase, DecisionCase, NominationCase, RoundCase,
 
 
 def choose_nomination_rulebook(
-    rulebooks: Rulebooks, wanted: Candidature, where: BlocRound | Province, received_on: date
+    rulebooks: Rulebooks, candidature: Candidature, venue: BlocRound | Province, received_on: date
 ) -> Rulebook:
-    """Choose a nomination's rulebook: its round's if it has one, else by its own dates."""
-    if isinstance(where, BlocRound):
-        return rulebooks.of(where)
-    return rulebooks.in_force(where.id).for_case(wanted.kind, wanted.year, received_on)
+    """Return the round's rulebook if there is a round, else the one in force at the time."""
+    if isinstance(venue, BlocRound):
+        return rulebooks.of(venue)
+    return rulebooks.in_force(venue.id).select_rulebook_for_case(candidature.kind, candidature.year, received_on)
 
 
-def draft_nomination(wanted: Candidature, where: BlocRound | Province, rulebook: Rulebook, now: datetime) -> Nomination:
-    """Build a nomination's initial state, in a round or directly at the province."""
-    first, last = wanted.period
-    if isinstance(where, BlocRound):
-        bloc_id, province_id = where.bloc_id, where.province_id
+def build_initial_nomination(
+    candidature: Candidature, venue: BlocRound | Province, rulebook: Rulebook, now: datetime
+) -> Nomination:
+    first, last = candidature.achievement_period
+    if isinstance(venue, BlocRound):
+        bloc_id, province_id = venue.bloc_id, venue.province_id
     else:
-        bloc_id, province_id = "", where.id
+        bloc_id, province_id = "", venue.id
     return Nomination(
-        id=wanted.nomination_id,
-        round_id=wanted.round_id,
+        id=candidature.nomination_id,
+        round_id=candidature.round_id,
         bloc_id=bloc_id,
         province_id=province_id,
-        standing_body_id=where.standing_body_id,
-        unit_id=wanted.unit_id,
-        unit_name=wanted.unit_id,
-        award_id=wanted.award_id,
-        year=wanted.year,
+        standing_body_id=venue.standing_body_id,
+        unit_id=candidature.unit_id,
+        unit_name=candidature.unit_id,
+        award_id=candidature.award_id,
+        year=candidature.year,
         pack_id=rulebook.pack_id,
         pack_sha256=rulebook.pack_sha256,
         pack_reason=rulebook.chosen_because,
         stage=NominationStage.NEW,
         stage_since=now,
-        kind=wanted.kind,
-        subject_kind=wanted.subject_kind,
-        subject_id=wanted.subject_id,
-        subject_name=wanted.subject_name,
-        occupation=wanted.occupation,
-        ground_id=wanted.ground_id,
-        achievement_id=wanted.achievement_id,
-        achievement_name=wanted.achievement_name,
-        rewards_year=rulebook.rewards_year(wanted.award_id, wanted.kind),
-        shares_initiatives_with=rulebook.shares_initiatives(wanted.award_id),
-        initiatives=wanted.initiatives,
+        kind=candidature.kind,
+        subject_kind=candidature.subject_kind,
+        subject_id=candidature.subject_id,
+        subject_name=candidature.subject_name,
+        occupation=candidature.occupation,
+        ground_id=candidature.ground_id,
+        achievement_id=candidature.achievement_id,
+        achievement_name=candidature.achievement_name,
+        rewards_year=rulebook.rewards_year(candidature.award_id, candidature.kind),
+        shares_initiatives_with=rulebook.shares_initiatives(candidature.award_id),
+        initiatives=candidature.initiatives,
         achieved_from=first,
         achieved_to=last,
-        particulars=wanted.particulars,
+        particulars=candidature.particulars,
     )
 
 
 class CaseOpener:
-    """Opens cases. A repeated request refers to the same case."""
+    """Opens cases. A retry with the same idempotency key refers to the same case."""
 
     def __init__(
         self,
-        engine: ActSender,
+        sender: ActSender,
         database: Database,
         rulebooks: Rulebooks,
         file_access: FileAccess,
         office_of: Callable[[str], IssuingOffice],
-        check_sign: Callable[[str], None],
+        check_characters: Callable[[str], None],
     ) -> None:
-        """Wire up the services. ``check_sign`` raises SignUnprintable for unprintable text."""
-        self._sender = engine
+        """Store the dependencies; ``check_characters`` must raise SignUnprintable for unprintable text."""
+        self._sender = sender
         self._database = database
         self._records = database.records
         self._rulebooks = rulebooks
         self._file_access = file_access
         self._office_of = office_of
-        self._check_printable = partial(check_printable, check_sign)
+        self._check_printable = partial(check_printable, check_characters)
 
     # --- a nomination --------------------------------------------------------------------------
 
-    async def propose(
+    async def propose_nomination(
         self,
         actor: Actor,
         key: str,
@@ -143,125 +149,124 @@ class CaseOpener:
     ) -> Receipt:
         """Propose a nomination, or propose it again after a withdrawal.
 
-        ``unsaid`` names omitted fields, which :func:`api.services.acts.proposal_defaults.fill_proposal_defaults` fills in.
-
-        Raises:
-            AlreadyProposed, DossierIncomplete, DocumentMissing, NotAMember, and the errors of
-                :func:`suyton.domain.nomination.nomination.resolve_candidature_route`.
-            UnitNeeded, BlocTakesNone: an omitted field cannot be inferred.
+        ``unsaid`` names the omitted fields, which `fill_proposal_defaults` fills in. Raises AlreadyProposed,
+        DossierIncomplete, DocumentMissing, NotAMember and the errors of `resolve_candidature_route`; UnitNeeded or
+        BlocTakesNone if an omitted field cannot be inferred.
         """
-        request = Propose(actor, summary, tuple(dossier)).with_content_sum(candidature)
+        request = Propose(actor, summary, tuple(dossier)).with_input_hash(candidature)
         if unsaid and not (candidature.unit_id and (candidature.round_id or candidature.year)):
             # On a retry the defaults may give another year or round, so look for the receipt first.
-            done_as = actor.account_id, update_id(actor.account_id, key), request.asked
-            if done := await run_in_threadpool(self._records.receipt_anywhere, *done_as):
+            lookup = actor.account_id, update_id(actor.account_id, key), request.asked
+            if done := await run_in_threadpool(self._records.find_receipt_on_any_case, *lookup):
                 return done
-        candidature = await run_in_threadpool(self._complete, actor, candidature, unsaid)
-        sending = SentAct(candidature.nomination_id, request, key)
-        return await self._start(sending, "NominationWorkflow", lambda: self._nomination(request, candidature))
+        candidature = await run_in_threadpool(self._complete_candidature, actor, candidature, unsaid)
+        sent_act = SentAct(candidature.nomination_id, request, key)
+        return await self._start_case_workflow(
+            sent_act, "NominationWorkflow", lambda: self._build_case_with_dossier(request, candidature)
+        )
 
-    def _complete(self, actor: Actor, candidature: Candidature, unsaid: Collection[str]) -> Candidature:
+    def _complete_candidature(self, actor: Actor, candidature: Candidature, omitted: Collection[str]) -> Candidature:
         """Fill in omitted fields and the recorded achievement.
 
         Raises AchievementUnknown, NoAchievementYet, and as :func:`fill_proposal_defaults` does.
         """
-        if unsaid:
+        if omitted:
             with self._database.read_snapshot():
-                candidature = fill_proposal_defaults(self._database, self._rulebooks, actor, candidature, unsaid)
+                candidature = fill_proposal_defaults(self._database, self._rulebooks, actor, candidature, omitted)
         if not candidature.achievement_id and not candidature.achievement_name:
             return candidature
-        return with_achievement(candidature, self._records.achievements_of(candidature.unit_id))
+        return resolve_achievement(candidature, self._records.list_unit_achievements(candidature.unit_id))
 
-    def _nomination(self, request: Propose, candidature: Candidature) -> NominationCase:
+    def _build_case_with_dossier(self, request: Propose, candidature: Candidature) -> NominationCase:
         case = self.build_nomination_case(request, candidature)
         rule = case.rulebook.award(candidature.award_id)
-        check_dossier(rule, request.dossier, candidature.kind, candidature.ground_id)
-        self._file_access.check_named(request.actor, request.dossier)
+        check_dossier_complete(rule, request.dossier, candidature.kind, candidature.ground_id)
+        self._file_access.check_may_attach(request.actor, request.dossier)
         return case
 
-    def before_sending(
+    def preview_nomination(
         self, actor: Actor, wanted: Candidature, summary: str, *, unsaid: Collection[str] = ()
     ) -> Nomination:
-        """Build an unsent nomination for rendering its papers; raise as :meth:`propose` does."""
+        """Build an unsent nomination to render its papers; raise as proposing it would."""
         request = Propose(actor, summary)
-        draft = self.build_nomination_case(request, self._complete(actor, wanted, unsaid)).nomination
+        draft = self.build_nomination_case(request, self._complete_candidature(actor, wanted, unsaid)).nomination
         return replace(draft, summary=summary)
 
-    def build_nomination_case(self, request: Propose, wanted: Candidature) -> NominationCase:
-        """Build and validate a new case, except for its dossier; raise as :meth:`propose` does."""
-        self._check_printable(request, wanted)
+    def build_nomination_case(self, request: Propose, candidature: Candidature) -> NominationCase:
+        """Build a new case and run all checks of a proposal except that of its dossier."""
+        self._check_printable(request, candidature)
         now = datetime.now(UTC)
-        round_ = self._records.round(wanted.round_id) if wanted.round_id else None
+        round_ = self._records.get_round(candidature.round_id) if candidature.round_id else None
         if round_ is not None:
-            wanted = replace(wanted, year=round_.year)
+            candidature = replace(candidature, year=round_.year)
         received_on = now.astimezone(HANOI).date()
-        check_dated(wanted, received_on)
-        where = round_ or self._records.province_of(wanted.unit_id)
-        rulebook = choose_nomination_rulebook(self._rulebooks, wanted, where, received_on)
-        draft = draft_nomination(wanted, where, rulebook, now)
-        request.permit(draft, now)
-        route = resolve_candidature_route(wanted, rulebook.award(wanted.award_id))
+        check_candidature_dates(candidature, received_on)
+        venue = round_ or self._records.get_province_of_unit(candidature.unit_id)
+        rulebook = choose_nomination_rulebook(self._rulebooks, candidature, venue, received_on)
+        draft = build_initial_nomination(candidature, venue, rulebook, now)
+        request.require_permission(draft, now)
+        route = resolve_candidature_route(candidature, rulebook.award(candidature.award_id))
         self._check_not_proposed(draft.id, request, now)
-        units = self._records.unit_histories()
-        units.check_active(wanted.unit_id, received_on)
-        name = units.of(wanted.unit_id).name_on(received_on)
-        check_is_for(rulebook.award(wanted.award_id), units.of(wanted.unit_id), name)
+        units = self._records.get_unit_histories()
+        units.check_active(candidature.unit_id, received_on)
+        name = units.get_history(candidature.unit_id).name_on(received_on)
+        check_award_open_to_unit(rulebook.award(candidature.award_id), units.get_history(candidature.unit_id), name)
         if round_ is not None:
-            bloc_round.check_may_propose(round_, wanted.unit_id)
+            bloc_round.check_may_propose(round_, candidature.unit_id)
         self._database.subject_records.check_name(draft)
         draft = replace(draft, unit_name=name, route=route)
-        return NominationCase(draft, rulebook.only([wanted.award_id]))
+        return NominationCase(draft, rulebook.only([candidature.award_id]))
 
     def _check_not_proposed(self, nomination_id: str, request: Propose, now: datetime) -> None:
-        """Check that the nomination is new or was withdrawn; raises AlreadyProposed."""
+        """Raise AlreadyProposed unless the nomination is new or was withdrawn."""
         try:
-            stored = self._records.nomination(nomination_id)
+            stored = self._records.get_nomination(nomination_id)
         except Unknown:
             return
         try:
-            request.permit(stored, now)
+            request.require_permission(stored, now)
         except WrongStage as refusal:
-            raise already_proposed_error(stored) from refusal
+            raise build_already_proposed_error(stored) from refusal
 
     # --- a round, a sitting, a decision ---
 
-    async def open(self, actor: Actor, key: str, wanted: Opening) -> Receipt:
+    async def open_case(self, actor: Actor, key: str, opening: Opening) -> Receipt:
         """Open a round, sitting or decision; raise the refusal of its first act, if any."""
-        done_as = update_id(actor.account_id, key)
-        if isinstance(wanted, YearWithScores | YearWithPlan):
-            id_, workflow = bloc_round.round_id(wanted.bloc_id, wanted.year), "BlocRoundWorkflow"
-        elif isinstance(wanted, Convening):
-            id_, workflow = derive_id_from_key(done_as, "s"), "CouncilSessionWorkflow"
+        act_id = update_id(actor.account_id, key)
+        if isinstance(opening, YearWithScores | YearWithPlan):
+            id_, workflow = bloc_round.build_round_id(opening.bloc_id, opening.year), "BlocRoundWorkflow"
+        elif isinstance(opening, Convening):
+            id_, workflow = derive_id_from_key(act_id, "s"), "CouncilSessionWorkflow"
         else:
-            id_, workflow = derive_id_from_key(done_as, "d"), "DecisionWorkflow"
-        sending = SentAct(id_, wanted.to_request(actor), key)
-        if isinstance(wanted, Convening | Granting | Correction | Cancellation):
-            await self._sender.wait_for_placing(sending, wanted.nomination_ids)
-        return await self._start(sending, workflow, partial(self._build_case, sending, wanted))
+            id_, workflow = derive_id_from_key(act_id, "d"), "DecisionWorkflow"
+        sent_act = SentAct(id_, opening.to_first_request(actor), key)
+        if isinstance(opening, Convening | Granting | Correction | Cancellation):
+            await self._sender.wait_for_pending_updates(sent_act, opening.nomination_ids)
+        return await self._start_case_workflow(sent_act, workflow, partial(self._build_case, sent_act, opening))
 
-    def _build_case(self, sending: SentAct, opening: Opening) -> AnyCase:
+    def _build_case(self, sent_act: SentAct, opening: Opening) -> AnyCase:
         self._check_printable(opening)
         match opening:
             case YearWithScores() | YearWithPlan():
-                return self._round(sending, opening)
+                return self._build_round_case(sent_act, opening)
             case Convening():
-                return self._sitting(sending, opening)
+                return self._build_sitting_case(sent_act, opening)
             case Granting():
-                return self._grant(sending, opening)
+                return self._build_award_decision_case(sent_act, opening)
             case Correction() | Cancellation():
-                return self._change(sending, opening)
+                return self._build_amending_decision_case(sent_act, opening)
         raise TypeError(type(opening).__name__)
 
-    def _round(self, sending: SentAct, opening: YearWithScores | YearWithPlan) -> RoundCase:
+    def _build_round_case(self, sent_act: SentAct, opening: YearWithScores | YearWithPlan) -> RoundCase:
         bloc_id, year, now = opening.bloc_id, opening.year, datetime.now(UTC)
-        bloc = self._records.bloc(bloc_id)
-        province = self._records.province(bloc.province_id)
-        members = self._records.bloc_year(bloc_id, year)
+        bloc = self._records.get_bloc(bloc_id)
+        province = self._records.get_province(bloc.province_id)
+        members = self._records.get_bloc_year(bloc_id, year)
         today = now.astimezone(HANOI).date()
-        rulebook = self._rulebooks.in_force(province.id).for_year(year)
-        units = self._records.unit_histories()
+        rulebook = self._rulebooks.in_force(province.id).select_rulebook_for_year(year)
+        units = self._records.get_unit_histories()
         state = BlocRound(
-            id=sending.case_id,
+            id=sent_act.case_id,
             bloc_id=bloc_id,
             bloc_name=bloc.name,
             province_id=province.id,
@@ -272,63 +277,65 @@ class CaseOpener:
             stage=RoundStage.NEW,
             stage_since=now,
             scores=tuple(
-                ScoreLine(unit_id, units.of(unit_id).name_on(today))
-                for unit_id in active_members(members, units, today)
+                ScoreLine(unit_id, units.get_history(unit_id).name_on(today))
+                for unit_id in list_active_members(members, units, today)
             ),
             scores_due_at=opening.scores_due_at,
             pack_id=rulebook.pack_id,
             pack_sha256=rulebook.pack_sha256,
             pack_reason=rulebook.chosen_because,
         )
-        _check(sending, state, rulebook, now)
-        self._file_access.check_named(sending.request.actor, sending.request.attached)
-        if self._records.rounds_by_id([state.id]):
+        _dry_run_opening_act(sent_act, state, rulebook, now)
+        self._file_access.check_may_attach(sent_act.request.actor, sent_act.request.attached_files)
+        if self._records.find_rounds_by_id([state.id]):
             raise RoundExists(year=year, round=state.id)
-        return RoundCase(state, rules_of_year(rulebook))
+        return RoundCase(state, narrow_rulebook_for_round(rulebook))
 
-    def _sitting(self, sending: SentAct, opening: Convening) -> SittingCase:
+    def _build_sitting_case(self, sent_act: SentAct, opening: Convening) -> SittingCase:
         now = datetime.now(UTC)
-        council = self._database.accounts.council(opening.council_id, now)
-        state = opening.sitting(sending.case_id, council, self._records.province(council.province_id), now)
+        council = self._database.accounts.get_council(opening.council_id, now)
+        state = opening.build_empty_sitting(
+            sent_act.case_id, council, self._records.get_province(council.province_id), now
+        )
         # Check permission first, so that an unauthorised user learns nothing about the cases.
-        sending.request.permit(state, now)
-        listed = self.listed(opening.nomination_ids, council.province_id)
-        decision.check_for_sitting(listed, opening.body)
-        listed = sitting_items.order_by_group(listed)
-        rulebook = self._rulebooks.of(listed[0]).to_vote_on()
+        sent_act.request.require_permission(state, now)
+        nominations = self.get_nominations_in_order(opening.nomination_ids, council.province_id)
+        decision.check_ready_for_sitting(nominations, opening.body)
+        nominations = sitting_items.group_by_award_and_bloc(nominations)
+        rulebook = self._rulebooks.of(nominations[0]).to_vote_on()
         state = replace(
             state,
-            agenda=tuple(map(decision.build_candidate, listed)),
+            agenda=tuple(map(decision.build_ballot_candidate, nominations)),
             pack_id=rulebook.pack_id,
-            vote_by=sitting_items.voting_form(rulebook, opening.vote_by),
+            vote_by=sitting_items.choose_voting_form(rulebook, opening.vote_by),
         )
-        _check(sending, state, rulebook, now)
+        _dry_run_opening_act(sent_act, state, rulebook, now)
         return SittingCase(state, rulebook)
 
-    def _grant(self, sending: SentAct, opening: Granting) -> DecisionCase:
-        listed = decision.order_by_kind(self.listed(opening.nomination_ids))
-        before = self._records.decision(opening.sent_back).recipients if opening.sent_back else ()
-        merits = {one.nomination_id: one.merit for one in before}
-        passed = self._records.grounds_passed([one.chain for one in listed if not one.ground_id])
-        names = self._database.subject_records.current_names(listed)
+    def _build_award_decision_case(self, sent_act: SentAct, opening: Granting) -> DecisionCase:
+        nominations = decision.sort_by_subject_kind(self.get_nominations_in_order(opening.nomination_ids))
+        earlier_recipients = self._records.get_decision(opening.sent_back).recipients if opening.sent_back else ()
+        merits = {one.nomination_id: one.merit for one in earlier_recipients}
+        passed = self._records.find_appraisal_pass_grounds([one.chain for one in nominations if not one.ground_id])
+        names = self._database.subject_records.current_names(nominations)
         recipients = tuple(
             replace(
                 one,
                 name=names.get(case.id, one.name),
-                merit=merits.get(case.id) or merit_of(case, passed.get(case.chain, "")),
+                merit=merits.get(case.id) or format_merit_citation(case, passed.get(case.chain, "")),
             )
-            for one, case in zip(recipients_of(listed), listed, strict=True)
+            for one, case in zip(build_recipients(nominations), nominations, strict=True)
         )
-        state = self._draft(sending, opening, opening.award_id, listed[0].province_id)
-        state = replace(state, recipients=recipients, kind=decision.decision_kind_for(listed), **opening.terms)
-        self.listed(opening.nomination_ids, state.province_id)
-        return self._before_signer(sending, state, NamedCases(tuple(listed)))
+        state = self._build_empty_decision(sent_act, opening, opening.award_id, nominations[0].province_id)
+        state = replace(state, recipients=recipients, kind=decision.choose_decision_kind(nominations), **opening.terms)
+        self.get_nominations_in_order(opening.nomination_ids, state.province_id)
+        return self._assign_and_check_signer(sent_act, state, NamedCases(tuple(nominations)))
 
-    def _change(self, sending: SentAct, opening: Correction | Cancellation) -> DecisionCase:
-        issued = self._records.decision(opening.decision_id)
-        state = self._draft(sending, opening, issued.award_id, issued.province_id)
-        listed = self.listed(opening.nomination_ids)
-        recipients = decision.recipients_of_change(issued, listed, opening.names, opening.corrections)
+    def _build_amending_decision_case(self, sent_act: SentAct, opening: Correction | Cancellation) -> DecisionCase:
+        issued = self._records.get_decision(opening.decision_id)
+        state = self._build_empty_decision(sent_act, opening, issued.award_id, issued.province_id)
+        nominations = self.get_nominations_in_order(opening.nomination_ids)
+        recipients = decision.build_change_recipients(issued, nominations, opening.names, opening.corrections)
         state = replace(
             state,
             kind=opening.kind,
@@ -337,85 +344,83 @@ class CaseOpener:
             explanation=opening.reason,
             ground=opening.ground,
         )
-        state = follow_grant(state, issued, self._records.changes_of(issued.id))
-        return self._before_signer(sending, state, NamedCases(listed, issued))
+        state = sync_change_with_grant(state, issued, self._records.list_decision_changes(issued.id))
+        return self._assign_and_check_signer(sent_act, state, NamedCases(nominations, issued))
 
-    def _draft(self, sending: SentAct, opening: Drafting, award_id: str, province_id: str) -> Decision:
-        """Build a draft without recipients, in the province or its successor, if authorised."""
-        province, now = self._records.province(province_id), datetime.now(UTC)
-        state = opening.decision(sending.case_id, award_id, province, now)
-        sending.request.permit(state, now)
-        return replace(state, code=paper_code(), issuer=self._office_of(province.id).committee.symbol)
+    def _build_empty_decision(self, sent_act: SentAct, opening: Drafting, award_id: str, province_id: str) -> Decision:
+        """Check permission, and draft in the province's successor if it has merged."""
+        province, now = self._records.get_province(province_id), datetime.now(UTC)
+        state = opening.build_empty_draft(sent_act.case_id, award_id, province, now)
+        sent_act.request.require_permission(state, now)
+        return replace(state, code=generate_verification_code(), issuer=self._office_of(province.id).committee.symbol)
 
-    def _before_signer(self, sending: SentAct, state: Decision, named: NamedCases) -> DecisionCase:
-        """Add the signer to the draft, and check that it can be signed."""
+    def _assign_and_check_signer(self, sent_act: SentAct, state: Decision, named: NamedCases) -> DecisionCase:
         # Report errors in the list before errors about the signer.
-        check_named(state, named)
+        check_draft_nominations(state, named)
         now = state.stage_since
-        signing = colleague(self._database, sending.request.actor, state.signer_id, now)
-        signer = decision.signer_of(signing, state.province_id, now)
-        leave = self._database.register.assignment_for
-        decision.check_assigned(signer, leave(signer.account_id, state.province_id, now))
+        signing = load_colleague_as_actor(self._database, sent_act.request.actor, state.signer_id, now)
+        signer = decision.get_current_signer(signing, state.province_id, now)
+        find_assignment = self._database.register.assignment_for
+        decision.check_signer_has_authority(signer, find_assignment(signer.account_id, state.province_id, now))
         state = replace(state, signer_name=signer.name, signer_role=signer.role)
-        decision.check_not_drafted_by_signer(state, sending.request.actor.account_id)
+        decision.check_not_drafted_by_signer(state, sent_act.request.actor.account_id)
         rulebook = self._rulebooks.of(named.nominations[0]).to_vote_on([state.award_id])
-        _check(sending, state, rulebook, now)
+        _dry_run_opening_act(sent_act, state, rulebook, now)
         return DecisionCase(state, rulebook)
 
     # --- shared helpers ---
 
-    async def _start(self, sending: SentAct, workflow: str, draw_up: Callable[[], AnyCase]) -> Receipt:
-        """Start the workflow of the case that ``draw_up`` builds, or raise its refusal."""
-        found = await run_in_threadpool(self._try_building_case, sending, draw_up)
-        if isinstance(found, Receipt):
-            return found
-        async with self._sender.settled(sending):
-            if isinstance(found, DomainError):
-                raise found
-            return await self._sender.start(sending, WorkflowStart(workflow, found))
+    async def _start_case_workflow(
+        self, sent_act: SentAct, workflow: str, build_case: Callable[[], AnyCase]
+    ) -> Receipt:
+        result = await run_in_threadpool(self._try_building_case, sent_act, build_case)
+        if isinstance(result, Receipt):
+            return result
+        async with self._sender.mask_temporary_refusal(sent_act):
+            if isinstance(result, DomainError):
+                raise result
+            return await self._sender.send_opening_act(sent_act, WorkflowStart(workflow, result))
 
-    def _try_building_case(self, sending: SentAct, draw_up: Callable[[], AnyCase]) -> Receipt | AnyCase | DomainError:
+    def _try_building_case(
+        self, sent_act: SentAct, build_case: Callable[[], AnyCase]
+    ) -> Receipt | AnyCase | DomainError:
         """Return the receipt if the act is done already, else the new case or the refusal."""
-        if done := self._sender.find_receipt(sending):
+        if done := self._sender.find_receipt(sent_act):
             return done
         try:
             with self._database.read_snapshot():
-                return draw_up()
+                return build_case()
         except DomainError as refusal:
             # A concurrent retry of this act may have caused the refusal.
-            return self._sender.find_receipt(sending) or refusal
+            return self._sender.find_receipt(sent_act) or refusal
 
-    def listed(self, nomination_ids: Sequence[str], province_id: str = "") -> tuple[Nomination, ...]:
-        """Find each nomination once, in the order given, and only a province's own if it is named.
-
-        Raises NoCandidates, Unknown.
-        """
+    def get_nominations_in_order(self, nomination_ids: Sequence[str], province_id: str = "") -> tuple[Nomination, ...]:
+        """Load each id once; raise NoCandidates if none, Unknown if one is missing or outside the province."""
         if not nomination_ids:
             raise NoCandidates()
-        found = self._records.nominations_by_id(nomination_ids)
+        found = self._records.find_nominations_by_id(nomination_ids)
         if unknown := [one for one in nomination_ids if one not in found]:
             raise Unknown(noun="nomination", id=unknown[0])
-        listed = tuple(found[one] for one in dict.fromkeys(nomination_ids))
+        nominations = tuple(found[one] for one in dict.fromkeys(nomination_ids))
         if province_id:
-            ids = {one.province_id for one in listed}
-            ours = {one for one in ids if self._records.province(one).id == province_id}
-            for one in listed:
-                if one.province_id not in ours:
+            ids = {one.province_id for one in nominations}
+            own_province_ids = {one for one in ids if self._records.get_province(one).id == province_id}
+            for one in nominations:
+                if one.province_id not in own_province_ids:
                     raise Unknown(noun="nomination", id=one.id)
-        return listed
+        return nominations
 
 
-def paper_code() -> str:
-    """Generate a random 60-bit verification code."""
-    return "".join(secrets.choice(ALPHABET) for _ in range(LENGTH))
+def generate_verification_code() -> str:
+    """Generate a random code of 60 bits."""
+    return "".join(secrets.choice(LOOKUP_CODE_ALPHABET) for _ in range(LOOKUP_CODE_LENGTH))
 
 
-def derive_id_from_key(done_as: str, prefix: str) -> str:
-    """Derive a new object's id from the act's key, so that a retry gets the same id."""
-    return f"{prefix}-{uuid5(NAMESPACE_URL, done_as).hex[:10]}"
+def derive_id_from_key(idempotency_key: str, prefix: str) -> str:
+    """Derive an id deterministically, so that a retry creates no second object."""
+    return f"{prefix}-{uuid5(NAMESPACE_URL, idempotency_key).hex[:10]}"
 
 
-def _check(sending: SentAct, state: object, rulebook: Rulebook, now: datetime) -> None:
-    """Dry-run the opening act, raising its refusal if any."""
-    request = sending.request
-    request.step(state, Act(sending.id, request.actor, now, request.reason_given), rulebook)
+def _dry_run_opening_act(sent_act: SentAct, state: object, rulebook: Rulebook, now: datetime) -> None:
+    request = sent_act.request
+    request.validate_and_apply(state, Act(sent_act.id, request.actor, now, request.reason_given), rulebook)

@@ -5,11 +5,11 @@ from dataclasses import replace
 from datetime import datetime
 
 from api.services.files import FileAccess
-from api.services.papers.of_decisions import as_prepared_for_signing, rules_of
+from api.services.papers.of_decisions import fill_in_names_and_prizes, get_decision_rulebook
 from api.services.papers.sources import PaperSources
-from suyton.domain.calendar import end_of
+from suyton.domain.calendar import end_of_day
 from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.prints import Print, check_not_draft, choose_version, read_print_version
+from suyton.domain.decision.prints import Print, check_scan_is_not_draft, choose_print_version, read_print_version
 from suyton.domain.decision.requests import CorrectEntry, IssueOnPaper
 from suyton.domain.procedure import Step
 
@@ -22,25 +22,25 @@ def attach_scan(
     Raises:
         ScanIsDraft, ScanOfOtherDecision, ScanOfOtherPrint, and as :meth:`FileAccess.read_scan`.
     """
-    if not request.attached:
+    if not request.attached_files:
         return request
-    scan = files.read_scan(request.actor, request.attached)
+    scan = files.read_scan(request.actor, request.attached_files)
     on_scan = read_print_version(decision, scan.qr_codes)
-    check_not_draft(decision, scan.text, has_image=scan.has_image)
+    check_scan_is_not_draft(decision, scan.text, has_image=scan.has_image)
     if isinstance(request, IssueOnPaper):
-        version = choose_version(request.print_version, on_scan, prints)
+        version = choose_print_version(request.print_version, on_scan, prints)
         request = replace(request, print_version=version)
     else:
-        choose_version(decision.print_version, on_scan, prints)
+        choose_print_version(decision.print_version, on_scan, prints)
     return replace(request, scan=scan.document, photos=())
 
 
-def try_entry(
+def preview_paper_entry(
     sources: PaperSources, decision: Decision, request: IssueOnPaper | CorrectEntry, at: datetime
 ) -> Step[Decision]:
-    """Return the step that the workflow would make of a completed request, without recording it."""
-    rulebook = replace(rules_of(sources, decision), base_wages=request.base_wages)
-    request.check_new(decision, at)
+    """Return the step that the workflow would take for this request; record nothing."""
+    rulebook = replace(get_decision_rulebook(sources, decision), base_wages=request.base_wages)
+    request.check_before_accepting(decision, at)
     if isinstance(request, IssueOnPaper):
-        decision = as_prepared_for_signing(sources, decision, rulebook, min(at, end_of(request.signed_on)))
-    return request.step(decision, request.to_act("preview", at), rulebook)
+        decision = fill_in_names_and_prizes(sources, decision, rulebook, min(at, end_of_day(request.signed_on)))
+    return request.validate_and_apply(decision, request.to_act("preview", at), rulebook)

@@ -9,66 +9,63 @@ from suyton.domain.authority import Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import BlocTakesNone, UnitNeeded
 from suyton.domain.names import is_same_name
-from suyton.domain.nomination.candidature import Candidature, begins_in_bloc, with_default_kinds
-from suyton.domain.record.carrying import new_subject_id
-from suyton.domain.round.bloc_round import TAKES_NOMINATIONS
+from suyton.domain.nomination.candidature import Candidature, route_begins_in_bloc, with_default_kinds
+from suyton.domain.record.linking import build_person_subject_id
+from suyton.domain.round.bloc_round import STAGES_TAKING_NOMINATIONS
 from suyton.ports import Rulebooks
 
 
 def fill_proposal_defaults(
-    database: Database, rulebooks: Rulebooks, actor: Actor, wanted: Candidature, unsaid: Collection[str]
+    database: Database, rulebooks: Rulebooks, actor: Actor, candidature: Candidature, omitted: Collection[str]
 ) -> Candidature:
-    """Fill in the fields that a proposal omits.
+    """Fill in omitted fields; raise UnitNeeded, BlocTakesNone, AwardUnknown, RouteUnknown or UnitsAlone.
 
-    The defaults are the actor's only unit, the current year or the bloc's open round, the award's
-    only options, and the subject with the given name in the unit's records.
-
-    Raises UnitNeeded, BlocTakesNone, AwardUnknown, RouteUnknown or UnitsAlone.
+    The defaults are the actor's only unit, the current year or the bloc's open round, the award's only options, and the
+    subject with the given name in the unit's records.
     """
     now = datetime.now(UTC)
     today = now.astimezone(HANOI).date()
     units = actor.scopes(Role.UNIT_OFFICER, now)
-    if not wanted.unit_id:
+    if not candidature.unit_id:
         if len(units) != 1:
             raise UnitNeeded(units=", ".join(units))
-        wanted = replace(wanted, unit_id=units[0])
-    year = wanted.year or today.year
-    if wanted.unit_id not in units or wanted.round_id:
-        return replace(wanted, year=year)  # reveal nothing to an unauthorised user
+        candidature = replace(candidature, unit_id=units[0])
+    year = candidature.year or today.year
+    if candidature.unit_id not in units or candidature.round_id:
+        return replace(candidature, year=year)  # reveal nothing to an unauthorised user
     records = database.records
-    rules = rulebooks.in_force(records.province_of(wanted.unit_id).id)
-    rule = rules.for_case(wanted.kind, year, today).award(wanted.award_id)
-    unit_name = records.unit_histories().of(wanted.unit_id).name_on(today)
-    wanted = _name_subject(database, with_default_kinds(wanted, rule, unsaid), unit_name)
-    if not begins_in_bloc(wanted, rule):
-        return replace(wanted, year=year)
-    for one in records.rounds_under_way(records.rounds_of([wanted.unit_id])):
-        if one.stage in TAKES_NOMINATIONS and wanted.year in {0, one.year}:
-            return replace(wanted, round_id=one.id, year=one.year)
-    raise BlocTakesNone(unit=unit_name, award=wanted.award_id)
+    rules = rulebooks.in_force(records.get_province_of_unit(candidature.unit_id).id)
+    rule = rules.select_rulebook_for_case(candidature.kind, year, today).award(candidature.award_id)
+    unit_name = records.get_unit_histories().get_history(candidature.unit_id).name_on(today)
+    candidature = _fill_subject_id_and_name(database, with_default_kinds(candidature, rule, omitted), unit_name)
+    if not route_begins_in_bloc(candidature, rule):
+        return replace(candidature, year=year)
+    for one in records.list_open_rounds(records.list_round_ids([candidature.unit_id])):
+        if one.stage in STAGES_TAKING_NOMINATIONS and candidature.year in {0, one.year}:
+            return replace(candidature, round_id=one.id, year=one.year)
+    raise BlocTakesNone(unit=unit_name, award=candidature.award_id)
 
 
-def _name_subject(database: Database, candidature: Candidature, unit_name: str) -> Candidature:
-    """Fill in the subject's id or name, if only one is given."""
+def _fill_subject_id_and_name(database: Database, candidature: Candidature, unit_name: str) -> Candidature:
     unit_id, subject_id, name = (candidature.unit_id, candidature.subject_id, candidature.subject_name)
     if name and not subject_id:
-        subject_id, name = whom(database, unit_id, unit_name, name)
+        subject_id, name = resolve_subject_by_name(database, unit_id, unit_name, name)
     elif subject_id and not name:
-        of_unit = database.subject_records.subjects_of(unit_id)
-        name = next((one.name for one in of_unit if one.id == subject_id), "")
+        subjects = database.subject_records.subjects_of(unit_id)
+        name = next((one.name for one in subjects if one.id == subject_id), "")
     return replace(candidature, subject_id=subject_id, subject_name=name)
 
 
-def whom(database: Database, unit_id: str, unit_name: str, typed: str) -> tuple[str, str]:
+def resolve_subject_by_name(database: Database, unit_id: str, unit_name: str, typed_name: str) -> tuple[str, str]:
     """Resolve a typed name to a subject's id and name; both are empty for the unit itself.
 
     Within a unit a name identifies one record. An unknown name gets a new id.
     """
-    name = " ".join(typed.split())
+    name = " ".join(typed_name.split())
     if not name or is_same_name(name, unit_name):
         return "", ""
-    of_unit = database.subject_records.subjects_of(unit_id)
-    known = next((one for one in of_unit if is_same_name(name, one.name)), None)
+    subjects = database.subject_records.subjects_of(unit_id)
+    known = next((one for one in subjects if is_same_name(name, one.name)), None)
     if known is not None:
         return ("", "") if known.id == unit_id else (known.id, known.name)
-    return new_subject_id(unit_id, name), name
+    return build_person_subject_id(unit_id, name), name

@@ -7,14 +7,14 @@ from pathlib import Path
 from shutil import copyfileobj
 from tempfile import NamedTemporaryFile
 
-from api.services.acts.callers import stamp_act
+from api.services.acts.callers import get_actor_key_and_time
 from api.services.acts.printable_text import check_printable
-from api.services.papers.samples import samples, try_template
+from api.services.papers.samples import check_word_template, render_office_samples
 from api.services.papers.sources import PaperSources
 from api.services.queries.retention import list_awaiting_handover
 from api.services.temporal.sender import ActSender, SentAct
-from api.services.visibility import check_administers
-from suyton.adapters.documents.signing.appearance import Appearances
+from api.services.visibility import check_administers_account
+from suyton.adapters.documents.signing.appearance import AppearanceRenderer
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
@@ -24,7 +24,7 @@ from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import KeyFirst, StaleRevision, Unknown
 from suyton.domain.rules.edition import Edition, find_edition_in_force
-from suyton.domain.units.centre import (
+from suyton.domain.units.province_settings import (
     Centre,
     CentreStage,
     ChooseSigningMode,
@@ -53,8 +53,8 @@ class ProvinceActs:
 
     async def create_province(self, actor: Actor, key: str, request: FoundProvince) -> Receipt:
         """Create a province in a new database, for the holder of the first invitation link."""
-        await run_in_threadpool(check_printable, self.papers.renderer.check_name, request)
-        case = request.centre(datetime.now(UTC))
+        await run_in_threadpool(check_printable, self.papers.renderer.check_name_printable, request)
+        case = request.build_initial_state(datetime.now(UTC))
         return await run_in_threadpool(self._record_act, case, key, request)
 
     async def update_province(self, province_id: str, key: str, request: OnCentre) -> Receipt:
@@ -69,19 +69,19 @@ class ProvinceActs:
         Raises the DomainError that would refuse the act.
         """
         case, now = self._load_province(province_id), datetime.now(UTC)
-        request.permit(case, now)
+        request.require_permission(case, now)
         today = now.astimezone(HANOI).date()
-        own_rules = request.change(case.rules).state
-        before = self.rulebooks.in_force(province_id).editions()
-        after = self.rulebooks.proposed(province_id, own_rules, today).editions()
+        own_rules = request.change_rules(case.rules).state
+        before = self.rulebooks.in_force(province_id).list_editions()
+        after = self.rulebooks.proposed(province_id, own_rules, today).list_editions()
         return find_edition_in_force(before, today), find_edition_in_force(after, today)
 
     def _change_setting(self, province_id: str, key: str, request: OnCentre) -> Receipt:
         requires_passkeys = isinstance(request, DemandKeys) and request.keyed_roles
-        if requires_passkeys and not self.database.passkeys.has(request.actor.account_id):
+        if requires_passkeys and not self.database.passkeys.has_passkey(request.actor.account_id):
             raise KeyFirst()  # so that nobody locks everyone out
         case, now = self._load_province(province_id), datetime.now(UTC)
-        request.permit(case, now)  # render and reveal nothing for an unauthorised user
+        request.require_permission(case, now)  # render and reveal nothing for an unauthorised user
         match request:
             case OnOwnRules():
                 return self._change_own_rules(case, key, request)
@@ -112,15 +112,15 @@ class ProvinceActs:
         """Validate a setting that affects papers, by rendering samples where it can."""
         match request:
             case EnterOffice():
-                samples(self.papers, province_id, request, now)
+                render_office_samples(self.papers, province_id, request, now)
             case UseTemplate(draft=draft, template=DocumentReference() as template):
-                try_template(self.papers, province_id, draft, template)
+                check_word_template(self.papers, province_id, draft, template)
             case UsePicture(holder=holder):
                 if holder != seal_holder_id(province_id):
-                    check_administers(request.actor, self.database.people.person(holder), now)
+                    check_administers_account(request.actor, self.database.people.get_person(holder), now)
                 self._check_picture(request.picture)
             case ContinueNumbers():
-                if request.symbol not in self.papers.office_of(province_id).symbols:
+                if request.symbol not in self.papers.office_of(province_id).number_series_symbols:
                     raise Unknown(noun="series", id=request.symbol)
 
     def _check_picture(self, picture: DocumentReference | None) -> None:
@@ -130,16 +130,16 @@ class ProvinceActs:
         with self.papers.store.open(picture.sha256) as content, NamedTemporaryFile(suffix=".png") as file:
             copyfileobj(content, file)
             file.flush()
-            Appearances(system_fonts=False).check_picture(Path(file.name))
+            AppearanceRenderer(system_fonts=False).check_picture(Path(file.name))
 
     def _load_province(self, province_id: str) -> Centre:
-        province, now = self.database.records.province(province_id), datetime.now(UTC)
+        province, now = self.database.records.get_province(province_id), datetime.now(UTC)
         if province.id != province_id:
             raise Unknown(noun="province", id=province_id)
-        council = self.database.accounts.council(province.council_id, now)
-        rules = self.database.rulebooks.own(province_id)
+        council = self.database.accounts.get_council(province.council_id, now)
+        rules = self.database.rulebooks.get_province_rules(province_id)
         return Centre(province, council, CentreStage.STANDING, now, rules=rules)
 
     def _record_act(self, case: Centre, key: str, request: OnCentre) -> Receipt:
-        _, act_id, now = stamp_act(request.actor, key)
-        return self.database.centres.do(case, request, act_id, now, self.rulebooks.packs()[-1])
+        _, act_id, now = get_actor_key_and_time(request.actor, key)
+        return self.database.centres.apply_request(case, request, act_id, now, self.rulebooks.packs()[-1])

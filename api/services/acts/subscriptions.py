@@ -5,16 +5,16 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import partial
 
-from api.services.acts.callers import find_administered_province, stamp_act
+from api.services.acts.callers import find_administered_province, get_actor_key_and_time
 from api.services.acts.openings import derive_id_from_key
-from api.services.visibility import own_subscription
+from api.services.visibility import get_administered_subscription
 from suyton.adapters.payloads.cipher import Secrets
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
-from suyton.adapters.webhooks import with_fresh_key
+from suyton.adapters.webhooks import add_new_signing_key
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
-from suyton.domain.event import check_types
+from suyton.domain.event import check_event_types
 from suyton.domain.subscription import ChangeKey, OnSubscription, Subscribe, Subscription
 from suyton.ports import Rulebooks
 
@@ -27,20 +27,20 @@ class SubscriptionActs:
     wake_subscription_starter: Callable[[], None]
 
     async def create_subscription(self, actor: Actor, key: str, request: Subscribe) -> Receipt:
-        check_types(request.types)
-        _, act_id, now = stamp_act(actor, key)
+        check_event_types(request.types)
+        _, act_id, now = get_actor_key_and_time(actor, key)
         id_, province_id = derive_id_from_key(act_id, "s"), find_administered_province(actor, now)
-        return await self._record_act(request.subscription(id_, province_id, now), key, request)
+        return await self._record_act(request.build_subscription(id_, province_id, now), key, request)
 
     async def update_subscription(self, id_: str, key: str, request: OnSubscription) -> Receipt:
-        find = partial(own_subscription, self.database, request.actor, id_, datetime.now(UTC))
+        find = partial(get_administered_subscription, self.database, request.actor, id_, datetime.now(UTC))
         return await self._record_act(await run_in_threadpool(find), key, request)
 
     async def _record_act(self, case: Subscription, key: str, request: OnSubscription) -> Receipt:
-        _, act_id, now = stamp_act(request.actor, key)
+        _, act_id, now = get_actor_key_and_time(request.actor, key)
         if isinstance(request, Subscribe | ChangeKey):
-            request = with_fresh_key(request, self.secrets)
-        rulebook, do = self.rulebooks.packs()[-1], self.database.subscriptions.do
+            request = add_new_signing_key(request, self.secrets)
+        rulebook, do = self.rulebooks.packs()[-1], self.database.subscriptions.apply_request
         receipt = await run_in_threadpool(do, case, request, act_id, now, rulebook)
         self.wake_subscription_starter()
         return receipt

@@ -4,8 +4,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from api.services.acts.callers import find_managed_province, stamp_act
-from api.services.acts.printable_text import check_names, check_printable
+from api.services.acts.callers import find_managed_province, get_actor_key_and_time
+from api.services.acts.printable_text import check_names_printable, check_printable
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
@@ -25,54 +25,60 @@ class UnitActs:
     ) -> Receipt:
         """Create a unit, deriving its id from its name."""
         province_id, _ = await run_in_threadpool(find_managed_province, self.database, actor, datetime.now(UTC))
-        units = await run_in_threadpool(self.database.records.unit_histories)
+        units = await run_in_threadpool(self.database.records.get_unit_histories)
         unit_ids = await run_in_threadpool(self.database.records.list_administered_units, province_id)
-        own = {one: units.of(one).every_name for one in unit_ids}
-        unit_id = KnownNames(own).find_code(name, units.by_id, province_id)
+        own = {one: units.get_history(one).all_names for one in unit_ids}
+        unit_id = KnownNames(own).find_or_generate_code(name, units.by_id, province_id)
         unit = Unit(unit_id, name, short_name, province_id, kind)
         return await self.create_units(actor, key, [unit], decision_number)
 
     async def create_units(self, actor: Actor, key: str, units: Sequence[Unit], decision_number: str) -> Receipt:
         """Create units with given ids, all or none, and return the last one's receipt."""
         await run_in_threadpool(check_printable, self.check_name, units)
-        await run_in_threadpool(check_names, self.check_name, decision_number=decision_number)
-        stamp = stamp_act(actor, key)
-        return await run_in_threadpool(self.database.units.found, units, decision_number, *stamp)
+        await run_in_threadpool(check_names_printable, self.check_name, decision_number=decision_number)
+        stamp = get_actor_key_and_time(actor, key)
+        return await run_in_threadpool(self.database.units.create_units, units, decision_number, *stamp)
 
     async def set_unit_kind(self, actor: Actor, key: str, unit_id: str, kind: UnitKind) -> Receipt:
-        return await run_in_threadpool(self.database.units.classify, unit_id, kind, *stamp_act(actor, key))
+        return await run_in_threadpool(
+            self.database.units.set_unit_kind, unit_id, kind, *get_actor_key_and_time(actor, key)
+        )
 
     async def create_bloc(self, actor: Actor, key: str, name: str) -> Receipt:
         """Create a bloc, deriving its id from its name."""
-        await run_in_threadpool(check_names, self.check_name, name=name)
-        _, act_id, now = stamp_act(actor, key)
+        await run_in_threadpool(check_names_printable, self.check_name, name=name)
+        _, act_id, now = get_actor_key_and_time(actor, key)
         province_id, _ = await run_in_threadpool(find_managed_province, self.database, actor, now)
-        blocs = {one.id: (one.name,) for one in await run_in_threadpool(self.database.records.blocs)}
+        blocs = {one.id: (one.name,) for one in await run_in_threadpool(self.database.records.list_blocs)}
         bloc_ids = await run_in_threadpool(self.database.records.list_administered_blocs, province_id)
         own = {one: blocs[one] for one in bloc_ids}
-        bloc = Bloc(KnownNames(own).find_code(name, blocs, province_id), name, province_id)
-        return await run_in_threadpool(self.database.units.found_bloc, bloc, actor, act_id, now)
+        bloc = Bloc(KnownNames(own).find_or_generate_code(name, blocs, province_id), name, province_id)
+        return await run_in_threadpool(self.database.units.create_bloc, bloc, actor, act_id, now)
 
     async def rename_unit(self, actor: Actor, key: str, unit_id: str, name: UnitName) -> Receipt:
         await run_in_threadpool(check_printable, self.check_name, name)
-        return await run_in_threadpool(self.database.units.rename, unit_id, name, *stamp_act(actor, key))
+        return await run_in_threadpool(
+            self.database.units.rename_unit, unit_id, name, *get_actor_key_and_time(actor, key)
+        )
 
     async def correct_unit_name(self, actor: Actor, key: str, unit_id: str, name: str, short_name: str) -> Receipt:
-        await run_in_threadpool(check_names, self.check_name, name=name, short_name=short_name)
-        stamp = stamp_act(actor, key)
-        return await run_in_threadpool(self.database.units.respell, unit_id, name, short_name, *stamp)
+        await run_in_threadpool(check_names_printable, self.check_name, name=name, short_name=short_name)
+        stamp = get_actor_key_and_time(actor, key)
+        return await run_in_threadpool(self.database.units.correct_name_spelling, unit_id, name, short_name, *stamp)
 
     async def end_unit(
         self, actor: Actor, key: str, unit_id: str, ending: UnitEnding, expected_revision: int | None = None
     ) -> Receipt:
         """Record a unit's merger, or its dissolution if there is no successor."""
-        await run_in_threadpool(check_names, self.check_name, decision_number=ending.decision_number)
-        stamp = stamp_act(actor, key)
-        return await run_in_threadpool(self.database.units.end, unit_id, ending, *stamp, expected_revision)
+        await run_in_threadpool(check_names_printable, self.check_name, decision_number=ending.decision_number)
+        stamp = get_actor_key_and_time(actor, key)
+        return await run_in_threadpool(
+            self.database.units.merge_or_dissolve, unit_id, ending, *stamp, expected_revision
+        )
 
     async def plan_bloc_year(
         self, actor: Actor, key: str, bloc_id: str, year: int, leaders: tuple[str, str], members: tuple[str, ...] = ()
     ) -> Receipt:
         """Set a bloc's leaders and members for a year."""
-        stamp = stamp_act(actor, key)
-        return await run_in_threadpool(self.database.units.rotate, bloc_id, year, leaders, *stamp, members)
+        stamp = get_actor_key_and_time(actor, key)
+        return await run_in_threadpool(self.database.units.set_bloc_leaders, bloc_id, year, leaders, *stamp, members)

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from api.services.acts.callers import stamp_act
+from api.services.acts.callers import get_actor_key_and_time
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
@@ -19,7 +19,7 @@ class VoteActs:
         self, actor: Actor, key: str, ballot_id: str, choices: Choices, rest: Choice | None = None
     ) -> BallotReceipt:
         """Store a vote; raise as `BallotBox.cast` does."""
-        _, act_id, now = stamp_act(actor, key)
+        _, act_id, now = get_actor_key_and_time(actor, key)
         receipt = await run_in_threadpool(self.database.box.cast, ballot_id, actor, choices, act_id, now, rest)
         self.wake_turnout_relay()
         return receipt

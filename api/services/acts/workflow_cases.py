@@ -8,12 +8,12 @@ from api.services.acts.enrichment import RequestEnricher
 from api.services.acts.printable_text import check_printable
 from api.services.files import FileAccess
 from api.services.temporal.sender import ActSender, SentAct
-from api.services.temporal.starts import start_from
+from api.services.temporal.starts import build_workflow_start
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.requests import ON_ISSUED
+from suyton.domain.decision.requests import REQUESTS_AFTER_ISSUE
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.ports import Rulebooks
@@ -35,28 +35,28 @@ class WorkflowActs:
         act = replace(act, request=await self.enricher.enrich_request(act))
         stored, is_new = await run_in_threadpool(self._check_act, act)
         if stored and stored.is_closed:  # a long list may be about to reopen it
-            await self.sender.wait_for_placing(act)
-            stored = await run_in_threadpool(self.sender.case, act)
+            await self.sender.wait_for_pending_updates(act)
+            stored = await run_in_threadpool(self.sender.load_case, act)
         if stored and stored.is_closed:
             return await self._restart_and_send(act, stored)
-        return await self.sender.act(act, is_new=is_new)
+        return await self.sender.send_act(act, is_new=is_new)
 
     def _check_act(self, act: SentAct) -> tuple[Nomination | BlocRound | Decision | None, bool]:
-        """Check an act's files and text; return its case if restartable, and if the act is new.
+        """Check an act's files and text; return its case if restartable, and whether the act is new.
 
         Raises DocumentMissing, Unknown, and for a new act SignUnprintable.
         """
         request = act.request
-        self.file_access.check_named(request.actor, request.attached)
-        is_new = self.database.records.receipt(act.chain, act.id) is None
+        self.file_access.check_may_attach(request.actor, request.attached_files)
+        is_new = self.database.records.find_act_receipt(act.chain, act.id) is None
         if is_new:
             check_printable(self.check_text, request)
-        may_restart = request.procedure.noun in {"nomination", "round"} or isinstance(request, ON_ISSUED)
-        return (self.sender.case(act) if may_restart else None), is_new
+        may_restart = request.procedure.noun in {"nomination", "round"} or isinstance(request, REQUESTS_AFTER_ISSUE)
+        return (self.sender.load_case(act) if may_restart else None), is_new
 
     async def _restart_and_send(self, act: SentAct, stored: Nomination | BlocRound | Decision) -> Receipt:
-        if receipt := await self.sender.receipt(act):
+        if receipt := await self.sender.find_receipt_async(act):
             return receipt
-        act.request.permit(stored, datetime.now(UTC))
-        start = await run_in_threadpool(start_from, stored, self.database.records, self.rulebooks, woken=True)
-        return await self.sender.start(act, start)
+        act.request.require_permission(stored, datetime.now(UTC))
+        start = await run_in_threadpool(build_workflow_start, stored, self.database.records, self.rulebooks, woken=True)
+        return await self.sender.send_opening_act(act, start)

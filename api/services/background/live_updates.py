@@ -18,12 +18,11 @@ from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
 from suyton.domain.task import Task
 
-PAUSE_SECONDS = 1.0
-PATIENCE_SECONDS = 300.0
-"""Maximum stream duration. Reconnecting checks the session and permissions again."""
+POLL_INTERVAL_SECONDS = 1.0
+MAX_STREAM_SECONDS = 300.0
+"""Streams are limited because reconnecting checks the session and permissions again."""
 
-MOST_PAGES = 20
-"""Maximum open streams per user."""
+MAX_STREAMS_PER_USER = 20
 
 log = logging.getLogger("suyton.live")
 
@@ -44,19 +43,18 @@ class Listener:
     lengths: dict[str, int]
     words: asyncio.Queue[LiveUpdate | None] = field(default_factory=asyncio.Queue)
 
-    def tell(self, lengths: Mapping[str, int], tasks: Iterable[Task]) -> None:
-        """Queue an update if any of these changes concern this listener."""
+    def queue_relevant_changes(self, lengths: Mapping[str, int], tasks: Iterable[Task]) -> None:
         now = datetime.now(UTC)
         grown = {
             chain: (length, lengths[chain]) for chain, length in self.lengths.items() if lengths.get(chain, 0) > length
         }
         self.lengths |= {chain: length for chain, (_, length) in grown.items()}
-        work = tuple(task for task in tasks if is_task_for(self.actor, task, now))
+        work = tuple(task for task in tasks if is_task_assigned_to(self.actor, task, now))
         if grown or work:
             self.words.put_nowait(LiveUpdate(grown, work))
 
-    async def next_update(self, until: float) -> LiveUpdate | None:
-        """Wait for the next update until loop time `until`; None on timeout or close."""
+    async def wait_for_update(self, until: float) -> LiveUpdate | None:
+        """Wait for the next update; return None if the stream is closed or loop time `until` is reached."""
         try:
             async with asyncio.timeout_at(until):
                 return await self.words.get()
@@ -64,8 +62,7 @@ class Listener:
             return None
 
 
-def is_task_for(actor: Actor, task: Task, at: datetime) -> bool:
-    """Return whether the task is assigned to the user, personally or by role."""
+def is_task_assigned_to(actor: Actor, task: Task, at: datetime) -> bool:
     if task.account_id:
         return task.account_id == actor.account_id
     return actor.holds(task.role, task.scope_id, at)
@@ -86,45 +83,43 @@ class ChangeWatcher:
         while True:
             await self._wanted.wait()
             try:
-                await self._poll()
+                await self._poll_and_notify()
             except Exception as error:
                 log.warning("live_updates.failed %s", type(error).__name__)
-            await asyncio.sleep(PAUSE_SECONDS)
+            await asyncio.sleep(POLL_INTERVAL_SECONDS)
 
-    async def heard(self, actor: Actor, lengths: Mapping[str, int]) -> AsyncIterator[LiveUpdate]:
-        """Yield this user's updates until they disconnect or the stream times out."""
+    async def stream_updates(self, actor: Actor, lengths: Mapping[str, int]) -> AsyncIterator[LiveUpdate]:
         listener = Listener(actor, dict(lengths))
         if not self._listeners:
-            self._told_until = await run_in_threadpool(self._watching.latest_task)
-        own = [one for one in self._listeners if one.actor.account_id == actor.account_id]
-        for oldest in own[::-1][MOST_PAGES - 1 :]:
+            self._told_until = await run_in_threadpool(self._watching.get_highest_task_id)
+        own_listeners = [one for one in self._listeners if one.actor.account_id == actor.account_id]
+        for oldest in own_listeners[::-1][MAX_STREAMS_PER_USER - 1 :]:
             oldest.words.put_nowait(None)
         self._listeners.append(listener)
         self._wanted.set()
-        until = asyncio.get_running_loop().time() + PATIENCE_SECONDS
+        until = asyncio.get_running_loop().time() + MAX_STREAM_SECONDS
         try:
-            while (update := await listener.next_update(until)) is not None:
+            while (update := await listener.wait_for_update(until)) is not None:
                 yield update
         finally:
             self._listeners.remove(listener)
             if not self._listeners:
                 self._wanted.clear()
 
-    def close(self) -> None:
-        """End all streams, so that the server can shut down."""
+    def close_streams(self) -> None:
         for listener in self._listeners:
             listener.words.put_nowait(None)
 
-    async def _poll(self) -> None:
+    async def _poll_and_notify(self) -> None:
         chains = {chain for one in self._listeners for chain in one.lengths}
-        lengths = await run_in_threadpool(self._watching.lengths, chains) if chains else {}
-        tasks = await run_in_threadpool(self._watching.tasks_after, self._told_until)
+        lengths = await run_in_threadpool(self._watching.get_chain_lengths, chains) if chains else {}
+        tasks = await run_in_threadpool(self._watching.list_tasks_after, self._told_until)
         fresh = [task for number, task in tasks.items() if number not in self._told]
         # Task numbers are assigned before commit, so query the last range again for late commits.
         self._told_until = max(self._told, default=self._told_until)
         self._told = frozenset(tasks)
         for listener in tuple(self._listeners):
-            listener.tell(lengths, fresh)
+            listener.queue_relevant_changes(lengths, fresh)
 
 
 class AuditLogWatcher:
@@ -139,30 +134,27 @@ class AuditLogWatcher:
         self._is_closed = False
 
     async def run(self) -> None:
-        """Poll while anyone waits, until cancelled."""
         while True:
             await self._wanted.wait()
             try:
-                self._tell(await run_in_threadpool(self._order.last_public_position))
+                self._update_last_position(await run_in_threadpool(self._order.get_last_public_position))
             except Exception as error:
                 log.warning("live_updates.failed %s", type(error).__name__)
-            await asyncio.sleep(PAUSE_SECONDS)
+            await asyncio.sleep(POLL_INTERVAL_SECONDS)
 
-    async def past(self, place: int, until: float, account_id: str) -> bool:
-        """Return whether the audit log grows past `place` before loop time `until`.
+    async def wait_for_growth(self, position: int, until: float, account_id: str) -> bool:
+        """Return whether the audit log grows past `position` before loop time `until`.
 
-        Waiting holds neither a thread nor a database connection.
-
-        Raises:
-            ApiFault: too_many_requests, if the account has too many concurrent waits.
+        Waiting holds neither a thread nor a database connection. Raises ApiFault (too_many_requests) if the account has
+        too many concurrent waits.
         """
-        if self._followers[account_id] >= MOST_PAGES:
-            raise ApiFault("too_many_requests", seconds=f"{PATIENCE_SECONDS:.0f}")
+        if self._followers[account_id] >= MAX_STREAMS_PER_USER:
+            raise ApiFault("too_many_requests", seconds=f"{MAX_STREAM_SECONDS:.0f}")
         self._followers[account_id] += 1
         self._wanted.set()
         try:
             async with asyncio.timeout_at(until):
-                while self._last <= place and not self._is_closed:
+                while self._last <= position and not self._is_closed:
                     await self._grown.wait()
         except TimeoutError:
             return False
@@ -174,16 +166,15 @@ class AuditLogWatcher:
             if not self._followers:
                 self._wanted.clear()
 
-    def close(self) -> None:
-        """Release all waiters, so that the server can shut down."""
+    def release_waiters(self) -> None:
         self._is_closed = True
-        self._wake()
+        self._wake_waiters()
 
-    def _tell(self, last: int) -> None:
+    def _update_last_position(self, last: int) -> None:
         if last > self._last:
             self._last = last
-            self._wake()
+            self._wake_waiters()
 
-    def _wake(self) -> None:
+    def _wake_waiters(self) -> None:
         grown, self._grown = self._grown, asyncio.Event()
         grown.set()

@@ -12,21 +12,21 @@ from datetime import UTC, datetime
 from io import BytesIO
 
 from api.services.acts.dispatcher import Acts
-from api.services.files import take_in
+from api.services.files import store_upload
 from api.services.periodic_task import PeriodicTask
 from api.services.queries.case_names import replace_ids_with_names
 from api.services.queries.finding_text import format_refusal_facts
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.portal.interface import SOURCE, Access, Filed, PortalSession, find_portal_number
+from suyton.adapters.portal.interface import SOURCE, FiledDossier, PortalConfig, PortalSession, find_portal_number
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import DomainError, NotFound, NothingChanged, Unavailable, Unknown
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.past import PROPOSED
+from suyton.domain.nomination.past import PROPOSAL_TAGS
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import Resubmit
 from suyton.domain.rules.terms import SubjectKind
@@ -34,11 +34,10 @@ from suyton.domain.units.organisation import Unit
 from suyton.ports import PortalAway
 from suyton.wording import Wording
 
-MOST_PROPOSALS = 1_000
+MAX_PROPOSALS_SEARCHED = 1_000
 """How many of a unit's latest proposals are searched for an already imported dossier."""
-THIS_YEAR = 0
-"""The year of a proposal that omits it."""
-NAME = "Cổng Dịch vụ công quốc gia"
+YEAR_OMITTED = 0
+PORTAL_NAME = "Cổng Dịch vụ công quốc gia"
 
 
 class PortalIntake(PeriodicTask):
@@ -48,7 +47,7 @@ class PortalIntake(PeriodicTask):
     pause_seconds = 60.0
 
     def __init__(
-        self, access: Access | None, acts: Acts, database: Database, uploads: Uploads, wording: Wording
+        self, access: PortalConfig | None, acts: Acts, database: Database, uploads: Uploads, wording: Wording
     ) -> None:
         super().__init__()
         self._access = access
@@ -69,10 +68,10 @@ class PortalIntake(PeriodicTask):
         for procedure, award_id in awards.items():
             try:
                 with closing(await run_in_threadpool(PortalSession, self._access)) as portal:
-                    listed = await run_in_threadpool(portal.list_filed, procedure)
-                    for number, given in listed.items():
+                    listed = await run_in_threadpool(portal.list_filed_dossiers, procedure)
+                    for number, raw_dossier in listed.items():
                         try:
-                            await self._receive(portal, Filed.model_validate(given), award_id)
+                            await self._import_dossier(portal, FiledDossier.model_validate(raw_dossier), award_id)
                         except Exception as error:  # one failure must not block the other dossiers
                             is_expected = isinstance(error, PortalAway | DomainError)
                             waiting[number] = str(error) if is_expected else type(error).__name__
@@ -80,55 +79,56 @@ class PortalIntake(PeriodicTask):
                 waiting[procedure] = str(error)
         self.waiting = waiting
 
-    async def _receive(self, portal: PortalSession, filed: Filed, award_id: str) -> None:
+    async def _import_dossier(self, portal: PortalSession, filed: FiledDossier, award_id: str) -> None:
         """Propose or resubmit one dossier, or report its refusal to the portal.
 
         Raises errors that the filer cannot fix, such as Unknown for an unmapped filer.
         """
         if filed.filer not in portal.access.units:
             raise Unknown(noun="unit", id=filed.filer)
-        unit = await run_in_threadpool(self._records.unit, portal.access.units[filed.filer])
+        unit = await run_in_threadpool(self._records.get_unit, portal.access.units[filed.filer])
         office = Appointment(Role.UNIT_OFFICER, unit.id, portal.access.since)
-        filer, key = Actor(f"{SOURCE}/{unit.id}", NAME, (office,)), f"{SOURCE} {filed.number}"
-        known = await run_in_threadpool(self._find_imported, unit, filed)
+        filer, key = Actor(f"{SOURCE}/{unit.id}", PORTAL_NAME, (office,)), f"{SOURCE} {filed.number}"
+        known = await run_in_threadpool(self._find_imported_nomination, unit, filed)
         if known and known.stage is not NominationStage.RETURNED:
             return  # the regular status updates will inform the portal
-        candidature = Candidature(unit.id, award_id, THIS_YEAR)
-        if filed.person is not None:
-            candidature = replace(candidature, subject_kind=SubjectKind.INDIVIDUAL, subject_name=filed.person)
+        candidature = Candidature(unit.id, award_id, YEAR_OMITTED)
+        if filed.nominated_person_name is not None:
+            candidature = replace(
+                candidature, subject_kind=SubjectKind.INDIVIDUAL, subject_name=filed.nominated_person_name
+            )
         try:
-            papers = await run_in_threadpool(self._take_papers, portal, filed, filer)
+            papers = await run_in_threadpool(self._download_and_store_papers, portal, filed, filer)
             if known:
                 supplement = Resubmit(filer, filed.summary, papers)
                 with suppress(NothingChanged):  # the portal does not know yet that it was returned
                     await self._acts.do(known.id, f"{key} {known.revision}", supplement)
                 return
-            propose = self._acts.openings.propose
+            propose = self._acts.openings.propose_nomination
             await propose(filer, key, candidature, filed.summary, papers, unsaid=["year", "round_id"])
         except (Unavailable, NotFound):
             raise
         except DomainError as refusal:
-            reason = await run_in_threadpool(self._format_refusal, refusal, filer)
-            await run_in_threadpool(portal.refuse, filed, reason)
+            reason = await run_in_threadpool(self._format_refusal_for_portal, refusal, filer)
+            await run_in_threadpool(portal.report_dossier_refused, filed, reason)
 
-    def _format_refusal(self, refusal: DomainError, filer: Actor) -> str:
-        """Format a refusal in Vietnamese for the portal."""
+    def _format_refusal_for_portal(self, refusal: DomainError, filer: Actor) -> str:
         wording, now = self._wording, datetime.now(UTC)
-        named = replace_ids_with_names(self._database, wording, "vi", refusal.facts, filer, now)
-        return wording.say("vi", f"error.{refusal.code}", **format_refusal_facts(wording, "vi", named))
+        facts = replace_ids_with_names(self._database, wording, "vi", refusal.facts, filer, now)
+        return wording.say("vi", f"error.{refusal.code}", **format_refusal_facts(wording, "vi", facts))
 
-    def _find_imported(self, unit: Unit, filed: Filed) -> Nomination | None:
-        """Find the nomination already proposed under this dossier number, by any route."""
-        query = HistoryFilter(unit_id=unit.id, tags=tuple(PROPOSED))
-        for one in self._records.history(query, limit=MOST_PROPOSALS).items:
+    def _find_imported_nomination(self, unit: Unit, filed: FiledDossier) -> Nomination | None:
+        query = HistoryFilter(unit_id=unit.id, tags=tuple(PROPOSAL_TAGS))
+        for one in self._records.list_audit_entries(query, limit=MAX_PROPOSALS_SEARCHED).items:
             if find_portal_number(one.entry) == filed.number:
-                return self._records.nomination(one.entry.chain.partition(":")[2])
+                return self._records.get_nomination(one.entry.chain.partition(":")[2])
         return None
 
-    def _take_papers(self, portal: PortalSession, filed: Filed, filer: Actor) -> tuple[DocumentReference, ...]:
-        """Download the dossier's papers, and check and store them like any upload."""
+    def _download_and_store_papers(
+        self, portal: PortalSession, filed: FiledDossier, filer: Actor
+    ) -> tuple[DocumentReference, ...]:
         papers, upload_log, now = [], self._database.handed_in, datetime.now(UTC)
-        for name, kind, content in portal.fetch_papers(filed):
+        for name, kind, content in portal.download_dossier_files(filed):
             file = BytesIO(content), name, len(content)
-            papers.append(take_in(self._uploads, upload_log, *file, kind, filer.account_id, now))
+            papers.append(store_upload(self._uploads, upload_log, *file, kind, filer.account_id, now))
         return tuple(papers)

@@ -10,7 +10,7 @@ from suyton.adapters.threads import run_in_threadpool
 
 
 class RevocationRefresher(PeriodicTask):
-    """Fetches from the sources that are due, or from all of them after a nudge."""
+    """Fetches from the sources that are due, or from all of them on a triggered run."""
 
     name = "revocations"
     pause_seconds = 60.0
@@ -21,21 +21,18 @@ class RevocationRefresher(PeriodicTask):
         self._fetcher = RevocationFetcher(trust, database.revocations)
         self._is_everything_due = False
 
-    def nudge(self) -> None:
+    def trigger_run_now(self) -> None:
         self._is_everything_due = True
-        super().nudge()
+        super().trigger_run_now()
 
     async def run_once(self) -> None:
         everything, self._is_everything_due = self._is_everything_due, False
-        if provinces := await run_in_threadpool(self._database.revocations.fetching_provinces):
-            files = await run_in_threadpool(self._read_files, provinces)
-            await self._fetcher.refresh(files, everything=everything)
+        if provinces := await run_in_threadpool(self._database.revocations.list_fetching_provinces):
+            files = await run_in_threadpool(self._load_unexpired_certificates, provinces)
+            await self._fetcher.refresh_sources(files, everything=everything)
 
-    def _read_files(self, provinces: tuple[str, ...]) -> list[bytes]:
-        """Load the bound certificates that have not expired.
-
-        Ended bindings count too: a lost token's revocation may predate its signatures.
-        """
+    def _load_unexpired_certificates(self, provinces: tuple[str, ...]) -> list[bytes]:
+        """Load unexpired certificates, even unlinked ones: a lost token's revocation may predate its signatures."""
         certificates, now = self._database.certificates, datetime.now(UTC)
         files = (
             certificates.file(bound.certificate.fingerprint)

@@ -20,53 +20,53 @@ from api.services.acts.signing import SigningActs
 from api.services.periodic_task import PeriodicTask, RunningTasks
 from api.services.temporal.errors import send_signal
 from api.services.temporal.repairs import RestartWorkflow
-from api.services.visibility import refusal_as_told
+from api.services.visibility import redact_refusal
 from suyton.adapters.persistence.ballot_box import TurnoutOutbox, TurnoutUpdate
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.personal import Personal
+from suyton.adapters.persistence.personal import UserDataStore
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.stalled_drafts import UnsignedDrafts
 from suyton.adapters.persistence.subscriptions import Subscriptions
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor
+from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.decision import PROCEDURE as DECISIONS
 from suyton.domain.decision.signing import BatchAct, SigningBatch
 from suyton.domain.errors import DomainError, EngineAway, Unsettled
-from suyton.domain.many import ManyActs
 from workflows.base.ids import TASK_QUEUE, update_id
 from workflows.connection import RPC_LIMIT
 from workflows.messages import VotersLeft, VotesCast
 
-BATCH = 200
+OUTBOX_BATCH_SIZE = 200
 
 
 class TurnoutRelay(PeriodicTask):
-    """Signals each ballot's turnout to its workflow. Nudged whenever a vote is cast."""
+    """Signals each ballot's turnout to its workflow. Every vote triggers a run."""
 
     name = "turnout"
     pause_seconds = 1.0
 
-    def __init__(self, outbox: TurnoutOutbox, client: Client, bring_back: RestartWorkflow) -> None:
+    def __init__(self, outbox: TurnoutOutbox, client: Client, restart_workflow: RestartWorkflow) -> None:
         super().__init__()
         self._outbox = outbox
         self._client = client
-        self._bring_back = bring_back
+        self._bring_back = restart_workflow
 
     async def run_once(self) -> None:
-        while await self.tell() == BATCH:
+        while await self.send_outbox_batch() == OUTBOX_BATCH_SIZE:
             pass
 
-    async def tell(self) -> int:
-        """Send one batch from the outbox, and return how many updates it held."""
-        updates = await run_in_threadpool(self._outbox.pending, BATCH)
-        for update in latest_per_ballot(updates):
-            await self._signal(update)
+    async def send_outbox_batch(self) -> int:
+        """Signal one batch of turnout updates to the workflows, and return how many it held."""
+        updates = await run_in_threadpool(self._outbox.list_pending_updates, OUTBOX_BATCH_SIZE)
+        for update in keep_latest_per_ballot(updates):
+            await self._signal_workflow(update)
         if updates:
-            await run_in_threadpool(self._outbox.sent, [update.id for update in updates])
+            await run_in_threadpool(self._outbox.delete_sent_updates, [update.id for update in updates])
         return len(updates)
 
-    async def _signal(self, update: TurnoutUpdate) -> None:
+    async def _signal_workflow(self, update: TurnoutUpdate) -> None:
         turnout = update.turnout
         cast = VotesCast(turnout.ballot_id, turnout.cast, turnout.roll)
         if not await send_signal(self._client, update.workflow_id, "votes_cast", cast):
@@ -75,9 +75,8 @@ class TurnoutRelay(PeriodicTask):
             await self._bring_back(update.workflow_id)
 
 
-def latest_per_ballot(words: Iterable[TurnoutUpdate]) -> tuple[TurnoutUpdate, ...]:
-    """Return the last update of each ballot, which supersedes the earlier ones."""
-    return tuple({update.turnout.ballot_id: update for update in words}.values())
+def keep_latest_per_ballot(updates: Iterable[TurnoutUpdate]) -> tuple[TurnoutUpdate, ...]:
+    return tuple({update.turnout.ballot_id: update for update in updates}.values())
 
 
 class DepartureWatch(PeriodicTask):
@@ -93,16 +92,15 @@ class DepartureWatch(PeriodicTask):
         self._signalled: dict[str, tuple[str, ...]] = {}
 
     async def run_once(self) -> None:
-        await self.look(datetime.now(UTC))
+        await self.signal_departed_voters(datetime.now(UTC))
 
-    async def look(self, now: datetime) -> None:
-        """Signal each sitting whose departed voters have changed since the last check."""
+    async def signal_departed_voters(self, now: datetime) -> None:
         found = await run_in_threadpool(self._records.list_awaited_former_members, now)
         for sitting in {*found, *self._signalled}:
-            left = found.get(sitting, ())
-            if left != self._signalled.get(sitting, ()):
-                await send_signal(self._client, sitting, "voters_left", VotersLeft(left))
-                self._signalled[sitting] = left
+            departed = found.get(sitting, ())
+            if departed != self._signalled.get(sitting, ()):
+                await send_signal(self._client, sitting, "voters_left", VotersLeft(departed))
+                self._signalled[sitting] = departed
 
 
 class SubscriptionStarter(PeriodicTask):
@@ -129,17 +127,17 @@ class SubscriptionStarter(PeriodicTask):
             )
 
 
-BEAT_SECONDS = 10.0
-PAUSES = (1.0, 2.0, 4.0, 8.0)
+HEARTBEAT_SECONDS = 10.0
+RETRY_DELAYS = (1.0, 2.0, 4.0, 8.0)
 """Seconds between retries while Temporal is unavailable; it may only be restarting."""
 
 
 batches_log = logging.getLogger("suyton.batches")
 
 
-async def retry_act(act: Callable[[], Awaitable[object]]) -> None:
-    """Run an act, retrying while Temporal is unavailable or the case is unsettled."""
-    for pause in PAUSES:
+async def run_act_with_retries(act: Callable[[], Awaitable[object]]) -> None:
+    """Run the act, retrying while Temporal is unavailable or the outcome is not yet known."""
+    for pause in RETRY_DELAYS:
         try:
             await act()
         except (EngineAway, Unsettled):
@@ -150,8 +148,6 @@ async def retry_act(act: Callable[[], Awaitable[object]]) -> None:
 
 
 class BatchSigner:
-    """Runs signing batches in the background."""
-
     def __init__(self, database: Database, signing: SigningActs) -> None:
         self._database = database
         self._batches = database.signing_batches
@@ -159,7 +155,7 @@ class BatchSigner:
         self._running_tasks = RunningTasks()
         self._closing = False
 
-    async def begin(
+    async def start_batch(
         self,
         actor: Actor,
         key: str,
@@ -181,23 +177,23 @@ class BatchSigner:
         # it.
         batch_id = uuid5(NAMESPACE_URL, update_id(account_id, key)).hex
         now = datetime.now(UTC)
-        batch = signing_batch.begin_batch(batch_id, account_id, act, decision_ids, now, publish=publish)
-        if await run_in_threadpool(self._batches.begin, batch):
-            self._running_tasks.begin(self._run(batch, secret))
-        return await run_in_threadpool(self._batches.batch, batch.id)
+        batch = signing_batch.create_signing_batch(batch_id, account_id, act, decision_ids, now, publish=publish)
+        if await run_in_threadpool(self._batches.begin_batch, batch):
+            self._running_tasks.start_task(self._run_batch(batch, secret))
+        return await run_in_threadpool(self._batches.get_batch, batch.id)
 
-    async def close(self) -> None:
+    async def shut_down(self) -> None:
         """Start no more decisions, and give those in progress time to finish."""
         self._closing = True
-        await self._running_tasks.close()
+        await self._running_tasks.finish_or_cancel_all()
 
-    async def _run(self, batch: SigningBatch, secret: SecretStr) -> None:
-        beating = asyncio.create_task(self._send_heartbeats(batch.id))
+    async def _run_batch(self, batch: SigningBatch, secret: SecretStr) -> None:
+        heartbeat_task = asyncio.create_task(self._send_heartbeats(batch.id))
         try:
             while not self._closing:
                 if await run_in_threadpool(self._batches.record_heartbeat, batch.id, datetime.now(UTC)):
                     batch = signing_batch.request_batch_stop(batch)
-                decision_id = signing_batch.next_item(batch)
+                decision_id = signing_batch.find_next_decision_id(batch)
                 if decision_id is None:
                     break
                 batch = await self._process_decision(batch, decision_id, secret)
@@ -205,42 +201,40 @@ class BatchSigner:
             # Log only the type: the message could contain a secret passed to a library.
             batches_log.error("batch.failed %s %s", batch.id, type(error).__name__)
         finally:
-            beating.cancel()
-            await run_in_threadpool(self._batches.end, batch.id, datetime.now(UTC))
+            heartbeat_task.cancel()
+            await run_in_threadpool(self._batches.record_batch_ended, batch.id, datetime.now(UTC))
 
     async def _process_decision(self, batch: SigningBatch, decision_id: str, secret: SecretStr) -> SigningBatch:
-        """Sign or issue one decision, and record the result in the batch."""
-        if error := await try_act(partial(self._act, batch, decision_id, secret)):
+        if error := await run_act_catching_refusal(partial(self._sign_or_issue, batch, decision_id, secret)):
             refusal = await run_in_threadpool(self._redact_refusal, batch, decision_id, error)
-            batch = signing_batch.mark_failed(batch, decision_id, refusal, datetime.now(UTC))
+            batch = signing_batch.mark_decision_failed(batch, decision_id, refusal, datetime.now(UTC))
         else:
-            batch = signing_batch.mark_done(batch, decision_id, datetime.now(UTC))
+            batch = signing_batch.mark_decision_done(batch, decision_id, datetime.now(UTC))
         item = next(one for one in batch.items if one.decision_id == decision_id)
-        await run_in_threadpool(self._batches.mark, batch.id, item, batch.beat_at)
+        await run_in_threadpool(self._batches.record_item_result, batch.id, item, batch.beat_at)
         return batch
 
     def _redact_refusal(self, batch: SigningBatch, decision_id: str, error: DomainError) -> DomainError:
-        actor = self._database.accounts.actor(batch.account_id)
-        return refusal_as_told(self._database, actor, [("decision_id", decision_id)], error)
+        actor = self._database.accounts.get_actor(batch.account_id)
+        return redact_refusal(self._database, actor, [("decision_id", decision_id)], error)
 
-    async def _act(self, batch: SigningBatch, decision_id: str, secret: SecretStr) -> None:
+    async def _sign_or_issue(self, batch: SigningBatch, decision_id: str, secret: SecretStr) -> None:
         # Reload for each decision: the actor's role may end during a long batch.
-        actor = await run_in_threadpool(self._database.accounts.actor, batch.account_id)
-        key, opened = f"{batch.id}:{decision_id}", secret.get_secret_value()
+        actor = await run_in_threadpool(self._database.accounts.get_actor, batch.account_id)
+        key, secret_value = f"{batch.id}:{decision_id}", secret.get_secret_value()
         if batch.act is BatchAct.SIGN:
-            await self._signing.sign(actor, key, decision_id, opened)
+            await self._signing.sign_decision(actor, key, decision_id, secret_value)
         else:
-            await self._signing.issue(actor, key, decision_id, opened, batch.publish)
+            await self._signing.seal_and_issue_decision(actor, key, decision_id, secret_value, batch.publish)
 
     async def _send_heartbeats(self, batch_id: str) -> None:
-        """Record a heartbeat regularly, even while one decision takes long."""
         while True:
-            await asyncio.sleep(BEAT_SECONDS)
+            await asyncio.sleep(HEARTBEAT_SECONDS)
             with suppress(Exception):
                 await run_in_threadpool(self._batches.record_heartbeat, batch_id, datetime.now(UTC))
 
 
-class DraftReturner(PeriodicTask):
+class DraftTaskRefresher(PeriodicTask):
     """Updates the tasks of drafts after their signer's office, assignment or certificate changed."""
 
     name = "drafts_pending_signature"
@@ -254,9 +248,8 @@ class DraftReturner(PeriodicTask):
         await run_in_threadpool(self._drafts.refresh_draft_tasks, datetime.now(UTC))
 
 
-AT_ONCE = 8
-"""Cases processed concurrently; each has its own workflow."""
-SHORT_SECONDS = 2.0
+MAX_CONCURRENT_CASES = 8
+INLINE_WAIT_SECONDS = 2.0
 """A bulk act that finishes within this time needs no progress page."""
 
 
@@ -264,48 +257,46 @@ CaseAction = Callable[[str, str], Awaitable[object]]
 """Performs an act, given a case id and an idempotency key."""
 
 
-class ManyActsRunner:
+class BulkActRunner:
     """Performs one act on many cases. Each succeeds or fails independently."""
 
-    def __init__(self, kept: Personal) -> None:
-        self._store = kept
+    def __init__(self, store: UserDataStore) -> None:
+        self._store = store
         self._running_tasks = RunningTasks()
 
-    async def begin(self, many: ManyActs, doing: CaseAction, at_once: int = AT_ONCE) -> None:
-        """Start a bulk act unless already started, and wait up to `SHORT_SECONDS` for it.
+    async def start_bulk_act(
+        self, bulk_act: BulkAct, action: CaseAction, concurrency: int = MAX_CONCURRENT_CASES
+    ) -> None:
+        """Start a bulk act once and wait up to `INLINE_WAIT_SECONDS`; `concurrency=1` keeps the cases in order."""
+        if await run_in_threadpool(self._store.begin_bulk_act, bulk_act):
+            task = self._running_tasks.start_task(self._run_bulk_act(bulk_act, action, concurrency))
+            await asyncio.wait({task}, timeout=INLINE_WAIT_SECONDS)
 
-        With `at_once=1` the cases are processed in order.
-        """
-        if await run_in_threadpool(self._store.begin, many):
-            task = self._running_tasks.begin(self._run(many, doing, at_once))
-            await asyncio.wait({task}, timeout=SHORT_SECONDS)
-
-    async def close(self) -> None:
+    async def shut_down(self) -> None:
         """Give running bulk acts time to finish."""
-        await self._running_tasks.close()
+        await self._running_tasks.finish_or_cancel_all()
 
-    async def _run(self, many: ManyActs, doing: CaseAction, at_once: int) -> None:
-        slots, writing = asyncio.Semaphore(at_once), asyncio.Lock()
+    async def _run_bulk_act(self, many: BulkAct, action: CaseAction, concurrency: int) -> None:
+        slots, writing = asyncio.Semaphore(concurrency), asyncio.Lock()
 
-        async def one(case_id: str) -> None:
+        async def process_case(case_id: str) -> None:
             nonlocal many
             async with slots:
-                refusal = await try_act(partial(doing, case_id, f"{many.id}:{case_id}"))
+                refusal = await run_act_catching_refusal(partial(action, case_id, f"{many.id}:{case_id}"))
             async with writing:
-                many = many.tried(case_id, refusal, datetime.now(UTC))
-                await run_in_threadpool(self._store.note, many)
+                many = many.with_case_result(case_id, refusal, datetime.now(UTC))
+                await run_in_threadpool(self._store.save_bulk_act_progress, many)
 
-        tried = await asyncio.gather(*map(one, many.case_ids), return_exceptions=True)
-        for fault in (one for one in tried if one is not None):
+        results = await asyncio.gather(*map(process_case, many.case_ids), return_exceptions=True)
+        for error in (process_case for process_case in results if process_case is not None):
             # The page lists this case as untried, so that the user can select it again.
-            batches_log.error("bulk_action.failed %s %s", many.id, type(fault).__name__)
-        await run_in_threadpool(self._store.note, many.ended(datetime.now(UTC)))
+            batches_log.error("bulk_action.failed %s %s", many.id, type(error).__name__)
+        await run_in_threadpool(self._store.save_bulk_act_progress, many.mark_ended(datetime.now(UTC)))
 
 
-async def try_act(act: Callable[[], Awaitable[object]]) -> DomainError | None:
-    """Run an act with retries, and return its refusal, or None on success."""
+async def run_act_catching_refusal(act: Callable[[], Awaitable[object]]) -> DomainError | None:
     try:
-        await retry_act(act)
+        await run_act_with_retries(act)
     except DomainError as refusal:
         return refusal
     return None

@@ -3,20 +3,20 @@
 from datetime import datetime
 from enum import StrEnum
 
-from api.services.papers.sources import PaperSources, RenderedFile, check_paper_exists
+from api.services.papers.sources import PaperSources, RenderedFile, check_paper_available
 from api.services.queries.explanations import find_rulebook
-from api.services.visibility import find_round, find_sitting
+from api.services.visibility import get_visible_round, get_visible_sitting
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.authority import Role
 from suyton.domain.ballot.ballot import BallotStage, LineResult
 from suyton.domain.documents import DocumentKind
 from suyton.domain.round.bloc_round import BlocRound, RoundStage
-from suyton.domain.sitting.course import read_course
 from suyton.domain.sitting.state import Sitting, SittingStage
-from suyton.papers.bloc_minutes import bloc_minutes
-from suyton.papers.council_minutes import council_minutes
-from suyton.papers.submission_to_chairman import SubmittedCase, submission_to_chairman
-from suyton.papers.vote_count import vote_count_of_round, vote_count_of_sitting
+from suyton.domain.sitting.timeline import read_sitting_timeline
+from suyton.papers.bloc_minutes import build_bloc_minutes
+from suyton.papers.council_minutes import build_council_minutes
+from suyton.papers.submission_to_chairman import SubmittedCase, build_submission_to_chairman
+from suyton.papers.vote_count import build_round_vote_record, build_sitting_vote_record
 
 
 class RoundPaper(StrEnum):
@@ -34,8 +34,8 @@ class SittingPaper(StrEnum):
     SUBMISSION_TO_CHAIRMAN = DocumentKind.SUBMISSION_TO_CHAIRMAN.value
 
 
-def round_papers(round_: BlocRound) -> tuple[RoundPaper, ...]:
-    """List a round's available papers. The minutes wait until any tie is settled."""
+def list_round_paper_kinds(round_: BlocRound) -> tuple[RoundPaper, ...]:
+    """List a round's papers: none before the count, and only the vote count record during a tie."""
     if round_.tally is None or round_.stage is RoundStage.BALLOTING:
         return ()
     if round_.stage is RoundStage.TIED:
@@ -43,8 +43,8 @@ def round_papers(round_: BlocRound) -> tuple[RoundPaper, ...]:
     return tuple(RoundPaper)
 
 
-def sitting_papers(sitting: Sitting) -> tuple[SittingPaper, ...]:
-    """List a sitting's available papers: none during the vote, to hide partial results."""
+def list_sitting_paper_kinds(sitting: Sitting) -> tuple[SittingPaper, ...]:
+    """List the papers that a sitting has so far; none during the vote, to hide partial results."""
     if sitting.stage is SittingStage.VOTING:
         return ()
     lines = sitting.tally.lines if sitting.tally else ()
@@ -56,51 +56,49 @@ def sitting_papers(sitting: Sitting) -> tuple[SittingPaper, ...]:
     return tuple(papers)
 
 
-def round_paper(sources: PaperSources, round_id: str, paper: RoundPaper, visibility: Visibility) -> RenderedFile:
-    """Render a paper of a round as a PDF."""
-    round_ = find_round(sources.records, visibility, round_id)
-    check_paper_exists(paper, round_papers(round_))
-    cases = sources.records.nominations_by_id(one.nomination_id for one in round_.slate)
-    office, awards = sources.office(round_), sources.awards(cases.values())
-    counted_at, rulebook = _counted_at(sources, round_), find_rulebook(sources.rulebooks, round_)
+def render_round_pdf(sources: PaperSources, round_id: str, paper: RoundPaper, visibility: Visibility) -> RenderedFile:
+    round_ = get_visible_round(sources.records, visibility, round_id)
+    check_paper_available(paper, list_round_paper_kinds(round_))
+    cases = sources.records.find_nominations_by_id(one.nomination_id for one in round_.slate)
+    office, awards = sources.get_issuing_office(round_), sources.get_award_names_by_case(cases.values())
+    counted_at, rulebook = _get_ballot_count_time(sources, round_), find_rulebook(sources.rulebooks, round_)
     if paper is RoundPaper.VOTE_COUNT_RECORD:
-        content = vote_count_of_round(round_, counted_at, office, awards, rulebook)
+        content = build_round_vote_record(round_, counted_at, office, awards, rulebook)
     else:
-        unreturned = _list_unreturned(sources, round_)
-        content = bloc_minutes(round_, counted_at, unreturned, office, awards, rulebook)
-    return sources.drawn(DocumentKind(paper.value), content, round_.stage_since, round_id)
+        non_voters = _list_units_that_did_not_vote(sources, round_)
+        content = build_bloc_minutes(round_, counted_at, non_voters, office, awards, rulebook)
+    return sources.render_pdf(DocumentKind(paper.value), content, round_.stage_since, round_id)
 
 
-def sitting_paper(sources: PaperSources, sitting_id: str, paper: SittingPaper, visibility: Visibility) -> RenderedFile:
-    """Render a paper of a sitting as a PDF."""
-    sitting = find_sitting(sources.records, visibility, sitting_id)
-    check_paper_exists(paper, sitting_papers(sitting))
+def render_sitting_pdf(
+    sources: PaperSources, sitting_id: str, paper: SittingPaper, visibility: Visibility
+) -> RenderedFile:
+    sitting = get_visible_sitting(sources.records, visibility, sitting_id)
+    check_paper_available(paper, list_sitting_paper_kinds(sitting))
     items = [*sitting.agenda, *(one.item for one in sitting.set_aside)]
-    cases = sources.records.nominations_by_id(one.nomination_id for one in items)
-    office, awards = sources.office_of(sitting.province_id), sources.awards(cases.values())
-    course = read_course(one.entry for one in sources.records.chain(sitting.chain))
+    cases = sources.records.find_nominations_by_id(one.nomination_id for one in items)
+    office, awards = sources.office_of(sitting.province_id), sources.get_award_names_by_case(cases.values())
+    course = read_sitting_timeline(one.entry for one in sources.records.list_chain_entries(sitting.chain))
     if paper is SittingPaper.COUNCIL_MINUTES:
         at = course.opened_at or sitting.stage_since
-        holders = sources.accounts.holders({Role.COUNCIL_SECRETARY}, sitting.council_id, at)
+        holders = sources.accounts.list_role_holders({Role.COUNCIL_SECRETARY}, sitting.council_id, at)
         secretaries = {account.id: account.name for account, _ in holders}
-        content = council_minutes(sitting, office, awards, course, secretaries)
+        content = build_council_minutes(sitting, office, awards, course, secretaries)
     elif paper is SittingPaper.VOTE_COUNT_RECORD:
-        content = vote_count_of_sitting(sitting, _counted_at(sources, sitting), office, awards, course)
+        content = build_sitting_vote_record(sitting, _get_ballot_count_time(sources, sitting), office, awards, course)
     else:
         submitted = {name: SubmittedCase(one.subject_kind, one.is_decided_above) for name, one in cases.items()}
-        content = submission_to_chairman(sitting, submitted, office, awards, sources.term)
-    return sources.drawn(DocumentKind(paper.value), content, sitting.stage_since, sitting_id)
+        content = build_submission_to_chairman(sitting, submitted, office, awards, sources.translate_to_vietnamese)
+    return sources.render_pdf(DocumentKind(paper.value), content, sitting.stage_since, sitting_id)
 
 
-def _counted_at(sources: PaperSources, case: BlocRound | Sitting) -> datetime:
-    """Return when the case's ballot was counted or voided."""
-    entries = sources.records.chain(f"ballot:{case.tally.ballot_id}") if case.tally else ()
+def _get_ballot_count_time(sources: PaperSources, case: BlocRound | Sitting) -> datetime:
+    entries = sources.records.list_chain_entries(f"ballot:{case.tally.ballot_id}") if case.tally else ()
     ended = {BallotStage.COUNTED, BallotStage.VOID}
     counts = (one.entry.at for one in entries if one.entry.stage_to in ended)
     return next(counts, case.stage_since)
 
 
-def _list_unreturned(sources: PaperSources, round_: BlocRound) -> tuple[str, ...]:
-    """List the units that did not vote in the counted ballot."""
+def _list_units_that_did_not_vote(sources: PaperSources, round_: BlocRound) -> tuple[str, ...]:
     ballot_id = round_.tally.ballot_id if round_.tally else round_.ballot_id
-    return tuple(one.name for one in sources.records.ballot(ballot_id).turnout.awaited)
+    return tuple(one.name for one in sources.records.get_ballot_view(ballot_id).turnout.awaited)

@@ -3,16 +3,16 @@
 from dataclasses import replace
 from enum import StrEnum
 
-from api.services.papers.sources import Ending, PaperSources, Reader, RenderedFile, check_paper_exists
-from api.services.visibility import find_visible_nomination, may_read, note_discipline_read, read_nominee_record
+from api.services.papers.sources import Ending, PaperSources, Reader, RenderedFile, check_paper_available
+from api.services.visibility import get_visible_nomination, log_discipline_read, may_read_unit_data, read_nominee_record
 from suyton.adapters.documents.rendering import Content
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.documents import DocumentKind
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.units.organisation import Unit
-from suyton.papers.achievement_report import UnitScore, achievement_report
-from suyton.papers.submission_letter import proposed_at, submission_letter
+from suyton.papers.achievement_report import UnitScore, build_achievement_report
+from suyton.papers.submission_letter import build_submission_letter, get_proposal_time
 
 
 class NominationPaper(StrEnum):
@@ -22,32 +22,30 @@ class NominationPaper(StrEnum):
     ACHIEVEMENT_REPORT = DocumentKind.ACHIEVEMENT_REPORT.value
 
 
-def nomination_papers(visibility: Visibility, nomination: Nomination) -> tuple[NominationPaper, ...]:
-    """List the nomination's papers that the user may read.
-
-    The report contains the nominee's record, which the bloc may not read.
-    """
-    if may_read(visibility, nomination.unit_id):
+def list_nomination_paper_kinds(visibility: Visibility, nomination: Nomination) -> tuple[NominationPaper, ...]:
+    """List the papers that the reader may see; the report needs access to the nominee's record."""
+    if may_read_unit_data(visibility, nomination.unit_id):
         return tuple(NominationPaper)
     return (NominationPaper.SUBMISSION_LETTER,)
 
 
-def nomination_paper(sources: PaperSources, nomination_id: str, paper: NominationPaper, reader: Reader) -> RenderedFile:
-    """Render a nomination's paper as a PDF, dated when it was proposed."""
-    nomination = find_visible_nomination(sources.records, reader.visibility, nomination_id)
-    check_paper_exists(paper, nomination_papers(reader.visibility, nomination))
-    content, at = (_build_nomination_content(sources, nomination, paper, reader), proposed_at(nomination))
-    return sources.drawn(DocumentKind(paper.value), content, at, nomination_id)
+def render_nomination_pdf(
+    sources: PaperSources, nomination_id: str, paper: NominationPaper, reader: Reader
+) -> RenderedFile:
+    nomination = get_visible_nomination(sources.records, reader.visibility, nomination_id)
+    check_paper_available(paper, list_nomination_paper_kinds(reader.visibility, nomination))
+    content, at = (_build_nomination_content(sources, nomination, paper, reader), get_proposal_time(nomination))
+    return sources.render_pdf(DocumentKind(paper.value), content, at, nomination_id)
 
 
 def render_unsent_paper(
-    sources: PaperSources, nomination: Nomination, wanted: NominationPaper, ending: Ending, reader: Reader
+    sources: PaperSources, nomination: Nomination, wanted: NominationPaper, file_format: Ending, reader: Reader
 ) -> RenderedFile:
     """Render a paper of an unsent nomination, to be signed and submitted with it."""
     kind, content = (DocumentKind(wanted.value), _build_nomination_content(sources, nomination, wanted, reader))
-    if ending is Ending.DOCX:
-        return sources.drafted(kind, content, nomination.province_id, nomination.id)
-    paper = sources.drawn(kind, content, nomination.stage_since, nomination.id)
+    if file_format is Ending.DOCX:
+        return sources.render_docx(kind, content, nomination.province_id, nomination.id)
+    paper = sources.render_pdf(kind, content, nomination.stage_since, nomination.id)
     return replace(paper, is_download=True)
 
 
@@ -55,59 +53,58 @@ def _build_nomination_content(
     sources: PaperSources, nomination: Nomination, paper: NominationPaper, reader: Reader
 ) -> Content:
     if paper is NominationPaper.ACHIEVEMENT_REPORT:
-        return _report_of(sources, nomination, reader)
-    unit = _unit_of(sources, nomination)
+        return _build_report_content(sources, nomination, reader)
+    unit = _get_unit_as_proposed(sources, nomination)
     award = sources.rulebooks.of(nomination).award(nomination.award_id)
-    office = sources.office(nomination, proposed_at(nomination))
-    return submission_letter(nomination, unit, award, office, sources.term)
+    office = sources.get_issuing_office(nomination, get_proposal_time(nomination))
+    return build_submission_letter(nomination, unit, award, office, sources.translate_to_vietnamese)
 
 
-def _report_of(sources: PaperSources, nomination: Nomination, reader: Reader) -> Content:
-    at = proposed_at(nomination)
+def _build_report_content(sources: PaperSources, nomination: Nomination, reader: Reader) -> Content:
+    at = get_proposal_time(nomination)
     # A unit revising a returned report needs the facts recorded since it proposed.
     until = None if nomination.stage is NominationStage.RETURNED else at
     record = read_nominee_record(sources.subject_records, nomination, reader.visibility, until)
     if record.disciplines and sources.readers:
-        note_discipline_read(sources.readers, record.subject_id, record.unit_id, reader.actor, reader.at)
-    granted = sources.records.nominations_by_id(one.nomination_id for one in record.honours)
-    return achievement_report(
+        log_discipline_read(sources.readers, record.subject_id, record.unit_id, reader.actor, reader.at)
+    granted = sources.records.find_nominations_by_id(one.nomination_id for one in record.honours)
+    return build_achievement_report(
         nomination,
-        _unit_of(sources, nomination),
+        _get_unit_as_proposed(sources, nomination),
         record,
-        _find_own_score(sources, nomination),
-        sources.known_awards(nomination),
-        sources.office(nomination, at),
-        sources.term,
-        sources.awards(granted.values()),
+        _find_unit_score(sources, nomination),
+        sources.get_all_award_rules(nomination),
+        sources.get_issuing_office(nomination, at),
+        sources.translate_to_vietnamese,
+        sources.get_award_names_by_case(granted.values()),
     )
 
 
-def _unit_of(sources: PaperSources, nomination: Nomination) -> Unit:
+def _get_unit_as_proposed(sources: PaperSources, nomination: Nomination) -> Unit:
     """Return the unit under its name when it proposed, with no short name if renamed since."""
-    unit = sources.records.unit(nomination.unit_id)
+    unit = sources.records.get_unit(nomination.unit_id)
     if unit.name == nomination.unit_name:
         return unit
     return Unit(unit.id, nomination.unit_name)
 
 
-def _find_own_score(sources: PaperSources, nomination: Nomination) -> UnitScore | None:
-    """Return the unit's score in its round; None for a person, who is not scored."""
+def _find_unit_score(sources: PaperSources, nomination: Nomination) -> UnitScore | None:
+    """Return a nominated unit's score in its round; None for a person, as blocs score only units."""
     if not nomination.round_id or nomination.subject_id:
         return None
-    round_ = sources.records.round(nomination.round_id)
+    round_ = sources.records.get_round(nomination.round_id)
     line = round_.line(nomination.unit_id)
     return None if line.self_score is None else UnitScore(line, round_.table)
 
 
-def nomination_draft(
+def render_nomination_docx(
     sources: PaperSources,
     nomination_id: str,
     reader: Reader,
     paper: NominationPaper = NominationPaper.SUBMISSION_LETTER,
 ) -> RenderedFile:
-    """Render a nomination's submission letter or achievement report as a Word draft."""
-    nomination = find_visible_nomination(sources.records, reader.visibility, nomination_id)
-    check_paper_exists(paper, nomination_papers(reader.visibility, nomination))
+    nomination = get_visible_nomination(sources.records, reader.visibility, nomination_id)
+    check_paper_available(paper, list_nomination_paper_kinds(reader.visibility, nomination))
     content = _build_nomination_content(sources, nomination, paper, reader)
-    province_id = sources.office(nomination, proposed_at(nomination)).province_id
-    return sources.drafted(DocumentKind(paper.value), content, province_id, nomination_id)
+    province_id = sources.get_issuing_office(nomination, get_proposal_time(nomination)).province_id
+    return sources.render_docx(DocumentKind(paper.value), content, province_id, nomination_id)

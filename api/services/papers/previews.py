@@ -8,11 +8,8 @@ from suyton.adapters.documents.page_pictures import PageText, extract_page_texts
 
 
 @dataclass(frozen=True)
-class PaperShown:
-    """A paper's preview for ``parts/paper.html``.
-
-    ``address`` is the PDF's URL; with ``?page=1`` it returns an image of that page.
-    """
+class PdfPreview:
+    """A preview for ``parts/paper.html``. ``address`` is the PDF's URL; add ``?page=1`` for a page image."""
 
     address: str
     pages: tuple[PageText, ...]
@@ -21,12 +18,11 @@ class PaperShown:
     """Page images as data URLs, for a paper that is not stored and so has no URL."""
 
 
-def build_paper_preview(pdf: bytes, address: str) -> PaperShown:
-    """Build the preview of a rendered or stored PDF."""
-    return PaperShown(address, extract_page_texts(pdf), sha256(pdf).hexdigest())
+def build_paper_preview(pdf: bytes, url: str) -> PdfPreview:
+    return PdfPreview(url, extract_page_texts(pdf), sha256(pdf).hexdigest())
 
 
-def build_inline_preview(pdf: bytes) -> PaperShown:
+def build_inline_preview(pdf: bytes) -> PdfPreview:
     """Build a preview with inline page images, for a PDF that has no URL."""
     preview = build_paper_preview(pdf, "")
     pages = (render_page_png(pdf, page) or b"" for page in range(1, len(preview.pages) + 1))

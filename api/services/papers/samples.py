@@ -3,14 +3,14 @@
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from api.services.papers.sources import DOCX, FILE_NAMES, PaperSources, RenderedFile, check_paper_exists
+from api.services.papers.sources import DOCX, FILE_NAMES, PaperSources, RenderedFile, check_paper_available
 from suyton.adapters.documents.offices import render_sample_papers
 from suyton.adapters.documents.rendering import Content
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind, DocumentReference, DraftPaper
-from suyton.domain.units.own_papers import OwnOffice
-from suyton.papers.draft_fields import fields_of
-from suyton.papers.draft_samples import AT, SAMPLED, build_sample_content, ruled_certificate
+from suyton.domain.units.document_settings import OwnOffice
+from suyton.papers.draft_fields import list_template_fields
+from suyton.papers.draft_samples import KINDS_WITH_SAMPLES, SAMPLE_TIME, build_alignment_test_page, build_sample_content
 from suyton.papers.office import IssuingOffice
 from suyton.wording import Language
 
@@ -37,27 +37,25 @@ class BasisShown:
     confirmed: bool
 
 
-def template_of(sources: PaperSources, draft: DraftPaper, province_id: str = "") -> RenderedFile:
+def get_word_template(sources: PaperSources, draft: DraftPaper, province_id: str = "") -> RenderedFile:
     """Return the province's own Word template if there is one, else the built-in one."""
     kind = DocumentKind(draft.value)
-    own = sources.own_template(kind, province_id) if province_id else b""
-    return RenderedFile(own or sources.drafts.template(kind), DOCX, f"mau-{FILE_NAMES[kind]}.docx")
+    own = sources.read_province_template(kind, province_id) if province_id else b""
+    return RenderedFile(own or sources.drafts.read_default_template(kind), DOCX, f"mau-{FILE_NAMES[kind]}.docx")
 
 
 def list_draft_fields(sources: PaperSources, draft: DraftPaper, language: Language) -> tuple[FieldShown, ...]:
-    """List a draft's fields with sample values, described in the reader's language."""
     # Derive the fields from a sample draft, so that the list cannot go stale.
-    office = sources.office_of(sources.records.provinces()[0].id)
-    sample = _fill_sample(sources, DocumentKind(draft.value), office, AT)
+    office = sources.office_of(sources.records.list_provinces()[0].id)
+    sample = _build_sample_for_office(sources, DocumentKind(draft.value), office, SAMPLE_TIME)
     return tuple(
         FieldShown(one.path, sources.wording.say(language, f"draft_field.{one.path}"), one.written, one.example)
-        for one in fields_of(sample)
+        for one in list_template_fields(sample)
     )
 
 
 def list_legal_bases(sources: PaperSources) -> tuple[BasisShown, ...]:
-    """List the legal bases of each province's papers, with their sources."""
-    offices = [sources.office_of(province.id) for province in sources.records.provinces()]
+    offices = [sources.office_of(province.id) for province in sources.records.list_provinces()]
     return tuple(
         BasisShown(office.province, one.text, one.valid_from, one.valid_to, one.source, one.confirmed)
         for office in offices
@@ -65,41 +63,42 @@ def list_legal_bases(sources: PaperSources) -> tuple[BasisShown, ...]:
     )
 
 
-def sample_paper(sources: PaperSources, province_id: str, kind: DocumentKind, at: datetime) -> RenderedFile:
-    """Render a province's paper with sample data."""
-    check_paper_exists(kind, SAMPLED)
-    content = _fill_sample(sources, kind, sources.office_of(province_id), at)
-    return sources.drawn(kind, content, at, "mau")
+def render_sample_pdf(sources: PaperSources, province_id: str, kind: DocumentKind, at: datetime) -> RenderedFile:
+    check_paper_available(kind, KINDS_WITH_SAMPLES)
+    content = _build_sample_for_office(sources, kind, sources.office_of(province_id), at)
+    return sources.render_pdf(kind, content, at, "mau")
 
 
-def print_test(sources: PaperSources, province_id: str, award_id: str, at: datetime) -> RenderedFile:
-    """Render a printer alignment page: a certificate's overprint text with rulers."""
+def render_print_alignment_page(sources: PaperSources, province_id: str, award_id: str, at: datetime) -> RenderedFile:
     rulebook, office = sources.rulebooks.packs()[-1], sources.office_of(province_id)
-    content = ruled_certificate(office, rulebook, award_id, at.astimezone(HANOI).date())
-    return sources.drawn(DocumentKind.CERTIFICATE_OVERPRINT, content, at, "in-thu")
+    content = build_alignment_test_page(office, rulebook, award_id, at.astimezone(HANOI).date())
+    return sources.render_pdf(DocumentKind.CERTIFICATE_OVERPRINT, content, at, "in-thu")
 
 
-def sample_draft(sources: PaperSources, province_id: str, draft: DraftPaper, at: datetime) -> RenderedFile:
-    """Render a Word draft with sample data."""
+def render_sample_docx(sources: PaperSources, province_id: str, draft: DraftPaper, at: datetime) -> RenderedFile:
     kind = DocumentKind(draft.value)
-    content = _fill_sample(sources, kind, sources.office_of(province_id), at)
-    return sources.drafted(kind, content, province_id, "mau")
+    content = _build_sample_for_office(sources, kind, sources.office_of(province_id), at)
+    return sources.render_docx(kind, content, province_id, "mau")
 
 
-def samples(sources: PaperSources, province_id: str, own: OwnOffice, at: datetime) -> dict[DocumentKind, bytes]:
-    """Render sample papers with proposed office details; raise as `render_sample_papers` does."""
-    office = sources.office_of.along(province_id).with_overrides(own)
+def render_office_samples(
+    sources: PaperSources, province_id: str, proposed: OwnOffice, at: datetime
+) -> dict[DocumentKind, bytes]:
+    """Render sample papers with office details that are not saved yet."""
+    office = sources.office_of.get_default_office(province_id).apply_province_overrides(proposed)
     rulebook = sources.rulebooks.packs()[-1]
-    return render_sample_papers(office, sources.renderer, rulebook, at, sources.term)
+    return render_sample_papers(office, sources.renderer, rulebook, at, sources.translate_to_vietnamese)
 
 
-def try_template(sources: PaperSources, province_id: str, draft: DraftPaper, template: DocumentReference) -> None:
-    """Test a Word template with sample data; raise TemplateFailed or FileTooHard."""
+def check_word_template(
+    sources: PaperSources, province_id: str, draft: DraftPaper, template: DocumentReference
+) -> None:
+    """Raise TemplateFailed or FileTooHard unless the template renders with sample data."""
     kind = DocumentKind(draft.value)
-    content = _fill_sample(sources, kind, sources.office_of(province_id), AT)
-    sources.drafts.write(kind, content, sources.handed_in(template))
+    content = _build_sample_for_office(sources, kind, sources.office_of(province_id), SAMPLE_TIME)
+    sources.drafts.render_draft(kind, content, sources.read_uploaded_template(template))
 
 
-def _fill_sample(sources: PaperSources, kind: DocumentKind, office: IssuingOffice, at: datetime) -> Content:
+def _build_sample_for_office(sources: PaperSources, kind: DocumentKind, office: IssuingOffice, at: datetime) -> Content:
     day = at.astimezone(HANOI).date()
-    return build_sample_content(kind, office, sources.rulebooks.packs()[-1], day, sources.term)
+    return build_sample_content(kind, office, sources.rulebooks.packs()[-1], day, sources.translate_to_vietnamese)

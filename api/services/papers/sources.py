@@ -1,17 +1,17 @@
-"""The data and renderers that all papers need, and the file that a paper becomes."""
+"""The dependencies that rendering any paper needs, and the HTTP response for a file."""
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from enum import StrEnum
 
-from suyton.adapters.documents.drafts.docx_drafts import DocxDrafts
+from suyton.adapters.documents.drafts.docx_drafts import WordDraftRenderer
 from suyton.adapters.documents.offices import IssuingOffices
 from suyton.adapters.documents.rendering import Content, TypstRenderer
 from suyton.adapters.persistence.accounts import Accounts
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.paper_entries import PaperEntries
-from suyton.adapters.persistence.personal import Personal
+from suyton.adapters.persistence.personal import UserDataStore
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
@@ -22,7 +22,7 @@ from suyton.domain.errors import NotDrawn
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.papers.award_names import whole_award
+from suyton.papers.award_names import format_full_award_name
 from suyton.papers.office import IssuingOffice
 from suyton.ports import DecisionPapers, DocumentStore, Rulebooks, SubjectRecords
 from suyton.wording import Wording
@@ -84,7 +84,7 @@ class PaperSources:
     renderer: TypstRenderer
     papers: DecisionPapers
     """Renders a decision for signature."""
-    drafts: DocxDrafts
+    drafts: WordDraftRenderer
     office_of: IssuingOffices
     store: DocumentStore
     """Holds the provinces' own templates."""
@@ -96,54 +96,51 @@ class PaperSources:
     """Base URL at which the public verifies papers."""
     prints: PaperEntries | None = None
     """Records downloaded drafts and gives each its print version."""
-    readers: Personal | None = None
+    readers: UserDataStore | None = None
     """Records who read a disciplinary measure."""
 
-    def record_print(self, draft: Decision, *, shows_version: bool = False) -> int:
-        """Record a downloaded copy of a draft, which somebody may print and sign, and return its
-        version. Return 0 for a draft as of a past day."""
+    def record_draft_download(self, draft: Decision, *, shows_version: bool = False) -> int:
+        """Record a copy that somebody may print and sign; return its version, or 0 for a past day's draft."""
         if self.prints is None or self.records.day is not None:
             return 0
         return self.prints.record_print(draft, datetime.now(UTC), shows_version=shows_version)
 
-    def address_of(self, decision: Decision) -> str:
-        """Return a decision's verification URL, or "" for an old one without a code."""
+    def get_verification_url(self, decision: Decision) -> str:
+        """Return the decision's public verification URL, or "" for an old one without a code."""
         return build_verification_url(self.public_url, decision.code)
 
-    def office(self, case: Nomination | BlocRound, at: datetime | None = None) -> IssuingOffice:
-        """Return the issuing office of the case's province at `at`, or at its last stage change."""
+    def get_issuing_office(self, case: Nomination | BlocRound, at: datetime | None = None) -> IssuingOffice:
+        """Return the office as it was at `at`, by default at the case's last stage change."""
         day = (at or case.stage_since).astimezone(HANOI).date()
-        return self.office_of(self.records.province(case.province_id, day).id)
+        return self.office_of(self.records.get_province(case.province_id, day).id)
 
-    def term(self, vocabulary: str, code: str, /) -> str:
-        """Translate a code into Vietnamese, the language of all papers."""
-        return self.wording.term("vi", vocabulary, code)
+    def translate_to_vietnamese(self, vocabulary: str, code: str, /) -> str:
+        return self.wording.get_label("vi", vocabulary, code)
 
-    def awards(self, cases: Iterable[Nomination]) -> dict[str, str]:
-        """Return the award that each nomination asks for, by nomination id."""
-        return {one.id: whole_award(self.rulebooks.of(one).award(one.award_id), one) for one in cases}
+    def get_award_names_by_case(self, cases: Iterable[Nomination]) -> dict[str, str]:
+        return {one.id: format_full_award_name(self.rulebooks.of(one).award(one.award_id), one) for one in cases}
 
-    def known_awards(self, case: Nomination) -> dict[str, AwardRule]:
+    def get_all_award_rules(self, case: Nomination) -> dict[str, AwardRule]:
         """Return the awards of all rule packs by id; the case's own pack takes precedence."""
-        every = {one.id: one for pack in self.rulebooks.packs() for one in pack.awards}
-        return every | {one.id: one for one in self.rulebooks.of(case).awards}
+        rules = {one.id: one for pack in self.rulebooks.packs() for one in pack.awards}
+        return rules | {one.id: one for one in self.rulebooks.of(case).awards}
 
-    def drawn(self, kind: DocumentKind, content: Content, at: datetime, subject: str) -> RenderedFile:
-        """Render a PDF. `at` dates the file: pass the state's time, not the request's."""
+    def render_pdf(self, kind: DocumentKind, content: Content, at: datetime, subject: str) -> RenderedFile:
+        """Render a PDF dated `at`, which must be the time of the case's state, not of the request."""
         rendered = self.renderer.render(kind, content, at)
         return RenderedFile(rendered.pdf, PDF, f"{FILE_NAMES[kind]}-{subject}.pdf")
 
-    def drafted(self, kind: DocumentKind, content: Content, province_id: str, subject: str) -> RenderedFile:
+    def render_docx(self, kind: DocumentKind, content: Content, province_id: str, subject: str) -> RenderedFile:
         """Render a Word draft, from the province's own template if it has one."""
-        written = self.drafts.write(kind, content, self.own_template(kind, province_id))
-        return RenderedFile(written, DOCX, f"{FILE_NAMES[kind]}-{subject}.docx")
+        docx = self.drafts.render_draft(kind, content, self.read_province_template(kind, province_id))
+        return RenderedFile(docx, DOCX, f"{FILE_NAMES[kind]}-{subject}.docx")
 
-    def own_template(self, kind: DocumentKind, province_id: str) -> bytes:
-        """Return the province's uploaded Word template, or empty bytes."""
-        own = self.office_of.own(province_id).templates.get(kind)
-        return self.handed_in(own) if own else b""
+    def read_province_template(self, kind: DocumentKind, province_id: str) -> bytes:
+        """Return the province's own Word template, or empty bytes if it has uploaded none."""
+        own = self.office_of.get_document_settings(province_id).templates.get(kind)
+        return self.read_uploaded_template(own) if own else b""
 
-    def handed_in(self, template: DocumentReference) -> bytes:
+    def read_uploaded_template(self, template: DocumentReference) -> bytes:
         with self.store.open(template.sha256) as content:
             return content.read()
 
@@ -155,7 +152,6 @@ class Ending(StrEnum):
     PDF = "pdf"
 
 
-def check_paper_exists(paper: StrEnum, available: tuple[StrEnum, ...]) -> None:
-    """Raise NotDrawn unless the paper is among the available ones."""
+def check_paper_available(paper: StrEnum, available: tuple[StrEnum, ...]) -> None:
     if paper not in available:
         raise NotDrawn(paper=paper.value)

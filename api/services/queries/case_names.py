@@ -4,64 +4,64 @@ from collections.abc import Mapping
 from contextlib import suppress
 from datetime import datetime
 
-from api.services.visibility import check_staffed, may_read, visibility_of
+from api.services.visibility import check_may_view_person, compute_visibility, may_read_unit_data
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.errors import Unknown
 from suyton.wording import Language, Wording
 
-CODED = frozenset({"nomination", "round", "holder", "subject"})
+ID_FACT_KEYS = frozenset({"nomination", "round", "holder", "subject"})
 """Keys of refusal facts that may hold the id of a case or a person."""
-USED = frozenset({"achievement", "initiative"})
+REUSE_FACT_KEYS = frozenset({"achievement", "initiative"})
 """With these keys the nomination may be another unit's, which must not be named."""
 
 
 def replace_ids_with_names(
     database: Database, wording: Wording, language: Language, facts: Mapping[str, str], reader: Actor, at: datetime
 ) -> dict[str, str]:
-    """Return the facts with ids replaced by names, where the reader may see them."""
+    """Replace the ids in a refusal's facts with names, but only those that the reader may see."""
     named = dict(facts)
-    if not CODED & facts.keys():
+    if not ID_FACT_KEYS & facts.keys():
         return named
     records = database.records
-    visibility = visibility_of(records, reader, at)
+    visibility = compute_visibility(records, reader, at)
     if "nomination" in facts:
         chain = f"nomination:{facts['nomination']}"
-        name = _name_nomination(database, wording, language, chain, visibility)
+        name = _format_nomination_name(database, wording, language, chain, visibility)
         if name and "initiative" in facts:
-            named["initiative"] = _name_initiative(database, facts, visibility)
-        other = wording.say(language, "named.other") if USED & facts.keys() else ""
+            named["initiative"] = _get_initiative_name(database, facts, visibility)
+        other = wording.say(language, "named.other") if REUSE_FACT_KEYS & facts.keys() else ""
         named["nomination"] = name or other or facts["nomination"]
     if facts.get("subject", "").startswith("nomination:"):
-        name = _name_nomination(database, wording, language, facts["subject"], visibility)
-        named["subject"] = name or wording.term(language, "noun", "nomination")
+        name = _format_nomination_name(database, wording, language, facts["subject"], visibility)
+        named["subject"] = name or wording.get_label(language, "noun", "nomination")
     with suppress(Unknown):
         if "round" in facts:
-            round_ = records.round(facts["round"])
+            round_ = records.get_round(facts["round"])
             named["round"] = wording.say(language, "page.round.title", bloc=round_.bloc_name, year=round_.year)
         if "holder" in facts:
-            person = database.people.person(facts["holder"])
-            check_staffed(records.provinces(), reader, person, at)
+            person = database.people.get_person(facts["holder"])
+            check_may_view_person(records.list_provinces(), reader, person, at)
             named["holder"] = person.name
     return named
 
 
-def _name_nomination(
+def _format_nomination_name(
     database: Database, wording: Wording, language: Language, chain: str, visibility: Visibility
 ) -> str:
     """Return a nomination's display name, or "" if the reader may not see it."""
-    found = database.records.called([chain], visibility).get(chain)
+    found = database.records.find_case_labels([chain], visibility).get(chain)
     if found is None:
         return ""
     return wording.say(language, "named.nomination", name=found.title, **found.facts)
 
 
-def _name_initiative(database: Database, facts: Mapping[str, str], visibility: Visibility) -> str:
-    """Return the initiative's name from the nominee's record if readable, else its id."""
+def _get_initiative_name(database: Database, facts: Mapping[str, str], visibility: Visibility) -> str:
+    """Return the initiative's name, or its id if the reader may not see the nominee's record."""
     code = facts["initiative"]
-    user = database.records.nomination(facts["nomination"])
-    if not may_read(visibility, user.unit_id):
+    nomination = database.records.get_nomination(facts["nomination"])
+    if not may_read_unit_data(visibility, nomination.unit_id):
         return code
-    record = database.subject_records.record(user.honoured_id)
+    record = database.subject_records.record(nomination.honoured_id)
     return next((one.name for one in record.initiatives if one.id == code), code)

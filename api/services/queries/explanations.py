@@ -5,13 +5,13 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 
 from api.services.queries.finding_text import format_finding, format_needed_change
-from api.services.visibility import redact_record
+from api.services.visibility import redact_subject_record
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.domain.errors import RulesMissing
-from suyton.domain.nomination.appraisal import Judgement, build_evidence_query, judge_nomination
-from suyton.domain.nomination.explanation import Explanation, explain, last_at_station
-from suyton.domain.nomination.limits import ExplanationLine, clocks, task_source
+from suyton.domain.nomination.appraisal import Judgement, build_evidence_query, judge_nomination_eligibility
+from suyton.domain.nomination.explanation import Explanation, explain_case_status, find_last_station_stage
+from suyton.domain.nomination.limits import ExplanationLine, explain_time_limits, find_task_deadline_clause
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.record.record import Answer, Finding
@@ -23,40 +23,42 @@ from suyton.domain.task import Task
 from suyton.ports import Rulebooks, SubjectRecords
 from suyton.wording import Language, Wording
 
-IN_ROUND = {NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationStage.ACCLAIMED}
+IN_ROUND_STAGES = {NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationStage.ACCLAIMED}
 
 
 def explain_nomination(
     records: RegisterQueries, rulebooks: Rulebooks, nomination: Nomination, visibility: Visibility, now: datetime
 ) -> Explanation:
-    """Explain why a nomination is at its stage, as far as the reader may know.
-
-    Raises RulesMissing if its rule pack is no longer installed.
-    """
-    entries = (sealed.entry for sealed in records.chain(nomination.chain))
-    return explain(
-        nomination, rulebooks.of(nomination), tasks_of(records, nomination, visibility), now, last_at_station(entries)
+    """Explain a nomination's stage as far as the reader may know; raise RulesMissing if its rule pack is gone."""
+    entries = (sealed.entry for sealed in records.list_chain_entries(nomination.chain))
+    return explain_case_status(
+        nomination,
+        rulebooks.of(nomination),
+        list_tasks_around_nomination(records, nomination, visibility),
+        now,
+        find_last_station_stage(entries),
     )
 
 
-def tasks_of(records: RegisterQueries, nomination: Nomination, visibility: Visibility) -> tuple[Task, ...]:
+def list_tasks_around_nomination(
+    records: RegisterQueries, nomination: Nomination, visibility: Visibility
+) -> tuple[Task, ...]:
     """List the visible tasks of a nomination and of its round, sitting or decision."""
-    found = records.awaited(nomination.chain)
-    if nomination.stage in IN_ROUND:
-        return (*found, *_with_voters(records, records.round(nomination.round_id)))
+    found = records.list_case_tasks(nomination.chain)
+    if nomination.stage in IN_ROUND_STAGES:
+        return (*found, *_list_tasks_and_pending_votes(records, records.get_round(nomination.round_id)))
     # Only the province's centre may see which council votes or signatures are pending.
-    is_central = visibility.has_all_of(nomination.province_id)
+    is_central = visibility.can_read_whole_province(nomination.province_id)
     if is_central and nomination.stage is NominationStage.IN_COUNCIL:
-        return (*found, *_with_voters(records, records.sitting(nomination.sitting_id)))
+        return (*found, *_list_tasks_and_pending_votes(records, records.get_sitting(nomination.sitting_id)))
     if is_central and nomination.stage is NominationStage.IN_SIGNING:
-        return (*found, *records.awaited(f"decision:{nomination.decision_id}"))
+        return (*found, *records.list_case_tasks(f"decision:{nomination.decision_id}"))
     return found
 
 
-def _with_voters(records: RegisterQueries, body: BlocRound | Sitting) -> tuple[Task, ...]:
-    """List the tasks of a round or sitting, including its ballot's pending votes."""
-    voters = records.awaited(f"ballot:{body.ballot_id}") if body.ballot_id else ()
-    return (*records.awaited(body.chain), *voters)
+def _list_tasks_and_pending_votes(records: RegisterQueries, body: BlocRound | Sitting) -> tuple[Task, ...]:
+    voters = records.list_case_tasks(f"ballot:{body.ballot_id}") if body.ballot_id else ()
+    return (*records.list_case_tasks(body.chain), *voters)
 
 
 class DeadlineSources:
@@ -69,36 +71,36 @@ class DeadlineSources:
         self._first_of: dict[str, str] = {}
         """The id of each decision's first nomination, by decision id."""
 
-    def behind(self, tasks: Iterable[Task]) -> dict[Task, Citation | None]:
+    def find_clauses_for_tasks(self, tasks: Iterable[Task]) -> dict[Task, Citation | None]:
         """Map each task to the clause that sets its deadline; None if set by hand or absent."""
-        every = tuple(tasks)
-        timed = [task.subject.partition(":")[::2] for task in every if task.until]
-        drafts = {subject for noun, subject in timed if noun == "decision"} - set(self._first_of)
+        all_tasks = tuple(tasks)
+        timed = [task.subject.partition(":")[::2] for task in all_tasks if task.until]
+        drafts = {subject for case_type, subject in timed if case_type == "decision"} - set(self._first_of)
         if drafts:
-            for found in self._records.decisions_by_id(sorted(drafts)).values():
+            for found in self._records.find_decisions_by_id(sorted(drafts)).values():
                 first = next((one.nomination_id for one in found.recipients), "")
                 self._first_of[found.id] = first
-        missing = {self._case_id(task) for task in every if task.until} - {"", *self._cases}
+        missing = {self._find_governing_nomination_id(task) for task in all_tasks if task.until} - {"", *self._cases}
         if missing:
-            self._cases |= self._records.nominations_by_id(sorted(missing))
-        return {task: self._source(task, self._case_id(task)) for task in every}
+            self._cases |= self._records.find_nominations_by_id(sorted(missing))
+        return {task: self._find_deadline_clause(task, self._find_governing_nomination_id(task)) for task in all_tasks}
 
-    def clocks(self, nomination: Nomination, now: datetime) -> tuple[ExplanationLine, ...]:
-        """List a nomination's running and paused deadlines; none if its rule pack is missing."""
+    def list_nomination_deadlines(self, nomination: Nomination, now: datetime) -> tuple[ExplanationLine, ...]:
+        """List running and paused deadlines; none if the rule pack is missing."""
         rulebook = find_rulebook(self._rulebooks, nomination)
-        return clocks(nomination, rulebook, now) if rulebook else ()
+        return explain_time_limits(nomination, rulebook, now) if rulebook else ()
 
-    def _case_id(self, task: Task) -> str:
+    def _find_governing_nomination_id(self, task: Task) -> str:
         """Return the id of the nomination whose rule pack sets the task's deadline, or ""."""
-        noun, _, subject = task.subject.partition(":")
-        if noun == "decision":
+        case_type, _, subject = task.subject.partition(":")
+        if case_type == "decision":
             return self._first_of.get(subject, "")
-        return subject if noun == "nomination" else ""
+        return subject if case_type == "nomination" else ""
 
-    def _source(self, task: Task, case_id: str) -> Citation | None:
+    def _find_deadline_clause(self, task: Task, case_id: str) -> Citation | None:
         case = self._cases.get(case_id) if task.until else None
         rulebook = find_rulebook(self._rulebooks, case) if case else None
-        return task_source(task, case, rulebook) if case and rulebook else None
+        return find_task_deadline_clause(task, case, rulebook) if case and rulebook else None
 
 
 def find_rulebook(rulebooks: Rulebooks, case: BlocRound | Nomination) -> Rulebook | None:
@@ -124,7 +126,7 @@ class FindingShown:
     used: tuple[str, ...]
     """The recorded facts that the rule used."""
     would_change: tuple[str, ...]
-    """What would change the answer."""
+    """The papers or facts that would change the finding."""
 
 
 @dataclass(frozen=True)
@@ -139,30 +141,29 @@ class EligibilityShown:
     findings: tuple[FindingShown, ...]
 
 
-def judge_for_reader(
+def judge_eligibility_for_reader(
     records: SubjectRecords, nomination: Nomination, rulebook: Rulebook, at: datetime, visibility: Visibility
 ) -> Judgement:
-    """Judge a nomination by its own rulebook at `at`, on the record as the reader sees it."""
+    """Judge eligibility from the subject's record as redacted for this reader."""
     evidence = records.evidence(build_evidence_query(nomination))
-    visible = replace(evidence, record=redact_record(evidence.record, visibility))
-    return judge_nomination(nomination, visible, rulebook, at)
+    visible = replace(evidence, record=redact_subject_record(evidence.record, visibility))
+    return judge_nomination_eligibility(nomination, visible, rulebook, at)
 
 
 def build_eligibility_response(
     nomination: Nomination, judgement: Judgement, wording: Wording, language: Language
 ) -> EligibilityShown:
-    """Build the eligibility response, with each finding in the reader's language."""
     verdict = judgement.verdict
     return EligibilityShown(
         nomination.id,
         nomination.pack_id,
         verdict.answer,
         verdict.ground_id,
-        tuple(_show_findings(verdict.findings, wording, language)),
+        tuple(_build_finding_views(verdict.findings, wording, language)),
     )
 
 
-def _show_findings(findings: tuple[Finding, ...], wording: Wording, language: Language) -> Iterator[FindingShown]:
+def _build_finding_views(findings: tuple[Finding, ...], wording: Wording, language: Language) -> Iterator[FindingShown]:
     for one in findings:
         changes = (format_needed_change(wording, language, change) for change in one.would_change)
         yield FindingShown(

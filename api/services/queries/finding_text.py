@@ -5,19 +5,18 @@ import re
 from collections.abc import Mapping
 
 from suyton.domain.audit import Cause, RecordedSignature, SealedEntry, SignatureStatus
-from suyton.domain.record.eligibility import parse_would_change
+from suyton.domain.record.eligibility import parse_would_change_code
 from suyton.wording import Language, Wording
 
-_LISTED = {"scope": "initiative_scope", "level": "discipline_level", "cause": "hold_cause"}
-"""The translation vocabulary of each fact field that takes a code."""
+_VOCABULARY_BY_FIELD = {"scope": "initiative_scope", "level": "discipline_level", "cause": "hold_cause"}
 
 
 def format_refusal_facts(wording: Wording, language: Language, facts: Mapping[str, str]) -> dict[str, str]:
     """Translate a refusal's structured facts for its message; of findings, only the first."""
     formatted = dict(facts)
-    if vocabulary := _LISTED.get(facts.get("field", "")):
+    if vocabulary := _VOCABULARY_BY_FIELD.get(facts.get("field", "")):
         codes = facts["allowed"].split(", ")
-        formatted["allowed"] = ", ".join(wording.term(language, vocabulary, one) for one in codes)
+        formatted["allowed"] = ", ".join(wording.get_label(language, vocabulary, one) for one in codes)
     if "issuer" in facts and "cause" not in facts:
         # An earlier version's certificate_untrusted names no cause.
         formatted |= {"cause": "unspecified", "authority": facts["issuer"]}
@@ -28,54 +27,51 @@ def format_refusal_facts(wording: Wording, language: Language, facts: Mapping[st
     if "cells" in facts:
         formatted["cells"] = "; ".join(format_cell_errors(wording, language, facts["cells"]))
     if "changes" in facts:
-        formatted["changes"] = _format_changes(wording, language, facts["changes"], int(facts["count"]))
+        formatted["changes"] = _format_changes_since_print(wording, language, facts["changes"], int(facts["count"]))
     if "provision" in facts:
         one = json.loads(facts["provision"])
         formatted["provision"] = wording.say(language, f"provision.{one['code']}", **one["facts"])
     return formatted
 
 
-def _format_changes(wording: Wording, language: Language, listed: str, count: int) -> str:
-    """Format what has changed in a draft since it was printed."""
-    changes = [wording.say(language, f"draft_change.{change['what']}", **change) for change in json.loads(listed)]
+def _format_changes_since_print(wording: Wording, language: Language, changes_json: str, count: int) -> str:
+    changes = [wording.say(language, f"draft_change.{change['what']}", **change) for change in json.loads(changes_json)]
     if count > len(changes):
         changes.append(wording.say(language, "draft_change.more", count=count - len(changes)))
     return "; ".join(changes)
 
 
-def format_cell_errors(wording: Wording, language: Language, written: str) -> list[str]:
-    """Format each spreadsheet error with its cell."""
+def format_cell_errors(wording: Wording, language: Language, errors_json: str) -> list[str]:
     return [
         ": ".join(part for part in (one["place"], wording.say(language, one["sentence"], **one["facts"])) if part)
-        for one in json.loads(written)
+        for one in json.loads(errors_json)
     ]
 
 
 def format_finding(wording: Wording, language: Language, code: str, facts: Mapping[str, str]) -> str:
-    """Format a finding."""
     return wording.say(language, f"finding.{code}", **facts)
 
 
 def format_needed_change(wording: Wording, language: Language, change: str) -> str:
     """Format the paper or fact that would change a finding."""
-    head, facts = parse_would_change(change)
+    head, facts = parse_would_change_code(change)
     key = f"change.{head}"
-    return wording.say(language, key, **facts) if wording.has(language, key) else change
+    return wording.say(language, key, **facts) if wording.has_message(language, key) else change
 
 
-def format_entry_actor(wording: Wording, language: Language, sealed: SealedEntry, *besides: str) -> str:
+def format_entry_actor(wording: Wording, language: Language, audit_entry: SealedEntry, *details: str) -> str:
     """Format who is responsible for an audit entry, or "" if that is simply its actor."""
-    signature, cause = sealed.signature, sealed.caused_by
+    signature, cause = audit_entry.signature, audit_entry.caused_by
     if signature and signature.entered_by:
-        return format_signature(wording, language, signature, cause.number if cause else "", *besides)
-    return format_cause(wording, language, cause, *besides) if cause else ""
+        return format_signature(wording, language, signature, cause.number if cause else "", *details)
+    return format_entry_cause(wording, language, cause, *details) if cause else ""
 
 
 def format_signature(
-    wording: Wording, language: Language, signature: RecordedSignature, number: str, *besides: str
+    wording: Wording, language: Language, signature: RecordedSignature, number: str, *details: str
 ) -> str:
-    """Format the signer and who entered the signature. ``besides`` describes the latter."""
-    entered_by = ", ".join((signature.entered_by, *besides))
+    """Format the signer and who entered the signature; ``details`` describe the latter."""
+    entered_by = ", ".join((signature.entered_by, *details))
     if signature.status is not SignatureStatus.CURRENT:
         key = f"signature.{signature.status}"
         return wording.say(language, key, name=signature.name, entered_by=entered_by)
@@ -84,16 +80,13 @@ def format_signature(
     return wording.say(language, "signature.current", signed=signed, entered_by=entered_by)
 
 
-def format_cause(wording: Wording, language: Language, cause: Cause, *besides: str) -> str:
-    """Format who caused a system-made audit entry, with the votes and decision number.
-
-    ``besides`` adds details, such as on whose behalf, if the act has no message of its own.
-    """
+def format_entry_cause(wording: Wording, language: Language, cause: Cause, *details: str) -> str:
+    """Format who caused a system audit entry, with votes and number; a generic message also gets ``details``."""
     signed_for = cause.capacity == "for_the_chairman"
     key = f"cause.{'signed_for' if signed_for else cause.tag.rpartition(':')[2]}"
     votes = "" if cause.of is None else wording.say(language, "cause.votes", **vars(cause))
-    has_own = cause.name and wording.has(language, key)
-    by = (wording.say(language, key, name=cause.name),) if has_own else (cause.name, *besides)
+    has_own = cause.name and wording.has_message(language, key)
+    by = (wording.say(language, key, name=cause.name),) if has_own else (cause.name, *details)
     return ". ".join(filter(None, (votes, ", ".join(filter(None, (*by, cause.number))))))
 
 
@@ -110,7 +103,7 @@ _PHRASES = {
 }
 """Wording keys of the rules engine's fixed phrases, longer phrases first."""
 
-_CODES = (
+_FACT_VOCABULARIES = (
     "fact_kind",
     "rating_level",
     "commendation_kind",
@@ -129,12 +122,12 @@ _WORD = re.compile("|".join(rf"\b{phrase}\b" for phrase in _PHRASES) + r"|(?<![\
 def format_used_fact(wording: Wording, language: Language, used: str) -> str:
     """Translate a fact that a rule used, such as ``rating 2023: excellent``."""
 
-    def worded(found: re.Match[str]) -> str:
-        word = found[0]
+    def translate_match(match: re.Match[str]) -> str:
+        word = match[0]
         if word in _PHRASES:
             return wording.say(language, _PHRASES[word])
-        vocabularies = _CODES if found.start() == 0 else _CODES[1:]
-        labels = (wording.term(language, vocabulary, word) for vocabulary in vocabularies)
+        vocabularies = _FACT_VOCABULARIES if match.start() == 0 else _FACT_VOCABULARIES[1:]
+        labels = (wording.get_label(language, vocabulary, word) for vocabulary in vocabularies)
         return next((label for label in labels if label != word), word)
 
-    return _WORD.sub(worded, used)
+    return _WORD.sub(translate_match, used)

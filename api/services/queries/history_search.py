@@ -12,7 +12,7 @@ from datetime import date
 from itertools import groupby
 from typing import NamedTuple
 
-from api.services.queries.date_ranges import Period, find_periods, mark_day, month_of
+from api.services.queries.date_ranges import Period, encode_date_range_token, find_periods, get_month_range
 
 Names = Iterable[tuple[str, str]]
 """Pairs of id and name. An id with several names occurs several times."""
@@ -26,7 +26,7 @@ class ParsedQuestion:
     year: int = 0
     since: date | None = None
     until: date | None = None
-    """Inclusive."""
+    """The last day of the range, inclusive."""
     number: str = ""
     """The number of a decision, such as ``03/QĐ-UBND``."""
     unknown: tuple[str, ...] = ()
@@ -39,14 +39,12 @@ class QuestionWord(NamedTuple):
     letters: str
     marks: tuple[str, ...]
 
-    def says(self, known: "QuestionWord") -> bool:
-        """Return whether this matches `known`; a word without diacritics matches any."""
+    def matches_word(self, known: "QuestionWord") -> bool:
+        """Return whether the words match, ignoring diacritics if this one was typed without any."""
         return self.letters == known.letters and self.marks in ((), known.marks)
 
 
 class NameMatch(NamedTuple):
-    """A name that occurs in the question, and where."""
-
     length: int
     is_whole: bool
     start: int
@@ -57,41 +55,40 @@ class NameMatch(NamedTuple):
 def parse_question(
     question: str,
     known: Mapping[str, Names],
-    shortened: Iterable[str] = (),
-    passed_over: Iterable[str] = (),
+    partial_fields: Iterable[str] = (),
+    stop_words: Iterable[str] = (),
     today: date = date.max,
 ) -> ParsedQuestion:
     """Parse a query against the known names of each field.
 
-    Longer names match first and no word matches twice: “Bằng khen Thủ tướng” is not a “Bằng khen”.
-    Names of the ``shortened`` fields may be partial (“Sở Văn hóa”) if unambiguous. ``passed_over``
-    lists stop words.
+    Longer names match first and no word matches twice: “Bằng khen Thủ tướng” is not a “Bằng khen”. Names in
+    ``partial_fields`` may be partial (“Sở Văn hóa”) if unambiguous.
     """
-    number, rest = cut_number(question)
-    rest, wrong_days = _mark_days(rest)
-    typed, words = _WORD.findall(unicodedata.normalize("NFC", rest)), words_of(rest)
+    number, rest = split_off_decision_number(question)
+    rest, wrong_days = _replace_dates_with_tokens(rest)
+    typed, words = _WORD.findall(unicodedata.normalize("NFC", rest)), split_into_words(rest)
     year = next((at for at, one in enumerate(words) if _YEAR.fullmatch(one.letters)), None)
     in_year = int(words[year].letters) if year is not None else 0
-    since, until, dated = _days(words, today, in_year)
+    since, until, dated = _extract_date_range(words, today, in_year)
     if year in dated:
         in_year = 0
     taken = {*dated, *([] if year is None else [year])}
     clear = set(taken)
     meant: dict[str, str] = {}
-    finds = sorted(set(_finds(words, known, frozenset(shortened))), reverse=True)
-    for _, alike in groupby(finds, key=lambda one: one[:4]):
+    matches = sorted(set(_find_name_matches(words, known, frozenset(partial_fields))), reverse=True)
+    for _, alike in groupby(matches, key=lambda one: one[:4]):
         find, *others = alike
-        place = range(find.start, find.start + find.length)
-        if find.field in meant or taken.intersection(place):
+        positions = range(find.start, find.start + find.length)
+        if find.field in meant or taken.intersection(positions):
             continue
-        taken.update(place)
+        taken.update(positions)
         if not others:
             meant[find.field] = find.value
-            clear.update(place)
-    idle = {one.letters for word in passed_over for one in words_of(word)}
-    left = [at for at, one in enumerate(words) if at not in clear and one.letters not in idle]
+            clear.update(positions)
+    ignored = {one.letters for word in stop_words for one in split_into_words(word)}
+    unmatched = [at for at, one in enumerate(words) if at not in clear and one.letters not in ignored]
     # Join adjacent unrecognised words into phrases.
-    runs = groupby(enumerate(left), key=lambda one: one[1] - one[0])
+    runs = groupby(enumerate(unmatched), key=lambda one: one[1] - one[0])
     unknown = (" ".join(typed[at] for _, at in run) for _, run in runs)
     return ParsedQuestion(meant, in_year, since, until, number, (*wrong_days, *unknown))
 
@@ -99,47 +96,49 @@ def parse_question(
 _WORD = re.compile(r"[^\W_]+")
 
 
-def words_of(text: str) -> tuple[QuestionWord, ...]:
-    """Split a text into words, ignoring punctuation and case."""
-    return tuple(map(_word, _WORD.findall(unicodedata.normalize("NFC", text))))
+def split_into_words(text: str) -> tuple[QuestionWord, ...]:
+    return tuple(map(_normalise_word, _WORD.findall(unicodedata.normalize("NFC", text))))
 
 
-def says(text: str, asked: str) -> bool:
-    """Return whether each query word is a prefix of a word of the text; True if none."""
-    text_words = words_of(text)
-    return all(any(one.letters == known.letters[: len(one.letters)] for known in text_words) for one in words_of(asked))
+def matches_search_query(text: str, query: str) -> bool:
+    """Return whether each query word is a prefix of a word of the text; True for an empty query."""
+    text_words = split_into_words(text)
+    return all(
+        any(one.letters == known.letters[: len(one.letters)] for known in text_words) for one in split_into_words(query)
+    )
 
 
-def _word(text: str) -> QuestionWord:
+def _normalise_word(text: str) -> QuestionWord:
     chars = unicodedata.normalize("NFD", text.casefold().replace("đ", "d\u0335"))
     marks = sorted(char for char in chars if unicodedata.combining(char))
-    letters = "".join(char for char in chars if not unicodedata.combining(char))
-    return QuestionWord(letters, tuple(marks))
+    base = "".join(char for char in chars if not unicodedata.combining(char))
+    return QuestionWord(base, tuple(marks))
 
 
-def _finds(
-    words: tuple[QuestionWord, ...], known: Mapping[str, Names], shortened: frozenset[str]
+def _find_name_matches(
+    words: tuple[QuestionWord, ...], known: Mapping[str, Names], partial_fields: frozenset[str]
 ) -> Iterator[NameMatch]:
     for field, names in known.items():
         for value, name in names:
-            called = words_of(name)
+            name_words = split_into_words(name)
             # Users often omit the first word: “Giáo dục” means the Sở Giáo dục và Đào tạo.
-            for left_out in (0, 1) if field in shortened else (0,):
+            for left_out in (0, 1) if field in partial_fields else (0,):
                 for start in range(len(words)):
-                    length = _common(words[start:], called[left_out:])
-                    is_whole = length == len(called)
-                    if length and (is_whole or (field in shortened and length >= SHORTEST)):
+                    length = _count_matching_leading_words(words[start:], name_words[left_out:])
+                    is_whole = length == len(name_words)
+                    if length and (is_whole or (field in partial_fields and length >= MIN_PARTIAL_NAME_WORDS)):
                         yield NameMatch(length, is_whole, start, field, value)
 
 
-SHORTEST = 2
-"""Minimum words in a partial name: “Sở” alone is meaningless."""
+MIN_PARTIAL_NAME_WORDS = 2
+"""One word is too few: “Sở” (department) alone identifies nothing."""
 
 
-def _common(words: tuple[QuestionWord, ...], called: tuple[QuestionWord, ...]) -> int:
-    """Count the leading words that match."""
-    pairs = zip(words, called, strict=False)
-    return next((at for at, (one, other) in enumerate(pairs) if not one.says(other)), min(len(words), len(called)))
+def _count_matching_leading_words(words: tuple[QuestionWord, ...], name_words: tuple[QuestionWord, ...]) -> int:
+    pairs = zip(words, name_words, strict=False)
+    return next(
+        (at for at, (one, other) in enumerate(pairs) if not one.matches_word(other)), min(len(words), len(name_words))
+    )
 
 
 _DAY = re.compile(r"\b(?:(\d{1,2})[/.-])?(\d{1,2})[/.-]((?:19|20)\d\d)\b")
@@ -147,28 +146,27 @@ _YEAR = re.compile(r"\b(?:19|20)\d\d\b")
 _FROM, _TO = frozenset({"tu", "since", "from"}), frozenset({"den", "until", "to"})
 
 
-def _mark_days(question: str) -> tuple[str, list[str]]:
+def _replace_dates_with_tokens(question: str) -> tuple[str, list[str]]:
     """Replace dates (17/12/2026) and months (12/2026) with tokens; also list invalid ones."""
-    wrong: list[str] = []
+    invalid: list[str] = []
 
-    def mark(found: re.Match[str]) -> str:
-        day, month, year = found.groups()
+    def replace_date(match: re.Match[str]) -> str:
+        day, month, year = match.groups()
         try:
             first = date(int(year), int(month), int(day or 1))
         except ValueError:
-            wrong.append(found[0])
+            invalid.append(match[0])
             return " "
-        last = first if day else month_of(first.year, first.month)[1]
-        return f" {mark_day(first, last)} "
+        last = first if day else get_month_range(first.year, first.month)[1]
+        return f" {encode_date_range_token(first, last)} "
 
-    return _DAY.sub(mark, question), wrong
+    return _DAY.sub(replace_date, question), invalid
 
 
-def _days(words: tuple[QuestionWord, ...], today: date, year: int) -> tuple[date | None, date | None, set[int]]:
-    """Return the query's first and last date, and the indexes of the words that give them.
-
-    “Từ tháng 9” has no last date, and “đến tháng 9” no first.
-    """
+def _extract_date_range(
+    words: tuple[QuestionWord, ...], today: date, year: int
+) -> tuple[date | None, date | None, set[int]]:
+    """Return the first and last date (None if open-ended, as in “từ tháng 9”) and their words' indexes."""
     text = " ".join(one.letters for one in words)
     periods: list[Period] = list(find_periods(text, today, year))
     if not periods:
@@ -186,8 +184,8 @@ def _days(words: tuple[QuestionWord, ...], today: date, year: int) -> tuple[date
     return (None if len(periods) == 1 and before in _TO else since), until, taken
 
 
-def year_in(text: str) -> int:
-    """Return the first year in the text, or 0."""
+def extract_first_year(text: str) -> int:
+    """Return the first year in the text, or 0 if it has none."""
     found = _YEAR.search(text)
     return int(found[0]) if found else 0
 
@@ -202,7 +200,7 @@ _BARE_NUMBER = re.compile(
 _DASHES = re.compile("[\u2010-\u2015]")
 
 
-def cut_number(question: str) -> tuple[str, str]:
+def split_off_decision_number(question: str) -> tuple[str, str]:
     """Split a query into a decision number (``03/QĐ-UBND``) and the remaining text."""
     question = _DASHES.sub("-", question)
     found = _NUMBER.search(question) or _BARE_NUMBER.search(question)

@@ -9,13 +9,13 @@ from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
-from suyton.domain.record.honoured import YearsHonoured, follow_mergers, list_honoured
+from suyton.domain.record.honoured import YearsHonoured, list_awards_by_subject, move_honours_to_successors
 from suyton.domain.record.record import SubjectRecord
 from suyton.domain.rules.terms import SubjectKind
 from suyton.domain.units.organisation import UnitHistories
 
 
-def find_honoured(
+def list_subjects_with_awards(
     database: Database, visibility: Visibility, actor: Actor, award_id: str, unit_id: str, at: datetime
 ) -> list[YearsHonoured]:
     """List subjects with their awards, longest without this award (or any) first.
@@ -23,36 +23,37 @@ def find_honoured(
     Covers the given unit or the user's own units, with their people; otherwise every visible unit,
     even one without a record.
     """
-    units, today = database.records.unit_histories(), at.astimezone(HANOI).date()
+    units, today = database.records.get_unit_histories(), at.astimezone(HANOI).date()
     unit_ids, with_people = select_units_to_search(visibility, actor, units, unit_id, at)
-    names = {one: units.of(one).name_on(today) for one in unit_ids}
-    records = _read_records(database, unit_ids, with_people=with_people)
+    names = {one: units.get_history(one).name_on(today) for one in unit_ids}
+    records = _load_subject_records(database, unit_ids, with_people=with_people)
     known = {one.subject_id for one in records}
     unrecorded = (
         SubjectRecord(one, SubjectKind.COLLECTIVE, name, one) for one, name in names.items() if one not in known
     )
-    every = sorted(
-        follow_mergers((*records, *unrecorded), units, today),
+    all_records = sorted(
+        move_honours_to_successors((*records, *unrecorded), units, today),
         key=lambda one: vietnamese_sort_key(names.get(one.subject_id, one.name)),
     )
-    return list_honoured(every, award_id)
+    return list_awards_by_subject(all_records, award_id)
 
 
-def find_prospect_records(
+def list_nominable_records(
     database: Database, units: UnitHistories, unit_ids: Collection[str], day: date, *, with_people: bool
 ) -> tuple[SubjectRecord, ...]:
-    """Read the records of these units that can still be nominated: none of a unit that has ended,
-    but those of its people if a successor carries on."""
+    """List the records of active units and their people, and of people whose ended unit has a successor."""
     return tuple(
         one
-        for one in _read_records(database, unit_ids, with_people=with_people)
-        if (successor := units.successor_on(one.unit_id, day))
+        for one in _load_subject_records(database, unit_ids, with_people=with_people)
+        if (successor := units.resolve_active_unit_id(one.unit_id, day))
         if one.subject_id != one.unit_id or successor == one.unit_id
     )
 
 
-def _read_records(database: Database, unit_ids: Collection[str], *, with_people: bool) -> tuple[SubjectRecord, ...]:
-    """Read the records, and only the newer one of a person who moved between these units."""
+def _load_subject_records(
+    database: Database, unit_ids: Collection[str], *, with_people: bool
+) -> tuple[SubjectRecord, ...]:
+    """Load the units' subject records; of a person who moved between them, only the newer one."""
     stored = database.subject_records
     subjects = (one for unit in unit_ids if with_people for one in stored.subjects_of(unit))
     moved = {one.earlier_id for one in subjects}

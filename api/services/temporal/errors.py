@@ -20,11 +20,7 @@ NON_RETRYABLE_STATUSES = frozenset(
         RPCStatusCode.PERMISSION_DENIED,
     }
 )
-"""Statuses that no retry fixes.
-
-After any other status the act's outcome is unknown: the server may have died during the call, or
-lost the workflow task with a worker.
-"""
+"""Statuses that no retry fixes. After any other, such as a server crash, the act's outcome is unknown."""
 
 
 class NotRunning(Exception):
@@ -35,7 +31,7 @@ class NotRunning(Exception):
 def translate_temporal_errors() -> Iterator[None]:
     """Translate Temporal outages into EngineAway, and a missing workflow into NotRunning."""
     try:
-        with missing_workflow(), cancellable():
+        with translate_workflow_not_found(), propagate_cancellation():
             yield
     except WorkflowUpdateRPCTimeoutOrCancelledError as error:
         raise EngineAway() from error
@@ -51,7 +47,7 @@ def translate_temporal_errors() -> Iterator[None]:
 
 
 @contextmanager
-def missing_workflow() -> Iterator[None]:
+def translate_workflow_not_found() -> Iterator[None]:
     """Raise NotRunning if Temporal does not find the workflow or update."""
     try:
         yield
@@ -62,11 +58,8 @@ def missing_workflow() -> Iterator[None]:
 
 
 @contextmanager
-def cancellable() -> Iterator[None]:
-    """Propagate the cancellation of a task that is waiting for an update.
-
-    Temporal's client raises the same error as for a timeout, after which the task would continue.
-    """
+def propagate_cancellation() -> Iterator[None]:
+    """Propagate a waiting task's cancellation, which Temporal's client reports like an update's timeout."""
     try:
         yield
     except WorkflowUpdateRPCTimeoutOrCancelledError as error:
@@ -77,7 +70,7 @@ def cancellable() -> Iterator[None]:
 
 async def send_signal(client: Client, chain: str, name: str, message: object) -> bool:
     """Signal a case's workflow, and return whether it is running."""
-    with suppress(NotRunning), missing_workflow():
+    with suppress(NotRunning), translate_workflow_not_found():
         await client.get_workflow_handle(chain).signal(name, message, rpc_timeout=RPC_LIMIT)
         return True
     return False

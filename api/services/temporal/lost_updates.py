@@ -8,75 +8,75 @@ from functools import partial
 from temporalio.client import Client, WorkflowUpdateFailedError, WorkflowUpdateRPCTimeoutOrCancelledError
 
 from api.services.periodic_task import PeriodicTask
-from api.services.temporal.errors import NotRunning, cancellable, missing_workflow, send_signal
+from api.services.temporal.errors import NotRunning, propagate_cancellation, send_signal, translate_workflow_not_found
 from api.services.temporal.repairs import RestartWorkflow
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.register_queries import RegisterQueries
-from suyton.adapters.persistence.transactions import read_all
+from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import SealedEntry
-from suyton.domain.authority import PROCESS
+from suyton.domain.authority import SYSTEM_ACTOR
 from workflows.base.ids import is_workflow
 from workflows.connection import RPC_LIMIT
 from workflows.messages import UnknownAct
 
 SETTLED_AFTER = timedelta(minutes=1)
 """By then an act is confirmed or lost: a local activity may take 15 seconds."""
-LOOKS_BACK = timedelta(days=1)
-"""How far back the first check after startup goes: the service may have been down overnight."""
+INITIAL_LOOKBACK = timedelta(days=1)
+"""A whole day, because the service may have been down overnight."""
 
 log = logging.getLogger("suyton.forgotten")
 
 
-class ForgottenActs(PeriodicTask):
+class LostUpdateRecovery(PeriodicTask):
     """Signals workflows about acts that are in the audit log but unknown to Temporal."""
 
     name = "lost_updates"
     pause_seconds = 60.0
 
-    def __init__(self, records: RegisterQueries, client: Client, bring_back: RestartWorkflow) -> None:
+    def __init__(self, records: RegisterQueries, client: Client, restart_workflow: RestartWorkflow) -> None:
         super().__init__()
         self._records = records
         self._client = client
-        self._bring_back = bring_back
+        self._bring_back = restart_workflow
         self._seen_until: datetime | None = None
 
     async def run_once(self) -> None:
-        await self.look(datetime.now(UTC))
+        await self.recover_lost_acts(datetime.now(UTC))
 
-    async def look(self, now: datetime) -> int:
+    async def recover_lost_acts(self, now: datetime) -> int:
         """Check the acts since the last successful check; return how many cases were notified."""
         until = now - SETTLED_AFTER
-        since = self._seen_until or until - LOOKS_BACK
-        latest = await run_in_threadpool(lambda: list(self._latest(since, until)))
-        notified = [await self._notify_workflow(one) for one in latest if not await self._is_known(one)]
+        since = self._seen_until or until - INITIAL_LOOKBACK
+        latest = await run_in_threadpool(lambda: list(self._list_latest_user_entries(since, until)))
+        notified = [await self._notify_workflow(one) for one in latest if not await self._is_known_to_temporal(one)]
         self._seen_until = until
         return sum(notified)
 
-    def _latest(self, since: datetime, until: datetime) -> Iterator[SealedEntry]:
-        """Yield each case's last audit entry if a user made it; earlier ones are known."""
+    def _list_latest_user_entries(self, since: datetime, until: datetime) -> Iterator[SealedEntry]:
+        """Yield each case's last audit entry if a user made it; Temporal knows earlier ones."""
         query = HistoryFilter(since=since, before=until)
         seen: set[str] = set()
-        for sealed in read_all(partial(self._records.history, query)):
-            chain = sealed.entry.chain
+        for audit_entry in iterate_all_items(partial(self._records.list_audit_entries, query)):
+            chain = audit_entry.entry.chain
             if chain not in seen and is_workflow(chain):
                 seen.add(chain)
-                if sealed.entry.account_id != PROCESS.account_id:
-                    yield sealed
+                if audit_entry.entry.account_id != SYSTEM_ACTOR.account_id:
+                    yield audit_entry
 
-    async def _is_known(self, sealed: SealedEntry) -> bool:
-        handle = self._client.get_workflow_handle(sealed.entry.chain)
+    async def _is_known_to_temporal(self, audit_entry: SealedEntry) -> bool:
+        handle = self._client.get_workflow_handle(audit_entry.entry.chain)
         try:
-            with missing_workflow(), cancellable():
-                await handle.get_update_handle(sealed.entry.key).result(rpc_timeout=RPC_LIMIT)
+            with translate_workflow_not_found(), propagate_cancellation():
+                await handle.get_update_handle(audit_entry.entry.key).result(rpc_timeout=RPC_LIMIT)
         except (WorkflowUpdateFailedError, WorkflowUpdateRPCTimeoutOrCancelledError):
             return True  # refused on a retry, or still in progress
         except NotRunning:
             return False
         return True
 
-    async def _notify_workflow(self, sealed: SealedEntry) -> bool:
-        chain, unknown = sealed.entry.chain, UnknownAct(sealed.entry.key)
+    async def _notify_workflow(self, audit_entry: SealedEntry) -> bool:
+        chain, unknown = audit_entry.entry.chain, UnknownAct(audit_entry.entry.key)
         if not await send_signal(self._client, chain, "look_up", unknown):
             # Restart a lost workflow. A closed case finished its follow-up work before it ended.
             return await self._bring_back(chain)

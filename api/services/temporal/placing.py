@@ -1,4 +1,4 @@
-"""Let an act wait until a long list has placed its nominations.
+"""Lets an act wait until a large round, sitting or decision has updated its nominations.
 
 The API waits by reading the database, because a call to Temporal may last only ``RPC_LIMIT``.
 """
@@ -14,13 +14,13 @@ STALLED_SECONDS = 10.0
 """After this long without progress the act is sent anyway, which repairs a lost workflow."""
 
 
-async def wait_until_placed(count_unplaced: Callable[[], int]) -> bool:
-    """Wait for as long as the count changes. Return True once it is zero."""
-    left = await run_in_threadpool(count_unplaced)
+async def wait_for_nomination_updates(count_pending: Callable[[], int]) -> bool:
+    """Poll while the count keeps changing; return True at zero, False if it stalls."""
+    pending = await run_in_threadpool(count_pending)
     changed_at = monotonic()
-    while left and monotonic() - changed_at < STALLED_SECONDS:
+    while pending and monotonic() - changed_at < STALLED_SECONDS:
         await asyncio.sleep(POLL_SECONDS)
-        before, left = left, await run_in_threadpool(count_unplaced)
-        if left != before:
+        before, pending = pending, await run_in_threadpool(count_pending)
+        if pending != before:
             changed_at = monotonic()
-    return not left
+    return not pending

@@ -22,9 +22,9 @@ from temporalio.client import (
 )
 from temporalio.service import RPCStatusCode
 
-from api.services.temporal.errors import NotRunning, missing_workflow, translate_temporal_errors
-from api.services.temporal.starts import Starts, WorkflowStart, start_from
-from suyton.adapters.persistence.audit_log import receipt_of
+from api.services.temporal.errors import NotRunning, translate_temporal_errors, translate_workflow_not_found
+from api.services.temporal.starts import StartOptionsBuilder, WorkflowStart, build_workflow_start
+from suyton.adapters.persistence.audit_log import build_receipt
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.ballot.ballot import Candidate
@@ -36,9 +36,9 @@ from workflows.base.options import RECEIPTS_KEPT
 from workflows.connection import RPC_LIMIT
 from workflows.messages import RoundCase, SittingCase, Unheard, WorkerProgress
 
-AT_ONCE = 16
-"""Cases compared concurrently; a worker may have to replay each one's history."""
-SETTLED_SECONDS = 2.0
+MAX_CONCURRENT_COMPARISONS = 16
+"""Limited because a worker may have to replay each case's history."""
+CATCH_UP_SECONDS = 2.0
 """Time for a running workflow to catch up with an act that it was writing."""
 
 log = logging.getLogger("suyton.repairs")
@@ -52,10 +52,7 @@ class Gap(StrEnum):
     BEHIND = "behind"
     """The workflow knows fewer acts than the database."""
     REMEMBERED = "remembered"
-    """Temporal was restored, but a worker has newer cached state.
-
-    The worker ignores new events until the history is as long as before.
-    """
+    """Temporal was restored; a worker with newer cached state ignores events until the history catches up."""
     AHEAD = "ahead"
     """The workflow knows acts that the database has lost."""
     SILENT = "silent"
@@ -70,8 +67,6 @@ REPAIRABLE_GAPS = frozenset({Gap.GONE, Gap.BEHIND, Gap.REMEMBERED, Gap.UNHEARD})
 
 @dataclass(frozen=True)
 class CaseGap:
-    """A case on which the database and Temporal differ."""
-
     chain: str
     gap: Gap
     registered: int
@@ -88,7 +83,7 @@ class Obstacle(Enum):
     GONE = auto()
     """The act may be sent again at once."""
     GOING = auto()
-    """The case is about to move by itself."""
+    """The case is about to advance by itself."""
     LASTING = auto()
 
 
@@ -96,7 +91,7 @@ RestartWorkflow = Callable[[str], Awaitable[bool]]
 """Restarts an open case's missing workflow; returns whether the case should now be running."""
 
 
-class Repairs:
+class WorkflowRepairer:
     """Compares cases with their workflows and restarts them. Safe to run concurrently."""
 
     def __init__(self, client: Client, database: Database, rulebooks: Rulebooks, task_queue: str = TASK_QUEUE) -> None:
@@ -104,59 +99,59 @@ class Repairs:
         self._records = database.records
         self._registered = database.registered
         self._rulebooks = rulebooks
-        self._starts = Starts(client, task_queue)
+        self._starts = StartOptionsBuilder(client, task_queue)
 
     # --- what differs --------------------------------------------------------------------------
 
-    async def compare(self) -> tuple[CaseGap, ...]:
-        """List all cases that differ: nominations first, then the lists that signal them."""
-        chains = dict.fromkeys(await run_in_threadpool(self._registered.open_cases))
+    async def list_out_of_sync_cases(self) -> tuple[CaseGap, ...]:
+        """List the cases that differ from their workflows: nominations first, then the cases that signal them."""
+        chains = dict.fromkeys(await run_in_threadpool(self._registered.list_open_case_chains))
         async for run in self._client.list_workflows('ExecutionStatus = "Running"'):
             if is_workflow(run.id):
                 chains.setdefault(run.id)
-        slots = asyncio.Semaphore(AT_ONCE)
+        slots = asyncio.Semaphore(MAX_CONCURRENT_COMPARISONS)
 
-        async def looked_at(chain: str) -> CaseGap | None:
+        async def find_gap_in_slot(chain: str) -> CaseGap | None:
             async with slots:
-                return await self.look(chain)
+                return await self.find_sync_gap(chain)
 
-        looked = await asyncio.gather(*map(looked_at, chains))
-        found = {one.chain: one for one in looked if one is not None}
-        for chain in await run_in_threadpool(self._registered.find_lists_with_pending_signals):
+        gaps = await asyncio.gather(*map(find_gap_in_slot, chains))
+        found = {one.chain: one for one in gaps if one is not None}
+        for chain in await run_in_threadpool(self._registered.list_cases_owing_signals):
             # A closed list keeps running until it has signalled all its nominations.
-            if chain not in found and not await self._is_running(chain):
-                standing = await run_in_threadpool(self._registered.standing, chain)
+            if chain not in found and not await self._is_workflow_running(chain):
+                standing = await run_in_threadpool(self._registered.get_stored_progress, chain)
                 found[chain] = CaseGap(chain, Gap.UNHEARD, standing.revision, standing.revision)
         return tuple(found.values())
 
-    async def _is_running(self, chain: str) -> bool:
-        with suppress(NotRunning), missing_workflow():
+    async def _is_workflow_running(self, chain: str) -> bool:
+        with suppress(NotRunning), translate_workflow_not_found():
             run = await self._client.get_workflow_handle(chain).describe(rpc_timeout=RPC_LIMIT)
             return run.status is WorkflowExecutionStatus.RUNNING
         return False
 
-    async def look(self, chain: str) -> CaseGap | None:
+    async def find_sync_gap(self, chain: str) -> CaseGap | None:
         """Return how the database and Temporal differ on a case, or None if they agree."""
-        before = await self._difference(chain)
+        before = await self._compare_with_database(chain)
         if before is None or before.gap is not Gap.BEHIND:
             return before
-        await asyncio.sleep(SETTLED_SECONDS)
-        now = await self._difference(chain)
+        await asyncio.sleep(CATCH_UP_SECONDS)
+        now = await self._compare_with_database(chain)
         has_moved = now is not None and now.gap is Gap.BEHIND and now.known >= before.registered
         return None if has_moved else now
 
-    async def _difference(self, chain: str) -> CaseGap | None:
+    async def _compare_with_database(self, chain: str) -> CaseGap | None:
         # Read the worker, then Temporal, then the database: each should know at least as much as
         # the one before.
         handle = self._client.get_workflow_handle(chain)
         try:
-            with missing_workflow():
-                known = await _ask_progress(handle)
+            with translate_workflow_not_found():
+                known = await _query_workflow_progress(handle)
                 run = await handle.describe(rpc_timeout=RPC_LIMIT)
             is_running, run_id = run.status is WorkflowExecutionStatus.RUNNING, run.run_id
         except NotRunning:
             is_running, run_id, known = False, "", WorkerProgress(0, "", 0)
-        standing = await run_in_threadpool(self._registered.standing, chain)
+        standing = await run_in_threadpool(self._registered.get_stored_progress, chain)
         gap: Gap | None
         if known is not None and known.revision > standing.revision:
             gap = Gap.AHEAD
@@ -175,18 +170,15 @@ class Repairs:
 
     # --- why an act failed ---
 
-    async def diagnose_failure(self, chain: str, fault: NotRunning | DomainError) -> Obstacle:
-        """Diagnose why an act failed, and restart the case's workflow if it is lost or stale.
-
-        Raises EngineAway if Temporal is unavailable.
-        """
+    async def diagnose_failure(self, chain: str, error: NotRunning | DomainError) -> Obstacle:
+        """Diagnose a failed act and restart its workflow if lost or stale; raise EngineAway if Temporal is down."""
         with suppress(NotRunning), translate_temporal_errors():
-            if isinstance(fault, NotRunning):
+            if isinstance(error, NotRunning):
                 return Obstacle.GONE if await self.restart_if_lost(chain) else Obstacle.LASTING
-            if not isinstance(fault, EngineAway):
-                return await self._diagnose_refusal(chain, fault)
-            if isinstance(fault.__cause__, WorkflowUpdateRPCTimeoutOrCancelledError):
-                await self.restart_lost_lists(chain)
+            if not isinstance(error, EngineAway):
+                return await self._diagnose_refusal(chain, error)
+            if isinstance(error.__cause__, WorkflowUpdateRPCTimeoutOrCancelledError):
+                await self.restart_lost_parent_cases(chain)
         return Obstacle.LASTING
 
     async def _diagnose_refusal(self, chain: str, refusal: DomainError) -> Obstacle:
@@ -196,114 +188,107 @@ class Repairs:
             return Obstacle.GONE
         if named := refusal.facts.get("nomination"):
             chain = f"nomination:{named}"
-        is_unsettled = await self._is_unsettled(chain)
-        if await run_in_threadpool(self._has_gone_on, chain, refusal):
+        is_unsettled = await self._is_case_about_to_change(chain)
+        if await run_in_threadpool(self._has_changed_since_refusal, chain, refusal):
             return Obstacle.GONE
         return Obstacle.GOING if is_unsettled else Obstacle.LASTING
 
-    def _has_gone_on(self, chain: str, refusal: DomainError) -> bool:
-        """Return whether the case has changed since the refusal."""
+    def _has_changed_since_refusal(self, chain: str, refusal: DomainError) -> bool:
         try:
-            found = self._records.case(chain)
+            found = self._records.get_case(chain)
         except Unknown:  # the act would have created it
             return False
         if refusal.revision is None or "nomination" in refusal.facts:
             return refusal.facts.get("stage") not in {None, found.stage}
         return found.revision > refusal.revision
 
-    async def _is_unsettled(self, chain: str) -> bool:
-        """Return whether the case is about to change by itself.
-
-        Its ballot is being counted, a list's result is on its way, or it was just restarted.
-        """
-        if await self._is_over(chain):
+    async def _is_case_about_to_change(self, chain: str) -> bool:
+        """Return whether the case's ballot is being counted, a result is on its way, or it was just restarted."""
+        if await self._is_case_closed(chain):
             return False
-        found = await self._find_and_repair(chain)
+        found = await self._find_and_repair_gap(chain)
         if found is not None:
             return found.gap in REPAIRABLE_GAPS
-        return await run_in_threadpool(self._registered.is_moving, chain)
+        return await run_in_threadpool(self._registered.will_advance_automatically, chain)
 
     # --- repairs ---
 
     async def restart_if_lost(self, chain: str) -> bool:
         """Restart a case's missing workflow; return False if it is closed or not repairable."""
-        if await self._is_over(chain):
+        if await self._is_case_closed(chain):
             return False
-        found = await self._find_and_repair(chain)
+        found = await self._find_and_repair_gap(chain)
         return found is None or found.gap in REPAIRABLE_GAPS
 
-    async def restart_lost_lists(self, chain: str) -> None:
-        """Restart the lost lists that an unresponsive nomination may be waiting for."""
-        for one in await run_in_threadpool(self._registered.lists_of, chain):
+    async def restart_lost_parent_cases(self, chain: str) -> None:
+        """Restart any lost round, sitting or decision that a nomination may be waiting for."""
+        for one in await run_in_threadpool(self._registered.list_cases_holding_nomination, chain):
             await self.restart_if_lost(one)
 
-    async def _is_over(self, chain: str) -> bool:
-        standing = await run_in_threadpool(self._registered.standing, chain)
+    async def _is_case_closed(self, chain: str) -> bool:
+        standing = await run_in_threadpool(self._registered.get_stored_progress, chain)
         return standing.is_closed
 
-    async def _find_and_repair(self, chain: str) -> CaseGap | None:
-        found = await self.look(chain)
+    async def _find_and_repair_gap(self, chain: str) -> CaseGap | None:
+        found = await self.find_sync_gap(chain)
         if found is not None and found.gap in REPAIRABLE_GAPS:
-            await self.mend([found])
+            await self.restart_workflows([found])
         return found
 
-    async def mend(self, found: Iterable[CaseGap]) -> None:
-        """Restart these cases, and make the lists that they are on resend their signals."""
+    async def restart_workflows(self, gaps: Iterable[CaseGap]) -> None:
+        """Restart these cases' workflows, and make their rounds, sittings and decisions resend their signals."""
         begun: set[str] = set()
         lists: dict[str, str] = {}
-        for one in found:
+        for one in gaps:
             log.warning("workflow.restarting", extra={"chain": one.chain, "gap": one.gap.value})
             if one.run_id:
-                await self._end(one)
+                await self._terminate_inspected_run(one)
             if not one.registered:  # a database restore lost the whole case
                 continue
-            await self._begin(one.chain, one.chain)
+            await self._start_and_resend_signals(one.chain, one.chain)
             begun.add(one.chain)
-            named = await run_in_threadpool(self._registered.lists_of, one.chain)
+            named = await run_in_threadpool(self._registered.list_cases_holding_nomination, one.chain)
             lists |= dict.fromkeys(named, one.chain)
-        for chain, by in lists.items():
+        for chain, requested_by in lists.items():
             if chain not in begun:
-                await self._begin(chain, by)
+                await self._start_and_resend_signals(chain, requested_by)
 
-    async def _end(self, one: CaseGap) -> None:
-        """Terminate the inspected run, but not one started since."""
-        handle = self._client.get_workflow_handle(one.chain, run_id=one.run_id)
-        with suppress(NotRunning), missing_workflow():
+    async def _terminate_inspected_run(self, case_gap: CaseGap) -> None:
+        handle = self._client.get_workflow_handle(case_gap.chain, run_id=case_gap.run_id)
+        with suppress(NotRunning), translate_workflow_not_found():
             await handle.terminate("restarted from the database", rpc_timeout=RPC_LIMIT)
 
-    async def _begin(self, chain: str, by: str) -> None:
-        """Start the workflow from the database unless it runs, and make it resend its signals."""
-        start = await run_in_threadpool(self._rebuild_input, chain)
+    async def _start_and_resend_signals(self, chain: str, requested_by: str) -> None:
+        start = await run_in_threadpool(self._rebuild_workflow_input, chain)
         await self._client.start_workflow(
             start.workflow,
             start.case,
-            **await self._starts.options(chain, start.case),
+            **await self._starts.build_options(chain, start.case),
             start_signal="say_again",
-            start_signal_args=[Unheard(by)],
+            start_signal_args=[Unheard(requested_by)],
             rpc_timeout=RPC_LIMIT,
         )
 
-    def _rebuild_input(self, chain: str) -> WorkflowStart:
+    def _rebuild_workflow_input(self, chain: str) -> WorkflowStart:
         """Rebuild the input that the workflow would have passed to continue-as-new."""
-        start = start_from(self._records.case(chain), self._records, self._rulebooks)
-        latest = self._records.chain(chain)[-RECEIPTS_KEPT:]
-        case = replace(start.case, receipts={one.entry.key: receipt_of(one) for one in latest})
+        start = build_workflow_start(self._records.get_case(chain), self._records, self._rulebooks)
+        latest = self._records.list_chain_entries(chain)[-RECEIPTS_KEPT:]
+        case = replace(start.case, receipts={one.entry.key: build_receipt(one) for one in latest})
         match case:
             case RoundCase(round_):
-                case = replace(case, withdrawn=self._withdrawn(round_.slate))
+                case = replace(case, withdrawn=self._list_withdrawn_ids(round_.slate))
             case SittingCase(sitting):
                 items = (*sitting.agenda, *(one.item for one in sitting.set_aside))
-                case = replace(case, withdrawn=self._withdrawn(items))
+                case = replace(case, withdrawn=self._list_withdrawn_ids(items))
         return replace(start, case=case)
 
-    def _withdrawn(self, candidates: Iterable[Candidate]) -> tuple[str, ...]:
-        """List the ids of the candidates that have been withdrawn."""
-        listed = self._records.nominations_by_id(one.nomination_id for one in candidates)
-        return tuple(one.id for one in listed.values() if one.stage is NominationStage.WITHDRAWN)
+    def _list_withdrawn_ids(self, candidates: Iterable[Candidate]) -> tuple[str, ...]:
+        nominations = self._records.find_nominations_by_id(one.nomination_id for one in candidates)
+        return tuple(one.id for one in nominations.values() if one.stage is NominationStage.WITHDRAWN)
 
 
-async def _ask_progress(handle: WorkflowHandle[object, object]) -> WorkerProgress | None:
-    """Query a workflow's progress; return None if it does not answer."""
+async def _query_workflow_progress(handle: WorkflowHandle[object, object]) -> WorkerProgress | None:
+    """Query the workflow's progress; return None if it does not answer."""
     try:
         known: WorkerProgress = await handle.query("known", result_type=WorkerProgress, rpc_timeout=RPC_LIMIT)
     except WorkflowQueryFailedError:

@@ -10,26 +10,23 @@ from uuid import uuid4
 
 from temporalio.client import Client, WithStartWorkflowOperation, WorkflowUpdateFailedError
 
-from activities.failures import refusal_in
+from activities.failures import find_refusal_in_causes
 from api.services.temporal.errors import NotRunning, translate_temporal_errors
-from api.services.temporal.placing import wait_until_placed
-from api.services.temporal.repairs import Obstacle, Repairs
-from api.services.temporal.starts import Starts, WorkflowStart
+from api.services.temporal.placing import wait_for_nomination_updates
+from api.services.temporal.repairs import Obstacle, WorkflowRepairer
+from api.services.temporal.starts import StartOptionsBuilder, WorkflowStart
 from suyton.adapters.monitoring.metrics import ACTS_WAITING
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt
 from suyton.domain.errors import DomainError, EngineAway, EnteredUntold, IdempotencyKeyReused, Unavailable, Unsettled
-from suyton.domain.placing import may_follow_placing
-from suyton.domain.request import Request, name_of
+from suyton.domain.placing import may_have_pending_signals
+from suyton.domain.request import Request, get_request_name
 from workflows.base.ids import retry_update_id, update_id
 from workflows.connection import RPC_LIMIT
 
 UNHANDLED_UPDATE_FAILURES = frozenset({"AcceptedUpdateCompletedWorkflow", "UnprocessedUpdate"})
-"""Failure types of an update that was never handled.
-
-Either the workflow ended after accepting it, or its worker's cache is ahead of a restored Temporal.
-"""
+"""The update was never handled: its workflow ended, or a worker's cache is ahead of a restored Temporal."""
 
 
 @dataclass(frozen=True)
@@ -48,8 +45,8 @@ class SentAct:
         return f"{self.request.procedure.noun}:{self.case_id}"
 
     @property
-    def update(self) -> str:
-        return name_of(type(self.request))
+    def update_name(self) -> str:
+        return get_request_name(type(self.request))
 
     @property
     def id(self) -> str:
@@ -60,161 +57,159 @@ class SentAct:
     def update_id(self) -> str:
         return retry_update_id(self.id, self.attempt) if self.attempt else self.id
 
-    def anew(self) -> "SentAct":
-        """Return the same act with a fresh update id."""
+    def with_fresh_update_id(self) -> "SentAct":
         return replace(self, attempt=uuid4().hex)
 
 
 class ActSender:
     """Sends acts to workflows. A repeated act returns its original receipt."""
 
-    def __init__(self, client: Client, database: Database, repairs: Repairs) -> None:
+    def __init__(self, client: Client, database: Database, repairs: WorkflowRepairer) -> None:
         self._client = client
         self._records = database.records
         self._accounts = database.accounts
         self._repairs = repairs
-        self._starts = Starts(client)
+        self._starts = StartOptionsBuilder(client)
 
-    async def receipt(self, sending: SentAct) -> Receipt | None:
-        """Return the act's receipt if it is in the audit log; may raise IdempotencyKeyReused."""
-        return await run_in_threadpool(self.find_receipt, sending)
+    async def find_receipt_async(self, sent_act: SentAct) -> Receipt | None:
+        return await run_in_threadpool(self.find_receipt, sent_act)
 
-    def find_receipt(self, sending: SentAct) -> Receipt | None:
-        """Do the same as :meth:`receipt`, for a caller that is in a thread already."""
-        found = self._records.receipt(sending.chain, sending.id)
-        return None if found is None else _check_receipt(found, sending)
+    def find_receipt(self, sent_act: SentAct) -> Receipt | None:
+        """Look the act up in the audit log; raise IdempotencyKeyReused if it was another act."""
+        found = self._records.find_act_receipt(sent_act.chain, sent_act.id)
+        return None if found is None else _check_receipt_matches_act(found, sent_act)
 
-    def case(self, sending: SentAct) -> Any:
-        """Load the act's case from the database, or raise Unknown."""
-        return self._records.case(sending.chain)
+    def load_case(self, sent_act: SentAct) -> Any:
+        return self._records.get_case(sent_act.chain)
 
-    async def wait_for_placing(self, sending: SentAct, nomination_ids: Collection[str] = ()) -> bool:
-        """Wait until long lists have placed what a new act depends on; return True if it waited.
+    async def wait_for_pending_updates(self, sent_act: SentAct, nomination_ids: Collection[str] = ()) -> bool:
+        """Wait until the nominations that a new act depends on have their pending updates.
 
-        That is the act's own list or nomination, and the nominations that it names.
-
-        Raises:
-            Unsettled: the caller's roles changed meanwhile, so the request must be authorised again.
+        A large round, sitting or decision updates its nominations asynchronously. Returns True if it waited and all
+        were updated. Raises Unsettled if the caller's roles changed meanwhile, so that the request is authorised again.
         """
-        if sending.request.procedure.noun == "nomination":
-            nomination_ids = (sending.case_id,)
-        count = partial(self._records.count_unplaced, sending.chain, nomination_ids)
-        if not await run_in_threadpool(count) or await self.receipt(sending):
+        if sent_act.request.procedure.noun == "nomination":
+            nomination_ids = (sent_act.case_id,)
+        count = partial(self._records.count_pending_nominations, sent_act.chain, nomination_ids)
+        if not await run_in_threadpool(count) or await self.find_receipt_async(sent_act):
             return False
-        find_actor = partial(self._accounts.actor, sending.request.actor.account_id)
+        find_actor = partial(self._accounts.get_actor, sent_act.request.actor.account_id)
         before = await run_in_threadpool(find_actor)
-        is_placed = await wait_until_placed(count)
+        is_placed = await wait_for_nomination_updates(count)
         if await run_in_threadpool(find_actor) != before:
             raise Unsettled()
         return is_placed
 
-    async def act(self, sending: SentAct, *, is_new: bool = False) -> Receipt:
+    async def send_act(self, sent_act: SentAct, *, is_new: bool = False) -> Receipt:
         """Perform an act on an existing case. ``is_new``: it is known not to be in the audit log.
 
         An act that others have followed is answered from the audit log. The latest act is sent even
         if logged: a lost workflow task may have left it only there, and resending repairs that. If
         it is logged but the workflow does not answer, EnteredUntold is raised.
         """
-        if may_follow_placing(sending.request):
-            await self.wait_for_placing(sending)
+        if may_have_pending_signals(sent_act.request):
+            await self.wait_for_pending_updates(sent_act)
         try:
-            followed = None if is_new else await self._find_followed_receipt(sending)
-            return followed or await self._update(sending, may_repeat=True)
+            followed = None if is_new else await self._find_confirmed_receipt(sent_act)
+            return followed or await self._send_workflow_update(sent_act, may_repeat=True)
         except EngineAway as unavailable:
-            if done := await self._find_followed_receipt(sending):
+            if done := await self._find_confirmed_receipt(sent_act):
                 return done
-            if await self.receipt(sending):
+            if await self.find_receipt_async(sent_act):
                 raise EnteredUntold() from unavailable
             raise
 
-    async def _update(self, sending: SentAct, *, may_repeat: bool) -> Receipt:
-        """Send the update. On failure, diagnose the cause and retry once if it is gone."""
-        handle = self._client.get_workflow_handle(sending.chain)
+    async def _send_workflow_update(self, sent_act: SentAct, *, may_repeat: bool) -> Receipt:
+        """Send the act as an update; on failure, diagnose the cause and retry once if it is gone."""
+        handle = self._client.get_workflow_handle(sent_act.chain)
         try:
-            answer = handle.execute_update(sending.update, sending.request, **_options(sending))
-            return await self._await_receipt(sending, answer)
+            pending = handle.execute_update(sent_act.update_name, sent_act.request, **_build_update_options(sent_act))
+            return await self._await_receipt(sent_act, pending)
         except (NotRunning, DomainError) as error:
             # Acts on nominations are many, so only a refused one looks for a list to wait for.
-            may_wait = may_repeat and sending.request.procedure.noun == "nomination"
-            if may_wait and await self.wait_for_placing(sending):
-                return await self._update(sending.anew(), may_repeat=False)
-            obstacle = await self._repairs.diagnose_failure(sending.chain, error)
+            may_wait = may_repeat and sent_act.request.procedure.noun == "nomination"
+            if may_wait and await self.wait_for_pending_updates(sent_act):
+                return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
+            obstacle = await self._repairs.diagnose_failure(sent_act.chain, error)
             if obstacle is Obstacle.GONE and may_repeat:
-                return await self._update(sending.anew(), may_repeat=False)
+                return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
             if isinstance(error, DomainError):
-                _refuse(error, obstacle)
+                _raise_refusal_or_unsettled(error, obstacle)
         # No workflow is running: the case is closed, perhaps by this act, or the domain refuses it.
-        if done := await self.receipt(sending):
+        if done := await self.find_receipt_async(sent_act):
             return done
-        sending.request.permit(await run_in_threadpool(self.case, sending), datetime.now(UTC))
+        sent_act.request.require_permission(await run_in_threadpool(self.load_case, sent_act), datetime.now(UTC))
         raise EngineAway()
 
-    async def _find_followed_receipt(self, sending: SentAct) -> Receipt | None:
+    async def _find_confirmed_receipt(self, sent_act: SentAct) -> Receipt | None:
         """Return the act's receipt if later entries exist, which proves its workflow knows it."""
-        done = await self.receipt(sending)
+        done = await self.find_receipt_async(sent_act)
         if done is None:
             return None
-        chain = await run_in_threadpool(self._records.chain, done.chain)
+        chain = await run_in_threadpool(self._records.list_chain_entries, done.chain)
         return done if chain[-1].sequence > done.sequence else None
 
-    async def start(self, sending: SentAct, opening: WorkflowStart) -> Receipt:
-        """Perform a case's opening act with Temporal's update-with-start."""
+    async def send_opening_act(self, sent_act: SentAct, opening: WorkflowStart) -> Receipt:
+        """Start the workflow and send its first act in one call (update-with-start)."""
 
-        async def send() -> Any:
-            options = await self._starts.options(sending.chain, opening.case)
+        async def send_update_with_start() -> Any:
+            options = await self._starts.build_options(sent_act.chain, opening.case)
             start: WithStartWorkflowOperation[Any, Any] = WithStartWorkflowOperation(
                 opening.workflow, opening.case, **options
             )
             return await self._client.execute_update_with_start_workflow(
-                sending.update, sending.request, start_workflow_operation=start, **_options(sending)
+                sent_act.update_name,
+                sent_act.request,
+                start_workflow_operation=start,
+                **_build_update_options(sent_act),
             )
 
         try:
-            return await self._await_receipt(sending, send())
+            return await self._await_receipt(sent_act, send_update_with_start())
         except (NotRunning, EngineAway) as error:
             # A workflow that has just started checks the database before it gives up.
-            if done := await self.receipt(sending):
+            if done := await self.find_receipt_async(sent_act):
                 return done
             raise EngineAway() from error
 
     @asynccontextmanager
-    async def settled(self, sending: SentAct) -> AsyncIterator[None]:
+    async def mask_temporary_refusal(self, sent_act: SentAct) -> AsyncIterator[None]:
         """Wrap an opening act, replacing a temporary refusal with Unsettled."""
         try:
             yield
         except Unavailable:
             raise
         except DomainError as refusal:
-            _refuse(refusal, await self._repairs.diagnose_failure(sending.chain, refusal))
+            _raise_refusal_or_unsettled(refusal, await self._repairs.diagnose_failure(sent_act.chain, refusal))
 
-    async def _await_receipt(self, sending: SentAct, answer: Awaitable[Any]) -> Receipt:
+    async def _await_receipt(self, sent_act: SentAct, pending: Awaitable[Any]) -> Receipt:
         """Await the update's receipt; raise its refusal, NotRunning or EngineAway."""
         try:
             with translate_temporal_errors(), ACTS_WAITING.track_inprogress():
-                return _check_receipt(await answer, sending)
+                return _check_receipt_matches_act(await pending, sent_act)
         except WorkflowUpdateFailedError as failure:
             if getattr(failure.cause, "type", None) in UNHANDLED_UPDATE_FAILURES:
                 raise NotRunning from failure
-            if (refusal := refusal_in(failure)) is None:
+            if (refusal := find_refusal_in_causes(failure)) is None:
                 raise
         # The refusal may be because this same act was already done.
-        if done := await self.receipt(sending):
+        if done := await self.find_receipt_async(sent_act):
             return done
         raise refusal
 
 
-def _options(sending: SentAct) -> dict[str, Any]:
-    return {"id": sending.update_id, "result_type": Receipt, "rpc_timeout": RPC_LIMIT}
+def _build_update_options(sent_act: SentAct) -> dict[str, Any]:
+    return {"id": sent_act.update_id, "result_type": Receipt, "rpc_timeout": RPC_LIMIT}
 
 
-def _refuse(refusal: DomainError, obstacle: Obstacle) -> NoReturn:
+def _raise_refusal_or_unsettled(refusal: DomainError, obstacle: Obstacle) -> NoReturn:
     if obstacle is Obstacle.LASTING or isinstance(refusal, Unavailable):
         raise refusal
     raise Unsettled() from refusal
 
 
-def _check_receipt(receipt: Receipt, sending: SentAct) -> Receipt:
-    request = sending.request
-    if receipt.tag not in request.tags or receipt.asked not in {"", request.asked}:
-        raise IdempotencyKeyReused(key=sending.key, chain=receipt.chain, at=receipt.at.isoformat())
+def _check_receipt_matches_act(receipt: Receipt, sent_act: SentAct) -> Receipt:
+    request = sent_act.request
+    if receipt.tag not in request.possible_audit_tags or receipt.asked not in {"", request.asked}:
+        raise IdempotencyKeyReused(key=sent_act.key, chain=receipt.chain, at=receipt.at.isoformat())
     return receipt

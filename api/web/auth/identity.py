@@ -13,13 +13,13 @@ from fastapi.security import APIKeyCookie, HTTPAuthorizationCredentials, HTTPBea
 from starlette.concurrency import run_in_threadpool
 
 from api.errors import ApiFault, SignInRefused
-from api.services.visibility import visibility_of
+from api.services.visibility import compute_visibility
 from api.web.auth.passkeys import needs_passkey_check
-from api.web.container import READING, Container, container_of
+from api.web.container import READ_METHODS, Container, get_app_container
 from api.web.openapi import KEY, KEY_LENGTH
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.callers import Identity
-from suyton.adapters.persistence.credentials import NOTED_EVERY, SignInSession
+from suyton.adapters.persistence.credentials import LAST_USE_UPDATE_INTERVAL, SignInSession
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
@@ -28,9 +28,9 @@ from suyton.wording import LANGUAGES, Language
 
 SESSION_COOKIE = "suyton_session"
 DEVICE_COOKIE = "suyton_device"
-OVER_HTTPS = "__Host-"
+SECURE_COOKIE_PREFIX = "__Host-"
 """Cookie prefix that stops other hosts and plain HTTP from setting it (RFC 6265bis, 4.1.3.2)."""
-YEAR = timedelta(days=365)
+DEVICE_COOKIE_LIFETIME = timedelta(days=365)
 LANGUAGE_COOKIE = "language"
 
 _bearer = HTTPBearer(auto_error=False, description="A token from POST /api/v1/tokens.")
@@ -38,22 +38,19 @@ log = logging.getLogger("suyton.sign_in")
 
 
 def _read_cookie(request: Request, cookie: str) -> str:
-    """Return the value of one of our cookies, or ""."""
-    return request.cookies.get(cookie_name(cookie, container_of(request).settings), "")
+    return request.cookies.get(get_full_cookie_name(cookie, get_app_container(request).settings), "")
 
 
 def read_session_secret(request: Request) -> str:
-    """Return the secret from the session cookie, or ""."""
     return _read_cookie(request, SESSION_COOKIE)
 
 
-def cookie_name(cookie: str, settings: Settings) -> str:
-    """Return a cookie's full name, with the ``__Host-`` prefix under HTTPS."""
-    return f"{OVER_HTTPS}{cookie}" if settings.cookie_secure else cookie
+def get_full_cookie_name(cookie: str, settings: Settings) -> str:
+    return f"{SECURE_COOKIE_PREFIX}{cookie}" if settings.cookie_secure else cookie
 
 
 _cookie = APIKeyCookie(
-    name=f"{OVER_HTTPS}{SESSION_COOKIE}",
+    name=f"{SECURE_COOKIE_PREFIX}{SESSION_COOKIE}",
     auto_error=False,
     description="The session of POST /api/v1/session; acts send its X-CSRF-Token too.",
 )
@@ -61,8 +58,6 @@ _cookie = APIKeyCookie(
 
 @dataclass(frozen=True)
 class Caller:
-    """A signed-in person, with the appointments they hold."""
-
     account: Account
     actor: Actor
     at: datetime
@@ -71,15 +66,14 @@ class Caller:
     reads_only: bool = False
     """Whether the request uses a read-only token."""
     visibility: Visibility | None = None
-    """What the caller may read. Preloaded for GET and HEAD requests only."""
+    """The caller's read permissions. Preloaded for GET and HEAD requests only."""
 
     @property
-    def today(self) -> date:
-        """The date of the request in Vietnam."""
+    def today_in_vietnam(self) -> date:
         return self.at.astimezone(HANOI).date()
 
 
-def signed_in(
+def authenticate_caller(
     request: Request,
     bearer: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)],
     _: Annotated[str | None, Depends(_cookie)],
@@ -90,7 +84,7 @@ def signed_in(
         ApiFault: not_signed_in, token_reads_only, token_narrow, or csrf_missing for a write by
             session without the CSRF token.
     """
-    container, now = container_of(request), datetime.now(UTC)
+    container, now = get_app_container(request), datetime.now(UTC)
     with container.database.outside_moment():
         found = (
             _identify_by_token(request, bearer.credentials, now) if bearer else _identify_with_csrf_check(request, now)
@@ -99,8 +93,8 @@ def signed_in(
             raise ApiFault("not_signed_in")
         actor = replace(found.actor, is_unproved=needs_passkey_check(found, now))
         # Nearly every read needs it, and here it costs no second trip to the thread pool.
-        is_read = request.method in READING
-        visibility = visibility_of(container.records, actor, now, found.provinces.values) if is_read else None
+        is_read = request.method in READ_METHODS
+        visibility = compute_visibility(container.records, actor, now, found.provinces.values) if is_read else None
     reads_only = found.token is not None and found.token.reads_only
     caller = Caller(found.account, actor, now, reads_only=reads_only, visibility=visibility)
     request.state.actor = caller.actor  # the error handler redacts refusals for this user
@@ -112,13 +106,10 @@ def authenticate_read_only_post(
     bearer: Annotated[HTTPAuthorizationCredentials | None, Depends(_bearer)],
     _: Annotated[str | None, Depends(_cookie)],
 ) -> Caller:
-    """Authenticate a POST that only reads, and so needs no CSRF token.
-
-    Raises ApiFault not_signed_in or token_narrow.
-    """
+    """Authenticate a read-only POST, which needs no CSRF token; raise ApiFault (not_signed_in, token_narrow)."""
     now = datetime.now(UTC)
     if bearer is not None:
-        found = _identify_by_token(request, bearer.credentials, now, asks=True)
+        found = _identify_by_token(request, bearer.credentials, now, is_read_only_post=True)
     else:
         found = identify_browser(request, now)
     if found is None:
@@ -132,39 +123,41 @@ def identify_browser(request: Request, now: datetime) -> Identity | None:
     return found if found and found.session and not found.session.awaits_key else None
 
 
-def begun_session(request: Request, now: datetime) -> SignInSession | None:
-    """Return the caller's session, even if it still awaits a passkey."""
+def find_session(request: Request, now: datetime) -> SignInSession | None:
+    """Return the browser's session, even if it still awaits a passkey check."""
     found = _identify_by_cookie(request, now)
     return found.session if found else None
 
 
 def _identify_by_cookie(request: Request, now: datetime) -> Identity | None:
-    secret, container = read_session_secret(request), container_of(request)
+    secret, container = read_session_secret(request), get_app_container(request)
     if not secret:
         return None
     idle = timedelta(minutes=container.settings.session_idle_minutes)
-    found = container.database.callers.by_session(secret, now, idle)
+    found = container.database.callers.authenticate_by_session(secret, now, idle)
     # Background reads by JavaScript do not extend the session.
-    by_hand = request.headers.get("sec-fetch-dest", "document") == "document"
-    is_use = by_hand or request.method not in READING
-    if found and found.session and is_use and _is_stale(found.session.used_at, now):
+    is_navigation = request.headers.get("sec-fetch-dest", "document") == "document"
+    is_use = is_navigation or request.method not in READ_METHODS
+    if found and found.session and is_use and _is_last_use_outdated(found.session.used_at, now):
         container.database.credentials.record_last_use(secret, now)
     return found
 
 
-def _is_stale(used_at: datetime | None, now: datetime) -> bool:
-    return used_at is None or used_at < now - NOTED_EVERY
+def _is_last_use_outdated(used_at: datetime | None, now: datetime) -> bool:
+    return used_at is None or used_at < now - LAST_USE_UPDATE_INTERVAL
 
 
-def _identify_by_token(request: Request, secret: str, now: datetime, *, asks: bool = False) -> Identity | None:
-    """Look up a token and check its restrictions. ``asks`` marks a POST that only reads."""
-    database = container_of(request).database
-    found = database.callers.by_token(secret, now)
+def _identify_by_token(
+    request: Request, secret: str, now: datetime, *, is_read_only_post: bool = False
+) -> Identity | None:
+    """Look up a token; raise ApiFault if its restrictions forbid this request."""
+    database = get_app_container(request).database
+    found = database.callers.authenticate_by_token(secret, now)
     if found is None or (token := found.token) is None:
         return None
-    if _is_stale(token.used_at, now):
+    if _is_last_use_outdated(token.used_at, now):
         database.credentials.record_last_use(secret, now, is_token=True)
-    if token.reads_only and not asks and request.method not in READING:
+    if token.reads_only and not is_read_only_post and request.method not in READ_METHODS:
         raise ApiFault("token_reads_only")
     if token.only and f"{request.url.path}/".split("/")[3] != token.only:
         raise ApiFault("token_narrow", only=token.only)
@@ -173,37 +166,34 @@ def _identify_by_token(request: Request, secret: str, now: datetime, *, asks: bo
 
 def _identify_with_csrf_check(request: Request, now: datetime) -> Identity | None:
     found = identify_browser(request, now)
-    if found and found.session and request.method not in READING:
+    if found and found.session and request.method not in READ_METHODS:
         # The browser also sends the cookie with cross-site requests.
-        given = request.headers.get("x-csrf-token", "")
-        if not compare_digest(given.encode(), found.session.csrf.encode()):
+        csrf_token = request.headers.get("x-csrf-token", "")
+        if not compare_digest(csrf_token.encode(), found.session.csrf.encode()):
             raise ApiFault("csrf_missing")
     return found
 
 
-async def admit_person(request: Request, login: str, password: str, at: datetime) -> Account:
-    """Check a login and password under the rate limits, and return the account.
-
-    Raises:
-        SignInRefused: the login or the password is wrong.
-        ApiFault: too_many_attempts.
-    """
-    container, address = container_of(request), address_of(request)
+async def authenticate_with_password(request: Request, login: str, password: str, at: datetime) -> Account:
+    """Return the account; raise SignInRefused for a wrong login or password, or ApiFault if rate limited."""
+    container, ip_address = get_app_container(request), get_client_ip(request)
     credentials, limits = container.database.credentials, container.sign_in_limits
     device_cookie = _read_cookie(request, DEVICE_COOKIE)
-    device = await run_in_threadpool(credentials.recognise_device, login, device_cookie)
-    async with limits.guess(login.strip().lower(), address, device):
-        check = partial(credentials.check_password, login, password, at)
+    device = await run_in_threadpool(credentials.verify_device_cookie, login, device_cookie)
+    async with limits.limit_password_attempt(login.strip().lower(), ip_address, device):
+        check = partial(credentials.authenticate_by_password, login, password, at)
         account = await to_thread.run_sync(check, limiter=limits.places)
         if account is None:
             # Never log the typed login: some users type their password there.
-            tried = await run_in_threadpool(credentials.id_of, login) or "unknown"
-            log.info("sign_in.refused", extra={"account": tried, "address": address})
+            tried = await run_in_threadpool(credentials.find_id_by_login, login) or "unknown"
+            log.info("sign_in.refused", extra={"account": tried, "address": ip_address})
             raise SignInRefused()
     return account
 
 
-async def change_password(request: Request, account: Account, present: str, new_password: str, at: datetime) -> None:
+async def change_password(
+    request: Request, account: Account, current_password: str, new_password: str, at: datetime
+) -> None:
     """Change the password, and end the account's other sessions and tokens.
 
     Raises:
@@ -211,9 +201,9 @@ async def change_password(request: Request, account: Account, present: str, new_
         ApiFault: too_many_attempts.
         PasswordShort, PasswordKnown: the new password is too weak.
     """
-    await admit_person(request, account.login, present, at)
+    await authenticate_with_password(request, account.login, current_password, at)
     current_secret = request.headers.get("authorization", "").partition(" ")[2] or read_session_secret(request)
-    change = container_of(request).database.credentials.change_password
+    change = get_app_container(request).database.credentials.change_password
     await run_in_threadpool(change, account, new_password, current_secret)
 
 
@@ -223,11 +213,14 @@ def start_session(
     """Open a session, set the session and device cookies, and return secret and session."""
     settings, credentials = container.settings, container.database.credentials
     expires_at = at + timedelta(hours=settings.session_hours)
-    secret, session = credentials.open_session(account.id, at, expires_at)
-    device = credentials.new_device(account.id)
-    for cookie, value, until in ((SESSION_COOKIE, secret, expires_at), (DEVICE_COOKIE, device, at + YEAR)):
+    secret, session = credentials.create_session(account.id, at, expires_at)
+    device = credentials.create_device_cookie(account.id)
+    for cookie, value, until in (
+        (SESSION_COOKIE, secret, expires_at),
+        (DEVICE_COOKIE, device, at + DEVICE_COOKIE_LIFETIME),
+    ):
         response.set_cookie(
-            cookie_name(cookie, settings),
+            get_full_cookie_name(cookie, settings),
             value,
             expires=until,
             httponly=True,
@@ -238,16 +231,17 @@ def start_session(
     return secret, session
 
 
-def finish_session(request: Request, response: Response) -> None:
-    """End the session in the database and delete its cookie."""
-    container = container_of(request)
+def end_browser_session(request: Request, response: Response) -> None:
+    container = get_app_container(request)
     container.database.credentials.end_session(read_session_secret(request))
-    response.delete_cookie(cookie_name(SESSION_COOKIE, container.settings), secure=container.settings.cookie_secure)
+    response.delete_cookie(
+        get_full_cookie_name(SESSION_COOKIE, container.settings), secure=container.settings.cookie_secure
+    )
     # Keep the Back button from showing cached pages after sign-out.
     response.headers["Clear-Site-Data"] = '"cache"'
 
 
-async def idempotency_key(
+async def require_idempotency_key(
     key: Annotated[
         str | None,
         Header(
@@ -258,18 +252,17 @@ async def idempotency_key(
         ),
     ] = None,
 ) -> str:
-    """Return the Idempotency-Key header; raise ApiFault if it is missing or invalid."""
     if key is None or not 0 < len(key) <= KEY_LENGTH or not key.isprintable():
         raise ApiFault("idempotency_key_missing")
     return key
 
 
-SignedIn = Annotated[Caller, Depends(signed_in)]
-Asking = Annotated[Caller, Depends(authenticate_read_only_post)]
-Key = Annotated[str, Depends(idempotency_key)]
+SignedIn = Annotated[Caller, Depends(authenticate_caller)]
+ReadOnlyCaller = Annotated[Caller, Depends(authenticate_read_only_post)]
+IdempotencyKey = Annotated[str, Depends(require_idempotency_key)]
 
 
-def language_of(request: Request) -> Language:
+def get_request_language(request: Request) -> Language:
     """Return the language from the cookie, else from Accept-Language, else Vietnamese."""
     chosen = request.cookies.get(LANGUAGE_COOKIE)
     return next((one for one in LANGUAGES if one == chosen), _parse_accept_language(request))
@@ -282,13 +275,13 @@ def _parse_accept_language(request: Request) -> Language:
     for part in request.headers.get("accept-language", "").split(","):
         name, _, options = part.strip().partition(";")
         language = next((one for one in LANGUAGES if name.strip().lower().split("-")[0] == one), None)
-        given = _weight(options)
-        if language is not None and given > weight:
-            best, weight = language, given
+        quality = _parse_quality_value(options)
+        if language is not None and quality > weight:
+            best, weight = language, quality
     return best
 
 
-def _weight(options: str) -> float:
+def _parse_quality_value(options: str) -> float:
     name, _, value = options.strip().partition("=")
     if name.strip() != "q":
         return 1.0
@@ -298,6 +291,5 @@ def _weight(options: str) -> float:
         return 0.0
 
 
-def address_of(request: Request) -> str:
-    """Return the client's IP address as the ASGI server reports it."""
+def get_client_ip(request: Request) -> str:
     return request.client.host if request.client else ""

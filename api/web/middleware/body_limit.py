@@ -13,21 +13,17 @@ from starlette.datastructures import Headers
 from starlette.exceptions import HTTPException
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
-from api.services.files import LIMIT_MB as CHECKED_FILE_MB
+from api.services.files import MAX_VERIFIED_FILE_MB as CHECKED_FILE_MB
 
 BYTES_PER_MB = 1024 * 1024
 
-FILES_IN_A_FORM = 4
+MAX_FILES_PER_FORM = 4
 """How many files of the maximum size fit in one page form; more fit if they are smaller."""
 
-FIELDS_MB = 1
-"""Extra room in a form for fields, boundaries and file names."""
+FORM_OVERHEAD_MB = 1
 
-WITHOUT_FILES_MB = 1
-"""Limit for JSON or a form without files.
-
-Temporal rejects messages of 2 MB, and parsing a form blocks the event loop.
-"""
+MAX_BODY_WITHOUT_FILES_MB = 1
+"""Limit for JSON or a form without files: Temporal rejects 2 MB, and form parsing blocks the event loop."""
 
 MOST_FIELDS, MAX_ANONYMOUS_FIELDS = 10_000, 1_000
 """Maximum fields in a page form, for signed-in and for anonymous users.
@@ -36,39 +32,37 @@ A list has one per name, and a bloc's adoption three per disputed score.
 """
 
 GRACE_SECONDS = 30
-LEAST_BYTES_A_SECOND = 16 * 1024
+MIN_BYTES_PER_SECOND = 16 * 1024
 """Minimum upload speed: 50 MB may take almost an hour; a stalled body fails after 30 seconds."""
 
-PATIENCE_SECONDS = 10
-UNREAD_BYTES = 4 * BYTES_PER_MB
-"""Time and size limits for draining an unread body; see :meth:`BodyLimit.__call__`."""
+DRAIN_SECONDS = 10
+MAX_DRAIN_BYTES = 4 * BYTES_PER_MB
 
 
 Endpoint = TypeVar("Endpoint", bound=Callable[..., object])
 
-_with_files: dict[object, Collection[str] | None] = {}
+_upload_acts_by_endpoint: dict[object, Collection[str] | None] = {}
 """The acts whose forms may carry files, by endpoint; None allows all."""
 
 
-def takes_files(endpoint: Endpoint) -> Endpoint:
+def accepts_uploads(endpoint: Endpoint) -> Endpoint:
     """Mark a route as accepting uploads. Other routes accept only a small body."""
-    _with_files[endpoint] = None
+    _upload_acts_by_endpoint[endpoint] = None
     return endpoint
 
 
-def takes_files_with(acts: Collection[str]) -> Callable[[Endpoint], Endpoint]:
+def accepts_uploads_for_acts(acts: Collection[str]) -> Callable[[Endpoint], Endpoint]:
     """Mark a route with a ``{name}`` parameter as accepting uploads for these acts."""
 
-    def marked(endpoint: Endpoint) -> Endpoint:
-        _with_files[endpoint] = acts
+    def mark_endpoint(endpoint: Endpoint) -> Endpoint:
+        _upload_acts_by_endpoint[endpoint] = acts
         return endpoint
 
-    return marked
+    return mark_endpoint
 
 
-def may_carry_files(scope: Scope) -> bool:
-    """Return whether the request's route accepts uploads."""
-    acts = _with_files.get(scope.get("endpoint"), ())
+def is_upload_route(scope: Scope) -> bool:
+    acts = _upload_acts_by_endpoint.get(scope.get("endpoint"), ())
     return acts is None or scope["path_params"].get("name") in acts
 
 
@@ -82,7 +76,7 @@ class BodyRefused(HTTPException):
 
 
 @dataclass(frozen=True)
-class Allowance:
+class BodySizeLimit:
     """A request's size limit, and the problem code for exceeding it."""
 
     limit_mb: int
@@ -94,39 +88,36 @@ class Allowance:
         return (self.limit_mb + self.beside_mb) * BYTES_PER_MB
 
 
-def allowance(path: str, with_files: bool, upload_limit_mb: int) -> Allowance:
+def get_body_size_limit(path: str, with_files: bool, upload_limit_mb: int) -> BodySizeLimit:
     """Return the size limit for ``path``: one file for the API, several for a page."""
     if not with_files:
-        return Allowance(WITHOUT_FILES_MB, "request_too_large")
+        return BodySizeLimit(MAX_BODY_WITHOUT_FILES_MB, "request_too_large")
     if path.rstrip("/").endswith("/verify"):
-        return Allowance(CHECKED_FILE_MB, "file_too_large", FIELDS_MB)
+        return BodySizeLimit(CHECKED_FILE_MB, "file_too_large", FORM_OVERHEAD_MB)
     if path.startswith("/api/"):
-        return Allowance(upload_limit_mb, "file_too_large", FIELDS_MB)
-    return Allowance(upload_limit_mb * FILES_IN_A_FORM, "request_too_large", FIELDS_MB)
+        return BodySizeLimit(upload_limit_mb, "file_too_large", FORM_OVERHEAD_MB)
+    return BodySizeLimit(upload_limit_mb * MAX_FILES_PER_FORM, "request_too_large", FORM_OVERHEAD_MB)
 
 
-def check_charset(content_type: str) -> None:
-    """Raise BodyRefused for a form that is not UTF-8.
-
-    Some encodings take minutes to decode, or fail. The header is parsed as the form parser does it.
-    """
+def check_form_is_utf8(content_type: str) -> None:
+    """Raise BodyRefused unless the form parser would use UTF-8; some encodings take minutes to decode, or fail."""
     kind, options = parse_options_header(content_type)
-    given = options.get(b"charset", b"utf-8").decode("latin-1")
+    charset = options.get(b"charset", b"utf-8").decode("latin-1")
     is_form = kind.startswith(b"multipart/") or kind == b"application/x-www-form-urlencoded"
-    if is_form and given.lower() not in {"utf-8", "utf8"}:
-        raise BodyRefused(415, "charset_refused", charset=given[:40])
+    if is_form and charset.lower() not in {"utf-8", "utf8"}:
+        raise BodyRefused(415, "charset_refused", charset=charset[:40])
 
 
-class BodyLimit:
-    """ASGI middleware that answers 413 to an oversized body and 408 to a stalled one."""
+class BodyLimitMiddleware:
+    """Answers 413 to an oversized body and 408 to a stalled one."""
 
     def __init__(
-        self, app: ASGIApp, limit_mb: int, patience: float = PATIENCE_SECONDS, grace: float = GRACE_SECONDS
+        self, app: ASGIApp, limit_mb: int, drain_seconds: float = DRAIN_SECONDS, grace_seconds: float = GRACE_SECONDS
     ) -> None:
         self._app = app
         self._limit_mb = limit_mb
-        self._patience = patience
-        self._grace = grace
+        self._patience = drain_seconds
+        self._grace = grace_seconds
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         """Enforce the limits while the application reads the body.
@@ -137,58 +128,58 @@ class BodyLimit:
         if scope["type"] != "http":
             await self._app(scope, receive, send)
             return
-        body = _Body(scope, receive, self._limit_mb, self._grace)
+        body = _LimitedBodyReader(scope, receive, self._limit_mb, self._grace)
 
-        async def answered(message: Message) -> None:
-            if message["type"] == "http.response.start" and not await body.ends(self._patience):
+        async def drain_body_then_send(message: Message) -> None:
+            if message["type"] == "http.response.start" and not await body.drain_body(self._patience):
                 message["headers"] = [*message.get("headers", []), (b"connection", b"close")]
             await send(message)
 
-        await self._app(scope, body, answered)
+        await self._app(scope, body, drain_body_then_send)
 
 
-class _Body:
+class _LimitedBodyReader:
     """An ASGI ``receive`` wrapper that enforces the size and speed limits."""
 
-    def __init__(self, scope: Scope, receive: Receive, upload_limit_mb: int, grace: float) -> None:
+    def __init__(self, scope: Scope, receive: Receive, upload_limit_mb: int, grace_seconds: float) -> None:
         self._scope = scope
         self._headers = Headers(scope=scope)
         self._receive = receive
         self._upload_limit_mb = upload_limit_mb
-        self._grace = self._patience = grace
+        self._grace = self._patience = grace_seconds
         """The maximum and the remaining seconds to wait for the sender."""
         self._taken = 0
         self._is_too_long = False
         self._has_more = "content-length" in self._headers or "transfer-encoding" in self._headers
 
     @cached_property
-    def _allowed(self) -> Allowance:
+    def _size_limit(self) -> BodySizeLimit:
         # Lazy, because the route is matched only just before the body is read.
-        return allowance(self._scope["path"], may_carry_files(self._scope), self._upload_limit_mb)
+        return get_body_size_limit(self._scope["path"], is_upload_route(self._scope), self._upload_limit_mb)
 
     async def __call__(self) -> Message:
         if not self._taken:
-            check_charset(self._headers.get("content-type", ""))
-            self._check(int(self._headers.get("content-length", "0")))
-        message = await self._take()
-        self._check(self._taken)
+            check_form_is_utf8(self._headers.get("content-type", ""))
+            self._check_size(int(self._headers.get("content-length", "0")))
+        message = await self._receive_next_chunk()
+        self._check_size(self._taken)
         return message
 
-    def _check(self, size: int) -> None:
-        self._is_too_long = size > self._allowed.limit_bytes
+    def _check_size(self, size: int) -> None:
+        self._is_too_long = size > self._size_limit.limit_bytes
         if self._is_too_long:
-            raise BodyRefused(413, self._allowed.code, limit=str(self._allowed.limit_mb))
+            raise BodyRefused(413, self._size_limit.code, limit=str(self._size_limit.limit_mb))
 
-    async def ends(self, seconds: float) -> bool:
-        """Drain the body within the limits, and return whether it ended."""
-        longest = self._taken + (self._allowed.limit_bytes if self._is_too_long else UNREAD_BYTES)
+    async def drain_body(self, seconds: float) -> bool:
+        """Discard the rest of the body, and return whether it ended within the time and size limits."""
+        max_bytes = self._taken + (self._size_limit.limit_bytes if self._is_too_long else MAX_DRAIN_BYTES)
         with suppress(TimeoutError, BodyRefused):
             async with asyncio.timeout(seconds):
-                while self._has_more and self._taken <= longest:
-                    await self._take()
+                while self._has_more and self._taken <= max_bytes:
+                    await self._receive_next_chunk()
         return not self._has_more
 
-    async def _take(self) -> Message:
+    async def _receive_next_chunk(self) -> Message:
         if not self._has_more:
             # Only the disconnect message can follow, so no timeout applies.
             return await self._receive()
@@ -204,7 +195,7 @@ class _Body:
             raise BodyRefused(400, "request_refused")
         size = len(message.get("body", b""))
         # Count only the time spent waiting, not our own processing time.
-        regained = size / LEAST_BYTES_A_SECOND - (time.monotonic() - began)
+        regained = size / MIN_BYTES_PER_SECOND - (time.monotonic() - began)
         self._patience = min(self._grace, self._patience + regained)
         self._taken += size
         self._has_more = message.get("more_body", False)

@@ -5,8 +5,8 @@ from starlette.datastructures import Headers
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 
-class Heads:
-    """ASGI middleware: ``HEAD`` is answered as ``GET`` would be, without the body (RFC 9110, 9.3.2)."""
+class HeadRequestMiddleware:
+    """Answers ``HEAD`` as ``GET`` would be, without the body (RFC 9110, 9.3.2)."""
 
     def __init__(self, app: ASGIApp) -> None:
         self._app = app
@@ -17,7 +17,7 @@ class Heads:
             return
         scope["method"] = "GET"  # routes are matched by method
 
-        async def head(message: Message) -> None:
+        async def send_headers_only(message: Message) -> None:
             if message["type"] != "http.response.start":
                 return
             scope["method"] = "HEAD"
@@ -27,4 +27,4 @@ class Heads:
                 answering.cancel()  # a stream, which may never end
 
         with CancelScope() as answering:
-            await self._app(scope, receive, head)
+            await self._app(scope, receive, send_headers_only)

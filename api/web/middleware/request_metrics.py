@@ -11,21 +11,17 @@ from suyton.adapters.monitoring.logs import request_id
 from suyton.adapters.monitoring.metrics import REFUSALS, REQUESTS
 
 METHODS = frozenset({"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"})
-CASES = ("nomination", "round", "sitting", "decision")
+CASE_TYPES = ("nomination", "round", "sitting", "decision")
 
 log = logging.getLogger("suyton.requests")
 
 
-def note_refusal(request: Request, code: str) -> None:
-    """Record the request's error code for the metrics and the log."""
+def record_error_code(request: Request, code: str) -> None:
     request.state.refused = code
 
 
 class RequestMetrics:
-    """ASGI middleware for metrics and request logging. Returns the id in ``X-Request-ID``.
-
-    It records the route pattern, never the URL, which may contain searched names.
-    """
+    """Sets ``X-Request-ID``, and logs and times requests by route pattern, as URLs may hold searched names."""
 
     def __init__(self, app: ASGIApp, prefix: str) -> None:
         self._app = app
@@ -41,29 +37,28 @@ class RequestMetrics:
         scope.setdefault("state", {})
         begun = time.perf_counter()
 
-        async def answer(message: Message) -> None:
+        async def add_request_id_and_send(message: Message) -> None:
             if message["type"] == "http.response.start":
                 header = (b"x-request-id", number.encode())
                 message["headers"] = [*message.get("headers", []), header]
-                self._note(scope, message["status"], time.perf_counter() - begun)
+                self._record_metrics_and_log(scope, message["status"], time.perf_counter() - begun)
             await send(message)
 
         try:
-            await self._app(scope, receive, answer)
+            await self._app(scope, receive, add_request_id_and_send)
         except Exception:
             scope["state"]["refused"] = "internal_error"
-            self._note(scope, 500, time.perf_counter() - begun)
+            self._record_metrics_and_log(scope, 500, time.perf_counter() - begun)
             raise
 
-    def _note(self, scope: Scope, status: int, seconds: float) -> None:
-        """Count a request, and log it."""
+    def _record_metrics_and_log(self, scope: Scope, status: int, seconds: float) -> None:
         # Routes added by include_router do not know their prefix.
         found = getattr(scope.get("route"), "path", "").removeprefix(self._prefix)
         route = found and self._prefix * scope["path"].startswith(f"{self._prefix}/") + found
         method = scope["method"] if scope["method"] in METHODS else "other"
         REQUESTS.labels(method, route or "other", status).observe(seconds)
         extra = {"method": method, "route": route, "status": status, "ms": round(seconds * 1000)}
-        for name in CASES:
+        for name in CASE_TYPES:
             if case_id := scope.get("path_params", {}).get(f"{name}_id"):
                 extra["case"] = f"{name}:{case_id}"[:200]
         if code := scope["state"].get("refused"):

@@ -3,11 +3,8 @@
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 
-class SafeHeaders:
-    """ASGI middleware that adds security headers, unless the response sets its own.
-
-    They forbid framing, MIME sniffing, third-party content and caching.
-    """
+class SecurityHeadersMiddleware:
+    """Forbids framing, MIME sniffing, third-party content and caching; a response's own headers are kept."""
 
     HEADERS = (
         (b"cache-control", b"no-store"),
@@ -20,15 +17,14 @@ class SafeHeaders:
             b"img-src 'self' data:; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
         ),
     )
-    OVER_HTTPS = (b"strict-transport-security", b"max-age=31536000; includeSubDomains")
-    """HSTS for one year (RFC 6797)."""
+    HSTS_HEADER = (b"strict-transport-security", b"max-age=31536000; includeSubDomains")
 
     def __init__(self, app: ASGIApp, over_https: bool) -> None:
         self._app = app
-        self._headers = (*self.HEADERS, self.OVER_HTTPS) if over_https else self.HEADERS
+        self._headers = (*self.HEADERS, self.HSTS_HEADER) if over_https else self.HEADERS
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        async def guarded(message: Message) -> None:
+        async def send_with_security_headers(message: Message) -> None:
             if message["type"] == "http.response.start":
                 present = {name.lower() for name, _ in message.setdefault("headers", [])}
                 message["headers"] = [
@@ -37,4 +33,4 @@ class SafeHeaders:
                 ]
             await send(message)
 
-        await self._app(scope, receive, guarded)
+        await self._app(scope, receive, send_with_security_headers)

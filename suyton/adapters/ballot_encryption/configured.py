@@ -12,11 +12,7 @@ class BallotKeysFault(SettingsFault):
 
 
 def build_ballot_keys(settings: Settings) -> FolderKeys:
-    """Return a worker's ballot key store, after testing its folder.
-
-    Raises:
-        BallotKeysFault: the setting is missing, or the folder is not writable or lacks hard links.
-    """
+    """Return a worker's key store; raise BallotKeysFault if its folder is unset, read-only or lacks hard links."""
     folder = settings.ballot_keys_dir
     if folder is None:
         raise BallotKeysFault(

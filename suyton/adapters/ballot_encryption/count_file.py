@@ -11,13 +11,13 @@ from typing import Any, NoReturn
 
 from pydantic import TypeAdapter, ValidationError
 
-from suyton.domain.audit import canonical_json
+from suyton.domain.audit import to_canonical_json
 from suyton.domain.ballot.published import PublishedCount
 
 FORMAT = 1
 MEDIA_TYPE = "application/json"
 
-_COUNT = TypeAdapter(PublishedCount)
+_COUNT_ADAPTER = TypeAdapter(PublishedCount)
 
 
 class CountFileFault(ValueError):
@@ -29,48 +29,44 @@ class CountFileFault(ValueError):
         super().__init__(f"{place}: {problem}")
 
 
-def to_text(published: PublishedCount) -> str:
-    """Serialize a count as canonical JSON."""
-    document = _COUNT.dump_python(published, mode="json", exclude_defaults=True)
+def serialize_count(published: PublishedCount) -> str:
+    document = _COUNT_ADAPTER.dump_python(published, mode="json", exclude_defaults=True)
     document["format"] = published.format
-    return canonical_json(document)
+    return to_canonical_json(document)
 
 
-def sum_of(text: str) -> str:
+def hash_count_text(text: str) -> str:
     """Return the hex SHA-256 of the UTF-8 text, as the audit log records it."""
     return sha256(text.encode()).hexdigest()
 
 
-def from_bytes(content: bytes) -> PublishedCount:
+def parse_count_bytes(content: bytes) -> PublishedCount:
     """Parse a count from a UTF-8 file. Raises CountFileFault."""
     try:
-        return from_text(content.decode("utf-8-sig"))
+        return parse_count_text(content.decode("utf-8-sig"))
     except UnicodeDecodeError as error:
         raise CountFileFault("(file)", f"is not UTF-8: {error}") from None
 
 
-def from_text(text: str) -> PublishedCount:
-    """Parse a count strictly. Raises CountFileFault at the first error.
-
-    Whitespace and key order do not matter, so a reformatted file is accepted.
-    """
-    document = _document(text)
+def parse_count_text(text: str) -> PublishedCount:
+    """Parse a count strictly, but for whitespace and key order. Raises CountFileFault at the first error."""
+    document = _parse_json_object(text)
     try:
-        published = _COUNT.validate_python(document)
+        published = _COUNT_ADAPTER.validate_python(document)
     except ValidationError as error:
         first = error.errors()[0]
-        raise CountFileFault(_format_path(first["loc"]), str(first["msg"])) from None
+        raise CountFileFault(_format_json_path(first["loc"]), str(first["msg"])) from None
     except RecursionError:
         raise CountFileFault("(file)", "is nested too deep") from None
     # Pydantic accepts numbers written as strings and unknown keys; reject them here.
-    for path in _find_differences(document, _COUNT.dump_python(published, mode="json"), ()):
-        raise CountFileFault(_format_path(path), "is not known here, or not written as it must be")
+    for path in _find_differences(document, _COUNT_ADAPTER.dump_python(published, mode="json"), ()):
+        raise CountFileFault(_format_json_path(path), "is not known here, or not written as it must be")
     return published
 
 
-def _document(text: str) -> dict[str, Any]:
+def _parse_json_object(text: str) -> dict[str, Any]:
     try:
-        document = json.loads(text, object_pairs_hook=_each_key_once, parse_constant=_no_number)
+        document = json.loads(text, object_pairs_hook=_reject_duplicate_keys, parse_constant=_reject_nan_or_infinity)
         json.dumps(document, ensure_ascii=False).encode()  # rejects lone surrogates such as \ud800
     except CountFileFault:
         raise
@@ -85,17 +81,17 @@ def _document(text: str) -> dict[str, Any]:
     return document
 
 
-def _each_key_once(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
+def _reject_duplicate_keys(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     """Reject duplicate keys, which two parsers could resolve differently."""
     found = dict(pairs)
     if len(found) != len(pairs):
         names = [name for name, _ in pairs]
-        twice = next(name for name in names if names.count(name) > 1)
-        raise CountFileFault(twice, "stands twice in one object")
+        duplicate = next(name for name in names if names.count(name) > 1)
+        raise CountFileFault(duplicate, "stands twice in one object")
     return found
 
 
-def _no_number(constant: str) -> NoReturn:
+def _reject_nan_or_infinity(constant: str) -> NoReturn:
     raise CountFileFault(constant, "is not a number of JSON")
 
 
@@ -114,7 +110,6 @@ def _find_differences(given: Any, parsed: Any, path: tuple[str | int, ...]) -> I
         yield path
 
 
-def _format_path(parts: tuple[str | int, ...]) -> str:
-    """Format a JSON path, such as ``papers[3].choices``."""
+def _format_json_path(parts: tuple[str | int, ...]) -> str:
     path = "".join(f"[{part}]" if isinstance(part, int) else f".{part}" for part in parts)
     return path.removeprefix(".") or "(file)"

@@ -12,15 +12,15 @@ class NoKeys:
     """Implements the BallotKeys port by raising KeysOutOfReach."""
 
     def make(self, ballot_id: str) -> bytes:
-        _refuse(ballot_id)
+        _raise_keys_unavailable(ballot_id)
 
     def unseal(self, ballot_id: str, sealed: Sequence[bytes]) -> list[bytes]:
-        _refuse(ballot_id)
+        _raise_keys_unavailable(ballot_id)
 
     def destroy(self, ballot_id: str) -> None:
-        _refuse(ballot_id)
+        _raise_keys_unavailable(ballot_id)
 
 
-def _refuse(ballot_id: str) -> NoReturn:
+def _raise_keys_unavailable(ballot_id: str) -> NoReturn:
     message = f"This process keeps no keys of ballots, so it can neither open nor count {ballot_id}."
     raise KeysOutOfReach(message)

@@ -9,55 +9,48 @@ from contextlib import suppress
 
 from pydantic import TypeAdapter, ValidationError
 
-from suyton.domain.audit import canonical_json
+from suyton.domain.audit import to_canonical_json
 from suyton.domain.ballot.ballot import Ballot, Choice
 from suyton.domain.ballot.published import PublishedPaper
 
-_MARK = b"\x80"
-_PAPER = TypeAdapter(PublishedPaper)
+_PADDING_MARK = b"\x80"
+_PAPER_ADAPTER = TypeAdapter(PublishedPaper)
 
 
-def size_for(ballot: Ballot) -> int:
-    """Return the padded size in bytes of the ballot's longest possible paper.
-
-    It depends only on public data (slate and roll), so a paper's length reveals nothing.
-    """
-    longest = _longest(Choice)
+def compute_padded_size(ballot: Ballot) -> int:
+    """Return the longest possible paper's padded bytes, from the public slate and roll, so it reveals nothing."""
+    longest = _find_longest_in_json(Choice)
     paper = PublishedPaper(
         {candidate.nomination_id: Choice(longest) for candidate in ballot.slate},
-        "" if ballot.secret else _longest(voter.id for voter in ballot.roll),
-        "" if ballot.secret else _longest(voter.name for voter in ballot.roll),
+        "" if ballot.secret else _find_longest_in_json(voter.id for voter in ballot.roll),
+        "" if ballot.secret else _find_longest_in_json(voter.name for voter in ballot.roll),
     )
-    return len(_text(paper)) + len(_MARK)
+    return len(_serialize_paper(paper)) + len(_PADDING_MARK)
 
 
-def write_paper(paper: PublishedPaper, size: int) -> bytes:
-    """Serialize a paper and pad it to ``size`` bytes.
-
-    Raises:
-        ValueError: it does not fit, so its length would distinguish it from the others.
-    """
-    text = _text(paper) + _MARK
+def serialize_padded_paper(paper: PublishedPaper, size: int) -> bytes:
+    """Serialize a paper, padded to ``size`` bytes; raise ValueError if it is longer, as it would stand out."""
+    text = _serialize_paper(paper) + _PADDING_MARK
     if len(text) > size:
         message = f"a paper of {len(text)} bytes does not fit into {size}"
         raise ValueError(message)
     return text.ljust(size, b"\x00")
 
 
-def read_paper(content: bytes) -> PublishedPaper:
+def parse_padded_paper(content: bytes) -> PublishedPaper:
     """Remove the padding and parse a paper. Raises ValueError if it is invalid."""
-    text, mark, rest = content.rpartition(_MARK)
+    text, mark, rest = content.rpartition(_PADDING_MARK)
     if not mark or rest.strip(b"\x00"):
         raise ValueError("a sealed paper has no padding")
     with suppress(ValidationError):
-        return _PAPER.validate_json(text)
+        return _PAPER_ADAPTER.validate_json(text)
     # Raised outside the handler, because the ValidationError would quote somebody's vote.
     raise ValueError("a sealed paper holds no choices")
 
 
-def _text(paper: PublishedPaper) -> bytes:
-    return canonical_json(_PAPER.dump_python(paper, mode="json")).encode()
+def _serialize_paper(paper: PublishedPaper) -> bytes:
+    return to_canonical_json(_PAPER_ADAPTER.dump_python(paper, mode="json")).encode()
 
 
-def _longest(words: Iterable[str]) -> str:
-    return max(words, key=lambda word: len(canonical_json(word).encode()), default="")
+def _find_longest_in_json(texts: Iterable[str]) -> str:
+    return max(texts, key=lambda word: len(to_canonical_json(word).encode()), default="")

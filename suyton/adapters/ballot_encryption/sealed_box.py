@@ -18,15 +18,14 @@ class KeyPair:
         return f"KeyPair(public={self.public.hex()})"
 
 
-def new_key() -> KeyPair:
-    """Generate a random key pair."""
-    return _pair(PrivateKey.generate())
+def generate_key_pair() -> KeyPair:
+    return _build_key_pair(PrivateKey.generate())
 
 
-def key_of(secret: bytes) -> KeyPair:
+def derive_key_pair(secret: bytes) -> KeyPair:
     """Derive the key pair from a stored secret. Raises ValueError unless it has 32 bytes."""
     try:
-        return _pair(PrivateKey(secret))
+        return _build_key_pair(PrivateKey(secret))
     except CryptoError as error:
         raise ValueError(str(error)) from error
 
@@ -36,18 +35,18 @@ def encrypt_paper(public_key: bytes, content: bytes) -> bytes:
     return SealedBox(PublicKey(public_key)).encrypt(content)
 
 
-def unseal(key: KeyPair, sealed: bytes) -> bytes:
+def decrypt_paper(key: KeyPair, ciphertext: bytes) -> bytes:
     """Decrypt a ciphertext. Raises ValueError if that fails with this key."""
     try:
-        return SealedBox(PrivateKey(key.secret)).decrypt(sealed)
+        return SealedBox(PrivateKey(key.secret)).decrypt(ciphertext)
     except CryptoError as error:
         raise ValueError("a sealed paper does not open with this key") from error
 
 
-def sum_of(sealed: bytes) -> str:
+def hash_encrypted_paper(ciphertext: bytes) -> str:
     """Return the hex SHA-256 of an encrypted paper, by which its voter finds it in the list."""
-    return hashlib.sha256(sealed).hexdigest()
+    return hashlib.sha256(ciphertext).hexdigest()
 
 
-def _pair(key: PrivateKey) -> KeyPair:
+def _build_key_pair(key: PrivateKey) -> KeyPair:
     return KeyPair(bytes(key.public_key), bytes(key))

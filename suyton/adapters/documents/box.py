@@ -21,6 +21,5 @@ class Box:
         across = self.left < other.right and other.left < self.right
         return across and self.bottom < other.top and other.bottom < self.top
 
-    def grown(self, by: float) -> "Box":
-        """Return the box enlarged by ``by`` points on each side."""
-        return Box(self.left - by, self.bottom - by, self.right + by, self.top + by)
+    def add_margin(self, points: float) -> "Box":
+        return Box(self.left - points, self.bottom - points, self.right + points, self.top + points)

@@ -9,10 +9,7 @@ from suyton.settings import Settings, SettingsFault, StoreSettings
 
 
 def build_document_store(settings: StoreSettings) -> DocumentStore:
-    """Build the store for the bucket SUYTON_STORE_URL, else the folder SUYTON_STORE_DIR.
-
-    Raises SettingsFault if neither is set.
-    """
+    """Build the store on SUYTON_STORE_URL, else SUYTON_STORE_DIR; raise SettingsFault if neither is set."""
     if settings.store_url:
         from suyton.adapters.documents.s3_store import S3Store  # Imported late: boto3 is large.
 
@@ -24,8 +21,7 @@ def build_document_store(settings: StoreSettings) -> DocumentStore:
     return FolderStore(settings.store_dir, settings.upload_limit_mb)
 
 
-def build_uploads(settings: Settings, store: DocumentStore) -> Uploads:
-    """Build the upload service, with a virus scanner if one is configured."""
+def build_upload_service(settings: Settings, store: DocumentStore) -> Uploads:
     rule = UploadRule(settings.upload_kinds, settings.upload_name_letters, settings.upload_unused_mb)
     scanner = ClamdScanner(settings.clamav_address) if settings.clamav_address else None
     return Uploads(store, rule, scanner)

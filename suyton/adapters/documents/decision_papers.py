@@ -14,7 +14,7 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.papers.decision import build_decision_content
 from suyton.papers.office import IssuingOffice
 
-BY_HAND = "\u00a0" * 7
+HANDWRITING_GAP = "\u00a0" * 7
 """Blank space for a few handwritten digits."""
 
 
@@ -36,18 +36,20 @@ class DecisionRenderer:
             self._offices(decision.province_id),
             rulebook,
             at.astimezone(HANOI).date(),
-            address=build_verification_url(self._public_url, decision.code),
+            lookup_url=build_verification_url(self._public_url, decision.code),
             refers_on=refers_on,
         )
-        return self._fields.lay(self._renderer.render(kind, content, at))
+        return self._fields.add_empty_fields(self._renderer.render(kind, content, at))
 
     def lay_test(self, bound: BoundCertificate) -> bytes:
         content = {"title": "Trang thử ký số", "name": bound.certificate.subject}
         rendered = self._renderer.render(DocumentKind.SIGNING_TEST, content, bound.bound_at)
-        return self._fields.lay(rendered)
+        return self._fields.add_empty_fields(rendered)
 
     def fill(self, decision: Decision, signed: bytes, proof: str = "") -> bytes:
         place = self._offices(decision.province_id).place
-        on = decision.dated_on
-        dated = f"{place}, {format_official_date(on) if on else BY_HAND.join(('ngày', 'tháng', 'năm', ''))}"
-        return self._fields.fill(signed, decision.number or f"{BY_HAND}/{decision.symbol}", dated, proof)
+        dated_on = decision.dated_on
+        date_line = f"{place}, {format_official_date(dated_on) if dated_on else HANDWRITING_GAP.join(('ngày', 'tháng', 'năm', ''))}"
+        return self._fields.fill_number_and_date(
+            signed, decision.number or f"{HANDWRITING_GAP}/{decision.symbol}", date_line, proof
+        )

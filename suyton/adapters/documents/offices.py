@@ -17,23 +17,23 @@ from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import TemplateFailed
 from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.units.document_settings import OwnPapers
 from suyton.domain.units.organisation import Province
-from suyton.domain.units.own_papers import OwnPapers
-from suyton.papers.draft_samples import SAMPLED, build_sample_content
-from suyton.papers.office import Basis, Body, IssuingOffice, Spot, Stock, derive_office
+from suyton.papers.draft_samples import KINDS_WITH_SAMPLES, build_sample_content
+from suyton.papers.office import CertificateStock, IssuingBody, IssuingOffice, LegalBasis, TextPosition, derive_office
 from suyton.papers.phrases import TermLookup
 
-OFFICES = Path(__file__).parents[2] / "papers" / "offices"
-MODEL = "bac-kan"
+BUILT_IN_OFFICES_DIR = Path(__file__).parents[2] / "papers" / "offices"
+DEFAULT_PROVINCE_ID = "bac-kan"
 """Supplies the default legal bases, copy list and print positions of a province with no file."""
 ALIGNMENTS = ("left", "center", "right")
 
-Heading = Callable[[str], tuple[Province | None, OwnPapers | None]]
+ProvinceSettingsLookup = Callable[[str], tuple[Province | None, OwnPapers | None]]
 """Queries the database for a province and its own settings for papers, by province id."""
 
 
-def no_province_settings(_province_id: str) -> tuple[None, None]:
-    """Find no province and no settings. The default when there is no database."""
+def find_no_province_settings(_province_id: str) -> tuple[None, None]:
+    """Return no province and no settings. The default when there is no database."""
     return None, None
 
 
@@ -46,36 +46,35 @@ class IssuingOffices:
     fixed.
     """
 
-    def __init__(self, templates_dir: Path | None, heading: Heading = no_province_settings) -> None:
+    def __init__(self, templates_dir: Path | None, heading: ProvinceSettingsLookup = find_no_province_settings) -> None:
         self._templates_dir = templates_dir
         self._heading = heading
-        self._read = cache(read_office)
+        self._read = cache(read_office_file)
 
     def __call__(self, province_id: str) -> IssuingOffice:
         """Return the province's office with the province's own settings applied."""
         province, own = self._heading(province_id)
-        office = self._load_default(province_id, province)
-        return replace(office.with_overrides(own.office), shifts=own.shifts) if own else office
+        office = self._load_default_office(province_id, province)
+        return replace(office.apply_province_overrides(own.office), shifts=own.shifts) if own else office
 
-    def along(self, province_id: str) -> IssuingOffice:
-        """Return the province's default office, ignoring the province's own settings."""
-        return self._load_default(province_id, self._heading(province_id)[0])
+    def get_default_office(self, province_id: str) -> IssuingOffice:
+        """Return the province's office, ignoring the province's own settings."""
+        return self._load_default_office(province_id, self._heading(province_id)[0])
 
-    def _load_default(self, province_id: str, province: Province | None) -> IssuingOffice:
+    def _load_default_office(self, province_id: str, province: Province | None) -> IssuingOffice:
         try:
-            if province is None or self.has_file(province_id):
+            if province is None or self.has_office_file(province_id):
                 return self._read(province_id, self._templates_dir)
-            return derive_office(province, self._read(MODEL, self._templates_dir))
+            return derive_office(province, self._read(DEFAULT_PROVINCE_ID, self._templates_dir))
         except DataFileFault as error:
             problem = f"{error.key}: {error.problem}"
             raise TemplateFailed(template=error.file, line=0, problem=problem) from error
 
-    def own(self, province_id: str) -> OwnPapers:
-        """Return the province's own settings for its papers."""
+    def get_document_settings(self, province_id: str) -> OwnPapers:
         return self._heading(province_id)[1] or OwnPapers()
 
-    def has_file(self, province_id: str) -> bool:
-        return _file_of(province_id, self._templates_dir).exists()
+    def has_office_file(self, province_id: str) -> bool:
+        return _get_office_file_path(province_id, self._templates_dir).exists()
 
 
 def render_sample_papers(
@@ -86,108 +85,108 @@ def render_sample_papers(
     Raises SignUnprintable, TemplateFailed, and the errors of :meth:`Office.check`.
     """
     on = at.astimezone(HANOI).date()
-    office.check(on)
+    office.check_required_details(on)
     return {
         kind: renderer.render(kind, build_sample_content(kind, office, rulebook, on, terms), at).pdf
-        for kind in SAMPLED[:3]
+        for kind in KINDS_WITH_SAMPLES[:3]
     }
 
 
-def read_office(province_id: str, templates_dir: Path | None = None) -> IssuingOffice:
+def read_office_file(province_id: str, templates_dir: Path | None = None) -> IssuingOffice:
     """Parse a province's office file. Raises DataFileFault at the first error."""
-    root = Section.read(_file_of(province_id, templates_dir))
-    decisions = root.section("decisions")
+    root = Section.from_toml_file(_get_office_file_path(province_id, templates_dir))
+    decisions = root.get_table("decisions")
     office = IssuingOffice(
-        province_id=root.text("province_id"),
-        province=root.text("province"),
-        place=root.text("place"),
-        committee=_body(root.section("committee")),
-        standing=_body(root.section("standing")),
-        council=_body(root.section("council")),
-        authority=decisions.text("authority"),
-        chairman=decisions.text("chairman"),
-        vice_chairman=decisions.text("vice_chairman"),
-        bases=tuple(_basis(section) for section in decisions.sections("basis")),
-        carried_out_by=decisions.texts("carried_out_by"),
-        copies_to=decisions.texts("copies_to"),
-        listed_up_to=decisions.count("listed_up_to"),
-        flags=decisions.texts("flags") if decisions.has("flags") else (),
-        overprint=_overprint(root.section("overprint")),
-        stock=_stock(root.section("stock")) if root.has("stock") else Stock(),
+        province_id=root.get_text("province_id"),
+        province=root.get_text("province"),
+        place=root.get_text("place"),
+        committee=_parse_issuing_body(root.get_table("committee")),
+        standing=_parse_issuing_body(root.get_table("standing")),
+        council=_parse_issuing_body(root.get_table("council")),
+        authority=decisions.get_text("authority"),
+        chairman=decisions.get_text("chairman"),
+        vice_chairman=decisions.get_text("vice_chairman"),
+        bases=tuple(_parse_legal_basis(section) for section in decisions.get_tables("basis")),
+        carried_out_by=decisions.get_texts("carried_out_by"),
+        copies_to=decisions.get_texts("copies_to"),
+        listed_up_to=decisions.get_positive_int("listed_up_to"),
+        flags=decisions.get_texts("flags") if decisions.has_key("flags") else (),
+        overprint=_parse_print_positions(root.get_table("overprint")),
+        stock=_parse_certificate_stock(root.get_table("stock")) if root.has_key("stock") else CertificateStock(),
     )
     if office.province_id != province_id:
-        root.fault("province_id", f"is {office.province_id!r}", province_id)
-    decisions.finish()
-    root.finish()
+        root.raise_invalid_key("province_id", f"is {office.province_id!r}", province_id)
+    decisions.check_all_keys_read()
+    root.check_all_keys_read()
     return office
 
 
-def _file_of(province_id: str, templates_dir: Path | None) -> Path:
+def _get_office_file_path(province_id: str, templates_dir: Path | None) -> Path:
     name = f"{province_id}.toml"
-    own = templates_dir / "offices" / name if templates_dir else None
-    return own if own and own.exists() else OFFICES / name
+    override = templates_dir / "offices" / name if templates_dir else None
+    return override if override and override.exists() else BUILT_IN_OFFICES_DIR / name
 
 
-def _body(section: Section) -> Body:
-    body = Body(
-        name=section.text("name"),
-        lines=section.texts("lines"),
-        symbol=section.text("symbol"),
-        head=section.text("head"),
-        head_name=section.text("head_name", ""),
-        parent=section.texts("parent") if section.has("parent") else (),
-        address=section.text("address", ""),
-        division=section.text("division", ""),
+def _parse_issuing_body(section: Section) -> IssuingBody:
+    body = IssuingBody(
+        name=section.get_text("name"),
+        lines=section.get_texts("lines"),
+        symbol=section.get_text("symbol"),
+        head=section.get_text("head"),
+        head_name=section.get_text("head_name", ""),
+        parent=section.get_texts("parent") if section.has_key("parent") else (),
+        address=section.get_text("address", ""),
+        division=section.get_text("division", ""),
     )
-    section.finish()
+    section.check_all_keys_read()
     return body
 
 
-def _basis(section: Section) -> Basis:
-    basis = Basis(
-        text=section.text("text"),
-        valid_from=section.day("valid_from"),
-        valid_to=section.day("valid_to") if section.has("valid_to") else None,
-        source=section.text("source", ""),
-        confirmed=section.flag("confirmed") if section.has("confirmed") else False,
+def _parse_legal_basis(section: Section) -> LegalBasis:
+    basis = LegalBasis(
+        text=section.get_text("text"),
+        valid_from=section.get_date("valid_from"),
+        valid_to=section.get_date("valid_to") if section.has_key("valid_to") else None,
+        source=section.get_text("source", ""),
+        confirmed=section.get_bool("confirmed") if section.has_key("confirmed") else False,
     )
-    section.finish()
+    section.check_all_keys_read()
     return basis
 
 
-def _overprint(section: Section) -> dict[str, Spot]:
-    return {name: _spot(section.section(name)) for name in section.names()}
+def _parse_print_positions(section: Section) -> dict[str, TextPosition]:
+    return {name: _parse_print_position(section.get_table(name)) for name in section.list_keys()}
 
 
-def _stock(section: Section) -> Stock:
-    stock = Stock(
-        width=_number(section, "width"),
-        height=_number(section, "height"),
-        shift_right=_number(section, "shift_right", least=-50),
-        shift_down=_number(section, "shift_down", least=-50),
+def _parse_certificate_stock(section: Section) -> CertificateStock:
+    stock = CertificateStock(
+        width=_parse_number(section, "width"),
+        height=_parse_number(section, "height"),
+        shift_right=_parse_number(section, "shift_right", minimum=-50),
+        shift_down=_parse_number(section, "shift_down", minimum=-50),
     )
-    section.finish()
+    section.check_all_keys_read()
     return stock
 
 
-def _spot(section: Section) -> Spot:
-    align = section.text("align", "center")
+def _parse_print_position(section: Section) -> TextPosition:
+    align = section.get_text("align", "center")
     if align not in ALIGNMENTS:
-        section.fault("align", f"is {align!r}", ", ".join(ALIGNMENTS))
-    spot = Spot(
-        left=_number(section, "left"),
-        top=_number(section, "top"),
-        width=_number(section, "width"),
-        size_pt=_number(section, "size_pt"),
+        section.raise_invalid_key("align", f"is {align!r}", ", ".join(ALIGNMENTS))
+    spot = TextPosition(
+        left=_parse_number(section, "left"),
+        top=_parse_number(section, "top"),
+        width=_parse_number(section, "width"),
+        size_pt=_parse_number(section, "size_pt"),
         align=align,
     )
-    section.finish()
+    section.check_all_keys_read()
     return spot
 
 
-def _number(section: Section, name: str, least: int = 0) -> float:
-    allowed = f"a number from {least}"
-    value = section.value(name, allowed)
-    if isinstance(value, bool) or not isinstance(value, int | float) or value < least:
-        section.fault(name, f"is {value!r}", allowed)
+def _parse_number(section: Section, name: str, minimum: int = 0) -> float:
+    allowed = f"a number from {minimum}"
+    value = section.get_raw_value(name, allowed)
+    if isinstance(value, bool) or not isinstance(value, int | float) or value < minimum:
+        section.raise_invalid_key(name, f"is {value!r}", allowed)
     return float(value)

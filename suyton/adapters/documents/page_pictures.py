@@ -1,7 +1,7 @@
 """Page previews of PDFs: a PNG image and the text of each page.
 
-PDFium runs in the calling process, so the service may pass only PDFs that it rendered itself. For
-untrusted uploads, see ``uploads/leafing.py``.
+PDFium runs in the calling process, so the service may pass only PDFs that it rendered itself. For untrusted uploads,
+see ``uploads/previews.py``.
 """
 
 import threading
@@ -20,11 +20,10 @@ from suyton.adapters.documents.box import Box
 from suyton.domain.errors import DocumentDamaged
 
 DOTS_PER_POINT = 2
-"""Sharp on a 2x display."""
-COLOURS = 32
+"""Preview resolution, high enough to be sharp on a 2x display."""
+PALETTE_SIZE = 32
 """Enough for text, a seal and a signature, at a third of the file size."""
-EDGE = 28
-"""The margin left around the content, in points (one centimetre)."""
+CROP_MARGIN_POINTS = 28
 PREVIEW_CACHE_SIZE = 64
 NEARLY_WHITE = 250
 """Grey levels above this (of 255) are invisible on paper."""
@@ -44,9 +43,8 @@ class PageText:
 
 @lru_cache(PREVIEW_CACHE_SIZE)
 def extract_page_texts(pdf: bytes, most: int | None = None) -> tuple[PageText, ...]:
-    """Extract the text of all pages, or of the first ``most``, for screen readers."""
     with _open_pdf(pdf) as document:
-        return tuple(_words(_flatten_and_crop(document, number)) for number in range(len(document))[:most])
+        return tuple(_extract_page_text(_flatten_and_crop(document, number)) for number in range(len(document))[:most])
 
 
 @lru_cache(PREVIEW_CACHE_SIZE)
@@ -57,29 +55,28 @@ def render_page_png(pdf: bytes, page: int) -> bytes | None:
             return None
         image: Image.Image = _flatten_and_crop(document, page - 1).render(scale=DOTS_PER_POINT).to_pil()
     png = BytesIO()
-    quantized = image.convert("RGB").quantize(COLOURS, method=Image.Quantize.FASTOCTREE)
+    quantized = image.convert("RGB").quantize(PALETTE_SIZE, method=Image.Quantize.FASTOCTREE)
     quantized.save(png, "PNG")
     return png.getvalue()
 
 
-def is_blank(pdf: bytes, page: int, box: Box, besides: Box | None = None) -> bool:
-    """Return whether ``box`` is blank, ignoring the area ``besides``. Pages count from 0."""
+def is_area_blank(pdf: bytes, page: int, box: Box, ignored: Box | None = None) -> bool:
+    """Return whether ``box`` is blank outside the area ``ignored``. Pages count from 0."""
     with _open_pdf(pdf) as document:
         height = document[page].get_height()
         image: Image.Image = document[page].render(scale=DOTS_PER_POINT, grayscale=True).to_pil()
 
-    def to_pixels(box: Box) -> tuple[int, int, int, int]:
+    def convert_box_to_pixels(box: Box) -> tuple[int, int, int, int]:
         sides = box.left, height - box.top, box.right, height - box.bottom
         left, top, right, bottom = (max(0, round(side * DOTS_PER_POINT)) for side in sides)
         return left, top, right, bottom
 
-    if besides is not None:
-        image.paste(255, to_pixels(besides))
-    return min(image.crop(to_pixels(box)).tobytes(), default=255) > NEARLY_WHITE
+    if ignored is not None:
+        image.paste(255, convert_box_to_pixels(ignored))
+    return min(image.crop(convert_box_to_pixels(box)).tobytes(), default=255) > NEARLY_WHITE
 
 
-def can_open(pdf: bytes) -> bool:
-    """Return whether PDFium can open the file and finds a page in it."""
+def can_open_pdf(pdf: bytes) -> bool:
     try:
         with _open_pdf(pdf) as document:
             return len(document) > 0
@@ -103,10 +100,7 @@ def _open_pdf(pdf: bytes) -> Iterator[Any]:
 
 
 def _flatten_and_crop(document: Any, number: int) -> Any:
-    """Return the page with its form fields flattened and its margins cropped.
-
-    Flattening shows the number, date and signatures; cropping makes the text as large as possible.
-    """
+    """Return the page with fields flattened, to show number, date and signatures, and cropped, to enlarge text."""
     if document.formenv:
         with closing(document[number]) as page:
             page.flatten()
@@ -114,15 +108,15 @@ def _flatten_and_crop(document: Any, number: int) -> Any:
         bounds = [one.get_bounds() for one in page.get_objects(max_depth=1)] or [page.get_mediabox()]
         left, bottom, right, top = page.get_mediabox()
         page.set_cropbox(
-            max(left, min(one[0] for one in bounds) - EDGE),
-            max(bottom, min(one[1] for one in bounds) - EDGE),
-            min(right, max(one[2] for one in bounds) + EDGE),
-            min(top, max(one[3] for one in bounds) + EDGE),
+            max(left, min(one[0] for one in bounds) - CROP_MARGIN_POINTS),
+            max(bottom, min(one[1] for one in bounds) - CROP_MARGIN_POINTS),
+            min(right, max(one[2] for one in bounds) + CROP_MARGIN_POINTS),
+            min(top, max(one[3] for one in bounds) + CROP_MARGIN_POINTS),
         )
     return document[number]
 
 
-def _words(page: Any) -> PageText:
+def _extract_page_text(page: Any) -> PageText:
     # A wrapped line ends with a space, so join it to the next.
     lines = page.get_textpage().get_text_range().replace("\r\n", "\n").replace(" \n", " ")
     return PageText(lines.strip(), round(page.get_width()), round(page.get_height()))

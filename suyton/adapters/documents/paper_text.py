@@ -5,7 +5,7 @@ import unicodedata
 ALLOWED_CONTROL_CHARS = "\n\t"
 
 
-def printable(content: object) -> object:
+def clean_for_printing(content: object) -> object:
     """Normalize all text in the content to NFC, so that a search in the PDF finds it.
 
     Invisible characters (Unicode category C: control, bidirectional and private-use characters) are
@@ -15,7 +15,7 @@ def printable(content: object) -> object:
         visible = (one for one in content if one in ALLOWED_CONTROL_CHARS or unicodedata.category(one)[0] != "C")
         return unicodedata.normalize("NFC", "".join(visible))
     if isinstance(content, dict):
-        return {name: printable(value) for name, value in content.items()}
+        return {name: clean_for_printing(value) for name, value in content.items()}
     if isinstance(content, list | tuple):
-        return [printable(one) for one in content]
+        return [clean_for_printing(one) for one in content]
     return content

@@ -1,8 +1,8 @@
 """Builds the adapters that render, sign and store papers."""
 
 from suyton.adapters.documents.decision_papers import DecisionRenderer
-from suyton.adapters.documents.laid_files import ListServiceFiles, MirroredFiles
-from suyton.adapters.documents.offices import Heading, IssuingOffices, no_province_settings
+from suyton.adapters.documents.mirrored_files import ListServiceFiles, MirroredFiles
+from suyton.adapters.documents.offices import IssuingOffices, ProvinceSettingsLookup, find_no_province_settings
 from suyton.adapters.documents.rendering import TypstRenderer
 from suyton.adapters.documents.signing.configured import build_signing_adapters
 from suyton.ports import DocumentStore, Paperwork
@@ -10,28 +10,19 @@ from suyton.ports.documents import RevocationStore
 from suyton.settings import Settings
 
 
-def build_paperwork(
+def build_paper_adapters(
     settings: Settings,
     store: DocumentStore,
-    heading: Heading = no_province_settings,
-    named: ListServiceFiles = dict,
-    fetched: RevocationStore | None = None,
+    find_settings: ProvinceSettingsLookup = find_no_province_settings,
+    list_files: ListServiceFiles = dict,
+    revocations: RevocationStore | None = None,
 ) -> Paperwork:
-    """Build the rendering and signing adapters from the settings.
-
-    ``heading`` queries the database for letterheads, and ``named`` for uploaded service-wide files.
-    ``fetched`` stores fetched revocation data.
-
-    Raises:
-        SettingsFault: the PAdES level lacks a time-stamp authority, or the trust folder is
-            unreadable.
-        TemplateFailed: the province's templates folder cannot be used.
-    """
-    signing = build_signing_adapters(settings, MirroredFiles(store, named).folder, fetched)
+    """Build the adapters; raise SettingsFault for bad signing settings, TemplateFailed for bad templates."""
+    signing = build_signing_adapters(settings, MirroredFiles(store, list_files).sync_folder, revocations)
     papers = DecisionRenderer(
         TypstRenderer(settings.templates_dir),
         signing.number_fields,
-        IssuingOffices(settings.templates_dir, heading),
+        IssuingOffices(settings.templates_dir, find_settings),
         settings.public_url,
     )
-    return Paperwork(papers, signing.signer, signing.checker, store, signing.keys.has)
+    return Paperwork(papers, signing.signer, signing.checker, store, signing.keys.has_key)

@@ -13,8 +13,8 @@ from typing import Any
 import segno
 import typst
 
-from suyton.adapters.documents.faces import faces
-from suyton.adapters.documents.paper_text import printable
+from suyton.adapters.documents.font_loading import load_fonts
+from suyton.adapters.documents.paper_text import clean_for_printing
 from suyton.adapters.documents.templates_folder import TemplatesFolder
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
@@ -25,7 +25,7 @@ Content = Mapping[str, object]
 
 
 @dataclass(frozen=True)
-class Place:
+class FieldPosition:
     """A rectangle on a page: pages from 1, millimetres from the page's left and top edge."""
 
     page: int
@@ -36,11 +36,11 @@ class Place:
 
 
 @dataclass(frozen=True)
-class Rendered:
+class RenderedPdf:
     """A rendered PDF and the positions of its form fields, by name."""
 
     pdf: bytes
-    places: Mapping[str, Place] = field(default_factory=dict)
+    places: Mapping[str, FieldPosition] = field(default_factory=dict)
 
 
 BLANK, SIGNS = "blank.typ", "signs.typ"
@@ -55,7 +55,7 @@ counts as one and takes 0.1 ms. Four of them halve the memory and do not slow th
 RENDER_CACHE_SIZE = 32
 """Size of the cache of rendered papers. A preview requests the paper once per page."""
 
-STANDARDS: list[Any] = ["a-2a", "ua-1"]
+PDF_STANDARDS: list[Any] = ["a-2a", "ua-1"]
 """PDF/A for archiving (ISO 19005-2, level A) and PDF/UA for screen readers (ISO 14289-1)."""
 
 _COVERED_BY_ALL_FONTS = re.compile(r"[ \t\r\n!-~\u00a0-\u017f\u01a0\u01a1\u01af\u01b0\u1ea0-\u1ef9–—‘’“”…•]*")
@@ -67,16 +67,12 @@ _MISSING_GLYPH = re.compile(r'the text `"(?P<sign>.+)"` could not be displayed')
 
 
 class TypstRenderer:
-    """Renders papers from Typst templates. Thread-safe: a lock serializes rendering.
-
-    ``system_fonts`` allows Times New Roman where it is installed. Without it, every machine renders
-    identically with the bundled font.
-    """
+    """A thread-safe renderer. ``system_fonts`` allows Times New Roman, so output may differ between machines."""
 
     def __init__(self, province_dir: Path | None = None, *, system_fonts: bool = True) -> None:
         """Load templates and fonts. Raises TemplateFailed if ``province_dir`` is unusable."""
         self._folder = TemplatesFolder(province_dir)
-        self._fonts = faces(self._folder.font_dirs, system_fonts=system_fonts)
+        self._fonts = load_fonts(self._folder.font_dirs, system_fonts=system_fonts)
         no_faces = typst.Fonts(include_system_fonts=False, include_embedded_fonts=False)
         self._blank = typst.Compiler(self._folder.root / BLANK, root=self._folder.root, font_paths=no_faces)
         self._glyph_checker = typst.Compiler(self._folder.root / SIGNS, root=self._folder.root, font_paths=self._fonts)
@@ -84,44 +80,45 @@ class TypstRenderer:
         self._lock = threading.Lock()
         self._render_cached = lru_cache(RENDER_CACHE_SIZE)(self._render_uncached)
 
-    def is_own(self, kind: DocumentKind) -> bool:
-        """Return whether the operator's folder overrides the template of this kind."""
-        return self._folder.has_own(kind)
+    def has_custom_template(self, kind: DocumentKind) -> bool:
+        return self._folder.has_custom_template(kind)
 
-    def render(self, kind: DocumentKind, content: Content, at: datetime) -> Rendered:
+    def render(self, kind: DocumentKind, content: Content, at: datetime) -> RenderedPdf:
         """Render a paper as PDF/A. The same kind, content and time give the same bytes.
 
         Raises:
             TemplateFailed: the template has an error; names the template, line and field.
             SignUnprintable: no available font has one of the text's characters.
         """
-        return self._render_cached(kind, _json_of(content), at)
+        return self._render_cached(kind, _serialize_content(content), at)
 
     def check_printable(self, text: str) -> None:
         """Raise SignUnprintable if no available font has one of the text's characters."""
         if _COVERED_BY_ALL_FONTS.fullmatch(text):
             return
-        content_json = _json_of({"title": SIGNS, "text": text})
+        content_json = _serialize_content({"title": SIGNS, "text": text})
         with self._lock:
             try:
-                self._glyph_checker.compile(format="pdf", sys_inputs={"content": content_json}, pdf_standards=STANDARDS)
+                self._glyph_checker.compile(
+                    format="pdf", sys_inputs={"content": content_json}, pdf_standards=PDF_STANDARDS
+                )
             except typst.TypstError as error:
                 raise _convert_typst_error(SIGNS, error) from error
 
-    def check_name(self, name: str) -> None:
+    def check_name_printable(self, name: str) -> None:
         """Check that a name prints on one line. Raises NameHasLineBreak, SignUnprintable."""
         if "".join(name.splitlines()) != name:
             raise NameHasLineBreak()
         self.check_printable(name)
 
-    def _render_uncached(self, kind: DocumentKind, content_json: str, at: datetime) -> Rendered:
+    def _render_uncached(self, kind: DocumentKind, content_json: str, at: datetime) -> RenderedPdf:
         with self._lock:
-            compiler = self._compiler(kind)
+            compiler = self._get_compiler(kind)
             try:
                 pdf = compiler.compile(
                     format="pdf",
                     sys_inputs={"content": content_json},
-                    pdf_standards=STANDARDS,
+                    pdf_standards=PDF_STANDARDS,
                     timestamp=at.astimezone(HANOI).replace(microsecond=0),
                 )
                 places = json.loads(compiler.query("<place>", field="value"))
@@ -131,28 +128,28 @@ class TypstRenderer:
                 self._evict_typst_cache()
         assert isinstance(pdf, bytes)  # noqa: S101 (no output was named, and a PDF is one file)
         # Later revisions must start after a newline (ISO 19005-2, 6.1.9).
-        return Rendered(pdf + b"\n", {place.pop("name"): Place(**place) for place in places})
+        return RenderedPdf(pdf + b"\n", {place.pop("name"): FieldPosition(**place) for place in places})
 
     def _evict_typst_cache(self) -> None:
         for _ in range(BLANKS_AFTER_EACH):
             self._blank.compile(format="svg")
 
-    def _compiler(self, kind: DocumentKind) -> typst.Compiler:
+    def _get_compiler(self, kind: DocumentKind) -> typst.Compiler:
         if kind not in self._compilers:
             self._compilers[kind] = typst.Compiler(
-                self._folder.template(kind), root=self._folder.root, font_paths=self._fonts
+                self._folder.get_template_path(kind), root=self._folder.root, font_paths=self._fonts
             )
         return self._compilers[kind]
 
 
-def _json_of(content: Content) -> str:
+def _serialize_content(content: Content) -> str:
     """Serialize the cleaned content, adding a QR code (ISO/IEC 18004) of the verification URL."""
     verification = content.get("verification")
     if isinstance(verification, dict):
         url = str(verification.get("qr_url", verification["address"]))
         picture = segno.make(url, error="m", micro=False).svg_inline(border=0)
         content = {**content, "verification": {**verification, "picture": picture}}
-    return json.dumps(printable(content), ensure_ascii=False)
+    return json.dumps(clean_for_printing(content), ensure_ascii=False)
 
 
 def _convert_typst_error(template: str, error: typst.TypstError) -> DomainError:

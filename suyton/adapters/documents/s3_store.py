@@ -12,18 +12,17 @@ from botocore.config import Config
 from botocore.exceptions import BotoCoreError, ClientError
 from s3transfer.exceptions import RetriesExceededError
 
-from suyton.adapters.documents.store import copy_and_hash, is_sha256, sum_of
-from suyton.domain.documents import DocumentReference, clean_name
+from suyton.adapters.documents.store import copy_and_hash, hash_stream, is_sha256
+from suyton.domain.documents import DocumentReference, sanitize_file_name
 from suyton.domain.errors import DocumentDamaged, DocumentMissing, StoreAway
 
 IN_MEMORY_BYTES = 1024 * 1024
 """Larger files are spooled to disk while they are hashed."""
 
-MISSING = frozenset({"404", "NoSuchKey", "NotFound"})
+NOT_FOUND_CODES = frozenset({"404", "NoSuchKey", "NotFound"})
 UNAVAILABLE_ERRORS = (BotoCoreError, Boto3Error, RetriesExceededError)
-"""Errors that mean the bucket is unreachable or the transfer was interrupted."""
 
-CLIENT = Config(
+CLIENT_CONFIG = Config(
     connect_timeout=5,
     read_timeout=30,
     retries={"max_attempts": 4, "mode": "standard"},
@@ -38,45 +37,35 @@ class S3Store:
     """Implements the DocumentStore port on a bucket. S3 never exposes a partial object."""
 
     def __init__(self, url: str, limit_mb: int, *, endpoint: str = "", region: str = "") -> None:
-        """Create a client for ``url`` (``s3://bucket/prefix``), at ``endpoint`` if not on AWS.
-
-        boto3 finds the credentials itself (environment, file or role); they are not in our
-        settings.
-        """
+        """Connect to ``s3://bucket/prefix``, at ``endpoint`` if not on AWS; boto3 finds the credentials itself."""
         parts = urlsplit(url)
         self._bucket = parts.netloc
         self._prefix = parts.path.strip("/")
         self._limit_mb = limit_mb
-        self._client = boto3.client("s3", endpoint_url=endpoint or None, region_name=region or None, config=CLIENT)
+        self._client = boto3.client(
+            "s3", endpoint_url=endpoint or None, region_name=region or None, config=CLIENT_CONFIG
+        )
 
     def put(self, content: BinaryIO, media_type: str, name: str, kind: str) -> DocumentReference:
-        """Store a stream under its hash. Storing the same bytes again repairs a damaged object.
-
-        Raises:
-            FileTooLarge: the stream exceeds the limit; nothing was sent.
-            StoreAway: the bucket is unavailable; retrying is safe.
-        """
+        """Store a stream by hash, repairing a damaged copy. Raises FileTooLarge, or StoreAway (safe to retry)."""
         with tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES) as spooled:
             sha256, size = copy_and_hash(content, spooled, self._limit_mb)
             spooled.seek(0)
             try:
                 self._client.upload_fileobj(
-                    spooled, self._bucket, self._key(sha256), ExtraArgs={"ContentType": media_type}
+                    spooled, self._bucket, self._build_object_key(sha256), ExtraArgs={"ContentType": media_type}
                 )
             except (*UNAVAILABLE_ERRORS, ClientError) as error:
                 raise StoreAway() from error
-        return DocumentReference(sha256, size, media_type, clean_name(name), kind)
+        return DocumentReference(sha256, size, media_type, sanitize_file_name(name), kind)
 
     def open(self, sha256: str) -> BinaryIO:
-        """Download a document and verify its hash before returning it.
-
-        Raises DocumentMissing, DocumentDamaged, StoreAway.
-        """
+        """Download a document and verify its hash. Raises DocumentMissing, DocumentDamaged, StoreAway."""
         spooled: IO[bytes] = tempfile.SpooledTemporaryFile(IN_MEMORY_BYTES)  # noqa: SIM115 (it is given on)
         try:
             with _convert_s3_errors(sha256):
-                self._client.download_fileobj(self._bucket, self._key(sha256), spooled)
-            if sum_of(spooled) != sha256:
+                self._client.download_fileobj(self._bucket, self._build_object_key(sha256), spooled)
+            if hash_stream(spooled) != sha256:
                 raise DocumentDamaged(sha256=sha256)
         except BaseException:
             spooled.close()
@@ -88,7 +77,7 @@ class S3Store:
         """Return whether a document is stored. Raises StoreAway."""
         try:
             with _convert_s3_errors(sha256):
-                self._client.head_object(Bucket=self._bucket, Key=self._key(sha256))
+                self._client.head_object(Bucket=self._bucket, Key=self._build_object_key(sha256))
         except DocumentMissing:
             return False
         return True
@@ -96,13 +85,13 @@ class S3Store:
     def remove(self, sha256: str) -> None:
         """Delete a document if it exists. Raises StoreAway."""
         try:
-            self._client.delete_object(Bucket=self._bucket, Key=self._key(sha256))
+            self._client.delete_object(Bucket=self._bucket, Key=self._build_object_key(sha256))
         except (ClientError, *UNAVAILABLE_ERRORS) as error:
             raise StoreAway() from error
 
-    def _key(self, sha256: str) -> str:
-        own = f"{sha256[:2]}/{sha256}"
-        return f"{self._prefix}/{own}" if self._prefix else own
+    def _build_object_key(self, sha256: str) -> str:
+        relative_key = f"{sha256[:2]}/{sha256}"
+        return f"{self._prefix}/{relative_key}" if self._prefix else relative_key
 
 
 @contextmanager
@@ -113,7 +102,7 @@ def _convert_s3_errors(sha256: str) -> Iterator[None]:
     try:
         yield
     except ClientError as error:
-        if error.response.get("Error", {}).get("Code") in MISSING:
+        if error.response.get("Error", {}).get("Code") in NOT_FOUND_CODES:
             raise DocumentMissing(sha256=sha256) from None
         raise StoreAway() from error
     except UNAVAILABLE_ERRORS as error:

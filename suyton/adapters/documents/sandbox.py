@@ -1,7 +1,4 @@
-"""Runs parsers of untrusted files in a subprocess with time and memory limits.
-
-A crafted PDF can take hours or gigabytes. Then only the subprocess is killed, not the service.
-"""
+"""Parses untrusted files in a subprocess with limits, since a crafted PDF can take hours or gigabytes."""
 
 import os
 import resource
@@ -12,46 +9,43 @@ from pathlib import Path
 
 from suyton.domain.errors import CheckerBusy, FileTooHard
 
-SECONDS = 20
+TIMEOUT_SECONDS = 20
 MEMORY_MB = 1024
-AT_ONCE = 2
+MAX_CONCURRENT = 2
 """Concurrent subprocesses. Each uses a CPU, so more would only slow one another down."""
-MOST_WAITING = 10
+MAX_WAITING = 10
 """Maximum queue length. Each waiting caller blocks one of the service's forty threads."""
 
 
 class SandboxedProcess:
-    """Runs a module of this package on an untrusted file, in a sandboxed subprocess."""
-
-    def __init__(self, *, seconds: int = SECONDS) -> None:
+    def __init__(self, *, seconds: int = TIMEOUT_SECONDS) -> None:
         self._seconds = seconds
-        self._slots = threading.BoundedSemaphore(AT_ONCE)
-        self._queue_slots = threading.BoundedSemaphore(AT_ONCE + MOST_WAITING)
+        self._slots = threading.BoundedSemaphore(MAX_CONCURRENT)
+        self._queue_slots = threading.BoundedSemaphore(MAX_CONCURRENT + MAX_WAITING)
 
-    def run(self, module: str, *arguments: str, given: bytes = b"") -> bytes:
-        """Run ``module`` with ``given`` as its stdin, and return its stdout.
+    def run_module(self, module: str, *arguments: str, given: bytes = b"") -> bytes:
+        """Run ``module`` on ``stdin`` and return its stdout.
 
         The module must call :func:`apply_resource_limits` first.
 
-        Raises:
-            FileTooHard: the subprocess failed, or exceeded its time or memory limit.
-            CheckerBusy: the queue is full, or no slot became free in time.
+        Raises FileTooHard if the subprocess fails or exceeds a limit, and CheckerBusy if the queue is full or no slot
+        becomes free in time.
         """
         if not self._queue_slots.acquire(blocking=False):
             raise CheckerBusy()
         try:
-            return self._run(module, *arguments, given=given)
+            return self._run_in_free_slot(module, *arguments, stdin=given)
         finally:
             self._queue_slots.release()
 
-    def _run(self, module: str, *arguments: str, given: bytes) -> bytes:
+    def _run_in_free_slot(self, module: str, *arguments: str, stdin: bytes) -> bytes:
         if not self._slots.acquire(timeout=self._seconds):
             raise CheckerBusy()
         limits = str(self._seconds), str(MEMORY_MB)
         try:
             return subprocess.run(  # noqa: S603 (our own module; what it is told is ours too)
                 [sys.executable, "-m", module, *limits, *arguments],
-                input=given,
+                input=stdin,
                 capture_output=True,
                 check=True,
                 timeout=self._seconds,

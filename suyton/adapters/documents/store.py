@@ -9,12 +9,12 @@ import tempfile
 from pathlib import Path
 from typing import IO, BinaryIO
 
-from suyton.domain.documents import DocumentReference, clean_name
+from suyton.domain.documents import DocumentReference, sanitize_file_name
 from suyton.domain.errors import DocumentDamaged, DocumentMissing, FileTooLarge, StoreFull
 
 CHUNK_BYTES = 256 * 1024
 BYTES_PER_MB = 1024 * 1024
-NO_ROOM = frozenset({errno.ENOSPC, errno.EDQUOT, errno.EFBIG})
+DISK_FULL_ERRNOS = frozenset({errno.ENOSPC, errno.EDQUOT, errno.EFBIG})
 
 _SHA256 = re.compile(r"[0-9a-f]{64}")
 
@@ -27,15 +27,7 @@ class FolderStore:
         self._limit_mb = limit_mb
 
     def put(self, content: BinaryIO, media_type: str, name: str, kind: str) -> DocumentReference:
-        """Store a stream durably and return its reference.
-
-        The data is written to a temporary file, fsynced and then renamed, so a power cut leaves the
-        whole file or none. Storing the same bytes again is harmless.
-
-        Raises:
-            FileTooLarge: the stream exceeds the limit; nothing is stored.
-            StoreFull: the disk is full; nothing is stored.
-        """
+        """Store a stream atomically, durably and idempotently; on FileTooLarge or StoreFull nothing is stored."""
         self._directory.mkdir(parents=True, exist_ok=True)
         descriptor, temporary = tempfile.mkstemp(prefix="incoming-", dir=self._directory)
         try:
@@ -46,24 +38,19 @@ class FolderStore:
             self._move_into_place(Path(temporary), sha256)
         except BaseException as error:
             Path(temporary).unlink(missing_ok=True)
-            if isinstance(error, OSError) and error.errno in NO_ROOM:
+            if isinstance(error, OSError) and error.errno in DISK_FULL_ERRNOS:
                 raise StoreFull() from error
             raise
-        return DocumentReference(sha256, size, media_type, clean_name(name), kind)
+        return DocumentReference(sha256, size, media_type, sanitize_file_name(name), kind)
 
     def open(self, sha256: str) -> BinaryIO:
-        """Open a document, verifying its hash first.
-
-        Raises:
-            DocumentMissing: there is no such file.
-            DocumentDamaged: the file is unreadable or does not match its hash.
-        """
+        """Verify and open a document; raise DocumentMissing, or DocumentDamaged if it is unreadable or altered."""
         try:
-            file = self._path_of(sha256).open("rb")
+            file = self._get_document_path(sha256).open("rb")
         except FileNotFoundError:
             raise DocumentMissing(sha256=sha256) from None
         try:
-            if sum_of(file) != sha256:
+            if hash_stream(file) != sha256:
                 raise DocumentDamaged(sha256=sha256)
             file.seek(0)
         except OSError as error:
@@ -78,27 +65,24 @@ class FolderStore:
     def has(self, sha256: str) -> bool:
         """Return whether a document is stored; False for an invalid hash."""
         try:
-            return self._path_of(sha256).exists()
+            return self._get_document_path(sha256).exists()
         except DocumentMissing:
             return False
 
     def remove(self, sha256: str) -> None:
         """Delete a document if it exists."""
-        self._path_of(sha256).unlink(missing_ok=True)
+        self._get_document_path(sha256).unlink(missing_ok=True)
 
-    def touch(self, sha256: str) -> None:
+    def touch_document(self, sha256: str) -> None:
         """Update the file's modification time, which records when it was last needed."""
-        os.utime(self._path_of(sha256))
+        os.utime(self._get_document_path(sha256))
 
-    def copy_to(self, other: "FolderStore", *, anew: bool = False) -> tuple[str, ...]:
-        """Copy the documents that ``other`` lacks, or all of them if ``anew``.
-
-        Damaged documents are skipped, and their hashes are returned.
-        """
+    def copy_documents_to(self, other: "FolderStore", *, overwrite: bool = False) -> tuple[str, ...]:
+        """Copy what ``other`` lacks, or all if ``overwrite``; skip damaged documents and return their hashes."""
         damaged = []
         for path in sorted(self._directory.glob("??/*")):
-            if not anew and other.has(path.name):
-                other.touch(path.name)
+            if not overwrite and other.has(path.name):
+                other.touch_document(path.name)
                 continue
             try:
                 with self.open(path.name) as content:
@@ -108,7 +92,7 @@ class FolderStore:
         return tuple(damaged)
 
     def _move_into_place(self, temporary: Path, sha256: str) -> None:
-        path = self._path_of(sha256)
+        path = self._get_document_path(sha256)
         path.parent.mkdir(exist_ok=True)
         temporary.replace(path)
         # Fsync the folders too, or a power cut could still lose the directory entry.
@@ -119,18 +103,18 @@ class FolderStore:
             finally:
                 os.close(descriptor)
 
-    def _path_of(self, sha256: str) -> Path:
+    def _get_document_path(self, sha256: str) -> Path:
         if not is_sha256(sha256):
             raise DocumentMissing(sha256=sha256)
         return self._directory / sha256[:2] / sha256
 
 
-def is_sha256(given: str) -> bool:
+def is_sha256(text: str) -> bool:
     """Return whether the text is a lower-case hex SHA-256, and so safe as a file name."""
-    return _SHA256.fullmatch(given) is not None
+    return _SHA256.fullmatch(text) is not None
 
 
-def copy_and_hash(content: BinaryIO, to: IO[bytes], limit_mb: float) -> tuple[str, int]:
+def copy_and_hash(content: BinaryIO, target: IO[bytes], limit_mb: float) -> tuple[str, int]:
     """Copy a stream and return its SHA-256 and size. Raises FileTooLarge."""
     digest, size = hashlib.sha256(), 0
     while chunk := content.read(CHUNK_BYTES):
@@ -138,11 +122,11 @@ def copy_and_hash(content: BinaryIO, to: IO[bytes], limit_mb: float) -> tuple[st
         if size > limit_mb * BYTES_PER_MB:
             raise FileTooLarge(limit=int(limit_mb))
         digest.update(chunk)
-        to.write(chunk)
+        target.write(chunk)
     return digest.hexdigest(), size
 
 
-def sum_of(content: IO[bytes]) -> str:
+def hash_stream(content: IO[bytes]) -> str:
     """Return the SHA-256 of the whole stream, leaving the position at its end."""
     digest = hashlib.sha256()
     content.seek(0)

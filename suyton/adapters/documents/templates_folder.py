@@ -15,22 +15,18 @@ from pathlib import Path
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import TemplateFailed
 
-BUILT_IN = Path(__file__).with_name("templates")
-ORIGINALS = "built-in"
+BUILT_IN_TEMPLATES_DIR = Path(__file__).with_name("templates")
+ORIGINALS_SUBFOLDER = "built-in"
 
-_PACKAGE = re.compile(r"(?:import|include)\s*\(?\s*\"@")
+_PACKAGE_IMPORT = re.compile(r"(?:import|include)\s*\(?\s*\"@")
 
 
 class TemplatesFolder:
     """The folder that is Typst's root. Templates cannot read outside it."""
 
     def __init__(self, province_dir: Path | None = None) -> None:
-        """Copy ``province_dir`` now, so changes to it take effect only after a restart.
-
-        Raises:
-            TemplateFailed: the folder is missing, or a template imports a package from the network.
-        """
-        self.root = BUILT_IN
+        """Copy ``province_dir`` once, at startup; raise TemplateFailed if it is missing or imports a package."""
+        self.root = BUILT_IN_TEMPLATES_DIR
         self.font_dirs: tuple[Path, ...] = ()
         if province_dir is not None:
             self.root = _merge_template_folders(province_dir)
@@ -38,17 +34,16 @@ class TemplatesFolder:
             if (self.root / "fonts").is_dir():
                 self.font_dirs = (self.root / "fonts",)
 
-    def has_own(self, kind: DocumentKind) -> bool:
-        """Return whether the template of this kind differs from the built-in one."""
-        ours = BUILT_IN / f"{kind.value}.typ"
-        return self.template(kind).read_bytes() != ours.read_bytes()
+    def has_custom_template(self, kind: DocumentKind) -> bool:
+        built_in = BUILT_IN_TEMPLATES_DIR / f"{kind.value}.typ"
+        return self.get_template_path(kind).read_bytes() != built_in.read_bytes()
 
-    def template(self, kind: DocumentKind) -> Path:
+    def get_template_path(self, kind: DocumentKind) -> Path:
         """Return the path of the template for ``kind``. Raises TemplateFailed if it is missing."""
-        found = self.root / f"{kind.value}.typ"
-        if not found.is_file():
-            raise TemplateFailed(template=found.name, line=0, problem="there is no such file")
-        return found
+        path = self.root / f"{kind.value}.typ"
+        if not path.is_file():
+            raise TemplateFailed(template=path.name, line=0, problem="there is no such file")
+        return path
 
 
 def _merge_template_folders(province_dir: Path) -> Path:
@@ -57,8 +52,8 @@ def _merge_template_folders(province_dir: Path) -> Path:
     for template in sorted(province_dir.rglob("*.typ")):
         _check_no_package_imports(template, str(template.relative_to(province_dir)))
     root = Path(tempfile.mkdtemp(prefix="suyton-templates-"))
-    shutil.copytree(BUILT_IN, root, dirs_exist_ok=True)
-    shutil.copytree(BUILT_IN, root / ORIGINALS)
+    shutil.copytree(BUILT_IN_TEMPLATES_DIR, root, dirs_exist_ok=True)
+    shutil.copytree(BUILT_IN_TEMPLATES_DIR, root / ORIGINALS_SUBFOLDER)
     shutil.copytree(province_dir, root, dirs_exist_ok=True)
     return root
 
@@ -66,5 +61,5 @@ def _merge_template_folders(province_dir: Path) -> Path:
 def _check_no_package_imports(template: Path, name: str) -> None:
     """Reject package imports: rendering in thirty years must not need a third-party server."""
     for number, line in enumerate(template.read_text("utf-8").splitlines(), start=1):
-        if _PACKAGE.search(line.split("//")[0]):
+        if _PACKAGE_IMPORT.search(line.split("//")[0]):
             raise TemplateFailed(template=name, line=number, problem="packages from the network are not used here")

@@ -1,7 +1,4 @@
-"""Streams a package for the historical archive: a BagIt bag (RFC 8493) in one ZIP.
-
-The archive verifies it with its own tools. The ZIP is never held whole in memory or on disk.
-"""
+"""Streams a BagIt bag (RFC 8493) as a ZIP, never stored whole, for the archive to verify with its tools."""
 
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
@@ -11,13 +8,11 @@ from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 from suyton.domain.calendar import HANOI
 
-PIECE = 1_000_000
-_DECLARED = "BagIt-Version: 1.0\nTag-File-Character-Encoding: UTF-8\n"
+CHUNK_BYTES = 1_000_000
+_BAGIT_DECLARATION = "BagIt-Version: 1.0\nTag-File-Character-Encoding: UTF-8\n"
 
 
 class _OutputBuffer:
-    """Buffers the ZIP's output until it is sent."""
-
     def __init__(self) -> None:
         self._kept = bytearray()
 
@@ -28,7 +23,7 @@ class _OutputBuffer:
     def flush(self) -> None:
         """Do nothing. ``ZipFile`` requires this method."""
 
-    def taken(self) -> bytes:
+    def drain_bytes(self) -> bytes:
         data, self._kept = bytes(self._kept), bytearray()
         return data
 
@@ -36,39 +31,36 @@ class _OutputBuffer:
 def stream_bagit_zip(
     name: str, info: Mapping[str, str], payload: Iterable[tuple[str, BinaryIO]], at: datetime
 ) -> Iterator[bytes]:
-    """Yield the ZIP in chunks: a folder ``name`` with the payload files under ``data/``.
-
-    ``payload`` is consumed lazily, and each file is closed once it is written.
-    """
+    """Yield a ZIP of the folder ``name``, reading ``payload`` lazily into ``data/`` and closing each file."""
     out, hashes, octets = _OutputBuffer(), dict[str, str](), 0
     with ZipFile(out, "w") as archive:  # type: ignore[call-overload] # it writes, and asks no more
         for path, content in payload:
             digest = sha256()
-            with content, archive.open(_entry(f"{name}/data/{path}", content, at), "w") as target:
-                while chunk := content.read(PIECE):
+            with content, archive.open(_build_zip_entry(f"{name}/data/{path}", content, at), "w") as target:
+                while chunk := content.read(CHUNK_BYTES):
                     digest.update(chunk)
                     octets += len(chunk)
                     target.write(chunk)
-                    yield out.taken()
+                    yield out.drain_bytes()
             hashes[f"data/{path}"] = digest.hexdigest()
         about = {**info, "Payload-Oxum": f"{octets}.{len(hashes)}"}
         tags = {
-            "bagit.txt": _DECLARED,
+            "bagit.txt": _BAGIT_DECLARATION,
             "bag-info.txt": "".join(f"{label}: {value}\n" for label, value in about.items()),
-            "manifest-sha256.txt": _manifest(hashes),
+            "manifest-sha256.txt": _format_bagit_manifest(hashes),
         }
         tag_hashes = {tag: sha256(text.encode()).hexdigest() for tag, text in tags.items()}
-        tags["tagmanifest-sha256.txt"] = _manifest(tag_hashes)
+        tags["tagmanifest-sha256.txt"] = _format_bagit_manifest(tag_hashes)
         for tag, text in tags.items():
-            archive.writestr(_entry(f"{name}/{tag}", None, at), text)
-    yield out.taken()
+            archive.writestr(_build_zip_entry(f"{name}/{tag}", None, at), text)
+    yield out.drain_bytes()
 
 
-def _manifest(hashes: Mapping[str, str]) -> str:
+def _format_bagit_manifest(hashes: Mapping[str, str]) -> str:
     return "".join(f"{digest}  {path}\n" for path, digest in hashes.items())
 
 
-def _entry(path: str, content: BinaryIO | None, at: datetime) -> ZipInfo:
+def _build_zip_entry(path: str, content: BinaryIO | None, at: datetime) -> ZipInfo:
     """Build a deflated ZIP entry, since few programs can stream uncompressed entries."""
     entry = ZipInfo(path, at.astimezone(HANOI).timetuple()[:6])
     entry.compress_type = ZIP_DEFLATED

@@ -1,8 +1,4 @@
-"""Writes and verifies case files.
-
-A case file is a ZIP of a case's audit entries, each with its proof, and the files and vote counts
-that they refer to. ``docs/case-file.md`` explains how to verify one.
-"""
+"""Writes and verifies case files: ZIPs of audit entries, proofs, files and counts (``docs/case-file.md``)."""
 
 import shutil
 from collections.abc import Collection, Iterable, Iterator, Mapping
@@ -12,7 +8,7 @@ from tempfile import SpooledTemporaryFile
 from typing import IO, BinaryIO, cast
 from zipfile import ZIP_DEFLATED, BadZipFile, ZipFile
 
-from suyton.domain.audit import GENESIS
+from suyton.domain.audit import GENESIS_HASH
 from suyton.transparency.notes import Verifier
 from suyton.transparency.proofs import Proof, ProvedEntry
 from suyton.transparency.tree import ProofFault
@@ -27,12 +23,10 @@ class NoCaseFile(Exception):
     """The file is not a case file, or cannot be read; the message says why."""
 
 
-def pack(proofs: Iterable[Proof], key: Verifier, files: Iterable[tuple[str, BinaryIO]], history: bytes) -> BinaryIO:
-    """Build the ZIP and return it rewound.
-
-    ``files`` are stored by name under ``files/``. ``history`` is a human-readable PDF of the
-    entries, and proves nothing.
-    """
+def build_case_file_zip(
+    proofs: Iterable[Proof], key: Verifier, files: Iterable[tuple[str, BinaryIO]], history: bytes
+) -> BinaryIO:
+    """Return the ZIP rewound. ``history`` is a human-readable PDF of the entries, and proves nothing."""
     packed = SpooledTemporaryFile(max_size=IN_MEMORY)  # noqa: SIM115 (whoever asked reads it)
     with ZipFile(packed, "w", ZIP_DEFLATED) as archive:
         archive.writestr(HISTORY, history)
@@ -65,44 +59,40 @@ class CaseFileReport:
     faults: tuple[CaseFileProblem, ...] = field(default=())
 
 
-def examine(file: IO[bytes], keys: Collection[Verifier] = ()) -> CaseFileReport:
-    """Verify a case file against ``keys``, or else against the key included in the file.
-
-    Raises:
-        NoCaseFile: the file cannot be read at all.
-    """
+def verify_case_file(file: IO[bytes], keys: Collection[Verifier] = ()) -> CaseFileReport:
+    """Verify a case file against ``keys``, or else its own key; raise NoCaseFile if it is unreadable."""
     try:
         with ZipFile(file) as archive:
-            top = _find_top(archive)
-            key = _text(archive, top + KEY).strip()
-            trusted = tuple(keys) or (Verifier.read(key),)
-            faults: list[CaseFileProblem] = []
-            proofs = dict(_find_proved(archive, top, trusted, faults))
-            hashes = {name: _hash_member(archive, name) for name in _below(archive, top + FILES)}
+            top = _find_zip_root_folder(archive)
+            key = _read_zip_member_text(archive, top + KEY).strip()
+            trusted = tuple(keys) or (Verifier.parse_public_key(key),)
+            problems: list[CaseFileProblem] = []
+            proofs = dict(_iter_valid_proofs(archive, top, trusted, problems))
+            hashes = {name: _hash_zip_member(archive, name) for name in _list_zip_members(archive, top + FILES)}
     except (BadZipFile, KeyError, OSError, ValueError, RuntimeError, ProofFault) as error:
         raise NoCaseFile(str(error)) from error
-    entries = {position: proof.entry for position, proof in sorted(proofs.items())}
-    faults += [*_find_gaps(proofs), *_check_files(entries.values(), hashes)]
-    return CaseFileReport(key, tuple(entries.items()), len(hashes), tuple(faults))
+    entries = {position: proof.parsed_entry for position, proof in sorted(proofs.items())}
+    problems += [*_find_hash_chain_gaps(proofs), *_find_attachment_problems(entries.values(), hashes)]
+    return CaseFileReport(key, tuple(entries.items()), len(hashes), tuple(problems))
 
 
-def _find_top(archive: ZipFile) -> str:
+def _find_zip_root_folder(archive: ZipFile) -> str:
     """Return the top-level folder that repacking may have added, or ""."""
     folders = (name.removesuffix(KEY) for name in archive.namelist() if name.endswith(f"/{KEY}"))
     return "" if KEY in archive.namelist() else min(folders, key=len, default="")
 
 
-def _below(archive: ZipFile, folder: str) -> list[str]:
+def _list_zip_members(archive: ZipFile, folder: str) -> list[str]:
     files = (one.filename for one in archive.infolist() if not one.is_dir())
     return sorted(name for name in files if name.startswith(folder))
 
 
-def _text(archive: ZipFile, name: str) -> str:
+def _read_zip_member_text(archive: ZipFile, name: str) -> str:
     with archive.open(name) as content:
         return content.read(MAX_PROOF_BYTES).decode(errors="replace")
 
 
-def _hash_member(archive: ZipFile, name: str) -> str:
+def _hash_zip_member(archive: ZipFile, name: str) -> str:
     digest = sha256()
     with archive.open(name) as content:
         while chunk := content.read(PIECE):
@@ -110,33 +100,33 @@ def _hash_member(archive: ZipFile, name: str) -> str:
     return digest.hexdigest()
 
 
-def _find_proved(
-    archive: ZipFile, top: str, keys: Collection[Verifier], faults: list[CaseFileProblem]
+def _iter_valid_proofs(
+    archive: ZipFile, root_folder: str, keys: Collection[Verifier], problems: list[CaseFileProblem]
 ) -> Iterator[tuple[int, Proof]]:
-    """Yield each valid proof with its log position, and add invalid ones to ``faults``."""
-    for name in _below(archive, top + LINES):
+    """Yield each valid proof with its log position; add invalid ones to ``problems``."""
+    for name in _list_zip_members(archive, root_folder + LINES):
         try:
-            proof = Proof.read(_text(archive, name))
-            yield proof.check(keys).place, proof
+            proof = Proof.parse_unverified(_read_zip_member_text(archive, name))
+            yield proof.verify_inclusion(keys).place, proof
         except ProofFault as error:
-            faults.append(CaseFileProblem("unproved", {"line": name, "why": error}))
+            problems.append(CaseFileProblem("unproved", {"line": name, "why": error}))
 
 
-def _find_gaps(proofs: Mapping[int, Proof]) -> Iterator[CaseFileProblem]:
+def _find_hash_chain_gaps(proofs: Mapping[int, Proof]) -> Iterator[CaseFileProblem]:
     """Yield a failure for each gap in a hash chain, or if there are no entries."""
     if not proofs:
         yield CaseFileProblem("empty", {})
     ends: dict[str, tuple[int, str]] = {}
     for _, proof in sorted(proofs.items()):
-        entry = proof.entry
+        entry = proof.parsed_entry
         chain = str(entry.said["chain"])
-        length, end = ends.get(chain, (0, GENESIS))
+        length, end = ends.get(chain, (0, GENESIS_HASH))
         if (entry.sequence, entry.previous_hash) != (length + 1, end):
             yield CaseFileProblem("gap", {"case": chain, "line": length + 1})
         ends[chain] = entry.sequence, sha256(proof.words.encode()).hexdigest()
 
 
-def _check_files(entries: Iterable[ProvedEntry], hashes: Mapping[str, str]) -> Iterator[CaseFileProblem]:
+def _find_attachment_problems(entries: Iterable[ProvedEntry], hashes: Mapping[str, str]) -> Iterator[CaseFileProblem]:
     """Yield a failure for each attachment missing or altered, and each unreferenced file."""
     present, referenced = set(hashes.values()), set()
     for entry in entries:
@@ -144,7 +134,7 @@ def _check_files(entries: Iterable[ProvedEntry], hashes: Mapping[str, str]) -> I
             referenced.add(paper["sha256"])
             if paper["sha256"] not in present:
                 yield CaseFileProblem("missing", {"file": paper["name"] or paper["sha256"]})
-        referenced |= set(entry.facts.values())
+        referenced |= set(entry.entry_facts.values())
     for name, digest in hashes.items():
         if digest not in referenced:
             yield CaseFileProblem("stranger", {"file": name})

@@ -14,12 +14,12 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Literal
 
-from suyton.process import HOME, OURS
+from suyton.process import OWN_PACKAGES, PROJECT_ROOT
 
 request_id: ContextVar[str] = ContextVar("request_id", default="")
 """The id of the current HTTP request, added to every log line."""
 
-_OWN = frozenset(logging.makeLogRecord({}).__dict__) | {
+_STANDARD_RECORD_FIELDS = frozenset(logging.makeLogRecord({}).__dict__) | {
     *("message", "asctime", "taskName"),
     "color_message",  # uvicorn's copy of the message
 }
@@ -30,24 +30,22 @@ MAX_TRACKED_WARNINGS = 1_000
 
 
 class PlainFormatter(logging.Formatter):
-    """``2026-11-23T18:00:00.123Z INFO suyton.worker worker.started key=value``."""
+    """Formats records like ``2026-11-23T18:00:00.123Z INFO logger event key=value``."""
 
     def format(self, record: logging.LogRecord) -> str:
-        """Format the record as one line that ends with its `key=value` data."""
         data = (f"{name}={_quote_if_needed(str(value))}" for name, value in extract_log_data(record).items())
-        return " ".join((_format_log_time(record), record.levelname, record.name, _write_message(record), *data))
+        return " ".join(
+            (_format_log_time(record), record.levelname, record.name, _format_one_line_message(record), *data)
+        )
 
 
 class JsonFormatter(logging.Formatter):
-    """Formats each record as one JSON object per line."""
-
     def format(self, record: logging.LogRecord) -> str:
-        """Format the record as JSON, with the message under `event` next to its data."""
         line = {
             "time": _format_log_time(record),
             "level": record.levelname,
             "logger": record.name,
-            "event": _write_message(record),
+            "event": _format_one_line_message(record),
         }
         return json.dumps(line | extract_log_data(record), ensure_ascii=False, default=str)
 
@@ -55,10 +53,9 @@ class JsonFormatter(logging.Formatter):
 FORMATS = {"text": PlainFormatter, "json": JsonFormatter}
 
 
-def start_logging(level: str, file: Path | None = None, form: Literal["text", "json"] = "text") -> None:
-    """Configure logging to standard error, or to `file` if given."""
+def configure_logging(level: str, file: Path | None = None, log_format: Literal["text", "json"] = "text") -> None:
     handler = logging.StreamHandler() if file is None else logging.FileHandler(file, "a", "utf-8")
-    handler.setFormatter(FORMATS[form]())
+    handler.setFormatter(FORMATS[log_format]())
     handler.addFilter(RepeatedWarningFilter())
     logging.basicConfig(level=level, handlers=[handler], force=True)
     logging.captureWarnings(True)
@@ -70,37 +67,36 @@ def extract_log_data(record: logging.LogRecord) -> dict[str, object]:
     """Return a record's structured data: request, case, `extra` fields and exception."""
     # The Temporal SDK attaches the full workflow or activity info; a few fields are enough.
     run = {**getattr(record, "temporal_workflow", {}), **getattr(record, "temporal_activity", {})}
-    data = {called: run[name] for name, called in _TEMPORAL_LOG_FIELDS.items() if name in run}
+    data = {label: run[name] for name, label in _TEMPORAL_LOG_FIELDS.items() if name in run}
     data |= {
         name: value
         for name, value in record.__dict__.items()
-        if name not in _OWN and not name.lstrip("_").startswith("temporal")
+        if name not in _STANDARD_RECORD_FIELDS and not name.lstrip("_").startswith("temporal")
     }
     if request := request_id.get():
         data["request"] = request
     if record.exc_info and record.exc_info[1]:
-        data.update(_describe_exception(record.exc_info[1], whole=record.levelno >= logging.ERROR))
+        data.update(_describe_exception(record.exc_info[1], with_call_path=record.levelno >= logging.ERROR))
     return data
 
 
 _TEMPORAL_LOG_FIELDS = {"workflow_id": "case", "activity_type": "activity", "attempt": "attempt"}
 
 
-def _describe_exception(error: BaseException, *, whole: bool) -> dict[str, str]:
-    """Return an exception's type and its location in our code; with `whole`, the call path."""
+def _describe_exception(error: BaseException, *, with_call_path: bool) -> dict[str, str]:
+    """Return an exception's type and its location in our code, or the whole call path."""
     frames = [
-        f"{frame.f_code.co_filename.removeprefix(f'{HOME}/')}:{line}"
+        f"{frame.f_code.co_filename.removeprefix(f'{PROJECT_ROOT}/')}:{line}"
         for frame, line in traceback.walk_tb(error.__traceback__)
     ]
     ours = [frame_name for frame_name in frames if frame_name.startswith(_OUR_FILES)] or frames or ["nowhere"]
-    return {"fault": type(error).__name__, "at": ">".join(ours if whole else ours[-1:])}
+    return {"fault": type(error).__name__, "at": ">".join(ours if with_call_path else ours[-1:])}
 
 
-_OUR_FILES = (*(f"{name}/" for name in OURS), "worker.py")
+_OUR_FILES = (*(f"{name}/" for name in OWN_PACKAGES), "worker.py")
 
 
-def _write_message(record: logging.LogRecord) -> str:
-    """Return the message on one line, without control characters."""
+def _format_one_line_message(record: logging.LogRecord) -> str:
     return "".join(char if char.isprintable() else " " for char in " ".join(record.getMessage().split()))
 
 
@@ -109,37 +105,32 @@ def _quote_if_needed(value: str) -> str:
 
 
 def _format_log_time(record: logging.LogRecord) -> str:
-    moment = datetime.fromtimestamp(record.created, UTC)
-    return f"{moment:%Y-%m-%dT%H:%M:%S}.{moment.microsecond // 1000:03}Z"
+    timestamp = datetime.fromtimestamp(record.created, UTC)
+    return f"{timestamp:%Y-%m-%dT%H:%M:%S}.{timestamp.microsecond // 1000:03}Z"
 
 
 class RepeatedWarningFilter(logging.Filter):
-    """Rate-limits repeated warnings, which an outage causes many times a second.
-
-    The same warning or error is logged once a minute, with the number suppressed as `also`. At
-    DEBUG level nothing is suppressed.
-    """
+    """Logs a repeated warning or error once a minute, with the suppressed count as `also`; off at DEBUG level."""
 
     def __init__(self) -> None:
         super().__init__()
         self._last_logged: dict[tuple[str, ...], tuple[float, int]] = {}
 
     def filter(self, record: logging.LogRecord) -> bool:
-        """Return whether to log this record."""
         if record.levelno < logging.WARNING or logging.root.isEnabledFor(logging.DEBUG):
             return True
         now = time.monotonic()
-        fault = record.exc_info and record.exc_info[1]
-        where = _describe_exception(fault, whole=False).values() if fault else ()
+        error = record.exc_info and record.exc_info[1]
+        location = _describe_exception(error, with_call_path=False).values() if error else ()
         # Ignore digits: “retried 7 times” repeats “retried 6 times”.
-        line = (record.name, re.sub(r"\d+", "", record.getMessage()), *where)
-        logged_at, suppressed = self._last_logged.get(line, (float("-inf"), 0))
+        key = (record.name, re.sub(r"\d+", "", record.getMessage()), *location)
+        logged_at, suppressed = self._last_logged.get(key, (float("-inf"), 0))
         if now - logged_at < REPEAT_WARNING_AFTER_SECONDS:
-            self._last_logged[line] = logged_at, suppressed + 1
+            self._last_logged[key] = logged_at, suppressed + 1
             return False
         if len(self._last_logged) >= MAX_TRACKED_WARNINGS:
             self._last_logged.clear()
-        self._last_logged[line] = now, 0
+        self._last_logged[key] = now, 0
         if suppressed:
             record.also = suppressed
         return True

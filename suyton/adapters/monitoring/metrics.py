@@ -1,7 +1,4 @@
-"""Prometheus metrics, served on their own port if an address is configured.
-
-No label holds user input, or identifies a person or a case.
-"""
+"""Prometheus metrics, on their own port. No label holds user input, or identifies a person or a case."""
 
 import time
 from collections.abc import Iterable, Iterator, Mapping
@@ -17,7 +14,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from temporalio.runtime import PrometheusConfig
 
 from suyton.adapters.persistence.database import Database
-from suyton.process import check_port, free_port
+from suyton.process import check_port_free, find_free_port
 
 REQUESTS = Histogram(
     "suyton_request_seconds",
@@ -37,26 +34,20 @@ METRICS_CACHE_SECONDS = 10
 
 @contextmanager
 def serve_metrics(address: str, database: Database) -> Iterator[PrometheusConfig | None]:
-    """Serve this process's metrics at `host:port`, unless the address is empty.
-
-    Yields the configuration with which the Temporal SDK adds its own metrics.
-
-    Raises:
-        CannotStart: the port is in use.
-    """
+    """Serve metrics at `host:port`, if given, and yield the Temporal SDK's config; CannotStart if it is in use."""
     if not address:
         yield None
         return
     host, _, port = address.rpartition(":")
-    check_port(host, int(port))
-    of_sdk = f"127.0.0.1:{free_port()}"
-    everything = CollectorRegistry()
-    for one in (REGISTRY, DatabaseMetrics(database), TemporalMetrics(of_sdk)):
-        everything.register(one)
-    server, thread = serve(int(port), host, everything)
+    check_port_free(host, int(port))
+    sdk_address = f"127.0.0.1:{find_free_port()}"
+    registry = CollectorRegistry()
+    for one in (REGISTRY, DatabaseMetrics(database), TemporalMetrics(sdk_address)):
+        registry.register(one)
+    server, thread = serve(int(port), host, registry)
     try:
         # Use the names and units of Temporal's documentation.
-        yield PrometheusConfig(of_sdk, counters_total_suffix=True, unit_suffix=True, durations_as_seconds=True)
+        yield PrometheusConfig(sdk_address, counters_total_suffix=True, unit_suffix=True, durations_as_seconds=True)
     finally:
         server.shutdown()
         server.server_close()
@@ -74,39 +65,41 @@ class DatabaseMetrics:
     def collect(self) -> Iterable[Metric]:
         """Return the metrics, cached for `METRICS_CACHE_SECONDS`."""
         if time.monotonic() - self._counted_at > METRICS_CACHE_SECONDS:
-            self._counted = [*self._connections(), *self._cases()]
+            self._counted = [*self._collect_connection_metrics(), *self._collect_case_metrics()]
             self._counted_at = time.monotonic()
         return self._counted
 
-    def _connections(self) -> Iterator[Metric]:
+    def _collect_connection_metrics(self) -> Iterator[Metric]:
         prefix = "Database connections that this process "
-        yield _gauge("connections_in_use", f"{prefix}uses.", {(): self._database.connections_in_use})
-        yield _gauge("connections_allowed", f"{prefix}may use.", {(): self._database.connections})
+        yield _build_gauge("connections_in_use", f"{prefix}uses.", {(): self._database.connections_in_use})
+        yield _build_gauge("connections_allowed", f"{prefix}may use.", {(): self._database.connections})
 
-    def _cases(self) -> Iterator[Metric]:
-        answers = "Whether this process can reach the database."
+    def _collect_case_metrics(self) -> Iterator[Metric]:
+        up_description = "Whether this process can reach the database."
         try:
-            found = self._database.records.collect_metrics(datetime.now(UTC))
+            metrics = self._database.records.collect_metrics(datetime.now(UTC))
         except SQLAlchemyError:
-            yield _gauge("register_up", answers, {(): 0})
+            yield _build_gauge("register_up", up_description, {(): 0})
             return
-        yield _gauge("register_up", answers, {(): 1})
-        yield _gauge("cases", "Open cases.", found.cases, "noun", "stage")
-        yield _gauge("overdue_cases", "Cases past their deadline.", found.overdue, "noun")
-        yield _gauge("waiting_tasks", "Open tasks of users.", found.tasks, "role")
+        yield _build_gauge("register_up", up_description, {(): 1})
+        yield _build_gauge("cases", "Open cases.", metrics.cases, "noun", "stage")
+        yield _build_gauge("overdue_cases", "Cases past their deadline.", metrics.overdue, "noun")
+        yield _build_gauge("waiting_tasks", "Open tasks of users.", metrics.tasks, "role")
         untold = "Encrypted ballot papers not yet reported to Temporal."
-        yield _gauge("untold_papers", untold, {(): found.untold_papers})
+        yield _build_gauge("untold_papers", untold, {(): metrics.untold_papers})
         undelivered = "Messages not yet delivered to other systems; e-mails rejected today."
-        yield _gauge("undelivered", undelivered, found.undelivered, "to")
-        last = found.backed_up_at
+        yield _build_gauge("undelivered", undelivered, metrics.undelivered, "to")
+        last = metrics.backed_up_at
         at: dict[tuple[str, ...], float] = {(): last.timestamp()} if last else {}
-        yield _gauge("last_backup_timestamp_seconds", "When `suyton backup` last completed.", at)
+        yield _build_gauge("last_backup_timestamp_seconds", "When `suyton backup` last completed.", at)
 
 
-def _gauge(name: str, description: str, values: Mapping[tuple[str, ...], float], *labels: str) -> GaugeMetricFamily:
+def _build_gauge(
+    name: str, description: str, values: Mapping[tuple[str, ...], float], *labels: str
+) -> GaugeMetricFamily:
     family = GaugeMetricFamily(f"suyton_{name}", description, labels=labels)
-    for of, value in values.items():
-        family.add_metric(of, value)
+    for label_values, value in values.items():
+        family.add_metric(label_values, value)
     return family
 
 

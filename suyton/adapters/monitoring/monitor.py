@@ -32,32 +32,27 @@ class Monitor:
         """The interceptors for the Temporal client, which hands them to its worker."""
         return () if self.traces is None else self.traces.interceptors
 
-    def follow(self, app: "FastAPI") -> None:
-        """Trace the requests of an application."""
+    def trace_requests(self, app: "FastAPI") -> None:
         if self.traces is not None:
             self.traces.trace_requests(app)
 
 
 @contextmanager
 def monitor_process(database: Database, metrics_address: str = "", traces_url: str = "") -> Iterator[Monitor]:
-    """Start metrics and tracing, each only if its address is given, and stop them on exit.
-
-    Raises:
-        CannotStart: the metrics port is in use.
-    """
+    """Run metrics and tracing, each only if configured; raise CannotStart if the metrics port is in use."""
     with ExitStack() as stack:
         prometheus = stack.enter_context(metrics.serve_metrics(metrics_address, database))
         traces = None
         if traces_url:
             from suyton.adapters.monitoring.traces import Traces
 
-            traces = Traces.to(traces_url)
+            traces = Traces.from_collector_url(traces_url)
             stack.callback(traces.close)
-            traces.trace_statements(database.engine)
-        yield Monitor(Runtime(telemetry=TelemetryConfig(_logging(), prometheus)), traces)
+            traces.trace_sql_statements(database.engine)
+        yield Monitor(Runtime(telemetry=TelemetryConfig(_build_sdk_logging_config(), prometheus)), traces)
 
 
-def _logging() -> LoggingConfig:
+def _build_sdk_logging_config() -> LoggingConfig:
     """Forward the SDK core's logs to Python logging, and keep context out of the messages."""
     activity.logger.activity_info_on_message = False
     workflow.logger.workflow_info_on_message = False

@@ -1,7 +1,4 @@
-"""OpenTelemetry tracing: each act is one trace, from HTTP request to database transaction.
-
-This module is imported only if a collector's URL is configured.
-"""
+"""OpenTelemetry tracing, imported only if configured: one trace per act, from request to transaction."""
 
 from collections.abc import Sequence
 from typing import Any
@@ -42,24 +39,21 @@ names, reasons and search terms. The run id is enough to find a case in Temporal
 
 
 class Traces:
-    """Records this process's traces and exports them until closed."""
-
     def __init__(self, exporter: SpanExporter) -> None:
         # Accept a request's trace id, but not its baggage or its sampling decision.
         set_global_textmap(TraceContextTextMapPropagator())
         self._provider = TracerProvider(ALWAYS_ON, Resource({SERVICE_NAME: "suyton"}))
         self._provider.add_span_processor(BatchSpanProcessor(RedactingExporter(exporter)))
         # The SDK's newer plugin exports a workflow only once it has ended, which here takes months.
-        following = TracingInterceptor(self._provider.get_tracer("suyton"))
-        self.interceptors = (following, RequestTracing())
+        tracing = TracingInterceptor(self._provider.get_tracer("suyton"))
+        self.interceptors = (tracing, RequestTracing())
 
     @classmethod
-    def to(cls, address: str) -> "Traces":
-        """Create traces that are exported to the collector at this URL (OTLP over HTTP)."""
-        return cls(OTLPSpanExporter(f"{address.rstrip('/')}/v1/traces"))
+    def from_collector_url(cls, url: str) -> "Traces":
+        """Create traces that are exported by OTLP over HTTP."""
+        return cls(OTLPSpanExporter(f"{url.rstrip('/')}/v1/traces"))
 
-    def trace_statements(self, engine: Engine) -> None:
-        """Record a span for each SQL statement on this SQLAlchemy engine."""
+    def trace_sql_statements(self, engine: Engine) -> None:
         # The instrumentor declares SQLAlchemy < 2.1, but works with 2.1 too.
         SQLAlchemyInstrumentor().instrument(engine=engine, tracer_provider=self._provider, skip_dep_check=True)
 
@@ -67,8 +61,7 @@ class Traces:
         """Record a span for each HTTP request, named by its route."""
         FastAPIInstrumentor.instrument_app(app, tracer_provider=self._provider, exclude_spans=["receive", "send"])
 
-    def flush(self) -> None:
-        """Export the buffered spans."""
+    def flush_spans(self) -> None:
         self._provider.force_flush()
 
     def close(self) -> None:
@@ -78,10 +71,7 @@ class Traces:
 
 
 class RequestTracing(ClientInterceptor, Interceptor):
-    """Puts an update's spans into the trace of its HTTP request.
-
-    The SDK would put them into the trace that started the workflow, which may be months old.
-    """
+    """Puts an update's spans into its request's trace, not the possibly months-old one that began the workflow."""
 
     def workflow_interceptor_class(self, _: WorkflowInterceptorClassInput) -> type[WorkflowInboundInterceptor]:
         """Return the interceptor, which must run after the SDK's own."""
@@ -103,8 +93,8 @@ class RedactingExporter(SpanExporter):
     Drops SQL spans without a parent: they come from background polling, several a second.
     """
 
-    def __init__(self, following: SpanExporter) -> None:
-        self._following = following
+    def __init__(self, next_exporter: SpanExporter) -> None:
+        self._following = next_exporter
 
     def export(self, spans: Sequence[ReadableSpan]) -> SpanExportResult:
         redacted = [
@@ -119,13 +109,13 @@ class RedactingExporter(SpanExporter):
 
 
 def _redact_span(span: ReadableSpan) -> ReadableSpan:
-    given = span.attributes or {}
+    attributes = span.attributes or {}
     return ReadableSpan(
         span.name,
         span.context,
         span.parent,
         span.resource,
-        {name: value for name, value in given.items() if name in EXPORTED_SPAN_ATTRIBUTES},
+        {name: value for name, value in attributes.items() if name in EXPORTED_SPAN_ATTRIBUTES},
         links=span.links,
         kind=span.kind,
         status=Status(span.status.status_code),

@@ -1,7 +1,4 @@
-"""AES-256-GCM encryption of payloads and stored secrets, with the keys of the key file.
-
-Source: NIST SP 800-38D.
-"""
+"""AES-256-GCM (NIST SP 800-38D) encryption of payloads and stored secrets, with the keys of the key file."""
 
 import base64
 import os
@@ -26,20 +23,20 @@ class Cipher:
         self.current = keys.current[0]
         self._ciphers = {key_id: AESGCM(key) for key_id, key in keys.keys.items()}
 
-    def encrypt(self, text: bytes) -> bytes:
+    def encrypt(self, plaintext: bytes) -> bytes:
         """Encrypt with AES-GCM under the current key, whose id is the associated data."""
         nonce = os.urandom(NONCE_BYTES)
-        return nonce + self._ciphers[self.current].encrypt(nonce, text, self.current.encode())
+        return nonce + self._ciphers[self.current].encrypt(nonce, plaintext, self.current.encode())
 
-    def decrypt(self, key_id: str, closed: bytes) -> bytes:
-        """Decrypt with the given key; raise PayloadUnreadable if it is missing or the data altered."""
+    def decrypt(self, key_id: str, encrypted: bytes) -> bytes:
+        """Decrypt with the named key; raise PayloadUnreadable if it is missing or the data was altered."""
         cipher = self._ciphers.get(key_id)
         if cipher is None:
             raise PayloadUnreadable(
                 f"Data was encrypted with the key {key_id}, which is not in the key file; put it "
                 "back (see docs/operations.md)."
             )
-        nonce, ciphertext = closed[:NONCE_BYTES], closed[NONCE_BYTES:]
+        nonce, ciphertext = encrypted[:NONCE_BYTES], encrypted[NONCE_BYTES:]
         try:
             return cipher.decrypt(nonce, ciphertext, key_id.encode())
         except InvalidTag as error:
@@ -47,10 +44,7 @@ class Cipher:
 
 
 class Secrets:
-    """Encrypts small secrets for the database, each as `key-id base64`.
-
-    Without keys, secrets are stored as plain text; those stored that way stay readable.
-    """
+    """Encrypts database secrets as `key-id base64`. Without keys they are plain text, which stays readable."""
 
     def __init__(self, keys: PayloadKeys | None = None) -> None:
         self._cipher = Cipher(keys) if keys else None
@@ -61,15 +55,15 @@ class Secrets:
         encrypted = base64.b64encode(self._cipher.encrypt(secret.encode())).decode()
         return f"{self._cipher.current} {encrypted}"
 
-    def decrypt(self, kept: str) -> str:
+    def decrypt(self, stored: str) -> str:
         """Decrypt a stored secret, or return a plain one as it is; raises PayloadUnreadable."""
-        key_id, _, encrypted = kept.partition(" ")
+        key_id, _, encrypted = stored.partition(" ")
         if not encrypted:
-            return kept
+            return stored
         if self._cipher is None:
             raise PayloadUnreadable("SUYTON_PAYLOAD_KEYS_FILE is not set; a secret needs its key.")
         return self._cipher.decrypt(key_id, base64.b64decode(encrypted)).decode()
 
-    def uses_current_key(self, kept: str) -> bool:
-        """Return False if the secret must be re-encrypted with the current key, for key rotation."""
-        return self._cipher is None or kept.startswith(f"{self._cipher.current} ")
+    def uses_current_key(self, stored: str) -> bool:
+        """Return whether the secret needs no re-encryption after a key rotation; True without keys."""
+        return self._cipher is None or stored.startswith(f"{self._cipher.current} ")

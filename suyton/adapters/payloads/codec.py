@@ -37,19 +37,19 @@ class AesGcmCodec(PayloadCodec):
         return [self._decrypt_payload(payload) for payload in payloads]
 
     def _encrypt_payload(self, payload: Payload) -> Payload:
-        name = self._cipher.current.encode("ascii")
+        key_id = self._cipher.current.encode("ascii")
         encrypted = self._cipher.encrypt(payload.SerializeToString())
-        return Payload(metadata={"encoding": ENCODING, KEY_ID: name}, data=encrypted)
+        return Payload(metadata={"encoding": ENCODING, KEY_ID: key_id}, data=encrypted)
 
     def _decrypt_payload(self, payload: Payload) -> Payload:
         if payload.metadata.get("encoding") != ENCODING:
             return payload
-        name = payload.metadata[KEY_ID].decode("ascii", "replace")
-        return Payload.FromString(self._cipher.decrypt(name, payload.data))
+        key_id = payload.metadata[KEY_ID].decode("ascii", "replace")
+        return Payload.FromString(self._cipher.decrypt(key_id, payload.data))
 
 
 def with_payload_encryption(converter: DataConverter, keys: PayloadKeys) -> DataConverter:
-    """Return the converter with encryption added, also of failure messages."""
+    """Return the converter with encryption of payloads and failure messages added."""
     return replace(
         converter, payload_codec=AesGcmCodec(keys), failure_converter_class=DefaultFailureConverterWithEncodedAttributes
     )

@@ -21,7 +21,7 @@ from suyton.adapters.payloads.rules_by_hash import RULES_HASH_KEY
 from suyton.domain.rules.rulebook import Rulebook
 
 
-class SharedRules(PydanticJSONPlainPayloadConverter):
+class RulebookSharingConverter(PydanticJSONPlainPayloadConverter):
     """Makes cases with the same rules share one `Rulebook` object, through a weak cache."""
 
     def __init__(self) -> None:
@@ -36,10 +36,10 @@ class SharedRules(PydanticJSONPlainPayloadConverter):
         return replace(message, rulebook=shared)
 
 
-_JSON = SharedRules()
+_JSON = RulebookSharingConverter()
 
 
-class SharedReaders(CompositePayloadConverter):
+class CachedPayloadConverter(CompositePayloadConverter):
     """The SDK's Pydantic converter, with its type adapters shared between workflow runs."""
 
     def __init__(self) -> None:
@@ -51,4 +51,4 @@ class SharedReaders(CompositePayloadConverter):
         )
 
 
-DATA_CONVERTER = DataConverter(payload_converter_class=SharedReaders)
+DATA_CONVERTER = DataConverter(payload_converter_class=CachedPayloadConverter)

@@ -17,7 +17,7 @@ from suyton.settings import Settings, SettingsFault
 
 KEY_BYTES = 32
 """AES-256 (NIST FIPS 197)."""
-REMARK = "# Keys of Suy Tôn's Temporal payloads. Keep a copy apart: without them no case can go on.\n"
+FILE_HEADER = "# Keys of Suy Tôn's Temporal payloads. Keep a copy apart: without them no case can go on.\n"
 
 
 class KeysFault(SettingsFault):
@@ -37,11 +37,7 @@ class PayloadKeys:
 
     @classmethod
     def read(cls, file: Path) -> "PayloadKeys":
-        """Read the keys from `file`.
-
-        Raises:
-            KeysFault: it cannot be read, has no key, or a line is not `id base64`.
-        """
+        """Read a key file; raise KeysFault if it is unreadable or empty, or a line is malformed."""
         try:
             lines = file.read_text(encoding="ascii", errors="replace").splitlines()
         except OSError as error:
@@ -50,7 +46,7 @@ class PayloadKeys:
         keys: dict[str, bytes] = {}
         for number, line in enumerate(lines, start=1):
             if line.strip() and not line.startswith("#"):
-                key_id, key = _read_line(file, number, line)
+                key_id, key = _parse_key_line(file, number, line)
                 if key_id in keys:
                     raise KeysFault(f"{file}, line {number}: the key {key_id} is listed twice.")
                 keys[key_id] = key
@@ -66,14 +62,10 @@ def read_payload_keys(settings: Settings) -> PayloadKeys | None:
 
 
 def create_key_file(file: Path) -> str:
-    """Create a key file with one key, readable only by its owner, and return the key's id.
-
-    Raises:
-        KeysFault: the file already exists, or cannot be written.
-    """
-    key_id, line = _new_key()
+    """Create an owner-only file with one key and return its id; raise KeysFault if it exists or is unwritable."""
+    key_id, line = _generate_key_line()
     try:
-        secret_file.create_private_file(file, REMARK + line)
+        secret_file.create_private_file(file, FILE_HEADER + line)
     except FileExistsError as error:
         raise KeysFault(f"{file} already exists; nothing was changed.") from error
     except OSError as error:
@@ -84,29 +76,29 @@ def create_key_file(file: Path) -> str:
 def add_key(file: Path) -> str:
     """Append a new key and return its id. It only decrypts until it is promoted."""
     PayloadKeys.read(file)
-    key_id, line = _new_key()
+    key_id, line = _generate_key_line()
     text = file.read_text(encoding="utf-8")
-    secret_file.replace(file, text + ("" if text.endswith("\n") else "\n") + line)
+    secret_file.replace_file_atomically(file, text + ("" if text.endswith("\n") else "\n") + line)
     return key_id
 
 
-def promote_key(file: Path) -> str:
+def promote_newest_key(file: Path) -> str:
     """Move the last key to the top and return its id. It encrypts from the next start on."""
     PayloadKeys.read(file)
     lines = file.read_text(encoding="utf-8").splitlines()
-    remarks = [line for line in lines if line.startswith("#")]
+    comments = [line for line in lines if line.startswith("#")]
     *older, newest = [line for line in lines if line.strip() and not line.startswith("#")]
-    secret_file.replace(file, "\n".join((*remarks, newest, *older)) + "\n")
+    secret_file.replace_file_atomically(file, "\n".join((*comments, newest, *older)) + "\n")
     return newest.split()[0]
 
 
-def _new_key() -> tuple[str, str]:
+def _generate_key_line() -> tuple[str, str]:
     key_id = secrets.token_hex(4)
     key = base64.b64encode(secrets.token_bytes(KEY_BYTES)).decode("ascii")
     return key_id, f"{key_id} {key}\n"
 
 
-def _read_line(file: Path, number: int, line: str) -> tuple[str, bytes]:
+def _parse_key_line(file: Path, number: int, line: str) -> tuple[str, bytes]:
     key_id, _, encoded = line.strip().partition(" ")
     try:
         key = base64.b64decode(encoded, validate=True)

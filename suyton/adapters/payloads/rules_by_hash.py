@@ -17,8 +17,7 @@ from temporalio.converter import DataConverter, PayloadCodec
 from suyton.adapters.payloads.cipher import PayloadUnreadable
 from suyton.ports import RulebookArchive
 
-FIELD = "rulebook"
-"""The field in which a message carries its rules."""
+RULEBOOK_FIELD = "rulebook"
 RULES_HASH_KEY = "rules-sha256"
 """The metadata key of a payload whose rules were replaced by their hash."""
 RULES_CACHE_SIZE = 128
@@ -41,37 +40,38 @@ class RulesByHashCodec(PayloadCodec):
 
     async def encode(self, payloads: Sequence[Payload]) -> list[Payload]:
         """Store the rules in the database and replace them by their hash, then run the next codec."""
-        named = [
-            await self._run(partial(self._take_rules_out, one)) if _may_hold_rules(one) else one for one in payloads
+        replaced = [
+            await self._run(partial(self._replace_rules_with_hash, one)) if _may_hold_rules(one) else one
+            for one in payloads
         ]
-        return await self._next.encode(named) if self._next else named
+        return await self._next.encode(replaced) if self._next else replaced
 
     async def decode(self, payloads: Sequence[Payload]) -> list[Payload]:
         """Run the next codec, then restore the rules; raises PayloadUnreadable."""
-        named = await self._next.decode(payloads) if self._next else payloads
+        decoded = await self._next.decode(payloads) if self._next else payloads
         return [
-            await self._run(partial(self._put_rules_back, one)) if RULES_HASH_KEY in one.metadata else one
-            for one in named
+            await self._run(partial(self._restore_rules_from_hash, one)) if RULES_HASH_KEY in one.metadata else one
+            for one in decoded
         ]
 
-    def _take_rules_out(self, payload: Payload) -> Payload:
+    def _replace_rules_with_hash(self, payload: Payload) -> Payload:
         message = from_json(payload.data)
-        if not isinstance(message, dict) or not isinstance(message.get(FIELD), dict):
+        if not isinstance(message, dict) or not isinstance(message.get(RULEBOOK_FIELD), dict):
             return payload
-        rules = to_json(message[FIELD])
+        rules = to_json(message[RULEBOOK_FIELD])
         sha256 = hashlib.sha256(rules).hexdigest()
         # Not cached: a restored database may have lost the rules that this process stored.
-        self._archive.keep_carried(sha256, rules.decode())
+        self._archive.save_rules_by_hash(sha256, rules.decode())
         metadata = {**payload.metadata, RULES_HASH_KEY: sha256.encode()}
-        return Payload(metadata=metadata, data=to_json(message | {FIELD: sha256}))
+        return Payload(metadata=metadata, data=to_json(message | {RULEBOOK_FIELD: sha256}))
 
-    def _put_rules_back(self, payload: Payload) -> Payload:
+    def _restore_rules_from_hash(self, payload: Payload) -> Payload:
         rules = self._rules_named(payload.metadata[RULES_HASH_KEY].decode("ascii", "replace"))
-        whole = from_json(payload.data) | {FIELD: from_json(rules)}
-        return Payload(metadata=payload.metadata, data=to_json(whole))
+        restored = from_json(payload.data) | {RULEBOOK_FIELD: from_json(rules)}
+        return Payload(metadata=payload.metadata, data=to_json(restored))
 
     def _read_rules(self, sha256: str) -> bytes:
-        rules = (self._archive.carried(sha256) or "").encode()
+        rules = (self._archive.find_rules_by_hash(sha256) or "").encode()
         if hashlib.sha256(rules).hexdigest() != sha256:
             raise PayloadUnreadable(
                 f"A case names the rules {sha256}, which the database has lost or changed. Restore "
@@ -82,7 +82,7 @@ class RulesByHashCodec(PayloadCodec):
 
 def _may_hold_rules(payload: Payload) -> bool:
     is_json = payload.metadata.get("encoding") == b"json/plain"
-    return is_json and f'"{FIELD}":{{'.encode() in payload.data
+    return is_json and f'"{RULEBOOK_FIELD}":{{'.encode() in payload.data
 
 
 def with_rules_by_hash(

@@ -8,10 +8,20 @@ from functools import partial
 from sqlalchemy import ColumnElement, bindparam, or_, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.assignments import find_revocations, list_notices, lock_signers_assignments
-from suyton.adapters.persistence.audit_log import NOBODY, append_entry, find_receipt_by_key, insert_notice, lock_chain
-from suyton.adapters.persistence.mapping import columns_of, from_row, to_row
-from suyton.adapters.persistence.organisation_queries import province_of, read_provinces
+from suyton.adapters.persistence.assignments import (
+    build_assignment_notices,
+    list_revoked_assignments,
+    lock_assignments_of_signer,
+)
+from suyton.adapters.persistence.audit_log import (
+    NO_FILTER_KEYS,
+    append_audit_entry,
+    find_receipt_by_key,
+    insert_notice,
+    lock_audit_chain,
+)
+from suyton.adapters.persistence.mapping import bundle_columns, from_row, to_row
+from suyton.adapters.persistence.organisation_queries import find_responsible_province, read_provinces
 from suyton.adapters.persistence.passwords import Passwords, make_password_placeholder
 from suyton.adapters.persistence.tables.bodies import (
     AccountRow,
@@ -22,17 +32,16 @@ from suyton.adapters.persistence.tables.bodies import (
     UnitRow,
 )
 from suyton.adapters.persistence.transactions import Queries, Transactions, require_found
-from suyton.adapters.persistence.unit_histories import endings_by_unit
+from suyton.adapters.persistence.unit_histories import read_unit_endings
 from suyton.domain.alphabet import vietnamese_sort_key
-from suyton.domain.audit import Receipt, sum_of
-from suyton.domain.authority import PROCESS, Actor, Appointment, Assignment, Role
+from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.authority import SYSTEM_ACTOR, Actor, Appointment, Assignment, Role
 from suyton.domain.decision import assignment as assigning
 from suyton.domain.errors import IdempotencyKeyReused
 from suyton.domain.names import canonicalize_name
 from suyton.domain.procedure import Act, Step
-from suyton.domain.units.centre import with_current_members
 from suyton.domain.units.organisation import (
-    OF_UNITS,
+    UNIT_LEVEL_ROLES,
     BlocYear,
     Council,
     Province,
@@ -43,6 +52,7 @@ from suyton.domain.units.organisation import (
     derive_merged_province_roles,
     derive_merged_unit_roles,
 )
+from suyton.domain.units.province_settings import sync_council_members
 
 
 @dataclass(frozen=True)
@@ -56,14 +66,11 @@ class Account:
 
 
 @dataclass(frozen=True)
-class Hashed:
-    """A password that is already hashed."""
-
+class HashedPassword:
     text: str
 
 
-def _find_alike(names: Mapping[str, str]) -> list[list[str]]:
-    """Group the ids whose names read the same."""
+def _group_ids_by_same_name(names: Mapping[str, str]) -> list[list[str]]:
     groups: dict[str, list[str]] = {}
     for id_, name in names.items():
         groups.setdefault(canonicalize_name(name), []).append(id_)
@@ -75,72 +82,66 @@ class Accounts(Queries):
         super().__init__(transactions)
         self._passwords = passwords
 
-    def account(self, account_id: str) -> Account:
-        with self._transactions.read() as session:
+    def get_account(self, account_id: str) -> Account:
+        with self._transactions.open_read_session() as session:
             return from_row(require_account(session, account_id), Account)
 
-    def accounts(self) -> tuple[Account, ...]:
-        return self._list_as(Account, select(AccountRow).order_by(AccountRow.id))
+    def list_accounts(self) -> tuple[Account, ...]:
+        return self._list_as_dataclasses(Account, select(AccountRow).order_by(AccountRow.id))
 
-    def names(self) -> dict[str, str]:
-        """Return the name of every account, by id."""
+    def list_names_by_id(self) -> dict[str, str]:
         return dict(self._list_rows(select(AccountRow.id, AccountRow.name).order_by(AccountRow.id)))
 
-    def actor(self, account_id: str) -> Actor:
-        """Return the account with all its appointments."""
-        return self.actor_of(self.account(account_id))
+    def get_actor(self, account_id: str) -> Actor:
+        return self.build_actor(self.get_account(account_id))
 
-    def actor_of(self, account: Account) -> Actor:
-        """Return an already loaded account with all its appointments, past and future too.
+    def build_actor(self, account: Account) -> Actor:
+        """Return the account with its past, present and future appointments: stored ones first, then derived."""
+        with self._transactions.open_read_session() as session:
+            rows = session.scalars(_SELECT_APPOINTMENTS, {"account": account.id})
+            appointed = tuple(Appointment(*one) for one in rows)
+            load_provinces = partial(read_provinces, session)
+            return Actor(account.id, account.name, add_derived_appointments(session, appointed, load_provinces))
 
-        Derived appointments (at merged units, and as leader of a bloc's year) come after the stored
-        ones.
-        """
-        with self._transactions.read() as session:
-            held = session.scalars(_APPOINTMENTS, {"account": account.id})
-            appointed = tuple(Appointment(*one) for one in held)
-            every = partial(read_provinces, session)
-            return Actor(account.id, account.name, add_derived_appointments(session, appointed, every))
-
-    def holders(self, roles: Collection[Role], scope_id: str, at: datetime) -> tuple[tuple[Account, Role], ...]:
-        """List who holds one of these roles in this scope at ``at``, by role and name."""
+    def list_role_holders(
+        self, roles: Collection[Role], scope_id: str, at: datetime
+    ) -> tuple[tuple[Account, Role], ...]:
         found = self._list_rows(
             select(AccountRow, AppointmentRow.role)
             .join(AppointmentRow, AppointmentRow.account_id == AccountRow.id)
             .where(AppointmentRow.role.in_(roles), AppointmentRow.scope_id == scope_id)
-            .where(*_is_held(at))
+            .where(*_build_current_role_filter(at))
             .order_by(AccountRow.id)
             .distinct()
         )
         held = [(from_row(row, Account), role) for row, role in found]
 
-        def place(one: tuple[Account, Role]) -> tuple[str, str]:
-            return one[1], vietnamese_sort_key(one[0].name, is_person=True)
+        def get_sort_key(holder: tuple[Account, Role]) -> tuple[str, str]:
+            return holder[1], vietnamese_sort_key(holder[0].name, is_person=True)
 
-        return tuple(sorted(held, key=place))
+        return tuple(sorted(held, key=get_sort_key))
 
-    def signer_ids(self) -> frozenset[str]:
+    def list_signer_ids(self) -> frozenset[str]:
         """Return the ids of everyone who is or ever was Chairman or vice-chairman."""
         offices = AppointmentRow.role.in_((Role.CHAIRMAN, Role.VICE_CHAIRMAN))
-        return frozenset(self._list(select(AppointmentRow.account_id).where(offices)))
+        return frozenset(self._list_values(select(AppointmentRow.account_id).where(offices)))
 
-    def council(self, council_id: str, at: datetime) -> Council:
+    def get_council(self, council_id: str, at: datetime) -> Council:
         """Return the council with the members who hold a seat at ``at``. Raises Unknown."""
-        holders = self.holders({Role.COUNCIL_MEMBER}, council_id, at)
-        with self._transactions.read() as session:
+        holders = self.list_role_holders({Role.COUNCIL_MEMBER}, council_id, at)
+        with self._transactions.open_read_session() as session:
             row = require_found(session.get(CouncilRow, council_id), "council", council_id)
             stored = from_row(row, Council)
-        return with_current_members(stored, self._disambiguate_names([account for account, _ in holders], at))
+        return sync_council_members(stored, self._disambiguate_names([account for account, _ in holders], at))
 
     def _disambiguate_names(self, accounts: Sequence[Account], at: datetime) -> dict[str, str]:
-        """Return a display name for each account, by id.
-
-        Namesakes get their unit in brackets, or their username if the unit is unknown or the same.
-        """
+        """Return display names by id; namesakes get their unit in brackets, or their username if that is no help."""
         names = {one.id: one.name for one in accounts}
-        for same in _find_alike(names):
+        for same in _group_ids_by_same_name(names):
             held = select(AppointmentRow.account_id, UnitRow.name).where(
-                AppointmentRow.account_id.in_(same), AppointmentRow.scope_id == UnitRow.id, *_is_held(at)
+                AppointmentRow.account_id.in_(same),
+                AppointmentRow.scope_id == UnitRow.id,
+                *_build_current_role_filter(at),
             )
             units = {row.account_id: row.name for row in self._list_rows(held.order_by(UnitRow.id))}
             for one in accounts:
@@ -149,40 +150,39 @@ class Accounts(Queries):
                     names[one.id] = f"{one.name} ({units[one.id] if is_unique else one.login})"
         return names
 
-    def staffed_scopes(self, role: Role, scope_ids: Collection[str], at: datetime) -> frozenset[str]:
+    def list_staffed_scopes(self, role: Role, scope_ids: Collection[str], at: datetime) -> frozenset[str]:
         """Return those of these scopes in which somebody holds the role at ``at``."""
-        found = self._list(
+        found = self._list_values(
             select(AppointmentRow.scope_id)
             .where(AppointmentRow.role == role, AppointmentRow.scope_id.in_(scope_ids))
-            .where(*_is_held(at))
+            .where(*_build_current_role_filter(at))
         )
         return frozenset(found)
 
-    def hashed(self, password: str) -> Hashed:
+    def hash_password(self, password: str) -> HashedPassword:
         """Hash a password once, so that it can be set on several accounts cheaply."""
-        return Hashed(self._passwords.hash(password))
+        return HashedPassword(self._passwords.hash_password(password))
 
-    def save_account(self, account: Account, password: str | Hashed | None) -> None:
+    def save_account(self, account: Account, password: str | HashedPassword | None) -> None:
         """Create or update an account. A ``password`` of None keeps the old one."""
-        if account.id == PROCESS.account_id:
+        if account.id == SYSTEM_ACTOR.account_id:
             # Nobody may act as the system process by taking its account id.
             message = f"the account id “{account.id}” is kept for the process itself"
             raise ValueError(message)
         # Hashing is slow on purpose, so it happens before the write transaction.
-        hashed = self.hashed(password) if isinstance(password, str) else password
-        with self._transactions.write() as session:
+        hashed = self.hash_password(password) if isinstance(password, str) else password
+        with self._transactions.open_write_session() as session:
             stored = session.get(AccountRow, account.id)
             old_hash = stored.password_hash if stored is not None else make_password_placeholder(datetime.now(UTC))
             password_hash = old_hash if hashed is None else hashed.text
             session.merge(to_row(account, AccountRow, password_hash=password_hash))
 
-    def appoint(self, account_id: str, appointment: Appointment) -> None:
-        """Give an account an appointment. Idempotent."""
-        with self._transactions.write() as session:
+    def add_appointment(self, account_id: str, appointment: Appointment) -> None:
+        with self._transactions.open_write_session() as session:
             require_account(session, account_id)
             session.merge(to_row(appointment, AppointmentRow, account_id=account_id))
 
-    def assign(self, assignment: Assignment, actor: Actor, key: str, at: datetime) -> Receipt:
+    def record_signing_assignment(self, assignment: Assignment, actor: Actor, key: str, at: datetime) -> Receipt:
         """Record a signing assignment, given directly or entered from a signed paper.
 
         Its audit entry on chain ``assignment:<id>`` is written in the same transaction. Repeating
@@ -196,30 +196,30 @@ class Accounts(Queries):
         chain = assigning.assignment_chain_id(assignment.id)
         paper = assignment.paper
         scans = (paper.scan,) if paper and paper.scan else ()
-        act = Act(key, actor, at, attachments=scans, asked=sum_of(assignment))
+        act = Act(key, actor, at, attachments=scans, asked=hash_user_input(assignment))
         tag = assigning.ENTERED if paper else assigning.GIVEN
-        with self._transactions.write() as session:
-            head = lock_chain(session, chain)
+        with self._transactions.open_write_session() as session:
+            head = lock_audit_chain(session, chain)
             if receipt := find_receipt_by_key(session, chain, tag, act):
                 return receipt
             if paper:
-                office = _standing_body(session, assignment)
-                signer = _find_signer(session, assignment.signer_id)
-                revoked = find_revocations(session, assignment.signer_id, assignment.province_id)
-                step = assigning.enter_assignment(assignment, paper, office, act, signer, revoked)
+                office = _find_standing_body_id(session, assignment)
+                signer = _load_signer_actor(session, assignment.signer_id)
+                revoked = list_revoked_assignments(session, assignment.signer_id, assignment.province_id)
+                step = assigning.record_paper_assignment(assignment, paper, office, act, signer, revoked)
             else:
-                step = assigning.give_assignment(assignment, act)
+                step = assigning.grant_signing_authority(assignment, act)
             if session.get(AssignmentRow, assignment.id) is not None:
                 raise IdempotencyKeyReused(key=key)
             session.add(to_row(step.state, AssignmentRow))
             _notify_of_assignment(session, step)
-            return append_entry(session, head, step.entry, NOBODY)
+            return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
-    def assignments(self, province_id: str) -> tuple[Assignment, ...]:
+    def list_signing_assignments(self, province_id: str) -> tuple[Assignment, ...]:
         """List all assignments of a province, ended ones included, newest first."""
-        given = select(AssignmentRow).where(AssignmentRow.province_id == province_id)
-        newest = given.order_by(AssignmentRow.valid_from.desc(), AssignmentRow.id)
-        return self._list_as(Assignment, newest)
+        query = select(AssignmentRow).where(AssignmentRow.province_id == province_id)
+        newest = query.order_by(AssignmentRow.valid_from.desc(), AssignmentRow.id)
+        return self._list_as_dataclasses(Assignment, newest)
 
     def revoke_assignment(self, assignment_id: str, act: Act, *, from_start: bool = False) -> Receipt:
         """End a current or future assignment now, with an audit entry. Idempotent.
@@ -233,47 +233,48 @@ class Accounts(Queries):
             ReasonMissing: no reason is given.
             WrongStage: it has already ended.
         """
-        with self._transactions.write() as session:
+        with self._transactions.open_write_session() as session:
             # Lock the rows first, as signing does, so that the second writer sees the first.
-            rows = lock_signers_assignments(session, assignment_id)
+            rows = lock_assignments_of_signer(session, assignment_id)
             row = require_found(rows.get(assignment_id), "assignment", assignment_id)
             chain = assigning.assignment_chain_id(assignment_id)
-            head = lock_chain(session, chain)
+            head = lock_audit_chain(session, chain)
             assignment = from_row(row, Assignment)
             by_office = assigning.is_ended_by_office(assignment, act)
             tag = assigning.ENDED if by_office else assigning.REVOKED
             if receipt := find_receipt_by_key(session, chain, tag, act):
                 return receipt
-            office = _standing_body(session, assignment)
+            office = _find_standing_body_id(session, assignment)
             step = assigning.revoke_assignment(assignment, act, office, from_start=from_start)
             row.valid_to = step.state.valid_to
             if not (by_office or from_start):
                 others = (from_row(one, Assignment) for one in rows.values() if one is not row)
-                for also in assigning.revoke_overlapping(assignment, others, act):
-                    rows[also.state.id].valid_to = also.state.valid_to
-                    append_entry(session, lock_chain(session, also.entry.chain), also.entry, NOBODY)
+                for overlapping in assigning.revoke_overlapping_assignments(assignment, others, act):
+                    rows[overlapping.state.id].valid_to = overlapping.state.valid_to
+                    append_audit_entry(
+                        session, lock_audit_chain(session, overlapping.entry.chain), overlapping.entry, NO_FILTER_KEYS
+                    )
             _notify_of_assignment(session, step)
-            return append_entry(session, head, step.entry, NOBODY)
+            return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
 
-def _is_held(at: datetime) -> tuple[ColumnElement[bool], ...]:
+def _build_current_role_filter(at: datetime) -> tuple[ColumnElement[bool], ...]:
     not_ended = or_(AppointmentRow.valid_to.is_(None), AppointmentRow.valid_to > at)
     return AppointmentRow.valid_from <= at, not_ended
 
 
 def require_account(session: Session, account_id: str) -> AccountRow:
-    """Return the row of an account. Raises Unknown."""
     return require_found(session.get(AccountRow, account_id), "account", account_id)
 
 
 APPOINTMENT_ORDER = (AppointmentRow.valid_from, AppointmentRow.role, AppointmentRow.scope_id)
 # Built once: building a frequent statement costs more than running it.
-_APPOINTMENTS = (
-    select(columns_of(Appointment, AppointmentRow))
+_SELECT_APPOINTMENTS = (
+    select(bundle_columns(Appointment, AppointmentRow))
     .where(AppointmentRow.account_id == bindparam("account"))
     .order_by(*APPOINTMENT_ORDER)
 )
-_YEARS_LED = (
+_SELECT_BLOC_YEARS_LED = (
     select(BlocYearRow)
     .where(
         BlocYearRow.leader_unit_id.in_(bindparam("units", expanding=True))
@@ -284,48 +285,47 @@ _YEARS_LED = (
 
 
 def add_derived_appointments(
-    session: Session, appointed: tuple[Appointment, ...], every: Callable[[], Mapping[str, Province]]
+    session: Session, appointments: tuple[Appointment, ...], load_provinces: Callable[[], Mapping[str, Province]]
 ) -> tuple[Appointment, ...]:
     """Add the derived appointments: at merged bodies, then as leader of blocs."""
 
-    def read_years(unit_ids: Collection[str]) -> list[BlocYear]:
-        years = session.scalars(_YEARS_LED, {"units": [*unit_ids]})
+    def read_bloc_years_led(unit_ids: Collection[str]) -> list[BlocYear]:
+        years = session.scalars(_SELECT_BLOC_YEARS_LED, {"units": [*unit_ids]})
         return [from_row(row, BlocYear) for row in years]
 
-    return derive_appointments(appointed, every, partial(endings_by_unit, session), read_years)
+    return derive_appointments(appointments, load_provinces, partial(read_unit_endings, session), read_bloc_years_led)
 
 
 def derive_appointments(
-    appointed: tuple[Appointment, ...],
-    every: Callable[[], Mapping[str, Province]],
-    endings: Callable[[], Mapping[str, UnitEnding]],
-    years_led: Callable[[Collection[str]], Iterable[BlocYear]],
+    appointments: tuple[Appointment, ...],
+    load_provinces: Callable[[], Mapping[str, Province]],
+    load_endings: Callable[[], Mapping[str, UnitEnding]],
+    load_years_led: Callable[[Collection[str]], Iterable[BlocYear]],
 ) -> tuple[Appointment, ...]:
     """Add the derived appointments, calling each data source only if it is needed."""
-    if any(one.role not in OF_UNITS for one in appointed):
-        appointed = (*appointed, *derive_merged_province_roles(appointed, every()))
-    if not any(one.role in OF_UNITS for one in appointed):
-        return appointed
-    ended = {unit_id: UnitHistory(unit_id, "", ending=ending) for unit_id, ending in endings().items()}
-    officer = (*appointed, *derive_merged_unit_roles(appointed, UnitHistories(ended)))
-    at_units = {one.scope_id for one in officer if one.role in OF_UNITS}
-    return (*officer, *derive_bloc_roles(officer, years_led(at_units)))
+    if any(one.role not in UNIT_LEVEL_ROLES for one in appointments):
+        appointments = (*appointments, *derive_merged_province_roles(appointments, load_provinces()))
+    if not any(one.role in UNIT_LEVEL_ROLES for one in appointments):
+        return appointments
+    ended = {unit_id: UnitHistory(unit_id, "", ending=ending) for unit_id, ending in load_endings().items()}
+    officer = (*appointments, *derive_merged_unit_roles(appointments, UnitHistories(ended)))
+    at_units = {one.scope_id for one in officer if one.role in UNIT_LEVEL_ROLES}
+    return (*officer, *derive_bloc_roles(officer, load_years_led(at_units)))
 
 
-def _find_signer(session: Session, account_id: str) -> Actor:
+def _load_signer_actor(session: Session, account_id: str) -> Actor:
     """Return a person with their appointments; an unknown id has none."""
     row = session.get(AccountRow, account_id)
-    held = tuple(Appointment(*one) for one in session.scalars(_APPOINTMENTS, {"account": account_id}))
+    held = tuple(Appointment(*one) for one in session.scalars(_SELECT_APPOINTMENTS, {"account": account_id}))
     appointments = add_derived_appointments(session, held, partial(read_provinces, session))
     return Actor(account_id, row.name if row else account_id, appointments)
 
 
 def _notify_of_assignment(session: Session, step: Step[Assignment]) -> None:
-    for notice in list_notices(step, _find_signer(session, step.state.signer_id).name):
+    for notice in build_assignment_notices(step, _load_signer_actor(session, step.state.signer_id).name):
         insert_notice(session, notice)
 
 
-def _standing_body(session: Session, assignment: Assignment) -> str:
-    """Return the id of the standing body of the assignment's province."""
-    province = province_of(session, assignment.province_id)
+def _find_standing_body_id(session: Session, assignment: Assignment) -> str:
+    province = find_responsible_province(session, assignment.province_id)
     return province.standing_body_id if province else ""

@@ -10,14 +10,14 @@ from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import AssignmentRow
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.assignment import ENDED, ENTERED, REVOKED, Revocation
+from suyton.domain.decision.assignment import ENDED, ENTERED, REVOKED, RevokedAssignment
 from suyton.domain.procedure import Step
 from suyton.ports import Notice
 
 _NOTICES = {ENTERED: "assignment_entered", ENDED: "assignment_ended"}
 
 
-def lock_signers_assignments(session: Session, assignment_id: str) -> dict[str, AssignmentRow]:
+def lock_assignments_of_signer(session: Session, assignment_id: str) -> dict[str, AssignmentRow]:
     """Lock an assignment and all others of its signer in its province, and return them by id."""
     signer = select(AssignmentRow.signer_id, AssignmentRow.province_id).filter_by(id=assignment_id)
     if (found := session.execute(signer).first()) is None:
@@ -26,20 +26,22 @@ def lock_signers_assignments(session: Session, assignment_id: str) -> dict[str, 
     return {row.id: row for row in session.scalars(rows.order_by(AssignmentRow.id).with_for_update())}
 
 
-def find_revocations(session: Session, signer_id: str, province_id: str) -> list[Revocation]:
-    """Find what the Chairman has revoked of this person's authority, the latest first."""
-    found = (
+def list_revoked_assignments(session: Session, signer_id: str, province_id: str) -> list[RevokedAssignment]:
+    """List this signer's assignments that the Chairman has revoked, the latest first."""
+    query = (
         select(AssignmentRow, EntryRow.at)
         .join(EntryRow, EntryRow.chain == literal("assignment:").concat(AssignmentRow.id))
         .where(AssignmentRow.signer_id == signer_id, AssignmentRow.province_id == province_id)
         .where(EntryRow.tag == REVOKED)
         .order_by(EntryRow.at.desc())
     )
-    return [Revocation(from_row(row, Assignment), at.astimezone(HANOI).date()) for row, at in session.execute(found)]
+    return [
+        RevokedAssignment(from_row(row, Assignment), at.astimezone(HANOI).date()) for row, at in session.execute(query)
+    ]
 
 
-def list_notices(step: Step[Assignment], signer_name: str) -> Iterator[Notice]:
-    """Yield notices to the Chairman and the signer of what the office did in his name."""
+def build_assignment_notices(step: Step[Assignment], signer_name: str) -> Iterator[Notice]:
+    """Yield notices to the Chairman and the signer of an assignment entered or ended from paper."""
     assignment, entry = step.state, step.entry
     if entry.tag not in _NOTICES:
         return

@@ -11,13 +11,21 @@ from sqlalchemy import Executable, Table, bindparam, delete, insert, literal, se
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.mapping import from_row, to_columns
+from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row
 from suyton.adapters.persistence.state_hashes import compute_state_hashes
-from suyton.adapters.persistence.substitute_notices import make_acted_for_notice
+from suyton.adapters.persistence.substitute_notices import make_substitute_acted_notice
 from suyton.adapters.persistence.tables.audit_log import ChainRow, EntryRow, NoticeRow, TaskRow
 from suyton.adapters.persistence.tables.base import Base
 from suyton.adapters.persistence.tables.documents import DocumentUseRow
-from suyton.domain.audit import GENESIS, INPUT_HASH_FACT, Entry, Receipt, SealedEntry, seal, with_personal_data_hash
+from suyton.domain.audit import (
+    GENESIS_HASH,
+    INPUT_HASH_FACT,
+    Entry,
+    Receipt,
+    SealedEntry,
+    compute_entry_hash,
+    with_personal_data_hash,
+)
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import IdempotencyKeyReused
 from suyton.domain.procedure import Act
@@ -26,7 +34,7 @@ from suyton.ports import Notice
 
 
 @dataclass(frozen=True)
-class Concern:
+class AuditFilterKeys:
     """The unit, bloc and award that an audit entry can be filtered by. Not part of its hash."""
 
     unit_id: str | None = None
@@ -34,7 +42,7 @@ class Concern:
     award_id: str | None = None
 
 
-NOBODY = Concern()
+NO_FILTER_KEYS = AuditFilterKeys()
 
 SALT_BYTES = 16
 
@@ -64,15 +72,12 @@ _MOVE_HEAD = update(_CHAINS).where(_CHAINS.c.chain == bindparam("of_chain"))
 
 
 def insert_if_absent(session: Session, row_kind: type[Base], **values: object) -> bool:
-    """Insert a row unless its key is taken; True if it was inserted.
-
-    On PostgreSQL this waits for whoever is inserting the same key, so it is also a lock.
-    """
+    """Insert a row and return True, unless its key is taken. On PostgreSQL this also locks the key."""
     statement = _build_insert_if_absent(session.get_bind().dialect.name, row_kind)
     return session.connection().execute(statement, values).first() is not None
 
 
-def insert_missing(session: Session, row_kind: type[Base], rows: Sequence[Mapping[str, object]]) -> int:
+def insert_missing_rows(session: Session, row_kind: type[Base], rows: Sequence[Mapping[str, object]]) -> int:
     """Insert, in one statement, the rows whose keys are free, and return their number."""
     if not rows:
         return 0
@@ -88,80 +93,82 @@ def _build_insert_if_absent(dialect: str, row_kind: Hashable) -> Executable:
     return build(cast(Table, table)).on_conflict_do_nothing().returning(literal(1))
 
 
-def lock_chain(session: Session, chain: str) -> ChainRow:
+def lock_audit_chain(session: Session, chain: str) -> ChainRow:
     """Lock a chain's head until the transaction ends and return it, creating it if needed."""
     head = session.scalars(_FIND_HEAD, {"chain": chain}).one_or_none()
     if head is not None:
         return head
-    insert_if_absent(session, ChainRow, chain=chain, length=0, hash=GENESIS)
+    insert_if_absent(session, ChainRow, chain=chain, length=0, hash=GENESIS_HASH)
     return session.scalars(_FIND_HEAD, {"chain": chain}).one()
 
 
-def lock_head(session: Session, chain: str) -> ChainHead:
-    """Lock a chain as ``lock_chain`` does, and return plain values for appending one entry."""
+def lock_chain_head(session: Session, chain: str) -> ChainHead:
+    """Lock or create a chain's head, and return plain values instead of an ORM row."""
     while (head := session.connection().execute(_LOCK_HEAD, {"chain": chain}).first()) is None:
-        if insert_if_absent(session, ChainRow, chain=chain, length=0, hash=GENESIS):
-            return ChainHead(chain, 0, GENESIS)
+        if insert_if_absent(session, ChainRow, chain=chain, length=0, hash=GENESIS_HASH):
+            return ChainHead(chain, 0, GENESIS_HASH)
     return ChainHead(head.chain, head.length, head.hash)
 
 
-def lock_chains(session: Session, chains: Sequence[str]) -> None:
+def lock_audit_chains(session: Session, chains: Sequence[str]) -> None:
     """Lock those of the chains that exist, always in the same order so that nobody deadlocks."""
     session.connection().execute(_LOCK_HEADS, {"chains": chains}).all()
 
 
-def append_entry(session: Session, head: ChainRow, entry: Entry, concern: Concern) -> Receipt:
+def append_audit_entry(session: Session, head: ChainRow, entry: Entry, filter_keys: AuditFilterKeys) -> Receipt:
     """Append an audit entry to a locked chain, with the hash of its subject's stored state."""
     hashes = compute_state_hashes(session, [entry.chain])
     entry = replace(entry, state_sum=hashes.get(entry.chain, ""))
-    chained = _chain_entry(ChainHead(head.chain, head.length, head.hash), entry)
-    session.connection().execute(_INSERT_ENTRY, _columns(chained, concern))
-    _follow_entry(session, entry)
+    chained = _link_entry_to_chain(ChainHead(head.chain, head.length, head.hash), entry)
+    session.connection().execute(_INSERT_ENTRY, _build_entry_columns(chained, filter_keys))
+    _record_files_and_notify(session, entry)
     head.length, head.hash = chained.sequence, chained.hash
-    return receipt_of(chained)
+    return build_receipt(chained)
 
 
-def append_entry_at(session: Session, head: ChainHead, entry: Entry, concern: Concern) -> SealedEntry:
-    """Append an audit entry after ``head``, using the ``state_sum`` that it already has."""
-    chained = _chain_entry(head, entry)
+def append_entry_after_head(
+    session: Session, head: ChainHead, entry: Entry, filter_keys: AuditFilterKeys
+) -> SealedEntry:
+    """Append an audit entry without computing its ``state_sum``, which must be set."""
+    chained = _link_entry_to_chain(head, entry)
     connection = session.connection()
-    connection.execute(_INSERT_ENTRY, _columns(chained, concern))
-    _follow_entry(session, entry)
+    connection.execute(_INSERT_ENTRY, _build_entry_columns(chained, filter_keys))
+    _record_files_and_notify(session, entry)
     moved = {"of_chain": head.chain, "length": chained.sequence, "hash": chained.hash}
     connection.execute(_MOVE_HEAD, moved)
     return chained
 
 
-def _follow_entry(session: Session, entry: Entry) -> None:
+def _record_files_and_notify(session: Session, entry: Entry) -> None:
     """Record the entry's files, and notify the person in whose place it was made."""
     record_document_uses(session, entry.chain, entry.attachments)
-    if notice := make_acted_for_notice(entry):
+    if notice := make_substitute_acted_notice(entry):
         insert_notice(session, notice)
 
 
 def record_document_uses(session: Session, chain: str, documents: Iterable[DocumentReference]) -> None:
     """Record that ``chain`` refers to these files, so that its readers may download them."""
     rows = [{"sha256": document.sha256, "chain": chain} for document in documents]
-    insert_missing(session, DocumentUseRow, rows)
+    insert_missing_rows(session, DocumentUseRow, rows)
 
 
-def _chain_entry(head: ChainHead, entry: Entry) -> SealedEntry:
+def _link_entry_to_chain(head: ChainHead, entry: Entry) -> SealedEntry:
     sequence = head.length + 1
     entry = with_personal_data_hash(entry, secrets.token_hex(SALT_BYTES))
-    return SealedEntry(sequence, head.hash, seal(head.hash, sequence, entry), entry)
+    return SealedEntry(sequence, head.hash, compute_entry_hash(head.hash, sequence, entry), entry)
 
 
-def _columns(sealed: SealedEntry, concern: Concern) -> dict[str, object]:
-    entry = sealed.entry
-    return to_columns(entry, EntryRow) | {
+def _build_entry_columns(chained: SealedEntry, filter_keys: AuditFilterKeys) -> dict[str, object]:
+    entry = chained.entry
+    return dataclass_to_columns(entry, EntryRow) | {
         "facts": dict(entry.facts),
-        "sequence": sealed.sequence,
-        "previous_hash": sealed.previous_hash,
-        "hash": sealed.hash,
+        "sequence": chained.sequence,
+        "previous_hash": chained.previous_hash,
+        "hash": chained.hash,
         "noun": entry.chain.partition(":")[0],
-        "unit_id": concern.unit_id,
-        "bloc_id": concern.bloc_id,
-        "award_id": concern.award_id,
+        "unit_id": filter_keys.unit_id,
+        "bloc_id": filter_keys.bloc_id,
+        "award_id": filter_keys.award_id,
     }
 
 
@@ -172,45 +179,39 @@ def insert_notice(session: Session, notice: Notice) -> None:
 
 def insert_notices(session: Session, notices: Iterable[Notice]) -> None:
     """Insert, in one statement, the notices whose keys do not exist yet."""
-    rows = [to_columns(one, NoticeRow) | {"facts": dict(one.facts)} for one in notices]
-    insert_missing(session, NoticeRow, rows)
+    rows = [dataclass_to_columns(one, NoticeRow) | {"facts": dict(one.facts)} for one in notices]
+    insert_missing_rows(session, NoticeRow, rows)
 
 
 def find_receipt(session: Session, entry: Entry) -> Receipt | None:
-    """Return the receipt of this act if it is already in the audit log.
-
-    Raises:
-        IdempotencyKeyReused: the chain has this key for another act, or for other content.
-    """
+    """Return the act's receipt if it is logged; raise IdempotencyKeyReused if its key has other content."""
     content_hash = entry.facts.get(INPUT_HASH_FACT, "")
-    return _find_done(session, entry.chain, entry.key, (entry.tag, entry.account_id), content_hash)
+    return _find_matching_receipt(session, entry.chain, entry.key, (entry.tag, entry.account_id), content_hash)
 
 
 def find_receipt_by_key(session: Session, chain: str, tag: str, act: Act) -> Receipt | None:
-    """Find the receipt of an act by its key, for when its entry cannot be built again.
-
-    Raises IdempotencyKeyReused as :func:`find_receipt` does.
-    """
-    return _find_done(session, chain, act.key, (tag, act.actor.account_id), act.asked)
+    """Do as :func:`find_receipt`, but by the act's key, for when its entry cannot be built again."""
+    return _find_matching_receipt(session, chain, act.key, (tag, act.actor.account_id), act.asked)
 
 
-def _find_done(session: Session, chain: str, key: str, done_by: tuple[str, str], asked: str) -> Receipt | None:
-    found = find_entry(session, chain, key)
+def _find_matching_receipt(
+    session: Session, chain: str, key: str, tag_and_account: tuple[str, str], input_hash: str
+) -> Receipt | None:
+    found = find_entry_by_key(session, chain, key)
     if found is None:
         return None
-    receipt = receipt_of(found)
-    if (found.entry.tag, found.entry.account_id) != done_by or receipt.asked not in {"", asked}:
+    receipt = build_receipt(found)
+    if (found.entry.tag, found.entry.account_id) != tag_and_account or receipt.asked not in {"", input_hash}:
         raise IdempotencyKeyReused(key=key, chain=chain, at=receipt.at.isoformat())
     return receipt
 
 
-def find_entry(session: Session, chain: str, key: str) -> SealedEntry | None:
-    """Find the audit entry with this idempotency key in a chain."""
+def find_entry_by_key(session: Session, chain: str, key: str) -> SealedEntry | None:
     row = session.scalars(_FIND_ENTRY, {"chain": chain, "key": key}).one_or_none()
     return None if row is None else chained_entry_from_row(row)
 
 
-def read_chain(session: Session, *chains: str) -> Iterable[SealedEntry]:
+def read_chain_entries(session: Session, *chains: str) -> Iterable[SealedEntry]:
     """Read the audit entries of these chains, chain by chain and in sequence."""
     rows = session.scalars(
         select(EntryRow).where(EntryRow.chain.in_(chains)).order_by(EntryRow.chain, EntryRow.sequence)
@@ -219,22 +220,20 @@ def read_chain(session: Session, *chains: str) -> Iterable[SealedEntry]:
 
 
 def chained_entry_from_row(row: EntryRow) -> SealedEntry:
-    """Convert a row to an audit entry with its sequence number and hashes."""
     entry = from_row(row, Entry)
     return SealedEntry(row.sequence, row.previous_hash, row.hash, entry)
 
 
-def receipt_of(sealed: SealedEntry) -> Receipt:
-    """Return the receipt that the actor gets for an entry."""
-    entry = sealed.entry
+def build_receipt(chained: SealedEntry) -> Receipt:
+    entry = chained.entry
     return Receipt(
         chain=entry.chain,
-        sequence=sealed.sequence,
+        sequence=chained.sequence,
         key=entry.key,
         tag=entry.tag,
         at=entry.at,
         stage=entry.stage_to,
-        hash=sealed.hash,
+        hash=chained.hash,
         asked=entry.facts.get(INPUT_HASH_FACT, ""),
     )
 
@@ -242,9 +241,9 @@ def receipt_of(sealed: SealedEntry) -> Receipt:
 _TASKS = cast(Table, TaskRow.__table__)
 _FIND_TASKS = select(_TASKS).where(_TASKS.c.subject == bindparam("subject"))
 _INSERT_TASK = insert(_TASKS)
-_MOVE_TASK = update(_TASKS).where(_TASKS.c.id == bindparam("task"))
-_END_TASK = delete(_TASKS).where(_TASKS.c.id == bindparam("task"))
-_DROP = delete(TaskRow).where(
+_UPDATE_TASK = update(_TASKS).where(_TASKS.c.id == bindparam("task"))
+_DELETE_TASK = delete(_TASKS).where(_TASKS.c.id == bindparam("task"))
+_DELETE_USER_TASK = delete(TaskRow).where(
     TaskRow.subject == bindparam("subject"),
     TaskRow.scope_id == bindparam("scope"),
     TaskRow.account_id == bindparam("account"),
@@ -252,11 +251,7 @@ _DROP = delete(TaskRow).where(
 
 
 def replace_tasks(session: Session, subject: str, tasks: Iterable[Task]) -> None:
-    """Replace all tasks of ``subject`` with ``tasks``.
-
-    A task that already exists keeps its ``since``, so that other changes to the case do not reset
-    its age.
-    """
+    """Replace all tasks of ``subject``. An existing task keeps its ``since``, so its age is not reset."""
     stored = session.execute(_FIND_TASKS, {"subject": subject})
     rows = {(row.act, row.role, row.scope_id, row.account_id): row for row in stored}
     new, moved = [], []
@@ -269,24 +264,22 @@ def replace_tasks(session: Session, subject: str, tasks: Iterable[Task]) -> None
     done = [{"task": row.id} for row in rows.values()]
     # Insert first: otherwise SQLite would reuse the ids of the deleted tasks.
     insert_tasks(session, new)
-    for statement, values in ((_MOVE_TASK, moved), (_END_TASK, done)):
+    for statement, values in ((_UPDATE_TASK, moved), (_DELETE_TASK, done)):
         if values:
             session.connection().execute(statement, values)
 
 
 def insert_tasks(session: Session, tasks: Iterable[Task]) -> None:
     """Insert tasks that are known not to exist yet."""
-    if rows := [to_columns(task, TaskRow) for task in tasks]:
+    if rows := [dataclass_to_columns(task, TaskRow) for task in tasks]:
         session.connection().execute(_INSERT_TASK, rows)
 
 
 def set_task_deadlines(session: Session, subject: str, until: datetime) -> None:
-    """Set the deadline of all tasks of ``subject``."""
     for row in session.scalars(select(TaskRow).where(TaskRow.subject == subject)):
         row.until = until
 
 
-def drop_task(session: Session, subject: str, scope_id: str, account_id: str) -> None:
-    """Delete one person's task on ``subject``."""
+def delete_user_task(session: Session, subject: str, scope_id: str, account_id: str) -> None:
     person = {"subject": subject, "scope": scope_id, "account": account_id}
-    session.connection().execute(_DROP, person)
+    session.connection().execute(_DELETE_USER_TASK, person)

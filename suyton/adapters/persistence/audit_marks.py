@@ -16,51 +16,47 @@ from suyton.adapters.persistence.transactions import Queries, take_advisory_lock
 _LOCK = 0x5375594D61726B
 """The advisory lock that serialises marking; any fixed number will do."""
 
-AT_ONCE = 10_000
+BATCH_SIZE = 10_000
 
 
-class Marks(Queries):
-    """Writes marks and computes their hash."""
-
-    def set(self, *, without: Container[str] = ()) -> str:
-        """Mark the head of each chain that has grown since its last mark; return :meth:`sum`.
-
-        The chains in ``without`` failed verification and are not marked.
-        """
+class AuditMarks(Queries):
+    def mark_chain_heads(self, *, failed_chains: Container[str] = ()) -> str:
+        """Mark the head of each chain that has grown, and return the hash of all marks."""
         marked = select(func.max(MarkRow.length)).where(MarkRow.chain == ChainRow.chain)
         grown = select(ChainRow.chain, ChainRow.length, ChainRow.hash).where(
             ChainRow.length > func.coalesce(marked.scalar_subquery(), 0)
         )
-        with self._transactions.write() as session:
+        with self._transactions.open_write_session() as session:
             take_advisory_lock(session.connection(), _LOCK)
-            heads = session.execute(grown, execution_options={"yield_per": AT_ONCE})
-            for some in heads.mappings().partitions():
-                marks = [dict(head) for head in some if head["chain"] not in without]
+            heads = session.execute(grown, execution_options={"yield_per": BATCH_SIZE})
+            for batch in heads.mappings().partitions():
+                marks = [dict(head) for head in batch if head["chain"] not in failed_chains]
                 if marks:
                     session.execute(insert(MarkRow), marks)
-        return self.sum()
+        return self.compute_marks_hash()
 
-    def sum(self, last: int | None = None) -> str:
-        """Return a hash over the marks up to ``last``, such as ``412:9f86d0…``.
+    def compute_marks_hash(self, last_mark_id: int | None = None) -> str:
+        """Return a hash over the marks up to ``last_mark_id``, such as ``412:9f86d0…``.
 
-        Stored outside the database, it reveals an audit log that was rewritten or restored: the
-        hash of the first 412 marks must never change.
+        Stored outside the database, it reveals an audit log that was rewritten or restored: the hash of the first 412
+        marks must never change.
         """
         marks = select(MarkRow.id, MarkRow.chain, MarkRow.length, MarkRow.hash).order_by(MarkRow.id)
-        if last is not None:
-            marks = marks.where(MarkRow.id <= last)
+        if last_mark_id is not None:
+            marks = marks.where(MarkRow.id <= last_mark_id)
         number, digest = 0, hashlib.sha256()
-        with self._transactions.read() as session:
-            rows = session.execute(marks, execution_options={"yield_per": AT_ONCE})
+        with self._transactions.open_read_session() as session:
+            rows = session.execute(marks, execution_options={"yield_per": BATCH_SIZE})
             for number, chain, length, hash_ in rows:  # noqa: B007 (the last number is used)
                 digest.update(f"{chain} {length} {hash_}\n".encode())
         return f"{number}:{digest.hexdigest()}"
 
-    def has(self, book_sum: str) -> bool:
-        """Return whether a hash that :meth:`sum` returned earlier still matches the marks."""
-        last = book_sum.partition(":")[0]
-        return last.isdecimal() and self.sum(int(last)) == book_sum
+    def matches_earlier_hash(self, earlier_hash: str) -> bool:
+        last = earlier_hash.partition(":")[0]
+        return last.isdecimal() and self.compute_marks_hash(int(last)) == earlier_hash
 
-    def choose_hash_to_store(self, before: str) -> str:
-        """Return the hash to store for the next check: ``before`` while it no longer matches."""
-        return self.sum() if not before or self.has(before) else before
+    def choose_hash_to_store(self, earlier_hash: str) -> str:
+        """Return the current hash, or keep ``earlier_hash`` if it no longer matches."""
+        return (
+            self.compute_marks_hash() if not earlier_hash or self.matches_earlier_hash(earlier_hash) else earlier_hash
+        )

@@ -17,36 +17,40 @@ from sqlalchemy import bindparam, func, select, update
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from suyton.adapters.persistence.audit_log import chained_entry_from_row
-from suyton.adapters.persistence.audit_queries import HistoryFilter, audit_filter_conditions, entries_for_reader
+from suyton.adapters.persistence.audit_queries import (
+    HistoryFilter,
+    build_audit_filter_conditions,
+    build_entries_for_reader,
+)
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.tables.audit_log import AuditPositionRow, EntryRow, RestoreRow
 from suyton.adapters.persistence.transactions import Queries, require_found, take_advisory_lock
-from suyton.domain.audit import PlacedEntry, SealedEntry
+from suyton.domain.audit import PositionedEntry, SealedEntry
 from suyton.domain.errors import Unknown
 from suyton.domain.event import Event
 
 _LOCK = 0x5375594F72646572
 """The advisory lock for assigning positions; any fixed number will do."""
 
-AT_ONCE = 5_000
+BATCH_SIZE = 5_000
 
-_PLACE = cast("InstrumentedAttribute[int]", AuditPositionRow.place)
+_POSITION = cast("InstrumentedAttribute[int]", AuditPositionRow.place)
 """The position column typed as non-null, for queries on entries that have one."""
 
 LAST_POSITION = select(func.max(AuditPositionRow.place))
-_GIVE = (
+_ASSIGN_POSITION = (
     update(AuditPositionRow).where(AuditPositionRow.entry_id == bindparam("of_entry")).values(place=bindparam("given"))
 )
-_AWAITED = (
+_SELECT_UNASSIGNED = (
     select(AuditPositionRow.entry_id)
     .where(AuditPositionRow.place.is_(None))
     .order_by(AuditPositionRow.entry_id)
-    .limit(AT_ONCE)
+    .limit(BATCH_SIZE)
 )
 
 
-PER_SECOND = 100
-"""An upper bound on entries per second, to estimate the positions published since a backup."""
+MAX_ENTRIES_PER_SECOND = 100
+"""Used to estimate how many positions were published since a backup."""
 
 
 @dataclass(frozen=True)
@@ -57,26 +61,21 @@ class PublicPositions:
     """For each restore, latest first: the last position before it, and the offset after it."""
 
     @classmethod
-    def read(cls, session: Session) -> Self:
+    def load_from_database(cls, session: Session) -> Self:
         rows = select(RestoreRow.place, RestoreRow.skipped).order_by(RestoreRow.place.desc())
-        return cls(tuple((place, skipped) for place, skipped in session.execute(rows)))
+        return cls(tuple((position, skipped) for position, skipped in session.execute(rows)))
 
-    def told(self, place: int) -> int:
-        """Convert an internal position to the public one."""
-        return place + next((skipped for last, skipped in self.restores if place > last), 0)
+    def to_public_position(self, position: int) -> int:
+        return position + next((skipped for last, skipped in self.restores if position > last), 0)
 
-    def own(self, told: int) -> int:
-        """Convert a public position to the internal one.
-
-        Raises:
-            Unknown: it was lost in a restore; ``reached`` is the last public position still valid.
-        """
+    def to_internal_position(self, public_position: int) -> int:
+        """Return the internal position; if a restore lost it, raise Unknown with the last valid one as ``reached``."""
         for last, skipped in self.restores:
-            if told - skipped > last:
-                return told - skipped
-            if told > self.told(last):
-                raise Unknown(noun="event", id=str(told), reached=str(self.told(last)))
-        return told
+            if public_position - skipped > last:
+                return public_position - skipped
+            if public_position > self.to_public_position(last):
+                raise Unknown(noun="event", id=str(public_position), reached=str(self.to_public_position(last)))
+        return public_position
 
 
 @dataclass(frozen=True)
@@ -89,8 +88,7 @@ class OrderedEntry:
     at: datetime
     chain: str
 
-    def event(self, public_url: str) -> Event:
-        """Return the event that announces the entry to other systems."""
+    def build_event(self, public_url: str) -> Event:
         link = f"{public_url}/api/v1/events/{self.place}"
         return Event(self.place, self.tag, self.at, self.chain, link)
 
@@ -104,101 +102,95 @@ class OrderedEntries:
 
 
 class AuditLogOrder(Queries):
-    """Reads audit entries in their global order.
+    """Reads audit entries in global order. Readers assign missing positions, so no background task is needed."""
 
-    Readers assign the missing positions first, so no background task is needed.
-    """
-
-    def last(self) -> int:
-        """Assign all missing positions and return the last one; 0 for an empty log.
-
-        Entries of one case keep their order, since each is written after the previous one commits.
-        """
+    def assign_and_get_last_position(self) -> int:
+        """Assign all missing positions, keeping each case's order, and return the last; 0 for an empty log."""
         while self._has_unassigned_positions():
             self._assign_positions()
-        return self._find(LAST_POSITION) or 0
+        return self._find_first_value(LAST_POSITION) or 0
 
-    def last_public_position(self) -> int:
-        """Return the last position as a public one."""
-        last = self.last()
-        with self._transactions.read() as session:
-            return PublicPositions.read(session).told(last)
+    def get_last_public_position(self) -> int:
+        last = self.assign_and_get_last_position()
+        with self._transactions.open_read_session() as session:
+            return PublicPositions.load_from_database(session).to_public_position(last)
 
-    def skip_positions_after_restore(self, told: int | None = None) -> None:
-        """Skip the public positions that were used before the database was restored.
-
-        ``told`` is the last of them. If it is unknown, skip as many as can have been used since the
-        last entry.
-        """
-        with self._transactions.write() as session:
+    def skip_positions_after_restore(self, last_published: int | None = None) -> None:
+        """Skip the public positions used before a restore: up to ``last_published``, or else a safe estimate."""
+        with self._transactions.open_write_session() as session:
             last = session.scalar(LAST_POSITION) or 0
-            here = PublicPositions.read(session).told(last + 1)
-            if told is None:
+            next_public = PublicPositions.load_from_database(session).to_public_position(last + 1)
+            if last_published is None:
                 latest = session.scalar(select(func.max(EntryRow.at))) or datetime.now(UTC)
                 since = datetime.now(UTC) - latest
-                told = here + PER_SECOND * max(1, int(since.total_seconds()))
-            if told >= here:
-                session.merge(RestoreRow(place=last, skipped=told - last))
+                last_published = next_public + MAX_ENTRIES_PER_SECOND * max(1, int(since.total_seconds()))
+            if last_published >= next_public:
+                session.merge(RestoreRow(place=last, skipped=last_published - last))
 
     def _has_unassigned_positions(self) -> bool:
-        return self._find(_AWAITED.limit(1)) is not None
+        return self._find_first_value(_SELECT_UNASSIGNED.limit(1)) is not None
 
     def _assign_positions(self) -> None:
-        with self._transactions.write() as session:
+        with self._transactions.open_write_session() as session:
             take_advisory_lock(session.connection(), _LOCK)
             last = session.scalar(LAST_POSITION) or 0
-            awaited: Iterable[int] = session.scalars(_AWAITED)
-            given = [{"of_entry": entry, "given": place} for place, entry in enumerate(awaited, start=last + 1)]
-            if given:
-                session.connection().execute(_GIVE, given)
+            unassigned: Iterable[int] = session.scalars(_SELECT_UNASSIGNED)
+            assignments = [
+                {"of_entry": entry, "given": position} for position, entry in enumerate(unassigned, start=last + 1)
+            ]
+            if assignments:
+                session.connection().execute(_ASSIGN_POSITION, assignments)
 
-    def after(self, place: int, limit: int, chain: str = "") -> tuple[PlacedEntry, ...]:
-        """List the entries after an internal position, in order, optionally of one chain.
-
-        Only entries that have a position are found: call :meth:`last` first.
-        """
+    def list_entries_after(self, position: int, limit: int, chain: str = "") -> tuple[PositionedEntry, ...]:
+        """List the entries after an internal position. Call :meth:`assign_and_get_last_position` first."""
         query = (
-            select(_PLACE, EntryRow)
+            select(_POSITION, EntryRow)
             .join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
-            .where(AuditPositionRow.place > place, *([EntryRow.chain == chain] if chain else ()))
+            .where(AuditPositionRow.place > position, *([EntryRow.chain == chain] if chain else ()))
             .order_by(AuditPositionRow.place)
             .limit(limit)
         )
-        return tuple(PlacedEntry(number, chained_entry_from_row(row)) for number, row in self._list_rows(query))
+        return tuple(PositionedEntry(number, chained_entry_from_row(row)) for number, row in self._list_rows(query))
 
-    def seen(self, place: int, wanted: HistoryFilter, limit: int) -> OrderedEntries:
+    def list_visible_entries_after(self, position: int, filters: HistoryFilter, limit: int) -> OrderedEntries:
         """List the next visible, matching entries after a public position.
 
-        At most :data:`AT_ONCE` positions are scanned, however few match. Raises Unknown for a
-        position that was not reached yet or was lost in a restore.
+        At most :data:`BATCH_SIZE` positions are scanned, however few match. Raises Unknown for a position that was not
+        reached yet or was lost in a restore.
         """
-        last = self.last()
-        with self._transactions.read() as session:
-            places = PublicPositions.read(session)
-        public_place, place = place, places.own(place)
-        if place > last:
-            raise Unknown(noun="event", id=str(public_place))
-        line = select(_PLACE, EntryRow.tag, EntryRow.at, EntryRow.chain)
+        last = self.assign_and_get_last_position()
+        with self._transactions.open_read_session() as session:
+            positions = PublicPositions.load_from_database(session)
+        public_position, position = position, positions.to_internal_position(position)
+        if position > last:
+            raise Unknown(noun="event", id=str(public_position))
+        columns = select(_POSITION, EntryRow.tag, EntryRow.at, EntryRow.chain)
         query = (
-            line.join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
-            .where(AuditPositionRow.place > place, AuditPositionRow.place <= place + AT_ONCE)
-            .where(*audit_filter_conditions(wanted))
+            columns.join(EntryRow, EntryRow.id == AuditPositionRow.entry_id)
+            .where(AuditPositionRow.place > position, AuditPositionRow.place <= position + BATCH_SIZE)
+            .where(*build_audit_filter_conditions(filters))
             .order_by(AuditPositionRow.place)
             .limit(limit)
         )
-        lines = tuple(OrderedEntry(places.told(own), tag, at, chain) for own, tag, at, chain in self._list_rows(query))
-        if len(lines) == limit:
-            return OrderedEntries(lines, lines[-1].place)
-        return OrderedEntries(lines, places.told(min(place + AT_ONCE, last)))
+        entries = tuple(
+            OrderedEntry(positions.to_public_position(internal), tag, at, chain)
+            for internal, tag, at, chain in self._list_rows(query)
+        )
+        if len(entries) == limit:
+            return OrderedEntries(entries, entries[-1].place)
+        return OrderedEntries(entries, positions.to_public_position(min(position + BATCH_SIZE, last)))
 
-    def entry(self, place: int, visibility: Visibility) -> SealedEntry:
+    def get_entry_at_position(self, position: int, visibility: Visibility) -> SealedEntry:
         """Return the entry at a public position, redacted for this reader. Raises Unknown."""
-        with self._transactions.read() as session:
-            own = PublicPositions.read(session).own(place)
+        with self._transactions.open_read_session() as session:
+            internal = PublicPositions.load_from_database(session).to_internal_position(position)
             query = (
                 select(EntryRow)
                 .join(AuditPositionRow, EntryRow.id == AuditPositionRow.entry_id)
-                .where(AuditPositionRow.place == own, *audit_filter_conditions(HistoryFilter(visible_to=visibility)))
+                .where(
+                    AuditPositionRow.place == internal,
+                    *build_audit_filter_conditions(HistoryFilter(visible_to=visibility)),
+                )
             )
-            row = require_found(session.scalar(query), "event", str(place))
-            return entries_for_reader(session, visibility, [row])[0]
+            row = require_found(session.scalar(query), "event", str(position))
+            return build_entries_for_reader(session, visibility, [row])[0]

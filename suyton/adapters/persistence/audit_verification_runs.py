@@ -7,10 +7,10 @@ from itertools import islice
 from sqlalchemy import select
 
 from suyton.adapters.persistence.audit_log import insert_if_absent
-from suyton.adapters.persistence.audit_marks import Marks
+from suyton.adapters.persistence.audit_marks import AuditMarks
 from suyton.adapters.persistence.consistency import ConsistencyChecks
 from suyton.adapters.persistence.erasure import FILES_TO_DESTROY
-from suyton.adapters.persistence.mapping import from_row, to_columns
+from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.tables.audit_log import VerificationRow
 from suyton.adapters.persistence.transactions import Queries, Transactions
@@ -28,7 +28,7 @@ class SqlVerifications(Queries):
     """The Verifications port on SQLAlchemy, and the queries that pages need."""
 
     def __init__(
-        self, transactions: Transactions, records: RegisterQueries, marks: Marks, log: TransparencyLog
+        self, transactions: Transactions, records: RegisterQueries, marks: AuditMarks, log: TransparencyLog
     ) -> None:
         super().__init__(transactions)
         self._log = log
@@ -38,63 +38,59 @@ class SqlVerifications(Queries):
     def verify(self, key: str, documents: DocumentStore | None = None, before: str = "") -> Verification:
         return self._find_stored_result(key) or self._verify_and_store(key, documents, before)
 
-    def walk(
+    def verify_chains_and_mark(
         self,
         documents: DocumentStore | None = None,
-        before: str = "",
-        tell: Callable[[int], object] = int,
-        kept: Iterable[Checkpoint] = (),
+        earlier_hash: str = "",
+        on_progress: Callable[[int], object] = int,
+        checkpoints: Iterable[Checkpoint] = (),
     ) -> Iterator[BrokenLink]:
         """Verify each chain, then the audit log as a whole, and yield the broken links.
 
-        The whole is checked against the hash ``before``, the transparency log and the given
-        external checkpoints. At the end, the intact chains are marked and a checkpoint is signed.
+        The whole is checked against ``earlier_hash``, the transparency log and the external ``checkpoints``. At the
+        end, the intact chains are marked and a checkpoint is signed.
         """
         broken = set()
-        for link in self._records.broken_links(documents, tell):
+        for link in self._records.find_broken_audit_links(documents, on_progress):
             broken.add(link.chain)
             yield link
-        if before and not self._marks.has(before):
-            yield BrokenLink("book", 1, f"its hash was {before}; it has since been restored or rewritten")
-        yield from self._log.broken(kept)
-        self._marks.set(without=broken)
-        self._log.checkpoint()
+        if earlier_hash and not self._marks.matches_earlier_hash(earlier_hash):
+            yield BrokenLink("book", 1, f"its hash was {earlier_hash}; it has since been restored or rewritten")
+        yield from self._log.verify_against_checkpoints(checkpoints)
+        self._marks.mark_chain_heads(failed_chains=broken)
+        self._log.ensure_current_checkpoint()
 
-    def latest(self, limit: int = 1) -> tuple[Verification, ...]:
-        """List the results of the last verifications, latest first."""
+    def list_latest_results(self, limit: int = 1) -> tuple[Verification, ...]:
         query = select(VerificationRow).order_by(VerificationRow.ended_at.desc()).limit(limit)
-        return self._list_as(Verification, query)
+        return self._list_as_dataclasses(Verification, query)
 
     def _find_stored_result(self, key: str) -> Verification | None:
-        with self._transactions.read() as session:
+        with self._transactions.open_read_session() as session:
             row = session.get(VerificationRow, key)
             return None if row is None else from_row(row, Verification)
 
-    def _verify_and_store(self, key: str, documents: DocumentStore | None, before: str) -> Verification:
+    def _verify_and_store(self, key: str, documents: DocumentStore | None, earlier_hash: str) -> Verification:
         began_at = datetime.now(UTC)
-        broken = tuple(self.walk(documents, before))
+        broken = tuple(self.verify_chains_and_mark(documents, earlier_hash))
         violations = tuple(ConsistencyChecks(self._transactions).find_violations())
-        found = Verification(
+        result = Verification(
             id=key,
             began_at=began_at,
             ended_at=datetime.now(UTC),
-            chains=self._records.chains(),
+            chains=self._records.count_audit_chains(),
             broken=len(broken),
             links=broken[:MAX_STORED_FINDINGS],
-            book_sum=self._marks.choose_hash_to_store(before),
-            undestroyed=tuple(islice(self._destroy_what_is_left(documents), MAX_STORED_FINDINGS)),
+            book_sum=self._marks.choose_hash_to_store(earlier_hash),
+            undestroyed=tuple(islice(self._delete_reappeared_files(documents), MAX_STORED_FINDINGS)),
             violated=len(violations),
             violations=violations[:MAX_STORED_FINDINGS],
         )
-        with self._transactions.write() as session:
-            insert_if_absent(session, VerificationRow, **to_columns(found, VerificationRow))
-        return found
+        with self._transactions.open_write_session() as session:
+            insert_if_absent(session, VerificationRow, **dataclass_to_columns(result, VerificationRow))
+        return result
 
-    def _destroy_what_is_left(self, documents: DocumentStore | None) -> Iterator[str]:
-        """Delete files of destroyed dossiers that have reappeared, as after a restore.
-
-        Yields those that could not be deleted.
-        """
+    def _delete_reappeared_files(self, documents: DocumentStore | None) -> Iterator[str]:
+        """Delete destroyed dossiers' files that have reappeared, as after a restore; yield those that remain."""
         for chain, sha256 in self._list_rows(FILES_TO_DESTROY):
             if documents and documents.has(sha256):
                 try:

@@ -21,53 +21,50 @@ RESTORE_WITHOUT_ROLES = ("--no-owner", "--no-privileges")
 """Owners and privileges are not restored, since another server may have other roles."""
 
 
-def database_exists(address: str) -> bool:
+def database_exists(database_url: str) -> bool:
     """Return whether the database exists. One on a PostgreSQL server is assumed to."""
-    url = make_url(address)
+    url = make_url(database_url)
     return url.get_backend_name() != "sqlite" or Path(url.database or "").exists()
 
 
-def copy(address: str, file: Path) -> None:
-    """Copy the database at a SQLAlchemy URL into ``file``; raises CannotStart."""
-    url = make_url(address)
+def back_up_database(database_url: str, file: Path) -> None:
+    url = make_url(database_url)
     if url.get_backend_name() == "sqlite":
         _copy_sqlite(Path(url.database or ""), file)
     else:
-        _run(url, "pg_dump", "--format=custom", f"--file={file}")
+        _run_postgres_client(url, "pg_dump", "--format=custom", f"--file={file}")
 
 
-def check(file: Path, address: str) -> None:
-    """Check that a backup is intact and, on PostgreSQL, that nobody uses the database.
-
-    Raises:
-        CannotStart: it cannot be restored; the message says why, and what to do.
-    """
-    url = make_url(address)
+def check_backup_restorable(file: Path, database_url: str) -> None:
+    """Raise CannotStart if the backup is damaged or the PostgreSQL database is in use."""
+    url = make_url(database_url)
     if url.get_backend_name() == "sqlite":
-        with closing(sqlite3.connect(f"file:{file}?mode=ro", uri=True)) as copied:
-            _check_sqlite(copied, file)
+        with closing(sqlite3.connect(f"file:{file}?mode=ro", uri=True)) as backup:
+            _check_sqlite_integrity(backup, file)
         return
-    _run(url, "psql", "--no-psqlrc", "--command=SELECT 1")
+    _run_postgres_client(url, "psql", "--no-psqlrc", "--command=SELECT 1")
     # Read the whole dump: its table of contents is intact even if the file is truncated.
-    _run(None, "pg_restore", f"--file={os.devnull}", str(file))
-    _check_no_connections(address)
+    _run_postgres_client(None, "pg_restore", f"--file={os.devnull}", str(file))
+    _check_no_connections(database_url)
 
 
-def restore_database(file: Path, address: str) -> None:
-    """Restore the database at this URL from a backup file, all or nothing.
-
-    Raises:
-        CannotStart: the restore failed, and the database is unchanged.
-    """
-    url = make_url(address)
+def restore_database(file: Path, database_url: str) -> None:
+    """Restore a backup, all or nothing. Raises CannotStart on failure."""
+    url = make_url(database_url)
     if url.get_backend_name() == "sqlite":
         _copy_sqlite(file, Path(url.database or ""))
         return
-    _check_no_connections(address)
+    _check_no_connections(database_url)
     with TemporaryFile() as stderr:
         psql = subprocess.Popen(  # noqa: S603 (our own words; the address is the operator's)
-            [_find_program("psql"), *_connection(url), "--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1"],
-            env=_environ(url),
+            [
+                _require_program_path("psql"),
+                *_build_dbname_argument(url),
+                "--no-psqlrc",
+                "--quiet",
+                "--set=ON_ERROR_STOP=1",
+            ],
+            env=_build_postgres_environment(url),
             stdin=subprocess.PIPE,
             stdout=subprocess.DEVNULL,
             stderr=stderr,
@@ -76,7 +73,7 @@ def restore_database(file: Path, address: str) -> None:
             script.write(DROP_SCHEMA_SCRIPT)
             script.flush()
             read = subprocess.run(  # noqa: S603
-                [_find_program("pg_restore"), *RESTORE_WITHOUT_ROLES, "--file=-", str(file)],
+                [_require_program_path("pg_restore"), *RESTORE_WITHOUT_ROLES, "--file=-", str(file)],
                 stdout=script,
                 stderr=stderr,
                 check=False,
@@ -99,33 +96,27 @@ CREATE SCHEMA public;
 
 
 @contextmanager
-def open_copy(file: Path, beside: str) -> Iterator[str]:
-    """Restore a backup into a temporary database, and yield its URL.
-
-    On PostgreSQL it is created on the server of the given URL. Raises CannotStart.
-    """
-    url = make_url(beside)
+def restore_to_temp_database(file: Path, server_url: str) -> Iterator[str]:
+    """Restore a backup into a temporary database (on that server) and yield its URL. Raises CannotStart."""
+    url = make_url(server_url)
     if url.get_backend_name() == "sqlite":
         with TemporaryDirectory() as folder:
             _copy_sqlite(file, Path(folder) / file.name)
             yield f"sqlite:///{folder}/{file.name}"
         return
     temporary = url.set(database=f"{url.database}_check_{os.getpid()}")
-    _run(url, "psql", "--no-psqlrc", f'--command=CREATE DATABASE "{temporary.database}"')
+    _run_postgres_client(url, "psql", "--no-psqlrc", f'--command=CREATE DATABASE "{temporary.database}"')
     try:
-        address = temporary.render_as_string(hide_password=False)
-        restore_database(file, address)
-        yield address
+        temporary_url = temporary.render_as_string(hide_password=False)
+        restore_database(file, temporary_url)
+        yield temporary_url
     finally:
-        _run(url, "psql", "--no-psqlrc", f'--command=DROP DATABASE "{temporary.database}"')
+        _run_postgres_client(url, "psql", "--no-psqlrc", f'--command=DROP DATABASE "{temporary.database}"')
 
 
-def describe(address: str) -> str:
-    """Describe how many acts a database holds, and when the latest was.
-
-    Database errors are not raised, so that a corrupt database can be replaced too.
-    """
-    engine = make_engine(address)
+def describe_database_contents(database_url: str) -> str:
+    """Describe the number of acts and the latest's time, ignoring errors so a corrupt database can be replaced."""
+    engine = make_engine(database_url)
     try:
         with engine.connect() as connection:
             [(acts, latest)] = connection.execute(select(func.count(), func.max(EntryRow.at)))
@@ -139,51 +130,51 @@ def describe(address: str) -> str:
 def _copy_sqlite(source: Path, target: Path) -> None:
     if not source.exists():
         raise CannotStart(f"There is no database {source}.")
-    with closing(sqlite3.connect(source)) as whole, closing(sqlite3.connect(target)) as copied:
-        whole.backup(copied)
+    with closing(sqlite3.connect(source)) as source_db, closing(sqlite3.connect(target)) as target_db:
+        source_db.backup(target_db)
 
 
-def _check_sqlite(copied: sqlite3.Connection, file: Path) -> None:
+def _check_sqlite_integrity(connection: sqlite3.Connection, file: Path) -> None:
     try:
-        [(result,)] = copied.execute("PRAGMA quick_check(1)")
+        [(result,)] = connection.execute("PRAGMA quick_check(1)")
     except sqlite3.DatabaseError as error:
         result = str(error)
     if result != "ok":
         raise CannotStart(f"{file} is damaged: {result}. Take another backup.")
 
 
-OTHERS = text(
+COUNT_OTHER_CONNECTIONS = text(
     # Only a superuser sees the backend type of other roles; background processes have no user.
     "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database()"
     " AND usename IS NOT NULL AND pid <> pg_backend_pid()"
 )
 
 
-def _check_no_connections(address: str) -> None:
-    engine = make_engine(address)
+def _check_no_connections(database_url: str) -> None:
+    engine = make_engine(database_url)
     try:
         with engine.connect() as connection:
-            at_work = connection.scalar(OTHERS)
+            other_connections = connection.scalar(COUNT_OTHER_CONNECTIONS)
     finally:
         engine.dispose()
-    if at_work:
+    if other_connections:
         raise CannotStart(
-            f"{at_work} connections still use the database {engine.url.database}. Stop "
+            f"{other_connections} connections still use the database {engine.url.database}. Stop "
             "what works on it (the API, workers, Temporal), then restore."
         )
 
 
-def _connection(url: URL) -> tuple[str, ...]:
+def _build_dbname_argument(url: URL) -> tuple[str, ...]:
     """Build the ``--dbname`` argument without the password, which a process list would show."""
     bare = URL.create("postgresql", url.username, None, url.host, url.port, url.database, url.query)
     return (f"--dbname={bare.render_as_string()}",)
 
 
-def _environ(url: URL | None) -> dict[str, str]:
+def _build_postgres_environment(url: URL | None) -> dict[str, str]:
     return os.environ | ({"PGPASSWORD": str(url.password)} if url and url.password else {})
 
 
-def _find_program(program: str) -> str:
+def _require_program_path(program: str) -> str:
     found = which(program)
     if found is None:
         raise CannotStart(
@@ -192,12 +183,11 @@ def _find_program(program: str) -> str:
     return found
 
 
-def _run(url: URL | None, program: str, *arguments: str) -> None:
-    """Run a PostgreSQL client program, on the database at ``url`` if one is given."""
+def _run_postgres_client(url: URL | None, program: str, *arguments: str) -> None:
     try:
         subprocess.run(  # noqa: S603 (our own words; the address is the operator's)
-            [_find_program(program), *(_connection(url) if url else ()), *arguments],
-            env=_environ(url),
+            [_require_program_path(program), *(_build_dbname_argument(url) if url else ()), *arguments],
+            env=_build_postgres_environment(url),
             check=True,
             capture_output=True,
             text=True,

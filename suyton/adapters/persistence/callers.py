@@ -1,7 +1,4 @@
-"""Authenticates a caller: one query from a token or session to all their permissions.
-
-Nothing here is cached, so a permission that is withdrawn ends with the next request.
-"""
+"""Loads a caller's permissions by token or session in one query, uncached so revocations apply at once."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, fields, replace
@@ -17,7 +14,13 @@ from suyton.adapters.persistence.accounts import (
     add_derived_appointments,
     derive_appointments,
 )
-from suyton.adapters.persistence.credentials import IDLE, SignInSession, TokenInfo, is_live_session, sha256
+from suyton.adapters.persistence.credentials import (
+    SESSION_IDLE_TIMEOUT,
+    SignInSession,
+    TokenInfo,
+    build_live_session_filter,
+    hash_secret,
+)
 from suyton.adapters.persistence.mapping import list_columns
 from suyton.adapters.persistence.tables.bodies import (
     AccountRow,
@@ -53,15 +56,17 @@ class Identity:
 _PARTS = ((Account, AccountRow), (Appointment, AppointmentRow), (BlocYear, BlocYearRow), (Province, ProvinceRow))
 _COLUMNS = [column for kind, row in _PARTS for column in list_columns(kind, row)]
 _ENDS = [*accumulate((len(fields(kind)) for kind, _ in _PARTS), initial=0)]
-_PLACES: dict[type, slice] = {kind: slice(*ends) for (kind, _), ends in zip(_PARTS, pairwise(_ENDS), strict=True)}
+_COLUMN_SLICES: dict[type, slice] = {
+    kind: slice(*ends) for (kind, _), ends in zip(_PARTS, pairwise(_ENDS), strict=True)
+}
 _CREDENTIAL = slice(len(_COLUMNS), -2)
 """The slice of a result row that holds the columns of its token or session."""
 
 
 def _select_caller(
-    credential: type[TokenRow | SessionRow], columns: Sequence[Any], *live: ColumnElement[bool]
+    credential: type[TokenRow | SessionRow], columns: Sequence[Any], *validity_filters: ColumnElement[bool]
 ) -> Select[*tuple[Any, ...]]:
-    """Select a row for each appointment, year in which its unit leads a bloc, and province."""
+    """Select a caller: one row per appointment, bloc year led, and province."""
     scope = AppointmentRow.scope_id
     leads = or_(BlocYearRow.leader_unit_id == scope, BlocYearRow.deputy_unit_id == scope)
     return (
@@ -76,8 +81,8 @@ def _select_caller(
         .outerjoin(AppointmentRow, AppointmentRow.account_id == AccountRow.id)
         .outerjoin(BlocYearRow, and_(AppointmentRow.role == Role.UNIT_OFFICER, leads))
         .outerjoin(ProvinceRow, true())
-        .where(credential.secret_sha256 == bindparam("sum"), AccountRow.open_at(bindparam("at")))
-        .where(*live)
+        .where(credential.secret_sha256 == bindparam("sum"), AccountRow.build_active_filter(bindparam("at")))
+        .where(*validity_filters)
         .order_by(*APPOINTMENT_ORDER, ProvinceRow.id)
     )
 
@@ -90,46 +95,45 @@ _BY_TOKEN = _select_caller(
 _BY_SESSION = _select_caller(
     SessionRow,
     (SessionRow.csrf, SessionRow.expires_at, SessionRow.used_at, SessionRow.proved_at, SessionRow.awaits_key),
-    *is_live_session(bindparam("at"), bindparam("used_since")),
+    *build_live_session_filter(bindparam("at"), bindparam("used_since")),
 )
 
 Rows = Sequence[Row[*tuple[Any, ...]]]
 
 
 class Callers(Queries):
-    """Identifies whoever sends a request."""
-
-    def by_token(self, secret: str, at: datetime) -> Identity | None:
-        """Find the owner of an API token, or None if it is not valid."""
-        rows = self._fetch(_BY_TOKEN, sum=sha256(secret), at=at)
+    def authenticate_by_token(self, secret: str, at: datetime) -> Identity | None:
+        rows = self._fetch_rows(_BY_TOKEN, sum=hash_secret(secret), at=at)
         if not rows:
             return None
-        return replace(self._identify(rows), token=TokenInfo(*rows[0][_CREDENTIAL]))
+        return replace(self._build_identity(rows), token=TokenInfo(*rows[0][_CREDENTIAL]))
 
-    def by_session(self, secret: str, at: datetime, idle: timedelta = IDLE) -> Identity | None:
+    def authenticate_by_session(
+        self, secret: str, at: datetime, idle: timedelta = SESSION_IDLE_TIMEOUT
+    ) -> Identity | None:
         """Find the user of a session, or None if it has expired or was left idle."""
-        rows = self._fetch(_BY_SESSION, sum=sha256(secret), at=at, used_since=at - idle)
+        rows = self._fetch_rows(_BY_SESSION, sum=hash_secret(secret), at=at, used_since=at - idle)
         if not rows:
             return None
-        found = self._identify(rows)
-        session = SignInSession(found.account, *rows[0][_CREDENTIAL])
-        return replace(found, session=replace(session, has_key=found.has_key))
+        identity = self._build_identity(rows)
+        session = SignInSession(identity.account, *rows[0][_CREDENTIAL])
+        return replace(identity, session=replace(session, has_key=identity.has_key))
 
-    def _identify(self, rows: Rows) -> Identity:
-        (account,) = _collect(rows, Account)
-        appointed = _collect(rows, Appointment)
-        provinces = {one.id: one for one in _collect(rows, Province)}
+    def _build_identity(self, rows: Rows) -> Identity:
+        (account,) = _extract_distinct_values(rows, Account)
+        appointed = _extract_distinct_values(rows, Appointment)
+        provinces = {one.id: one for one in _extract_distinct_values(rows, Province)}
         if any(row.is_successor for row in rows):
             # Other units were merged into theirs, perhaps indirectly, which takes more queries.
-            with self._transactions.read() as session:
-                held = add_derived_appointments(session, appointed, lambda: provinces)
+            with self._transactions.open_read_session() as session:
+                appointments = add_derived_appointments(session, appointed, lambda: provinces)
         else:
-            years = sorted(_collect(rows, BlocYear), key=lambda one: (one.bloc_id, one.year))
-            held = derive_appointments(appointed, lambda: provinces, dict, lambda _: years)
-        return Identity(account, Actor(account.id, account.name, held), rows[0].has_key, provinces)
+            years = sorted(_extract_distinct_values(rows, BlocYear), key=lambda one: (one.bloc_id, one.year))
+            appointments = derive_appointments(appointed, lambda: provinces, dict, lambda _: years)
+        return Identity(account, Actor(account.id, account.name, appointments), rows[0].has_key, provinces)
 
 
-def _collect(rows: Rows, kind: type[PartT]) -> tuple[PartT, ...]:
+def _extract_distinct_values(rows: Rows, kind: type[PartT]) -> tuple[PartT, ...]:
     """Build each distinct value of this kind, in the order of the rows."""
-    distinct = dict.fromkeys(row[_PLACES[kind]] for row in rows)
+    distinct = dict.fromkeys(row[_COLUMN_SLICES[kind]] for row in rows)
     return tuple(kind(*values) for values in distinct if values[0] is not None)

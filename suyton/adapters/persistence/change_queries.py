@@ -10,38 +10,33 @@ from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.audit import Entry
 from suyton.domain.task import Task
 
-MOST = 200
+MAX_CHANGES = 200
 """The most changes returned at once. A page that is this far behind reloads instead."""
 
 
 class ChangeQueries(Queries):
     """Queries that run every second; each is one index lookup."""
 
-    def lengths(self, chains: Collection[str]) -> Mapping[str, int]:
-        """Return the number of audit entries in each of these chains that exists."""
+    def get_chain_lengths(self, chains: Collection[str]) -> Mapping[str, int]:
         query = select(ChainRow.chain, ChainRow.length).where(ChainRow.chain.in_(chains))
         return dict(self._list_rows(query))
 
-    def since(self, chain: str, length: int) -> tuple[Entry, ...]:
-        """List a chain's audit entries after its first ``length``, in order."""
+    def list_entries_after(self, chain: str, sequence: int) -> tuple[Entry, ...]:
         query = (
             select(EntryRow)
-            .where(EntryRow.chain == chain, EntryRow.sequence > length)
+            .where(EntryRow.chain == chain, EntryRow.sequence > sequence)
             .order_by(EntryRow.sequence)
-            .limit(MOST)
+            .limit(MAX_CHANGES)
         )
-        return self._list_as(Entry, query)
+        return self._list_as_dataclasses(Entry, query)
 
-    def written_at(self, places: Collection[tuple[str, int]]) -> Mapping[tuple[str, int], Entry]:
-        """Find audit entries by chain and sequence number. Those not yet written are left out."""
-        query = select(EntryRow).where(tuple_(EntryRow.chain, EntryRow.sequence).in_(places))
-        return {(row.chain, row.sequence): from_row(row, Entry) for row in self._list(query)}
+    def find_entries_by_sequence(self, chain_sequences: Collection[tuple[str, int]]) -> Mapping[tuple[str, int], Entry]:
+        query = select(EntryRow).where(tuple_(EntryRow.chain, EntryRow.sequence).in_(chain_sequences))
+        return {(row.chain, row.sequence): from_row(row, Entry) for row in self._list_values(query)}
 
-    def latest_task(self) -> int:
-        """Return the highest task id, or 0 if there are no tasks."""
-        return self._find(select(func.max(TaskRow.id))) or 0
+    def get_highest_task_id(self) -> int:
+        return self._find_first_value(select(func.max(TaskRow.id))) or 0
 
-    def tasks_after(self, number: int) -> Mapping[int, Task]:
-        """Return the tasks whose id is above ``number``, by id."""
-        query = select(TaskRow).where(TaskRow.id > number).order_by(TaskRow.id).limit(MOST)
-        return {row.id: from_row(row, Task) for row in self._list(query)}
+    def list_tasks_after(self, task_id: int) -> Mapping[int, Task]:
+        query = select(TaskRow).where(TaskRow.id > task_id).order_by(TaskRow.id).limit(MAX_CHANGES)
+        return {row.id: from_row(row, Task) for row in self._list_values(query)}

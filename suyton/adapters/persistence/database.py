@@ -10,29 +10,29 @@ from sqlalchemy import Engine, QueuePool
 from suyton.adapters.ballot_encryption.no_keys import NoKeys
 from suyton.adapters.persistence.accounts import Accounts
 from suyton.adapters.persistence.as_of import backfill_missing_history
-from suyton.adapters.persistence.audit_marks import Marks
+from suyton.adapters.persistence.audit_marks import AuditMarks
 from suyton.adapters.persistence.audit_order import AuditLogOrder
 from suyton.adapters.persistence.audit_verification_runs import SqlVerifications
 from suyton.adapters.persistence.ballot_box import SqlBallotBox, TurnoutOutbox
 from suyton.adapters.persistence.callers import Callers
 from suyton.adapters.persistence.case_progress import ProgressQueries
-from suyton.adapters.persistence.centres import Centres
+from suyton.adapters.persistence.case_repository import SqlCaseRepository
 from suyton.adapters.persistence.change_queries import ChangeQueries
 from suyton.adapters.persistence.consistency import ConsistencyChecks
 from suyton.adapters.persistence.credentials import Credentials
 from suyton.adapters.persistence.data_repairs import DataRepairs
 from suyton.adapters.persistence.documents import UploadRecords
+from suyton.adapters.persistence.email_store import EmailStore
 from suyton.adapters.persistence.exemplars import Exemplars
 from suyton.adapters.persistence.form_drafts import FormDrafts
-from suyton.adapters.persistence.letters import EmailStore
 from suyton.adapters.persistence.movements import Movements
 from suyton.adapters.persistence.paper_entries import PaperEntries
 from suyton.adapters.persistence.passkeys import Passkeys
 from suyton.adapters.persistence.passwords import Passwords
 from suyton.adapters.persistence.people import People
-from suyton.adapters.persistence.personal import Personal
+from suyton.adapters.persistence.personal import UserDataStore
 from suyton.adapters.persistence.portal import PortalBacklog
-from suyton.adapters.persistence.register import SqlRegister
+from suyton.adapters.persistence.province_settings import ProvinceSettingsStore
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.revocations import SqlRevocationStore
 from suyton.adapters.persistence.rulebooks import SqlRulebookArchive
@@ -41,7 +41,7 @@ from suyton.adapters.persistence.stalled_drafts import UnsignedDrafts
 from suyton.adapters.persistence.subject_records import SqlSubjectRecords
 from suyton.adapters.persistence.subscriptions import Subscriptions
 from suyton.adapters.persistence.tables.audit_log import BackupRow
-from suyton.adapters.persistence.transactions import CONNECTIONS, WAIT_SECONDS, Transactions, make_engine
+from suyton.adapters.persistence.transactions import DEFAULT_POOL_SIZE, POOL_TIMEOUT_SECONDS, Transactions, make_engine
 from suyton.adapters.persistence.transparency_log import TransparencyLog
 from suyton.adapters.persistence.units import Organisation, Units
 from suyton.ports import BallotBox, BallotKeys, CaseRegister, Certificates, RulebookArchive, SubjectRecords
@@ -57,20 +57,20 @@ class Database:
         engine: Engine,
         hasher: PasswordHasher | None = None,
         ballot_keys: BallotKeys | None = None,
-        connections: int = CONNECTIONS,
+        connections: int = DEFAULT_POOL_SIZE,
         log_keys: LogKeys | None = None,
     ) -> None:
         transactions = self._transactions = Transactions(engine)
         self.engine = engine
         self.connections = connections
-        self.read_snapshot = transactions.read_snapshot
-        self.outside_moment = transactions.outside_moment
+        self.read_snapshot = transactions.share_read_snapshot
+        self.outside_moment = transactions.bypass_unstarted_snapshot
         self.ballot_keys: BallotKeys = ballot_keys or NoKeys()
-        self.register: CaseRegister = SqlRegister(transactions)
+        self.register: CaseRegister = SqlCaseRepository(transactions)
         self.box: BallotBox = SqlBallotBox(transactions, self.ballot_keys)
         self.outbox: TurnoutOutbox = TurnoutOutbox(transactions)
         self.records: RegisterQueries = RegisterQueries(transactions)
-        self.marks: Marks = Marks(transactions)
+        self.marks: AuditMarks = AuditMarks(transactions)
         self.order: AuditLogOrder = AuditLogOrder(transactions)
         self.log: TransparencyLog = TransparencyLog(transactions, self.order, log_keys)
         self.verifications: SqlVerifications = SqlVerifications(transactions, self.records, self.marks, self.log)
@@ -84,7 +84,7 @@ class Database:
         self.callers: Callers = Callers(transactions)
         self.passkeys: Passkeys = Passkeys(transactions)
         self.people: People = People(transactions)
-        self.centres: Centres = Centres(transactions)
+        self.centres: ProvinceSettingsStore = ProvinceSettingsStore(transactions)
         self.organisation: Organisation = Organisation(transactions)
         self.rulebooks: RulebookArchive = SqlRulebookArchive(transactions)
         self.certificates: Certificates = SqlCertificates(transactions)
@@ -101,7 +101,7 @@ class Database:
         self.exemplars: Exemplars = Exemplars(transactions)
         self.subscriptions: Subscriptions = Subscriptions(transactions)
         self.untold: PortalBacklog = PortalBacklog(transactions)
-        self.personal: Personal = Personal(transactions)
+        self.personal: UserDataStore = UserDataStore(transactions)
         self.watching: ChangeQueries = ChangeQueries(transactions)
 
     @classmethod
@@ -112,8 +112,8 @@ class Database:
         hasher: PasswordHasher | None = None,
         ballot_keys: BallotKeys | None = None,
         log_keys: LogKeys | None = None,
-        connections: int = CONNECTIONS,
-        wait_seconds: int = WAIT_SECONDS,
+        connections: int = DEFAULT_POOL_SIZE,
+        wait_seconds: int = POOL_TIMEOUT_SECONDS,
     ) -> Self:
         """Create a Database for a SQLAlchemy URL (``sqlite:///...`` or ``postgresql://...``).
 
@@ -129,25 +129,23 @@ class Database:
     def migrate(self) -> None:
         """Migrate the schema and backfill derived data. Idempotent."""
         # Imported late: Alembic is large, and no worker needs it.
-        from suyton.adapters.persistence.migrating import backfill_stale_columns, migrate
+        from suyton.adapters.persistence.migrating import backfill_stale_columns, migrate_schema
 
-        migrate(self.engine)
+        migrate_schema(self.engine)
         backfill_stale_columns(self._transactions)
         backfill_missing_history(self._transactions)
 
     def note_backup(self, at: datetime) -> None:
         """Record that a full backup was taken."""
-        with self._transactions.write() as session:
+        with self._transactions.open_write_session() as session:
             session.add(BackupRow(taken_at=at))
 
     @property
     def connections_in_use(self) -> int:
-        """The number of connections checked out of the pool."""
         pool = self.engine.pool
         return pool.checkedout() if isinstance(pool, QueuePool) else 0
 
     def close(self) -> None:
-        """Close all pooled connections."""
         self.engine.dispose()
 
     def __enter__(self) -> Self:

@@ -8,29 +8,29 @@ from typing import Any
 from sqlalchemy import ColumnElement, select, type_coerce
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.as_of import DatedQueries, past_state_query, state_on
+from suyton.adapters.persistence.as_of import DatedQueries, build_state_column_as_of, select_case_states_as_of
 from suyton.adapters.persistence.audit_log import insert_if_absent
 from suyton.adapters.persistence.mapping import from_row
-from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility, visible_rows
-from suyton.adapters.persistence.signing import Series, next_number, paid_by_other_titles
+from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility, build_visibility_conditions
+from suyton.adapters.persistence.signing import NumberSeries, peek_next_number, sum_prizes_of_same_day_titles
 from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionRow
 from suyton.adapters.persistence.transactions import Page, SortColumn, fetch_page, require_found
-from suyton.domain.calendar import HANOI, end_of
-from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, format_number
-from suyton.domain.decision.issue import PaperStage, papers_of
-from suyton.domain.decision.outline import redact_decision
+from suyton.domain.calendar import HANOI, end_of_day
+from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, format_decision_number
+from suyton.domain.decision.issue import PaperStage, map_files_by_stage
+from suyton.domain.decision.redaction import redact_decision
 
 
 @dataclass(frozen=True)
 class DecisionFilter:
-    """Empty fields do not filter; ``year`` is that of the drafting, in Hanoi."""
+    """Empty fields do not filter; ``year`` is the year of drafting, in Hanoi time."""
 
     award_id: str = ""
     stage: DecisionStage | None = None
     year: int = 0
     visible_to: Visibility | None = None
     dated_in: int = 0
-    """The year of the decision's own date."""
+    """Only decisions whose own date is in this year."""
 
 
 @dataclass(frozen=True)
@@ -54,127 +54,125 @@ class DecisionLine:
 def record_decision_files(session: Session, decision: Decision) -> None:
     """Record the hashes of a decision's files. Those of earlier renderings stay recorded."""
     session.flush()
-    for stage, file in papers_of(decision).items():
+    for stage, file in map_files_by_stage(decision).items():
         if file is not None:
             insert_if_absent(session, DecisionFileRow, sha256=file.sha256, decision_id=decision.id, stage=stage)
 
 
-_NEWEST = (SortColumn(DecisionRow.published_at, datetime, falls=True), SortColumn(DecisionRow.id, str))
-_DECISIONS = (SortColumn(DecisionRow.drafted_at, datetime, falls=True), SortColumn(DecisionRow.id, str))
+_PUBLISHED_ORDER = (SortColumn(DecisionRow.published_at, datetime, falls=True), SortColumn(DecisionRow.id, str))
+_DECISION_ORDER = (SortColumn(DecisionRow.drafted_at, datetime, falls=True), SortColumn(DecisionRow.id, str))
 
 
-def _show_decision(visibility: Visibility, decision: Decision) -> Decision:
-    return decision if visibility.has_all_of(decision.province_id) else redact_decision(decision)
+def _redact_decision_for_reader(visibility: Visibility, decision: Decision) -> Decision:
+    return decision if visibility.can_read_whole_province(decision.province_id) else redact_decision(decision)
 
 
-def _decision_conditions(wanted: DecisionFilter, day: date | None) -> list[ColumnElement[bool]]:
+def _build_decision_conditions(filters: DecisionFilter, day: date | None) -> list[ColumnElement[bool]]:
     wheres: list[ColumnElement[bool]] = []
     stage: ColumnElement[Any] = DecisionRow.stage.expression
     if day is not None:
-        stage = type_coerce(state_on(DecisionRow, day)["stage"].as_string(), stage.type)
-    if wanted.award_id:
-        wheres.append(DecisionRow.award_id == wanted.award_id)
-    if wanted.stage:
-        wheres.append(stage == wanted.stage)
-    if wanted.visible_to is not None:
-        wheres.extend(visible_rows(wanted.visible_to, DecisionRow))
-    if wanted.visible_to is not None and day is not None and not wanted.visible_to.everything:
+        stage = type_coerce(build_state_column_as_of(DecisionRow, day)["stage"].as_string(), stage.type)
+    if filters.award_id:
+        wheres.append(DecisionRow.award_id == filters.award_id)
+    if filters.stage:
+        wheres.append(stage == filters.stage)
+    if filters.visible_to is not None:
+        wheres.extend(build_visibility_conditions(filters.visible_to, DecisionRow))
+    if filters.visible_to is not None and day is not None and not filters.visible_to.everything:
         # Only provincial staff see, on a past day, an entry that has been annulled since.
-        is_central = DecisionRow.province_id.in_(wanted.visible_to.province_ids)
-        wheres.append(is_central | (DecisionRow.stage_since < end_of(day)))
-    if wanted.year:
-        first, after = (datetime(year, 1, 1, tzinfo=HANOI) for year in (wanted.year, wanted.year + 1))
+        is_central = DecisionRow.province_id.in_(filters.visible_to.province_ids)
+        wheres.append(is_central | (DecisionRow.stage_since < end_of_day(day)))
+    if filters.year:
+        first, after = (datetime(year, 1, 1, tzinfo=HANOI) for year in (filters.year, filters.year + 1))
         wheres += [DecisionRow.drafted_at >= first, DecisionRow.drafted_at < after]
-    if wanted.dated_in:
-        first_day, last_day = date(wanted.dated_in, 1, 1), date(wanted.dated_in, 12, 31)
+    if filters.dated_in:
+        first_day, last_day = date(filters.dated_in, 1, 1), date(filters.dated_in, 12, 31)
         wheres.append(DecisionRow.dated_on.between(first_day, last_day))
     return wheres
 
 
 class DecisionQueries(DatedQueries):
-    def decision(self, decision_id: str, visible_to: Visibility = EVERYTHING) -> Decision:
-        """Return a decision, redacted for this reader. Raises Unknown."""
+    def get_decision(self, decision_id: str, visible_to: Visibility = EVERYTHING) -> Decision:
+        """Return a decision, redacted for this reader; raise Unknown if there is none."""
         found: Decision | None
-        if readable := _decision_conditions(DecisionFilter(visible_to=visible_to), self.day):
-            query = past_state_query(DecisionRow, self.day).where(DecisionRow.id == decision_id)
-            found = self._find(query.where(*readable))
+        if readable := _build_decision_conditions(DecisionFilter(visible_to=visible_to), self.day):
+            query = select_case_states_as_of(DecisionRow, self.day).where(DecisionRow.id == decision_id)
+            found = self._find_first_value(query.where(*readable))
         else:
-            found = self._find_state(DecisionRow, decision_id, self.day)
-        seen = _show_decision(visible_to, require_found(found, "decision", decision_id))
-        if self.day is None or visible_to.has_all_of(seen.province_id):
-            return seen
+            found = self._find_case_state(DecisionRow, decision_id, self.day)
+        redacted = _redact_decision_for_reader(visible_to, require_found(found, "decision", decision_id))
+        if self.day is None or visible_to.can_read_whole_province(redacted.province_id):
+            return redacted
         # Show the current scan: one that was replaced may be of an unrelated paper.
-        return replace(seen, issued_paper=self.as_of(None).decision(decision_id).issued_paper)
+        return replace(redacted, issued_paper=self.with_past_day(None).get_decision(decision_id).issued_paper)
 
-    def next_number(self, decision: Decision, year: int) -> str:
+    def peek_next_decision_number(self, decision: Decision, year: int) -> str:
         """Return the number that the decision will have, unless the clerk takes another."""
-        series = Series(decision.province_id, year, decision.symbol)
-        with self._transactions.read() as session:
-            return format_number(next_number(session, series), series.symbol)
+        series = NumberSeries(decision.province_id, year, decision.symbol)
+        with self._transactions.open_read_session() as session:
+            return format_decision_number(peek_next_number(session, series), series.symbol)
 
-    def decisions_by_id(self, ids: Iterable[str]) -> dict[str, Decision]:
-        """Find these decisions by id. Unknown ones are left out."""
-        query = past_state_query(DecisionRow, self.day).where(DecisionRow.id.in_(tuple(ids)))
-        return {one.id: one for one in self._list(query)}
+    def find_decisions_by_id(self, ids: Iterable[str]) -> dict[str, Decision]:
+        query = select_case_states_as_of(DecisionRow, self.day).where(DecisionRow.id.in_(tuple(ids)))
+        return {one.id: one for one in self._list_values(query)}
 
-    def changes_of(self, decision_id: str, visible_to: Visibility = EVERYTHING) -> tuple[Decision, ...]:
-        """List the decisions and drafts that refer to this one, in the order of drafting."""
+    def list_decision_changes(self, decision_id: str, visible_to: Visibility = EVERYTHING) -> tuple[Decision, ...]:
+        """List the corrections and cancellations of a decision, drafts included."""
         changes = (
-            past_state_query(DecisionRow, self.day)
+            select_case_states_as_of(DecisionRow, self.day)
             .where(DecisionRow.refers_to == decision_id)
-            .where(*_decision_conditions(DecisionFilter(visible_to=visible_to), self.day))
+            .where(*_build_decision_conditions(DecisionFilter(visible_to=visible_to), self.day))
             .order_by(DecisionRow.drafted_at, DecisionRow.id)
         )
-        return tuple(_show_decision(visible_to, one) for one in self._list(changes))
+        return tuple(_redact_decision_for_reader(visible_to, one) for one in self._list_values(changes))
 
-    def decisions(self, cursor: str = "", limit: int = 50, wanted: DecisionFilter | None = None) -> Page[Decision]:
+    def list_decisions(
+        self, cursor: str = "", limit: int = 50, filters: DecisionFilter | None = None
+    ) -> Page[Decision]:
         """Return a page of decisions, most recently drafted first."""
-        wheres = _decision_conditions(wanted or DecisionFilter(), self.day)
-        listed = past_state_query(DecisionRow, self.day).where(*wheres)
-        with self._transactions.read() as session:
-            page: Page[Decision] = fetch_page(session, listed, _DECISIONS, cursor, limit)
-        visibility = (wanted and wanted.visible_to) or EVERYTHING
-        return page.of(lambda one: _show_decision(visibility, one))
+        wheres = _build_decision_conditions(filters or DecisionFilter(), self.day)
+        listed = select_case_states_as_of(DecisionRow, self.day).where(*wheres)
+        with self._transactions.open_read_session() as session:
+            page: Page[Decision] = fetch_page(session, listed, _DECISION_ORDER, cursor, limit)
+        visibility = (filters and filters.visible_to) or EVERYTHING
+        return page.map_items(lambda one: _redact_decision_for_reader(visibility, one))
 
-    def paid_by_other_titles(self, decisions: Collection[Decision], at: datetime) -> Mapping[str, int]:
+    def sum_prizes_of_same_day_titles(self, decisions: Collection[Decision], at: datetime) -> Mapping[str, int]:
         """Return, by nomination, what other titles of the same day pay to these recipients."""
-        with self._transactions.read() as session:
-            return paid_by_other_titles(session, decisions, at.astimezone(HANOI).date())
+        with self._transactions.open_read_session() as session:
+            return sum_prizes_of_same_day_titles(session, decisions, at.astimezone(HANOI).date())
 
-    def decision_lines(self, wanted: DecisionFilter, cursor: str = "") -> Page[DecisionLine]:
-        """List decisions without their states, since one may name hundreds."""
+    def list_decision_rows(self, filters: DecisionFilter, cursor: str = "") -> Page[DecisionLine]:
+        """List decisions without loading their full states, since one may name hundreds of recipients."""
         if self.day is not None:
             names = [one.name for one in fields(DecisionLine)]
-            then = self.decisions(cursor, wanted=wanted)
-            return then.of(lambda one: DecisionLine(*(getattr(one, name) for name in names)))
-        listed = select(DecisionRow).where(*_decision_conditions(wanted, None))
-        with self._transactions.read() as session:
-            page = fetch_page(session, listed, _DECISIONS, cursor, 50)
-            return page.of(lambda row: from_row(row, DecisionLine))
+            past_page = self.list_decisions(cursor, filters=filters)
+            return past_page.map_items(lambda one: DecisionLine(*(getattr(one, name) for name in names)))
+        listed = select(DecisionRow).where(*_build_decision_conditions(filters, None))
+        with self._transactions.open_read_session() as session:
+            page = fetch_page(session, listed, _DECISION_ORDER, cursor, 50)
+            return page.map_items(lambda row: from_row(row, DecisionLine))
 
-    def awards_decided(self, visibility: Visibility) -> tuple[str, ...]:
-        """List the ids of the awards that have a visible decision or draft."""
+    def list_award_ids_with_decisions(self, visibility: Visibility) -> tuple[str, ...]:
         awards = select(DecisionRow.award_id).where(
-            *_decision_conditions(DecisionFilter(visible_to=visibility), self.day)
+            *_build_decision_conditions(DecisionFilter(visible_to=visibility), self.day)
         )
-        return self._list(awards.distinct().order_by(DecisionRow.award_id))
+        return self._list_values(awards.distinct().order_by(DecisionRow.award_id))
 
-    def decision_by_code(self, code: str) -> Decision | None:
-        """Find the issued decision with this verification code."""
+    def find_issued_decision_by_code(self, verification_code: str) -> Decision | None:
         # A draft is not even loaded, so that response time does not reveal that it exists.
-        found = select(DecisionRow.state).where(
-            DecisionRow.code == code, DecisionRow.code != "", DecisionRow.stage == DecisionStage.ISSUED
+        query = select(DecisionRow.state).where(
+            DecisionRow.code == verification_code, DecisionRow.code != "", DecisionRow.stage == DecisionStage.ISSUED
         )
-        return self._find(found)
+        return self._find_first_value(query)
 
     def has_annulled_entry(self, code: str) -> bool:
         """Return whether the decision with this code was entered from paper and annulled."""
         found = select(DecisionRow.state).where(DecisionRow.code == code, DecisionRow.code != "")
-        decision = self._find(found)
+        decision = self._find_first_value(found)
         return decision is not None and bool(decision.annulled_entries)
 
-    def decisions_of_file(self, sha256: str) -> tuple[tuple[PaperStage, Decision], ...]:
-        """List the decisions that have a file with this hash, each with the file's stage."""
+    def list_decisions_with_file(self, sha256: str) -> tuple[tuple[PaperStage, Decision], ...]:
         files = self._list_rows(
             select(DecisionFileRow.stage, DecisionRow.state)
             .join(DecisionRow, DecisionRow.id == DecisionFileRow.decision_id)
@@ -183,10 +181,9 @@ class DecisionQueries(DatedQueries):
         )
         return tuple((stage, decision) for stage, decision in files)
 
-    def published(self, cursor: str = "", limit: int = 50) -> Page[Decision]:
-        """Return a page of the public list of decisions, most recently published first."""
+    def list_published_decisions(self, cursor: str = "", limit: int = 50) -> Page[Decision]:
         listed = select(DecisionRow.state).where(
             DecisionRow.published_at.is_not(None), DecisionRow.kind != DecisionKind.FORWARD
         )
-        with self._transactions.read() as session:
-            return fetch_page(session, listed, _NEWEST, cursor, limit)
+        with self._transactions.open_read_session() as session:
+            return fetch_page(session, listed, _PUBLISHED_ORDER, cursor, limit)

@@ -10,12 +10,12 @@ from suyton.adapters.persistence.tables.documents import DocumentUseRow, UploadR
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.documents import DocumentReference
 
-_UNUSED = select(func.sum(UploadRow.size)).where(
+_SELECT_UNUSED_BYTES = select(func.sum(UploadRow.size)).where(
     UploadRow.account_id == bindparam("account"),
     UploadRow.at >= bindparam("since"),
     ~exists().where(DocumentUseRow.sha256 == UploadRow.sha256),
 )
-_OWN = select(UploadRow.sha256).where(
+_SELECT_OWN_UPLOADS = select(UploadRow.sha256).where(
     UploadRow.sha256.in_(bindparam("hashes", expanding=True)), UploadRow.account_id == bindparam("account")
 )
 
@@ -23,30 +23,28 @@ _OWN = select(UploadRow.sha256).where(
 class UploadRecords(Queries):
     """Records uploads and finds a file's uses, which together decide who may download it."""
 
-    def note(self, file: DocumentReference, account_id: str, name: str, at: datetime) -> None:
-        """Record that an account uploaded a file under ``name``. A repeat keeps the first record."""
-        noted = {"account_id": account_id, "name": name, "at": at, "size": file.size}
-        with self._transactions.write() as session:
-            insert_if_absent(session, UploadRow, sha256=file.sha256, **noted)
+    def record_upload(self, file: DocumentReference, account_id: str, name: str, at: datetime) -> None:
+        """Record an upload. A repeat by the same account keeps the first record."""
+        columns = {"account_id": account_id, "name": name, "at": at, "size": file.size}
+        with self._transactions.open_write_session() as session:
+            insert_if_absent(session, UploadRow, sha256=file.sha256, **columns)
 
-    def unused(self, account_id: str, since: datetime) -> int:
+    def count_unused_bytes(self, account_id: str, since: datetime) -> int:
         """Return how many bytes the account has uploaded since then that no case refers to."""
-        ((size,),) = self._fetch(_UNUSED, account=account_id, since=since)
+        ((size,),) = self._fetch_rows(_SELECT_UNUSED_BYTES, account=account_id, since=since)
         return int(size or 0)
 
-    def is_from(self, sha256: str, account_id: str) -> bool:
-        return bool(self.find_own([sha256], account_id))
+    def was_uploaded_by(self, sha256: str, account_id: str) -> bool:
+        return bool(self.filter_uploaded_by([sha256], account_id))
 
-    def find_own(self, hashes: Collection[str], account_id: str) -> set[str]:
-        """Return those of these hashes whose files the account has uploaded."""
-        return {one for (one,) in self._fetch(_OWN, hashes=[*hashes], account=account_id)}
+    def filter_uploaded_by(self, hashes: Collection[str], account_id: str) -> set[str]:
+        return {one for (one,) in self._fetch_rows(_SELECT_OWN_UPLOADS, hashes=[*hashes], account=account_id)}
 
-    def names_of(self, sha256: str) -> tuple[str, ...]:
-        """List the names under which a file was uploaded, earliest first."""
+    def list_upload_names(self, sha256: str) -> tuple[str, ...]:
         names = select(UploadRow.name).where(UploadRow.sha256 == sha256).order_by(UploadRow.at, UploadRow.account_id)
-        return tuple(dict.fromkeys(self._list(names)))
+        return tuple(dict.fromkeys(self._list_values(names)))
 
     def list_referring_chains(self, sha256: str) -> tuple[str, ...]:
-        """List the chains that refer to a file, such as ``nomination:2023.vhxh.ban-dan-toc``."""
+        """List the audit chains that refer to a file, such as ``nomination:2023.vhxh.ban-dan-toc``."""
         chains = select(DocumentUseRow.chain).where(DocumentUseRow.sha256 == sha256).order_by(DocumentUseRow.chain)
-        return self._list(chains)
+        return self._list_values(chains)

@@ -9,10 +9,16 @@ from sqlalchemy import delete, insert, or_, select, update
 from sqlalchemy.orm import Session
 
 from suyton.adapters.persistence.audit_log import insert_if_absent
-from suyton.adapters.persistence.signing import Series, last_number
+from suyton.adapters.persistence.signing import NumberSeries, read_last_number
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, DecisionRow, NumberGivenRow
-from suyton.domain.decision.decision import GOLDEN_BOOK, Decision, DecisionKind, DecisionStage, format_number
-from suyton.domain.decision.issue import decision_date
+from suyton.domain.decision.decision import (
+    GOLDEN_BOOK_SERIES,
+    Decision,
+    DecisionKind,
+    DecisionStage,
+    format_decision_number,
+)
+from suyton.domain.decision.issue import get_decision_date
 from suyton.domain.errors import DomainError, NumberTaken
 from suyton.domain.procedure import Step
 
@@ -27,23 +33,23 @@ def update_golden_book(session: Session, step: Step[Decision], before: Decision 
         NumberTaken: the first number that the clerk typed belongs to another certificate.
     """
     decision = step.state
-    old, new = _series_of(before), _series_of(decision)
+    old, new = _find_golden_book_series(before), _find_golden_book_series(decision)
     if old == new:
         return step
     if before is not None and old is not None:
-        _release(session, old, before)
+        _release_golden_numbers(session, old, before)
     if new is None:
         return step
-    last = _lock(session, new)
+    last = _lock_number_series(session, new)
     if old is None:
-        numbers = _choose_numbers(session, new, decision, last)
+        numbers = _choose_golden_numbers(session, new, decision, last)
     else:
         numbers = _choose_numbers_in_other_year(session, new, decision, last)
     # Papers are often entered after later ones, so an entry never moves the series back.
-    _set_last(session, new, max(last, numbers[-1]) if decision.is_on_paper else numbers[-1])
+    _set_last_number(session, new, max(last, numbers[-1]) if decision.is_on_paper else numbers[-1])
     given = dict(zip((one.nomination_id for one in decision.standing), numbers, strict=True))
     rows = [
-        {**asdict(new), "number": number, "decision_id": _holder(decision, nomination_id)}
+        {**asdict(new), "number": number, "decision_id": _format_number_holder_id(decision, nomination_id)}
         for nomination_id, number in given.items()
     ]
     session.execute(insert(NumberGivenRow), rows)
@@ -53,66 +59,65 @@ def update_golden_book(session: Session, step: Step[Decision], before: Decision 
     return Step(replace(decision, recipients=recipients), entry)
 
 
-def next_golden_number(session: Session, series: Series) -> int:
-    """Return the number that the next certificate would get."""
-    last = last_number(session, series)
-    return next(_free_numbers(session, series, _past_unlisted(session, series, last) + 1))
+def peek_next_golden_number(session: Session, series: NumberSeries) -> int:
+    last = read_last_number(session, series)
+    return next(_iter_free_numbers(session, series, _skip_unrecorded_numbers(session, series, last) + 1))
 
 
-def _series_of(decision: Decision | None) -> Series | None:
-    """Return the series in which a decision holds numbers, or None if it holds none."""
+def _find_golden_book_series(decision: Decision | None) -> NumberSeries | None:
     if decision is None or decision.kind is not DecisionKind.GRANT or not decision.stage.has_number:
         return None
-    return Series(decision.province_id, decision_date(decision).year, GOLDEN_BOOK)
+    return NumberSeries(decision.province_id, get_decision_date(decision).year, GOLDEN_BOOK_SERIES)
 
 
-def _holder(decision: Decision, nomination_id: str) -> str:
+def _format_number_holder_id(decision: Decision, nomination_id: str) -> str:
     return f"{decision.id}:{nomination_id}"
 
 
-def _choose_numbers(session: Session, series: Series, decision: Decision, last: int) -> Sequence[int]:
-    """Count on from the number that the clerk typed for the first name, or else from ``last``."""
+def _choose_golden_numbers(session: Session, series: NumberSeries, decision: Decision, last: int) -> Sequence[int]:
+    """Choose numbers from the one that the clerk typed for the first name, or else after ``last``."""
     typed = decision.standing[0].golden_number
-    numbers = [*islice(_free_numbers(session, series, typed or last + 1), decision.names)]
+    numbers = [*islice(_iter_free_numbers(session, series, typed or last + 1), decision.names)]
     if typed and numbers[0] != typed:
-        refusal: DomainError = NumberTaken(number=format_number(typed, series.symbol))
+        refusal: DomainError = NumberTaken(number=format_decision_number(typed, series.symbol))
         refusal.concerns = ("golden_number",)
         raise refusal
     return numbers
 
 
-def _choose_numbers_in_other_year(session: Session, series: Series, decision: Decision, last: int) -> Sequence[int]:
-    """Keep the numbers that the certificates bore if all are past ``last`` and free."""
-    borne = [one.golden_number or place for place, one in enumerate(decision.standing, 1)]
-    if min(borne) > last and not _find_taken(session, series, last + 1).intersection(borne):
-        return borne
-    return [*islice(_free_numbers(session, series, last + 1), decision.names)]
+def _choose_numbers_in_other_year(
+    session: Session, series: NumberSeries, decision: Decision, last: int
+) -> Sequence[int]:
+    """Reuse the certificates' old numbers if all are free and above ``last``."""
+    old_numbers = [one.golden_number or position for position, one in enumerate(decision.standing, 1)]
+    if min(old_numbers) > last and not _list_taken_numbers(session, series, last + 1).intersection(old_numbers):
+        return old_numbers
+    return [*islice(_iter_free_numbers(session, series, last + 1), decision.names)]
 
 
-def _free_numbers(session: Session, series: Series, first: int) -> Iterator[int]:
-    taken = _find_taken(session, series, first)
+def _iter_free_numbers(session: Session, series: NumberSeries, first: int) -> Iterator[int]:
+    taken = _list_taken_numbers(session, series, first)
     return (number for number in count(first) if number not in taken)
 
 
-def _find_taken(session: Session, series: Series, first: int) -> set[int]:
-    given = select(NumberGivenRow.number).filter_by(**asdict(series))
-    return {*session.scalars(given.where(NumberGivenRow.number >= first))}
+def _list_taken_numbers(session: Session, series: NumberSeries, first: int) -> set[int]:
+    query = select(NumberGivenRow.number).filter_by(**asdict(series))
+    return {*session.scalars(query.where(NumberGivenRow.number >= first))}
 
 
-def _lock(session: Session, series: Series) -> int:
+def _lock_number_series(session: Session, series: NumberSeries) -> int:
     """Lock the series until the transaction ends, and return its last number."""
     insert_if_absent(session, DecisionNumberRow, **asdict(series), last=0)
     locking = update(DecisionNumberRow).filter_by(**asdict(series))
     locking = locking.values(last=DecisionNumberRow.last)
     last = session.execute(locking.returning(DecisionNumberRow.last)).scalar_one()
-    return _past_unlisted(session, series, last)
+    return _skip_unrecorded_numbers(session, series, last)
 
 
-def _past_unlisted(session: Session, series: Series, last: int) -> int:
-    """Raise ``last`` to the highest number on a certificate that is not in the series.
+def _skip_unrecorded_numbers(session: Session, series: NumberSeries, last: int) -> int:
+    """Return ``last``, or the highest unrecorded certificate number if that is higher.
 
-    Earlier versions stored no number unless the clerk typed one, and such a decision's
-    certificates count from 1.
+    Earlier versions stored no number unless the clerk typed one, and such a decision's certificates count from 1.
     """
     row = DecisionRow
     in_year = row.dated_on.between(date(series.year, 1, 1), date(series.year, 12, 31))
@@ -124,21 +129,21 @@ def _past_unlisted(session: Session, series: Series, last: int) -> int:
         row.names > last,
     )
     unlisted = (one for one in session.scalars(longer) if not one.standing[0].golden_number)
-    return max((one.names for one in unlisted if _series_of(one) == series), default=last)
+    return max((one.names for one in unlisted if _find_golden_book_series(one) == series), default=last)
 
 
-def _release(session: Session, series: Series, decision: Decision) -> None:
-    """Free a decision's numbers. If they were the last ones given, the series goes back."""
+def _release_golden_numbers(session: Session, series: NumberSeries, decision: Decision) -> None:
+    """Free a decision's numbers, and rewind the series if they were the last ones assigned."""
     numbers = [one.golden_number for one in decision.standing if one.golden_number]
-    last = _lock(session, series)
+    last = _lock_number_series(session, series)
     # Earlier versions entered a number under the nomination's id alone.
     ids = [one.nomination_id for one in decision.standing]
-    holders = [*ids, *(_holder(decision, one) for one in ids)]
+    holders = [*ids, *(_format_number_holder_id(decision, one) for one in ids)]
     held = NumberGivenRow.number.in_(numbers) & NumberGivenRow.decision_id.in_(holders)
     session.execute(delete(NumberGivenRow).filter_by(**asdict(series)).where(held))
     if last in numbers:
-        _set_last(session, series, min(numbers) - 1)
+        _set_last_number(session, series, min(numbers) - 1)
 
 
-def _set_last(session: Session, series: Series, last: int) -> None:
+def _set_last_number(session: Session, series: NumberSeries, last: int) -> None:
     session.execute(update(DecisionNumberRow).filter_by(**asdict(series)).values(last=last))

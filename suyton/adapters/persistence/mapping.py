@@ -1,7 +1,4 @@
-"""Maps domain dataclasses to rows and back, matching fields and columns by name.
-
-The column types convert enums, datetimes and nested values, so little is mapped by hand.
-"""
+"""Maps domain dataclasses to rows and back by field name; the column types convert the values."""
 
 from dataclasses import fields, replace
 from datetime import datetime
@@ -16,73 +13,68 @@ from suyton.adapters.persistence.tables.ballots import BallotRow
 from suyton.adapters.persistence.tables.base import Base
 from suyton.adapters.persistence.tables.records import FactRow
 from suyton.domain.ballot.ballot import Ballot, Turnout, Voter
-from suyton.domain.record.keeping import RecordedFact
-from suyton.domain.record.record import FACTS, Fact, FactKind
+from suyton.domain.record.fact_acts import RecordedFact
+from suyton.domain.record.record import FACT_CLASS_BY_KIND, Fact, FactKind
 
 SnapshotT = TypeVar("SnapshotT")
 RowT = TypeVar("RowT", bound=Base)
 
 
 @cache
-def _list_shared_names(kind: type[Any], row_kind: type[Base]) -> tuple[str, ...]:
-    """List the names that are both a field and a column. Cached, since every write needs them."""
+def _list_mapped_field_names(kind: type[Any], row_kind: type[Base]) -> tuple[str, ...]:
     columns = {column.key for column in inspect(row_kind).column_attrs}
     return tuple(field.name for field in fields(kind) if field.name in columns)
 
 
-def to_columns(snapshot: Any, row_kind: type[Base]) -> dict[str, Any]:
+def dataclass_to_columns(instance: Any, row_type: type[Base]) -> dict[str, Any]:
     """Return the values of those fields of a dataclass that the row has columns for."""
-    names = _list_shared_names(snapshot.__class__, row_kind)
-    return {name: getattr(snapshot, name) for name in names}
+    names = _list_mapped_field_names(instance.__class__, row_type)
+    return {name: getattr(instance, name) for name in names}
 
 
-def to_row(snapshot: Any, row_kind: type[RowT], **columns: object) -> RowT:
+def to_row(instance: Any, row_type: type[RowT], **columns: object) -> RowT:
     """Build a row from a dataclass. ``columns`` add or override values."""
-    return row_kind(**to_columns(snapshot, row_kind) | columns)
+    return row_type(**dataclass_to_columns(instance, row_type) | columns)
 
 
-def from_row(row: Base, kind: type[SnapshotT], **given: object) -> SnapshotT:
-    """Build a dataclass from a row. ``given`` adds or overrides fields."""
-    names = _list_shared_names(cast(type, kind), type(row))
-    return kind(**{name: getattr(row, name) for name in names} | given)
+def from_row(row: Base, dataclass_type: type[SnapshotT], **overrides: object) -> SnapshotT:
+    names = _list_mapped_field_names(cast(type, dataclass_type), type(row))
+    return dataclass_type(**{name: getattr(row, name) for name in names} | overrides)
 
 
-def columns_of(kind: type[Any], row_kind: type[Base]) -> Bundle[Any]:
-    """Bundle the columns for a dataclass's fields, in field order.
-
-    Long lists select these, since building ORM objects takes several times as long.
-    """
-    return Bundle(kind.__name__, *list_columns(kind, row_kind))
+def bundle_columns(dataclass_type: type[Any], row_type: type[Base]) -> Bundle[Any]:
+    """Bundle the columns of a dataclass's fields, in order; several times faster than loading ORM objects."""
+    return Bundle(dataclass_type.__name__, *list_columns(dataclass_type, row_type))
 
 
-def list_columns(kind: type[Any], row_kind: type[Base]) -> list[Any]:
+def list_columns(dataclass_type: type[Any], row_type: type[Base]) -> list[Any]:
     """List the columns for a dataclass's fields, for a query that bypasses the ORM session."""
-    return [getattr(row_kind, field.name) for field in fields(kind)]
+    return [getattr(row_type, field.name) for field in fields(dataclass_type)]
 
 
-def ballot_from(row: BallotRow) -> Ballot:
-    """Build the ballot with its current roll and closing time."""
-    return replace(row.state, roll=tuple(Voter(line.voter_id, line.name) for line in row.roll))
+def build_ballot_from_row(row: BallotRow) -> Ballot:
+    return replace(row.state, roll=tuple(Voter(roll_row.voter_id, roll_row.name) for roll_row in row.roll))
 
 
-def turnout_from(row: BallotRow) -> Turnout:
-    """Count who has voted, and list who has not."""
-    awaited = tuple(Voter(line.voter_id, line.name) for line in row.roll if not line.has_voted)
+def build_turnout_from_row(row: BallotRow) -> Turnout:
+    awaited = tuple(Voter(roll_row.voter_id, roll_row.name) for roll_row in row.roll if not roll_row.has_voted)
     return Turnout(row.id, len(row.roll) - len(awaited), len(row.roll), awaited)
 
 
-_SHAPES: dict[FactKind, TypeAdapter[Fact]] = {kind: TypeAdapter(shape) for kind, shape in FACTS.items()}
+_FACT_ADAPTERS: dict[FactKind, TypeAdapter[Fact]] = {
+    kind: TypeAdapter(shape) for kind, shape in FACT_CLASS_BY_KIND.items()
+}
 
 
-def content_to_json(content: Fact, kind: FactKind) -> dict[str, object]:
-    written: dict[str, object] = _SHAPES[kind].dump_python(content, mode="json")
-    return written
+def fact_content_to_json(content: Fact, kind: FactKind) -> dict[str, object]:
+    dumped: dict[str, object] = _FACT_ADAPTERS[kind].dump_python(content, mode="json")
+    return dumped
 
 
-def fact_row(fact: RecordedFact, declared_at: datetime) -> FactRow:
-    content = content_to_json(fact.content, fact.kind)
+def build_fact_row(fact: RecordedFact, declared_at: datetime) -> FactRow:
+    content = fact_content_to_json(fact.content, fact.kind)
     return to_row(fact, FactRow, kind=fact.kind, year=fact.year, content=content, declared_at=declared_at)
 
 
-def fact_from(row: FactRow) -> RecordedFact:
-    return from_row(row, RecordedFact, content=_SHAPES[row.kind].validate_python(row.content))
+def build_fact_from_row(row: FactRow) -> RecordedFact:
+    return from_row(row, RecordedFact, content=_FACT_ADAPTERS[row.kind].validate_python(row.content))

@@ -1,7 +1,4 @@
-"""Notices to council members about a cancelled sitting and about opinions entered in their name.
-
-They are written in the transaction of the act, so there is no entry without its notice.
-"""
+"""Notices to members of a cancelled sitting or an opinion entered for them, in the act's transaction."""
 
 from collections.abc import Iterator
 
@@ -11,8 +8,7 @@ from suyton.domain.sitting.state import Sitting, SittingStage
 from suyton.ports import Notice
 
 
-def list_member_notices(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
-    """List the notices of a step on a sitting."""
+def build_council_member_notices(before: Sitting, step: Step[Sitting]) -> Iterator[Notice]:
     after, entry = step.state, step.entry
     facts = {
         "council": after.council_name,
@@ -21,28 +17,28 @@ def list_member_notices(before: Sitting, step: Step[Sitting]) -> Iterator[Notice
         "by": entry.account_name,
         "reason": entry.reason,
     }
-    for code, account_id in _list_recipients(before, step):
+    for code, account_id in _list_notice_recipients(before, step):
         key = f"{after.chain}:{after.revision}:{code}:{account_id}"
         role, council = Role.COUNCIL_MEMBER, after.council_id
         yield Notice(key, role, council, after.chain, code, entry.at, account_id, facts)
 
 
-def _list_recipients(before: Sitting, step: Step[Sitting]) -> Iterator[tuple[str, str]]:
-    """List each notice's code with the account that gets it."""
+def _list_notice_recipients(before: Sitting, step: Step[Sitting]) -> Iterator[tuple[str, str]]:
+    """Yield each notice's code with the id of the account that gets it."""
     after = step.state
     # An undone convening is announced as an undo.
     if after.stage is SittingStage.CANCELLED and "taken_back" not in step.entry.facts:
         yield from (("sitting_cancelled", one.account_id) for one in after.seats)
         yield from (("sitting_cancelled", one.account_id) for one in after.stand_ins)
     if before.stage is after.stage is SittingStage.VOTING:
-        for account_id in _find_entered_only_in(after, before):
+        for account_id in _list_paper_opinions_only_in(after, before):
             yield "opinion_entered", account_id
-        for account_id in _find_entered_only_in(before, after):
+        for account_id in _list_paper_opinions_only_in(before, after):
             if account_id != step.entry.account_id:
                 yield "opinion_removed", account_id
 
 
-def _find_entered_only_in(sitting: Sitting, other: Sitting) -> list[str]:
+def _list_paper_opinions_only_in(sitting: Sitting, other: Sitting) -> list[str]:
     """Find the members who have an opinion from paper in one state and not in the other."""
     known = {(one.account_id, one.paper) for one in other.opinions}
     entered = ((one.account_id, one.paper) for one in sitting.opinions if one.paper is not None)

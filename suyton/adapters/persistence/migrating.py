@@ -31,16 +31,11 @@ _LOCK = 0x5375596F746F6E
 PRE_1_0_TABLE = "council_seats"
 """A table that only versions before 1.0 had. Their revision numbers collide with ours."""
 
-AT_ONCE = 500
-"""How many cases are backfilled in one transaction."""
+BACKFILL_BATCH_SIZE = 500
 
 
-def migrate(engine: Engine, revision: str = "head") -> None:
-    """Run all pending migrations in one transaction.
-
-    Raises:
-        CannotStart: the database has an unknown revision, or is from before version 1.0.
-    """
+def migrate_schema(engine: Engine, revision: str = "head") -> None:
+    """Run pending migrations in one transaction; raise CannotStart for an unknown or pre-1.0 revision."""
     with engine.begin() as connection:
         take_advisory_lock(connection, _LOCK)
         if inspect(connection).has_table(PRE_1_0_TABLE):
@@ -48,7 +43,7 @@ def migrate(engine: Engine, revision: str = "head") -> None:
                 "The database is from before version 1.0, and stays as it is: this version cannot "
                 "open it. Begin with an empty database or another folder (--var)."
             )
-        config = _config()
+        config = _build_alembic_config()
         config.attributes["connection"] = connection
         try:
             command.upgrade(config, revision)
@@ -71,12 +66,12 @@ REVOKE INSERT, UPDATE, DELETE ON alembic_version FROM {role};
 """
 
 
-def grant_service_role(engine: Engine, address: str) -> None:
+def grant_service_role(engine: Engine, role_url: str) -> None:
     """Grant the PostgreSQL role in this URL the service's privileges, creating it if needed.
 
     It owns no table, so it can neither disable nor drop the triggers that guard the audit log.
     """
-    url = make_url(address)
+    url = make_url(role_url)
     name, password = url.username or "", str(url.password or "")
     with engine.begin() as connection:
         take_advisory_lock(connection, _LOCK)
@@ -85,16 +80,13 @@ def grant_service_role(engine: Engine, address: str) -> None:
         if not driver.execute("SELECT FROM pg_roles WHERE rolname = %s", [name]).fetchall():
             # Hashed here, so that the password cannot appear in the server's log.
             hashed = driver.pgconn.encrypt_password(password.encode(), name.encode(), b"scram-sha-256")
-            making = sql.SQL("CREATE ROLE {} LOGIN PASSWORD {}")
-            driver.execute(making.format(sql.Identifier(name), hashed.decode()))
+            create_role = sql.SQL("CREATE ROLE {} LOGIN PASSWORD {}")
+            driver.execute(create_role.format(sql.Identifier(name), hashed.decode()))
         driver.execute(sql.SQL(_GRANTS).format(role=sql.Identifier(name)))
 
 
 def backfill_stale_columns(transactions: Transactions) -> None:
-    """Recompute the derived columns of cases that an older version wrote.
-
-    It works in small transactions, so that users are not blocked.
-    """
+    """Recompute derived columns that an older version left stale, in small batches so as not to block users."""
     for kind in (NominationRow, RoundRow, SittingRow, DecisionRow):
         while _backfill_column_batch(transactions, kind):
             pass
@@ -105,28 +97,27 @@ def _backfill_column_batch(transactions: Transactions, kind: type[CaseRow]) -> b
         select(kind)
         .where(kind.drawn_revision != kind.revision)
         .options(undefer(kind.state))
-        .limit(AT_ONCE)
+        .limit(BACKFILL_BATCH_SIZE)
         .with_for_update()
     )
-    with transactions.write() as session:
+    with transactions.open_write_session() as session:
         rows = session.scalars(lagging).all()
         for row in rows:
-            row.draw("state", row.state)
+            row.derive_columns_from_state("state", row.state)
         return bool(rows)
 
 
-def is_at_head(connection: Connection) -> bool:
+def is_schema_up_to_date(connection: Connection) -> bool:
     """Return whether the database is at exactly the revision that this code expects."""
-    return MigrationContext.configure(connection).get_current_revision() == head_revision()
+    return MigrationContext.configure(connection).get_current_revision() == get_head_revision()
 
 
 @cache
-def head_revision() -> str | None:
-    """Return the newest revision in the code."""
-    return ScriptDirectory.from_config(_config()).get_current_head()
+def get_head_revision() -> str | None:
+    return ScriptDirectory.from_config(_build_alembic_config()).get_current_head()
 
 
-def _config() -> Config:
+def _build_alembic_config() -> Config:
     config = Config()
     # Alembic reads the option through ConfigParser, to which a single % means interpolation.
     config.set_main_option("script_location", str(MIGRATIONS).replace("%", "%%"))

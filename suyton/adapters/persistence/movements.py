@@ -6,50 +6,47 @@ from datetime import date, datetime
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.as_of import past_state_query
+from suyton.adapters.persistence.as_of import select_case_states_as_of
 from suyton.adapters.persistence.audit_log import (
-    Concern,
-    append_entry,
-    drop_task,
+    AuditFilterKeys,
+    append_audit_entry,
+    delete_user_task,
     find_receipt_by_key,
     insert_notice,
-    lock_chain,
+    lock_audit_chain,
     replace_tasks,
 )
-from suyton.adapters.persistence.organisation_queries import read_provinces, units_under
+from suyton.adapters.persistence.organisation_queries import list_province_unit_ids, read_provinces
 from suyton.adapters.persistence.tables.bodies import MovementRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.transactions import Queries, require_found
-from suyton.adapters.persistence.unit_histories import histories
+from suyton.adapters.persistence.unit_histories import read_unit_histories
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.movement.movement import Movement, MovementStage, OnMovement, awaited_tasks
+from suyton.domain.movement.movement import Movement, MovementStage, OnMovement, list_open_tasks
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind
 from suyton.ports import Notice
 
 
-def invitations(movement: Movement, unit_ids: Iterable[str], at: datetime) -> Iterator[Notice]:
-    """Yield a notice for each unit that it may join the movement, and until when."""
+def build_movement_invitations(movement: Movement, unit_ids: Iterable[str], at: datetime) -> Iterator[Notice]:
     facts = {"title": movement.name, "until": movement.ends_on.isoformat()}
     for unit_id in unit_ids:
         key = f"{movement.chain}:movement_launched:{unit_id}"
-        whom = Role.UNIT_OFFICER, unit_id
-        yield Notice(key, *whom, movement.chain, "movement_launched", at, facts=facts)
+        recipient = Role.UNIT_OFFICER, unit_id
+        yield Notice(key, *recipient, movement.chain, "movement_launched", at, facts=facts)
 
 
-def _units(session: Session, movement: Movement, at: datetime) -> Iterator[str]:
-    """List the units of the movement's province that have not ended."""
-    units, day = histories(session), at.astimezone(HANOI).date()
-    for unit_id in units_under(session, read_provinces(session), movement.province_id):
-        if units.of(unit_id).is_active_on(day):
+def _list_active_unit_ids(session: Session, movement: Movement, at: datetime) -> Iterator[str]:
+    units, day = read_unit_histories(session), at.astimezone(HANOI).date()
+    for unit_id in list_province_unit_ids(session, read_provinces(session), movement.province_id):
+        if units.get_history(unit_id).is_active_on(day):
             yield unit_id
 
 
-def _list_nominated(session: Session, movement: Movement) -> set[str]:
-    """Return the units that have nominated themselves for the movement."""
+def _list_nominated_unit_ids(session: Session, movement: Movement) -> set[str]:
     state = NominationRow.state
     found = select(NominationRow.unit_id).where(
         NominationRow.year >= movement.begins_on.year,
@@ -60,49 +57,51 @@ def _list_nominated(session: Session, movement: Movement) -> set[str]:
     return set(session.scalars(found))
 
 
-def find_movement(session: Session, case: Nomination) -> Movement | None:
+def find_nomination_movement(session: Session, case: Nomination) -> Movement | None:
     """Find the movement for which a unit nominates itself with this case."""
     if case.kind is not CommendationKind.MOVEMENT or case.honoured_id != case.unit_id:
         return None
     return session.scalar(select(MovementRow.state).where(MovementRow.id == case.achievement_id))
 
 
-def note_nominated(session: Session, case: Nomination) -> None:
-    """Delete a unit's task to submit a dossier for a movement, now that it has."""
-    movement = find_movement(session, case)
-    if movement and movement.award_for(case.unit_id):
-        drop_task(session, movement.chain, case.unit_id, "")
+def complete_movement_dossier_task(session: Session, case: Nomination) -> None:
+    """Delete a unit's task to submit a dossier for a movement, once it has submitted one."""
+    movement = find_nomination_movement(session, case)
+    if movement and movement.find_unit_award_id(case.unit_id):
+        delete_user_task(session, movement.chain, case.unit_id, "")
 
 
 class Movements(Queries):
     """Stores movements. Repeating an idempotency key returns the same receipt."""
 
-    def every(self, on: date | None = None) -> tuple[Movement, ...]:
+    def list_movements(self, as_of: date | None = None) -> tuple[Movement, ...]:
         """List all movements, latest end first, optionally as of the end of a day."""
-        found = self._list(past_state_query(MovementRow, on))
+        found = self._list_values(select_case_states_as_of(MovementRow, as_of))
         return tuple(sorted(found, key=lambda one: (one.ends_on, one.id), reverse=True))
 
-    def movement(self, movement_id: str, on: date | None = None) -> Movement:
-        query = past_state_query(MovementRow, on).where(MovementRow.id == movement_id)
-        found: Movement | None = self._find(query)
+    def get_movement(self, movement_id: str, as_of: date | None = None) -> Movement:
+        query = select_case_states_as_of(MovementRow, as_of).where(MovementRow.id == movement_id)
+        found: Movement | None = self._find_first_value(query)
         return require_found(found, "movement", movement_id)
 
-    def do(self, case: Movement, request: OnMovement, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
+    def apply_request(self, case: Movement, request: OnMovement, key: str, at: datetime, rulebook: Rulebook) -> Receipt:
         """Apply an act to the stored movement, or to ``case`` if the act creates it."""
-        request = request.with_content_sum()
+        request = request.with_input_hash()
         act = request.to_act(key, at)
-        (tag,) = request.tags
-        with self._transactions.write() as session:
-            head = lock_chain(session, case.chain)
+        (tag,) = request.possible_audit_tags
+        with self._transactions.open_write_session() as session:
+            head = lock_audit_chain(session, case.chain)
             if receipt := find_receipt_by_key(session, case.chain, tag, act):
                 return receipt
             row = session.get(MovementRow, case.id)
-            step = request.step(row.state if row else case, act, rulebook)
-            request.check_revision(head.length)
+            step = request.validate_and_apply(row.state if row else case, act, rulebook)
+            request.check_expected_revision(head.length)
             session.merge(MovementRow(state=step.state))
-            replace_tasks(session, case.chain, awaited_tasks(step.state, _list_nominated(session, case)))
+            replace_tasks(session, case.chain, list_open_tasks(step.state, _list_nominated_unit_ids(session, case)))
             if step.state.stage is MovementStage.LAUNCHED and row is None:
-                for notice in invitations(step.state, _units(session, step.state, at), at):
+                for notice in build_movement_invitations(
+                    step.state, _list_active_unit_ids(session, step.state, at), at
+                ):
                     insert_notice(session, notice)
             unit_id = step.entry.facts.get("unit")
-            return append_entry(session, head, step.entry, Concern(unit_id=unit_id))
+            return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=unit_id))

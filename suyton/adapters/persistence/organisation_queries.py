@@ -20,11 +20,19 @@ from suyton.adapters.persistence.tables.bodies import (
 )
 from suyton.adapters.persistence.tables.cases import DecisionRow, SittingRow
 from suyton.adapters.persistence.transactions import require_found
-from suyton.adapters.persistence.unit_histories import histories
-from suyton.domain.calendar import end_of
-from suyton.domain.round.bloc_round import round_id
+from suyton.adapters.persistence.unit_histories import read_unit_histories
+from suyton.domain.calendar import end_of_day
+from suyton.domain.round.bloc_round import build_round_id
 from suyton.domain.units.changes import FOUNDED
-from suyton.domain.units.organisation import Bloc, BlocYear, Council, Province, Unit, UnitHistories, carrying
+from suyton.domain.units.organisation import (
+    Bloc,
+    BlocYear,
+    Council,
+    Province,
+    Unit,
+    UnitHistories,
+    get_responsible_province,
+)
 
 # Built once: building a frequent statement costs more than running it.
 _PROVINCES = select(*list_columns(Province, ProvinceRow)).order_by(ProvinceRow.id)
@@ -43,123 +51,112 @@ def read_provinces(session: Session) -> dict[str, Province]:
     return {row.id: Province(*row) for row in session.execute(_PROVINCES)}
 
 
-def province_of(session: Session, province_id: str, day: date = date.max) -> Province | None:
-    """Return the province with this id, or its successor by ``day``.
-
-    An empty or unknown id means the first province.
-    """
-    every = read_provinces(session)
-    known_as = province_id if province_id in every else min(every, default="")
-    return carrying(every, known_as, day) if every else None
+def find_responsible_province(session: Session, province_id: str, day: date = date.max) -> Province | None:
+    """Return this province or its successor by ``day``; an empty or unknown id means the first province."""
+    provinces = read_provinces(session)
+    known_id = province_id if province_id in provinces else min(provinces, default="")
+    return get_responsible_province(provinces, known_id, day) if provinces else None
 
 
-def current_province_id(every: Mapping[str, Province], province_id: str) -> str:
+def resolve_current_province_id(provinces: Mapping[str, Province], province_id: str) -> str:
     """Return the id of a province or its successor. An unknown id means the first province."""
-    return carrying(every, province_id if province_id in every else min(every)).id
+    return get_responsible_province(provinces, province_id if province_id in provinces else min(provinces)).id
 
 
-def units_under(
-    session: Session, every: Mapping[str, Province], province_id: str, row: type[UnitRow | BlocRow] = UnitRow
+def list_province_unit_ids(
+    session: Session, provinces: Mapping[str, Province], province_id: str, row_type: type[UnitRow | BlocRow] = UnitRow
 ) -> list[str]:
     """List the ids of a current province's units, or blocs, ended ones included."""
-    units = session.execute(select(row.id, row.province_id).order_by(row.id))
-    return [unit_id for unit_id, home in units if current_province_id(every, home) == province_id]
+    units = session.execute(select(row_type.id, row_type.province_id).order_by(row_type.id))
+    return [unit_id for unit_id, owner_id in units if resolve_current_province_id(provinces, owner_id) == province_id]
 
 
 class OrganisationQueries(DatedQueries):
-    def provinces(self) -> tuple[Province, ...]:
-        return tuple(Province(*row) for row in self._fetch(_PROVINCES))
+    def list_provinces(self) -> tuple[Province, ...]:
+        return tuple(Province(*row) for row in self._fetch_rows(_PROVINCES))
 
-    def province(self, province_id: str, day: date = date.max) -> Province:
+    def get_province(self, province_id: str, day: date = date.max) -> Province:
         """Return the province with this id, or its successor by ``day``."""
-        with self._transactions.read() as session:
-            return require_found(province_of(session, province_id, day), "province", province_id)
+        with self._transactions.open_read_session() as session:
+            return require_found(find_responsible_province(session, province_id, day), "province", province_id)
 
-    def province_of(self, unit_id: str) -> Province:
-        """Find the province to which a unit belongs."""
-        return self.province(self.unit(unit_id).province_id)
+    def get_province_of_unit(self, unit_id: str) -> Province:
+        return self.get_province(self.get_unit(unit_id).province_id)
 
-    def open_at_centre(self, province_id: str) -> tuple[str, ...]:
-        """List the province's open sittings and decisions, as ``noun:id``."""
-        with self._transactions.read() as session:
+    def list_open_provincial_cases(self, province_id: str) -> tuple[str, ...]:
+        """List the province's open sittings and decisions, as ``type:id``."""
+        with self._transactions.open_read_session() as session:
             return tuple(
-                f"{noun}:{found}"
-                for noun, row in (("sitting", SittingRow), ("decision", DecisionRow))
+                f"{case_type}:{found}"
+                for case_type, row in (("sitting", SittingRow), ("decision", DecisionRow))
                 for found in session.scalars(select(row.id).where(row.province_id == province_id, ~row.is_closed))
             )
 
-    def units(self) -> tuple[Unit, ...]:
-        """List units with their founding names. :meth:`unit_histories` has the current names."""
-        return self._list_as(Unit, select(UnitRow).order_by(UnitRow.id))
+    def list_units(self) -> tuple[Unit, ...]:
+        """List units with their founding names; :meth:`get_unit_histories` has later ones."""
+        return self._list_as_dataclasses(Unit, select(UnitRow).order_by(UnitRow.id))
 
-    def unit(self, unit_id: str) -> Unit:
-        with self._transactions.read() as session:
+    def get_unit(self, unit_id: str) -> Unit:
+        with self._transactions.open_read_session() as session:
             row = require_found(session.get(UnitRow, unit_id), "unit", unit_id)
             return from_row(row, Unit)
 
-    def blocs(self) -> tuple[Bloc, ...]:
-        return self._list_as(Bloc, select(BlocRow).order_by(BlocRow.id))
+    def list_blocs(self) -> tuple[Bloc, ...]:
+        return self._list_as_dataclasses(Bloc, select(BlocRow).order_by(BlocRow.id))
 
-    def bloc(self, bloc_id: str) -> Bloc:
-        with self._transactions.read() as session:
+    def get_bloc(self, bloc_id: str) -> Bloc:
+        with self._transactions.open_read_session() as session:
             row = require_found(session.get(BlocRow, bloc_id), "bloc", bloc_id)
             return from_row(row, Bloc)
 
-    def bloc_year(self, bloc_id: str, year: int) -> BlocYear:
-        with self._transactions.read() as session:
+    def get_bloc_year(self, bloc_id: str, year: int) -> BlocYear:
+        with self._transactions.open_read_session() as session:
             row = session.get(BlocYearRow, (bloc_id, year))
             found = require_found(row, "bloc_year", f"{bloc_id}/{year}")
             return from_row(found, BlocYear)
 
-    def bloc_years(self, bloc_id: str) -> tuple[BlocYear, ...]:
+    def list_bloc_years(self, bloc_id: str) -> tuple[BlocYear, ...]:
         years = select(BlocYearRow).where(BlocYearRow.bloc_id == bloc_id)
-        return self._list_as(BlocYear, years.order_by(BlocYearRow.year.desc()))
+        return self._list_as_dataclasses(BlocYear, years.order_by(BlocYearRow.year.desc()))
 
-    def rounds_of(self, unit_ids: Collection[str], bloc_ids: Collection[str] = ()) -> set[str]:
-        """Return the round ids of these blocs, and of the years in which these units are members.
+    def list_round_ids(self, unit_ids: Collection[str], bloc_ids: Collection[str] = ()) -> set[str]:
+        """Return the ids of all rounds, begun or not, of these blocs or with these units as members."""
+        found = self._fetch_rows(_YEARS_IN_BLOCS, units=[*unit_ids], blocs=[*bloc_ids])
+        return {build_round_id(bloc_id, year) for bloc_id, year in found}
 
-        Rounds that have not begun are included.
-        """
-        found = self._fetch(_YEARS_IN_BLOCS, units=[*unit_ids], blocs=[*bloc_ids])
-        return {round_id(bloc_id, year) for bloc_id, year in found}
-
-    def units_of(self, province_ids: Collection[str]) -> set[str]:
+    def list_unit_ids(self, province_ids: Collection[str]) -> set[str]:
         """Return the ids of all units of these provinces, ended ones included."""
         units = select(UnitRow.id).where(UnitRow.province_id.in_(province_ids))
-        return set(self._list(units))
+        return set(self._list_values(units))
 
     def list_administered_units(self, province_id: str) -> list[str]:
         """List the unit ids of a current province and those merged into it, ended units included."""
-        with self._transactions.read() as session:
-            return units_under(session, read_provinces(session), province_id)
+        with self._transactions.open_read_session() as session:
+            return list_province_unit_ids(session, read_provinces(session), province_id)
 
     def list_administered_blocs(self, province_id: str) -> list[str]:
         """List the bloc ids of a current province and those merged into it."""
-        with self._transactions.read() as session:
-            return units_under(session, read_provinces(session), province_id, BlocRow)
+        with self._transactions.open_read_session() as session:
+            return list_province_unit_ids(session, read_provinces(session), province_id, BlocRow)
 
-    def visibility_of_centre(self, province_id: str) -> Visibility:
-        """Return the visibility of this province's provincial staff."""
-        if len(self.provinces()) == 1:
+    def get_provincial_staff_visibility(self, province_id: str) -> Visibility:
+        if len(self.list_provinces()) == 1:
             return EVERYTHING
-        units = tuple(sorted(self.units_of([province_id])))
+        units = tuple(sorted(self.list_unit_ids([province_id])))
         return Visibility(everything=False, unit_ids=units, province_ids=(province_id,))
 
-    def council(self, council_id: str) -> Council:
-        with self._transactions.read() as session:
+    def get_council(self, council_id: str) -> Council:
+        with self._transactions.open_read_session() as session:
             row = require_found(session.get(CouncilRow, council_id), "council", council_id)
             return from_row(row, Council)
 
-    def unit_histories(self) -> UnitHistories:
-        """Return all units with their later names and endings.
-
-        As of a past day, units founded since are left out.
-        """
-        with self._transactions.read() as session:
-            every = histories(session)
+    def get_unit_histories(self) -> UnitHistories:
+        """Return all units with their renames and endings; for a past day, omit units founded since."""
+        with self._transactions.open_read_session() as session:
+            all_units = read_unit_histories(session)
             if self.day is None:
-                return every
-            founded = select(EntryRow.chain).where(EntryRow.tag == FOUNDED, EntryRow.at > end_of(self.day))
-            since = {chain.partition(":")[2] for chain in session.scalars(founded)}
-            existing = {unit_id: one for unit_id, one in every.by_id.items() if unit_id not in since}
+                return all_units
+            founded = select(EntryRow.chain).where(EntryRow.tag == FOUNDED, EntryRow.at > end_of_day(self.day))
+            founded_later = {chain.partition(":")[2] for chain in session.scalars(founded)}
+            existing = {unit_id: one for unit_id, one in all_units.by_id.items() if unit_id not in founded_later}
             return UnitHistories(existing)

@@ -1,7 +1,4 @@
-"""Decisions signed on paper: their prints, and the checks of an entry that need the database.
-
-The checks run in the transaction that records the act, so no caller can get around them.
-"""
+"""Prints of hand-signed decisions, and checks of their entry, run in its transaction so none is bypassed."""
 
 from collections.abc import Sequence
 from dataclasses import replace
@@ -10,18 +7,18 @@ from datetime import datetime
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import lock_chain
-from suyton.adapters.persistence.decision_changes import list_changes
-from suyton.adapters.persistence.drafters import check_signer_step, find_drafter
+from suyton.adapters.persistence.audit_log import lock_audit_chain
+from suyton.adapters.persistence.decision_changes import list_changes_to_grants
+from suyton.adapters.persistence.drafters import check_signer_is_not_drafter, find_drafter_account_id
 from suyton.adapters.persistence.mapping import from_row
-from suyton.adapters.persistence.signing import paid_by_other_titles
+from suyton.adapters.persistence.signing import sum_prizes_of_same_day_titles
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.bodies import AccountRow, AppointmentRow, AssignmentRow
 from suyton.adapters.persistence.tables.cases import DecisionFileRow, DecisionPrintRow, DecisionRow, NominationRow
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Assignment, Role
 from suyton.domain.decision import prints
-from suyton.domain.decision.annulment import check_annullable
+from suyton.domain.decision.annulment import check_entry_annullable
 from suyton.domain.decision.decision import (
     ANNULMENT_REQUESTED,
     ENTRY_ANNULLED,
@@ -29,7 +26,7 @@ from suyton.domain.decision.decision import (
     ISSUED_ON_PAPER,
     Decision,
 )
-from suyton.domain.decision.issue import PaperStage, decision_date, deduct_other_titles, papers_of
+from suyton.domain.decision.issue import PaperStage, deduct_other_title_prizes, get_decision_date, map_files_by_stage
 from suyton.domain.decision.prints import Print
 from suyton.domain.errors import DrafterCannotIssue, ScanIsDraft, ScanTaken
 from suyton.domain.nomination.nomination import Nomination
@@ -40,10 +37,10 @@ class PaperEntries(Queries):
     """Records prints, and validates an entry without recording it."""
 
     def record_print(self, decision: Decision, at: datetime, *, shows_version: bool) -> int:
-        """Return the version of a copy of this draft: the last one, or a new one if it changed."""
-        content = prints.print_content(decision)
-        with self._transactions.write() as session:
-            lock_chain(session, decision.chain)
+        """Record a print of the draft and return its version, which is new only if the content has changed."""
+        content = prints.extract_print_content(decision)
+        with self._transactions.open_write_session() as session:
+            lock_audit_chain(session, decision.chain)
             query = select(DecisionPrintRow).filter_by(decision_id=decision.id)
             row = session.scalars(query.order_by(DecisionPrintRow.version.desc())).first()
             if row is None or row.content != content:
@@ -54,57 +51,54 @@ class PaperEntries(Queries):
             return row.version
 
     def list_prints(self, decision_id: str) -> tuple[Print, ...]:
-        """List the prints of a decision, oldest first."""
-        with self._transactions.read() as session:
+        with self._transactions.open_read_session() as session:
             return _list_prints(session, decision_id)
 
-    def preview(self, step: Step[Decision]) -> Decision:
-        """Return the decision as recording this step would leave it. Raises as that would."""
-        with self._transactions.read() as session:
+    def preview_paper_entry(self, step: Step[Decision]) -> Decision:
+        """Return the decision as this step would leave it, running the same checks."""
+        with self._transactions.open_read_session() as session:
             stored = session.get_one(DecisionRow, step.state.id)
-            check_signer_step(session, step, stored.state)
-            return check_paper_step(session, step, stored).state
+            check_signer_is_not_drafter(session, step, stored.state)
+            return check_paper_entry_step(session, step, stored).state
 
 
-def check_paper_step(session: Session, step: Step[Decision], stored: DecisionRow) -> Step[Decision]:
-    """Check an entry, its correction or its annulment, and return the step to record.
-
-    Any other step is returned as it is.
-    """
+def check_paper_entry_step(session: Session, step: Step[Decision], stored: DecisionRow) -> Step[Decision]:
+    """Check a paper entry, its correction or annulment, and return the step to record; others pass as is."""
     tag, before = step.entry.tag, stored.state
     if tag in {ANNULMENT_REQUESTED, ENTRY_ANNULLED}:
-        changes = list_changes(session, before.refers_to or before.id)
+        changes = list_changes_to_grants(session, before.refers_to or before.id)
         others = (change for change in changes if change.id != before.id)
-        check_annullable(before, list_nominations(session, before), others)
+        check_entry_annullable(before, list_decision_nominations(session, before), others)
     if tag not in {ISSUED_ON_PAPER, ENTRY_CORRECTED}:
         return step
     after = step.state
     if tag == ISSUED_ON_PAPER:
-        _check_not_drafter(session, step)
+        _check_not_entered_by_drafter(session, step)
     if after.dated_on != before.dated_on:
-        prints.check_signing_day(decision_date(after), stored.drafted_at, list_changes(session, after.id))
+        prints.check_signing_date_order(
+            get_decision_date(after), stored.drafted_at, list_changes_to_grants(session, after.id)
+        )
         if tag == ENTRY_CORRECTED:
-            prints.check_before_answers(after, list_nominations(session, after))
+            prints.check_letter_predates_answers(after, list_decision_nominations(session, after))
     if after.issued_paper and after.issued_paper != before.issued_paper:
-        _check_scan_is_free(session, after.id, after.issued_paper.sha256)
-    complete = _match_print if tag == ISSUED_ON_PAPER else _follow_corrected_day
+        _check_scan_not_reused(session, after.id, after.issued_paper.sha256)
+    complete = _check_against_printed_version if tag == ISSUED_ON_PAPER else _update_prizes_for_new_date
     step = complete(session, step, before)
     if after.dated_on != before.dated_on and not step.state.print_version:
         _check_draft_unchanged(session, after)
     return step
 
 
-def list_nominations(session: Session, decision: Decision) -> Sequence[Nomination]:
-    """List the nominations that a decision still names."""
+def list_decision_nominations(session: Session, decision: Decision) -> Sequence[Nomination]:
     named = [recipient.nomination_id for recipient in decision.standing]
     query = select(NominationRow.state).where(NominationRow.id.in_(named))
     return session.scalars(query.order_by(NominationRow.id)).all()
 
 
-def _check_not_drafter(session: Session, step: Step[Decision]) -> None:
-    """Refuse an entry by the account that drafted the decision: no key vouches for a paper."""
+def _check_not_entered_by_drafter(session: Session, step: Step[Decision]) -> None:
+    """Refuse an entry by the decision's drafter: a paper has no digital signature."""
     entry = step.entry
-    if find_drafter(session, entry.chain) != entry.account_id:
+    if find_drafter_account_id(session, entry.chain) != entry.account_id:
         return
     clerks = (
         select(AccountRow.name)
@@ -119,14 +113,14 @@ def _check_not_drafter(session: Session, step: Step[Decision]) -> None:
     raise DrafterCannotIssue(clerks=names)
 
 
-def _match_print(session: Session, step: Step[Decision], draft: Decision) -> Step[Decision]:
+def _check_against_printed_version(session: Session, step: Step[Decision], draft: Decision) -> Step[Decision]:
     entered = step.state
     printed = prints.find_print(_list_prints(session, entered.id), entered.print_version)
     if printed is None:
         return step
     # The sheet names the draft's signer, although another may have signed in their place.
     as_drafted = replace(entered, signer_id=draft.signer_id, signer_name=draft.signer_name)
-    prints.check_unchanged(printed, prints.print_content(as_drafted))
+    prints.check_unchanged_since_print(printed, prints.extract_print_content(as_drafted))
     if assignment := session.get(AssignmentRow, entered.assignment_id):
         prints.check_authority_at_print(from_row(assignment, Assignment), printed, entered)
     facts = {**step.entry.facts, "print_version": str(printed.version)}
@@ -134,29 +128,28 @@ def _match_print(session: Session, step: Step[Decision], draft: Decision) -> Ste
 
 
 def _check_draft_unchanged(session: Session, entered: Decision) -> None:
-    """Check a sheet by its date, where there is no recorded print to compare it with."""
+    """Check that the draft has not changed since the paper's date; used when no print was recorded."""
     changes = select(func.max(EntryRow.at)).where(
         EntryRow.chain == entered.chain, EntryRow.tag.in_(prints.DRAFT_CHANGE_TAGS)
     )
-    prints.check_not_changed_since(decision_date(entered), session.scalar(changes))
+    prints.check_unchanged_after_signing(get_decision_date(entered), session.scalar(changes))
 
 
-def _follow_corrected_day(session: Session, step: Step[Decision], before: Decision) -> Step[Decision]:
+def _update_prizes_for_new_date(session: Session, step: Step[Decision], before: Decision) -> Step[Decision]:
     """Deduct what other titles paid on the corrected day, and log a total that has changed."""
     after = step.state
     if after.is_title and after.dated_on != before.dated_on:
-        after = deduct_other_titles(after, paid_by_other_titles(session, [after], decision_date(after)))
+        after = deduct_other_title_prizes(
+            after, sum_prizes_of_same_day_titles(session, [after], get_decision_date(after))
+        )
     if after.total_vnd == before.total_vnd:
         return Step(after, step.entry)
     totals = {"total_vnd": str(after.total_vnd), "total_vnd_before": str(before.total_vnd)}
     return Step(after, replace(step.entry, facts={**step.entry.facts, **totals}))
 
 
-def _check_scan_is_free(session: Session, decision_id: str, sha256: str) -> None:
-    """Refuse a file that is an unsigned draft, or that another decision has now.
-
-    A scan that was replaced, or whose entry was annulled, is free for the decision it belongs to.
-    """
+def _check_scan_not_reused(session: Session, decision_id: str, sha256: str) -> None:
+    """Refuse an unsigned draft or another decision's current scan; a replaced or annulled scan may be reused."""
     query = (
         select(DecisionFileRow.stage, DecisionRow.state)
         .join(DecisionRow, DecisionRow.id == DecisionFileRow.decision_id)
@@ -165,7 +158,7 @@ def _check_scan_is_free(session: Session, decision_id: str, sha256: str) -> None
     for stage, other in session.execute(query):
         if stage is PaperStage.PREPARED:
             raise ScanIsDraft()
-        current = papers_of(other)[stage]
+        current = map_files_by_stage(other)[stage]
         if other.id != decision_id and current and current.sha256 == sha256:
             raise ScanTaken(number=other.number or other.title)
 

@@ -5,7 +5,7 @@ from datetime import datetime
 
 from sqlalchemy import bindparam, delete, func, select, update
 
-from suyton.adapters.persistence.credentials import end_access
+from suyton.adapters.persistence.credentials import delete_sessions_and_tokens
 from suyton.adapters.persistence.mapping import to_row
 from suyton.adapters.persistence.tables.bodies import PasskeyRow, SessionRow
 from suyton.adapters.persistence.transactions import Queries
@@ -31,55 +31,50 @@ _COUNT = select(func.count()).where(PasskeyRow.account_id == bindparam("account"
 class Passkeys(Queries):
     """Stores users' passkeys, and the challenge that each session must sign."""
 
-    def of(self, account_id: str) -> tuple[Passkey, ...]:
-        """List a user's passkeys, oldest first."""
-        found = select(PasskeyRow).where(PasskeyRow.account_id == account_id)
-        return self._list_as(Passkey, found.order_by(PasskeyRow.created_at, PasskeyRow.id))
+    def list_passkeys(self, account_id: str) -> tuple[Passkey, ...]:
+        query = select(PasskeyRow).where(PasskeyRow.account_id == account_id)
+        return self._list_as_dataclasses(Passkey, query.order_by(PasskeyRow.created_at, PasskeyRow.id))
 
-    def has(self, account_id: str) -> bool:
-        """Return whether the account has a passkey."""
-        with self._transactions.read() as session:
+    def has_passkey(self, account_id: str) -> bool:
+        with self._transactions.open_read_session() as session:
             return bool(session.scalar(_COUNT, {"account": account_id}))
 
-    def add(self, key: Passkey, session_sha256: str) -> None:
+    def add_passkey(self, key: Passkey, session_sha256: str) -> None:
         """Add a passkey. The first one ends all the user's tokens and other sessions."""
-        with self._transactions.write() as session:
+        with self._transactions.open_write_session() as session:
             if not session.scalar(_COUNT, {"account": key.account_id}):
-                end_access(session, key.account_id, session_sha256)
+                delete_sessions_and_tokens(session, key.account_id, session_sha256)
             session.add(to_row(key, PasskeyRow))
 
-    def drop(self, account_id: str, key_id: str) -> None:
+    def delete_passkey(self, account_id: str, key_id: str) -> None:
         """Delete a passkey. Raises Unknown if it is not this account's."""
-        with self._transactions.write() as session:
+        with self._transactions.open_write_session() as session:
             row = session.get(PasskeyRow, key_id)
             if row is None or row.account_id != account_id:
                 raise Unknown(noun="passkey", id=key_id)
             session.delete(row)
 
-    def ask(self, session_sha256: str, challenge: str) -> None:
-        """Store the challenge that the session's user must sign next."""
+    def save_challenge(self, session_sha256: str, challenge: str) -> None:
         statement = update(SessionRow).where(SessionRow.secret_sha256 == session_sha256)
-        with self._transactions.write() as session:
+        with self._transactions.open_write_session() as session:
             session.execute(statement.values(challenge=challenge))
 
-    def asked(self, session_sha256: str) -> str:
+    def consume_challenge(self, session_sha256: str) -> str:
         """Return the session's challenge and clear it, so that it is used only once."""
-        with self._transactions.write() as session:
+        with self._transactions.open_write_session() as session:
             row = session.get(SessionRow, session_sha256, with_for_update=True)
             challenge = row.challenge if row else ""
             if row:
                 row.challenge = ""
             return challenge
 
-    def prove(self, session_sha256: str, key: Passkey, sign_count: int, at: datetime) -> None:
-        """Record that the session's user has just confirmed with this passkey."""
-        with self._transactions.write() as session:
+    def record_passkey_check(self, session_sha256: str, key: Passkey, sign_count: int, at: datetime) -> None:
+        with self._transactions.open_write_session() as session:
             row = session.get_one(PasskeyRow, key.id)
             row.sign_count, row.used_at = sign_count, at
-            opened = session.get_one(SessionRow, session_sha256)
-            opened.proved_at, opened.awaits_key = at, False
+            session_row = session.get_one(SessionRow, session_sha256)
+            session_row.proved_at, session_row.awaits_key = at, False
 
-    def forget(self, account_id: str) -> None:
-        """Delete all passkeys of a user who has lost them."""
-        with self._transactions.write() as session:
+    def delete_all_passkeys(self, account_id: str) -> None:
+        with self._transactions.open_write_session() as session:
             session.execute(delete(PasskeyRow).where(PasskeyRow.account_id == account_id))

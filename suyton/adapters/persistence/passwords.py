@@ -16,30 +16,25 @@ MIN_PASSWORD_SCORE = 3
 MAX_SCORED_LENGTH = 72
 """Only this many characters are scored: more cannot weaken a password, and are slow to score."""
 
-NOT_CHOSEN = "!"
+UNUSABLE_HASH_PREFIX = "!"
 """The prefix of the placeholder that is stored until the user chooses a password."""
 
 SERVICE_ACCOUNT_PREFIX = "program"
-"""The prefix of the placeholder for a service account, which never gets a password."""
+"""The prefix of the password placeholder of a service account, which never gets a password."""
 
 
 def make_password_placeholder(at: datetime) -> str:
-    """Create the placeholder that matches no password, and from which a link is derived."""
-    return f"{NOT_CHOSEN}{at.isoformat()}!{secrets.token_urlsafe(32)}"
+    """Create a placeholder that matches no password, and from which the set-password link is derived."""
+    return f"{UNUSABLE_HASH_PREFIX}{at.isoformat()}!{secrets.token_urlsafe(32)}"
 
 
-def check_new(password: str, about: Iterable[str]) -> None:
-    """Check the strength of a new password. ``about`` are words that others know of the user.
-
-    Raises:
-        PasswordShort: it has too few characters. There are no composition rules.
-        PasswordKnown: it is easy to guess.
-    """
+def check_password_strength(password: str, personal_words: Iterable[str]) -> None:
+    """Raise PasswordShort, or PasswordKnown if it is easy to guess. There are no composition rules."""
     from zxcvbn import zxcvbn  # its word lists take 13 MB, and no worker needs them
 
     if len(password) < MIN_PASSWORD_LENGTH:
         raise PasswordShort(least=MIN_PASSWORD_LENGTH)
-    graded = zxcvbn(password[:MAX_SCORED_LENGTH], user_inputs=["suyton", *about])
+    graded = zxcvbn(password[:MAX_SCORED_LENGTH], user_inputs=["suyton", *personal_words])
     if graded["score"] < MIN_PASSWORD_SCORE:
         raise PasswordKnown()
 
@@ -51,18 +46,17 @@ class Passwords:
         self._hasher = hasher or PasswordHasher()
         self._nobodys = self._hasher.hash(secrets.token_urlsafe(32))
 
-    def hash(self, password: str) -> str:
+    def hash_password(self, password: str) -> str:
         """Return an argon2id hash string with its own salt and parameters."""
         return self._hasher.hash(password)
 
     def verify_password(self, password: str, stored: str) -> bool:
         """Verify a password against its hash. A placeholder matches none, in equal time."""
-        chosen = "" if stored.startswith((NOT_CHOSEN, SERVICE_ACCOUNT_PREFIX)) else stored
+        chosen = "" if stored.startswith((UNUSABLE_HASH_PREFIX, SERVICE_ACCOUNT_PREFIX)) else stored
         try:
             return self._hasher.verify(chosen or self._nobodys, password) and bool(chosen)
         except (VerificationError, InvalidHashError):
             return False
 
-    def is_outdated(self, stored: str) -> bool:
-        """Return whether the hash was made with other parameters than the current ones."""
+    def needs_rehash(self, stored: str) -> bool:
         return self._hasher.check_needs_rehash(stored)

@@ -16,23 +16,23 @@ class PortalBacklogItem:
 
     chain: str
     place: int
-    """The audit log position up to which the portal has received it."""
+    """The audit log position up to which the portal has received the dossier's updates."""
     reason: str
     due_at: datetime
-    """When it is retried."""
+    """The time of the next retry."""
 
 
 class PortalBacklog(Queries):
-    def all(self) -> Mapping[str, PortalBacklogItem]:
-        """Return the whole backlog, which is small, by chain."""
-        waiting = self._list_as(PortalBacklogItem, select(PortalBacklogRow).order_by(PortalBacklogRow.place))
+    def list_items_by_chain(self) -> Mapping[str, PortalBacklogItem]:
+        waiting = self._list_as_dataclasses(
+            PortalBacklogItem, select(PortalBacklogRow).order_by(PortalBacklogRow.place)
+        )
         return {one.chain: one for one in waiting}
 
-    def keep(self, one: PortalBacklogItem) -> None:
-        with self._transactions.write() as session:
-            session.merge(PortalBacklogRow(**vars(one)))
+    def save_item(self, item: PortalBacklogItem) -> None:
+        with self._transactions.open_write_session() as session:
+            session.merge(PortalBacklogRow(**vars(item)))
 
-    def told(self, chain: str) -> None:
-        """Remove a dossier from the backlog, once the portal has accepted all its updates."""
-        with self._transactions.write() as session:
+    def remove_delivered_item(self, chain: str) -> None:
+        with self._transactions.open_write_session() as session:
             session.execute(delete(PortalBacklogRow).where(PortalBacklogRow.chain == chain))

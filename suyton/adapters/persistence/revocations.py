@@ -3,7 +3,7 @@
 from sqlalchemy import or_, select, update
 
 from suyton.adapters.persistence.audit_log import insert_if_absent
-from suyton.adapters.persistence.mapping import to_columns
+from suyton.adapters.persistence.mapping import dataclass_to_columns
 from suyton.adapters.persistence.tables.bodies import OwnPapersRow
 from suyton.adapters.persistence.tables.signing import RevocationSourceRow as Row
 from suyton.adapters.persistence.transactions import Queries
@@ -11,31 +11,29 @@ from suyton.domain.decision.revocation import RevocationSource
 
 
 class SqlRevocationStore(Queries):
-    """The RevocationStore port on SQLAlchemy."""
-
-    def fetching_provinces(self) -> tuple[str, ...]:
+    def list_fetching_provinces(self) -> tuple[str, ...]:
         rows = self._list_rows(select(OwnPapersRow.province_id, OwnPapersRow.said))
         return tuple(id_ for id_, settings in rows if settings.fetches_revocations)
 
-    def sources(self) -> tuple[RevocationSource, ...]:
+    def list_sources(self) -> tuple[RevocationSource, ...]:
         query = select(Row).order_by(Row.authority, Row.kind, Row.subject, Row.id)
-        return self._list_as(RevocationSource, query)
+        return self._list_as_dataclasses(RevocationSource, query)
 
-    def content(self, source_id: str) -> bytes:
-        return self._find(select(Row.content).where(Row.id == source_id)) or b""
+    def read_source_content(self, source_id: str) -> bytes:
+        return self._find_first_value(select(Row.content).where(Row.id == source_id)) or b""
 
-    def save_answer(self, source: RevocationSource, content: bytes) -> None:
-        columns = to_columns(source, Row) | {"content": content}
+    def save_fetched_content(self, source: RevocationSource, content: bytes) -> None:
+        columns = dataclass_to_columns(source, Row) | {"content": content}
         # Another process may have stored a newer answer meanwhile.
         is_not_newer = or_(Row.issued_at.is_(None), Row.issued_at <= source.issued_at)
-        with self._transactions.write() as session:
+        with self._transactions.open_write_session() as session:
             if not insert_if_absent(session, Row, **columns):
                 session.execute(update(Row).where(Row.id == source.id, is_not_newer).values(columns))
 
-    def save_failure(self, source: RevocationSource) -> None:
+    def save_fetch_failure(self, source: RevocationSource) -> None:
         failed = update(Row).where(Row.id == source.id)
-        with self._transactions.write() as session:
-            if not insert_if_absent(session, Row, **to_columns(source, Row)):
+        with self._transactions.open_write_session() as session:
+            if not insert_if_absent(session, Row, **dataclass_to_columns(source, Row)):
                 session.execute(
                     failed.values(tried_at=source.tried_at, failure=source.failure, http_status=source.http_status)
                 )

@@ -14,10 +14,10 @@ from suyton.domain.rules.edition import Edition
 from suyton.domain.rules.own import OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 
-_IS_CARRIED = select(CarriedRulesRow.sha256).where(CarriedRulesRow.sha256 == bindparam("sha256"))
+_SELECT_STORED_HASH = select(CarriedRulesRow.sha256).where(CarriedRulesRow.sha256 == bindparam("sha256"))
 
 
-def own_rules(session: Session, province_id: str) -> OwnRules:
+def read_province_rules(session: Session, province_id: str) -> OwnRules:
     """Return the newest edition of a province's own rules; an empty one if it has none."""
     newest = (
         select(OwnRulesRow.content)
@@ -29,14 +29,12 @@ def own_rules(session: Session, province_id: str) -> OwnRules:
 
 
 class SqlRulebookArchive(Queries):
-    """The RulebookArchive port on SQLAlchemy."""
+    def get_province_rules(self, province_id: str) -> OwnRules:
+        with self._transactions.open_read_session() as session:
+            return read_province_rules(session, province_id)
 
-    def own(self, province_id: str) -> OwnRules:
-        with self._transactions.read() as session:
-            return own_rules(session, province_id)
-
-    def keep(self, rulebooks: Iterable[Rulebook], at: datetime, editions: Iterable[Edition] = ()) -> None:
-        with self._transactions.write() as session:
+    def save_rulebooks(self, rulebooks: Iterable[Rulebook], at: datetime, editions: Iterable[Edition] = ()) -> None:
+        with self._transactions.open_write_session() as session:
             for rulebook in rulebooks:
                 key = {"edition": rulebook.pack_id, "sha256": rulebook.pack_sha256}
                 insert_if_absent(session, RulebookRow, **key, content=rulebook, kept_at=at)
@@ -44,25 +42,25 @@ class SqlRulebookArchive(Queries):
                 key = {"id": one.id, "sha256": one.sha256}
                 insert_if_absent(session, RuleEditionRow, **key, content=one, kept_at=at)
 
-    def kept(self, edition: str, sha256: str) -> Rulebook | None:
-        with self._transactions.read() as session:
+    def find_rulebook(self, edition: str, sha256: str) -> Rulebook | None:
+        with self._transactions.open_read_session() as session:
             row = session.get(RulebookRow, (edition, sha256))
             return row.content if row else None
 
-    def keep_carried(self, sha256: str, content: str) -> None:
-        if not self._fetch(_IS_CARRIED, sha256=sha256):
-            with self._transactions.write() as session:
+    def save_rules_by_hash(self, sha256: str, content: str) -> None:
+        if not self._fetch_rows(_SELECT_STORED_HASH, sha256=sha256):
+            with self._transactions.open_write_session() as session:
                 insert_if_absent(session, CarriedRulesRow, sha256=sha256, content=content)
 
-    def carried(self, sha256: str) -> str | None:
-        return self._find(select(CarriedRulesRow.content).filter_by(sha256=sha256))
+    def find_rules_by_hash(self, sha256: str) -> str | None:
+        return self._find_first_value(select(CarriedRulesRow.content).filter_by(sha256=sha256))
 
-    def edition(self, edition_id: str) -> Edition | None:
-        named = select(RuleEditionRow.content).where(RuleEditionRow.id == edition_id)
-        return self._find(named.order_by(RuleEditionRow.kept_at.desc()).limit(1))
+    def find_edition(self, edition_id: str) -> Edition | None:
+        query = select(RuleEditionRow.content).where(RuleEditionRow.id == edition_id)
+        return self._find_first_value(query.order_by(RuleEditionRow.kept_at.desc()).limit(1))
 
-    def in_use(self) -> frozenset[tuple[str, str]]:
-        with self._transactions.read() as session:
+    def list_rulebooks_in_use(self) -> frozenset[tuple[str, str]]:
+        with self._transactions.open_read_session() as session:
             found: set[tuple[str, str]] = set()
             for row in (NominationRow, RoundRow):
                 used = session.execute(select(row.pack_id, row.pack_sha256).distinct())

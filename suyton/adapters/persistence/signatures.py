@@ -8,7 +8,13 @@ from sqlalchemy.orm import aliased
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import DecisionRow
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.signatures import ENTERED_BY_OFFICE, ON_PAPER, SIGNATURE_TAGS, SIGNED, SUPERSEDING
+from suyton.domain.decision.signatures import (
+    OFFICE_ENTRY_TAGS,
+    PAPER_ENTRY_TAGS,
+    SIGNATURE_TAGS,
+    SIGNED_TAG,
+    SUPERSEDING_TAGS,
+)
 
 _FACTS = type_coerce(EntryRow.facts, JSON)
 _PRESENT_SIGNER = (
@@ -19,27 +25,24 @@ _PRESENT_SIGNER = (
 )
 
 SIGNER_ID = case(
-    (EntryRow.tag == SIGNED, EntryRow.account_id),
-    (EntryRow.tag.in_(ENTERED_BY_OFFICE), func.coalesce(_FACTS["signer_id"].as_string(), _PRESENT_SIGNER)),
+    (EntryRow.tag == SIGNED_TAG, EntryRow.account_id),
+    (EntryRow.tag.in_(OFFICE_ENTRY_TAGS), func.coalesce(_FACTS["signer_id"].as_string(), _PRESENT_SIGNER)),
 )
-"""The signer's account id.
-
-Older entries by the office have only a name, so the decision's present signer is used for them.
-"""
+"""The signer's account id; for older office entries, which have only a name, the current signer's."""
 
 
-def is_current_signature() -> ColumnElement[bool]:
+def build_current_signature_filter() -> ColumnElement[bool]:
     """Build the condition for signature entries that were neither corrected nor annulled."""
     later = aliased(EntryRow)
     superseding = select(later.id).where(
-        later.chain == EntryRow.chain, later.sequence > EntryRow.sequence, later.tag.in_(SUPERSEDING)
+        later.chain == EntryRow.chain, later.sequence > EntryRow.sequence, later.tag.in_(SUPERSEDING_TAGS)
     )
     return and_(EntryRow.tag.in_(SIGNATURE_TAGS), ~superseding.exists())
 
 
-def signed_between(since: datetime | None, before: datetime | None) -> list[ColumnElement[bool]]:
+def build_signing_period_filter(since: datetime | None, before: datetime | None) -> list[ColumnElement[bool]]:
     """Build the conditions for a period. A paper counts on its own date, whenever it was entered."""
-    on_paper, dated_on = EntryRow.tag.in_(ON_PAPER), _FACTS["dated_on"].as_string()
+    on_paper, dated_on = EntryRow.tag.in_(PAPER_ENTRY_TAGS), _FACTS["dated_on"].as_string()
     wheres = []
     if since is not None:
         first = since.astimezone(HANOI).date().isoformat()

@@ -1,7 +1,4 @@
-"""Notices about what the office enters in a signer's name.
-
-They are written in the transaction of the act, so there is no entry without its notice.
-"""
+"""Notices about what the office enters in a signer's name, written in the act's transaction."""
 
 from collections.abc import Iterator
 
@@ -18,7 +15,7 @@ from suyton.domain.decision.decision import (
 from suyton.domain.procedure import Step
 from suyton.ports import Notice
 
-_TO_SIGNER = {
+_SIGNER_NOTICE_CODES = {
     ISSUED_ON_PAPER: "entered_in_your_name",
     ENTRY_CORRECTED: "entry_in_your_name_corrected",
     SIGNED_FILE_HANDED_IN: "signed_file_handed_in",
@@ -26,13 +23,13 @@ _TO_SIGNER = {
     ANNULMENT_DECLINED: "annulment_declined",
     ENTRY_ANNULLED: "entry_annulled",
 }
-_TO_CLERK = frozenset({ANNULMENT_DECLINED, ENTRY_ANNULLED})
+_CLERK_NOTICE_TAGS = frozenset({ANNULMENT_DECLINED, ENTRY_ANNULLED})
 
 
-def list_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Notice]:
-    """List the notices of a step on a decision: to its signer, and to whoever else must know."""
+def build_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Notice]:
+    """Yield the notices of a step on a decision, to its signer and to whoever else must know."""
     after, entry = step.state, step.entry
-    if entry.tag not in _TO_SIGNER:
+    if entry.tag not in _SIGNER_NOTICE_CODES:
         return
     decision = before if entry.tag == ENTRY_ANNULLED else after
     facts = {
@@ -44,17 +41,17 @@ def list_signer_notices(before: Decision, step: Step[Decision]) -> Iterator[Noti
         "reason": entry.reason,
     }
 
-    def notify(code: str, role: Role, scope_id: str, account_id: str = "") -> Notice:
+    def build_notice(code: str, role: Role, scope_id: str, account_id: str = "") -> Notice:
         key = f"{after.chain}:{after.revision}:{code}:{role}:{account_id or scope_id}"
         return Notice(key, role, scope_id, after.chain, code, entry.at, account_id, facts)
 
-    code, province = _TO_SIGNER[entry.tag], after.province_id
+    code, province = _SIGNER_NOTICE_CODES[entry.tag], after.province_id
     if after.signer_id != entry.account_id:
-        yield notify(code, after.signer_role, province, after.signer_id)
+        yield build_notice(code, after.signer_role, province, after.signer_id)
     if before.signer_id not in {after.signer_id, entry.account_id}:
         former_code = code if entry.tag == ENTRY_ANNULLED else "other_signer_entered"
-        yield notify(former_code, before.signer_role, province, before.signer_id)
-    if entry.tag in _TO_CLERK and entry.role != Role.RECORDS_CLERK:
-        yield notify(code, Role.RECORDS_CLERK, province)
+        yield build_notice(former_code, before.signer_role, province, before.signer_id)
+    if entry.tag in _CLERK_NOTICE_TAGS and entry.role != Role.RECORDS_CLERK:
+        yield build_notice(code, Role.RECORDS_CLERK, province)
     if entry.tag == ENTRY_ANNULLED:
-        yield notify(code, Role.STANDING_OFFICER, after.standing_body_id)
+        yield build_notice(code, Role.STANDING_OFFICER, after.standing_body_id)

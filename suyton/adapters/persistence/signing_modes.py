@@ -11,23 +11,22 @@ from suyton.adapters.persistence.tables.bodies import OwnPapersRow
 from suyton.adapters.persistence.tables.signing import CertificateRow
 from suyton.domain.decision.certificates import seal_holder_id
 from suyton.domain.decision.decision import Decision
-from suyton.domain.decision.signing_mode import SigningMode, SigningPolicy, SigningWays
-from suyton.domain.units.centre import SIGNING_MODE_CHOSEN
+from suyton.domain.decision.signing_mode import AllowedSigningMethods, SigningMode, SigningPolicy
+from suyton.domain.units.province_settings import SIGNING_MODE_CHOSEN
 
 
 @dataclass(frozen=True)
 class SigningSetup:
-    """How one province can sign at one time."""
+    """A province's signing policy, and who has a valid certificate, at one time."""
 
     province_id: str
     policy: SigningPolicy
     holders: frozenset[str]
     """The accounts and the seal whose certificate is bound and not expired."""
 
-    def ways_for(self, signer_id: str, drafted_at: datetime) -> SigningWays:
-        """Return the ways open to a draft for this signer."""
+    def get_signing_options(self, signer_id: str, drafted_at: datetime) -> AllowedSigningMethods:
         return replace(
-            self.policy.ways_for(drafted_at),
+            self.policy.get_allowed_methods(drafted_at),
             signer_has_certificate=signer_id in self.holders,
             seal_has_certificate=seal_holder_id(self.province_id) in self.holders,
         )
@@ -52,19 +51,19 @@ def read_signing_setup(session: Session, at: datetime, province_id: str) -> Sign
     return SigningSetup(province_id, policy, frozenset(row.holder for row in rows if row.holder))
 
 
-def find_ways(session: Session, draft: Decision, at: datetime) -> SigningWays:
-    """Return the ways open to a draft under the current mode."""
+def read_signing_options(session: Session, draft: Decision, at: datetime) -> AllowedSigningMethods:
+    """Return how a draft may be signed under the province's current signing mode."""
     setup = read_signing_setup(session, at, draft.province_id)
-    return setup.ways_for(draft.signer_id, draft.stage_since)
+    return setup.get_signing_options(draft.signer_id, draft.stage_since)
 
 
-def find_past_ways(session: Session, draft: Decision, at: datetime) -> SigningWays:
-    """Return the ways that were open to a draft at ``at``, by the choices in the audit log."""
+def read_past_signing_options(session: Session, draft: Decision, at: datetime) -> AllowedSigningMethods:
+    """Return how a draft could be signed at ``at``, according to the audit log."""
     choices = select(EntryRow.facts, EntryRow.at).where(
         EntryRow.chain == f"province:{draft.province_id}", EntryRow.tag == SIGNING_MODE_CHOSEN, EntryRow.at <= at
     )
     policy = SigningPolicy()
     for facts, chosen_at in session.execute(choices.order_by(EntryRow.sequence)):
-        policy = policy.choose(SigningMode(facts["signing_mode"]), chosen_at)
+        policy = policy.with_mode(SigningMode(facts["signing_mode"]), chosen_at)
     setup = replace(read_signing_setup(session, at, draft.province_id), policy=policy)
-    return setup.ways_for(draft.signer_id, draft.stage_since)
+    return setup.get_signing_options(draft.signer_id, draft.stage_since)

@@ -58,24 +58,27 @@ hashed, since the entries themselves name them.
 """
 
 
-def _rows(noun: str, key: Column, hashed: tuple[Column, ...]) -> Select[Any]:
+def _select_hashed_columns(subject_type: str, key: Column, hashed: tuple[Column, ...]) -> Select[Any]:
     columns = [column.expression for column in hashed] or key.class_.__table__.columns
-    chain = literal(f"{noun}:").concat(key).label("of_chain")
+    chain = literal(f"{subject_type}:").concat(key).label("of_chain")
     subjects: BindParameter[str] = bindparam("subjects", expanding=True)
-    rows = select(chain, *map(_as_stored, columns)).where(key.in_(subjects))
+    rows = select(chain, *map(_select_as_raw_json, columns)).where(key.in_(subjects))
     return rows.where(AppointmentRow.in_place_of == "") if key.class_ is AppointmentRow else rows
 
 
-def _as_stored(column: ColumnElement[Any]) -> ColumnElement[Any]:
+def _select_as_raw_json(column: ColumnElement[Any]) -> ColumnElement[Any]:
     """Select a structured column as its raw JSON, and any other column as it is."""
     is_value = isinstance(column.type, Structured)
     return type_coerce(column, JSON).label(column.key) if is_value else column
 
 
 # Built once: building a statement costs more than running it.
-_ROWS = {noun: tuple(_rows(noun, *kept) for kept in tables.items()) for noun, tables in _HASHED_COLUMNS.items()}
+_HASH_QUERIES = {
+    noun: tuple(_select_hashed_columns(noun, *kept) for kept in tables.items())
+    for noun, tables in _HASHED_COLUMNS.items()
+}
 
-SUBJECTS = (
+EXPECTED_CHAIN_QUERIES = (
     *(
         select(literal(f"{noun}:").concat(key).label("chain"))
         for noun, tables in _HASHED_COLUMNS.items()
@@ -92,8 +95,8 @@ SUBJECTS = (
 def compute_state_hashes(session: Session, chains: Iterable[str]) -> dict[str, str]:
     """Hash the current rows of each chain's subject. Chains without rows are left out."""
     found: dict[str, list[Mapping[str, Any]]] = {}
-    for noun, subjects in subjects_of(chains).items():
-        for statement in _ROWS.get(noun, ()):
+    for subject_type, subjects in group_chain_ids_by_type(chains).items():
+        for statement in _HASH_QUERIES.get(subject_type, ()):
             for row in session.execute(statement, {"subjects": subjects}).mappings():
                 # Empty values are left out, so that adding a column does not change the hash.
                 values = {name: value for name, value in row.items() if value}
@@ -101,7 +104,7 @@ def compute_state_hashes(session: Session, chains: Iterable[str]) -> dict[str, s
     return {chain: hash_subject_rows(rows) for chain, rows in found.items()}
 
 
-def sum_of_state(state_json: object) -> str:
+def hash_case_state(state_json: object) -> str:
     """Return the hash that :func:`compute_state_hashes` computes for a case stored as this JSON."""
     return hash_subject_rows([{"state": state_json}])
 
@@ -111,10 +114,10 @@ def hash_subject_rows(rows: Iterable[Mapping[str, Any]]) -> str:
     return hash_canonical_json(sorted(map(hash_canonical_json, rows)))
 
 
-def subjects_of(chains: Iterable[str]) -> dict[str, list[str]]:
-    """Group the ids in these chain names (``noun:id``) by noun."""
+def group_chain_ids_by_type(chains: Iterable[str]) -> dict[str, list[str]]:
+    """Group the ids in these chain names (``type:id``) by type."""
     found: dict[str, list[str]] = {}
     for chain in chains:
-        noun, _, subject = chain.partition(":")
-        found.setdefault(noun, []).append(subject)
+        subject_type, _, subject = chain.partition(":")
+        found.setdefault(subject_type, []).append(subject)
     return found

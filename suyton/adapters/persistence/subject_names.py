@@ -9,13 +9,13 @@ from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationAct, tags_of
+from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
 from suyton.domain.record import naming
 from suyton.domain.record.naming import RecordNames
 
 
-def list_differing(session: Session, cases: Collection[Nomination]) -> Iterator[tuple[Nomination, RecordNames]]:
-    """List the cases whose name is not letter for letter that of their unit's record."""
+def list_name_mismatches(session: Session, cases: Collection[Nomination]) -> Iterator[tuple[Nomination, RecordNames]]:
+    """List the cases whose subject's name differs from the name on their record."""
     named = [case for case in cases if case.subject_id and case.subject_name]
     if not named:
         return
@@ -26,38 +26,37 @@ def list_differing(session: Session, cases: Collection[Nomination]) -> Iterator[
     for case in named:
         name = names.get((case.subject_id, case.unit_id))
         if name and name != case.subject_name:
-            yield case, _read_names(session, name, _list_cases(session, case))
+            yield case, _read_current_and_former_names(session, name, _list_same_subject_nominations(session, case))
 
 
 def find_current_names(session: Session, cases: Collection[Nomination]) -> dict[str, str]:
     """Find the names that a decision prints in place of those proposed, by nomination id.
 
-    A case that an earlier version let onto another person's record keeps its name.
+    A case that an earlier version linked to another person's record keeps its name.
     """
-    differing = list_differing(session, cases)
-    return {case.id: names.name for case, names in differing if names.resembles(case.subject_name)}
+    differing = list_name_mismatches(session, cases)
+    return {case.id: names.name for case, names in differing if names.includes_similar_name(case.subject_name)}
 
 
 def check_proposed_name(session: Session, draft: Nomination) -> None:
     """Raise NameNotOnRecord if a proposal names the record of somebody else in its unit."""
-    for _, names in list_differing(session, [draft]):
-        cases = {case.id: case.subject_name for case in _list_cases(session, draft)}
+    for _, names in list_name_mismatches(session, [draft]):
+        cases = {case.id: case.subject_name for case in _list_same_subject_nominations(session, draft)}
         withdrawn_as = cases.pop(draft.id, "")
         has_facts = session.scalar(select(exists().where(FactRow.subject_id == draft.subject_id)))
         is_shared = bool(cases or has_facts)
-        naming.check_name(draft.subject_name, names, withdrawn_as=withdrawn_as, is_shared=is_shared)
+        naming.check_name_matches_record(draft.subject_name, names, withdrawn_as=withdrawn_as, is_shared=is_shared)
 
 
-def _list_cases(session: Session, case: Nomination) -> Collection[Nomination]:
-    """List the stored nominations of the same person."""
+def _list_same_subject_nominations(session: Session, case: Nomination) -> Collection[Nomination]:
     is_same = NominationRow.state["subject_id"].as_string() == case.subject_id
     query = select(NominationRow.state).where(NominationRow.unit_id == case.unit_id, is_same)
     return session.scalars(query).all()
 
 
-def _read_names(session: Session, name: str, cases: Collection[Nomination]) -> RecordNames:
+def _read_current_and_former_names(session: Session, name: str, cases: Collection[Nomination]) -> RecordNames:
     corrections = select(EntryRow.facts).where(
-        EntryRow.chain.in_([case.chain for case in cases]), EntryRow.tag.in_(tags_of(NominationAct.CORRECT))
+        EntryRow.chain.in_([case.chain for case in cases]), EntryRow.tag.in_(list_audit_tags(NominationAct.CORRECT))
     )
     former = (facts.get(key) for facts in session.scalars(corrections) for key in _NAME_FACTS)
     is_complete = not any(case.destroyed_at for case in cases)

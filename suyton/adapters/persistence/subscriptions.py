@@ -8,29 +8,35 @@ from random import SystemRandom
 from sqlalchemy import Delete, delete, func, select, update
 from sqlalchemy.orm import Session, aliased
 
-from suyton.adapters.persistence.audit_log import NOBODY, append_entry, find_receipt_by_key, lock_chain, replace_tasks
+from suyton.adapters.persistence.audit_log import (
+    NO_FILTER_KEYS,
+    append_audit_entry,
+    find_receipt_by_key,
+    lock_audit_chain,
+    replace_tasks,
+)
 from suyton.adapters.persistence.audit_order import LAST_POSITION, OrderedEntry, PublicPositions
 from suyton.adapters.persistence.mapping import from_row
-from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow, UnsentRow
+from suyton.adapters.persistence.tables.subscriptions import SubscriptionRow, UnsentEventRow
 from suyton.adapters.persistence.transactions import Page, Queries, SortColumn, fetch_page, require_found
 from suyton.domain.audit import Receipt
-from suyton.domain.authority import PROCESS
+from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.subscription import (
     MAX_RETRY_AFTER,
     PROCEDURE,
-    RETRIES,
+    RETRY_DELAYS,
     ChangeKey,
     OnSubscription,
     SendAgain,
     Subscribe,
     Subscription,
     SubscriptionAct,
-    awaited_tasks,
-    enter_answer,
+    list_resend_tasks,
+    record_receiver_act,
 )
 
-MOST_UNSENT = 1_000
+MAX_UNSENT = 1_000
 """The backlog limit per subscription. Beyond it, no new events are read until some are delivered.
 """
 
@@ -48,7 +54,7 @@ class Unsent(OrderedEntry):
 
     tries: int = 0
     due_at: datetime | None = None
-    """When it is retried; None once all attempts have failed."""
+    """The time of the next retry; None once all attempts have failed."""
     answer: str = ""
     """The result of the last attempt: an HTTP status, or a word for why there was none."""
 
@@ -68,177 +74,173 @@ class Receiver:
 class Subscriptions(Queries):
     """Stores webhook subscriptions. Repeating an idempotency key returns the same receipt."""
 
-    def of_provinces(self, province_ids: Collection[str]) -> tuple[Subscription, ...]:
+    def list_for_provinces(self, province_ids: Collection[str]) -> tuple[Subscription, ...]:
         """List the subscriptions of these provinces, the newest first, ended ones included."""
         row = SubscriptionRow
-        found = self._list(select(row.state).where(row.province_id.in_(province_ids)))
+        found = self._list_values(select(row.state).where(row.province_id.in_(province_ids)))
         return tuple(sorted(found, key=lambda one: one.stage_since, reverse=True))
 
-    def subscription(self, subscription_id: str) -> Subscription:
-        found = select(SubscriptionRow.state).where(SubscriptionRow.id == subscription_id)
-        return require_found(self._find(found), "subscription", subscription_id)
+    def get_subscription(self, subscription_id: str) -> Subscription:
+        query = select(SubscriptionRow.state).where(SubscriptionRow.id == subscription_id)
+        return require_found(self._find_first_value(query), "subscription", subscription_id)
 
     def list_active_chains(self) -> tuple[str, ...]:
-        """List the chains of the subscriptions that have not ended."""
         row = SubscriptionRow
-        found = self._list(select(row.state).where(~row.is_closed))
+        found = self._list_values(select(row.state).where(~row.is_closed))
         return tuple(one.chain for one in found)
 
-    def receiver(self, subscription_id: str) -> Receiver:
+    def get_delivery_state(self, subscription_id: str) -> Receiver:
         row = SubscriptionRow
-        found = select(row.state, row.reached, row.signing_keys, row.rests_until)
-        with self._transactions.read() as session:
-            values = session.execute(found.where(row.id == subscription_id)).one_or_none()
+        query = select(row.state, row.reached, row.signing_keys, row.rests_until)
+        with self._transactions.open_read_session() as session:
+            values = session.execute(query.where(row.id == subscription_id)).one_or_none()
             return Receiver(*require_found(values, "subscription", subscription_id))
 
-    def do(self, case: Subscription, request: OnSubscription, key: str, at: datetime, rules: Rulebook) -> Receipt:
+    def apply_request(
+        self, case: Subscription, request: OnSubscription, key: str, at: datetime, rules: Rulebook
+    ) -> Receipt:
         """Apply an act to the stored subscription, or to ``case`` if the act creates it."""
-        request = request.with_content_sum()
+        request = request.with_input_hash()
         act = request.to_act(key, at)
-        (tag,) = request.tags
-        with self._transactions.write() as session:
-            head = lock_chain(session, case.chain)
+        (tag,) = request.possible_audit_tags
+        with self._transactions.open_write_session() as session:
+            head = lock_audit_chain(session, case.chain)
             if receipt := find_receipt_by_key(session, case.chain, tag, act):
                 return receipt
             row = session.get(SubscriptionRow, case.id, with_for_update=True)
-            step = request.step(row.state if row else case, act, rules)
-            request.check_revision(head.length)
+            step = request.validate_and_apply(row.state if row else case, act, rules)
+            request.check_expected_revision(head.length)
             if row is None:
                 # The receiver gets only future events. Earlier ones are in the feed.
                 last = session.scalar(LAST_POSITION) or 0
-                reached = PublicPositions.read(session).told(last)
+                reached = PublicPositions.load_from_database(session).to_public_position(last)
                 row = SubscriptionRow(state=step.state, reached=reached, signing_keys={})
                 challenge = Unsent(0, tag, at, case.chain, due_at=at)
-                session.add_all((row, UnsentRow(subscription_id=case.id, **vars(challenge))))
+                session.add_all((row, UnsentEventRow(subscription_id=case.id, **vars(challenge))))
             row.state = step.state
             if isinstance(request, Subscribe | ChangeKey):
-                valid_keys = step.state.keys_at(at)
+                valid_keys = step.state.list_valid_keys(at)
                 still_valid = {key: encrypted for key, encrypted in row.signing_keys.items() if key in valid_keys}
                 row.signing_keys = {request.fresh_key: request.signing_key, **still_valid}
             if isinstance(request, SendAgain):
                 row.rests_until = None
-                theirs = update(UnsentRow).where(UnsentRow.subscription_id == case.id)
+                theirs = update(UnsentEventRow).where(UnsentEventRow.subscription_id == case.id)
                 session.execute(theirs.values(tries=0, due_at=at))
             replace_tasks(session, case.chain, ())
-            return append_entry(session, head, step.entry, NOBODY)
+            return append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
-    def answer(self, subscription_id: str, act: SubscriptionAct, at: datetime) -> None:
+    def record_receiver_act(self, subscription_id: str, act: SubscriptionAct, at: datetime) -> None:
         """Record an act by the receiver: it proved that it has the key, or it unsubscribed."""
-        with self._transactions.write() as session:
-            head = lock_chain(session, f"subscription:{subscription_id}")
+        with self._transactions.open_write_session() as session:
+            head = lock_audit_chain(session, f"subscription:{subscription_id}")
             row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
-            if act not in PROCEDURE.open_acts(row.state.stage, PROCESS, {}, at):
+            if act not in PROCEDURE.open_acts(row.state.stage, SYSTEM_ACTOR, {}, at):
                 return  # it was ended meanwhile, or this was entered before
-            step = enter_answer(row.state, act, at)
+            step = record_receiver_act(row.state, act, at)
             row.state = step.state
-            session.execute(_delete_unsent(subscription_id, 0))
-            append_entry(session, head, step.entry, NOBODY)
+            session.execute(_build_unsent_event_delete(subscription_id, 0))
+            append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)
 
     def store_reencrypted_keys(self, subscription_id: str, reencrypted: Mapping[str, str]) -> None:
         """Store re-encrypted signing keys. A key that was created meanwhile stays as it is."""
-        with self._transactions.write() as session:
+        with self._transactions.open_write_session() as session:
             row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
             stored = row.signing_keys.items()
             row.signing_keys = {name: reencrypted.get(name, encrypted) for name, encrypted in stored}
 
     # --- delivery -------------------------------------------------------------------------------
 
-    def due(self, subscription_id: str, at: datetime) -> tuple[Unsent, ...]:
-        """List the events that are due for a retry: the first undelivered one of each case."""
-        before = aliased(UnsentRow)
+    def list_events_due_for_retry(self, subscription_id: str, at: datetime) -> tuple[Unsent, ...]:
+        """List, for each case, the first undelivered event if its retry is due."""
+        before = aliased(UnsentEventRow)
         is_first = ~(
             select(before.place)
-            .where(before.subscription_id == subscription_id, before.chain == UnsentRow.chain)
-            .where(before.place < UnsentRow.place)
+            .where(before.subscription_id == subscription_id, before.chain == UnsentEventRow.chain)
+            .where(before.place < UnsentEventRow.place)
             .exists()
         )
-        found = (
-            select(UnsentRow)
-            .where(UnsentRow.subscription_id == subscription_id, UnsentRow.due_at <= at, is_first)
-            .order_by(UnsentRow.place)
+        query = (
+            select(UnsentEventRow)
+            .where(UnsentEventRow.subscription_id == subscription_id, UnsentEventRow.due_at <= at, is_first)
+            .order_by(UnsentEventRow.place)
         )
-        return self._list_as(Unsent, found)
+        return self._list_as_dataclasses(Unsent, query)
 
     def count_undelivered(self, subscription_id: str) -> Mapping[str, int]:
         """Count the undelivered events of each case."""
-        theirs = select(UnsentRow.chain, func.count()).where(UnsentRow.subscription_id == subscription_id)
-        return dict(self._list_rows(theirs.group_by(UnsentRow.chain)))
+        theirs = select(UnsentEventRow.chain, func.count()).where(UnsentEventRow.subscription_id == subscription_id)
+        return dict(self._list_rows(theirs.group_by(UnsentEventRow.chain)))
 
-    def unsent(
+    def list_undelivered_events(
         self, subscription_id: str, case: str = "", tag: str = "", cursor: str = "", limit: int = 50
     ) -> Page[Unsent]:
-        """Return a page of undelivered events in order, optionally of one case or one tag."""
-        filters = {UnsentRow.chain: case, UnsentRow.tag: tag}
-        found = select(UnsentRow).where(
-            UnsentRow.subscription_id == subscription_id,
+        filters = {UnsentEventRow.chain: case, UnsentEventRow.tag: tag}
+        query = select(UnsentEventRow).where(
+            UnsentEventRow.subscription_id == subscription_id,
             *(column == value for column, value in filters.items() if value),
         )
-        with self._transactions.read() as session:
-            page = fetch_page(session, found, (SortColumn(UnsentRow.place, int),), cursor, limit)
-            return page.of(lambda row: from_row(row, Unsent))
+        with self._transactions.open_read_session() as session:
+            page = fetch_page(session, query, (SortColumn(UnsentEventRow.place, int),), cursor, limit)
+            return page.map_items(lambda row: from_row(row, Unsent))
 
-    def record_delivery(self, subscription_id: str, place: int, at: datetime) -> None:
-        """Record that the event at this position was delivered.
-
-        The receiver is available again, so events that failed because it was not become due at
-        once.
-        """
-        unavailable = UnsentRow.answer.in_(UNAVAILABLE_RESULTS), UnsentRow.due_at > at
-        theirs = update(UnsentRow).where(UnsentRow.subscription_id == subscription_id, *unavailable)
-        with self._transactions.write() as session:
-            session.execute(_delete_unsent(subscription_id, place))
+    def record_delivery(self, subscription_id: str, position: int, at: datetime) -> None:
+        """Record a delivery, and make events that failed because the receiver was unavailable due at once."""
+        unavailable = UnsentEventRow.answer.in_(UNAVAILABLE_RESULTS), UnsentEventRow.due_at > at
+        theirs = update(UnsentEventRow).where(UnsentEventRow.subscription_id == subscription_id, *unavailable)
+        with self._transactions.open_write_session() as session:
+            session.execute(_build_unsent_event_delete(subscription_id, position))
             session.execute(theirs.values(due_at=at))
-            _advance_position(session, subscription_id, place)
+            _advance_position(session, subscription_id, position)
 
     def record_failed_delivery(
-        self, subscription_id: str, line: OrderedEntry, answer: str, at: datetime, rest: timedelta = timedelta()
+        self, subscription_id: str, event: OrderedEntry, result: str, at: datetime, retry_after: timedelta = timedelta()
     ) -> None:
         """Record a failed delivery, and schedule its retry.
 
-        Nothing is sent during the ``rest`` that the receiver asks for. After the last attempt, the
-        administrators get a task.
+        Nothing is sent until ``retry_after`` has passed. After the last attempt, the administrators get a task.
         """
-        rest = min(rest, MAX_RETRY_AFTER)
-        with self._transactions.write() as session:
-            row = _get_or_add_unsent(session, subscription_id, line, at)
-            row.tries, row.answer = row.tries + 1, answer
-            if rest:
-                session.get_one(SubscriptionRow, subscription_id).rests_until = at + rest
-            if row.tries > len(RETRIES):
+        retry_after = min(retry_after, MAX_RETRY_AFTER)
+        with self._transactions.open_write_session() as session:
+            row = _get_or_add_unsent_event(session, subscription_id, event, at)
+            row.tries, row.answer = row.tries + 1, result
+            if retry_after:
+                session.get_one(SubscriptionRow, subscription_id).rests_until = at + retry_after
+            if row.tries > len(RETRY_DELAYS):
                 row.due_at = None
                 subscription = session.get_one(SubscriptionRow, subscription_id).state
-                replace_tasks(session, subscription.chain, awaited_tasks(subscription, at))
+                replace_tasks(session, subscription.chain, list_resend_tasks(subscription, at))
             else:
-                row.due_at = at + max(RETRIES[row.tries - 1] * _JITTER.uniform(1, 1.1), rest)
-            _advance_position(session, subscription_id, line.place)
+                row.due_at = at + max(RETRY_DELAYS[row.tries - 1] * _JITTER.uniform(1, 1.1), retry_after)
+            _advance_position(session, subscription_id, event.place)
 
-    def queue_behind_earlier(self, subscription_id: str, line: OrderedEntry, at: datetime) -> None:
-        """Queue an event behind an undelivered one of the same case."""
-        with self._transactions.write() as session:
-            _get_or_add_unsent(session, subscription_id, line, at)
-            _advance_position(session, subscription_id, line.place)
+    def queue_behind_failed_event(self, subscription_id: str, event: OrderedEntry, at: datetime) -> None:
+        with self._transactions.open_write_session() as session:
+            _get_or_add_unsent_event(session, subscription_id, event, at)
+            _advance_position(session, subscription_id, event.place)
 
-    def passed(self, subscription_id: str, place: int) -> None:
-        """Advance the subscription to ``place``, up to which there is nothing more to send."""
-        with self._transactions.write() as session:
-            _advance_position(session, subscription_id, place)
+    def advance_log_position(self, subscription_id: str, position: int) -> None:
+        """Advance the subscription to a position up to which nothing is left to send."""
+        with self._transactions.open_write_session() as session:
+            _advance_position(session, subscription_id, position)
 
 
-def _get_or_add_unsent(session: Session, subscription_id: str, line: OrderedEntry, at: datetime) -> UnsentRow:
-    row = session.get(UnsentRow, (subscription_id, line.place))
+def _get_or_add_unsent_event(
+    session: Session, subscription_id: str, event: OrderedEntry, at: datetime
+) -> UnsentEventRow:
+    row = session.get(UnsentEventRow, (subscription_id, event.place))
     if row is None:
-        unsent = Unsent(line.place, line.tag, line.at, line.chain, due_at=at)
-        row = UnsentRow(subscription_id=subscription_id, **vars(unsent))
+        unsent = Unsent(event.place, event.tag, event.at, event.chain, due_at=at)
+        row = UnsentEventRow(subscription_id=subscription_id, **vars(unsent))
         session.add(row)
     return row
 
 
-def _delete_unsent(subscription_id: str, place: int) -> Delete:
-    row = UnsentRow
-    return delete(row).where(row.subscription_id == subscription_id, row.place == place)
+def _build_unsent_event_delete(subscription_id: str, position: int) -> Delete:
+    row = UnsentEventRow
+    return delete(row).where(row.subscription_id == subscription_id, row.place == position)
 
 
-def _advance_position(session: Session, subscription_id: str, place: int) -> None:
+def _advance_position(session: Session, subscription_id: str, position: int) -> None:
     row = SubscriptionRow
-    moved = update(row).where(row.id == subscription_id, row.reached < place)
-    session.execute(moved.values(reached=place))
+    moved = update(row).where(row.id == subscription_id, row.reached < position)
+    session.execute(moved.values(reached=position))

@@ -2,36 +2,36 @@
 
 from collections.abc import Iterator
 
-from suyton.domain.audit import IN_PLACE_OF, Entry
+from suyton.domain.audit import IN_PLACE_OF_FACT, Entry
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.person import Person, chain_of
+from suyton.domain.person import Person, account_chain_id
 from suyton.ports import Notice
 
 
-def list_absence_notices(entry: Entry, absent: Person, substitute: Person) -> Iterator[Notice]:
+def build_absence_notices(entry: Entry, absent: Person, substitute: Person) -> Iterator[Notice]:
     """Yield notices of an absence to the substitute and the absentee, unless they entered it."""
     facts = {name: entry.facts[name] for name in ("begins_on", "ends_on")}
     facts |= {"by": entry.account_name, "absent": absent.name, "substitute": substitute.name}
     for code, account_id in (("substitute_named", absent.id), ("named_substitute", substitute.id)):
         if account_id != entry.account_id:
-            key, own = f"{entry.chain}:{entry.key}:{code}", chain_of(account_id)
+            key, own = f"{entry.chain}:{entry.key}:{code}", account_chain_id(account_id)
             role, scope_id = Role(entry.role), entry.scope_id
             yield Notice(key, role, scope_id, own, code, entry.at, account_id, facts)
 
 
-def make_acted_for_notice(entry: Entry) -> Notice | None:
+def make_substitute_acted_notice(entry: Entry) -> Notice | None:
     """Return the notice to the person in whose place an act was done, if there is one.
 
     The key admits one notice per substitute and day, because one act on many cases has hundreds
     of entries.
     """
-    absent_id = entry.facts.get(IN_PLACE_OF)
+    absent_id = entry.facts.get(IN_PLACE_OF_FACT)
     if not absent_id:
         return None
     day = entry.at.astimezone(HANOI).date().isoformat()
     return Notice(
-        key=f"{chain_of(absent_id)}:acted_in_your_place:{entry.account_id}:{day}",
+        key=f"{account_chain_id(absent_id)}:acted_in_your_place:{entry.account_id}:{day}",
         role=Role(entry.role),
         scope_id=entry.scope_id,
         subject=entry.chain,

@@ -9,10 +9,10 @@ from typing import Any
 from sqlalchemy import ColumnElement, Select, and_, case, func, select, text
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.nomination_queries import LINE, CaseListRow, CaseOrder, line_of
+from suyton.adapters.persistence.nomination_queries import LIST_ROW_COLUMNS, CaseListRow, CaseOrder, build_case_list_row
 from suyton.adapters.persistence.tables.audit_log import TaskRow
 from suyton.adapters.persistence.tables.cases import NominationRow
-from suyton.adapters.persistence.tasks import TASK, addressed_to, task_of
+from suyton.adapters.persistence.tasks import TASK_COLUMNS, build_recipient_filter, build_task
 from suyton.adapters.persistence.transactions import Queries
 from suyton.domain.authority import Actor, Role
 from suyton.domain.nomination.procedure import NominationAct
@@ -22,13 +22,10 @@ from suyton.domain.task import Task
 
 @dataclass(frozen=True)
 class Todo:
-    """One row of the task queue."""
-
     task: Task
     case: CaseListRow | None
-    """The nomination it is about, if it is about one."""
     agencies: tuple[str, ...] = ()
-    """Units whose opinion is awaited first."""
+    """The agencies that must give their opinion before the task can be done."""
 
     @property
     def title(self) -> str:
@@ -40,7 +37,7 @@ class Todo:
 
 
 @dataclass(frozen=True)
-class TodoSort:
+class TodoCategory:
     """A category of tasks. Used as a filter, its empty fields match everything."""
 
     act: str = ""
@@ -51,85 +48,89 @@ class TodoSort:
     is_asked: bool = False
     """Whether an agency's opinion is awaited first."""
 
-    def has(self, wanted: "TodoSort") -> bool:
-        """Return whether tasks of this category match a filter."""
-        pairs = ((getattr(wanted, one.name), getattr(self, one.name)) for one in fields(wanted))
-        return all(want in ("", False, own) for want, own in pairs)
+    def matches_filter(self, filters: "TodoCategory") -> bool:
+        pairs = ((getattr(filters, one.name), getattr(self, one.name)) for one in fields(filters))
+        return all(required in ("", False, own) for required, own in pairs)
 
 
-_CASE = func.substr(TaskRow.subject, len("nomination:") + 1)
-_ASKED = and_(
+_TASK_NOMINATION_ID = func.substr(TaskRow.subject, len("nomination:") + 1)
+_AWAITS_AGENCY = and_(
     TaskRow.act == NominationAct.PASS_APPRAISAL,
     TaskRow.subject.in_(select(TaskRow.subject).where(TaskRow.role == Role.AGENCY_OFFICER).correlate(None)),
 )
-"""An appraisal is not passed before every agency asked has answered."""
-_SUDDEN = TaskRow.subject.in_(
+"""An appraisal cannot be passed until every consulted agency has answered."""
+_IS_SUDDEN_DEED = TaskRow.subject.in_(
     select("nomination:" + NominationRow.id)
     .where(text("NOT is_closed"), NominationRow.kind == CommendationKind.SUDDEN)
     .correlate(None)
 )
 """Matches tasks on open cases for sudden deeds, which are urgent."""
 _ORDERS: Mapping[CaseOrder, tuple[Any, ...]] = {
-    CaseOrder.DUE: (_ASKED, ~_SUDDEN, TaskRow.until.is_(None), TaskRow.until, TaskRow.since, TaskRow.id),
+    CaseOrder.DUE: (
+        _AWAITS_AGENCY,
+        ~_IS_SUDDEN_DEED,
+        TaskRow.until.is_(None),
+        TaskRow.until,
+        TaskRow.since,
+        TaskRow.id,
+    ),
     CaseOrder.WAITING: (TaskRow.since, TaskRow.id),
     CaseOrder.NAME: (NominationRow.sort_name.is_(None), NominationRow.sort_name, TaskRow.title, TaskRow.id),
 }
 
 
 class Todos(Queries):
-    def todos(
+    def list_todos(
         self,
         actor: Actor,
         at: datetime,
-        wanted: TodoSort = TodoSort(),
+        wanted: TodoCategory = TodoCategory(),
         order: CaseOrder = CaseOrder.DUE,
         *,
         turned: bool = False,
         start: int = 0,
         limit: int | None = None,
     ) -> tuple[Todo, ...]:
-        """List the user's tasks, each with its case.
-
-        By default, sudden deeds come first, then the earliest deadlines, and last the tasks that
-        wait for an agency's answer.
-        """
+        """List the user's tasks; by default sudden deeds first, then by deadline, those awaiting an agency last."""
         columns = _ORDERS.get(order, _ORDERS[CaseOrder.DUE])
         by = [one.desc() if turned else one.asc() for one in columns]
         # Choose the page first, without joining the cases if possible: there may be thousands.
-        asks_cases = order is CaseOrder.NAME or wanted.award_id
-        chosen = _with_cases(select(TaskRow.id)) if asks_cases else select(TaskRow.id)
-        chosen = chosen.where(addressed_to(actor, at, TaskRow), *_of(wanted, actor, at))
+        needs_join = order is CaseOrder.NAME or wanted.award_id
+        chosen = _join_nominations(select(TaskRow.id)) if needs_join else select(TaskRow.id)
+        chosen = chosen.where(build_recipient_filter(actor, at, TaskRow), *_build_todo_conditions(wanted, actor, at))
         page = chosen.order_by(*by).offset(start).limit(limit)
-        found = _with_cases(select(TASK, LINE)).where(TaskRow.id.in_(page)).order_by(*by)
-        with self._transactions.read() as session:
-            rows = [Todo(task_of(task), line_of(line) if line.id else None) for task, line in session.execute(found)]
-            return tuple(_with_agencies(session, rows))
+        query = _join_nominations(select(TASK_COLUMNS, LIST_ROW_COLUMNS)).where(TaskRow.id.in_(page)).order_by(*by)
+        with self._transactions.open_read_session() as session:
+            rows = [
+                Todo(build_task(task), build_case_list_row(case_row) if case_row.id else None)
+                for task, case_row in session.execute(query)
+            ]
+            return tuple(_add_awaited_agencies(session, rows))
 
-    def todo_sorts(self, actor: Actor, at: datetime) -> Counter[TodoSort]:
-        """Count the user's tasks by category."""
-        flags = TaskRow.until < at, TaskRow.account_id == actor.account_id, _ASKED
-        sort: tuple[Any, ...] = (
+    def count_by_category(self, actor: Actor, at: datetime) -> Counter[TodoCategory]:
+        flags = TaskRow.until < at, TaskRow.account_id == actor.account_id, _AWAITS_AGENCY
+        category: tuple[Any, ...] = (
             TaskRow.act,
             func.coalesce(NominationRow.award_id, ""),
             *(case((flag, 1), else_=0) for flag in flags),
         )
-        labelled = [one.label(f"sort_{number}") for number, one in enumerate(sort)]
-        each = _with_cases(select(*labelled)).where(addressed_to(actor, at, TaskRow)).subquery()
-        counted = select(*each.c, func.count()).group_by(*each.c)
+        labelled = [one.label(f"sort_{number}") for number, one in enumerate(category)]
+        each = _join_nominations(select(*labelled)).where(build_recipient_filter(actor, at, TaskRow)).subquery()
+        query = select(*each.c, func.count()).group_by(*each.c)
         return Counter(
             {
-                TodoSort(act, award_id, *map(bool, flags)): count
-                for act, award_id, *flags, count in self._list_rows(counted)
+                TodoCategory(act, award_id, *map(bool, flags)): count
+                for act, award_id, *flags, count in self._list_rows(query)
             }
         )
 
 
-def _with_cases(statement: Select[Any]) -> Select[Any]:
-    is_its_own = and_(TaskRow.subject.startswith("nomination:"), NominationRow.id == _CASE)
+def _join_nominations(statement: Select[Any]) -> Select[Any]:
+    is_its_own = and_(TaskRow.subject.startswith("nomination:"), NominationRow.id == _TASK_NOMINATION_ID)
     return statement.select_from(TaskRow).outerjoin(NominationRow, is_its_own)
 
 
-def _of(filters: TodoSort, actor: Actor, at: datetime) -> Iterable[ColumnElement[bool]]:
+def _build_todo_conditions(filters: TodoCategory, actor: Actor, at: datetime) -> Iterable[ColumnElement[bool]]:
     if filters.act:
         yield TaskRow.act == filters.act
     if filters.award_id:
@@ -139,17 +140,17 @@ def _of(filters: TodoSort, actor: Actor, at: datetime) -> Iterable[ColumnElement
     if filters.is_named:
         yield TaskRow.account_id == actor.account_id
     if filters.is_asked:
-        yield _ASKED
+        yield _AWAITS_AGENCY
 
 
-def _with_agencies(session: Session, todos: list[Todo]) -> Iterable[Todo]:
+def _add_awaited_agencies(session: Session, todos: list[Todo]) -> Iterable[Todo]:
     subjects = {one.task.subject for one in todos if one.task.act == NominationAct.PASS_APPRAISAL}
     agencies_by_subject: dict[str, tuple[str, ...]] = {}
     if subjects:
-        found = select(TaskRow.subject, TaskRow.scope_id).where(
+        query = select(TaskRow.subject, TaskRow.scope_id).where(
             TaskRow.subject.in_(subjects), TaskRow.role == Role.AGENCY_OFFICER
         )
-        for subject, agency_id in session.execute(found.order_by(TaskRow.id)):
+        for subject, agency_id in session.execute(query.order_by(TaskRow.id)):
             agencies_by_subject[subject] = (*agencies_by_subject.get(subject, ()), agency_id)
     return (
         replace(one, agencies=agencies_by_subject.get(one.task.subject, ()))

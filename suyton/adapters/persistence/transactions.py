@@ -52,38 +52,34 @@ class Page(Generic[T]):
     items: tuple[T, ...]
     next_cursor: str = ""
 
-    def of(self, shown: Callable[[T], OtherT]) -> "Page[OtherT]":
-        """Return the page with a function applied to each item."""
-        return Page(tuple(map(shown, self.items)), self.next_cursor)
+    def map_items(self, convert: Callable[[T], OtherT]) -> "Page[OtherT]":
+        return Page(tuple(map(convert, self.items)), self.next_cursor)
 
 
-BUSY_TIMEOUT_MS = 15_000
-"""How long SQLite waits for a writer in another process before it gives up."""
+SQLITE_BUSY_TIMEOUT_MS = 15_000
 
-CONNECTIONS = 15
-"""The default pool size per process.
-
-Four API processes and two workers need 90 connections, and PostgreSQL allows 97 by default.
-"""
-WAIT_SECONDS = 10
-"""How long a caller waits for a connection when the pool is exhausted."""
+DEFAULT_POOL_SIZE = 15
+"""Per process: four API processes and two workers need 90 of PostgreSQL's default 97 connections."""
+POOL_TIMEOUT_SECONDS = 10
 
 # The timeout comes first: another process may be changing a new file's journal mode too.
 _PRAGMAS = (
-    f"PRAGMA busy_timeout={BUSY_TIMEOUT_MS}",
+    f"PRAGMA busy_timeout={SQLITE_BUSY_TIMEOUT_MS}",
     "PRAGMA journal_mode=WAL",
     "PRAGMA synchronous=FULL",
     "PRAGMA foreign_keys=ON",
 )
 
 
-def make_engine(address: str, connections: int = CONNECTIONS, wait_seconds: int = WAIT_SECONDS) -> Engine:
+def make_engine(
+    database_url: str, connections: int = DEFAULT_POOL_SIZE, wait_seconds: int = POOL_TIMEOUT_SECONDS
+) -> Engine:
     """Create an engine for a SQLAlchemy URL; ``postgresql://`` means psycopg 3 here.
 
     The pool never exceeds ``connections``, and keeps them open, since each new one costs PostgreSQL
     a process.
     """
-    url = _with_driver(make_url(address))
+    url = _use_psycopg_driver(make_url(database_url))
     is_sqlite = url.get_backend_name() == "sqlite"
     engine = create_engine(
         url,
@@ -95,19 +91,19 @@ def make_engine(address: str, connections: int = CONNECTIONS, wait_seconds: int 
         hide_parameters=True,
     )
     if is_sqlite:
-        event.listen(engine, "connect", _set_pragmas)
-        event.listen(engine, "begin", _begin)
+        event.listen(engine, "connect", _set_sqlite_pragmas)
+        event.listen(engine, "begin", _begin_sqlite_transaction)
     return engine
 
 
-def _with_driver(url: URL) -> URL:
+def _use_psycopg_driver(url: URL) -> URL:
     if url.drivername in {"postgresql", "postgres"}:
         return url.set(drivername="postgresql+psycopg")
     return url
 
 
-def _set_pragmas(connection: Any, _record: object) -> None:
-    # Disable the driver's own deferred BEGIN: `_begin` chooses the kind of transaction.
+def _set_sqlite_pragmas(connection: Any, _record: object) -> None:
+    # Disable the driver's own deferred BEGIN: `_begin_sqlite_transaction` chooses the kind of transaction.
     connection.isolation_level = None
     cursor = connection.cursor()
     for pragma in _PRAGMAS:
@@ -115,14 +111,14 @@ def _set_pragmas(connection: Any, _record: object) -> None:
     cursor.close()
 
 
-def _begin(connection: Connection) -> None:
+def _begin_sqlite_transaction(connection: Connection) -> None:
     writes = connection.get_execution_options().get("suyton_writes", True)
     if writes is not None:  # None: a single statement, which needs no transaction
         connection.exec_driver_sql("BEGIN IMMEDIATE" if writes else "BEGIN")
 
 
 @contextmanager
-def _raise_unrecordable() -> Iterator[None]:
+def _translate_value_errors() -> Iterator[None]:
     """Raise Unrecordable for values that the database can never store, such as a NUL in a text.
 
     A lost connection, a lock or a serialization failure passes unchanged, so that it is retried.
@@ -135,27 +131,22 @@ def _raise_unrecordable() -> Iterator[None]:
         raise Unrecordable() from error
 
 
-def _is_permanent_error(fault: StatementError) -> bool:
-    if isinstance(fault, DBAPIError):
+def _is_permanent_error(error: StatementError) -> bool:
+    if isinstance(error, DBAPIError):
         # PostgreSQL's error class 54: a value exceeds a limit of an index or a statement.
-        state = getattr(fault.orig, "sqlstate", None) or ""
-        return isinstance(fault, DataError) or state.startswith("54")
+        state = getattr(error.orig, "sqlstate", None) or ""
+        return isinstance(error, DataError) or state.startswith("54")
     # The error arose while converting a value for the driver, before the statement was sent.
-    return isinstance(fault.orig, ValueError | OverflowError)
+    return isinstance(error.orig, ValueError | OverflowError)
 
 
 def take_advisory_lock(connection: Connection, lock: int) -> None:
-    """Take a PostgreSQL advisory lock until the transaction ends.
-
-    On SQLite this does nothing, since it has only one writer at a time.
-    """
+    """Take a PostgreSQL advisory lock until the transaction ends; a no-op on single-writer SQLite."""
     if connection.dialect.name == "postgresql":
         connection.execute(select(func.pg_advisory_xact_lock(lock)))
 
 
 class Transactions:
-    """Opens sessions on one engine. Leaving the block commits; an exception rolls back."""
-
     def __init__(self, engine: Engine) -> None:
         self.engine = engine
         self._moment: ContextVar[_ReadSnapshot | None] = ContextVar("moment", default=None)
@@ -173,12 +164,12 @@ class Transactions:
             self._turn = nullcontext()
 
     @contextmanager
-    def read(self) -> Iterator[Session]:
-        """Open a session that reads one snapshot of the database, or join the shared one."""
-        snapshot = self._current_snapshot()
-        with _raise_unrecordable():
+    def open_read_session(self) -> Iterator[Session]:
+        """Open a session on one snapshot of the database, or join the shared snapshot."""
+        snapshot = self._find_shared_snapshot()
+        with _translate_value_errors():
             if snapshot is None:
-                with self._reading() as session:
+                with self._create_read_session() as session:
                     yield session
                 return
             try:
@@ -189,35 +180,35 @@ class Transactions:
                 raise
 
     @contextmanager
-    def read_once(self) -> Iterator[Session]:
-        """Open a session for a single statement, which needs no transaction of its own."""
-        if self._current_snapshot():
-            with self.read() as session:
+    def open_autocommit_session(self) -> Iterator[Session]:
+        """Open a session for one query, without a transaction unless a snapshot is shared."""
+        if self._find_shared_snapshot():
+            with self.open_read_session() as session:
                 yield session
         else:
-            with _raise_unrecordable(), Session(self._autocommit) as session:
+            with _translate_value_errors(), Session(self._autocommit) as session:
                 yield session
 
-    def fetch(self, statement: Select[*ColumnsT], values: Mapping[str, object]) -> Sequence[Row[*ColumnsT]]:
+    def fetch_rows(self, statement: Select[*ColumnsT], values: Mapping[str, object]) -> Sequence[Row[*ColumnsT]]:
         """Run one query of plain columns, in the shared snapshot or else without a transaction.
 
-        With a statement that is built once, this costs a tenth of the same through :meth:`read`.
+        With a prebuilt statement, this costs a tenth of the same query through a session.
         """
-        if self._current_snapshot():
-            with self.read() as session:
+        if self._find_shared_snapshot():
+            with self.open_read_session() as session:
                 return session.connection().execute(statement, values).all()
-        with _raise_unrecordable(), self._autocommit.connect() as connection:
+        with _translate_value_errors(), self._autocommit.connect() as connection:
             return connection.execute(statement, values).all()
 
-    def _current_snapshot(self) -> "_ReadSnapshot | None":
-        moment = self._moment.get()
-        return None if moment is None or moment.is_over else moment
+    def _find_shared_snapshot(self) -> "_ReadSnapshot | None":
+        snapshot = self._moment.get()
+        return None if snapshot is None or snapshot.is_over else snapshot
 
-    def _reading(self) -> Session:
+    def _create_read_session(self) -> Session:
         return Session(self._reader, expire_on_commit=False, autoflush=False)
 
     @contextmanager
-    def read_snapshot(self) -> Iterator[Callable[[], None]]:
+    def share_read_snapshot(self) -> Iterator[Callable[[], None]]:
         """Share one read snapshot among all queries in the block.
 
         This saves a transaction per query, which costs as much as a short query. A write in the
@@ -226,10 +217,10 @@ class Transactions:
         Yields a function that ends the snapshot early; nothing else here may block on the database.
         A nested block joins the outer snapshot, and needs no second connection.
         """
-        if self._current_snapshot():
+        if self._find_shared_snapshot():
             yield lambda: None
             return
-        snapshot = _ReadSnapshot(self._reading())
+        snapshot = _ReadSnapshot(self._create_read_session())
         before = self._moment.set(snapshot)
         try:
             yield snapshot.end
@@ -238,9 +229,9 @@ class Transactions:
             snapshot.end()
 
     @contextmanager
-    def outside_moment(self) -> Iterator[None]:
+    def bypass_unstarted_snapshot(self) -> Iterator[None]:
         """Query without starting the shared snapshot, so that no connection is held afterwards."""
-        snapshot = self._current_snapshot()
+        snapshot = self._find_shared_snapshot()
         before = self._moment.set(snapshot if snapshot and snapshot.session.in_transaction() else None)
         try:
             yield
@@ -248,13 +239,12 @@ class Transactions:
             self._moment.reset(before)
 
     @contextmanager
-    def write(self) -> Iterator[Session]:
-        """Open a write transaction, which commits at the end of the block or rolls back."""
+    def open_write_session(self) -> Iterator[Session]:
         if snapshot := self._moment.get():
             # End the snapshot: it would miss this write, and nobody may hold two connections.
             snapshot.session.rollback()
         with (
-            _raise_unrecordable(),
+            _translate_value_errors(),
             self._turn,
             Session(self._writer, expire_on_commit=False) as session,
             session.begin(),
@@ -275,42 +265,34 @@ class _ReadSnapshot:
 
 
 class Queries:
-    """The base class for groups of queries on one database.
-
-    A method with several statements opens its own transaction, so that they see the same snapshot.
-    """
+    """The base of query classes. A method with several statements opens a transaction to get one snapshot."""
 
     def __init__(self, transactions: Transactions) -> None:
         self._transactions = transactions
 
-    def _fetch(self, statement: Select[*ColumnsT], **values: object) -> Sequence[Row[*ColumnsT]]:
-        """Run a query that is built once, with its bound values; see :meth:`Transactions.fetch`."""
-        return self._transactions.fetch(statement, values)
+    def _fetch_rows(self, statement: Select[*ColumnsT], **values: object) -> Sequence[Row[*ColumnsT]]:
+        return self._transactions.fetch_rows(statement, values)
 
-    def _find(self, statement: Select[T]) -> T | None:
-        """Return the first value that a statement selects, or None."""
-        with self._transactions.read_once() as session:
+    def _find_first_value(self, statement: Select[T]) -> T | None:
+        with self._transactions.open_autocommit_session() as session:
             return session.scalar(statement)
 
-    def _list(self, statement: Select[T]) -> tuple[T, ...]:
-        """Return all values that a one-column statement selects."""
-        with self._transactions.read_once() as session:
+    def _list_values(self, statement: Select[T]) -> tuple[T, ...]:
+        with self._transactions.open_autocommit_session() as session:
             return tuple(session.scalars(statement))
 
-    def _list_as(self, kind: type[T], statement: Select[Any]) -> tuple[T, ...]:
-        """Return the selected rows of one table, each converted to the dataclass ``kind``."""
-        with self._transactions.read_once() as session:
+    def _list_as_dataclasses(self, kind: type[T], statement: Select[Any]) -> tuple[T, ...]:
+        with self._transactions.open_autocommit_session() as session:
             return tuple(from_row(row, kind) for row in session.scalars(statement))
 
     def _list_rows(self, statement: Select[*ColumnsT]) -> Sequence[Row[*ColumnsT]]:
-        """Return all rows that a statement of several columns selects."""
-        with self._transactions.read_once() as session:
+        with self._transactions.open_autocommit_session() as session:
             return session.execute(statement).all()
 
 
 ItemT = TypeVar("ItemT")
 
-Value = int | str | datetime
+SortValue = int | str | datetime
 
 
 @dataclass(frozen=True)
@@ -322,49 +304,45 @@ class SortColumn:
     falls: bool = False
     """Whether the order is descending."""
 
-    def order(self) -> ColumnElement[Any]:
+    def build_order_clause(self) -> ColumnElement[Any]:
         return self.column.desc() if self.falls else self.column.asc()
 
-    def turned(self) -> "SortColumn":
-        """Return the column sorted the other way round."""
+    def reverse_direction(self) -> "SortColumn":
         return replace(self, falls=not self.falls)
 
 
 def fetch_page(
     session: Session, statement: Select[ItemT], order: Sequence[SortColumn], cursor: str, limit: int
 ) -> Page[ItemT]:
-    """Fetch one page of at most ``limit`` items. Raises Unknown for an invalid cursor."""
+    """Fetch the page of results after ``cursor``; raise Unknown if the cursor is invalid."""
     if cursor:
-        statement = statement.where(_after(order, _read_cursor(cursor, order)))
-    ordered = statement.order_by(*(by.order() for by in order)).limit(limit + 1)
-    rows = session.execute(ordered.add_columns(*(_cursor_column(by) for by in order))).all()
+        statement = statement.where(_build_after_cursor_filter(order, _decode_cursor(cursor, order)))
+    ordered = statement.order_by(*(by.build_order_clause() for by in order)).limit(limit + 1)
+    rows = session.execute(ordered.add_columns(*(_build_cursor_column(by) for by in order))).all()
     page_rows = rows[:limit]
-    following = _encode_cursor(page_rows[-1][1:]) if len(rows) > limit else ""
-    return Page(tuple(row[0] for row in page_rows), following)
+    next_cursor = _encode_cursor(page_rows[-1][1:]) if len(rows) > limit else ""
+    return Page(tuple(row[0] for row in page_rows), next_cursor)
 
 
-def read_pages(read: Callable[[str], Page[ItemT]]) -> Iterator[tuple[ItemT, ...]]:
-    """Yield all pages of a list; ``read`` returns the page at a cursor."""
-    page = read("")
+def iterate_pages(read_page: Callable[[str], Page[ItemT]]) -> Iterator[tuple[ItemT, ...]]:
+    page = read_page("")
     yield page.items
     while page.next_cursor:
-        page = read(page.next_cursor)
+        page = read_page(page.next_cursor)
         yield page.items
 
 
-def read_all(ask: Callable[..., Page[ItemT]]) -> Iterator[ItemT]:
-    """Iterate over the items of all pages; the function takes a cursor and a limit."""
-    return chain.from_iterable(read_pages(lambda cursor: ask(cursor=cursor, limit=500)))
+def iterate_all_items(read_page: Callable[..., Page[ItemT]]) -> Iterator[ItemT]:
+    return chain.from_iterable(iterate_pages(lambda cursor: read_page(cursor=cursor, limit=500)))
 
 
-def _cursor_column(by: SortColumn) -> ColumnElement[Any]:
-    """Select a sort column's stored value for the cursor, so that "no deadline" has one too."""
+def _build_cursor_column(by: SortColumn) -> ColumnElement[Any]:
+    """Select the value as stored, so that a row without a deadline has a cursor too."""
     stored_type = UtcDateTime() if by.kind is datetime else by.column.type
     return type_coerce(by.column, stored_type).label(f"place_by_{by.column.key}")
 
 
-def _after(order: Sequence[SortColumn], values: Sequence[Value]) -> ColumnElement[bool]:
-    """Build the condition for what comes after these values, so that an index can begin there."""
+def _build_after_cursor_filter(order: Sequence[SortColumn], values: Sequence[SortValue]) -> ColumnElement[bool]:
     columns = [by.column for by in order]
     bound = [literal(value, column.type) for column, value in zip(columns, values, strict=True)]
     if len({by.falls for by in order}) == 1:
@@ -383,24 +361,24 @@ def _after(order: Sequence[SortColumn], values: Sequence[Value]) -> ColumnElemen
     return and_(first, or_(*choices))
 
 
-def _encode_cursor(values: Iterable[Value]) -> str:
+def _encode_cursor(values: Iterable[SortValue]) -> str:
     key = [value.isoformat() if isinstance(value, datetime) else value for value in values]
     return base64.urlsafe_b64encode(json.dumps(key).encode()).decode()
 
 
-def _read_cursor(cursor: str, order: Sequence[SortColumn]) -> tuple[Value, ...]:
+def _decode_cursor(cursor: str, order: Sequence[SortColumn]) -> tuple[SortValue, ...]:
     try:
-        found: Any = json.loads(base64.urlsafe_b64decode(cursor.encode()))
-        return tuple(_value(part, by) for part, by in zip(found, order, strict=True))
+        parts: Any = json.loads(base64.urlsafe_b64decode(cursor.encode()))
+        return tuple(_parse_cursor_value(part, by) for part, by in zip(parts, order, strict=True))
     except (ValueError, TypeError, RecursionError) as error:
         raise Unknown(noun="cursor", id=cursor) from error
 
 
-def _value(part: object, by: SortColumn) -> Value:
+def _parse_cursor_value(part: object, by: SortColumn) -> SortValue:
     if by.kind is datetime and isinstance(part, str):
-        moment = datetime.fromisoformat(part)
-        if moment.tzinfo is not None:
-            return moment
+        timestamp = datetime.fromisoformat(part)
+        if timestamp.tzinfo is not None:
+            return timestamp
     # A bool is an int to isinstance; no list is sorted by one.
     elif type(part) is by.kind and isinstance(part, int | str):
         return part
@@ -410,8 +388,7 @@ def _value(part: object, by: SortColumn) -> Value:
 FoundT = TypeVar("FoundT")
 
 
-def require_found(found: FoundT | None, noun: str, subject_id: str) -> FoundT:
-    """Return the value, or raise Unknown if it is None."""
-    if found is None:
-        raise Unknown(noun=noun, id=subject_id)
-    return found
+def require_found(value: FoundT | None, subject_type: str, subject_id: str) -> FoundT:
+    if value is None:
+        raise Unknown(noun=subject_type, id=subject_id)
+    return value

@@ -13,12 +13,11 @@ _NAMES = select(UnitNameRow.unit_id, *list_columns(UnitName, UnitNameRow)).order
 _ENDINGS = select(UnitEndingRow.unit_id, *list_columns(UnitEnding, UnitEndingRow))
 
 
-def histories(session: Session) -> UnitHistories:
-    """Read every unit with its names and its ending; a province has a few hundred."""
+def read_unit_histories(session: Session) -> UnitHistories:
     names: dict[str, list[UnitName]] = {}
     for unit_id, *name in session.execute(_NAMES):
         names.setdefault(unit_id, []).append(UnitName(*name))
-    endings, units = endings_by_unit(session), session.execute(_UNITS)
+    endings, units = read_unit_endings(session), session.execute(_UNITS)
     return UnitHistories(
         {
             unit_id: UnitHistory(unit_id, name, tuple(names.get(unit_id, ())), endings.get(unit_id), short_name, kind)
@@ -27,6 +26,6 @@ def histories(session: Session) -> UnitHistories:
     )
 
 
-def endings_by_unit(session: Session) -> dict[str, UnitEnding]:
-    """Read all recorded endings by unit id, future ones included."""
+def read_unit_endings(session: Session) -> dict[str, UnitEnding]:
+    """Read mergers and dissolutions by unit id, future ones included."""
     return {unit_id: UnitEnding(*ending) for unit_id, *ending in session.execute(_ENDINGS)}

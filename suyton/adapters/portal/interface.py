@@ -21,13 +21,13 @@ from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.person import midnight
+from suyton.domain.person import start_of_day
 from suyton.domain.rules.terms import SubjectKind
 from suyton.ports import PortalAway
 from suyton.settings import Settings
 from suyton.wording import Wording
 
-PATIENCE_SECONDS = 20
+TIMEOUT_SECONDS = 20
 SOURCE = "dichvucong.gov.vn"
 """The inbox source of dossiers filed at the portal. Their event id is the portal's number."""
 
@@ -57,9 +57,7 @@ Json = dict[str, Any]
 
 
 @dataclass(frozen=True)
-class Access:
-    """The province's portal configuration, read from a TOML file."""
-
+class PortalConfig:
     address: str
     sign_in: str
     report: str
@@ -72,97 +70,87 @@ class Access:
     procedures: Mapping[str, str]
     """The national procedure code by award. Awards without one are not reported."""
     units: Mapping[str, str]
-    """Our unit ids by the filer's number at the portal (`MaDoiTuong`).
-
-    If empty, nothing is fetched.
-    """
+    """Our unit ids by the filer's portal number (`MaDoiTuong`). If empty, nothing is fetched."""
     papers: Mapping[str, str]
     """Our kinds of paper by the national code of a dossier's part."""
     public_url: str
     """The base URL of the links to our papers that the portal shows."""
 
     @classmethod
-    def of(cls, settings: Settings) -> Self | None:
-        """Read the configured portal file, or return None if there is none."""
+    def from_settings(cls, settings: Settings) -> Self | None:
         file = settings.portal_file
-        return cls.read(file, settings.public_url) if file else None
+        return cls.from_file(file, settings.public_url) if file else None
 
     @classmethod
-    def read(cls, file: Path, public_url: str) -> Self:
-        """Read the configuration from `file`; raises DataFileFault."""
-        whole = Section.read(file)
-        password = Path(whole.text("password_file"))
+    def from_file(cls, file: Path, public_url: str) -> Self:
+        root = Section.from_toml_file(file)
+        password = Path(root.get_text("password_file"))
         if not password.is_file():
-            whole.fault("password_file", f"{password} is not there", "a readable file")
+            root.raise_invalid_key("password_file", f"{password} is not there", "a readable file")
         access = cls(
-            whole.text("address").rstrip("/"),
-            whole.text("sign_in"),
-            whole.text("report"),
-            whole.text("destination", ""),
-            whole.text("unit"),
-            whole.text("user"),
+            root.get_text("address").rstrip("/"),
+            root.get_text("sign_in"),
+            root.get_text("report"),
+            root.get_text("destination", ""),
+            root.get_text("unit"),
+            root.get_text("user"),
             password.read_text("utf-8").strip(),
-            midnight(whole.day("since")),
-            _texts(whole.section("procedures")),
-            _texts(whole.section("units")) if whole.has("units") else {},
-            _texts(whole.section("papers")) if whole.has("papers") else {},
+            start_of_day(root.get_date("since")),
+            _read_text_mapping(root.get_table("procedures")),
+            _read_text_mapping(root.get_table("units")) if root.has_key("units") else {},
+            _read_text_mapping(root.get_table("papers")) if root.has_key("papers") else {},
             public_url,
         )
-        whole.finish()
+        root.check_all_keys_read()
         return access
 
 
-def _texts(section: Section) -> Mapping[str, str]:
-    return {name: section.text(name) for name in section.names()}
+def _read_text_mapping(section: Section) -> Mapping[str, str]:
+    return {name: section.get_text(name) for name in section.list_keys()}
 
 
-Said = Annotated[str, BeforeValidator(lambda given: "" if given is None else str(given))]
+CoercedText = Annotated[str, BeforeValidator(lambda given: "" if given is None else str(given))]
 
 
 class FiledPaper(BaseModel):
-    """A file of a dossier at the portal."""
-
-    name: Said = Field(alias="TenTepDinhKem")
-    part: Said = Field("", alias="MaThanhPhanHoSo")
-    path: Said = Field(alias="DuongDanTaiTepTin")
-    is_deleted: Said = Field("", alias="IsDeleted")
+    name: CoercedText = Field(alias="TenTepDinhKem")
+    part: CoercedText = Field("", alias="MaThanhPhanHoSo")
+    path: CoercedText = Field(alias="DuongDanTaiTepTin")
+    is_deleted: CoercedText = Field("", alias="IsDeleted")
 
     model_config = ConfigDict(extra="allow")
 
 
-class Filed(BaseModel):
-    """A dossier that was filed at the portal and waits to be received. Unknown fields are kept."""
+class FiledDossier(BaseModel):
+    """A dossier filed at the portal that waits to be received. Unknown fields are kept."""
 
-    number: Said = Field(alias="MaHoSo", pattern=r"^\S{1,90}$")
-    procedure: Said = Field(alias="MaTTHC")
-    filer: Said = Field("", alias="MaDoiTuong")
-    owner: Said = Field("", alias="ChuHoSo")
-    owner_kind: Said = Field("", alias="LoaiDoiTuong")
-    summary: Said = Field("", alias="TrichYeuHoSo")
+    number: CoercedText = Field(alias="MaHoSo", pattern=r"^\S{1,90}$")
+    procedure: CoercedText = Field(alias="MaTTHC")
+    filer: CoercedText = Field("", alias="MaDoiTuong")
+    owner: CoercedText = Field("", alias="ChuHoSo")
+    owner_kind: CoercedText = Field("", alias="LoaiDoiTuong")
+    summary: CoercedText = Field("", alias="TrichYeuHoSo")
     papers: tuple[FiledPaper, ...] = Field((), alias="TaiLieuNop")
 
     model_config = ConfigDict(extra="allow")
 
     @property
-    def person(self) -> str | None:
-        """The nominated person, or None if the unit itself is nominated."""
+    def nominated_person_name(self) -> str | None:
+        """The nominated person's name, or None if the unit itself is nominated."""
         return self.owner if self.owner_kind == PERSON else None
 
 
 class PortalSession:
-    """One signed-in HTTP session with the portal.
+    """A signed-in HTTP session. Any failure, also of signing in, raises PortalAway."""
 
-    Signing in and every call raise PortalAway if the portal is unavailable or returns an error.
-    """
-
-    def __init__(self, access: Access) -> None:
+    def __init__(self, access: PortalConfig) -> None:
         self.access = access
         self._http = httpx.Client(
-            base_url=access.address, headers={"dstcode": access.destination}, timeout=PATIENCE_SECONDS
+            base_url=access.address, headers={"dstcode": access.destination}, timeout=TIMEOUT_SECONDS
         )
         signing_in = {"username": access.user, "password": access.password}
         try:
-            self._session = self._post(access.sign_in, signing_in).get("session")
+            self._session = self._post_json(access.sign_in, signing_in).get("session")
         except PortalAway:
             self.close()
             raise
@@ -170,15 +158,15 @@ class PortalSession:
     def close(self) -> None:
         self._http.close()
 
-    def report(self, case: Nomination, proposed: SealedEntry, move: Entry) -> None:
+    def report_dossier_status(self, case: Nomination, proposed: SealedEntry, stage_change: Entry) -> None:
         """Report a dossier's status, the act that changed it and the office that acted.
 
         Officials' names and reasons are not sent. Papers are sent as URLs behind our own permission
         check; that the portal accepts URLs is guessed.
         """
         day = proposed.entry.at.astimezone(HANOI)
-        ours = f"{self.access.unit}-{day:%y%m%d}-{int(proposed.hash[:8], 16):010}"  # a guessed form
-        number = find_portal_number(proposed.entry) or ours
+        own_number = f"{self.access.unit}-{day:%y%m%d}-{int(proposed.hash[:8], 16):010}"  # a guessed form
+        number = find_portal_number(proposed.entry) or own_number
         is_person = case.subject_kind in {SubjectKind.INDIVIDUAL, SubjectKind.HOUSEHOLD}
         dossier = {
             "MaHoSo": number,
@@ -190,7 +178,7 @@ class PortalSession:
             "NgayTra": _format_portal_time(case.decided_at),
             "TrangThaiHoSo": STATUSES.get(case.stage, UNDER_WAY),
             "HinhThuc": "0",
-            "DonViXuLy": _term("role", Role.STANDING_OFFICER),
+            "DonViXuLy": _translate_to_vietnamese("role", Role.STANDING_OFFICER),
             "TaiLieuNop": [
                 {
                     "TepDinhKemId": paper.sha256,
@@ -202,24 +190,29 @@ class PortalSession:
                 for paper in case.dossier
             ],
         }
-        is_there = bool(self._call_service("TraCuuHoSo", MaHoSo=number).get("result"))
-        status = STATUSES.get(NominationStage(move.stage_to), UNDER_WAY)
-        self._send_progress(dossier, is_there, move.role, move.at, _term("tag", move.tag), status)
+        is_registered = bool(self._call_service("TraCuuHoSo", MaHoSo=number).get("result"))
+        status = STATUSES.get(NominationStage(stage_change.stage_to), UNDER_WAY)
+        self._send_progress(
+            dossier,
+            is_registered,
+            stage_change.role,
+            stage_change.at,
+            _translate_to_vietnamese("tag", stage_change.tag),
+            status,
+        )
 
-    def refuse(self, filed: Filed, reason: str) -> None:
-        """Report to the portal why a filed dossier was not received."""
+    def report_dossier_refused(self, filed: FiledDossier, reason: str) -> None:
         dossier = filed.model_dump(by_alias=True) | {"TrangThaiHoSo": NOT_RECEIVED}
         self._send_progress(dossier, True, Role.STANDING_OFFICER, datetime.now(UTC), reason, NOT_RECEIVED)
 
-    def list_filed(self, procedure: str) -> Mapping[str, Json]:
-        """Return one procedure's dossiers that wait to be received, by number; see `Filed`."""
+    def list_filed_dossiers(self, procedure: str) -> Mapping[str, Json]:
         found = self._call_service(LIST_FILED, MaTTHC=procedure, TrangThaiHoSo=NEW).get("result") or []
         if not isinstance(found, list) or not all(isinstance(one, dict) for one in found):
             raise PortalAway(f"{LIST_FILED}: no list")
         return {str(one.get("MaHoSo")): one for one in found}
 
-    def fetch_papers(self, filed: Filed) -> Iterator[tuple[str, str, bytes]]:
-        """Download each file of a dossier, and yield its name, our kind of paper and its content."""
+    def download_dossier_files(self, filed: FiledDossier) -> Iterator[tuple[str, str, bytes]]:
+        """Yield each file's name, our kind of paper, and its content."""
         for one in (one for one in filed.papers if one.is_deleted != "True"):
             try:
                 given = self._call_service(FETCH_PAPER, DuongDan=one.path)["result"]
@@ -228,23 +221,25 @@ class PortalSession:
                 raise PortalAway(f"{FETCH_PAPER}: {one.name}: {type(error).__name__}") from error
             yield one.name, self.access.papers.get(one.part, one.part or "other"), content
 
-    def _send_progress(self, dossier: Json, is_there: bool, role: str, at: datetime, what: str, status: str) -> None:
+    def _send_progress(
+        self, dossier: Json, is_registered: bool, role: str, at: datetime, description: str, status: str
+    ) -> None:
         """Send the dossier, then its progress: the portal needs to know the dossier first."""
         progress = {
             "MaHoSo": dossier["MaHoSo"],
-            "NguoiXuLy": _term("role", role),
+            "NguoiXuLy": _translate_to_vietnamese("role", role),
             "ThoiDiemXuLy": _format_portal_time(at),
-            "NoiDungXuLy": what,
+            "NoiDungXuLy": description,
             "TrangThai": status,
         }
-        self._call_service("DongBoHoSoMC", isUpdating=str(is_there), data=[dossier])
+        self._call_service("DongBoHoSoMC", isUpdating=str(is_registered), data=[dossier])
         self._call_service("CapNhatTienDoHoSoMC", data=[progress])
 
     def _call_service(self, service: str, /, **params: Any) -> Json:
         envelope = {"session": self._session, "madonvi": self.access.unit, "service": service}
-        return self._post(self.access.report, envelope | params)
+        return self._post_json(self.access.report, envelope | params)
 
-    def _post(self, path: str, body: Json) -> Json:
+    def _post_json(self, path: str, body: Json) -> Json:
         service = body.get("service", "sign-in")
         try:
             answer: Json = self._http.post(path, json=body).raise_for_status().json()
@@ -259,14 +254,14 @@ class PortalSession:
 
 
 def find_portal_number(proposed: Entry) -> str:
-    """Return the portal's number of a dossier that was filed there, else an empty string."""
+    """Return the dossier's number at the portal, or an empty string if it was not filed there."""
     source, _, given = proposed.key.partition(":")[2].partition(" ")
     return given if source == SOURCE else ""
 
 
-def _format_portal_time(moment: datetime | None) -> str:
-    return f"{moment.astimezone(HANOI):%Y%m%d%H%M%S}" if moment else ""
+def _format_portal_time(timestamp: datetime | None) -> str:
+    return f"{timestamp.astimezone(HANOI):%Y%m%d%H%M%S}" if timestamp else ""
 
 
-def _term(vocabulary: str, code: str) -> str:
-    return Wording.load().term("vi", vocabulary, code)
+def _translate_to_vietnamese(vocabulary: str, code: str) -> str:
+    return Wording.load().get_label("vi", vocabulary, code)

@@ -6,7 +6,7 @@ from typing import Any, TypeVar, cast
 
 from suyton.adapters.rules.pack import AwardName, Pack
 from suyton.adapters.rules.provision import Provision
-from suyton.adapters.rules.tables import BALLOT_KEYS, CALENDAR_LIMITS, CORE_LIMITS
+from suyton.adapters.rules.tables import BALLOT_KEYS, CALENDAR_DAY_LIMITS, CORE_LIMITS
 from suyton.adapters.rules.working_calendar import WorkingCalendar
 from suyton.domain.authority import Role
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
@@ -37,22 +37,24 @@ from suyton.domain.rules.terms import (
 TermT = TypeVar("TermT")
 
 
-def rulebook_of(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebook:
-    """Build the rulebook of a pack that :mod:`suyton.adapters.rules.checks` has validated."""
-    limits = {name: replace(found.limit, is_calendar=name in CALENDAR_LIMITS) for name, found in _under(pack, "limit.")}
-    policy = {name: str(found.value) for name, found in _under(pack, "policy.")}
+def build_rulebook(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebook:
+    limits = {
+        name: replace(found.value_as_limit, is_calendar=name in CALENDAR_DAY_LIMITS)
+        for name, found in _list_provisions_under(pack, "limit.")
+    }
+    policy = {name: str(found.value) for name, found in _list_provisions_under(pack, "policy.")}
     return Rulebook(
-        pack_id=pack.edition,
+        pack_id=pack.edition_id,
         pack_sha256=sha256,
         chosen_because=pack.because,
-        awards=tuple(_award_rule(pack, award) for award in pack.awards),
+        awards=tuple(_build_award_rule(pack, award) for award in pack.awards),
         **{name: limits.pop(name) for name in CORE_LIMITS},
         days_off=calendar.days_off,
         days_worked=calendar.days_worked,
         limits=limits,
-        general=tuple(_general_rule(name, found) for name, found in _under(pack, "general.")),
-        base_wages=tuple(sorted(_terms(pack, "money.", BaseWage), key=lambda w: w.valid_from)),
-        prize_rounding=_rounding(pack),
+        general=tuple(_build_general_rule(name, found) for name, found in _list_provisions_under(pack, "general.")),
+        base_wages=tuple(sorted(_list_values_of_type(pack, "money.", BaseWage), key=lambda w: w.valid_from)),
+        prize_rounding=_get_prize_rounding(pack),
         silence=Silence(policy.get("silence", Silence.ESCALATE)),
         escalation_role=Role(policy.get("escalation_role", Role.CHAIRMAN)),
         lateness_waived_by=Role(policy.get("lateness_waived_by", Role.CHAIRMAN)),
@@ -67,15 +69,15 @@ def rulebook_of(pack: Pack, calendar: WorkingCalendar, sha256: str) -> Rulebook:
     )
 
 
-def provision_of(pack: Pack, award_id: str, key: str) -> Provision | None:
-    """Return an award's provision, else the default for all awards, else None."""
+def find_award_provision(pack: Pack, award_id: str, key: str) -> Provision | None:
+    """Return the award's own provision, else the default for all awards, else None."""
     its_own = pack.provisions.get(f"award.{award_id}.{key}")
     return its_own or pack.provisions.get(f"default.{key}")
 
 
-def _award_rule(pack: Pack, award: AwardName) -> AwardRule:
-    def at(key: str) -> object:
-        found = provision_of(pack, award.id, key)
+def _build_award_rule(pack: Pack, award: AwardName) -> AwardRule:
+    def find_provision_value(key: str) -> object:
+        found = find_award_provision(pack, award.id, key)
         return found.value if found else None
 
     base = f"award.{award.id}."
@@ -85,42 +87,46 @@ def _award_rule(pack: Pack, award: AwardName) -> AwardRule:
         name_en=award.name_en,
         category=award.category,
         citation=award.citation,
-        subjects=cast(tuple[SubjectKind, ...], at("subjects")),
-        candidates=cast(CandidateRule, at("candidates")),
-        dossier=cast(tuple[str, ...], at("dossier")),
-        decided_by=str(at("decided_by")),
-        signed_for_by=cast(tuple[Role, ...], at("signed_for_by")),
-        bloc_ballot=_ballot_rule(pack, award.id, "bloc_ballot"),
-        council_ballot=_ballot_rule(pack, award.id, "council_ballot"),
-        requirements=tuple(_terms(pack, f"{base}requirement.", Condition)),
+        subjects=cast(tuple[SubjectKind, ...], find_provision_value("subjects")),
+        candidates=cast(CandidateRule, find_provision_value("candidates")),
+        dossier=cast(tuple[str, ...], find_provision_value("dossier")),
+        decided_by=str(find_provision_value("decided_by")),
+        signed_for_by=cast(tuple[Role, ...], find_provision_value("signed_for_by")),
+        bloc_ballot=_build_ballot_rule(pack, award.id, "bloc_ballot"),
+        council_ballot=_build_ballot_rule(pack, award.id, "council_ballot"),
+        requirements=tuple(_list_values_of_type(pack, f"{base}requirement.", Condition)),
         grounds=tuple(
-            replace(ground, conditions=tuple(_terms(pack, f"{base}ground.{ground.id}.condition.", Condition)))
-            for ground in _terms(pack, f"{base}ground.", Ground)
+            replace(
+                ground, conditions=tuple(_list_values_of_type(pack, f"{base}ground.{ground.id}.condition.", Condition))
+            )
+            for ground in _list_values_of_type(pack, f"{base}ground.", Ground)
         ),
-        routes=tuple(_terms(pack, f"{base}route.", Route)),
-        prizes=tuple(_terms(pack, f"{base}prize.", Prize)),
-        cut_off=cast(CutOff | None, at("cut_off")),
+        routes=tuple(_list_values_of_type(pack, f"{base}route.", Route)),
+        prizes=tuple(_list_values_of_type(pack, f"{base}prize.", Prize)),
+        cut_off=cast(CutOff | None, find_provision_value("cut_off")),
         decision_citation=pack.provisions[f"{base}decided_by"].citation,
-        units=cast(tuple[UnitKind, ...], at("units") or ()),
-        publication=cast(int | None, at("publication")),
-        orders=tuple(order for key in ("orders", "medals") for order in cast(tuple[str, ...], at(key) or ())),
+        units=cast(tuple[UnitKind, ...], find_provision_value("units") or ()),
+        publication=cast(int | None, find_provision_value("publication")),
+        orders=tuple(
+            order for key in ("orders", "medals") for order in cast(tuple[str, ...], find_provision_value(key) or ())
+        ),
     )
 
 
-def _general_rule(name: str, found: Provision) -> GeneralRule:
-    if isinstance(found.value, GeneralRule):
-        return found.value
-    awards = found.value if isinstance(found.value, tuple) else ()
-    return GeneralRule(GeneralRuleId(name), found.citation, awards)
+def _build_general_rule(name: str, provision: Provision) -> GeneralRule:
+    if isinstance(provision.value, GeneralRule):
+        return provision.value
+    awards = provision.value if isinstance(provision.value, tuple) else ()
+    return GeneralRule(GeneralRuleId(name), provision.citation, awards)
 
 
-def _rounding(pack: Pack) -> int:
+def _get_prize_rounding(pack: Pack) -> int:
     found = pack.provisions.get("money.rounding")
     return cast(int, found.value) if found else 1
 
 
-def _ballot_rule(pack: Pack, award_id: str, body: str) -> BallotRule:
-    found = {name: provision_of(pack, award_id, f"{body}.{name}") for name in BALLOT_KEYS}
+def _build_ballot_rule(pack: Pack, award_id: str, body: str) -> BallotRule:
+    found = {name: find_award_provision(pack, award_id, f"{body}.{name}") for name in BALLOT_KEYS}
     given = {name: provision for name, provision in found.items() if provision}
     values: dict[str, Any] = {name: provision.value for name, provision in given.items()}
     return BallotRule(
@@ -140,19 +146,17 @@ def _ballot_rule(pack: Pack, award_id: str, body: str) -> BallotRule:
 
 
 def _join_citations(citations: list[Citation]) -> Citation:
-    """Merge the citations of a rule's parts. The result is confirmed only if all are."""
     sources = dict.fromkeys(citation.source for citation in citations)
     return Citation("; ".join(sources), all(citation.confirmed for citation in citations))
 
 
-def _terms(pack: Pack, prefix: str, term: type[TermT]) -> Iterator[TermT]:
-    """Yield the provision values of one type under a path prefix, in file order."""
-    for _, found in _under(pack, prefix):
-        if isinstance(found.value, term):
+def _list_values_of_type(pack: Pack, prefix: str, value_type: type[TermT]) -> Iterator[TermT]:
+    for _, found in _list_provisions_under(pack, prefix):
+        if isinstance(found.value, value_type):
             yield found.value
 
 
-def _under(pack: Pack, prefix: str) -> Iterator[tuple[str, Provision]]:
-    for path, found in pack.provisions.items():
+def _list_provisions_under(pack: Pack, prefix: str) -> Iterator[tuple[str, Provision]]:
+    for path, provision in pack.provisions.items():
         if path.startswith(prefix):
-            yield path.removeprefix(prefix), found
+            yield path.removeprefix(prefix), provision

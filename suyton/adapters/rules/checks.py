@@ -3,10 +3,10 @@
 from itertools import pairwise
 from typing import cast
 
-from suyton.adapters.rules.assembling import provision_of
+from suyton.adapters.rules.assembling import find_award_provision
 from suyton.adapters.rules.pack import Overlay, Pack
 from suyton.adapters.rules.provision import Provision
-from suyton.adapters.rules.tables import BALLOT_KEYS, BODIES, CORE_LIMITS, PLAIN_KEYS
+from suyton.adapters.rules.tables import BALLOT_KEYS, BALLOT_TABLES, CORE_LIMITS, PLAIN_KEYS
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.rules.terms import (
     Condition,
@@ -20,11 +20,10 @@ from suyton.domain.rules.terms import (
     find_route_error,
 )
 
-BALLOT_NEEDS = ("threshold", "quorum", "secret", "quota")
+REQUIRED_BALLOT_KEYS = ("threshold", "quorum", "secret", "quota")
 
 
 def check_distinct_start_dates(packs: tuple[Pack, ...]) -> None:
-    """Raise DataFileFault, naming both packs, if two packs begin on the same day."""
     order = sorted(packs, key=lambda pack: pack.valid_from)
     for earlier, later in pairwise(order):
         if later.valid_from == earlier.valid_from:
@@ -32,7 +31,7 @@ def check_distinct_start_dates(packs: tuple[Pack, ...]) -> None:
             raise DataFileFault(later.file, "pack.valid_from", problem, "another day")
 
 
-BINDING = ("Luật ", "Nghị định ")
+BINDING_CITATION_PREFIXES = ("Luật ", "Nghị định ")
 """Citation prefixes of the laws and decrees that a province may not relax."""
 
 
@@ -57,100 +56,93 @@ class Unfounded(DataFileFault):
 Papers = tuple[str, ...]
 
 
-def check_not_below(pack: Pack, overlay: Overlay) -> None:
-    """Raise AsksLess if the overlay relaxes a binding rule. It may only be stricter."""
+def check_overlay_not_weaker(pack: Pack, overlay: Overlay) -> None:
+    """Raise AsksLess if the province's overlay relaxes a rule of a law or decree."""
     for path, ours in overlay.provisions.items():
         if law := find_stricter_law(pack, path, ours.value):
             raise AsksLess(overlay.file, path, law, pack)
 
 
-def find_stricter_law(pack: Pack, path: str, ours: object) -> Provision | None:
-    """Return the State's binding provision at this path if it is stricter than ``ours``."""
+def find_stricter_law(pack: Pack, path: str, own_value: object) -> Provision | None:
     _, award_id, key = path.split(".", 2) if path.startswith("award.") else ("", "", path)
-    law = provision_of(pack, award_id, key) if award_id else pack.provisions.get(path)
-    if law is None or not law.citation.source.startswith(BINDING):
+    law = find_award_provision(pack, award_id, key) if award_id else pack.provisions.get(path)
+    if law is None or not law.citation.source.startswith(BINDING_CITATION_PREFIXES):
         return None
     if key.endswith("dossier"):
-        return law if set(cast(Papers, law.value)) - set(cast(Papers, ours)) else None
-    return law if _asks_less(ours, law.value) else None
+        return law if set(cast(Papers, law.value)) - set(cast(Papers, own_value)) else None
+    return law if _is_weaker_than_law(own_value, law.value) else None
 
 
-def _asks_less(ours: object, law: object) -> bool:
-    match ours, law:
+def _is_weaker_than_law(own_value: object, law: object) -> bool:
+    match own_value, law:
         case bool(), bool():
-            return law and not ours
+            return law and not own_value
         case Prize(), Prize():
-            return ours.multiple < law.multiple
+            return own_value.multiple < law.multiple
         case Ratio(), Ratio():
-            return ours.least_of(_MANY) < law.least_of(_MANY)
+            return own_value.least_of(_LARGE_ELECTORATE) < law.least_of(_LARGE_ELECTORATE)
         case Condition(), Condition():
-            share = (ours.at_least, law.at_least)
+            share = (own_value.at_least, law.at_least)
             return (
-                (ours.measure, ours.any_of) != (law.measure, law.any_of)
-                or (ours.years < law.years or ours.count < law.count)
-                or (None not in share and _asks_less(*share))
+                (own_value.measure, own_value.any_of) != (law.measure, law.any_of)
+                or (own_value.years < law.years or own_value.count < law.count)
+                or (None not in share and _is_weaker_than_law(*share))
             )
     return False
 
 
-_MANY = 10**6
+_LARGE_ELECTORATE = 10**6
 """An electorate large enough that any two realistic shares need different vote counts."""
 
 
 def check_pack_complete(pack: Pack) -> None:
-    """Check that the pack is complete and consistent enough to build a rulebook.
-
-    Raises:
-        DataFileFault: for the first provision that is missing, belongs to an unknown award or
-            ground, conflicts with another, or is an invalid route.
-    """
+    """Raise DataFileFault for the first missing, orphaned or conflicting provision."""
     for name in CORE_LIMITS:
         if f"limit.{name}" not in pack.provisions:
-            _missing(pack, f"limit.{name}", "a table with value and citation")
+            _raise_missing_provision(pack, f"limit.{name}", "a table with value and citation")
     for award in pack.awards:
-        for key in (*PLAIN_KEYS, *(f"{body}.{name}" for body in BODIES for name in BALLOT_NEEDS)):
-            if provision_of(pack, award.id, key) is None:
-                _missing(pack, f"award.{award.id}.{key}", "a table with value and citation")
-        _check_routes(pack, award.id)
-        _check_recusal(pack, award.id)
-        for body in BODIES:
-            _check_paper(pack, award.id, body)
-            _check_second_ballots(pack, award.id, body)
-            _check_secrecy(pack, award.id, body)
-    _check_equal_scores(pack)
-    _check_no_orphans(pack)
+        for key in (*PLAIN_KEYS, *(f"{body}.{name}" for body in BALLOT_TABLES for name in REQUIRED_BALLOT_KEYS)):
+            if find_award_provision(pack, award.id, key) is None:
+                _raise_missing_provision(pack, f"award.{award.id}.{key}", "a table with value and citation")
+        _check_award_routes(pack, award.id)
+        _check_no_council_recusal(pack, award.id)
+        for body in BALLOT_TABLES:
+            _check_ballot_mark_limits(pack, award.id, body)
+            _check_revote_has_quota(pack, award.id, body)
+            _check_secrecy_minimum(pack, award.id, body)
+    _check_tiebreak_group_named(pack)
+    _check_no_orphan_provisions(pack)
 
 
-def _check_routes(pack: Pack, award_id: str) -> None:
+def _check_award_routes(pack: Pack, award_id: str) -> None:
     """Check that each route ends at the award's decider, and each ground has a route."""
     base = f"award.{award_id}"
-    decided_by = provision_of(pack, award_id, "decided_by")
-    routes = {path: found for path, found in pack.provisions.items() if path.startswith(f"{base}.route.")}
+    decided_by = find_award_provision(pack, award_id, "decided_by")
+    routes = {path: provision for path, provision in pack.provisions.items() if path.startswith(f"{base}.route.")}
     if not routes:
-        _missing(pack, f"{base}.route", "a route for each kind of commendation, such as merit")
+        _raise_missing_provision(pack, f"{base}.route", "a route for each kind of commendation, such as merit")
     kinds = set()
-    for path, found in routes.items():
-        assert isinstance(found.value, Route)  # noqa: S101 (the reader made it so)
-        kinds.add(found.value.kind)
-        if fault := find_route_error(found.value.stations, str(decided_by.value if decided_by else "")):
+    for path, provision in routes.items():
+        assert isinstance(provision.value, Route)  # noqa: S101 (the reader made it so)
+        kinds.add(provision.value.kind)
+        if error := find_route_error(provision.value.stations, str(decided_by.value if decided_by else "")):
             allowed = "bloc, appraisal, standing_committee or council, then the end; or its own end"
-            raise DataFileFault(found.file, f"{path}.stations", fault, allowed)
-    for path, found in pack.provisions.items():
-        if path.startswith(f"{base}.ground.") and isinstance(found.value, Ground):
-            for kind in found.value.kinds:
+            raise DataFileFault(provision.file, f"{path}.stations", error, allowed)
+    for path, provision in pack.provisions.items():
+        if path.startswith(f"{base}.ground.") and isinstance(provision.value, Ground):
+            for kind in provision.value.kinds:
                 if kind not in kinds:
                     problem = f"names {kind.value}, for which the award has no route"
-                    raise DataFileFault(found.file, f"{path}.kinds", problem, ", ".join(sorted(kinds)))
+                    raise DataFileFault(provision.file, f"{path}.kinds", problem, ", ".join(sorted(kinds)))
 
 
-def _check_paper(pack: Pack, award_id: str, body: str) -> None:
-    """Check that the limits on marks fit the ballot paper's form and its quota."""
-    found = {key: provision_of(pack, award_id, f"{body}.{key}") for key in BALLOT_KEYS}
+def _check_ballot_mark_limits(pack: Pack, award_id: str, body: str) -> None:
+    found = {key: find_award_provision(pack, award_id, f"{body}.{key}") for key in BALLOT_KEYS}
     values = {key: one.value for key, one in found.items() if one}
     chosen = values.get("form") is PaperForm.CHOOSE
     base = f"award.{award_id}.{body}"
     if chosen and values["quota"] is None and "choose_at_most" not in values:
-        _missing(pack, f"{base}.choose_at_most", "how many may be chosen, or a quota")
+        _raise_missing_provision(pack, f"{base}.choose_at_most", "how many may be chosen, or a quota")
     is_default = f"{base}.choose_at_most" not in pack.provisions and f"{base}.form" in pack.provisions
     if (figure := found["choose_at_most"]) and not chosen and not is_default:
         problem = "stands where candidates are not chosen"
@@ -162,34 +154,32 @@ def _check_paper(pack: Pack, award_id: str, body: str) -> None:
         raise Unfounded(caps.file, f"{base}.caps_yes", problem, 'a quota, and form "each"', needs)
 
 
-def _check_second_ballots(pack: Pack, award_id: str, body: str) -> None:
-    """Check that second ballots come with a quota, without which there are no ties."""
-    found = provision_of(pack, award_id, f"{body}.second_ballots")
-    quota = provision_of(pack, award_id, f"{body}.quota")
+def _check_revote_has_quota(pack: Pack, award_id: str, body: str) -> None:
+    found = find_award_provision(pack, award_id, f"{body}.second_ballots")
+    quota = find_award_provision(pack, award_id, f"{body}.quota")
     if found and (quota is None or quota.value is None):
         key = f"award.{award_id}.{body}.second_ballots"
         raise Unfounded(found.file, key, "stands where no quota makes a tie", "a quota", "quota")
 
 
-def _check_secrecy(pack: Pack, award_id: str, body: str) -> None:
+def _check_secrecy_minimum(pack: Pack, award_id: str, body: str) -> None:
     """Check that ``secrecy_least`` is set only for a secret vote."""
-    found = provision_of(pack, award_id, f"{body}.secrecy_least")
-    secret = provision_of(pack, award_id, f"{body}.secret")
+    found = find_award_provision(pack, award_id, f"{body}.secrecy_least")
+    secret = find_award_provision(pack, award_id, f"{body}.secret")
     if found and not (secret and secret.value):
         key = f"award.{award_id}.{body}.secrecy_least"
         raise Unfounded(found.file, key, "stands where the vote is open", "a secret vote", "secret")
 
 
-def _check_recusal(pack: Pack, award_id: str) -> None:
-    """Check that the council's ballot has no recusal: its members' units are not known."""
-    found = provision_of(pack, award_id, "council_ballot.recusal")
+def _check_no_council_recusal(pack: Pack, award_id: str) -> None:
+    """Raise DataFileFault if a council's ballot has a recusal rule, since members' units are not known."""
+    found = find_award_provision(pack, award_id, "council_ballot.recusal")
     if found and found.value is not Recusal.NONE:
         key = f"award.{award_id}.council_ballot.recusal"
         raise DataFileFault(found.file, key, "cannot be applied to persons", '"none"')
 
 
-def _check_equal_scores(pack: Pack) -> None:
-    """Check that a criteria group is named if ties in scores are broken by one."""
+def _check_tiebreak_group_named(pack: Pack) -> None:
     rule = pack.provisions.get("policy.equal_scores")
     if rule is None or rule.value is not EqualScores.GROUP:
         return
@@ -198,8 +188,7 @@ def _check_equal_scores(pack: Pack) -> None:
         raise DataFileFault(rule.file, "policy.equal_scores_group", "is missing", allowed)
 
 
-def _check_no_orphans(pack: Pack) -> None:
-    """Check that each provision's award is named, and each condition's ground exists."""
+def _check_no_orphan_provisions(pack: Pack) -> None:
     named = {award.id for award in pack.awards}
     for path, found in pack.provisions.items():
         parts = path.split(".")
@@ -211,5 +200,5 @@ def _check_no_orphans(pack: Pack) -> None:
                 raise DataFileFault(found.file, f"{ground}.name_vi", "is missing", "a ground with its conditions")
 
 
-def _missing(pack: Pack, path: str, allowed: str) -> None:
+def _raise_missing_provision(pack: Pack, path: str, allowed: str) -> None:
     raise DataFileFault(pack.file, path, "is missing", allowed)

@@ -18,24 +18,18 @@ ALWAYS_HASHED_FIELDS = {
     "Prize": {"subject", "multiple", "citation"},
     "Route": {"kind", "stations", "citation", "dossier"},
 }
-"""The fields that have always been hashed.
-
-A field added later is omitted while it has its default value; otherwise an upgrade would change the
-hash of every pack.
-"""
+"""Any field added later is hashed only if it is not at its default, so that upgrades change no hash."""
 
 
 UNHASHED_PATHS = {LAST_YEAR_UNTIL, "limit.issue_limit_working_days"}
 """Paths that only organize an office's work and do not affect how a case is judged."""
 
 
-def fingerprint(pack: Pack) -> str:
-    """Return the hex SHA-256 of :func:`serialize_pack`."""
-    return sum_of(serialize_pack(pack))
+def hash_rule_pack(pack: Pack) -> str:
+    return hash_text(serialize_pack(pack))
 
 
-def sum_of(text: str) -> str:
-    """Return the hex SHA-256 of a text."""
+def hash_text(text: str) -> str:
     return sha256(text.encode()).hexdigest()
 
 
@@ -51,33 +45,30 @@ def serialize_pack(pack: Pack) -> str:
         "provisions": {
             path: (found.value, found.citation, found.phrase)
             for path, found in pack.provisions.items()
-            if affects_cases(path, found)
+            if affects_case_judgement(path, found)
         },
     }
-    return json.dumps(rules, sort_keys=True, ensure_ascii=False, default=_plain)
+    return json.dumps(rules, sort_keys=True, ensure_ascii=False, default=_to_json_value)
 
 
-def affects_cases(path: str, found: Provision) -> bool:
-    """Return whether a provision affects how cases are judged, and so is hashed.
-
-    A base wage entered by a province does not: it applies by date, whatever the case's edition.
-    """
-    is_entered = isinstance(found.value, BaseWage) and found.origin is Origin.PAGE
+def affects_case_judgement(path: str, provision: Provision) -> bool:
+    """Return whether a provision affects how a case is judged; an entered base wage applies by date instead."""
+    is_entered = isinstance(provision.value, BaseWage) and provision.origin is Origin.PAGE
     return path not in UNHASHED_PATHS and not is_entered
 
 
-def _plain(value: object) -> object:
+def _to_json_value(value: object) -> object:
     if not is_dataclass(value):
         return str(value)
     always = ALWAYS_HASHED_FIELDS.get(type(value).__name__, set())
     return {
         one.name: getattr(value, one.name)
         for one in fields(value)
-        if one.name in always or getattr(value, one.name) != _default(one)
+        if one.name in always or getattr(value, one.name) != _get_field_default(one)
     }
 
 
-def _default(one: "Field[object]") -> object:
-    if one.default_factory is not MISSING:
-        return one.default_factory()
-    return one.default
+def _get_field_default(field: "Field[object]") -> object:
+    if field.default_factory is not MISSING:
+        return field.default_factory()
+    return field.default

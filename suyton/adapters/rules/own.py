@@ -1,7 +1,4 @@
-"""The rules that a province sets through pages or the API, and how they override a pack.
-
-They go through the same parser as rule files, so a page allows exactly what a file allows.
-"""
+"""Rules that a province sets by page or API to override a pack; they share the parser of rule files."""
 
 import json
 import re
@@ -14,21 +11,27 @@ from itertools import chain
 from typing import Any, cast
 
 from suyton.adapters.rules import tables, values
-from suyton.adapters.rules.assembling import provision_of
-from suyton.adapters.rules.checks import AsksLess, Unfounded, check_not_below, check_pack_complete, find_stricter_law
-from suyton.adapters.rules.fingerprint import affects_cases
-from suyton.adapters.rules.pack import Overlay, Pack, contents
+from suyton.adapters.rules.assembling import find_award_provision
+from suyton.adapters.rules.checks import (
+    AsksLess,
+    Unfounded,
+    check_overlay_not_weaker,
+    check_pack_complete,
+    find_stricter_law,
+)
+from suyton.adapters.rules.describing import ORDER_CLASSES, describe_provision
+from suyton.adapters.rules.fingerprint import affects_case_judgement
+from suyton.adapters.rules.pack import Overlay, Pack, parse_awards_and_provisions
 from suyton.adapters.rules.provision import Provision
-from suyton.adapters.rules.showing import CLASSES, state_provision
 from suyton.adapters.toml_reader import DataFileFault, Section
 from suyton.domain.audit import hash_canonical_json
 from suyton.domain.authority import Role
 from suyton.domain.errors import AwardUnknown, DomainError, RuleBelowLaw, RuleUnfounded, RuleValueWrong, Unknown
-from suyton.domain.rules.edition import Origin, Stated, award_of
-from suyton.domain.rules.own import WAGE, OwnRule
+from suyton.domain.rules.edition import Origin, Stated, extract_award_id
+from suyton.domain.rules.own import BASE_WAGE_RULE, OwnRule
 from suyton.domain.rules.rulebook import CandidateRule
 from suyton.domain.rules.terms import (
-    END_OF,
+    LAST_STATION_BY_AUTHORITY,
     BaseWage,
     Citation,
     CommendationKind,
@@ -60,7 +63,7 @@ class Shape(StrEnum):
     WAGE = "wage"
     """VND per month, from a given day."""
     DAY = "day"
-    """A day in the award year (``10/12``), or a day and how many years later (``30/6``, ``1``)."""
+    """A day in the award year (``10/12``), or a day and years later (``30/6``, ``1``)."""
     YES_NO = "yes_no"
     ONE = "one"
     """One of its options."""
@@ -71,9 +74,7 @@ class Shape(StrEnum):
 
 
 @dataclass(frozen=True)
-class Settable:
-    """One rule that a province may set for itself."""
-
+class SettableRule:
     rule: str
     shape: Shape
     options: tuple[str, ...] = ()
@@ -81,72 +82,69 @@ class Settable:
     """The shape of an optional second value: the most that may be chosen, or a group's name."""
 
     @property
-    def is_of_awards(self) -> bool:
+    def is_set_per_award(self) -> bool:
         return self.rule.partition(".")[0] not in {"limit", "policy", "money", "general"}
 
     @property
-    def group(self) -> str:
-        """The group of rules in which pages show it."""
+    def display_group(self) -> str:
         head, dot, _ = self.rule.partition(".")
         return {"money": "prize"}.get(head, head) if dot else "award"
 
     @property
-    def is_for_all(self) -> bool:
-        """Whether it can be set for all awards at once."""
-        return self.is_of_awards and self.rule.partition(".")[0] in _FOR_ALL
+    def can_be_set_for_all_awards(self) -> bool:
+        return self.is_set_per_award and self.rule.partition(".")[0] in _KEYS_WITH_DEFAULTS
 
 
-_FOR_ALL = {*tables.DEFAULT_KEYS, *tables.BODIES}
-_MORE = {"form": "choose_at_most", "equal_scores": "equal_scores_group"}
-"""Rules that are set together with a companion provision."""
+_KEYS_WITH_DEFAULTS = {*tables.DEFAULT_KEYS, *tables.BALLOT_TABLES}
+_COMPANION_RULES = {"form": "choose_at_most", "equal_scores": "equal_scores_group"}
 
 
-def _codes(terms: type[StrEnum]) -> tuple[str, ...]:
+def _list_enum_values(terms: type[StrEnum]) -> tuple[str, ...]:
     return tuple(one.value for one in terms)
 
 
-def _ballot(body: str) -> Iterator[Settable]:
-    yield Settable(f"{body}.quorum", Shape.SHARE)
-    yield Settable(f"{body}.threshold", Shape.MAJORITY)
-    yield Settable(f"{body}.secret", Shape.YES_NO, ("yes", "no"))
-    yield Settable(f"{body}.quota", Shape.QUOTA)
-    yield Settable(f"{body}.tie", Shape.ONE, _codes(TieRule))
-    yield Settable(f"{body}.second_ballots", Shape.COUNT)
-    yield Settable(f"{body}.form", Shape.ONE, _codes(PaperForm), Shape.COUNT)
-    yield Settable(f"{body}.caps_yes", Shape.YES_NO, ("yes", "no"))
-    yield Settable(f"{body}.secrecy_least", Shape.COUNT)
+def _list_settable_ballot_rules(body: str) -> Iterator[SettableRule]:
+    yield SettableRule(f"{body}.quorum", Shape.SHARE)
+    yield SettableRule(f"{body}.threshold", Shape.MAJORITY)
+    yield SettableRule(f"{body}.secret", Shape.YES_NO, ("yes", "no"))
+    yield SettableRule(f"{body}.quota", Shape.QUOTA)
+    yield SettableRule(f"{body}.tie", Shape.ONE, _list_enum_values(TieRule))
+    yield SettableRule(f"{body}.second_ballots", Shape.COUNT)
+    yield SettableRule(f"{body}.form", Shape.ONE, _list_enum_values(PaperForm), Shape.COUNT)
+    yield SettableRule(f"{body}.caps_yes", Shape.YES_NO, ("yes", "no"))
+    yield SettableRule(f"{body}.secrecy_least", Shape.COUNT)
 
 
-def _settable() -> Iterator[Settable]:
-    yield from _ballot("council_ballot")
-    yield from _ballot("bloc_ballot")
-    yield Settable("bloc_ballot.recusal", Shape.ONE, _codes(Recusal))
-    yield Settable("candidates", Shape.ONE, _codes(CandidateRule))
-    yield Settable("cut_off", Shape.DAY)
-    yield Settable("dossier", Shape.MANY)
-    yield Settable("publication", Shape.COUNT)
-    yield Settable("signed_for_by", Shape.MANY, (Role.VICE_CHAIRMAN, Role.CHAIRMAN))
+def _list_settable_rules() -> Iterator[SettableRule]:
+    yield from _list_settable_ballot_rules("council_ballot")
+    yield from _list_settable_ballot_rules("bloc_ballot")
+    yield SettableRule("bloc_ballot.recusal", Shape.ONE, _list_enum_values(Recusal))
+    yield SettableRule("candidates", Shape.ONE, _list_enum_values(CandidateRule))
+    yield SettableRule("cut_off", Shape.DAY)
+    yield SettableRule("dossier", Shape.MANY)
+    yield SettableRule("publication", Shape.COUNT)
+    yield SettableRule("signed_for_by", Shape.MANY, (Role.VICE_CHAIRMAN, Role.CHAIRMAN))
     for kind in CommendationKind:
-        yield Settable(f"route.{kind}", Shape.WAY)
+        yield SettableRule(f"route.{kind}", Shape.WAY)
         if kind is CommendationKind.MERIT:  # blocs rank units, so individuals need another route
-            yield Settable(f"route.{kind}_within", Shape.WAY)
+            yield SettableRule(f"route.{kind}_within", Shape.WAY)
     for subject in SubjectKind:
-        yield Settable(f"prize.{subject}", Shape.MULTIPLE)
-    yield Settable(WAGE, Shape.WAGE)
-    for name in (*tables.CORE_LIMITS, *tables.FURTHER_LIMITS, *tables.CALENDAR_LIMITS):
-        yield Settable(f"limit.{name}", Shape.COUNT)
+        yield SettableRule(f"prize.{subject}", Shape.MULTIPLE)
+    yield SettableRule(BASE_WAGE_RULE, Shape.WAGE)
+    for name in (*tables.CORE_LIMITS, *tables.FURTHER_LIMITS, *tables.CALENDAR_DAY_LIMITS):
+        yield SettableRule(f"limit.{name}", Shape.COUNT)
     for name in tables.POLICY_ROLES:
-        yield Settable(f"policy.{name}", Shape.ONE, tables.OF_EVERY_CASE)
-    for name, terms in tables.POLICY_TERMS.items():
+        yield SettableRule(f"policy.{name}", Shape.ONE, tables.ROLES_IN_EVERY_CASE)
+    for name, terms in tables.POLICY_ENUMS.items():
         if terms is not RulesBy:  # the Law says which of its rules judge a year
-            more = Shape.TEXT if name in _MORE else None
-            yield Settable(f"policy.{name}", Shape.ONE, _codes(terms), more)
-    yield Settable("policy.fund", Shape.TEXT)
-    yield Settable("general.one_reward_a_year", Shape.MANY)
-    yield Settable(tables.LAST_YEAR_UNTIL, Shape.DAY)
+            more = Shape.TEXT if name in _COMPANION_RULES else None
+            yield SettableRule(f"policy.{name}", Shape.ONE, _list_enum_values(terms), more)
+    yield SettableRule("policy.fund", Shape.TEXT)
+    yield SettableRule("general.one_reward_a_year", Shape.MANY)
+    yield SettableRule(tables.LAST_YEAR_UNTIL, Shape.DAY)
 
 
-SETTABLE: Mapping[str, Settable] = {one.rule: one for one in _settable()}
+SETTABLE_RULES: Mapping[str, SettableRule] = {one.rule: one for one in _list_settable_rules()}
 """The settable rules, in display order.
 
 An award's subjects, decider and conditions, and most rules across awards, are set by the State. An
@@ -154,9 +152,8 @@ overlay file may still add conditions.
 """
 
 
-def settable(rule: str) -> Settable:
-    """Look up a settable rule. Raises Unknown."""
-    known = SETTABLE.get(WAGE if rule.startswith(f"{WAGE}.") else rule)
+def get_settable_rule(rule: str) -> SettableRule:
+    known = SETTABLE_RULES.get(BASE_WAGE_RULE if rule.startswith(f"{BASE_WAGE_RULE}.") else rule)
     if known is None:
         raise Unknown(noun="own_rule", id=rule)
     return known
@@ -164,65 +161,69 @@ def settable(rule: str) -> Settable:
 
 def list_valid_routes(rule: str, decided_by: str) -> tuple[tuple[str, ...], ...]:
     """List the valid routes to an award's decider. Only yearly merit may pass a bloc."""
-    if END_OF[decided_by] is Station.UNIT_DECISION:
+    if LAST_STATION_BY_AUTHORITY[decided_by] is Station.UNIT_DECISION:
         return ((Station.UNIT_DECISION,),)
     begins = ((), (Station.BLOC,)) if rule == "route.merit" else ((),)
     advised = ((), (Station.STANDING_COMMITTEE,), (Station.COUNCIL,))
-    rows = ((*begin, Station.APPRAISAL, *advice, END_OF[decided_by]) for begin in begins for advice in advised)
+    rows = (
+        (*begin, Station.APPRAISAL, *advice, LAST_STATION_BY_AUTHORITY[decided_by])
+        for begin in begins
+        for advice in advised
+    )
     return tuple(row for row in rows if not find_route_error(row, decided_by))
 
 
-def papers(provisions: Iterable[Stated]) -> tuple[str, ...]:
-    """List the distinct kinds of paper that these provisions require."""
-    found = ((*one.papers, *_dossier(one)) for one in provisions)
+def list_required_paper_kinds(provisions: Iterable[Stated]) -> tuple[str, ...]:
+    found = ((*one.papers, *_list_dossier_paper_kinds(one)) for one in provisions)
     return tuple(dict.fromkeys(chain.from_iterable(found)))
 
 
-def _dossier(one: Stated) -> tuple[str, ...]:
-    return write_as_typed(SETTABLE["dossier"], one) if one.rest == "dossier" else ()
+def _list_dossier_paper_kinds(provision: Stated) -> tuple[str, ...]:
+    return (
+        format_as_form_values(SETTABLE_RULES["dossier"], provision)
+        if provision.path_without_prefix == "dossier"
+        else ()
+    )
 
 
-def awards_with(known: Settable, award_ids: Iterable[str], paths: Collection[str]) -> tuple[str, ...]:
-    """List the awards that a rule may be set for, given the pack's ``paths``.
-
-    A route or prize can be set only where the pack already has one.
-    """
-    must_be_there = known.rule.partition(".")[0] in {"route", "prize"}
-    return tuple(one for one in award_ids if not must_be_there or f"award.{one}.{known.rule}" in paths)
+def list_awards_for_rule(
+    settable_rule: SettableRule, award_ids: Iterable[str], paths: Collection[str]
+) -> tuple[str, ...]:
+    """List the awards that a rule can be set for; a route or prize must already exist in ``paths``."""
+    must_be_there = settable_rule.rule.partition(".")[0] in {"route", "prize"}
+    return tuple(one for one in award_ids if not must_be_there or f"award.{one}.{settable_rule.rule}" in paths)
 
 
 # --- reading ---------------------------------------------------------------------------------------
 
 
-def read_own(one: OwnRule) -> Provision:
-    """Parse a province's own rule into a provision. Raises Unknown, RuleValueWrong."""
-    known = settable(one.rule)
+def parse_own_rule(own_rule: OwnRule) -> Provision:
+    known = get_settable_rule(own_rule.rule)
     if known.shape is Shape.WAGE:
-        return _read_value(one, WAGE, known.shape, (*one.value, one.rule.removeprefix(f"{WAGE}.")))
-    return _read_value(one, one.rule, known.shape, one.value[:1] if known.more else one.value)
+        return _parse_rule_value(
+            own_rule, BASE_WAGE_RULE, known.shape, (*own_rule.value, own_rule.rule.removeprefix(f"{BASE_WAGE_RULE}."))
+        )
+    return _parse_rule_value(own_rule, own_rule.rule, known.shape, own_rule.value[:1] if known.more else own_rule.value)
 
 
-def state_own(one: OwnRule) -> Stated:
-    """Describe a province's own rule for display, under its path in a pack."""
-    return state_provision(path_of(one.rule, one.award_id), read_own(one))
+def describe_own_rule(own_rule: OwnRule) -> Stated:
+    return describe_provision(build_rule_path(own_rule.rule, own_rule.award_id), parse_own_rule(own_rule))
 
 
-def suppose_rule(rule: str, award_id: str, value: tuple[str, ...]) -> Stated:
-    """Describe a rule with a hypothetical value and a placeholder citation."""
-    return state_own(OwnRule(rule, award_id, value, Citation("…", confirmed=False)))
+def describe_hypothetical_rule(rule: str, award_id: str, value: tuple[str, ...]) -> Stated:
+    return describe_own_rule(OwnRule(rule, award_id, value, Citation("…", confirmed=False)))
 
 
-def path_of(rule: str, award_id: str = "") -> str:
-    """Return a rule's path in a pack, for one award or as the default."""
-    if not settable(rule).is_of_awards:
+def build_rule_path(rule: str, award_id: str = "") -> str:
+    if not get_settable_rule(rule).is_set_per_award:
         return rule
     return f"award.{award_id}.{rule}" if award_id else f"default.{rule}"
 
 
-def _read_value(one: OwnRule, rule: str, shape: Shape, value: tuple[str, ...]) -> Provision:
-    path = f"award.any.{rule}" if settable(one.rule).is_of_awards else rule
+def _parse_rule_value(own_rule: OwnRule, rule: str, shape: Shape, value: tuple[str, ...]) -> Provision:
+    path = f"award.any.{rule}" if get_settable_rule(own_rule.rule).is_set_per_award else rule
     try:
-        table = _table(shape, value) | {"citation": one.citation.source, "confirmed": False}
+        table = _build_toml_table(shape, value) | {"citation": own_rule.citation.source, "confirmed": False}
         if path.startswith("general."):
             table["awards"] = table.pop("value")
         document: Any = [table] if shape is Shape.WAGE else table
@@ -230,18 +231,17 @@ def _read_value(one: OwnRule, rule: str, shape: Shape, value: tuple[str, ...]) -
             document = {name: document}
         if shape is Shape.WAGE:
             path = f"{path}.{table['valid_from']}"
-        found = contents(Section("", "", document))[1][path]
+        provision = parse_awards_and_provisions(Section("", "", document))[1][path]
     except (DataFileFault, ValueError, IndexError):
         raise RuleValueWrong(rule=rule.rpartition(".")[2], shape=shape) from None
     # A file proves a confirmed citation by quoting it. Here a named user vouches for it.
-    term = found.value
+    term = provision.value
     if isinstance(term, Route | CutOff | Prize | BaseWage):
-        term = replace(term, citation=one.citation)
-    return replace(found, value=term, citation=one.citation, note=one.note, origin=Origin.PAGE)
+        term = replace(term, citation=own_rule.citation)
+    return replace(provision, value=term, citation=own_rule.citation, note=own_rule.note, origin=Origin.PAGE)
 
 
-def _table(shape: Shape, value: tuple[str, ...]) -> dict[str, Any]:
-    """Convert typed values to a rule file's TOML table. Raises ValueError, IndexError."""
+def _build_toml_table(shape: Shape, value: tuple[str, ...]) -> dict[str, Any]:
     most = {Shape.MANY: len(value), Shape.WAY: len(value), Shape.DAY: 2, Shape.WAGE: 2}
     if len(value) > most.get(shape, 1):
         raise ValueError("more than one value")
@@ -257,10 +257,10 @@ def _table(shape: Shape, value: tuple[str, ...]) -> dict[str, Any]:
         case Shape.WAY:
             return {"stations": list(value)}
         case Shape.MULTIPLE:
-            every = [_require_match(one.strip(), _DECIMAL).replace(",", ".") for one in value[0].split(";")]
+            every = [_require_regex_match(one.strip(), _DECIMAL).replace(",", ".") for one in value[0].split(";")]
             return {"multiple": every[-1]} | ({"by_class": every} if every[1:] else {})
         case Shape.WAGE:
-            vnd = _require_match(re.sub(r"[ .,]", "", value[0]), r"\d{6,9}")
+            vnd = _require_regex_match(re.sub(r"[ .,]", "", value[0]), r"\d{6,9}")
             return {"vnd": int(vnd), "valid_from": date.fromisoformat(value[1])}
         case Shape.DAY:
             day, month = map(_parse_int, value[0].split("/"))
@@ -273,31 +273,29 @@ _DECIMAL = r"\d{1,3}([.,]\d{1,3})?"
 
 
 def _parse_int(text: str) -> int:
-    """Parse an integer of at most four digits.
-
-    No limit or quota needs more, and deadlines are computed day by day.
-    """
-    return int(_require_match(text, r"\d{1,4}"))
+    """Parse an integer of at most four digits: no rule needs more, and deadlines are counted day by day."""
+    return int(_require_regex_match(text, r"\d{1,4}"))
 
 
-def _require_match(text: str, pattern: str) -> str:
+def _require_regex_match(text: str, pattern: str) -> str:
     if re.fullmatch(pattern, text, re.ASCII):
         return text
     raise ValueError(text)
 
 
-def write_as_typed(known: Settable, one: Stated) -> tuple[str, ...]:
-    """Format a provision's value as a user would type it."""
-    facts = dict(one.facts)
-    match known.shape:
-        case Shape.QUOTA if one.code == "unlimited":
+def format_as_form_values(settable_rule: SettableRule, provision: Stated) -> tuple[str, ...]:
+    facts = dict(provision.facts)
+    match settable_rule.shape:
+        case Shape.QUOTA if provision.code == "unlimited":
             return ()
         case Shape.YES_NO:
-            return ("yes" if one.code in {"secret", "caps_yes"} else "no",)
+            return ("yes" if provision.code in {"secret", "caps_yes"} else "no",)
         case Shape.WAY:
             return tuple(facts["stations"].split(", "))
         case Shape.MULTIPLE:
-            return ("; ".join(facts[one] for one in CLASSES if one in facts) or facts["multiple"],)
+            return (
+                "; ".join(facts[provision] for provision in ORDER_CLASSES if provision in facts) or facts["multiple"],
+            )
         case Shape.WAGE:
             return (facts["vnd"], facts["since"])
         case Shape.DAY:
@@ -310,121 +308,110 @@ def write_as_typed(known: Settable, one: Stated) -> tuple[str, ...]:
 # --- applying to a pack ---
 
 
-def apply_own_rules(pack: Pack, rules: Iterable[OwnRule], state: Pack) -> Pack:
-    """Return the pack with the province's rules applied.
+def apply_own_rules(pack: Pack, rules: Iterable[OwnRule], national_pack: Pack) -> Pack:
+    """Apply a province's rules to the pack.
 
-    ``state`` is the same pack without any provincial provisions.
-
-    Raises:
-        DataFileFault: a rule is weaker than the State's, or depends on a missing provision.
-        DomainError: a rule cannot be parsed, or refers to an award that the pack lacks.
+    Raise DataFileFault if a rule is weaker than ``national_pack`` or needs a missing provision, and DomainError if it
+    cannot be parsed or names an unknown award.
     """
     ours: dict[str, Provision | None] = {}
     for one in sorted(rules, key=lambda rule: rule.award_id != ""):
-        ours |= _provisions(one, pack, state)
+        ours |= _expand_rule_to_provisions(one, pack, national_pack)
     own = Overlay("", "", "", {path: found for path, found in ours.items() if found})
-    check_not_below(state, own)
+    check_overlay_not_weaker(national_pack, own)
     merged = {path: found for path, found in {**pack.provisions, **ours}.items() if found}
     if merged == pack.provisions:
         return pack
     after = replace(pack, provisions=merged)
     check_pack_complete(after)
-    judging = {path: one for path, one in ours.items() if one is None or affects_cases(path, one)}
+    judging = {path: one for path, one in ours.items() if one is None or affects_case_judgement(path, one)}
     return replace(after, overlay=f"{pack.overlay}+{_hash_provisions(judging)}") if judging else after
 
 
 def _hash_provisions(ours: Mapping[str, Provision | None]) -> str:
-    """Return a short hash of the provisions' values, ignoring their citations.
-
-    Cases under the same rules then have the same edition and may share a list.
-    """
-    stated = {path: found and state_provision(path, found) for path, found in ours.items()}
+    """Hash the provisions' values, not their citations, so cases under equal rules share an edition."""
+    stated = {path: found and describe_provision(path, found) for path, found in ours.items()}
     rules = {path: one and [one.code, one.facts, one.papers] for path, one in stated.items()}
     return hash_canonical_json(rules)[:8]
 
 
 def apply_allowed_rules(
-    pack: Pack, rules: tuple[OwnRule, ...], state: Pack
+    pack: Pack, rules: tuple[OwnRule, ...], national_pack: Pack
 ) -> tuple[Pack, Mapping[OwnRule, DomainError]]:
-    """Apply the rules that the pack allows, and return it with the errors of the others.
-
-    A later law can be stricter than a rule that used to be valid.
-    """
+    """Apply the rules that the pack allows; also return the errors of the rest, as a later law may be stricter."""
     with suppress(DataFileFault, DomainError):
-        return apply_own_rules(pack, rules, state), {}
+        return apply_own_rules(pack, rules, national_pack), {}
     accepted: list[OwnRule] = []
     rejected: dict[OwnRule, DomainError] = {}
     for one in rules:
         try:
-            apply_own_rules(pack, [*accepted, one], state)
+            apply_own_rules(pack, [*accepted, one], national_pack)
             accepted.append(one)
         except DataFileFault as error:
-            rejected[one] = _refusal_of(error)
+            rejected[one] = _convert_error_to_refusal(error)
         except DomainError as refusal:
             rejected[one] = refusal
-    return apply_own_rules(pack, accepted, state), rejected
+    return apply_own_rules(pack, accepted, national_pack), rejected
 
 
-def _provisions(one: OwnRule, pack: Pack, state: Pack) -> dict[str, Provision | None]:
-    """Expand a rule into provisions by path. None removes a companion provision."""
-    known, found = settable(one.rule), read_own(one)
-    paths = tuple(_paths(one, found, pack, state))
+def _expand_rule_to_provisions(own_rule: OwnRule, pack: Pack, national_pack: Pack) -> dict[str, Provision | None]:
+    """Return the provisions that a rule sets, by path; None removes the companion provision at that path."""
+    known, found = get_settable_rule(own_rule.rule), parse_own_rule(own_rule)
+    paths = tuple(_list_paths_set_by_rule(own_rule, found, pack, national_pack))
     if isinstance(found.value, Route):
-        return {path: _fit_route(found, found.value, pack, path) for path in paths}
+        return {path: _adapt_route_to_pack(found, found.value, pack, path) for path in paths}
     if isinstance(found.value, Prize):
         order = {path: cast(Prize, pack.provisions[path].value).order for path in paths}
         return {path: replace(found, value=replace(found.value, order=order[path])) for path in paths}
     if known.rule == "dossier":
-        known_papers = papers(state_provision(path, provision) for path, provision in pack.provisions.items())
-        if not {*one.value} <= {*known_papers}:
-            raise RuleValueWrong(rule=one.rule, shape=known.shape)
+        known_papers = list_required_paper_kinds(
+            describe_provision(path, provision) for path, provision in pack.provisions.items()
+        )
+        if not {*own_rule.value} <= {*known_papers}:
+            raise RuleValueWrong(rule=own_rule.rule, shape=known.shape)
     if known.more is None:
         return dict.fromkeys(paths, found)
-    more = _MORE[one.rule.rpartition(".")[2]]
-    companion = one.rule.rpartition(".")[0] + "." + more
-    given = _read_value(one, companion, known.more, one.value[1:]) if one.value[1:] else None
+    more = _COMPANION_RULES[own_rule.rule.rpartition(".")[2]]
+    companion = own_rule.rule.rpartition(".")[0] + "." + more
+    given = _parse_rule_value(own_rule, companion, known.more, own_rule.value[1:]) if own_rule.value[1:] else None
     both: dict[str, Provision | None] = {}
     for path in paths:
         both |= {path: found, f"{path.rpartition('.')[0]}.{more}": given}
     return both
 
 
-def _fit_route(found: Provision, route: Route, pack: Pack, path: str) -> Provision:
+def _adapt_route_to_pack(provision: Provision, route: Route, pack: Pack, path: str) -> Provision:
     """Validate a route for this pack, and keep the dossier of the route it replaces."""
-    decided_by = provision_of(pack, award_of(path), "decided_by")
+    decided_by = find_award_provision(pack, extract_award_id(path), "decided_by")
     before = pack.provisions[path].value
     rule = path.split(".", 2)[2]
     if route.stations not in list_valid_routes(rule, str(decided_by.value if decided_by else "")):
         raise RuleValueWrong(rule="route", shape=Shape.WAY)
     dossier = before.dossier if isinstance(before, Route) else ()
-    return replace(found, value=replace(route, dossier=dossier))
+    return replace(provision, value=replace(route, dossier=dossier))
 
 
-def _paths(one: OwnRule, found: Provision, pack: Pack, state: Pack) -> Iterator[str]:
-    """Yield the paths that a rule sets.
-
-    A rule for all awards also overrides each award's own provision, unless the law is stricter.
-    """
-    known = settable(one.rule)
-    awards = awards_with(known, (award.id for award in pack.awards), pack.provisions)
-    is_lacking = known.is_of_awards and not one.award_id and not known.is_for_all
-    if is_lacking or (one.award_id and one.award_id not in awards):
-        raise AwardUnknown(pack=pack.edition, award=one.award_id, known=", ".join(awards))
-    yield path_of(one.rule, one.award_id)
-    if one.award_id or not known.is_of_awards:
+def _list_paths_set_by_rule(own_rule: OwnRule, provision: Provision, pack: Pack, national_pack: Pack) -> Iterator[str]:
+    """Yield the paths a rule sets; a rule for all awards overrides each award's, unless the law is stricter."""
+    known = get_settable_rule(own_rule.rule)
+    awards = list_awards_for_rule(known, (award.id for award in pack.awards), pack.provisions)
+    is_lacking = known.is_set_per_award and not own_rule.award_id and not known.can_be_set_for_all_awards
+    if is_lacking or (own_rule.award_id and own_rule.award_id not in awards):
+        raise AwardUnknown(pack=pack.edition_id, award=own_rule.award_id, known=", ".join(awards))
+    yield build_rule_path(own_rule.rule, own_rule.award_id)
+    if own_rule.award_id or not known.is_set_per_award:
         return
     for award in pack.awards:
-        path = f"award.{award.id}.{one.rule}"
-        if path in pack.provisions and not find_stricter_law(state, path, found.value):
+        path = f"award.{award.id}.{own_rule.rule}"
+        if path in pack.provisions and not find_stricter_law(national_pack, path, provision.value):
             yield path
 
 
-def _refusal_of(error: DataFileFault) -> DomainError:
-    """Convert a pack validation error to a refusal for the user who set the rule."""
-    award = award_of(error.key)
+def _convert_error_to_refusal(error: DataFileFault) -> DomainError:
+    award = extract_award_id(error.key)
     rule = error.key.rpartition(".")[2]
     if isinstance(error, AsksLess):
-        law = state_provision(error.key, error.law)
+        law = describe_provision(error.key, error.law)
         provision = json.dumps({"code": law.code, "facts": dict(law.facts)})
         return RuleBelowLaw(source=law.source, provision=provision, award=award)
     needs = error.needs if isinstance(error, Unfounded) else rule

@@ -9,15 +9,13 @@ from suyton.adapters.rules.provision import Provision, Provisions, read_citation
 from suyton.adapters.toml_reader import DataFileFault, Section
 from suyton.domain.rules.terms import AwardCategory, Citation
 
-HEAD = "pack.toml"
+MAIN_FILE_NAME = "pack.toml"
 """A pack's main file. Other files in its folder only add awards and provisions."""
-NAMING = ("name_vi", "name_en", "category", "created_by")
+AWARD_NAME_KEYS = ("name_vi", "name_en", "category", "created_by")
 
 
 @dataclass(frozen=True)
 class AwardName:
-    """What an award is called, and the clause that creates it."""
-
     id: str
     name_vi: str
     name_en: str
@@ -42,13 +40,12 @@ class Pack:
     """Incremented when the pack is corrected after cases were opened under it."""
     based_on: str = ""
     without: tuple[str, ...] = ()
-    """Paths of the base, such as ``award.<id>``, that this pack leaves out."""
+    """Paths of the base pack, such as ``award.<id>``, that this pack leaves out."""
     overlay: str = ""
     """The suffix that the province's overlay and own rules add to the edition, if any."""
 
     @property
-    def edition(self) -> str:
-        """The id that a case records: the pack, its version after the first, and the overlay."""
+    def edition_id(self) -> str:
         return self.id + (f".{self.version}" if self.version > 1 else "") + self.overlay
 
 
@@ -66,15 +63,12 @@ class Overlay:
 
 
 def read_pack(file: Path) -> Pack:
-    """Parse a pack from ``file`` and the other TOML files in its folder.
-
-    Raises DataFileFault at the first error.
-    """
-    root = Section.read(file)
-    pack = _head(root, file.parent.name)
-    others = sorted(path for path in file.parent.glob("*.toml") if path.name != HEAD)
-    for part in (root, *map(Section.read, others)):
-        names, provisions = contents(part)
+    """Parse ``file`` and the other TOML files in its folder; raise DataFileFault."""
+    root = Section.from_toml_file(file)
+    pack = _parse_pack_header(root, file.parent.name)
+    others = sorted(path for path in file.parent.glob("*.toml") if path.name != MAIN_FILE_NAME)
+    for part in (root, *map(Section.from_toml_file, others)):
+        names, provisions = parse_awards_and_provisions(part)
         for path in [f"award.{name.id}" for name in names] + list(provisions):
             if path in pack.provisions or path in {f"award.{name.id}" for name in pack.awards}:
                 raise DataFileFault(part.file, path, "stands twice in the pack", "it once")
@@ -84,64 +78,59 @@ def read_pack(file: Path) -> Pack:
 
 
 def read_overlay(file: Path) -> Overlay:
-    """Parse an overlay, which may omit whatever the pack already sets.
-
-    Raises DataFileFault at the first error.
-    """
-    root = Section.read(file)
-    head = root.section("overlay")
-    overlay_id, province_id = head.text("id"), head.text("province_id")
-    version = head.count("version") if head.has("version") else 1
-    calendar = head.text("calendar", "")
-    head.finish()
-    names, provisions = contents(root)
+    root = Section.from_toml_file(file)
+    head = root.get_table("overlay")
+    overlay_id, province_id = head.get_text("id"), head.get_text("province_id")
+    version = head.get_positive_int("version") if head.has_key("version") else 1
+    calendar = head.get_text("calendar", "")
+    head.check_all_keys_read()
+    names, provisions = parse_awards_and_provisions(root)
     for name in names:
         key = f"award.{name.id}.name_vi"
         raise DataFileFault(root.file, key, "is not known here", "an award of a pack, unnamed")
     return Overlay(overlay_id, root.file, province_id, provisions, version, calendar)
 
 
-def _head(root: Section, folder: str) -> Pack:
-    head = root.section("pack")
+def _parse_pack_header(root: Section, folder: str) -> Pack:
+    head = root.get_table("pack")
     pack = Pack(
-        id=head.text("id"),
+        id=head.get_text("id"),
         file=root.file,
-        title=head.text("title"),
-        valid_from=head.day("valid_from"),
-        because=head.text("because"),
+        title=head.get_text("title"),
+        valid_from=head.get_date("valid_from"),
+        because=head.get_text("because"),
         awards=(),
         provisions={},
-        version=head.count("version") if head.has("version") else 1,
-        based_on=head.text("based_on", ""),
-        without=head.texts("without") if head.has("without") else (),
+        version=head.get_positive_int("version") if head.has_key("version") else 1,
+        based_on=head.get_text("based_on", ""),
+        without=head.get_texts("without") if head.has_key("without") else (),
     )
-    head.finish()
+    head.check_all_keys_read()
     if pack.id != folder:
-        head.fault("id", f"is {pack.id!r}", f"the name of its folder, {folder!r}")
+        head.raise_invalid_key("id", f"is {pack.id!r}", f"the name of its folder, {folder!r}")
     return pack
 
 
-def contents(root: Section) -> tuple[tuple[AwardName, ...], dict[str, Provision]]:
-    """Parse a file's award names and its provisions by path, but not its header."""
-    provisions = tables.read_tables(root)
+def parse_awards_and_provisions(root: Section) -> tuple[tuple[AwardName, ...], dict[str, Provision]]:
+    provisions = tables.parse_non_award_provisions(root)
     names: list[AwardName] = []
-    if root.has("award"):
-        awards = root.section("award")
-        for award_id in awards.names():
-            award = awards.section(award_id)
-            if any(award.has(name) for name in NAMING):
-                names.append(_award_name(award_id, award))
-            provisions |= tables.read_award(award)
-            award.finish()
-    root.finish()
+    if root.has_key("award"):
+        awards = root.get_table("award")
+        for award_id in awards.list_keys():
+            award = awards.get_table(award_id)
+            if any(award.has_key(name) for name in AWARD_NAME_KEYS):
+                names.append(_parse_award_name(award_id, award))
+            provisions |= tables.parse_award_provisions(award)
+            award.check_all_keys_read()
+    root.check_all_keys_read()
     return tuple(names), provisions
 
 
-def _award_name(award_id: str, award: Section) -> AwardName:
-    name_vi, name_en = award.text("name_vi"), award.text("name_en")
-    category = values.term(award, "category", AwardCategory)
-    created = award.section("created_by")
-    citation, phrase = read_citation(created), created.text("phrase", "")
-    created.text("note", "")
-    created.finish()
+def _parse_award_name(award_id: str, award: Section) -> AwardName:
+    name_vi, name_en = award.get_text("name_vi"), award.get_text("name_en")
+    category = values.parse_enum(award, "category", AwardCategory)
+    created = award.get_table("created_by")
+    citation, phrase = read_citation(created), created.get_text("phrase", "")
+    created.get_text("note", "")
+    created.check_all_keys_read()
     return AwardName(award_id, name_vi, name_en, citation, phrase, category)

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from suyton.adapters.rules.quotation import quote_source
+from suyton.adapters.rules.quotation import read_cited_text
 from suyton.adapters.toml_reader import Section
 from suyton.domain.rules.edition import Origin
 from suyton.domain.rules.terms import Citation, Limit
@@ -25,39 +25,32 @@ class Provision:
     origin: Origin = Origin.STATE
 
     @property
-    def limit(self) -> Limit:
+    def value_as_limit(self) -> Limit:
         return Limit(int(str(self.value)), self.citation)
 
 
 Provisions = Mapping[str, Provision]
-"""By path, such as ``award.provincial_emulation_flag.bloc_ballot.quota``."""
+"""Provisions by path, such as ``award.provincial_emulation_flag.bloc_ballot.quota``."""
 
 
 def read_citation(section: Section) -> Citation:
-    """Read a table's required ``citation`` and ``confirmed`` keys.
-
-    Raises:
-        DataFileFault: a key is missing, or a confirmed citation lacks a phrase from the cited
-            clause.
-    """
-    citation = Citation(section.text("citation"), section.flag("confirmed"))
-    phrase = section.text("phrase", "")
-    if citation.confirmed and not (phrase and phrase in quote_source(citation.source)):
+    """Parse a citation; raise DataFileFault if it is confirmed but quotes no phrase of the cited clause."""
+    citation = Citation(section.get_text("citation"), section.get_bool("confirmed"))
+    phrase = section.get_text("phrase", "")
+    if citation.confirmed and not (phrase and phrase in read_cited_text(citation.source)):
         problem = f"is not found in {citation.source}, as far as its text lies in rules/instruments"
-        section.fault("phrase", problem, "words that stand there, or confirmed = false")
+        section.raise_invalid_key("phrase", problem, "words that stand there, or confirmed = false")
     return citation
 
 
 def read_provision(section: Section, value: object) -> Provision:
-    """Build a provision from a table and its parsed value, rejecting unknown keys."""
     citation = read_citation(section)
-    phrase, note = section.text("phrase", ""), section.text("note", "")
-    section.finish()
+    phrase, note = section.get_text("phrase", ""), section.get_text("note", "")
+    section.check_all_keys_read()
     return Provision(value, citation, phrase, note, section.file)
 
 
-def refuse_unknown(section: Section, known: tuple[str, ...]) -> None:
-    """Raise DataFileFault for the first key of a table that is not in ``known``."""
-    for name in section.names():
+def check_no_unknown_keys(section: Section, known: tuple[str, ...]) -> None:
+    for name in section.list_keys():
         if name not in known:
-            section.fault(name, "is not known here", ", ".join(known))
+            section.raise_invalid_key(name, "is not known here", ", ".join(known))

@@ -12,23 +12,23 @@ _CITATION = re.compile(
 
 
 @cache
-def quote_source(citation: str) -> str:
+def read_cited_text(citation: str) -> str:
     """Return the text cited as “Luật 06/2022/QH15 Điều 26 khoản 1”, or "" if unavailable."""
     found = _CITATION.fullmatch(citation)
     if found is None:
         return ""
-    body = _articles(found["number"]).get(found["article"], "")
-    return _parts(r"^(\d+)\. ", body).get(found["clause"], "") if found["clause"] else body
+    body = _load_articles(found["number"]).get(found["article"], "")
+    return _split_by_heading(r"^(\d+)\. ", body).get(found["clause"], "") if found["clause"] else body
 
 
 @cache
-def _articles(number: str) -> dict[str, str]:
-    file = _TEXTS / f"{number.replace('/', '-')}.txt"
+def _load_articles(instrument_number: str) -> dict[str, str]:
+    file = _TEXTS / f"{instrument_number.replace('/', '-')}.txt"
     if not file.is_file():
         return {}
-    return _parts(r"^Điều (\d+)\. ", file.read_text("utf-8").replace("\u00a0", " "))
+    return _split_by_heading(r"^Điều (\d+)\. ", file.read_text("utf-8").replace("\u00a0", " "))
 
 
-def _parts(heading: str, text: str) -> dict[str, str]:
+def _split_by_heading(heading: str, text: str) -> dict[str, str]:
     parts = re.split(heading, text, flags=re.MULTILINE)
     return dict(zip(parts[1::2], parts[2::2], strict=True))

@@ -6,12 +6,12 @@ from datetime import MAXYEAR, MINYEAR, date
 from functools import cache
 from pathlib import Path
 
-from suyton.adapters.rules.assembling import rulebook_of
-from suyton.adapters.rules.checks import check_distinct_start_dates, check_not_below, check_pack_complete
-from suyton.adapters.rules.laying import apply_overlay, complete_packs
+from suyton.adapters.rules.assembling import build_rulebook
+from suyton.adapters.rules.checks import check_distinct_start_dates, check_overlay_not_weaker, check_pack_complete
+from suyton.adapters.rules.describing import describe_edition
+from suyton.adapters.rules.merging import apply_overlay, merge_packs_with_bases
 from suyton.adapters.rules.own import apply_allowed_rules
-from suyton.adapters.rules.pack import HEAD, Pack, read_overlay, read_pack
-from suyton.adapters.rules.showing import edition
+from suyton.adapters.rules.pack import MAIN_FILE_NAME, Pack, read_overlay, read_pack
 from suyton.adapters.rules.tables import LAST_YEAR_UNTIL
 from suyton.adapters.rules.working_calendar import WorkingCalendar, read_calendar
 from suyton.adapters.toml_reader import DataFileFault
@@ -19,12 +19,12 @@ from suyton.domain.errors import DomainError, RulesMissing
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules import choice
-from suyton.domain.rules.edition import Edition, edition_of
+from suyton.domain.rules.edition import Edition, get_edition
 from suyton.domain.rules.own import OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, CutOff, RulesBy
 
-HOME = Path(__file__).parent
+BUILT_IN_RULES_DIR = Path(__file__).parent
 
 
 class RulePacks:
@@ -34,92 +34,79 @@ class RulePacks:
         self,
         packs: tuple[Pack, ...],
         calendar: WorkingCalendar,
-        state: tuple[Pack, ...],
-        against: tuple[Mapping[OwnRule, DomainError], ...] = (),
+        national_packs: tuple[Pack, ...],
+        rejected_rules: tuple[Mapping[OwnRule, DomainError], ...] = (),
     ) -> None:
-        """Build the rulebook and edition of each pack.
-
-        ``state`` has the same packs without provincial provisions. ``against`` has, for each pack,
-        the province's rules that it rejects, with the errors.
-        """
+        """Store the packs; ``rejected_rules`` has, for each pack, the province's rules that it does not allow."""
         self._packs = packs
-        self._state = state
-        self._rejected = against
+        self._state = national_packs
+        self._rejected = rejected_rules
         self.calendar = calendar
         ends = (*(pack.valid_from for pack in packs[1:]), None)
-        self._editions = tuple(replace(edition(pack), valid_to=end) for pack, end in zip(packs, ends, strict=True))
+        self._editions = tuple(
+            replace(describe_edition(pack), valid_to=end) for pack, end in zip(packs, ends, strict=True)
+        )
         self._rulebooks = {
-            pack.id: rulebook_of(pack, calendar, pack_edition.sha256)
+            pack.id: build_rulebook(pack, calendar, pack_edition.sha256)
             for pack, pack_edition in zip(packs, self._editions, strict=True)
         }
 
     @classmethod
     def load(cls, directory: Path | None = None, overlay: str = "bac-kan") -> "RulePacks":
-        """Load the packs in ``directory`` with an overlay, given as a path or by name.
-
-        Raises:
-            DataFileFault: the first error, with its file, key and allowed values.
-        """
+        """Load the packs with an overlay, given as a path or by name; raise DataFileFault."""
         is_ours = directory is None and Path(overlay).suffix != ".toml"
-        return _load_built_in(overlay) if is_ours else cls._read(directory, overlay)
+        return _load_built_in_with_overlay(overlay) if is_ours else cls._load_from_directory(directory, overlay)
 
     @classmethod
-    def _read(cls, directory: Path | None, overlay: str) -> "RulePacks":
-        home = directory or HOME
-        state = packs = _read_packs(home) if directory else _load_built_in_packs()
+    def _load_from_directory(cls, directory: Path | None, overlay: str) -> "RulePacks":
+        home = directory or BUILT_IN_RULES_DIR
+        national_packs = packs = _load_packs_from_folder(home) if directory else _load_built_in_packs()
         days = home / "calendar"
-        days_of_its_own: Path | None = None
+        province_calendar: Path | None = None
         if overlay:
             own = Path(overlay)
             if own.suffix != ".toml":
                 own = home / "overlays" / f"{overlay}.toml"
             province = read_overlay(own)
             for pack in packs:
-                check_not_below(pack, province)
+                check_overlay_not_weaker(pack, province)
             packs = apply_overlay(packs, province)
             for pack in packs:
                 check_pack_complete(pack)
-            beside = own.parent if own == Path(overlay) else days
-            days_of_its_own = beside / f"{province.calendar}.toml" if province.calendar else None
-        return cls(packs, read_calendar(days / "vn.toml", days_of_its_own), state)
+            calendar_dir = own.parent if own == Path(overlay) else days
+            province_calendar = calendar_dir / f"{province.calendar}.toml" if province.calendar else None
+        return cls(packs, read_calendar(days / "vn.toml", province_calendar), national_packs)
 
-    def with_own(self, own: OwnRules) -> "RulePacks":
-        """Return the packs with the province's own rules and calendar days applied.
-
-        Rules that a pack does not allow are skipped; see :meth:`left_out`.
-        """
+    def apply_province_rules(self, own: OwnRules) -> "RulePacks":
+        """Apply the province's rules and calendar days, skipping rules that a pack rejects."""
         found = (
-            apply_allowed_rules(pack, own.rules, state) for pack, state in zip(self._packs, self._state, strict=True)
+            apply_allowed_rules(pack, own.rules, national_pack)
+            for pack, national_pack in zip(self._packs, self._state, strict=True)
         )
-        packs, against = zip(*found, strict=True)
-        return RulePacks(packs, self.calendar.with_own(own.days), self._state, against)
+        packs, rejected_rules = zip(*found, strict=True)
+        return RulePacks(packs, self.calendar.apply_day_overrides(own.days), self._state, rejected_rules)
 
-    def left_out(self, on: date) -> Mapping[OwnRule, DomainError]:
+    def list_rejected_rules(self, on: date) -> Mapping[OwnRule, DomainError]:
         """Return the province's rules that a pack in force on or after that day rejects."""
         over = (one.valid_to is not None and one.valid_to <= on for one in self._editions)
         found: dict[OwnRule, DomainError] = {}
-        for is_over, against in zip(over, self._rejected, strict=False):
-            found |= {} if is_over else against
+        for is_over, rejected_rules in zip(over, self._rejected, strict=False):
+            found |= {} if is_over else rejected_rules
         return found
 
-    def allowed_after(self, before: "RulePacks", on: date) -> "RulePacks":
-        """Return these packs, or raise the error of the first newly rejected rule."""
-        was_out = before.left_out(on)
-        for one, why in self.left_out(on).items():
-            if one not in was_out:
-                raise why
+    def require_no_new_rejections(self, before: "RulePacks", on: date) -> "RulePacks":
+        rejected_before = before.list_rejected_rules(on)
+        for one, error in self.list_rejected_rules(on).items():
+            if one not in rejected_before:
+                raise error
         return self
 
-    def years_worked_on(self, on: date) -> tuple[int, ...]:
-        """Return the award years being worked on at a date, earliest first.
-
-        Raises RulesMissing if no pack is in force on that day.
-        """
-        found = self._on(on).provisions.get(LAST_YEAR_UNTIL)
+    def list_open_award_years(self, on: date) -> tuple[int, ...]:
+        found = self._get_pack_in_force(on).provisions.get(LAST_YEAR_UNTIL)
         until = found.value if found else None
         return until.years_open(on) if isinstance(until, CutOff) else (on.year,)
 
-    def for_year(self, year: int) -> Rulebook:
+    def select_rulebook_for_year(self, year: int) -> Rulebook:
         """Return the rulebook in force on 1 January after the emulation year, with the reason.
 
         A year's awards are decided after it closes, and the Law's transitional Article 95 protects
@@ -127,11 +114,11 @@ class RulePacks:
 
         Raises RulesMissing if no pack is in force on that day.
         """
-        day = _after(year)
-        pack = self._on(day)
-        return self._chosen(choice.BY_YEAR, pack, day, year)
+        day = _first_day_of_next_year(year)
+        pack = self._get_pack_in_force(day)
+        return self._get_rulebook_with_reason(choice.BY_YEAR, pack, day, year)
 
-    def for_case(self, kind: CommendationKind, year: int, received_on: date) -> Rulebook:
+    def select_rulebook_for_case(self, kind: CommendationKind, year: int, received_on: date) -> Rulebook:
         """Select the rulebook of a nomination outside a bloc, by its year or date of receipt.
 
         Yearly merit goes by its year, unless ``policy.rules_by`` in the later of the two packs says
@@ -139,21 +126,17 @@ class RulePacks:
 
         Raises RulesMissing if no pack is in force on that day.
         """
-        pack = self._on(received_on)
+        pack = self._get_pack_in_force(received_on)
         why = choice.NOT_OF_A_YEAR
         if kind is CommendationKind.MERIT:
-            later = max(pack, self._on(_after(year)), key=lambda one: one.valid_from)
+            later = max(pack, self._get_pack_in_force(_first_day_of_next_year(year)), key=lambda one: one.valid_from)
             by = later.provisions.get("policy.rules_by")
             if by is None or by.value is RulesBy.YEAR:
-                return self.for_year(year)
+                return self.select_rulebook_for_year(year)
             why = choice.BY_RECEIPT
-        return self._chosen(why, pack, received_on, year)
+        return self._get_rulebook_with_reason(why, pack, received_on, year)
 
     def of(self, nomination: Nomination | BlocRound) -> Rulebook:
-        """Return the rulebook that a case was opened under, with the reason it recorded.
-
-        Raises RulesMissing if no loaded pack has that edition and hash.
-        """
         judging = (nomination.pack_id, nomination.pack_sha256)
         for rulebook in self.packs():
             if (rulebook.pack_id, rulebook.pack_sha256) == judging:
@@ -161,15 +144,12 @@ class RulePacks:
         raise RulesMissing(date=f"{nomination.pack_id}, {nomination.year}")
 
     def packs(self) -> tuple[Rulebook, ...]:
-        """Return every pack as a rulebook with the pack's own reason, oldest first."""
         return tuple(self._rulebooks.values())
 
-    def sources(self) -> tuple[Pack, ...]:
-        """Return the packs with all their provisions and citations, oldest first."""
+    def list_source_packs(self) -> tuple[Pack, ...]:
         return self._packs
 
-    def editions(self) -> tuple[Edition, ...]:
-        """Return every pack in its form for display, oldest first."""
+    def list_editions(self) -> tuple[Edition, ...]:
         return self._editions
 
     # --- the ``Rulebooks`` port without a database ---
@@ -178,33 +158,30 @@ class RulePacks:
         return self
 
     def proposed(self, _province_id: str, own: OwnRules, on: date) -> "RulePacks":
-        return self.with_own(own).allowed_after(self, on)
+        return self.apply_province_rules(own).require_no_new_rejections(self, on)
 
     def read(self, _province_id: str, edition_id: str) -> tuple[Edition, Rulebook]:
-        """Return an edition and its rulebook. Raises Unknown."""
-        found = edition_of(self._editions, edition_id)
+        found = get_edition(self._editions, edition_id)
         return found, next(rulebook for rulebook in self.packs() if rulebook.pack_id == found.id)
 
-    def _on(self, day: date) -> Pack:
-        """Return the pack in force on a day: the latest that has begun."""
+    def _get_pack_in_force(self, day: date) -> Pack:
         for pack in reversed(self._packs):
             if pack.valid_from <= day:
                 return pack
         raise RulesMissing(date=day.isoformat())
 
-    def _chosen(self, why: str, pack: Pack, day: date, year: int) -> Rulebook:
-        reason = why.format(pack=pack.edition, day=day, year=year, because=pack.because)
+    def _get_rulebook_with_reason(self, reason_template: str, pack: Pack, day: date, year: int) -> Rulebook:
+        reason = reason_template.format(pack=pack.edition_id, day=day, year=year, because=pack.because)
         return replace(self._rulebooks[pack.id], chosen_because=reason)
 
 
-def _read_packs(home: Path) -> tuple[Pack, ...]:
-    """Parse, merge and validate a folder's packs, oldest first. Raises DataFileFault."""
-    files = sorted(home.glob(f"packs/*/{HEAD}"))
+def _load_packs_from_folder(home: Path) -> tuple[Pack, ...]:
+    files = sorted(home.glob(f"packs/*/{MAIN_FILE_NAME}"))
     if not files:
-        raise DataFileFault(str(home.name), "packs", "holds no pack", f"packs/<id>/{HEAD}")
+        raise DataFileFault(str(home.name), "packs", "holds no pack", f"packs/<id>/{MAIN_FILE_NAME}")
     packs = tuple(read_pack(file) for file in files)
     check_distinct_start_dates(packs)
-    packs = complete_packs(packs)
+    packs = merge_packs_with_bases(packs)
     for pack in packs:
         check_pack_complete(pack)
     return packs
@@ -212,18 +189,15 @@ def _read_packs(home: Path) -> tuple[Pack, ...]:
 
 @cache
 def _load_built_in_packs() -> tuple[Pack, ...]:
-    """Load the built-in packs, once per process."""
-    return _read_packs(HOME)
+    return _load_packs_from_folder(BUILT_IN_RULES_DIR)
 
 
 @cache
-def _load_built_in(overlay: str) -> RulePacks:
-    """Load the built-in packs with an overlay. Cached, as they never change at run time."""
-    return RulePacks._read(None, overlay)
+def _load_built_in_with_overlay(overlay: str) -> RulePacks:
+    return RulePacks._load_from_directory(None, overlay)
 
 
-def _after(year: int) -> date:
-    """Return 1 January after the year. Raises RulesMissing if the year is out of range."""
+def _first_day_of_next_year(year: int) -> date:
     if not MINYEAR <= year < MAXYEAR:
         raise RulesMissing(date=str(year))
     return date(year + 1, 1, 1)

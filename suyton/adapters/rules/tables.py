@@ -1,13 +1,9 @@
-"""Parses the TOML tables of a rule file into provisions by path.
-
-Every table is optional here, because an overlay has only some. :mod:`suyton.adapters.rules.checks` checks
-that a pack is complete after all its files are read.
-"""
+"""Parses a rule file's TOML tables, all optional for overlays; ``checks.py`` verifies completeness."""
 
 from collections.abc import Callable
 
 from suyton.adapters.rules import values
-from suyton.adapters.rules.provision import Provision, read_provision, refuse_unknown
+from suyton.adapters.rules.provision import Provision, check_no_unknown_keys, read_provision
 from suyton.adapters.toml_reader import Section
 from suyton.domain.authority import Role
 from suyton.domain.rules.terms import (
@@ -23,7 +19,7 @@ from suyton.domain.rules.terms import (
     YearPlan,
 )
 
-BODIES = ("bloc_ballot", "council_ballot")
+BALLOT_TABLES = ("bloc_ballot", "council_ballot")
 BALLOT_KEYS = (
     "threshold",
     "quorum",
@@ -62,9 +58,8 @@ FURTHER_LIMITS = tuple(
         "issue",
     )
 )
-CALENDAR_LIMITS = tuple(f"{name}_limit_days" for name in ("correction", "recovery", "complaint"))
-"""Time limits counted in calendar days rather than working days."""
-POLICY_TERMS = {
+CALENDAR_DAY_LIMITS = tuple(f"{name}_limit_days" for name in ("correction", "recovery", "complaint"))
+POLICY_ENUMS = {
     "silence": Silence,
     "unproven": Unproven,
     "stand_ins": StandIns,
@@ -74,107 +69,103 @@ POLICY_TERMS = {
     "rules_by": RulesBy,
     "year_plan": YearPlan,
 }
-"""Policies whose value is an enum member."""
 POLICY_ROLES = ("escalation_role", "lateness_waived_by")
-"""Policies whose value is one of the roles in ``OF_EVERY_CASE``."""
-OF_EVERY_CASE = (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.STANDING_OFFICER)
+ROLES_IN_EVERY_CASE = (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.STANDING_OFFICER)
 POLICY_TEXTS = ("fund", "equal_scores_group")
 LAST_YEAR_UNTIL = "policy.last_year_until"
-"""Until when the previous year is still worked on. It affects only pages, not any case."""
+"""The policy for how long pages still show the previous year. It affects no case."""
 
-Read = Callable[[Section, str], object]
-"""Parses the value of a table, given the table and its name."""
-Found = dict[str, Provision]
+ValueParser = Callable[[Section, str], object]
+ProvisionsByPath = dict[str, Provision]
 
 
-def read_tables(root: Section) -> Found:
-    """Parse all tables of a file except its header and awards."""
-    policies = (*POLICY_ROLES, *POLICY_TEXTS, *POLICY_TERMS, LAST_YEAR_UNTIL.partition(".")[2])
-    found = _each(root, "limit", _limit, (*CORE_LIMITS, *FURTHER_LIMITS, *CALENDAR_LIMITS))
-    found |= _each(root, "policy", _policy, policies)
-    found |= _each(root, "general", _general, tuple(GeneralRuleId))
-    if root.has("money"):
-        money = root.section("money")
-        for wage in money.sections("base_wage") if money.has("base_wage") else ():
-            read = values.base_wage(wage)
+def parse_non_award_provisions(root: Section) -> ProvisionsByPath:
+    policies = (*POLICY_ROLES, *POLICY_TEXTS, *POLICY_ENUMS, LAST_YEAR_UNTIL.partition(".")[2])
+    found = _parse_table_entries(
+        root, "limit", _parse_limit_value, (*CORE_LIMITS, *FURTHER_LIMITS, *CALENDAR_DAY_LIMITS)
+    )
+    found |= _parse_table_entries(root, "policy", _parse_policy_value, policies)
+    found |= _parse_table_entries(root, "general", _parse_general_rule_value, tuple(GeneralRuleId))
+    if root.has_key("money"):
+        money = root.get_table("money")
+        for wage in money.get_tables("base_wage") if money.has_key("base_wage") else ():
+            read = values.parse_base_wage(wage)
             found[f"money.base_wage.{read.valid_from}"] = read_provision(wage, read)
-        if money.has("rounding"):
-            found["money.rounding"] = _one(money, "rounding", _limit)
-        money.finish()
-    if root.has("default"):
-        default = root.section("default")
-        found |= _plain(default, DEFAULT_KEYS)
-        refuse_unknown(default, DEFAULT_KEYS + BODIES)
+        if money.has_key("rounding"):
+            found["money.rounding"] = _parse_provision(money, "rounding", _parse_limit_value)
+        money.check_all_keys_read()
+    if root.has_key("default"):
+        default = root.get_table("default")
+        found |= _parse_simple_and_ballot_rules(default, DEFAULT_KEYS)
+        check_no_unknown_keys(default, DEFAULT_KEYS + BALLOT_TABLES)
     return found
 
 
-def read_award(award: Section) -> Found:
-    """Parse the provisions of one award."""
-    found = _plain(award, (*PLAIN_KEYS, "units", "publication", "orders", "medals"))
-    if award.has("cut_off"):
-        table = award.section("cut_off")
-        found[table.path] = read_provision(table, values.cut_off(table))
-    found |= _each(award, "prize", values.prize, tuple(SubjectKind))
-    found |= _each(award, "route", values.route, tuple(values.ROUTES))
-    found |= _each(award, "requirement", values.condition)
-    if award.has("ground"):
-        grounds = award.section("ground")
-        for ground_id in grounds.names():
-            found |= _ground(grounds.section(ground_id), ground_id)
+def parse_award_provisions(award: Section) -> ProvisionsByPath:
+    found = _parse_simple_and_ballot_rules(award, (*PLAIN_KEYS, "units", "publication", "orders", "medals"))
+    if award.has_key("cut_off"):
+        table = award.get_table("cut_off")
+        found[table.path] = read_provision(table, values.parse_submission_deadline(table))
+    found |= _parse_table_entries(award, "prize", values.parse_prize, tuple(SubjectKind))
+    found |= _parse_table_entries(award, "route", values.parse_route, tuple(values.ROUTES))
+    found |= _parse_table_entries(award, "requirement", values.parse_eligibility_condition)
+    if award.has_key("ground"):
+        grounds = award.get_table("ground")
+        for ground_id in grounds.list_keys():
+            found |= _parse_ground_provisions(grounds.get_table(ground_id), ground_id)
     return found
 
 
-def _plain(section: Section, keys: tuple[str, ...]) -> Found:
-    """Parse the simple values and the two ballots' rules."""
-    present = filter(section.has, keys)
-    found = {section.key(name): _one(section, name, values.award_value) for name in present}
-    for body in BODIES:
-        found |= _each(section, body, values.award_value, BALLOT_KEYS)
+def _parse_simple_and_ballot_rules(section: Section, keys: tuple[str, ...]) -> ProvisionsByPath:
+    present = filter(section.has_key, keys)
+    found = {
+        section.format_key_path(name): _parse_provision(section, name, values.parse_award_value) for name in present
+    }
+    for body in BALLOT_TABLES:
+        found |= _parse_table_entries(section, body, values.parse_award_value, BALLOT_KEYS)
     return found
 
 
-def _ground(section: Section, ground_id: str) -> Found:
-    """Parse a ground and its conditions. An overlay may give only conditions."""
-    found = _each(section, "condition", values.condition)
-    if section.names() != ("condition",):
-        found[section.path] = read_provision(section, values.ground(section, ground_id))
+def _parse_ground_provisions(section: Section, ground_id: str) -> ProvisionsByPath:
+    """Parse a ground and its conditions; an overlay may give the conditions alone."""
+    found = _parse_table_entries(section, "condition", values.parse_eligibility_condition)
+    if section.list_keys() != ("condition",):
+        found[section.path] = read_provision(section, values.parse_award_ground(section, ground_id))
     return found
 
 
-def _each(parent: Section, key: str, read: Read, known: tuple[str, ...] | None = None) -> Found:
-    """Parse each entry of the optional table ``key``, allowing only ``known`` names if given."""
-    if not parent.has(key):
+def _parse_table_entries(
+    parent: Section, key: str, parse_value: ValueParser, allowed_names: tuple[str, ...] | None = None
+) -> ProvisionsByPath:
+    if not parent.has_key(key):
         return {}
-    section = parent.section(key)
-    if known is not None:
-        refuse_unknown(section, known)
-    return {section.key(name): _one(section, name, read) for name in section.names()}
+    section = parent.get_table(key)
+    if allowed_names is not None:
+        check_no_unknown_keys(section, allowed_names)
+    return {section.format_key_path(name): _parse_provision(section, name, parse_value) for name in section.list_keys()}
 
 
-def _one(parent: Section, name: str, read: Read) -> Provision:
-    section = parent.section(name)
-    return read_provision(section, read(section, name))
+def _parse_provision(parent: Section, name: str, parse_value: ValueParser) -> Provision:
+    section = parent.get_table(name)
+    return read_provision(section, parse_value(section, name))
 
 
-def _limit(section: Section, _: str) -> int:
-    return section.count("value")
+def _parse_limit_value(section: Section, _: str) -> int:
+    return section.get_positive_int("value")
 
 
-def _general(section: Section, name: str) -> object:
-    """Parse a general rule, which applies simply by being in the pack.
-
-    It may list the awards between which it does or does not apply, and set months_left.
-    """
-    if section.has("except_between") or section.has("months_left"):
-        return values.general_rule(section, name)
-    return section.texts("awards") if section.has("awards") else "applies"
+def _parse_general_rule_value(section: Section, name: str) -> object:
+    """Parse a general rule's optional value; without one, the rule applies simply by being in the pack."""
+    if section.has_key("except_between") or section.has_key("months_left"):
+        return values.parse_general_rule(section, name)
+    return section.get_texts("awards") if section.has_key("awards") else "applies"
 
 
-def _policy(section: Section, name: str) -> object:
+def _parse_policy_value(section: Section, name: str) -> object:
     if section.path == LAST_YEAR_UNTIL:
-        return values.cut_off(section)
+        return values.parse_submission_deadline(section)
     if name in POLICY_TEXTS:
-        return section.text("value")
+        return section.get_text("value")
     if name in POLICY_ROLES:
-        return Role(values.one_of(section, "value", OF_EVERY_CASE))
-    return values.term(section, "value", POLICY_TERMS[name])
+        return Role(values.parse_choice(section, "value", ROLES_IN_EVERY_CASE))
+    return values.parse_enum(section, "value", POLICY_ENUMS[name])

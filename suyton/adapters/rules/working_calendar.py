@@ -12,12 +12,12 @@ from pathlib import Path
 
 import holidays
 
-from suyton.adapters.rules.provision import read_citation, refuse_unknown
+from suyton.adapters.rules.provision import check_no_unknown_keys, read_citation
 from suyton.adapters.toml_reader import Section
 from suyton.domain.rules.own import OwnDay
 from suyton.domain.rules.terms import Citation
 
-SWAPPED_BY_THE_PACKAGE = "Ngày nghỉ (thay cho"
+SWAPPED_DAY_NAME_PREFIX = "Ngày nghỉ (thay cho"
 """The prefix of the package's name for a day off that was swapped with a weekend day."""
 
 FRIDAY = 4
@@ -26,8 +26,6 @@ TABLES = ("swap", "day_off", "day_worked")
 
 @dataclass(frozen=True)
 class AnnouncedDay:
-    """A day that is exceptionally worked or off."""
-
     day: date
     is_worked: bool
     name: str
@@ -47,77 +45,71 @@ class WorkingCalendar:
     announced: tuple[AnnouncedDay, ...]
     citation: Citation
 
-    def with_own(self, days: Iterable[OwnDay | AnnouncedDay]) -> "WorkingCalendar":
-        """Return the calendar with these days overriding it. The last entry for a day wins."""
+    def apply_day_overrides(self, days: Iterable[OwnDay | AnnouncedDay]) -> "WorkingCalendar":
         own = {one.day: one.is_worked for one in days}
         off = {*self.days_off, *own} - {day for day, is_worked in own.items() if is_worked}
         worked = {*self.days_worked, *own} - {day for day, is_worked in own.items() if not is_worked}
         return replace(self, days_off=tuple(sorted(off)), days_worked=tuple(sorted(worked)))
 
 
-def read_calendar(file: Path, of_the_province: Path | None = None) -> WorkingCalendar:
-    """Load the national calendar, with a province's own days applied.
-
-    Raises DataFileFault at the first error.
-    """
-    root = Section.read(file)
-    head = root.section("calendar")
-    first, last = head.count("first_year"), head.count("last_year")
-    swaps_known_to = head.count("swaps_known_to")
+def read_calendar(file: Path, province_file: Path | None = None) -> WorkingCalendar:
+    root = Section.from_toml_file(file)
+    head = root.get_table("calendar")
+    first, last = head.get_positive_int("first_year"), head.get_positive_int("last_year")
+    swaps_known_to = head.get_positive_int("swaps_known_to")
     citation = read_citation(head)
-    head.text("note", "")
-    head.finish()
+    head.get_text("note", "")
+    head.check_all_keys_read()
     years = range(first, last + 1)
     if not years:
-        head.fault("last_year", f"is {last}", f"a year from {first} on")
+        head.raise_invalid_key("last_year", f"is {last}", f"a year from {first} on")
     if swaps_known_to not in years:
-        head.fault("swaps_known_to", f"is {swaps_known_to}", f"a year from {first} to {last}")
-    announced = _read_announced(root, years)
-    if of_the_province:
-        province = Section.read(of_the_province)
-        refuse_unknown(province, TABLES)
-        announced += _read_announced(province, years)
-    days_off = tuple(_public_holidays(years))
+        head.raise_invalid_key("swaps_known_to", f"is {swaps_known_to}", f"a year from {first} to {last}")
+    announced = _parse_announced_days(root, years)
+    if province_file:
+        province = Section.from_toml_file(province_file)
+        check_no_unknown_keys(province, TABLES)
+        announced += _parse_announced_days(province, years)
+    days_off = tuple(_list_weekday_holidays(years))
     plain = WorkingCalendar(days_off, (), years, swaps_known_to, announced, citation)
-    return plain.with_own(announced)
+    return plain.apply_day_overrides(announced)
 
 
-def _public_holidays(years: range) -> Iterator[date]:
-    """List the public holidays on which offices would otherwise work."""
+def _list_weekday_holidays(years: range) -> Iterator[date]:
     for day, name in holidays.country_holidays("VN", years=years, language="vi").items():
-        if day.weekday() <= FRIDAY and not name.startswith(SWAPPED_BY_THE_PACKAGE):
+        if day.weekday() <= FRIDAY and not name.startswith(SWAPPED_DAY_NAME_PREFIX):
             yield day
 
 
-def _read_announced(root: Section, years: range) -> tuple[AnnouncedDay, ...]:
+def _parse_announced_days(root: Section, years: range) -> tuple[AnnouncedDay, ...]:
     found: list[AnnouncedDay] = []
-    for swap in root.sections("swap") if root.has("swap") else ():
-        off, worked = _day(swap, "off", years), _day(swap, "worked", years)
+    for swap in root.get_tables("swap") if root.has_key("swap") else ():
+        off, worked = _parse_date_within_years(swap, "off", years), _parse_date_within_years(swap, "worked", years)
         if off.weekday() > FRIDAY:
-            swap.fault("off", f"is {off}", "a day from Monday to Friday")
+            swap.raise_invalid_key("off", f"is {off}", "a day from Monday to Friday")
         if worked.weekday() <= FRIDAY:
-            swap.fault("worked", f"is {worked}", "a Saturday or Sunday")
-        citation = _source(swap)
+            swap.raise_invalid_key("worked", f"is {worked}", "a Saturday or Sunday")
+        citation = _parse_day_citation(swap)
         found.append(AnnouncedDay(off, False, f"thay cho {worked:%d/%m/%Y}", citation))
         found.append(AnnouncedDay(worked, True, f"thay cho {off:%d/%m/%Y}", citation))
     for kind in ("day_off", "day_worked"):
-        for table in root.sections(kind) if root.has(kind) else ():
-            day, name = _day(table, "day", years), table.text("name")
-            found.append(AnnouncedDay(day, kind == "day_worked", name, _source(table)))
-    root.finish()
+        for table in root.get_tables(kind) if root.has_key(kind) else ():
+            day, name = _parse_date_within_years(table, "day", years), table.get_text("name")
+            found.append(AnnouncedDay(day, kind == "day_worked", name, _parse_day_citation(table)))
+    root.check_all_keys_read()
     return tuple(found)
 
 
-def _day(table: Section, name: str, years: range) -> date:
-    day = table.day(name)
+def _parse_date_within_years(table: Section, name: str, years: range) -> date:
+    day = table.get_date(name)
     if day.year not in years:
-        table.fault(name, f"is {day}", f"a day in {years.start} to {years.stop - 1}")
+        table.raise_invalid_key(name, f"is {day}", f"a day in {years.start} to {years.stop - 1}")
     return day
 
 
-def _source(table: Section) -> Citation:
+def _parse_day_citation(table: Section) -> Citation:
     citation = read_citation(table)
-    table.text("note", "")
-    table.text("phrase", "")
-    table.finish()
+    table.get_text("note", "")
+    table.get_text("phrase", "")
+    table.check_all_keys_read()
     return citation

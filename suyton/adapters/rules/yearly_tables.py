@@ -16,56 +16,55 @@ TermT = TypeVar("TermT", bound=StrEnum)
 
 
 @cache
-def yearly_tables() -> Mapping[str, YearlyTable]:
-    """Load the tables, keyed by number. Raises DataFileFault."""
-    root = Section.read(Path(__file__).with_suffix(".toml"))
+def load_yearly_tables() -> Mapping[str, YearlyTable]:
+    root = Section.from_toml_file(Path(__file__).with_suffix(".toml"))
     citation = read_citation(root)
-    root.text("note")
-    rows, tables = root.sections("row"), root.section("table")
-    numbers = [one.section("number") if one.has("number") else None for one in rows]
-    root.finish()
+    root.get_text("note")
+    rows, tables = root.get_tables("row"), root.get_table("table")
+    numbers = [one.get_table("number") if one.has_key("number") else None for one in rows]
+    root.check_all_keys_read()
     found = {}
-    for code in tables.names():
-        table = tables.section(code)
-        columns = [_line(one, str(at)) for at, one in enumerate(table.sections("column"), 2)]
+    for code in tables.list_keys():
+        table = tables.get_table(code)
+        columns = [_parse_row_or_column(one, str(at)) for at, one in enumerate(table.get_tables("column"), 2)]
         awards = chain.from_iterable(one.award_id for one in columns)
         found[code] = YearlyTable(
             code,
-            table.text("name_vi"),
-            table.text("name_en"),
+            table.get_text("name_vi"),
+            table.get_text("name_en"),
             citation,
             (TableLine("1", "Tổng số", "All", tuple(dict.fromkeys(awards))), *columns),
-            tuple(_line(row, row.text("number", "")) for row in table.sections("row"))
-            if table.has("row")
+            tuple(_parse_row_or_column(row, row.get_text("number", "")) for row in table.get_tables("row"))
+            if table.has_key("row")
             else tuple(
-                _line(row, number.text(code) if number else "")
+                _parse_row_or_column(row, number.get_text(code) if number else "")
                 for row, number in zip(rows, numbers, strict=True)
-                if number is None or number.has(code)
+                if number is None or number.has_key(code)
             ),
         )
-        table.finish()
+        table.check_all_keys_read()
     return found
 
 
-def _line(section: Section, number: str) -> TableLine:
-    def terms(name: str, of: type[TermT]) -> tuple[TermT, ...]:
-        allowed = ", ".join(of)
-        given = section.texts(name) if section.has(name) else ()
-        unknown = [one for one in given if one not in set(of)]
+def _parse_row_or_column(section: Section, number: str) -> TableLine:
+    def parse_enum_list(name: str, enum_type: type[TermT]) -> tuple[TermT, ...]:
+        allowed = ", ".join(enum_type)
+        given = section.get_texts(name) if section.has_key(name) else ()
+        unknown = [one for one in given if one not in set(enum_type)]
         if unknown:
-            section.fault(name, f"names {unknown[0]!r}", allowed)
-        return tuple(map(of, given))
+            section.raise_invalid_key(name, f"names {unknown[0]!r}", allowed)
+        return tuple(map(enum_type, given))
 
     line = TableLine(
         number,
-        section.text("name_vi"),
-        section.text("name_en"),
-        section.texts("award_id") if section.has("award_id") else (),
-        terms("kind", CommendationKind),
-        terms("subject_kind", SubjectKind),
-        terms("occupation", Occupation),
-        terms("reach", Reach),
-        terms("length", Length),
+        section.get_text("name_vi"),
+        section.get_text("name_en"),
+        section.get_texts("award_id") if section.has_key("award_id") else (),
+        parse_enum_list("kind", CommendationKind),
+        parse_enum_list("subject_kind", SubjectKind),
+        parse_enum_list("occupation", Occupation),
+        parse_enum_list("reach", Reach),
+        parse_enum_list("length", Length),
     )
-    section.finish()
+    section.check_all_keys_read()
     return line

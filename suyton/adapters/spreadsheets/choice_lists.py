@@ -20,7 +20,7 @@ from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.sheet_writing import fill
 from suyton.adapters.spreadsheets.table_finding import Heading, SkippedRow, TableRow, find_table
 from suyton.adapters.spreadsheets.workbook import read_worksheets
-from suyton.domain.names import tidy
+from suyton.domain.names import normalize_typed_text
 from suyton.domain.short_forms import canonicalize_award_name, index_name_variants
 
 NAMES, HEAD, FIRST = 2, 3, 4
@@ -181,5 +181,5 @@ def _known_words(choices: Mapping[str, str]) -> dict[str, str]:
 
 def plain(text: str) -> str:
     """Normalize a text for comparison, collapsing spaces but keeping line breaks."""
-    lines = tidy(text).splitlines()
+    lines = normalize_typed_text(text).splitlines()
     return "\n".join(filter(None, (" ".join(line.split()) for line in lines)))

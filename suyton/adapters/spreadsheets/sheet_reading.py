@@ -183,7 +183,7 @@ def _below_the_head(page: SheetPage, found: SheetReading) -> Iterator[tuple[int,
 def _validate_lines(page: SheetPage, found: SheetReading) -> None:
     """Validate the lines against the score table, recording errors at the points cells."""
     known = {fault.place for fault in found.faults}
-    for refusal in score_table.faults(found.sheet.table, found.lines):
+    for refusal in score_table.find_sheet_errors(found.sheet.table, found.lines):
         where = found.places.get(refusal.facts["criterion"], page.title)
         # An unreadable cell has already been reported.
         if where not in known:

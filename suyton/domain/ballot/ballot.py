@@ -28,7 +28,7 @@ class Candidate:
     nomination_id: str
     unit_id: str
     unit_name: str
-    """As on the paper: the unit, or the person or household with their unit."""
+    """The name on the ballot paper: the unit, or the person or household with their unit."""
     award_id: str
 
 
@@ -56,11 +56,8 @@ class Voter:
     name: str
 
 
-def is_own(candidate: Candidate, rule: BallotRule, voter: Voter) -> bool:
-    """Return whether the candidate is the voter's own, so that the voter is recused.
-
-    In a bloc the voter is a unit. On the council it is a person, whose unit is not known.
-    """
+def is_voter_recused(candidate: Candidate, rule: BallotRule, voter: Voter) -> bool:
+    """Return whether the rule bars a unit from voting on its own nomination; a council voter has no unit."""
     return rule.recusal is not Recusal.NONE and candidate.unit_id == voter.id
 
 
@@ -85,35 +82,32 @@ class Ballot:
     secret: bool
     title: str = ""
     quorum_by_votes: bool = False
-    """Whether only papers and written opinions count toward the quorum.
-
-    If false, so do council members who are present but do not vote.
-    """
+    """Whether only papers and written opinions count toward the quorum, not members who are merely present."""
 
     def rule(self, award_id: str) -> BallotRule:
         """Return an award's ballot rule. Raise KeyError if the award is not on the slate."""
-        return {line.award_id: line.rule for line in self.rules}[award_id]
+        return {award_rule.award_id: award_rule.rule for award_rule in self.rules}[award_id]
 
     def recused(self, candidate: Candidate) -> int:
         """Count the voters on the roll who are recused from voting on this candidate."""
-        return sum(is_own(candidate, self.rule(candidate.award_id), voter) for voter in self.roll)
+        return sum(is_voter_recused(candidate, self.rule(candidate.award_id), voter) for voter in self.roll)
 
     def base(self, candidate: Candidate) -> int:
-        """Return N for this candidate: the electorate, less recused voters if the rule drops them."""
+        """Count the voters that the threshold is a share of, without the recused if the rule drops them."""
         dropped = self.rule(candidate.award_id).recusal is Recusal.DROPS
         return self.electorate - (self.recused(candidate) if dropped else 0)
 
 
 Choices = Mapping[str, Choice]
-"""What one paper says: nomination id -> choice."""
+"""The choices on one ballot paper, by nomination id."""
 
 
-def rules_for(
-    slate: tuple[Candidate, ...], rulebook: Rulebook, body: Callable[[AwardRule], BallotRule]
+def list_slate_rules(
+    slate: tuple[Candidate, ...], rulebook: Rulebook, pick_rule: Callable[[AwardRule], BallotRule]
 ) -> tuple[AwardBallotRule, ...]:
-    """Return the ballot rule of each award on the slate; ``body`` picks bloc or council."""
+    """List the ballot rule of each award; ``pick_rule`` picks the bloc's or council's."""
     awards = dict.fromkeys(candidate.award_id for candidate in slate)
-    return tuple(AwardBallotRule(award, body(rulebook.award(award))) for award in awards)
+    return tuple(AwardBallotRule(award, pick_rule(rulebook.award(award))) for award in awards)
 
 
 class BallotStage(StrEnum):
@@ -136,7 +130,7 @@ class Turnout:
 
 @dataclass(frozen=True)
 class BallotReceipt:
-    """What a voter gets back. It says that the paper is in, not what it says."""
+    """A voter's receipt, which proves that the paper was cast but does not show its choices."""
 
     ballot_id: str
     voter_id: str
@@ -147,7 +141,7 @@ class BallotReceipt:
     """SHA-256 of the encrypted paper. After the count, the voter finds it in the published list."""
 
 
-def voter_of(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
+def get_voter_for_actor(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
     """Return the voter on the roll for whom ``actor`` may cast a paper.
 
     In a bloc the unit votes, through any of its officers. On the council the member votes, and must
@@ -156,12 +150,12 @@ def voter_of(ballot: Ballot, actor: Actor, at: datetime) -> Voter:
     Raises:
         NotOnRoll: the actor acts for nobody on the roll.
     """
-    serves = bool(actor.scopes(ballot.voter_role, at))
+    has_voter_role = bool(actor.scopes(ballot.voter_role, at))
     for voter in ballot.roll:
         if ballot.voter_role is Role.UNIT_OFFICER:
             if actor.holds(Role.UNIT_OFFICER, voter.id, at):
                 return voter
-        elif serves and voter.id == actor.account_id:
+        elif has_voter_role and voter.id == actor.account_id:
             return voter
     raise errors.NotOnRoll(ballot=ballot.id)
 
@@ -229,25 +223,21 @@ Ranking = Sequence[Sequence[str]]
 """Nomination ids from best to worst by another measure (a bloc's adopted scores), equals together."""
 
 
-Lines = Mapping[str, Sequence[Choice]]
-"""The votes on each candidate: nomination id -> choices, in no meaningful order."""
+ChoicesByCandidate = Mapping[str, Sequence[Choice]]
+"""The votes on each candidate by nomination id, in no meaningful order."""
 
 
-def count(ballot: Ballot, papers: Sequence[Choices], ranking: Ranking = ()) -> Tally:
+def tally_ballot(ballot: Ballot, papers: Sequence[Choices], ranking: Ranking = ()) -> Tally:
     """Count all papers (and written opinions) of one ballot.
 
     The award's tie rule settles a tie for the last place under a quota: by ``ranking``, by the
     chair, or not at all. If the ranking is tied too, none of those tied is carried.
     """
-    return count_lines(ballot, len(papers), group_choices_by_candidate(ballot, papers), ranking)
+    return tally_grouped_choices(ballot, len(papers), group_choices_by_candidate(ballot, papers), ranking)
 
 
-def group_choices_by_candidate(ballot: Ballot, papers: Sequence[Choices]) -> Lines:
-    """Group the papers' choices by candidate. A recused voter's paper has none for them.
-
-    Raises:
-        KeyError: a paper omits a candidate from whom nobody is recused.
-    """
+def group_choices_by_candidate(ballot: Ballot, papers: Sequence[Choices]) -> ChoicesByCandidate:
+    """Group the papers' choices by candidate; raise KeyError if one omits a candidate with no recusals."""
     return {
         one.nomination_id: [
             paper[one.nomination_id] for paper in papers if one.nomination_id in paper or not ballot.recused(one)
@@ -256,18 +246,19 @@ def group_choices_by_candidate(ballot: Ballot, papers: Sequence[Choices]) -> Lin
     }
 
 
-def count_lines(ballot: Ballot, cast: int, choices_by_candidate: Lines, ranking: Ranking = ()) -> Tally:
-    """Count ``cast`` papers from their choices grouped by candidate, like :func:`count`."""
+def tally_grouped_choices(
+    ballot: Ballot, paper_count: int, choices_by_candidate: ChoicesByCandidate, ranking: Ranking = ()
+) -> Tally:
     on_slate = {candidate.award_id for candidate in ballot.slate}
     quorums = (ballot.rule(award_id).quorum for award_id in on_slate)
     quorum_needed = max((quorum.least_of(ballot.electorate) for quorum in quorums), default=0)
-    quorum_met = _attendance(ballot, cast) >= quorum_needed
-    lines = [_line(ballot, one, choices_by_candidate[one.nomination_id], quorum_met) for one in ballot.slate]
-    lines = within_quotas(lines, ballot.rules, ranking)
-    return Tally(ballot.id, ballot.electorate, cast, quorum_needed, quorum_met, tuple(lines))
+    quorum_met = _count_quorum_participants(ballot, paper_count) >= quorum_needed
+    lines = [_tally_candidate(ballot, one, choices_by_candidate[one.nomination_id], quorum_met) for one in ballot.slate]
+    lines = apply_award_quotas(lines, ballot.rules, ranking)
+    return Tally(ballot.id, ballot.electorate, paper_count, quorum_needed, quorum_met, tuple(lines))
 
 
-def count_turnout(ballot: Ballot, voters: Collection[str], opinions: int, authors: Sequence[str]) -> Tally:
+def tally_turnout(ballot: Ballot, voters: Collection[str], opinions: int, authors: Sequence[str]) -> Tally:
     """Return a tally with only the turnout and the quorum, before any paper is decrypted.
 
     ``voters`` have cast a paper. ``authors`` are the accounts whose seat gave a written opinion.
@@ -278,40 +269,39 @@ def count_turnout(ballot: Ballot, voters: Collection[str], opinions: int, author
     cast, everyone = len(voters) + opinions, (*voters, *authors)
     if cast > ballot.electorate or len(set(everyone)) < len(everyone):
         raise errors.TooManyVotes(ballot=ballot.id)
-    return count_lines(ballot, cast, {one.nomination_id: () for one in ballot.slate})
+    return tally_grouped_choices(ballot, cast, {one.nomination_id: () for one in ballot.slate})
 
 
-def within_quotas(lines: list[TallyLine], rules: Sequence[AwardBallotRule], ranking: Ranking = ()) -> list[TallyLine]:
-    """Apply each award's quota to the lines, settling ties by the award's tie rule."""
-    for line in rules:
-        if line.rule.quota is not None:
-            settles = ranking if line.rule.tie is TieRule.RANKING else ()
-            left = unsettled_tie_result(line.rule)
-            lines = _within_quota(lines, line.award_id, line.rule.quota, settles, left)
+def apply_award_quotas(
+    lines: list[TallyLine], rules: Sequence[AwardBallotRule], ranking: Ranking = ()
+) -> list[TallyLine]:
+    for award_rule in rules:
+        if award_rule.rule.quota is not None:
+            tie_ranking = ranking if award_rule.rule.tie is TieRule.RANKING else ()
+            tie_result = get_unsettled_tie_result(award_rule.rule)
+            lines = _apply_quota(lines, award_rule.award_id, award_rule.rule.quota, tie_ranking, tie_result)
     return lines
 
 
-def unsettled_tie_result(rule: BallotRule) -> LineResult:
+def get_unsettled_tie_result(rule: BallotRule) -> LineResult:
     """Return the result of a tie that no ranking settles: second ballot, chair's choice or lost."""
     if rule.second_ballots > 0:
         return LineResult.TIE_AGAIN
     return LineResult.TIE_OPEN if rule.tie is TieRule.CASTING else LineResult.TIE_LOST
 
 
-def _attendance(ballot: Ballot, cast: int) -> int:
-    """Count the participants for the quorum.
+def _count_quorum_participants(ballot: Ballot, paper_count: int) -> int:
+    """Count the voters, on paper or in writing, who count toward the quorum.
 
-    These are the voters, on paper or in writing. On a council without ``quorum_by_votes`` everyone
-    on the roll counts.
-
-    Source: Decree 98/2023 Art. 30.7 (the council decides by ballot).
+    On a council without ``quorum_by_votes`` everyone on the roll counts. Source: Decree 98/2023 Art. 30.7 (the council
+    decides by ballot).
     """
     if ballot.voter_role is Role.COUNCIL_MEMBER and not ballot.quorum_by_votes:
-        return max(len(ballot.roll), cast)
-    return cast
+        return max(len(ballot.roll), paper_count)
+    return paper_count
 
 
-def _line(ballot: Ballot, candidate: Candidate, answers: Sequence[Choice], quorum_met: bool) -> TallyLine:
+def _tally_candidate(ballot: Ballot, candidate: Candidate, answers: Sequence[Choice], quorum_met: bool) -> TallyLine:
     yes = answers.count(Choice.YES)
     # Whatever the share, nobody is carried without a single vote.
     needed = max(1, ballot.rule(candidate.award_id).threshold.least_of(ballot.base(candidate)))
@@ -334,51 +324,47 @@ def _line(ballot: Ballot, candidate: Candidate, answers: Sequence[Choice], quoru
     )
 
 
-def _within_quota(
-    lines: list[TallyLine], award_id: str, quota: int, ranking: Ranking, tied: LineResult
+def _apply_quota(
+    lines: list[TallyLine], award_id: str, quota: int, ranking: Ranking, tie_result: LineResult
 ) -> list[TallyLine]:
-    """Carry the candidates with most votes, up to the quota, and mark the rest as over it.
-
-    ``tied`` is the result for candidates tied across the cut-off.
-    """
+    """Carry the top candidates up to the quota; those tied at the cut-off get ``tie_result``, the rest lose."""
     places = {name: place for place, equals in enumerate(ranking) for name in equals}
 
-    def merit(line: TallyLine) -> tuple[int, int]:
+    def ranking_sort_key(line: TallyLine) -> tuple[int, int]:
         return (-line.yes, places.get(line.nomination_id, len(places)))
 
     passed = [line for line in lines if line.award_id == award_id and line.result is LineResult.CARRIED]
     if len(passed) <= quota:
         return lines
-    passed.sort(key=merit)
-    first_out = merit(passed[quota])
-    straddled = quota > 0 and merit(passed[quota - 1]) == first_out
-    at_the_edge = tied if straddled else LineResult.OVER_QUOTA
+    passed.sort(key=ranking_sort_key)
+    first_out = ranking_sort_key(passed[quota])
+    straddled = quota > 0 and ranking_sort_key(passed[quota - 1]) == first_out
+    at_the_edge = tie_result if straddled else LineResult.OVER_QUOTA
     left_out = {
-        line: at_the_edge if merit(line) == first_out else LineResult.OVER_QUOTA
+        line: at_the_edge if ranking_sort_key(line) == first_out else LineResult.OVER_QUOTA
         for line in passed
-        if merit(line) >= first_out
+        if ranking_sort_key(line) >= first_out
     }
     return [replace(line, result=left_out[line]) if line in left_out else line for line in lines]
 
 
 @dataclass(frozen=True)
 class Meeting:
-    """Where a vote is held and who counts. An empty field is printed as a dotted line."""
+    """The place of a vote and its tellers. An empty field is printed as a dotted line."""
 
     place: str = ""
     tellers: tuple[str, ...] = ()
     """The counting team: its head, then its secretary, then its members."""
 
 
-def meeting_of(place: str, tellers: tuple[str, ...]) -> Meeting | None:
+def build_meeting(place: str, tellers: tuple[str, ...]) -> Meeting | None:
     """Build a meeting with trimmed texts and no duplicate names, or None if all is empty."""
     names = dict.fromkeys(" ".join(name.split()) for name in tellers)
     meeting = Meeting(" ".join(place.split()), tuple(name for name in names if name))
     return meeting if meeting.place or meeting.tellers else None
 
 
-def meeting_facts(meeting: Meeting | None) -> dict[str, str]:
-    """Return the audit facts: where the vote is held and who counts."""
+def build_meeting_audit_facts(meeting: Meeting | None) -> dict[str, str]:
     if meeting is None:
         return {}
     facts = {"place": meeting.place, "tellers": ", ".join(meeting.tellers)}
@@ -386,84 +372,78 @@ def meeting_facts(meeting: Meeting | None) -> dict[str, str]:
 
 
 @dataclass(frozen=True)
-class PaperPart:
-    """The lines of a paper for one award, and how they are filled in."""
+class BallotPaperSection:
+    """The candidates for one award on a ballot paper, and the rule for voting on them."""
 
     award_id: str
     rule: BallotRule
     candidates: tuple[Candidate, ...]
 
     @property
-    def most(self) -> int | None:
+    def max_yes_votes(self) -> int | None:
         """How many candidates a voter may support; None if they may support all."""
         marks = self.rule.marks
         return None if marks is None or marks >= len(self.candidates) else marks
 
-    def is_blank(self, candidate: Candidate, said: Choices) -> bool:
-        """Return whether a required choice for this candidate is missing."""
-        return self.rule.form is PaperForm.EACH and candidate.nomination_id not in said
+    def is_choice_missing(self, candidate: Candidate, choices: Choices) -> bool:
+        return self.rule.form is PaperForm.EACH and candidate.nomination_id not in choices
 
 
-def parts(slate: Sequence[Candidate], rules: Sequence[AwardBallotRule]) -> tuple[PaperPart, ...]:
-    """Split a ballot paper by award, in order of first appearance on the slate."""
-    by_award = {line.award_id: line.rule for line in rules}
+def split_paper_by_award(
+    slate: Sequence[Candidate], rules: Sequence[AwardBallotRule]
+) -> tuple[BallotPaperSection, ...]:
+    by_award = {award_rule.award_id: award_rule.rule for award_rule in rules}
     return tuple(
-        PaperPart(award_id, by_award[award_id], tuple(one for one in slate if one.award_id == award_id))
+        BallotPaperSection(award_id, by_award[award_id], tuple(one for one in slate if one.award_id == award_id))
         for award_id in dict.fromkeys(one.award_id for one in slate)
     )
 
 
-def own_lines(slate: Sequence[Candidate], rules: Sequence[AwardBallotRule], voter: Voter) -> frozenset[str]:
-    """Return the nominations on the slate from which this voter is recused."""
-    by_award = {line.award_id: line.rule for line in rules}
-    return frozenset(one.nomination_id for one in slate if is_own(one, by_award[one.award_id], voter))
+def list_recused_nominations(
+    slate: Sequence[Candidate], rules: Sequence[AwardBallotRule], voter: Voter
+) -> frozenset[str]:
+    by_award = {award_rule.award_id: award_rule.rule for award_rule in rules}
+    return frozenset(one.nomination_id for one in slate if is_voter_recused(one, by_award[one.award_id], voter))
 
 
-def complete_paper(
+def validate_ballot_paper(
     slate: Sequence[Candidate],
     rules: Sequence[AwardBallotRule],
     choices: Choices,
-    own: Collection[str] = (),
-    rest: Choice | None = None,
+    recused_ids: Collection[str] = (),
+    default_choice: Choice | None = None,
 ) -> Choices:
     """Validate a voter's choices and return the full paper, with one choice per candidate.
 
-    ``own`` are the nominations from which the voter is recused; the paper omits them. ``rest`` is
-    the default for blank lines where a choice is required. Where voters only mark candidates, an
-    unmarked one counts as “no”.
-
-    Raises:
-        PaperForeign: it names someone who is not on the slate.
-        OwnLine: it votes on the voter's own nomination.
-        PaperIncomplete: a required choice is missing.
-        NotAMark: it abstains on a candidate who can only be marked or not.
-        TooManyMarks: it supports more candidates for an award than allowed.
+    The paper omits ``recused_ids``. ``default_choice`` fills blank lines where a choice is required. Where voters only
+    mark candidates, an unmarked one counts as “no”. Raises PaperForeign, OwnLine, PaperIncomplete, NotAMark or
+    TooManyMarks.
     """
     foreign = sorted(set(choices) - {candidate.nomination_id for candidate in slate})
     if foreign:
         raise errors.PaperForeign(names=", ".join(foreign))
-    answered = [one.unit_name for one in slate if one.nomination_id in {*own} & {*choices}]
+    answered = [one.unit_name for one in slate if one.nomination_id in {*recused_ids} & {*choices}]
     if answered:
         raise errors.OwnLine(names=", ".join(answered))
-    slate = [one for one in slate if one.nomination_id not in own]
-    whole: dict[str, Choice] = dict(choices)
-    awards = parts(slate, rules)
-    blank = [one for part in awards for one in part.candidates if part.is_blank(one, choices)]
-    if blank and rest is None:
+    slate = [one for one in slate if one.nomination_id not in recused_ids]
+    completed: dict[str, Choice] = dict(choices)
+    sections = split_paper_by_award(slate, rules)
+    blank = [one for part in sections for one in part.candidates if part.is_choice_missing(one, choices)]
+    if blank and default_choice is None:
         raise errors.PaperIncomplete(missing=", ".join(one.unit_name for one in blank))
-    whole |= {one.nomination_id: rest for one in blank if rest is not None}
-    for part in awards:
+    completed |= {one.nomination_id: default_choice for one in blank if default_choice is not None}
+    for part in sections:
         if part.rule.form is PaperForm.CHOOSE:
-            whole |= _chosen(part, choices)
-        supported = sum(whole[one.nomination_id] is Choice.YES for one in part.candidates)
-        if part.most is not None and supported > part.most:
-            raise errors.TooManyMarks(award=part.award_id, most=str(part.most), marked=str(supported))
-    return {candidate.nomination_id: whole[candidate.nomination_id] for candidate in slate}
+            completed |= _fill_unmarked_with_no(part, choices)
+        supported = sum(completed[one.nomination_id] is Choice.YES for one in part.candidates)
+        if part.max_yes_votes is not None and supported > part.max_yes_votes:
+            raise errors.TooManyMarks(award=part.award_id, most=str(part.max_yes_votes), marked=str(supported))
+    return {candidate.nomination_id: completed[candidate.nomination_id] for candidate in slate}
 
 
-def _chosen(part: PaperPart, choices: Choices) -> dict[str, Choice]:
-    marks = {one.nomination_id: choices.get(one.nomination_id, Choice.NO) for one in part.candidates}
-    unclear = [one.unit_name for one in part.candidates if marks[one.nomination_id] is Choice.ABSTAIN]
+def _fill_unmarked_with_no(section: BallotPaperSection, choices: Choices) -> dict[str, Choice]:
+    marks = {one.nomination_id: choices.get(one.nomination_id, Choice.NO) for one in section.candidates}
+    unclear = [one.unit_name for one in section.candidates if marks[one.nomination_id] is Choice.ABSTAIN]
     if unclear:
         raise errors.NotAMark(names=", ".join(unclear))
     return marks

@@ -23,11 +23,11 @@ from suyton.domain.ballot.ballot import (
     Tally,
     TallyLine,
     Voter,
-    complete_paper,
-    count,
-    count_lines,
     group_choices_by_candidate,
-    own_lines,
+    list_recused_nominations,
+    tally_ballot,
+    tally_grouped_choices,
+    validate_ballot_paper,
 )
 from suyton.domain.errors import DomainError
 from suyton.domain.rules.rulebook import BallotRule
@@ -67,54 +67,47 @@ class PublishedCount:
     tally: Tally
     format: int = 1
     lines: tuple[PublishedLine, ...] = ()
-    """Replaces ``papers`` if a secret ballot has recused voters: the choices grouped by candidate.
-
-    A whole paper would reveal its voter by the missing line.
-    """
+    """Replaces ``papers`` in a secret ballot with recusals, where a missing line would reveal the voter."""
 
 
-def publish_count(
+def build_published_count(
     ballot: Ballot,
-    sealed: tuple[str, ...],
+    paper_hashes: tuple[str, ...],
     papers: tuple[PublishedPaper, ...],
     opinions: tuple[Choices, ...],
     ranking: tuple[tuple[str, ...], ...],
 ) -> PublishedCount:
-    """Count the decrypted papers and build the published result.
-
-    Papers are split by candidate if a whole one would reveal a recused voter.
-    """
-    tally = count(ballot, [*(paper.choices for paper in papers), *opinions], ranking)
+    """Count the decrypted papers; split them by candidate if one would reveal its voter."""
+    tally = tally_ballot(ballot, [*(paper.choices for paper in papers), *opinions], ranking)
     if not ballot.secret or not any(ballot.recused(one) for one in ballot.slate):
-        return PublishedCount(ballot, sealed, papers, opinions, ranking, tally)
+        return PublishedCount(ballot, paper_hashes, papers, opinions, ranking, tally)
     by_candidate = group_choices_by_candidate(ballot, [paper.choices for paper in papers])
     lines = tuple(PublishedLine(name, tuple(sorted(choices))) for name, choices in by_candidate.items())
-    return PublishedCount(ballot, sealed, (), opinions, ranking, tally, lines=lines)
+    return PublishedCount(ballot, paper_hashes, (), opinions, ranking, tally, lines=lines)
 
 
-def recount(published: PublishedCount) -> Tally:
-    """Recount the tally from the published papers, or their lines, and the written opinions."""
+def recount_published_votes(published: PublishedCount) -> Tally:
     ballot, opinions = published.ballot, published.opinions
     if not published.lines:
         choices = [*(paper.choices for paper in published.papers), *opinions]
-        return count(ballot, choices, published.ranking)
+        return tally_ballot(ballot, choices, published.ranking)
     written = group_choices_by_candidate(ballot, opinions)
     lines = {line.nomination_id: [*line.choices, *written[line.nomination_id]] for line in published.lines}
     cast = len(published.sealed) + len(opinions)
-    return count_lines(ballot, cast, lines, published.ranking)
+    return tally_grouped_choices(ballot, cast, lines, published.ranking)
 
 
 @dataclass(frozen=True)
 class LineSum:
-    """For one candidate: ``needed`` is the least whole number that ``share`` of ``base`` allows."""
+    """The arithmetic for one candidate: ``needed`` is the fewest votes that reach ``share`` of ``base``."""
 
     nomination_id: str
     unit_name: str
     award_id: str
     share: str
-    """Such as ``4/5``, or ``>1/2`` for more than a half."""
+    """The required share of votes, such as ``4/5``, or ``>1/2`` for more than half."""
     base: int
-    """N of this line."""
+    """The number of voters to which ``share`` applies."""
     needed: int
     yes: int
     result: LineResult
@@ -143,8 +136,7 @@ class Arithmetic:
     quotas: tuple[QuotaSum, ...]
 
 
-def arithmetic(ballot: Ballot, tally: Tally) -> Arithmetic:
-    """Return the thresholds and quotas that explain a tally."""
+def explain_tally_arithmetic(ballot: Ballot, tally: Tally) -> Arithmetic:
     bases = {one.nomination_id: ballot.base(one) for one in ballot.slate}
     counted = tuple(dict.fromkeys(line.award_id for line in tally.lines))
     quorums = [ballot.rule(award_id).quorum for award_id in counted]
@@ -165,11 +157,11 @@ def arithmetic(ballot: Ballot, tally: Tally) -> Arithmetic:
             )
             for line in tally.lines
         ),
-        tuple(found for one in counted if (found := _quota_sum(ballot, tally, one))),
+        tuple(found for one in counted if (found := _find_exceeded_quota(ballot, tally, one))),
     )
 
 
-def _quota_sum(ballot: Ballot, tally: Tally, award_id: str) -> QuotaSum | None:
+def _find_exceeded_quota(ballot: Ballot, tally: Tally, award_id: str) -> QuotaSum | None:
     quota = ballot.rule(award_id).quota
     lines = [line for line in tally.lines if line.award_id == award_id]
     passed = sum(line.yes >= line.needed for line in lines)
@@ -186,37 +178,36 @@ PUBLISHED_FACT = "published"
 """Key in the audit entry of a count: the hash of the published result."""
 
 
-def receipt_of(cast: SealedEntry) -> BallotReceipt:
-    """Build the voter's receipt from the audit entry of a vote."""
-    facts = cast.entry.facts
+def build_ballot_receipt(vote_entry: SealedEntry) -> BallotReceipt:
+    facts = vote_entry.entry.facts
     return BallotReceipt(
-        cast.entry.chain.removeprefix("ballot:"),
+        vote_entry.entry.chain.removeprefix("ballot:"),
         facts["voter"],
-        cast.entry.at,
-        cast.sequence,
-        cast.hash,
+        vote_entry.entry.at,
+        vote_entry.sequence,
+        vote_entry.hash,
         facts.get(PAPER_FACT, ""),  # older, unencrypted papers have no hash
     )
 
 
-def own_receipts(entries: Iterable[SealedEntry], actor: Actor, at: datetime) -> tuple[BallotReceipt, ...]:
+def list_own_ballot_receipts(entries: Iterable[SealedEntry], actor: Actor, at: datetime) -> tuple[BallotReceipt, ...]:
     """Return the receipts among ``entries`` that the actor may see now.
 
     A member sees their own. A unit's current officers see the unit's, whoever cast the paper.
     """
-    return tuple(receipt_of(entry) for entry in entries if _is_own(entry, actor, at))
+    return tuple(build_ballot_receipt(entry) for entry in entries if _is_actors_own_vote(entry, actor, at))
 
 
-def _is_own(cast: SealedEntry, actor: Actor, at: datetime) -> bool:
-    if cast.entry.tag != CAST_TAG:
+def _is_actors_own_vote(vote_entry: SealedEntry, actor: Actor, at: datetime) -> bool:
+    if vote_entry.entry.tag != CAST_TAG:
         return False
-    voter = cast.entry.facts["voter"]
-    if cast.entry.role == Role.UNIT_OFFICER:
+    voter = vote_entry.entry.facts["voter"]
+    if vote_entry.entry.role == Role.UNIT_OFFICER:
         return actor.holds(Role.UNIT_OFFICER, voter, at)
     return voter == actor.account_id
 
 
-SHA256 = re.compile(r"[0-9a-f]{64}")
+_SHA256_PATTERN = re.compile(r"[0-9a-f]{64}")
 
 
 @dataclass(frozen=True)
@@ -229,9 +220,7 @@ class CountFinding:
 
 
 @dataclass(frozen=True)
-class CountedLine:
-    """One candidate's published result beside the recounted one."""
-
+class RecountedLine:
     published: TallyLine
     counted: TallyLine
 
@@ -241,48 +230,45 @@ class CountedLine:
 
 
 @dataclass(frozen=True)
-class CountExamination:
-    """The result of verifying a count.
-
-    ``lines`` is empty if no recount is possible; a finding says why.
-    """
+class CountVerification:
+    """The result of verifying a count. ``lines`` is empty if no recount is possible."""
 
     findings: tuple[CountFinding, ...]
-    lines: tuple[CountedLine, ...]
+    lines: tuple[RecountedLine, ...]
 
     @property
-    def faults(self) -> tuple[str, ...]:
-        """The codes of failed checks and the nominations whose result differs; empty if all agree."""
+    def discrepancies(self) -> tuple[str, ...]:
+        """The codes of failed checks, and the nominations whose recounted result differs."""
         return (
             *(one.code for one in self.findings if not one.holds),
             *(line.published.nomination_id for line in self.lines if not line.holds),
         )
 
     @property
-    def wrong(self) -> int:
-        """The number of discrepancies."""
-        return len(self.faults)
+    def discrepancy_count(self) -> int:
+        return len(self.discrepancies)
 
 
-def examine(published: PublishedCount) -> CountExamination:
-    """Verify a published count and recount it."""
-    sound = tuple(_check_countable(published))
-    if not all(finding.holds for finding in sound):
-        return CountExamination((*sound, *_check_paper_lists(published)), ())
-    counted = recount(published)
-    findings = (*sound, *_check_paper_lists(published), *_check_totals(published.tally, counted))
-    named = {line.nomination_id: line for line in published.tally.lines}
-    lines = tuple(CountedLine(named[line.nomination_id], line) for line in counted.lines if line.nomination_id in named)
-    return CountExamination(findings, lines)
+def verify_published_count(published: PublishedCount) -> CountVerification:
+    preconditions = tuple(_verify_recount_inputs(published))
+    if not all(finding.holds for finding in preconditions):
+        return CountVerification((*preconditions, *_verify_paper_lists(published)), ())
+    counted = recount_published_votes(published)
+    findings = (*preconditions, *_verify_paper_lists(published), *_compare_tally_totals(published.tally, counted))
+    published_lines = {line.nomination_id: line for line in published.tally.lines}
+    lines = tuple(
+        RecountedLine(published_lines[line.nomination_id], line)
+        for line in counted.lines
+        if line.nomination_id in published_lines
+    )
+    return CountVerification(findings, lines)
 
 
-def receipt_stands(published: PublishedCount, paper: str) -> bool:
-    """Return whether a paper's hash is in the published list, ignoring case and outer spaces."""
-    return paper.strip().lower() in published.sealed
+def is_receipt_published(published: PublishedCount, paper_hash: str) -> bool:
+    return paper_hash.strip().lower() in published.sealed
 
 
-def _check_countable(published: PublishedCount) -> Iterator[CountFinding]:
-    """Check what must hold before anything can be counted: rules, slate and papers."""
+def _verify_recount_inputs(published: PublishedCount) -> Iterator[CountFinding]:
     ballot = published.ballot
     known = {line.award_id for line in ballot.rules if (line.rule.quota or 0) >= 0}
     lacking = sorted({one.award_id for one in ballot.slate} - known)
@@ -291,16 +277,18 @@ def _check_countable(published: PublishedCount) -> Iterator[CountFinding]:
     yield CountFinding("slate", not twice, {"twice": ", ".join(twice)})
     if lacking or twice:
         return  # without these the papers cannot be validated
-    papers = [(_own_of(ballot, paper), paper.choices) for paper in published.papers]
+    papers = [(_list_paper_recusals(ballot, paper), paper.choices) for paper in published.papers]
     papers += [(frozenset(), opinion) for opinion in published.opinions]
-    faulty = next((place for place, one in enumerate(papers, 1) if not _valid(ballot, *one)), 0)
-    yield CountFinding("valid", not faulty, {"count": str(len(papers)), "faulty": str(faulty)})
+    invalid_position = next(
+        (position for position, one in enumerate(papers, 1) if not _is_paper_valid(ballot, *one)), 0
+    )
+    yield CountFinding("valid", not invalid_position, {"count": str(len(papers)), "faulty": str(invalid_position)})
     yield CountFinding("cut", _is_split_correctly(published))
 
 
-def _own_of(ballot: Ballot, paper: PublishedPaper) -> frozenset[str]:
+def _list_paper_recusals(ballot: Ballot, paper: PublishedPaper) -> frozenset[str]:
     """Return the nominations from which a paper's voter is recused; none for a secret paper."""
-    return own_lines(ballot.slate, ballot.rules, Voter(paper.voter_id, paper.voter_name))
+    return list_recused_nominations(ballot.slate, ballot.rules, Voter(paper.voter_id, paper.voter_name))
 
 
 def _is_split_correctly(published: PublishedCount) -> bool:
@@ -315,38 +303,38 @@ def _is_split_correctly(published: PublishedCount) -> bool:
     return reveals_voter and not published.papers and sorted(named) == sorted(slate) and in_order
 
 
-def _check_paper_lists(published: PublishedCount) -> Iterator[CountFinding]:
+def _verify_paper_lists(published: PublishedCount) -> Iterator[CountFinding]:
     """Compare the lists of encrypted and decrypted papers with each other and with the roll."""
-    ballot, sealed, papers = published.ballot, published.sealed, published.papers
-    yield _check_paper_counts(published)
-    broken = [one for one in sealed if not SHA256.fullmatch(one)]
+    ballot, paper_hashes, papers = published.ballot, published.sealed, published.papers
+    yield _verify_paper_counts(published)
+    broken = [one for one in paper_hashes if not _SHA256_PATTERN.fullmatch(one)]
     yield CountFinding("sums", not broken, {"broken": ", ".join(broken)})
-    twice = _find_duplicates(sealed)
+    twice = _find_duplicates(paper_hashes)
     yield CountFinding("once", not twice, {"twice": ", ".join(twice)})
-    yield CountFinding("sorted", list(sealed) == sorted(sealed))
+    yield CountFinding("sorted", list(paper_hashes) == sorted(paper_hashes))
     doubled = _find_duplicates(voter.id for voter in ballot.roll)
-    cast = max(len(sealed), len(papers))
+    cast = max(len(paper_hashes), len(papers))
     roll = {"cast": str(cast), "roll": str(len(ballot.roll)), "twice": ", ".join(doubled)}
     yield CountFinding("roll", not doubled and cast <= len(ballot.roll), roll)
-    answered = (len(sealed) if published.lines else len(papers)) + len(published.opinions)
+    answered = (len(paper_hashes) if published.lines else len(papers)) + len(published.opinions)
     total = {"answered": str(answered), "electorate": str(ballot.electorate)}
     yield CountFinding("electorate", answered <= ballot.electorate, total)
     yield CountFinding("names_secret" if ballot.secret else "names_open", _are_voter_names_valid(published))
 
 
-def _check_paper_counts(published: PublishedCount) -> CountFinding:
+def _verify_paper_counts(published: PublishedCount) -> CountFinding:
     """Check that as many papers were decrypted as cast. A line may lack recused voters."""
-    ballot, sealed = published.ballot, len(published.sealed)
+    ballot, encrypted_count = published.ballot, len(published.sealed)
     if not published.lines:
-        lengths = {"sealed": str(sealed), "papers": str(len(published.papers))}
-        return CountFinding("lengths", sealed == len(published.papers), lengths)
+        lengths = {"sealed": str(encrypted_count), "papers": str(len(published.papers))}
+        return CountFinding("lengths", encrypted_count == len(published.papers), lengths)
     recused = {one.nomination_id: ballot.recused(one) for one in ballot.slate}
     wrong = [
         line.nomination_id
         for line in published.lines
-        if not sealed - recused.get(line.nomination_id, 0) <= len(line.choices) <= sealed
+        if not encrypted_count - recused.get(line.nomination_id, 0) <= len(line.choices) <= encrypted_count
     ]
-    return CountFinding("line_lengths", not wrong, {"sealed": str(sealed), "wrong": ", ".join(wrong)})
+    return CountFinding("line_lengths", not wrong, {"sealed": str(encrypted_count), "wrong": ", ".join(wrong)})
 
 
 def _are_voter_names_valid(published: PublishedCount) -> bool:
@@ -358,9 +346,9 @@ def _are_voter_names_valid(published: PublishedCount) -> bool:
     return not _find_duplicates(voter_id for voter_id, _ in names) and roll.issuperset(names)
 
 
-def _check_totals(published: Tally, counted: Tally) -> Iterator[CountFinding]:
-    whose = [line.nomination_id for line in published.lines]
-    same = whose == [line.nomination_id for line in counted.lines]
+def _compare_tally_totals(published: Tally, counted: Tally) -> Iterator[CountFinding]:
+    published_ids = [line.nomination_id for line in published.lines]
+    same = published_ids == [line.nomination_id for line in counted.lines]
     yield CountFinding("candidates", same)
     pairs = {
         "ballot": (published.ballot_id, counted.ballot_id),
@@ -379,10 +367,9 @@ def _check_totals(published: Tally, counted: Tally) -> Iterator[CountFinding]:
     yield CountFinding("totals", not wrong, facts)
 
 
-def _valid(ballot: Ballot, own: frozenset[str], choices: Choices) -> bool:
-    """Return whether a paper has exactly the choices that it must have."""
+def _is_paper_valid(ballot: Ballot, recused_ids: frozenset[str], choices: Choices) -> bool:
     try:
-        return complete_paper(ballot.slate, ballot.rules, choices, own) == choices
+        return validate_ballot_paper(ballot.slate, ballot.rules, choices, recused_ids) == choices
     except DomainError:
         return False
 
@@ -392,12 +379,12 @@ def _find_duplicates(names: Iterable[str]) -> list[str]:
 
 
 class Leak(StrEnum):
-    """One thing that the count can give away."""
+    """One way in which the result of a secret ballot can reveal how somebody voted."""
 
     ALL = "all"
     """A single paper is known as soon as it is counted."""
     EACH_OTHER = "each_other"
-    """Of two, each learns how the other voted."""
+    """With two voters, each learns how the other voted."""
     UNANIMOUS = "unanimous"
     """If all vote alike, everyone knows every vote."""
     ALL_BUT_ONE = "all_but_one"
@@ -421,25 +408,24 @@ class Revealing:
     leaks: tuple[Leak, ...]
 
     @property
-    def promised(self) -> bool:
-        """Whether there are enough papers for the rule pack to promise secrecy."""
+    def is_secrecy_promised(self) -> bool:
         return self.secret and (self.least is None or self.hidden >= self.least)
 
 
-def revealing(papers: int, rules: Sequence[BallotRule]) -> Revealing:
-    """Tell what a count of at most ``papers`` papers can reveal, under the rules on the slate.
+def assess_ballot_secrecy(paper_count: int, rules: Sequence[BallotRule]) -> Revealing:
+    """Assess what the result of a ballot with this many papers can reveal about voters.
 
-    A ballot is secret where any award on it is voted on in secret, and the largest of the least
-    numbers that the awards state holds for all of it.
+    A ballot is secret if any of its awards is voted on in secret. The highest ``secrecy_least`` of its awards applies
+    to the whole ballot.
     """
     secret = any(rule.secret for rule in rules)
     stated = [rule.secrecy_least for rule in rules if rule.secrecy_least is not None]
-    return Revealing(secret, papers, max(stated, default=None), _leaks(papers) if secret else ())
+    return Revealing(secret, paper_count, max(stated, default=None), _list_secrecy_leaks(paper_count) if secret else ())
 
 
-def _leaks(papers: int) -> tuple[Leak, ...]:
-    if papers <= 1:
+def _list_secrecy_leaks(paper_count: int) -> tuple[Leak, ...]:
+    if paper_count <= 1:
         return (Leak.ALL,)
-    if papers == 2:
+    if paper_count == 2:
         return (Leak.EACH_OTHER,)
     return (Leak.UNANIMOUS, Leak.ALL_BUT_ONE, Leak.TOGETHER)

@@ -7,8 +7,8 @@ from datetime import date, datetime
 
 from suyton.domain.calendar import HANOI
 from suyton.domain.consistency import remedies
-from suyton.domain.consistency.nominations import decided_on
-from suyton.domain.decision.changes import apply_changes
+from suyton.domain.consistency.nominations import find_decision_date
+from suyton.domain.decision.changes import apply_later_decisions
 from suyton.domain.decision.decision import (
     ISSUED_ON_PAPER,
     SIGNER_TASKS,
@@ -16,11 +16,17 @@ from suyton.domain.decision.decision import (
     DecisionKind,
     DecisionStage,
     Recipient,
-    awaited_tasks,
+    list_open_tasks,
 )
-from suyton.domain.decision.issue import decision_date, wage_on
-from suyton.domain.decision.outcomes import when_renumbered
-from suyton.domain.decision.prints import DRAFT_CHANGE_TAGS, ChangedPart, PrintContent, list_changes, print_content
+from suyton.domain.decision.issue import find_base_wage, get_decision_date
+from suyton.domain.decision.outcomes import list_acts_on_renumbering
+from suyton.domain.decision.prints import (
+    DRAFT_CHANGE_TAGS,
+    ChangedPart,
+    PrintContent,
+    extract_print_content,
+    list_changes_since_print,
+)
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.bodies import BodyAct
 from suyton.domain.nomination.nomination import Nomination
@@ -33,7 +39,7 @@ _S = NominationStage
 
 @dataclass(frozen=True)
 class LoggedAct:
-    """What the checks need of an audit entry."""
+    """The parts of an audit entry that the consistency checks read."""
 
     tag: str
     account_id: str
@@ -44,8 +50,8 @@ class LoggedAct:
         return self.at.astimezone(HANOI).date()
 
 
-def check_two_accounts(decision: Decision, log: Sequence[LoggedAct]) -> Iterator[Violation]:
-    """Check that the account that drafted it neither signed it nor made the paper entry in force."""
+def verify_separation_of_duties(decision: Decision, log: Sequence[LoggedAct]) -> Iterator[Violation]:
+    """Check that the drafter neither signed the decision nor made its current paper entry."""
     if decision.signer_id == log[0].account_id:
         detail = f"the account {decision.signer_id} both drafted and signed it"
         yield Violation(Invariant.TWO_ACCOUNTS, decision.chain, detail, remedies.REVIEW)
@@ -55,79 +61,84 @@ def check_two_accounts(decision: Decision, log: Sequence[LoggedAct]) -> Iterator
         yield Violation(Invariant.TWO_ACCOUNTS, decision.chain, detail, remedies.REVIEW)
 
 
-def check_day(decision: Decision, log: Sequence[LoggedAct], grant: Decision | None) -> Iterator[Violation]:
+def verify_decision_date(decision: Decision, log: Sequence[LoggedAct], grant: Decision | None) -> Iterator[Violation]:
     """Check that a decision is dated between its draft and its last act, and after its grant."""
-    day = decision_date(decision)
+    day = get_decision_date(decision)
     if day < log[0].day:
         detail = f"it is dated {day}, but was drafted on {log[0].day}"
     elif day > (last := max(act.day for act in log)):
         detail = f"it is dated {day}, but was entered on {last}"
-    elif grant is not None and day < decision_date(grant):
-        detail = f"it is dated {day}, but changes {grant.number} of {decision_date(grant)}"
+    elif grant is not None and day < get_decision_date(grant):
+        detail = f"it is dated {day}, but changes {grant.number} of {get_decision_date(grant)}"
     else:
         return
-    yield Violation(Invariant.DATES_IN_ORDER, decision.chain, detail, _remedy_for(decision))
+    yield Violation(Invariant.DATES_IN_ORDER, decision.chain, detail, _choose_remedy(decision))
 
 
-def check_print(decision: Decision, log: Sequence[LoggedAct], printed: PrintContent | None) -> Iterator[Violation]:
-    """Check a paper entry against its print; without one, that the draft did not change after the
-    day of the signature."""
+def verify_paper_matches_print(
+    decision: Decision, log: Sequence[LoggedAct], printed: PrintContent | None
+) -> Iterator[Violation]:
+    """Compare a decision signed on paper with the print that was signed.
+
+    Without a print, check that the draft did not change after the day of signing.
+    """
     if not decision.is_on_paper:
         return
     if printed is None:
-        day = decision_date(decision)
+        day = get_decision_date(decision)
         late = [act.day for act in log if act.tag in DRAFT_CHANGE_TAGS and act.day > day]
         detail = f"it was signed on {day}, and its draft changed on {late[0]}" if late else ""
     else:
         # Another may sign in the named signer's place, and prizes follow a corrected day.
         free = {ChangedPart.SIGNER, *([ChangedPart.PRIZE] if decision.numbers_before else [])}
-        changed = {one.what for one in list_changes(printed, print_content(decision))} - free
+        changed = {one.what for one in list_changes_since_print(printed, extract_print_content(decision))} - free
         parts = ", ".join(sorted(changed))
         detail = f"it differs from print {decision.print_version}: {parts}" if changed else ""
     if detail:
         yield Violation(Invariant.PAPER_MATCHES_PRINT, decision.chain, detail, remedies.REVIEW)
 
 
-def check_awaits(decision: Decision, tasks: Collection[Task]) -> Iterator[Violation]:
-    """Check that a decision has tasks exactly while it is open or its annulment is asked for."""
-    if bool(tasks) != bool(awaited_tasks(decision)):
+def verify_decision_tasks(decision: Decision, tasks: Collection[Task]) -> Iterator[Violation]:
+    """Check that a decision has tasks if and only if it is open or its annulment is requested."""
+    if bool(tasks) != bool(list_open_tasks(decision)):
         detail = f"it is {decision.stage} and has {len(tasks)} tasks"
         yield Violation(Invariant.NO_DEAD_END, decision.chain, detail, remedies.REPAIR_DATA)
 
 
-def check_overtaken(change: Decision, tasks: Collection[Task]) -> Iterator[Violation]:
-    """Check that nobody is asked to sign a change that can no longer be issued."""
+def verify_obsolete_draft_tasks(change: Decision, tasks: Collection[Task]) -> Iterator[Violation]:
+    """Check that nobody is asked to sign a correction or cancellation that is obsolete."""
     if any(task.act in SIGNER_TASKS for task in tasks):
         detail = "it awaits a signature, but its award can no longer be changed"
         yield Violation(Invariant.NO_DEAD_END, change.chain, detail, remedies.REPAIR_DATA)
 
 
-def check_wage(
-    decision: Decision, tables: Collection[Sequence[BaseWage]], changes: Collection[Decision]
+def verify_prize_base_wage(
+    decision: Decision, wage_tables: Collection[Sequence[BaseWage]], changes: Collection[Decision]
 ) -> Iterator[Violation]:
     """Check that the prizes were calculated from a base wage of the decision's day.
 
-    ``tables`` are all wage tables that were ever in force: a wage that was entered after the
-    signature does not change the money.
+    ``wage_tables`` are all that were ever in force: a wage entered after signing changes no prize.
     """
-    day = decision_date(decision)
-    wages = {wage.vnd for table in tables if (wage := wage_on(table, day))}
+    day = get_decision_date(decision)
+    wages = {wage.vnd for table in wage_tables if (wage := find_base_wage(table, day))}
     if decision.wage_vnd and wages and decision.wage_vnd not in wages:
         detail = f"its prizes follow a base wage of {decision.wage_vnd}, which is not that of {day}"
         # Where a sealed file or a cancellation states the wrong sum, only people can change it.
-        is_stated = not decision.is_on_paper or bool(_list_cancellations(changes))
+        is_stated = not decision.is_on_paper or bool(_map_issued_cancellations(changes))
         remedy = remedies.REVIEW if is_stated else remedies.REPAIR_DATA
         yield Violation(Invariant.MONEY_FOLLOWS_DATE, decision.chain, detail, remedy)
 
 
-def check_deductions(
+def verify_prize_deductions(
     decision: Decision, titles: Collection[Decision], cases: Mapping[str, Nomination]
 ) -> Iterator[Violation]:
-    """Check that no more was deducted from a prize than the subject's other titles of that year
-    paid on that day. An earlier grant of the same nomination was cancelled, and does not count."""
+    """Check that a prize's deduction is at most what the subject's other titles of that year paid that day.
+
+    An earlier grant of the same nomination was cancelled, and does not count.
+    """
     paid: defaultdict[tuple[str, int], list[Recipient]] = defaultdict(list)
     for title in titles:
-        for one in title.standing if decision_date(title) == decision_date(decision) else ():
+        for one in title.standing if get_decision_date(title) == get_decision_date(decision) else ():
             if case := cases.get(one.nomination_id):
                 paid[case.honoured_id, case.year].append(one)
     for one in decision.standing:
@@ -143,40 +154,38 @@ def check_deductions(
                 yield Violation(Invariant.MONEY_FOLLOWS_DATE, chain, detail, remedies.REVIEW)
 
 
-def check_cases(
+def verify_cases_match_decision(
     decision: Decision, changes: Collection[Decision], cases: Collection[Nomination]
 ) -> Iterator[Violation]:
-    """Check that the cases of a decision say what it and the decisions that change it say."""
     if decision.stage is not DecisionStage.ISSUED:
         for case in cases:
             if case.decision_id == decision.id and case.stage in {_S.AWARDED, _S.FORWARDED}:
                 detail = f"it is {case.stage}, but {decision.chain} is {decision.stage}"
-                yield _disagrees(case, detail, remedies.RESEND, decision.chain)
+                yield _build_mismatch_violation(case, detail, remedies.RESEND, decision.chain)
     elif decision.kind is DecisionKind.GRANT:
-        cancellations = _list_cancellations(changes)
-        current = {one.nomination_id: one for one in apply_changes(decision, changes).recipients}
+        cancellations = _map_issued_cancellations(changes)
+        current = {one.nomination_id: one for one in apply_later_decisions(decision, changes).recipients}
         for case in cases:
             if cancellation := cancellations.get(case.id):
-                yield from _check_cancelled(case, decision, cancellation)
+                yield from _verify_cancelled_case(case, decision, cancellation)
             else:
-                yield from _check_awarded(case, decision, current[case.id])
+                yield from _verify_awarded_case(case, decision, current[case.id])
 
 
-def list_number_notes(case: Nomination, decisions: Collection[Decision]) -> Iterator[BodyAct]:
-    """List the acts that give a case the numbers of its grant and cancellation, where it has others.
+def list_number_repair_acts(case: Nomination, decisions: Collection[Decision]) -> Iterator[BodyAct]:
+    """List the acts that repair a case's outdated grant or cancellation number.
 
     ``decisions`` are the case's decision and those that change it.
     """
-    wrong = [one for one in decisions if one.id == case.decision_id and _misnames(case, one)]
-    cancellation = _list_cancellations(decisions).get(case.id)
+    wrong = [one for one in decisions if one.id == case.decision_id and _has_wrong_number_or_date(case, one)]
+    cancellation = _map_issued_cancellations(decisions).get(case.id)
     if cancellation and case.recovery and case.recovery.cancelled_by != cancellation.number:
         wrong.append(replace(cancellation, numbers_before=(case.recovery.cancelled_by,)))
     for decision in wrong:
-        yield from (act for named, act in when_renumbered(decision) if named == case.id)
+        yield from (act for named, act in list_acts_on_renumbering(decision) if named == case.id)
 
 
-def _list_cancellations(changes: Iterable[Decision]) -> dict[str, Decision]:
-    """Return the issued cancellations by nomination id."""
+def _map_issued_cancellations(changes: Iterable[Decision]) -> dict[str, Decision]:
     return {
         one.nomination_id: change
         for change in changes
@@ -185,57 +194,59 @@ def _list_cancellations(changes: Iterable[Decision]) -> dict[str, Decision]:
     }
 
 
-def _check_awarded(case: Nomination, grant: Decision, named: Recipient) -> Iterator[Violation]:
+def _verify_awarded_case(case: Nomination, grant: Decision, recipient: Recipient) -> Iterator[Violation]:
     if case.stage is not _S.AWARDED or case.decision_id != grant.id:
         detail = f"it is {case.stage}, but {grant.number} grants it"
-        yield _disagrees(case, detail, remedies.RESEND, grant.chain)
+        yield _build_mismatch_violation(case, detail, remedies.RESEND, grant.chain)
         return
-    yield from _check_number(case, grant)
+    yield from _verify_grant_number(case, grant)
     # A unit's own name follows its renamings, and a destroyed dossier has no name.
-    if case.subject_id and not case.destroyed_at and case.subject_name != named.name:
+    if case.subject_id and not case.destroyed_at and case.subject_name != recipient.name:
         detail = f"its name is not the one that {grant.number} and its corrections give"
-        yield _disagrees(case, detail, remedies.REVIEW)
+        yield _build_mismatch_violation(case, detail, remedies.REVIEW)
 
 
-def _check_cancelled(case: Nomination, grant: Decision, cancellation: Decision) -> Iterator[Violation]:
+def _verify_cancelled_case(case: Nomination, grant: Decision, cancellation: Decision) -> Iterator[Violation]:
     if case.decision_id != grant.id:  # a complaint of the cancellation was upheld
         return
     if case.stage not in CANCELLED_STAGES:
         detail = f"it is {case.stage}, but {cancellation.number} cancels it"
-        yield _disagrees(case, detail, remedies.RESEND, cancellation.chain)
+        yield _build_mismatch_violation(case, detail, remedies.RESEND, cancellation.chain)
         return
-    yield from _check_number(case, grant)
+    yield from _verify_grant_number(case, grant)
     if case.recovery and case.recovery.cancelled_by != cancellation.number:
         detail = f"it names {case.recovery.cancelled_by}, but {cancellation.number} cancels it"
-        yield _disagrees(case, detail, remedies.REPAIR_DATA)
+        yield _build_mismatch_violation(case, detail, remedies.REPAIR_DATA)
 
 
-def _check_number(case: Nomination, grant: Decision) -> Iterator[Violation]:
-    if _misnames(case, grant):
+def _verify_grant_number(case: Nomination, grant: Decision) -> Iterator[Violation]:
+    if _has_wrong_number_or_date(case, grant):
         detail = (
-            f"it names {case.decision_number} of {decided_on(case)}, "
-            f"but its decision is {grant.number} of {decision_date(grant)}"
+            f"it names {case.decision_number} of {find_decision_date(case)}, "
+            f"but its decision is {grant.number} of {get_decision_date(grant)}"
         )
-        yield _disagrees(case, detail, remedies.REPAIR_DATA)
+        yield _build_mismatch_violation(case, detail, remedies.REPAIR_DATA)
 
 
-def _misnames(case: Nomination, grant: Decision) -> bool:
-    """Tell whether a case has another number or day than its grant. A destroyed dossier takes no
-    more acts, and before decisions were dated a case kept the moment at which it heard of one."""
+def _has_wrong_number_or_date(case: Nomination, grant: Decision) -> bool:
+    """Return whether a case cites another number or date than its grant has.
+
+    A destroyed dossier is exempt, since it accepts no acts. An older, undated grant is compared by number only.
+    """
     if grant.kind is not DecisionKind.GRANT or not grant.issued_paper or case.destroyed_at:
         return False
-    is_same_day = grant.dated_on is None or decided_on(case) in {None, grant.dated_on}
+    is_same_day = grant.dated_on is None or find_decision_date(case) in {None, grant.dated_on}
     return case.decision_number != grant.number or not is_same_day
 
 
-class GivenNumbers:
-    """The decision numbers and golden-book numbers seen so far, to find one that is given twice."""
+class DuplicateNumberFinder:
+    """Finds decision numbers and golden-book numbers that are used twice in a year."""
 
     def __init__(self) -> None:
         self._holders: defaultdict[tuple[str, int], dict[str | int, str]] = defaultdict(dict)
 
-    def add(self, decision: Decision) -> Iterator[Violation]:
-        year, chain = decision_date(decision).year, decision.chain
+    def add_and_find_duplicates(self, decision: Decision) -> Iterator[Violation]:
+        year, chain = get_decision_date(decision).year, decision.chain
         holders = self._holders[decision.province_id, year]
         golden = (one.golden_number for one in decision.standing if one.golden_number)
         numbers: list[str | int] = [decision.number, *golden]
@@ -244,15 +255,15 @@ class GivenNumbers:
                 holders[number] = chain
             elif number == decision.number:
                 detail = f"{holders[number]} has the number {number} of {year} too"
-                yield Violation(Invariant.UNIQUE_NUMBERS, chain, detail, _remedy_for(decision))
+                yield Violation(Invariant.UNIQUE_NUMBERS, chain, detail, _choose_remedy(decision))
             else:
                 detail = f"{holders[number]} has the golden-book number {number} of {year} too"
                 yield Violation(Invariant.UNIQUE_NUMBERS, chain, detail, remedies.REVIEW)
 
 
-def _remedy_for(decision: Decision) -> str:
+def _choose_remedy(decision: Decision) -> str:
     return remedies.CORRECT_ENTRY if decision.is_on_paper else remedies.REVIEW
 
 
-def _disagrees(case: Nomination, detail: str, remedy: str, sender: str = "") -> Violation:
+def _build_mismatch_violation(case: Nomination, detail: str, remedy: str, sender: str = "") -> Violation:
     return Violation(Invariant.ONE_SOURCE, case.chain, detail, remedy, sender)

@@ -10,7 +10,7 @@ from suyton.domain.consistency import remedies
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import PROCEDURE, NominationStage
-from suyton.domain.nomination.tasks import awaited_tasks
+from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.task import Task
 
 _S = NominationStage
@@ -18,20 +18,19 @@ _S = NominationStage
 
 @dataclass(frozen=True)
 class SentNotice:
-    """What the checks need of a notice to the nomination's unit."""
+    """The parts of a notification that the consistency checks read."""
 
     code: str
     at: datetime
     number: str
 
 
-def decided_on(case: Nomination) -> date | None:
-    """Return the day in Hanoi that the decision on a case bears."""
+def find_decision_date(case: Nomination) -> date | None:
     return case.decided_at.astimezone(HANOI).date() if case.decided_at else None
 
 
-def holder_of(case: Nomination) -> str:
-    """Return the chain of the round, sitting or decision that a case waits for, if any."""
+def find_awaited_chain_id(case: Nomination) -> str:
+    """Return the audit chain of the round, sitting or decision that a case waits for."""
     match case.stage:
         case _S.IN_BLOC | _S.IN_BALLOT | _S.ACCLAIMED:
             return f"round:{case.round_id}"
@@ -42,46 +41,42 @@ def holder_of(case: Nomination) -> str:
     return ""
 
 
-def check_holder(case: Nomination, *, is_listed: bool) -> Iterator[Violation]:
-    """Check that the list that a case waits for is open and still has it."""
-    if holder_of(case) and not is_listed:
-        detail = f"it is {case.stage} and waits for {holder_of(case)}, which is done with it"
-        yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.RESEND, holder_of(case))
+def verify_case_still_listed(case: Nomination, *, is_listed: bool) -> Iterator[Violation]:
+    """Check that the round, sitting or decision that a case waits for still lists it."""
+    if find_awaited_chain_id(case) and not is_listed:
+        detail = f"it is {case.stage} and waits for {find_awaited_chain_id(case)}, which is done with it"
+        yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.RESEND, find_awaited_chain_id(case))
 
 
-def check_tasks(case: Nomination, stored: Collection[Task]) -> Iterator[Violation]:
-    """Check that the stored tasks are those of the case, and that each of them can be done."""
-    tasks = awaited_tasks(case)
-    yield from check_stored_tasks(case.chain, tasks, stored)
-    if not (case.is_closed or tasks or holder_of(case)):
+def verify_nomination_tasks(case: Nomination, stored: Collection[Task]) -> Iterator[Violation]:
+    """Check that the stored tasks match those derived from the case, and that each can be done."""
+    tasks = list_open_tasks(case)
+    yield from verify_stored_tasks(case.chain, tasks, stored)
+    if not (case.is_closed or tasks or find_awaited_chain_id(case)):
         detail = f"it is {case.stage} and awaits nobody"
         yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.REVIEW)
     for task in tasks:
-        if not _can_be_done(case, task):
+        if not _can_task_be_done(case, task):
             detail = f"{task.role} cannot do the task {task.act} while it is {case.stage}"
             yield Violation(Invariant.NO_DEAD_END, case.chain, detail, remedies.REVIEW)
 
 
-def check_stored_tasks(chain: str, tasks: Collection[Task], stored: Collection[Task]) -> Iterator[Violation]:
-    """Check that the stored tasks of any case are the ``tasks`` that follow from its state."""
-    wanted, found = ({(one.act, one.role, one.scope_id, one.account_id) for one in some} for some in (tasks, stored))
-    if differing := sorted({act for act, *_ in wanted ^ found}):
+def verify_stored_tasks(chain: str, tasks: Collection[Task], stored: Collection[Task]) -> Iterator[Violation]:
+    expected, found = ({(one.act, one.role, one.scope_id, one.account_id) for one in some} for some in (tasks, stored))
+    if differing := sorted({act for act, *_ in expected ^ found}):
         detail = f"its task list is wrong about {', '.join(differing)}"
         yield Violation(Invariant.NO_DEAD_END, chain, detail, remedies.REPAIR_DATA)
 
 
-def _can_be_done(case: Nomination, task: Task) -> bool:
-    """Return whether the task's role can do its act at the case's stage.
-
-    An act of the process is done through another case, such as by drafting a decision.
-    """
+def _can_task_be_done(case: Nomination, task: Task) -> bool:
+    """Return whether the task's role, or the workflow through another case, can do its act at this stage."""
     return case.destroyed_at is None and any(
         row.act == task.act and case.stage in row.at and {task.role, Role.PROCESS} & {*row.roles}
         for row in PROCEDURE.transitions
     )
 
 
-def check_announced(case: Nomination, notices: Collection[SentNotice]) -> Iterator[Violation]:
+def verify_outcome_notified(case: Nomination, notices: Collection[SentNotice]) -> Iterator[Violation]:
     """Check that the unit was notified of the outcome, and of its decision's current number."""
     if not case.is_closed or case.destroyed_at:  # its notices are destroyed with a dossier
         return
@@ -95,9 +90,9 @@ def check_announced(case: Nomination, notices: Collection[SentNotice]) -> Iterat
     yield Violation(Invariant.OUTCOME_ANNOUNCED, case.chain, detail, remedies.REPAIR_DATA)
 
 
-def check_day(case: Nomination) -> Iterator[Violation]:
-    """Check that a decision is not older than the achievement; a typed day, nor than its year."""
-    day = decided_on(case)
+def verify_award_date(case: Nomination) -> Iterator[Violation]:
+    """Check that a decision predates neither the achievement nor, if entered by hand, the case's year."""
+    day = find_decision_date(case)
     is_typed = case.stage is not _S.FORWARDED and (case.is_decided_above or not case.decision_id)
     if day is None or not (is_typed or case.stage is _S.AWARDED):
         return

@@ -4,32 +4,32 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from datetime import datetime
 
-from suyton.domain.authority import PROCESS
+from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.consistency import remedies
-from suyton.domain.consistency.nominations import decided_on
+from suyton.domain.consistency.nominations import find_decision_date
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.invariants import Invariant, Violation
-from suyton.domain.nomination.appraisal import honour_id, honour_of
+from suyton.domain.nomination.appraisal import build_honour, build_honour_id
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import CANCELLED_STAGES, NominationStage
-from suyton.domain.record.keeping import FactStanding, RecordedFact, Subject
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.naming import RecordNames
 from suyton.domain.record.record import Honour
 
 
-def derive_honour(case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool) -> RecordedFact | None:
-    """Return what the record should have of a case's award, given what it has.
+def derive_expected_honour(case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool) -> RecordedFact | None:
+    """Derive the honour that the subject's record should have for this case.
 
-    ``was_cancelled``: the case last left the stage ``awarded`` by a decision, not by an undo.
+    ``was_cancelled`` means that a decision, not an undo, took the case out of the stage ``awarded``.
     """
     if fact is None or not isinstance(fact.content, Honour):
         if case.stage is not NominationStage.AWARDED:
             return fact
-        new = honour_id(case), case.honoured_id, honour_of(case)
-        return RecordedFact(*new, FactStanding.DECIDED, PROCESS.account_id)
+        new = build_honour_id(case), case.honoured_id, build_honour(case)
+        return RecordedFact(*new, FactStanding.DECIDED, SYSTEM_ACTOR.account_id)
     honour = fact.content
     if case.stage is NominationStage.AWARDED or case.stage in CANCELLED_STAGES:
-        day = decided_on(case) or honour.decided_on
+        day = find_decision_date(case) or honour.decided_on
         honour = replace(honour, decision_number=case.decision_number, decided_on=day)
     if case.stage is NominationStage.AWARDED:
         standing = FactStanding.DECIDED
@@ -41,21 +41,22 @@ def derive_honour(case: Nomination, fact: RecordedFact | None, *, was_cancelled:
     return replace(fact, standing=standing, content=honour)
 
 
-def check_honour(case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool) -> Iterator[Violation]:
-    """Check that the record has the honour with the standing, number and day of the case."""
-    right = derive_honour(case, fact, was_cancelled=was_cancelled)
-    if right != fact:
-        detail = f"its honour on the record is {_describe(fact)}, and should be {_describe(right)}"
+def verify_recorded_honour(case: Nomination, fact: RecordedFact | None, *, was_cancelled: bool) -> Iterator[Violation]:
+    expected = derive_expected_honour(case, fact, was_cancelled=was_cancelled)
+    if expected != fact:
+        detail = f"its honour on the record is {_describe_honour_fact(fact)}, and should be {_describe_honour_fact(expected)}"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REPAIR_DATA)
 
 
-def _describe(fact: RecordedFact | None) -> str:
+def _describe_honour_fact(fact: RecordedFact | None) -> str:
     if fact is None or not isinstance(fact.content, Honour):
         return "missing"
     return f"{fact.standing} ({fact.content.decision_number} of {fact.content.decided_on})"
 
 
-def derive_name(subject: Subject, cases: Collection[Nomination], decisions: Collection[Decision]) -> str:
+def derive_expected_record_name(
+    subject: Subject, cases: Collection[Nomination], decisions: Collection[Decision]
+) -> str:
     """Return the name that a record should have: that of its last correction, else one that its
     cases have. ``decisions`` are the cases' grants and the decisions that change them."""
     ids = {case.id for case in cases}
@@ -69,7 +70,7 @@ def derive_name(subject: Subject, cases: Collection[Nomination], decisions: Coll
     for at, recipient in reversed(named):
         if recipient.corrected_name not in {"", recipient.name}:
             is_renamed_since = any(
-                case.subject_name == subject.name != "" and _may_have_renamed(case, at) for case in cases
+                case.subject_name == subject.name != "" and _may_have_renamed_record(case, at) for case in cases
             )
             return subject.name if is_renamed_since else recipient.corrected_name
     newest_last = sorted(cases, key=lambda case: case.proposed_at or case.stage_since)
@@ -79,34 +80,32 @@ def derive_name(subject: Subject, cases: Collection[Nomination], decisions: Coll
     return [subject.name, *(recipient.name for _, recipient in named), *names][-1]
 
 
-def _may_have_renamed(case: Nomination, since: datetime) -> bool:
-    """Return whether the case may have renamed its record since that time.
+def _may_have_renamed_record(case: Nomination, since: datetime) -> bool:
+    """Return whether the case may have renamed its subject's record after ``since``.
 
-    It does so when it is proposed again, and by a correction of a grant that it no longer names
-    after an upheld complaint.
+    Proposing it again does so. So does correcting a grant that the case no longer cites after an upheld complaint.
     """
     is_later = case.proposed_at is not None and case.proposed_at > since
     return is_later or any(complaint.upheld for complaint in case.complaints)
 
 
-def check_name(subject: Subject, right: str) -> Iterator[Violation]:
-    """Check a record's name against the result of :func:`derive_name`."""
-    if not right:
+def verify_record_name(subject: Subject, expected_name: str) -> Iterator[Violation]:
+    if not expected_name:
         yield Violation(Invariant.ONE_SOURCE, subject.chain, "it has no name", remedies.REVIEW)
-    elif subject.name != right:
+    elif subject.name != expected_name:
         detail = "its name is not the one that its cases and their corrections give"
         yield Violation(Invariant.ONE_SOURCE, subject.chain, detail, remedies.REPAIR_DATA)
 
 
-def check_same_person(case: Nomination, names: RecordNames) -> Iterator[Violation]:
-    """Check that an open or awarded case names the person on whose record it is."""
+def verify_case_matches_record(case: Nomination, names: RecordNames) -> Iterator[Violation]:
+    """Check that an open or awarded case has the name of the person whose record it uses."""
     counts = not case.is_closed or case.stage is NominationStage.AWARDED
-    if counts and names.is_complete and not names.resembles(case.subject_name):
+    if counts and names.is_complete and not names.includes_similar_name(case.subject_name):
         detail = "it names another person than its record does"
         yield Violation(Invariant.ONE_SOURCE, case.chain, detail, remedies.REVIEW)
 
 
-def check_later_grants(
+def verify_grants_use_new_name(
     subject: Subject, cases: Collection[Nomination], decisions: Collection[Decision]
 ) -> Iterator[Violation]:
     """Check that no award was signed under the name that the record's last correction replaced."""

@@ -16,7 +16,7 @@ REVIEW_ROLE = (
 )
 APPOINT = "an administrator gives somebody this role"
 
-CODES = {
+REMEDY_CODES = {
     REPAIR_DATA: "repair_data",
     RESEND: "resend",
     CORRECT_ENTRY: "correct_entry",
@@ -25,4 +25,4 @@ CODES = {
     REVIEW_ROLE: "review_role",
     APPOINT: "appoint",
 }
-"""The key of each under ``[remedy]`` in the wording."""
+"""Each remedy's translation key under ``[remedy]`` in ``suyton/wording``."""

@@ -9,11 +9,10 @@ from suyton.domain.consistency.nominations import SentNotice
 from suyton.domain.invariants import Invariant, Violation
 from suyton.domain.sitting.state import Sitting, SittingStage
 
-_CALLING_OFF = {"sitting_cancelled", "sitting_act_taken_back"}
+_CANCELLATION_NOTICES = {"sitting_cancelled", "sitting_act_taken_back"}
 
 
-def check_count(chain: str, tally: Tally | None, electorate: int) -> Iterator[Violation]:
-    """Check that no item has more votes than there are voters."""
+def verify_votes_within_electorate(chain: str, tally: Tally | None, electorate: int) -> Iterator[Violation]:
     for line in tally.lines if tally else ():
         votes = line.yes + line.no + line.abstain
         if votes > electorate:
@@ -21,9 +20,11 @@ def check_count(chain: str, tally: Tally | None, electorate: int) -> Iterator[Vi
             yield Violation(Invariant.ONE_VOICE, chain, detail, remedies.REVIEW)
 
 
-def check_voices(sitting: Sitting, voters: Mapping[str, Collection[str]]) -> Iterator[Violation]:
-    """Check that nobody both cast a paper and answered in writing on one item. That can turn a
-    result although the count stays below the electorate. ``voters`` are by ballot id."""
+def verify_no_double_votes(sitting: Sitting, voters: Mapping[str, Collection[str]]) -> Iterator[Violation]:
+    """Check that nobody voted on one item both by ballot paper and in writing.
+
+    That can change a result although the count stays below the electorate. ``voters`` is keyed by ballot id.
+    """
     seats = {one.account_id: one.member_id for one in sitting.standing_in}
     opinions = sitting.first_opinions if sitting.second else sitting.opinions
     for vote in sitting.item_votes:
@@ -34,9 +35,11 @@ def check_voices(sitting: Sitting, voters: Mapping[str, Collection[str]]) -> Ite
             yield Violation(Invariant.ONE_VOICE, sitting.chain, detail, remedies.REVIEW)
 
 
-def check_called_off(sitting: Sitting, notices: Collection[SentNotice], now: datetime) -> Iterator[Violation]:
-    """Check that members know of a cancellation, as long as they could still come for nothing."""
-    is_told = any(one.code in _CALLING_OFF and one.at >= sitting.stage_since for one in notices)
-    if sitting.stage is SittingStage.CANCELLED and sitting.meets_at > now and not is_told:
+def verify_cancellation_notified(
+    sitting: Sitting, notices: Collection[SentNotice], now: datetime
+) -> Iterator[Violation]:
+    """Check that the members of a cancelled sitting were notified, if it is still ahead."""
+    is_notified = any(one.code in _CANCELLATION_NOTICES and one.at >= sitting.stage_since for one in notices)
+    if sitting.stage is SittingStage.CANCELLED and sitting.meets_at > now and not is_notified:
         detail = "its members were not notified that it is cancelled"
         yield Violation(Invariant.OUTCOME_ANNOUNCED, sitting.chain, detail, remedies.REPAIR_DATA)

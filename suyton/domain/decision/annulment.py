@@ -9,9 +9,9 @@ from dataclasses import replace
 from datetime import datetime
 
 from suyton.domain import errors
-from suyton.domain.decision.decision import AnnulledEntry, Decision, DecisionKind, DecisionStage, check_ready
+from suyton.domain.decision.decision import AnnulledEntry, Decision, DecisionKind, DecisionStage, check_all_at_stage
 from suyton.domain.decision.issue import with_signer
-from suyton.domain.nomination.limits import signing_due
+from suyton.domain.nomination.limits import signing_deadline
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.rules.rulebook import Rulebook
@@ -22,18 +22,17 @@ STAGE_AFTER_ISSUE = {
     DecisionKind.CORRECT: NominationStage.AWARDED,
     DecisionKind.CANCEL: NominationStage.IN_RECOVERY,
 }
-"""The stage of a nomination after a decision of each kind is issued."""
 
 
-def restore_draft(issued: Decision, reason: str, at: datetime, rulebook: Rulebook) -> Decision:
-    """Turn a paper entry back into a draft, with a new signing deadline."""
+def revert_entry_to_draft(issued: Decision, reason: str, at: datetime, rulebook: Rulebook) -> Decision:
+    """Turn a decision entered from paper back into a draft, with a new signing deadline."""
     return replace(
         with_signer(issued, issued.draft_signer) if issued.draft_signer else issued,
         draft_signer=None,
         annulled_entries=(*issued.annulled_entries, AnnulledEntry(issued.number, reason, at)),
         annulment_request=None,
         recipients=tuple(replace(one, golden_number=0) for one in issued.recipients),
-        due_at=signing_due(at, rulebook),
+        due_at=signing_deadline(at, rulebook),
         is_on_paper=False,
         print_version=0,
         number="",
@@ -49,7 +48,7 @@ def restore_draft(issued: Decision, reason: str, at: datetime, rulebook: Ruleboo
     )
 
 
-def check_annullable(issued: Decision, nominations: Iterable[Nomination], changes: Iterable[Decision]) -> None:
+def check_entry_annullable(issued: Decision, nominations: Iterable[Nomination], changes: Iterable[Decision]) -> None:
     """Check that nothing depends on the paper entry yet.
 
     ``changes`` are the corrections and cancellations of the grant that ``issued`` is or changes.
@@ -60,14 +59,14 @@ def check_annullable(issued: Decision, nominations: Iterable[Nomination], change
         NominationBuiltOnEntry: a complaint is open, a recovery has begun, or the dossier is
             destroyed.
     """
-    named = {one.nomination_id for one in issued.standing}
+    recipient_ids = {one.nomination_id for one in issued.standing}
     for change in changes:
         is_dropped = change.stage in {DecisionStage.SENT_BACK, DecisionStage.LAPSED}
         is_later = change.issued_at is None or change.issued_at > issued.stage_since
-        if is_later and not is_dropped and named & {one.nomination_id for one in change.standing}:
+        if is_later and not is_dropped and recipient_ids & {one.nomination_id for one in change.standing}:
             raise errors.ChangedSinceEntry(title=change.number or change.title)
     for nomination in nominations:
-        check_ready([nomination], STAGE_AFTER_ISSUE[issued.kind])
+        check_all_at_stage([nomination], STAGE_AFTER_ISSUE[issued.kind])
         if nomination.decision_id != (issued.refers_to or issued.id):  # a later decision has decided it
             raise errors.ChangedSinceEntry(title=nomination.decision_number)
         recovery = nomination.recovery if issued.kind is DecisionKind.CANCEL else None

@@ -12,8 +12,8 @@ from enum import StrEnum
 
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Assignment, PaperAssignment, Role
-from suyton.domain.calendar import HANOI, check_future
-from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, make_entry, row
+from suyton.domain.calendar import HANOI, check_deadline_in_future
+from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
 
 
 class AssignmentStage(StrEnum):
@@ -37,17 +37,16 @@ GIVEN, REVOKED = "chairman:assignment:given", "chairman:assignment:revoked"
 ENTERED, ENDED = "office:assignment:entered", "office:assignment:ended"
 """Audit tags of the office's acts, for what the Chairman has signed on paper."""
 _OFFICE = (Role.RECORDS_CLERK, Role.STANDING_OFFICER)
-SCAN = "assignment_scan"
-"""The file kind of the scan of the Chairman's paper."""
+ASSIGNMENT_SCAN_KIND = "assignment_scan"
 
 # fmt: off
 PROCEDURE: Procedure[AssignmentAct, AssignmentStage] = Procedure(
     "assignment",
     (
-        row(_A.GIVE, {_S.NEW}, _S.GIVEN, _CHAIRMAN, GIVEN),
-        row(_A.REVOKE, {_S.GIVEN}, _S.REVOKED, _CHAIRMAN, REVOKED, True),
-        row(_A.ENTER, {_S.NEW}, _S.GIVEN, _OFFICE, ENTERED, back=_A.END),
-        row(_A.END, {_S.GIVEN}, _S.REVOKED, _OFFICE, ENDED, True),
+        define_transition(_A.GIVE, {_S.NEW}, _S.GIVEN, _CHAIRMAN, GIVEN),
+        define_transition(_A.REVOKE, {_S.GIVEN}, _S.REVOKED, _CHAIRMAN, REVOKED, True),
+        define_transition(_A.ENTER, {_S.NEW}, _S.GIVEN, _OFFICE, ENTERED, back=_A.END),
+        define_transition(_A.END, {_S.GIVEN}, _S.REVOKED, _OFFICE, ENDED, True),
     ),
     binds=True,
 )
@@ -55,7 +54,7 @@ PROCEDURE: Procedure[AssignmentAct, AssignmentStage] = Procedure(
 
 
 @dataclass(frozen=True)
-class Revocation:
+class RevokedAssignment:
     """An assignment that the Chairman himself has revoked, and the day on which he did."""
 
     assignment: Assignment
@@ -63,12 +62,10 @@ class Revocation:
 
 
 def assignment_chain_id(assignment_id: str) -> str:
-    """Return the id of an assignment's audit chain."""
     return f"assignment:{assignment_id}"
 
 
-def scopes(assignment: Assignment, standing_body_id: str = "") -> Scopes:
-    """Map each role to the scope in which it may act on this assignment."""
+def build_role_scopes(assignment: Assignment, standing_body_id: str = "") -> Scopes:
     return {
         Role.CHAIRMAN: assignment.province_id,
         Role.RECORDS_CLERK: assignment.province_id,
@@ -76,27 +73,27 @@ def scopes(assignment: Assignment, standing_body_id: str = "") -> Scopes:
     }
 
 
-def give_assignment(assignment: Assignment, act: Act) -> Step[Assignment]:
+def grant_signing_authority(assignment: Assignment, act: Act) -> Step[Assignment]:
     """Record an assignment that the Chairman gives himself.
 
     Raises:
         NotAuthorised: the actor is not the Chairman of the province.
         DeadlineInPast: it would end before it begins, or has ended already.
     """
-    permission = PROCEDURE.permit(_A.GIVE, _S.NEW, act.actor, scopes(assignment), act.at)
+    permission = PROCEDURE.permit(_A.GIVE, _S.NEW, act.actor, build_role_scopes(assignment), act.at)
     if assignment.valid_to is not None:
-        check_future(assignment.valid_to, max(act.at, assignment.valid_from))
+        check_deadline_in_future(assignment.valid_to, max(act.at, assignment.valid_from))
     own = replace(assignment, chairman_id=act.actor.account_id)
-    return _step(own, permission, act, AssignmentStage.NEW)
+    return _build_assignment_step(own, permission, act, AssignmentStage.NEW)
 
 
-def enter_assignment(
+def record_paper_assignment(
     assignment: Assignment,
     paper: PaperAssignment,
     standing_body_id: str,
     act: Act,
     signer: Actor,
-    revocations: Iterable[Revocation],
+    revocations: Iterable[RevokedAssignment],
 ) -> Step[Assignment]:
     """Record an assignment that the Chairman signed on paper, even one that has ended.
 
@@ -114,18 +111,18 @@ def enter_assignment(
         NotViceChairman: the signer is not a vice-chairman during its period.
         AssignmentRevoked: it would restore what the Chairman has revoked.
     """
-    where = scopes(assignment, standing_body_id)
-    permission = PROCEDURE.permit(_A.ENTER, _S.NEW, act.actor, where, act.at)
+    role_scopes = build_role_scopes(assignment, standing_body_id)
+    permission = PROCEDURE.permit(_A.ENTER, _S.NEW, act.actor, role_scopes, act.at)
     if not paper.number.strip():
         raise errors.ReasonMissing(act=_A.ENTER.value)
     if paper.decided_on > act.at.astimezone(HANOI).date():
         raise errors.DayAhead(day=f"{paper.decided_on:%d/%m/%Y}")
     if paper.scan is None:
-        raise errors.DossierIncomplete(missing=SCAN)
+        raise errors.DossierIncomplete(missing=ASSIGNMENT_SCAN_KIND)
     if assignment.valid_from.astimezone(HANOI).date() < paper.decided_on:
         raise errors.AssignmentBeforePaper(day=paper.decided_on.isoformat())
     if assignment.valid_to is not None:
-        check_future(assignment.valid_to, assignment.valid_from)
+        check_deadline_in_future(assignment.valid_to, assignment.valid_from)
     if signer.account_id == act.actor.account_id:
         raise errors.OwnAssignment()
     period = assignment.valid_from, assignment.valid_to
@@ -136,10 +133,10 @@ def enter_assignment(
         if _restores_revoked_authority(entered, paper, revocation):
             day = revocation.revoked_on.isoformat()
             raise errors.AssignmentRevoked(signer=signer.name, day=day)
-    return _step(entered, permission, act, _S.NEW)
+    return _build_assignment_step(entered, permission, act, _S.NEW)
 
 
-def _restores_revoked_authority(entered: Assignment, paper: PaperAssignment, revocation: Revocation) -> bool:
+def _restores_revoked_authority(entered: Assignment, paper: PaperAssignment, revocation: RevokedAssignment) -> bool:
     """Return whether an entry extends past a revocation without a newer paper.
 
     A paper has a date but no time, so one of the same day does not count as newer. Neither does the
@@ -155,8 +152,8 @@ def _restores_revoked_authority(entered: Assignment, paper: PaperAssignment, rev
 
 def is_ended_by_office(assignment: Assignment, act: Act) -> bool:
     """Return whether the office, not the Chairman, is ending an assignment entered from paper."""
-    chairs = act.actor.holds(Role.CHAIRMAN, assignment.province_id, act.at)
-    return assignment.paper is not None and not chairs
+    is_chairman = act.actor.holds(Role.CHAIRMAN, assignment.province_id, act.at)
+    return assignment.paper is not None and not is_chairman
 
 
 def revoke_assignment(
@@ -176,18 +173,20 @@ def revoke_assignment(
     ends_at = min(assignment.valid_from, act.at) if from_start else act.at
     ended = assignment.valid_to is not None and assignment.valid_to <= ends_at
     stage = AssignmentStage.REVOKED if ended else AssignmentStage.GIVEN
-    what = _A.END if is_ended_by_office(assignment, act) else _A.REVOKE
-    where = scopes(assignment, standing_body_id)
-    permission = PROCEDURE.permit(what, stage, act.actor, where, act.at, act.reason)
+    assignment_act = _A.END if is_ended_by_office(assignment, act) else _A.REVOKE
+    role_scopes = build_role_scopes(assignment, standing_body_id)
+    permission = PROCEDURE.permit(assignment_act, stage, act.actor, role_scopes, act.at, act.reason)
     if from_start and assignment.paper is None:
         raise errors.AssignmentNotEntered()
-    return _step(replace(assignment, valid_to=ends_at), permission, act, stage)
+    return _build_assignment_step(replace(assignment, valid_to=ends_at), permission, act, stage)
 
 
-def revoke_overlapping(revoked: Assignment, others: Iterable[Assignment], act: Act) -> list[Step[Assignment]]:
+def revoke_overlapping_assignments(
+    revoked: Assignment, others: Iterable[Assignment], act: Act
+) -> list[Step[Assignment]]:
     """Revoke the signer's other assignments that would cover the rest of the revoked period.
 
-    An assignment in force now is left alone if the revoked one had not begun.
+    An assignment in force now is kept if the revoked one had not begun.
     """
     start, end = max(revoked.valid_from, act.at), revoked.valid_to
     return [
@@ -199,7 +198,7 @@ def revoke_overlapping(revoked: Assignment, others: Iterable[Assignment], act: A
     ]
 
 
-def _step(
+def _build_assignment_step(
     after: Assignment, permission: Permit[AssignmentAct, AssignmentStage], act: Act, stage: AssignmentStage
 ) -> Step[Assignment]:
     facts = {
@@ -209,7 +208,7 @@ def _step(
     }
     if after.paper:
         facts |= {"number": after.paper.number, "dated_on": after.paper.decided_on.isoformat()}
-    entry = make_entry(
+    entry = build_audit_entry(
         permission,
         act,
         chain=assignment_chain_id(after.id),

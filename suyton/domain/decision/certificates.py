@@ -1,8 +1,7 @@
-"""Binding a signing certificate to its holder, and unbinding it. Both go into the audit log.
+"""Bind a signing certificate to its holder, or unbind it. Both go into the audit log.
 
-A signature is accepted only if its certificate is bound to the signer. Whoever signs for the
-Chairman uses their own certificate, and the seal uses the office's (as provinces' rules on
-electronic signatures require).
+A signature is accepted only if its certificate is bound to the signer. Whoever signs for the Chairman uses their own
+certificate, and the seal uses the office's (as provinces' rules on electronic signatures require).
 """
 
 from dataclasses import dataclass, replace
@@ -11,10 +10,10 @@ from enum import StrEnum
 
 from suyton.domain.authority import Role
 from suyton.domain.errors import CertificateExpired, DomainError, NotAuthorised
-from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, make_entry, row
+from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
 
-SEAL = "seal:"
-"""Prefix of the holder id of an office's seal. No account id contains a colon."""
+SEAL_HOLDER_PREFIX = "seal:"
+"""No account id contains a colon, so a seal's holder id cannot clash with one."""
 
 
 @dataclass(frozen=True)
@@ -41,19 +40,18 @@ class BoundCertificate:
     bound_at: datetime
     unbound_at: datetime | None = None
     tried_at: datetime | None = None
-    """When a test page was first signed with it; None if it is untested."""
+    """When a test page was first signed with the certificate; None if it is untested."""
 
     @property
     def is_seal(self) -> bool:
-        return self.holder.startswith(SEAL)
+        return self.holder.startswith(SEAL_HOLDER_PREFIX)
 
-    def is_live(self, at: datetime) -> bool:
+    def is_bound_at(self, at: datetime) -> bool:
         return self.bound_at <= at and (self.unbound_at is None or at < self.unbound_at)
 
 
 def seal_holder_id(province_id: str) -> str:
-    """Return the holder id of the seal of a province's People's Committee."""
-    return f"{SEAL}{province_id}"
+    return f"{SEAL_HOLDER_PREFIX}{province_id}"
 
 
 class CertificateStage(StrEnum):
@@ -83,9 +81,9 @@ BOUND, UNBOUND, TRIED = (
 PROCEDURE: Procedure[CertificateAct, CertificateStage] = Procedure(
     "certificate",
     (
-        row(_A.BIND, {_S.NEW}, _S.BOUND, _ADMINISTRATOR, BOUND),
-        row(_A.UNBIND, {_S.BOUND}, _S.UNBOUND, _ADMINISTRATOR, UNBOUND, True),
-        row(_A.TRY, {_S.BOUND}, None, _HOLDERS, TRIED),
+        define_transition(_A.BIND, {_S.NEW}, _S.BOUND, _ADMINISTRATOR, BOUND),
+        define_transition(_A.UNBIND, {_S.BOUND}, _S.UNBOUND, _ADMINISTRATOR, UNBOUND, True),
+        define_transition(_A.TRY, {_S.BOUND}, None, _HOLDERS, TRIED),
     ),
     binds=True,
 )
@@ -93,12 +91,10 @@ PROCEDURE: Procedure[CertificateAct, CertificateStage] = Procedure(
 
 
 def certificate_chain_id(fingerprint: str) -> str:
-    """Return the id of a certificate's audit chain."""
     return f"certificate:{fingerprint}"
 
 
-def scopes(bound: BoundCertificate) -> Scopes:
-    """Map each role to the scope in which it may act on this certificate."""
+def build_role_scopes(bound: BoundCertificate) -> Scopes:
     return dict.fromkeys((Role.ADMINISTRATOR, *_HOLDERS), bound.province_id)
 
 
@@ -109,22 +105,21 @@ RECOVERABLE_TRUST_FAILURES = frozenset(
 """Validation failures that go away once the right authority or revocation list is added."""
 
 
-def check_bindable(binding: BoundCertificate, problem: DomainError | None) -> None:
+def check_certificate_bindable(binding: BoundCertificate, error: DomainError | None) -> None:
     """Raise the validation error, unless the certificate may still become usable."""
-    if problem is None or problem.facts.get("cause") in RECOVERABLE_TRUST_FAILURES:
+    if error is None or error.facts.get("cause") in RECOVERABLE_TRUST_FAILURES:
         return
     is_early = binding.bound_at < binding.certificate.valid_from
-    if not (isinstance(problem, CertificateExpired) and is_early):
-        raise problem
+    if not (isinstance(error, CertificateExpired) and is_early):
+        raise error
 
 
-def bind_to_holder(binding: BoundCertificate, act: Act) -> Step[BoundCertificate]:
-    """Bind the certificate to its holder from now on. Raises NotAuthorised."""
-    permission = PROCEDURE.permit(_A.BIND, _S.NEW, act.actor, scopes(binding), act.at)
-    return _step(replace(binding, bound_at=act.at, unbound_at=None), permission, act, _S.NEW)
+def bind_certificate_to_holder(binding: BoundCertificate, act: Act) -> Step[BoundCertificate]:
+    permission = PROCEDURE.permit(_A.BIND, _S.NEW, act.actor, build_role_scopes(binding), act.at)
+    return _build_certificate_step(replace(binding, bound_at=act.at, unbound_at=None), permission, act, _S.NEW)
 
 
-def unbound(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
+def unbind_from_holder(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
     """Unbind a certificate, so that it can no longer sign. Existing signatures stay valid.
 
     Raises:
@@ -133,8 +128,8 @@ def unbound(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
         ReasonMissing: no reason is given.
     """
     stage = _S.BOUND if bound.unbound_at is None else _S.UNBOUND
-    permission = PROCEDURE.permit(_A.UNBIND, stage, act.actor, scopes(bound), act.at, act.reason)
-    return _step(replace(bound, unbound_at=act.at), permission, act, stage)
+    permission = PROCEDURE.permit(_A.UNBIND, stage, act.actor, build_role_scopes(bound), act.at, act.reason)
+    return _build_certificate_step(replace(bound, unbound_at=act.at), permission, act, stage)
 
 
 def record_test_signature(bound: BoundCertificate, act: Act) -> Step[BoundCertificate]:
@@ -145,18 +140,18 @@ def record_test_signature(bound: BoundCertificate, act: Act) -> Step[BoundCertif
         WrongStage: it is unbound.
     """
     stage = _S.BOUND if bound.unbound_at is None else _S.UNBOUND
-    permission = PROCEDURE.permit(_A.TRY, stage, act.actor, scopes(bound), act.at)
+    permission = PROCEDURE.permit(_A.TRY, stage, act.actor, build_role_scopes(bound), act.at)
     is_clerk = act.actor.holds(Role.RECORDS_CLERK, bound.province_id, act.at)
     if not (is_clerk if bound.is_seal else act.actor.account_id == bound.holder):
         raise NotAuthorised(act=_A.TRY.value, roles="")
-    return _step(replace(bound, tried_at=bound.tried_at or act.at), permission, act, stage)
+    return _build_certificate_step(replace(bound, tried_at=bound.tried_at or act.at), permission, act, stage)
 
 
-def _step(
+def _build_certificate_step(
     after: BoundCertificate, permission: Permit[CertificateAct, CertificateStage], act: Act, stage: CertificateStage
 ) -> Step[BoundCertificate]:
     certificate = after.certificate
-    entry = make_entry(
+    entry = build_audit_entry(
         permission,
         act,
         chain=certificate_chain_id(certificate.fingerprint),

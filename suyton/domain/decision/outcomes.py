@@ -5,19 +5,18 @@ from dataclasses import replace
 
 from suyton.domain.decision.changes import correct_recipient
 from suyton.domain.decision.decision import Decision, DecisionKind, DecisionStage, Recipient
-from suyton.domain.decision.issue import decision_date
-from suyton.domain.nomination.bodies import BodyAct, Done
+from suyton.domain.decision.issue import get_decision_date
+from suyton.domain.nomination.bodies import AddressedAct, BodyAct
 from suyton.domain.nomination.incidents import DRAFT_TAKEN_BACK, Outcome
 from suyton.domain.nomination.procedure import NominationAct
 
-ON_ISSUE = {
+ACT_ON_ISSUE = {
     DecisionKind.GRANT: NominationAct.AWARD,
     DecisionKind.FORWARD: NominationAct.FORWARD,
     DecisionKind.CORRECT: NominationAct.CORRECT,
     DecisionKind.CANCEL: NominationAct.CANCEL,
 }
-"""The act applied to each recipient when a decision of this kind is issued."""
-ON_ANNULMENT = {
+ACT_ON_ANNULMENT = {
     DecisionKind.GRANT: NominationAct.UNDO_DECISION,
     DecisionKind.FORWARD: NominationAct.UNDO_DECISION,
     DecisionKind.CORRECT: NominationAct.UNDO_CORRECTION,
@@ -25,102 +24,104 @@ ON_ANNULMENT = {
 }
 
 
-def when_placed(decision: Decision) -> Iterator[Done]:
+def list_acts_on_drafting(decision: Decision) -> Iterator[AddressedAct]:
     """Yield the acts that put nominations on the draft; none for a correction or cancellation."""
-    return _to_all(decision, _make_act(decision, NominationAct.PLACE_ON_DECISION))
+    return _address_to_all_recipients(decision, _build_nomination_act(decision, NominationAct.PLACE_ON_DECISION))
 
 
-def when_sent_back(decision: Decision) -> Iterator[Done]:
+def list_acts_on_send_back(decision: Decision) -> Iterator[AddressedAct]:
     """Yield the acts that make the nominations of a returned draft await another decision."""
     # The nomination's act needs a reason, and a draft can be taken back without one.
     reason = decision.reason if decision.reason.strip() else DRAFT_TAKEN_BACK
-    act = _make_act(decision, NominationAct.SEND_BACK, reason)
+    act = _build_nomination_act(decision, NominationAct.SEND_BACK, reason)
     outcome = Outcome.DRAFT_TAKEN_BACK.value if decision.is_taken_back else act.outcome
-    return _to_all(decision, replace(act, outcome=outcome))
+    return _address_to_all_recipients(decision, replace(act, outcome=outcome))
 
 
-def when_issued(decision: Decision) -> Iterator[Done]:
-    """Yield the act that the issued decision applies to each nomination."""
+def list_acts_on_issue(decision: Decision) -> Iterator[AddressedAct]:
     for one in decision.standing:
-        facts = {"decided_on": decision_date(decision).isoformat()}
+        facts = {"decided_on": get_decision_date(decision).isoformat()}
         if decision.kind is DecisionKind.CORRECT:
-            facts = {"name": ""} | _corrected_parts(one, correct_recipient(one, one))
+            facts = {"name": ""} | _extract_corrected_fields(one, correct_recipient(one, one))
         elif decision.kind is DecisionKind.CANCEL and decision.ground is not None:
             facts = {"ground": decision.ground.value, "money": str(one.prize_vnd)}
         elif one.name:
             facts["name"] = one.name
-        act = ON_ISSUE[decision.kind]
-        yield one.nomination_id, _make_entry_act(decision, act, decision.explanation, facts)
+        act = ACT_ON_ISSUE[decision.kind]
+        yield one.nomination_id, _build_repeatable_act(decision, act, decision.explanation, facts)
 
 
-def when_annulled(decision: Decision) -> Iterator[Done]:
+def list_acts_on_annulment(decision: Decision) -> Iterator[AddressedAct]:
     """Yield the acts that undo the last annulled entry, unless the decision is issued again."""
     if not decision.annulled_entries or decision.stage is DecisionStage.ISSUED:
         return
     entry = decision.annulled_entries[-1]
     for one in decision.standing:
-        facts = {"number": entry.number} | _corrected_parts(one, one)
-        act = ON_ANNULMENT[decision.kind]
-        yield one.nomination_id, _make_entry_act(decision, act, entry.reason, facts)
+        facts = {"number": entry.number} | _extract_corrected_fields(one, one)
+        act = ACT_ON_ANNULMENT[decision.kind]
+        yield one.nomination_id, _build_repeatable_act(decision, act, entry.reason, facts)
 
 
-def _corrected_parts(correcting: Recipient, printed: Recipient) -> dict[str, str]:
-    """Return name, unit and post as ``printed`` has them, each only if it is being corrected."""
-    parts = (
-        ("name", correcting.corrected_name, printed.honoured_name),
-        ("unit", correcting.corrected.unit, printed.unit_name),
-        ("post", correcting.corrected.post, printed.particulars.post),
+def _extract_corrected_fields(correction: Recipient, printed: Recipient) -> dict[str, str]:
+    """Return those of name, unit and post that are being corrected, with their values from ``printed``."""
+    candidates = (
+        ("name", correction.corrected_name, printed.honoured_name),
+        ("unit", correction.corrected.unit, printed.unit_name),
+        ("post", correction.corrected.post, printed.particulars.post),
     )
-    return {part: value for part, is_corrected, value in parts if is_corrected}
+    return {part: value for part, is_corrected, value in candidates if is_corrected}
 
 
-def when_renumbered(decision: Decision) -> Iterator[Done]:
+def list_acts_on_renumbering(decision: Decision) -> Iterator[AddressedAct]:
     """Yield the acts that give each nomination the corrected number, date and prize."""
-    facts = {"numbers_before": "; ".join(decision.numbers_before), "decided_on": decision_date(decision).isoformat()}
-    act = _make_entry_act(decision, NominationAct.NOTE_NUMBER, "", facts)
+    facts = {
+        "numbers_before": "; ".join(decision.numbers_before),
+        "decided_on": get_decision_date(decision).isoformat(),
+    }
+    act = _build_repeatable_act(decision, NominationAct.NOTE_NUMBER, "", facts)
     act = replace(act, key=f"{act.key}:{len(decision.numbers_before)}")
     for one in decision.standing:
         yield one.nomination_id, replace(act, facts=facts | {"money": str(one.prize_vnd)})
 
 
-def replay_decision_acts(decision: Decision) -> Iterator[Iterable[Done]]:
+def replay_decision_acts(decision: Decision) -> Iterator[Iterable[AddressedAct]]:
     """Yield again, in ordered batches, the acts that follow from the decision before its issue.
 
     This is for nominations that may have missed a signal. A nomination ignores duplicates.
     """
-    struck = tuple(when_struck(decision))
-    place = _make_act(decision, NominationAct.PLACE_ON_DECISION)
-    yield (*when_placed(decision), *((nomination_id, place) for nomination_id, _ in struck))
+    struck = tuple(list_acts_on_strike(decision))
+    place_act = _build_nomination_act(decision, NominationAct.PLACE_ON_DECISION)
+    yield (*list_acts_on_drafting(decision), *((nomination_id, place_act) for nomination_id, _ in struck))
     yield struck
     if decision.stage is DecisionStage.SENT_BACK:
-        yield when_sent_back(decision)
+        yield list_acts_on_send_back(decision)
 
 
-def when_struck(decision: Decision) -> Iterator[Done]:
+def list_acts_on_strike(decision: Decision) -> Iterator[AddressedAct]:
     """Yield the acts that make the nominations struck by the signer await another decision."""
     for one in decision.recipients:
         if one.struck_by_signer and decision.kind.takes_from_lists:
-            yield one.nomination_id, _strike_one(decision, one)
+            yield one.nomination_id, _build_strike_act(decision, one)
 
 
-def _strike_one(decision: Decision, one: Recipient) -> BodyAct:
+def _build_strike_act(decision: Decision, recipient: Recipient) -> BodyAct:
     key, outcome = f"{decision.chain}:struck", Outcome.STRUCK_BY_SIGNER.value
-    return BodyAct(NominationAct.SEND_BACK, decision.chain, key, one.struck, outcome=outcome)
+    return BodyAct(NominationAct.SEND_BACK, decision.chain, key, recipient.struck, outcome=outcome)
 
 
-def _to_all(decision: Decision, act: BodyAct) -> Iterator[Done]:
+def _address_to_all_recipients(decision: Decision, act: BodyAct) -> Iterator[AddressedAct]:
     if decision.kind.takes_from_lists:
         for one in decision.standing:
             yield one.nomination_id, act
 
 
-def _make_entry_act(decision: Decision, act: NominationAct, reason: str, facts: Mapping[str, str]) -> BodyAct:
-    """Make an act that can recur after an annulment, with a new idempotency key each time."""
-    made, annulments = _make_act(decision, act, reason, facts), len(decision.annulled_entries)
+def _build_repeatable_act(decision: Decision, act: NominationAct, reason: str, facts: Mapping[str, str]) -> BodyAct:
+    """Build an act that can recur after an annulment, with a new idempotency key each time."""
+    made, annulments = _build_nomination_act(decision, act, reason, facts), len(decision.annulled_entries)
     return replace(made, key=f"{made.key}:annulled-{annulments}") if annulments else made
 
 
-def _make_act(
+def _build_nomination_act(
     decision: Decision, act: NominationAct, reason: str = "", facts: Mapping[str, str] | None = None
 ) -> BodyAct:
     key, number = f"{decision.chain}:{act.value}", decision.number

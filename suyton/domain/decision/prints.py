@@ -16,12 +16,12 @@ from suyton.domain import errors
 from suyton.domain.authority import Assignment
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import PROCEDURE, Decision, DecisionAct, Recipient
-from suyton.domain.decision.issue import LENGTH, format_lookup_code
+from suyton.domain.decision.issue import LOOKUP_CODE_LENGTH, format_lookup_code
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
 
 MAX_CHANGES_LISTED = 10
-"""An error lists this many differences and only counts the others."""
+"""An error message lists this many differences and only counts the others."""
 
 DRAFT_CHANGE_TAGS = frozenset(
     row.tag
@@ -35,7 +35,7 @@ DRAFT_CHANGE_TAGS = frozenset(
 class PrintedName:
     nomination_id: str
     name: str
-    """With post and unit, as the sheet has it."""
+    """The name with post and unit, as printed on the sheet."""
     merit: str
     prize_vnd: int
 
@@ -48,7 +48,7 @@ class PrintContent:
     signer_name: str
     names: tuple[PrintedName, ...]
     grant: str = ""
-    """In a correction or cancellation: the number and day of the decision that it changes."""
+    """In a correction or cancellation: the number and date of the decision that it changes."""
 
     @property
     def total_vnd(self) -> int:
@@ -58,7 +58,7 @@ class PrintContent:
 @dataclass(frozen=True)
 class Print:
     version: int
-    """Counts from 1 for each decision."""
+    """The print's version number, counted from 1 for each decision."""
     content: PrintContent
     printed_at: datetime
     """When this version was first printed."""
@@ -66,14 +66,14 @@ class Print:
     """False if it was downloaded only as a copy without a version, such as the Word draft."""
 
 
-def printed_name(recipient: Recipient) -> str:
-    """Return the name with post and unit, as a decision prints it."""
+def format_printed_name(recipient: Recipient) -> str:
     return recipient.particulars.line(recipient.name, recipient.unit_name)
 
 
-def print_content(draft: Decision) -> PrintContent:
-    """Extract the content that a print of this draft would have."""
-    names = tuple(PrintedName(one.nomination_id, printed_name(one), one.merit, one.prize_vnd) for one in draft.standing)
+def extract_print_content(draft: Decision) -> PrintContent:
+    names = tuple(
+        PrintedName(one.nomination_id, format_printed_name(one), one.merit, one.prize_vnd) for one in draft.standing
+    )
     day = draft.refers_to_day
     grant = f"{draft.refers_to_number} ({day:%d/%m/%Y})" if day else ""
     return PrintContent(draft.signer_id, draft.signer_name, names, grant)
@@ -106,16 +106,14 @@ class ChangedPart(StrEnum):
 
 @dataclass(frozen=True)
 class DraftChange:
-    """One difference between a print and the draft."""
-
     what: ChangedPart
     name: str = ""
     before: str = ""
     after: str = ""
 
 
-def list_changes(printed: PrintContent, current: PrintContent) -> Iterator[DraftChange]:
-    """List the differences since a print. A draft can lose names but never gains one."""
+def list_changes_since_print(printed: PrintContent, current: PrintContent) -> Iterator[DraftChange]:
+    """List how a draft differs from its print. A draft can lose names but never gain one."""
     if printed.signer_id != current.signer_id:
         yield DraftChange(ChangedPart.SIGNER, "", printed.signer_name, current.signer_name)
     if printed.grant and printed.grant != current.grant:
@@ -126,18 +124,17 @@ def list_changes(printed: PrintContent, current: PrintContent) -> Iterator[Draft
         if after is None:
             yield DraftChange(ChangedPart.REMOVED, before.name)
             continue
-        for what, old, new in (
+        for changed_part, old, new in (
             (ChangedPart.NAME, before.name, after.name),
             (ChangedPart.MERIT, before.merit, after.merit),
             (ChangedPart.PRIZE, str(before.prize_vnd), str(after.prize_vnd)),
         ):
             if old != new:
-                yield DraftChange(what, before.name, old, new)
+                yield DraftChange(changed_part, before.name, old, new)
 
 
-def check_unchanged(printed: Print, current: PrintContent) -> None:
-    """Raise DraftChanged, with the differences, unless the draft still says what was printed."""
-    changes = list(list_changes(printed.content, current))
+def check_unchanged_since_print(printed: Print, current: PrintContent) -> None:
+    changes = list(list_changes_since_print(printed.content, current))
     if changes:
         raise errors.DraftChanged(
             version=printed.version,
@@ -146,11 +143,8 @@ def check_unchanged(printed: Print, current: PrintContent) -> None:
         )
 
 
-def check_signing_day(day: date, drafted_at: datetime, changes: Iterable[Decision]) -> None:
-    """Check that a decision is dated after its draft and before the decisions that change it.
-
-    Raises DayBeforeDraft, DayAfterChange.
-    """
+def check_signing_date_order(day: date, drafted_at: datetime, changes: Iterable[Decision]) -> None:
+    """Raise DayBeforeDraft or DayAfterChange if ``day`` is before the draft or after one of ``changes``."""
     drafted_on = drafted_at.astimezone(HANOI).date()
     if day < drafted_on:
         raise errors.DayBeforeDraft(day=day.isoformat(), drafted_on=drafted_on.isoformat())
@@ -159,14 +153,13 @@ def check_signing_day(day: date, drafted_at: datetime, changes: Iterable[Decisio
             raise errors.DayAfterChange(number=change.number, day=change.dated_on.isoformat())
 
 
-def check_not_changed_since(day: date, changed_at: datetime | None) -> None:
-    """Raise DayBeforeDraft if the draft last changed after the day on which it was signed."""
+def check_unchanged_after_signing(day: date, changed_at: datetime | None) -> None:
     if changed_at is not None and day < (changed_on := changed_at.astimezone(HANOI).date()):
         days = {"day": day.isoformat(), "drafted_on": changed_on.isoformat()}
         raise errors.DayBeforeDraft(**days, variant="changed")
 
 
-def check_before_answers(letter: Decision, nominations: Iterable[Nomination]) -> None:
+def check_letter_predates_answers(letter: Decision, nominations: Iterable[Nomination]) -> None:
     """Raise DayAfterAnswer if a letter to the higher level is dated after an answer to it."""
     for case in nominations:
         is_answered = case.decision_id == letter.id and case.stage is not NominationStage.FORWARDED
@@ -186,11 +179,10 @@ def check_authority_at_print(assignment: Assignment, printed: Print, entered: De
         raise errors.AuthorityEndedBeforePrint(signer=entered.signer_name, version=printed.version)
 
 
-_QR_CODE = re.compile(rf"/verify/(?P<code>\w{{{LENGTH}}})(?:#print-(?P<version>\d{{1,6}}))?$")
+_QR_CODE = re.compile(rf"/verify/(?P<code>\w{{{LOOKUP_CODE_LENGTH}}})(?:#print-(?P<version>\d{{1,6}}))?$")
 
 
-def print_url(verify_url: str, version: int) -> str:
-    """Return the URL for a print's QR code, which identifies the version in a scan."""
+def build_print_qr_url(verify_url: str, version: int) -> str:
     return f"{verify_url}#print-{version}"
 
 
@@ -206,33 +198,29 @@ def read_print_version(decision: Decision, qr_codes: Iterable[str]) -> int | Non
     return int(own[0]["version"] or 0) if own else None
 
 
-def choose_version(named: int | None, on_scan: int | None, prints: Sequence[Print]) -> int | None:
+def choose_print_version(entered_version: int | None, on_scan: int | None, prints: Sequence[Print]) -> int | None:
     """Return the version that a sheet is compared with; None means the last print.
 
     A sheet that shows no version may be any copy of the draft, so it is compared with the first.
     Raises ScanOfOtherPrint if the clerk names one version and the scan shows another.
     """
-    if on_scan and named and on_scan != named:
-        raise errors.ScanOfOtherPrint(on_scan=on_scan, version=named)
+    if on_scan and entered_version and on_scan != entered_version:
+        raise errors.ScanOfOtherPrint(on_scan=on_scan, version=entered_version)
     first = prints[0].version if prints and on_scan == 0 else None
-    return named or on_scan or first
+    return entered_version or on_scan or first
 
 
-_DRAFT_MARKS = ("Mã tra cứu", "Bản in số")
-"""What the footer of every draft says."""
+_DRAFT_FOOTER_TEXTS = ("Mã tra cứu", "Bản in số")
 
 
-def check_not_draft(decision: Decision, text: str, *, has_image: bool) -> None:
-    """Raise ScanIsDraft if the file has a draft's text and no image, so is not a scan.
-
-    This checks the text and not the file's hash, because a draft may have been saved again.
-    """
+def check_scan_is_not_draft(decision: Decision, text: str, *, has_image: bool) -> None:
+    """Raise ScanIsDraft for a file with a draft's text and no image. A hash would miss a re-saved draft."""
     if has_image:
         return
-    words = _compact(text)
-    if any(_compact(mark) in words for mark in (*_DRAFT_MARKS, decision.signer_name)):
+    words = _fold_case_and_spaces(text)
+    if any(_fold_case_and_spaces(mark) in words for mark in (*_DRAFT_FOOTER_TEXTS, decision.signer_name)):
         raise errors.ScanIsDraft()
 
 
-def _compact(text: str) -> str:
+def _fold_case_and_spaces(text: str) -> str:
     return "".join(normalize("NFC", text).casefold().split())

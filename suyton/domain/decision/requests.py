@@ -12,9 +12,9 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.authority import Assignment, Role
-from suyton.domain.calendar import HANOI, end_of
+from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.decision import decision as drafting
-from suyton.domain.decision.annulment import restore_draft
+from suyton.domain.decision.annulment import revert_entry_to_draft
 from suyton.domain.decision.decision import (
     MAX_MERIT_LENGTH,
     PROCEDURE,
@@ -24,19 +24,25 @@ from suyton.domain.decision.decision import (
     DecisionKind,
     Recipient,
     Signer,
-    check_may_prepare,
-    check_may_sign,
-    check_signer,
+    build_role_scopes,
+    check_actor_is_signer,
+    check_may_prepare_paper,
+    check_role_may_sign,
     check_signer_or_chairman,
-    format_number,
-    scopes,
+    format_decision_number,
 )
-from suyton.domain.decision.issue import add_prizes, sign_by_hand, with_recipients, with_signing_capacity, with_wage
+from suyton.domain.decision.issue import (
+    record_handwritten_signature,
+    with_base_wage,
+    with_calculated_prizes,
+    with_recipients,
+    with_signing_capacity,
+)
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, Endpoint
-from suyton.domain.nomination.limits import exchange_due, issue_due, signing_due
+from suyton.domain.nomination.limits import artefact_exchange_deadline, issue_deadline, signing_deadline
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.procedure import Act, Change, Scopes, Step, make_step
+from suyton.domain.procedure import Act, Change, Scopes, Step, build_case_step
 from suyton.domain.request import File, Files, LookedUp, Reason, Remark, Request, Text, find_requests
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import BaseWage
@@ -47,8 +53,8 @@ class OnDecision(Request[Decision]):
 
     procedure = PROCEDURE
 
-    def scopes(self, case: Decision) -> Scopes:
-        return scopes(case)
+    def get_role_scopes(self, case: Decision) -> Scopes:
+        return build_role_scopes(case)
 
 
 @dataclass(frozen=True)
@@ -59,12 +65,11 @@ class NamedCases:
     referred: Decision | None = None
 
 
-def check_named(decision: Decision, named: NamedCases) -> None:
-    """Check that the nominations and the referred decision are in the right state for the draft."""
+def check_draft_nominations(decision: Decision, named_cases: NamedCases) -> None:
     if decision.kind.takes_from_lists:
-        drafting.check_for_decision(named.nominations, decision.award_id)
+        drafting.check_ready_for_decision(named_cases.nominations, decision.award_id)
     else:
-        drafting.check_change(decision, named.referred, named.nominations)
+        drafting.check_correction_or_cancellation(decision, named_cases.referred, named_cases.nominations)
 
 
 # --- the draft -----------------------------------------------------------------------------------
@@ -76,20 +81,20 @@ class Draft(OnDecision):
     remark: Remark = ""
     named: Annotated[NamedCases | None, LookedUp] = None
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if not case.recipients:
             raise errors.NoCandidates()
-        check_may_sign(case.signer_role, case.award_id, rulebook)
+        check_role_may_sign(case.signer_role, case.award_id, rulebook)
         if self.named is not None:
-            check_named(case, self.named)
+            check_draft_nominations(case, self.named)
         corrects = case.kind is DecisionKind.CORRECT
         after = replace(
             case,
-            due_at=signing_due(act.at, rulebook),
-            exchange_due_at=exchange_due(act.at, rulebook) if corrects else None,
+            due_at=signing_deadline(act.at, rulebook),
+            exchange_due_at=artefact_exchange_deadline(act.at, rulebook) if corrects else None,
         )
         facts = {"signer": case.signer_name, "recipients": str(len(case.recipients))}
-        return Change(with_wage(after, rulebook, act.at), facts)
+        return Change(with_base_wage(after, rulebook, act.at), facts)
 
 
 # --- the paper -----------------------------------------------------------------------------------
@@ -105,7 +110,7 @@ class DrawnPaper:
 
 
 class Prepare(OnDecision):
-    """The signer or the office has the paper rendered for signing, with the current names.
+    """The signer or the office renders the paper for signing, with the current names.
 
     The audit log lists each nomination whose printed name differs from the draft.
     """
@@ -117,8 +122,8 @@ class Prepare(OnDecision):
     refusals = """not_the_signer no_live_assignment prize_uncertain already_cancelled
         document_not_prepared template_failed signs_on_paper"""
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        check_may_prepare(case, act.actor, self.permit(case, act.at).capacity.role)
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        check_may_prepare_paper(case, act.actor, self.require_permission(case, act.at).capacity.role)
         if self.drawn is None:
             return Change(case)
         draft, recipients, paper = self.drawn.draft, self.drawn.recipients, self.drawn.paper
@@ -149,31 +154,30 @@ class Sign(OnDecision):
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
     """The base wages known now. After signing, a new wage no longer changes the prizes."""
 
-    def step(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
-        permission = self.permit(case, act.at)
+    def validate_and_apply(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
+        permission = self.require_permission(case, act.at)
         self.check_actor(case, act)
-        check_may_sign(case.signer_role, case.award_id, rulebook)
+        check_role_may_sign(case.signer_role, case.award_id, rulebook)
         if not self.is_looked_up:
-            return make_step(case, case, permission, act, {})
+            return build_case_step(case, case, permission, act, {})
         after = with_signing_capacity(case, self.assignment, act)
         if case.paper is None or self.document is None or after.capacity != case.capacity:
             raise errors.DocumentNotPrepared(title=case.title)
-        due_at = issue_due(act.at, rulebook)
+        due_at = issue_deadline(act.at, rulebook)
         after = replace(after, signed_at=act.at, signed_paper=self.document, due_at=due_at)
         facts = {"capacity": after.capacity, "assignment": after.assignment_id}
         if self.act is DecisionAct.HAND_IN:
             facts |= {"signer": case.signer_name, "signer_id": case.signer_id}
-        facts |= {**_money_facts(after), "sha256": self.document.sha256}
+        facts |= {**_build_prize_audit_facts(after), "sha256": self.document.sha256}
         chairman = self.assignment.chairman_id if self.assignment and after.assignment_id else ""
-        return make_step(case, after, permission, act, facts, on_behalf_of=chairman)
+        return build_case_step(case, after, permission, act, facts, on_behalf_of=chairman)
 
     def check_actor(self, case: Decision, act: Act) -> None:
         """Raise NotTheSigner unless the actor may submit the signed file."""
-        check_signer(case, act.actor)
+        check_actor_is_signer(case, act.actor)
 
 
-def _money_facts(case: Decision) -> dict[str, str]:
-    """Return the total prize money and the paying fund, for the audit log."""
+def _build_prize_audit_facts(case: Decision) -> dict[str, str]:
     return {"total_vnd": str(case.total_vnd), "fund": case.fund} if case.total_vnd else {}
 
 
@@ -191,37 +195,34 @@ class HandInSigned(Sign):
         already_cancelled document_not_prepared template_failed"""
 
     def check_actor(self, case: Decision, act: Act) -> None:
-        """Accept any member of the office."""
+        """Allow any member of the office to hand in the signed file."""
 
 
 class Number(OnDecision):
     """The records clerk gives a signed decision its number.
 
-    It gets the next number of the year, unless the clerk enters one from the office's own register,
-    which also numbers other papers.
+    It gets the next number of the year, unless the clerk enters one from the office's own number series, which also
+    covers other papers.
     """
 
     number: int | None = None
     golden_number: int | None = None
-    """The first recipient's number in the golden book. By default the book's next number."""
+    """The first recipient's number in the golden book; by default the next free one."""
     remark: Remark = ""
     endpoint = Endpoint("/number", "Number a signed decision")
     example = {"number": None, "golden_number": None, "remark": ""}
     refusals = """document_not_prepared number_missing number_taken wage_changed grant_changed
         earlier_signature_invalid"""
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         dated_on = act.at.astimezone(HANOI).date()
-        number = format_number(self.number, case.symbol) if self.number else ""
+        number = format_decision_number(self.number, case.symbol) if self.number else ""
         after = with_first_golden_number(replace(case, dated_on=dated_on, number=number), self.golden_number)
         return Change(after, {"dated_on": dated_on.isoformat()})
 
 
 class Renumber(OnDecision):
-    """The records clerk corrects a mistyped number before sealing.
-
-    The old number is released. The date stays that of the first numbering.
-    """
+    """The records clerk corrects a mistyped number before sealing. The old one is released; the date stays."""
 
     number: int
     reason: Reason
@@ -229,8 +230,8 @@ class Renumber(OnDecision):
     example = {"number": 3128, "reason": "Gõ nhầm số."}
     refusals = "number_taken"
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        after = replace(case, number=format_number(self.number, case.symbol), numbered_paper=None)
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        after = replace(case, number=format_decision_number(self.number, case.symbol), numbered_paper=None)
         return Change(after, {"number_before": case.number})
 
 
@@ -245,7 +246,7 @@ class ReleaseNumber(OnDecision):
     endpoint = Endpoint("/number-release", "Free a number before the seal")
     example = {"reason": "Chứng thư của người ký đã bị thu hồi."}
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         recipients = tuple(replace(one, golden_number=0) for one in case.recipients)
         after = replace(case, number="", dated_on=None, numbered_paper=None, recipients=recipients)
         return Change(after, {"number_before": case.number})
@@ -259,14 +260,14 @@ class Issue(OnDecision):
     publish: bool = False
     """Whether to put it on the public list. A submission to a higher level is never listed."""
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if case.numbered_paper is None or self.document is None:
             raise errors.DocumentNotPrepared(title=case.title)
         facts = {"sha256": self.document.sha256, "number": case.number}
-        return _issue(replace(case, issued_paper=self.document), facts, act, publish=self.publish)
+        return _mark_issued(replace(case, issued_paper=self.document), facts, act, publish=self.publish)
 
 
-def _issue(case: Decision, facts: dict[str, str], act: Act, *, publish: bool) -> Change[Decision]:
+def _mark_issued(case: Decision, facts: dict[str, str], act: Act, *, publish: bool) -> Change[Decision]:
     """Mark the decision as issued. A submission to a higher level is never published."""
     is_published = publish and case.kind is not DecisionKind.FORWARD
     published_at = act.at if is_published else None
@@ -276,7 +277,7 @@ def _issue(case: Decision, facts: dict[str, str], act: Act, *, publish: bool) ->
 
 # --- signed by hand ------------------------------------------------------------------------------
 
-PAPER_ORIGINAL = "paper_original"
+PAPER_ORIGINAL_KIND = "paper_original"
 """The file kind of the scan of a decision signed by hand."""
 
 
@@ -300,34 +301,34 @@ class OnPaper(OnDecision):
         scan_of_other_decision scan_of_other_print file_too_hard checker_busy prize_uncertain
         drafter_cannot_sign"""
 
-    def check_new(self, case: Decision, at: datetime) -> None:
+    def check_before_accepting(self, case: Decision, at: datetime) -> None:
         if self.number < 1:
             raise errors.NumberInvalid()
 
-    def step(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
-        permission = self.permit(case, act.at)
-        change = self.on(case, act, rulebook)
+    def validate_and_apply(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
+        permission = self.require_permission(case, act.at)
+        change = self.apply_change(case, act, rulebook)
         assignment = self.assignment if change.state.assignment_id else None
         chairman = assignment.chairman_id if assignment else ""
         facts = dict(change.facts)
-        return make_step(case, change.state, permission, act, facts, on_behalf_of=chairman)
+        return build_case_step(case, change.state, permission, act, facts, on_behalf_of=chairman)
 
     def enter(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         """Record the paper's details, after checking that its signer had authority on its date."""
         if self.signed_on > act.at.astimezone(HANOI).date():
             raise errors.DayAhead(day=f"{self.signed_on:%d/%m/%Y}")
         signer = self.signer or Signer(case.signer_id, case.signer_name, case.signer_role)
-        check_may_sign(signer.role, case.award_id, rulebook)
+        check_role_may_sign(signer.role, case.award_id, rulebook)
         after = replace(
-            sign_by_hand(case, signer, self.assignment, self.signed_on),
+            record_handwritten_signature(case, signer, self.assignment, self.signed_on),
             is_on_paper=True,
-            number=format_number(self.number, case.symbol),
+            number=format_decision_number(self.number, case.symbol),
             dated_on=self.signed_on,
-            signed_at=min(act.at, end_of(self.signed_on)),
+            signed_at=min(act.at, end_of_day(self.signed_on)),
             issued_paper=self.scan or case.issued_paper,
         )
         if after.issued_paper is None:
-            raise errors.DossierIncomplete(missing=PAPER_ORIGINAL)
+            raise errors.DossierIncomplete(missing=PAPER_ORIGINAL_KIND)
         facts = {
             "dated_on": self.signed_on.isoformat(),
             "signer": signer.name,
@@ -347,7 +348,7 @@ class IssueOnPaper(OnPaper):
     """
 
     golden_number: int | None = None
-    """The first recipient's number in the golden book. By default the book's next number."""
+    """The first recipient's number in the golden book; by default the next free one."""
     publish: bool = False
     """Whether to put it on the public list. A submission to a higher level is never listed."""
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = ()
@@ -361,7 +362,7 @@ class IssueOnPaper(OnPaper):
     refusals = """signs_digitally dossier_incomplete already_cancelled draft_changed print_unknown
         authority_ended_before_print drafter_cannot_issue"""
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if self.drawn is not None:
             if case.revision != self.drawn.draft.revision:
                 raise errors.DocumentNotPrepared(title=case.title)
@@ -370,7 +371,7 @@ class IssueOnPaper(OnPaper):
         entered = self.enter(case, act, rulebook)
         after = replace(entered.state, print_version=self.print_version or 0)
         after = with_first_golden_number(after, self.golden_number)
-        return _issue(after, {**entered.facts, **_money_facts(after)}, act, publish=self.publish)
+        return _mark_issued(after, {**entered.facts, **_build_prize_audit_facts(after)}, act, publish=self.publish)
 
 
 class CorrectEntry(OnPaper):
@@ -381,38 +382,40 @@ class CorrectEntry(OnPaper):
 
     reason: Reason = field(kw_only=True)
     base_wages: Annotated[tuple[BaseWage, ...], LookedUp] = field(default=(), kw_only=True)
-    """Empty in older workflow histories, in which a corrected date did not change the prizes."""
+    """The base wages known now; empty in older workflow histories, where a new date changed no prize."""
     endpoint = Endpoint("/paper-original/correction", "Correct what was entered of a decision on paper")
     example = {"number": 3129, "signed_on": "2024-01-19", "signer_id": "pho-chu-tich",
                "scan": EXAMPLE_FILE | {"kind": "paper_original"}, "reason": "Gõ nhầm số."}  # fmt: skip
     refusals = "not_on_paper day_after_change day_after_answer"
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        _check_on_paper(case)
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        _check_signed_on_paper(case)
         entered = self.enter(case, act, rulebook)
         after = entered.state
         if (after.number, after.dated_on) != (case.number, case.dated_on):
             after = replace(after, numbers_before=(*case.numbers_before, case.number))
         if self.base_wages and self.signed_on != case.dated_on:
             rules = replace(rulebook, base_wages=self.base_wages)
-            after = add_prizes(after, rules, end_of(self.signed_on))
+            after = with_calculated_prizes(after, rules, end_of_day(self.signed_on))
         return Change(after, {**entered.facts, "number_before": case.number})
 
 
-def _check_signer_or(case: Decision, act: Act, *roles: Role) -> None:
+def _check_is_signer_or_has_role(case: Decision, act: Act, *roles: Role) -> None:
     has_role = any(act.actor.holds(role, case.province_id, act.at) for role in roles)
     if not has_role and act.actor.account_id != case.signer_id:
         raise errors.EntryOfOtherSigner(signer=case.signer_name)
 
 
-def _check_on_paper(case: Decision) -> None:
+def _check_signed_on_paper(case: Decision) -> None:
     if not case.is_on_paper:
         raise errors.NotOnPaper(number=case.number)
 
 
 class RequestAnnulment(OnDecision):
-    """The records clerk asks the signer to annul a paper entry that she made on the wrong draft.
-    The decision stays issued until the signer or the Chairman confirms."""
+    """The records clerk asks the signer or the Chairman to annul a paper entry made on the wrong draft.
+
+    The decision stays issued until one of them confirms.
+    """
 
     reason: Reason
     endpoint = Endpoint("/paper-original/annulment-request", "Ask the signer to annul a paper entry")
@@ -420,8 +423,8 @@ class RequestAnnulment(OnDecision):
     refusals = """not_on_paper changed_since_entry nomination_not_ready nomination_built_on_entry
         annulment_pending"""
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        _check_on_paper(case)
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        _check_signed_on_paper(case)
         if case.annulment_request is not None:
             raise errors.AnnulmentPending(signer=case.signer_name)
         request = AnnulmentRequest(act.actor.name, self.reason, act.at)
@@ -441,17 +444,17 @@ class AnnulEntry(OnDecision):
     refusals = """not_on_paper changed_since_entry nomination_not_ready nomination_built_on_entry
         entry_of_other_signer reason_missing"""
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        _check_signer_or(case, act, Role.CHAIRMAN)
-        _check_on_paper(case)
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        _check_is_signer_or_has_role(case, act, Role.CHAIRMAN)
+        _check_signed_on_paper(case)
         request = case.annulment_request
         reason = self.reason.strip() or (request.reason if request else "")
         if not reason:
             raise errors.ReasonMissing(act=self.act.value)
-        return Change(restore_draft(case, reason, act.at, rulebook), {"number": case.number})
+        return Change(revert_entry_to_draft(case, reason, act.at, rulebook), {"number": case.number})
 
-    def step(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
-        step = super().step(case, act, rulebook)
+    def validate_and_apply(self, case: Decision, act: Act, rulebook: Rulebook) -> Step[Decision]:
+        step = super().validate_and_apply(case, act, rulebook)
         return Step(step.state, replace(step.entry, reason=step.state.annulled_entries[-1].reason))
 
 
@@ -463,8 +466,8 @@ class DeclineAnnulment(OnDecision):
     example = {"reason": "Đã đối chiếu bản gốc: ghi đúng."}
     refusals = "entry_of_other_signer no_annulment_pending"
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        _check_signer_or(case, act, Role.CHAIRMAN, Role.RECORDS_CLERK)
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        _check_is_signer_or_has_role(case, act, Role.CHAIRMAN, Role.RECORDS_CLERK)
         if case.annulment_request is None:
             raise errors.NoAnnulmentPending()
         return Change(replace(case, annulment_request=None), {"number": case.number})
@@ -474,17 +477,14 @@ class DeclineAnnulment(OnDecision):
 
 
 class UnpublishDecision(OnDecision):
-    """The records clerk takes an issued decision off the public list.
-
-    It stays in force, and whoever has its code can still verify it.
-    """
+    """The records clerk takes a decision off the public list. It stays in force, and verifiable by its code."""
 
     reason: Reason
     endpoint = Endpoint("/unpublishing", "Take a decision off the public list")
     example = {"reason": "Công bố nhầm."}
     refusals = "not_published"
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if case.published_at is None:
             raise errors.NotPublished(number=case.number)
         return Change(replace(case, published_at=None), {"number": case.number})
@@ -498,14 +498,13 @@ class PublishDecision(OnDecision):
     example = {"remark": "Theo ý kiến Chánh Văn phòng."}
     refusals = "cannot_publish"
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if not case.can_be_published:
             raise errors.CannotPublish(number=case.number)
         return Change(replace(case, published_at=act.at), {"number": case.number})
 
 
 def with_first_golden_number(decision: Decision, golden_number: int | None) -> Decision:
-    """Set the golden book number of a grant's first recipient, if a number is given."""
     if not golden_number or decision.kind is not DecisionKind.GRANT:
         return decision
     first = replace(decision.standing[0], golden_number=golden_number)
@@ -540,7 +539,7 @@ class WordMerit(OnDecision):
         for nomination_id in {*self.nomination_ids} - {one.nomination_id for one in case.standing}:
             raise errors.NotARecipient(number=case.number or case.title, nomination=nomination_id)
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         self.check_citation(case)
         names = {one.nomination_id: one.honoured_name for one in case.standing}
         whose = {*(self.nomination_ids or names)}
@@ -554,10 +553,7 @@ class WordMerit(OnDecision):
 
 
 class Reassign(OnDecision):
-    """The standing body, or the Chairman, sends an unsigned draft to another signer.
-
-    The signing deadline does not change.
-    """
+    """The standing body or the Chairman sends an unsigned draft to another signer, with the same deadline."""
 
     signer_id: str
     reason: Reason
@@ -567,10 +563,10 @@ class Reassign(OnDecision):
     example = {"signer_id": "chu-tich", "reason": "Phó Chủ tịch đi công tác"}
     refusals = "same_signer drafter_cannot_sign chairman_alone no_live_assignment"
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         if self.signer_id == case.signer_id:
             raise errors.SameSigner(signer=self.signer_name)
-        check_may_sign(self.signer_role, case.award_id, rulebook)
+        check_role_may_sign(self.signer_role, case.award_id, rulebook)
         after = replace(
             case, signer_id=self.signer_id, signer_name=self.signer_name, signer_role=self.signer_role, paper=None
         )
@@ -590,8 +586,8 @@ class StrikeRecipient(OnDecision):
     example = {"nomination_id": EXAMPLE_ID, "reason": "Chờ xác minh thêm"}
     refusals = "not_the_signer not_a_recipient last_recipient"
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        check_signer_or_chairman(case, act.actor, self.permit(case, act.at).capacity.role)
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        check_signer_or_chairman(case, act.actor, self.require_permission(case, act.at).capacity.role)
         named = {one.nomination_id: one for one in case.standing}
         if self.nomination_id not in named:
             raise errors.NotARecipient(number=case.number or case.title, nomination=self.nomination_id)
@@ -614,13 +610,13 @@ class SendBack(OnDecision):
     """
 
     reason: Reason
-    told = (Role.STANDING_OFFICER, "decision_sent_back")
+    notice = (Role.STANDING_OFFICER, "decision_sent_back")
     endpoint = Endpoint("/sending-back", "Send a draft back")
     example = {"reason": "Sai tên đơn vị."}
     refusals = "not_the_signer"
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
-        check_signer_or_chairman(case, act.actor, self.permit(case, act.at).capacity.role)
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+        check_signer_or_chairman(case, act.actor, self.require_permission(case, act.at).capacity.role)
         return Change(replace(case, reason=self.reason))
 
 
@@ -631,12 +627,19 @@ class TakeBackDraft(OnDecision):
     endpoint = Endpoint("/taking-back", "Withdraw a draft")
     example = {"remark": "Nhầm danh sách."}
 
-    def on(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
+    def apply_change(self, case: Decision, act: Act, rulebook: Rulebook) -> Change[Decision]:
         return Change(replace(case, reason=self.remark, is_taken_back=True))
 
 
 REQUESTS = find_requests(globals(), OnDecision)
 """All acts that a user can perform on a decision, in display order."""
 
-ON_ISSUED = (CorrectEntry, RequestAnnulment, AnnulEntry, DeclineAnnulment, UnpublishDecision, PublishDecision)
+REQUESTS_AFTER_ISSUE = (
+    CorrectEntry,
+    RequestAnnulment,
+    AnnulEntry,
+    DeclineAnnulment,
+    UnpublishDecision,
+    PublishDecision,
+)
 """The requests for which the workflow of an issued decision is started again."""

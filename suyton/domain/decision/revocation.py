@@ -4,9 +4,9 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from enum import StrEnum
 
-LIST_INTERVAL = timedelta(hours=1)
-OCSP_INTERVAL = timedelta(minutes=10)
-"""Also the retry interval after a failure. A response without an expiry is used for 30 minutes."""
+CRL_REFRESH_INTERVAL = timedelta(hours=1)
+OCSP_REFRESH_INTERVAL = timedelta(minutes=10)
+"""The refresh interval, also after a failure. A response without an expiry is used for 30 minutes."""
 
 
 class SourceKind(StrEnum):
@@ -47,12 +47,11 @@ class RevocationSource:
     valid_to: datetime | None = None
     revoked_at: datetime | None = None
 
-    def is_due(self, at: datetime) -> bool:
-        """Return whether it is time to fetch from this source again."""
+    def is_refresh_due(self, at: datetime) -> bool:
         if self.tried_at is None:
             return True
-        lasts = self.valid_to is not None and self.valid_to > at + OCSP_INTERVAL
+        lasts = self.valid_to is not None and self.valid_to > at + OCSP_REFRESH_INTERVAL
         if self.failure is None and not lasts:
             return True  # renew a short-lived response before it expires
-        is_list = self.kind is SourceKind.CRL and self.failure is None
-        return at >= self.tried_at + (LIST_INTERVAL if is_list else OCSP_INTERVAL)
+        is_valid_crl = self.kind is SourceKind.CRL and self.failure is None
+        return at >= self.tried_at + (CRL_REFRESH_INTERVAL if is_valid_crl else OCSP_REFRESH_INTERVAL)

@@ -1,8 +1,7 @@
-"""Who signed a decision, read from its audit entries.
+"""Read who signed a decision from its audit entries.
 
-The actor of an entry is not always the signer: the office hands in a signed file, or enters a signed
-paper. Such an entry can be corrected or annulled later, and entries never change, so the later
-entries of the chain say what holds now.
+The actor of an entry is not always the signer: the office hands in a signed file, or enters a signed paper. Entries
+never change, so a correction or annulment is a later entry of the same chain.
 """
 
 from collections.abc import Iterable, Iterator
@@ -12,20 +11,20 @@ from datetime import date
 from suyton.domain.audit import Entry, RecordedSignature, SignatureStatus
 from suyton.domain.decision.decision import ENTRY_ANNULLED, ENTRY_CORRECTED, ISSUED_ON_PAPER, SIGNED_FILE_HANDED_IN
 
-SIGNED = "signer:decision:signed"
-ON_PAPER = (ISSUED_ON_PAPER, ENTRY_CORRECTED)
-ENTERED_BY_OFFICE = (SIGNED_FILE_HANDED_IN, *ON_PAPER)
-SIGNATURE_TAGS = (SIGNED, *ENTERED_BY_OFFICE)
-SUPERSEDING = (ENTRY_CORRECTED, ENTRY_ANNULLED)
+SIGNED_TAG = "signer:decision:signed"
+PAPER_ENTRY_TAGS = (ISSUED_ON_PAPER, ENTRY_CORRECTED)
+OFFICE_ENTRY_TAGS = (SIGNED_FILE_HANDED_IN, *PAPER_ENTRY_TAGS)
+SIGNATURE_TAGS = (SIGNED_TAG, *OFFICE_ENTRY_TAGS)
+SUPERSEDING_TAGS = (ENTRY_CORRECTED, ENTRY_ANNULLED)
 """Audit tags that supersede every earlier signature entry of the decision."""
 
 
-def read_signature(entry: Entry, chain: Iterable[Entry], signer_id: str = "") -> RecordedSignature:
+def read_recorded_signature(entry: Entry, chain: Iterable[Entry], signer_id: str = "") -> RecordedSignature:
     """Read the signature in an audit entry, and whether it was later corrected or annulled.
 
     ``signer_id`` is the decision's current signer. It replaces the id that older entries lack.
     """
-    later = [one.tag for one in _follow(entry, chain)]
+    later = [one.tag for one in _list_superseding_entries(entry, chain)]
     status = SignatureStatus.CORRECTED if later else SignatureStatus.CURRENT
     if ENTRY_ANNULLED in later:
         status = SignatureStatus.ANNULLED
@@ -38,7 +37,7 @@ def read_signature(entry: Entry, chain: Iterable[Entry], signer_id: str = "") ->
         on_behalf_of=entry.on_behalf_of if capacity == "for_the_chairman" else "",
         status=status,
     )
-    if entry.tag == SIGNED:
+    if entry.tag == SIGNED_TAG:
         return signature
     return replace(
         signature,
@@ -49,17 +48,17 @@ def read_signature(entry: Entry, chain: Iterable[Entry], signer_id: str = "") ->
     )
 
 
-def last_correction(entry: Entry, chain: Iterable[Entry]) -> Entry:
+def find_last_correction(entry: Entry, chain: Iterable[Entry]) -> Entry:
     """Return the last correction of a signature entry, or the entry itself if it has none."""
-    corrections = (one for one in _follow(entry, chain) if one.tag == ENTRY_CORRECTED)
+    corrections = (one for one in _list_superseding_entries(entry, chain) if one.tag == ENTRY_CORRECTED)
     return [entry, *corrections][-1]
 
 
-def _follow(entry: Entry, chain: Iterable[Entry]) -> Iterator[Entry]:
-    """Yield the corrections of an entry and its annulment. What comes after that is a new entry."""
+def _list_superseding_entries(entry: Entry, chain: Iterable[Entry]) -> Iterator[Entry]:
+    """Yield the later corrections of an audit entry, up to and including its annulment."""
     is_later = False
     for one in chain:
-        if is_later and one.tag in SUPERSEDING:
+        if is_later and one.tag in SUPERSEDING_TAGS:
             yield one
             if one.tag == ENTRY_ANNULLED:
                 return

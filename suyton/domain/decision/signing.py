@@ -12,7 +12,7 @@ from enum import StrEnum
 from hashlib import sha256
 
 from suyton.domain import errors
-from suyton.domain.decision.decision import AS_PRINTED, Decision
+from suyton.domain.decision.decision import NO_CORRECTIONS, Decision
 
 BATCH_HEARTBEAT_TIMEOUT = timedelta(seconds=60)
 """A running batch without a heartbeat for longer than this counts as interrupted."""
@@ -31,10 +31,7 @@ BATCH_FATAL_ERRORS = (
     errors.TimeStampAbsent,
     errors.EngineAway,
 )
-"""Errors that every further decision would also meet, so they end the batch.
-
-A token locks after a few wrong PINs, so a wrong one must not be retried.
-"""
+"""Errors that would recur for every decision, so they end the batch. Retrying a wrong PIN locks a token."""
 
 
 class BatchAct(StrEnum):
@@ -55,7 +52,7 @@ class BatchStanding(StrEnum):
     """The process that ran it died. It is not resumed."""
 
 
-UNDER_WAY = frozenset({BatchStanding.RUNNING, BatchStanding.STOPPING})
+RUNNING_BATCH_STATUSES = frozenset({BatchStanding.RUNNING, BatchStanding.STOPPING})
 
 
 class ItemStanding(StrEnum):
@@ -84,7 +81,7 @@ class SigningBatch:
     publish: bool
     """Whether to put the issued decisions on the public list."""
     items: tuple[BatchItem, ...]
-    """In processing order."""
+    """The decisions, in processing order."""
     begun_at: datetime
     beat_at: datetime
     """The last heartbeat of the process that runs it."""
@@ -92,62 +89,60 @@ class SigningBatch:
     ended_at: datetime | None = None
 
     @property
-    def left(self) -> tuple[str, ...]:
-        """The ids of the decisions not yet attempted."""
-        return self._with(ItemStanding.WAITING)
+    def pending_decision_ids(self) -> tuple[str, ...]:
+        return self._list_ids_with_status(ItemStanding.WAITING)
 
     @property
-    def done(self) -> tuple[str, ...]:
-        return self._with(ItemStanding.DONE)
+    def done_decision_ids(self) -> tuple[str, ...]:
+        return self._list_ids_with_status(ItemStanding.DONE)
 
     @property
-    def failed(self) -> tuple[str, ...]:
-        return self._with(ItemStanding.FAILED)
+    def failed_decision_ids(self) -> tuple[str, ...]:
+        return self._list_ids_with_status(ItemStanding.FAILED)
 
-    def _with(self, standing: ItemStanding) -> tuple[str, ...]:
-        return tuple(one.decision_id for one in self.items if one.standing is standing)
+    def _list_ids_with_status(self, status: ItemStanding) -> tuple[str, ...]:
+        return tuple(one.decision_id for one in self.items if one.standing is status)
 
-    def standing(self, at: datetime) -> BatchStanding:
-        """Return the status of the batch at ``at``."""
+    def get_status_at(self, at: datetime) -> BatchStanding:
         if self.ended_at is not None:
-            return BatchStanding.STOPPED if self.left else BatchStanding.FINISHED
+            return BatchStanding.STOPPED if self.pending_decision_ids else BatchStanding.FINISHED
         if at - self.beat_at > BATCH_HEARTBEAT_TIMEOUT:
             return BatchStanding.INTERRUPTED
         return BatchStanding.STOPPING if self.stop_asked else BatchStanding.RUNNING
 
     def is_same_request_as(self, other: "SigningBatch") -> bool:
-        """Return whether both batches are the same request, sent twice."""
-        return _batch_identity(self) == _batch_identity(other)
+        return _build_batch_identity_key(self) == _build_batch_identity_key(other)
 
 
-def _batch_identity(batch: SigningBatch) -> tuple[object, ...]:
+def _build_batch_identity_key(batch: SigningBatch) -> tuple[object, ...]:
     ids = tuple(one.decision_id for one in batch.items)
     return batch.account_id, batch.act, batch.publish, ids
 
 
-def begin_batch(
+def create_signing_batch(
     batch_id: str, account_id: str, act: BatchAct, decision_ids: Sequence[str], at: datetime, *, publish: bool = False
 ) -> SigningBatch:
-    """Create a batch, dropping duplicate decision ids."""
     items = tuple(BatchItem(one) for one in dict.fromkeys(decision_ids))
     return SigningBatch(batch_id, account_id, act, publish, items, at, at)
 
 
-def next_item(batch: SigningBatch) -> str | None:
-    """Return the id of the next decision, or None if the batch is done, ended or stopping."""
+def find_next_decision_id(batch: SigningBatch) -> str | None:
+    """Return the next decision to process; None if the batch is done, ended or stopping."""
     if batch.ended_at is not None or batch.stop_asked:
         return None
-    return next(iter(batch.left), None)
+    return next(iter(batch.pending_decision_ids), None)
 
 
-def mark_done(batch: SigningBatch, decision_id: str, at: datetime) -> SigningBatch:
-    return _mark_item(batch, BatchItem(decision_id, ItemStanding.DONE), at)
+def mark_decision_done(batch: SigningBatch, decision_id: str, at: datetime) -> SigningBatch:
+    return _replace_batch_item(batch, BatchItem(decision_id, ItemStanding.DONE), at)
 
 
-def mark_failed(batch: SigningBatch, decision_id: str, error: errors.DomainError, at: datetime) -> SigningBatch:
-    """Mark a decision as failed. An error in ``BATCH_FATAL_ERRORS`` also ends the batch."""
+def mark_decision_failed(
+    batch: SigningBatch, decision_id: str, error: errors.DomainError, at: datetime
+) -> SigningBatch:
+    """Mark a decision as failed, and end the batch if the error is in ``BATCH_FATAL_ERRORS``."""
     item = BatchItem(decision_id, ItemStanding.FAILED, error.code, error.facts)
-    after = _mark_item(batch, item, at)
+    after = _replace_batch_item(batch, item, at)
     return end_batch(after, at) if isinstance(error, BATCH_FATAL_ERRORS) else after
 
 
@@ -157,11 +152,10 @@ def request_batch_stop(batch: SigningBatch) -> SigningBatch:
 
 
 def end_batch(batch: SigningBatch, at: datetime) -> SigningBatch:
-    """Mark the batch as ended, unless it already is."""
     return batch if batch.ended_at is not None else replace(batch, beat_at=at, ended_at=at)
 
 
-def _mark_item(batch: SigningBatch, item: BatchItem, at: datetime) -> SigningBatch:
+def _replace_batch_item(batch: SigningBatch, item: BatchItem, at: datetime) -> SigningBatch:
     items = tuple(item if one.decision_id == item.decision_id else one for one in batch.items)
     return replace(batch, items=items, beat_at=at)
 
@@ -206,7 +200,6 @@ class Examination:
     """The transparency log proof embedded in the file, not yet verified."""
 
     def check_signatures(self) -> None:
-        """Raise EarlierSignatureInvalid if a signature in the file failed a check."""
         for one in self.signatures:
             if one.fault:
                 raise errors.EarlierSignatureInvalid(subject=one.subject, cause=one.fault)
@@ -219,15 +212,14 @@ class OpenedPaper:
     words: str
     """Hash of the content that was read. If the content changes, the paper is unread again."""
     is_left: bool = False
-    """Whether the reader has put it aside, so that it is not signed with the others."""
+    """Whether the reader has put the decision aside, so that it is not signed with the others."""
     sha256: str = ""
     """SHA-256 hash of the file that was read."""
 
-    def matches_content(self, decision: Decision) -> bool:
-        """Return whether the decision's content is unchanged since it was read."""
+    def is_content_unchanged(self, decision: Decision) -> bool:
         return self.words == hash_decision_content(decision)
 
-    def check_signs(self, prepared: Decision) -> None:
+    def check_same_file_as_read(self, prepared: Decision) -> None:
         """Raise ReadOtherwise unless the file to be signed is exactly the file that was read.
 
         In between, a unit may have been renamed, a wage raised or a template changed.
@@ -243,6 +235,6 @@ def hash_decision_content(decision: Decision) -> str:
         for one in decision.standing
     ]
     terms = decision.effective_on, decision.proposal, decision.copies_to, decision.explanation
-    corrections = [one.corrected for one in decision.standing if one.corrected != AS_PRINTED]
+    corrections = [one.corrected for one in decision.standing if one.corrected != NO_CORRECTIONS]
     content = repr((decision.kind.value, decision.award_id, decision.title, recipients, terms, *corrections))
     return sha256(content.encode()).hexdigest()

@@ -9,7 +9,7 @@ from suyton.domain.names import canonicalize_name, is_same_name
 RECORDED, WITHDRAWN = "unit:consent:recorded", "unit:consent:withdrawn"
 
 
-def list_withdrawn(entries: Iterable[Entry]) -> tuple[str, ...]:
+def list_withdrawn_consents(entries: Iterable[Entry]) -> tuple[str, ...]:
     """List the people who withdrew their consent and have not given it again."""
     last = {
         canonicalize_name(one.facts["person"]): one
@@ -19,8 +19,8 @@ def list_withdrawn(entries: Iterable[Entry]) -> tuple[str, ...]:
     return tuple(one.facts["person"] for one in last.values() if one.tag == WITHDRAWN)
 
 
-def check_paper_is_new(consent: Entry, earlier: Sequence[Entry]) -> None:
-    """Refuse a consent whose paper was on file when that person withdrew."""
+def check_consent_paper_is_new(consent: Entry, earlier: Sequence[Entry]) -> None:
+    """Refuse a consent form that was already on file when that person withdrew consent."""
     name, on_file = consent.facts["person"], set[str]()
     given = {paper.sha256 for paper in consent.attachments}
     for one in earlier:

@@ -11,12 +11,12 @@ from decimal import Decimal
 from enum import StrEnum
 from itertools import accumulate
 
-from suyton.domain.audit import FORGOTTEN, sum_of
+from suyton.domain.audit import EXEMPLAR_FORGOTTEN_TAG, hash_user_input
 from suyton.domain.authority import Role
-from suyton.domain.calendar import end_of
+from suyton.domain.calendar import end_of_day
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import Unknown
-from suyton.domain.procedure import Procedure, row
+from suyton.domain.procedure import Procedure, define_transition
 from suyton.domain.task import Task
 
 
@@ -25,7 +25,7 @@ class ExemplarStage(StrEnum):
     TO_WRITE = "to_write"
     TO_PUBLISH = "to_publish"
     ON_SHOW = "on_show"
-    """The one stage at which anybody may read it."""
+    """Published: the only stage at which the public may read it."""
     RETIRED = "retired"
     AWARD_LOST = "award_lost"
     FORGOTTEN = "forgotten"
@@ -53,29 +53,29 @@ _S = ExemplarStage
 _A = ExemplarAct
 _STANDING, _UNIT, _PROCESS = (Role.STANDING_OFFICER,), (Role.UNIT_OFFICER,), (Role.PROCESS,)
 _DRAFT = {_S.TO_WRITE, _S.TO_PUBLISH}
-AWARD_STANDS = frozenset({*_DRAFT, _S.ON_SHOW, _S.RETIRED})
+STAGES_WITH_VALID_AWARD = frozenset({*_DRAFT, _S.ON_SHOW, _S.RETIRED})
 
 # fmt: off
 PROCEDURE: Procedure[ExemplarAct, ExemplarStage] = Procedure(
     "exemplar",
     (
-        row(_A.OPEN, {_S.NEW, _S.AWARD_LOST}, _S.TO_WRITE, _STANDING + _PROCESS, "standing:exemplar:opened", back=_A.RETIRE),
-        row(_A.WRITE, _DRAFT, _S.TO_PUBLISH, _UNIT + _STANDING, "unit:exemplar:written", back=_A.WRITE),
-        row(_A.RECORD_CONSENT, _DRAFT, None, _UNIT + _STANDING, "unit:consent:recorded", back=_A.WITHDRAW_CONSENT),
-        row(_A.WITHDRAW_CONSENT, {*_DRAFT, _S.ON_SHOW}, _S.TO_WRITE, _UNIT + _STANDING, "unit:consent:withdrawn", back=_A.RECORD_CONSENT),
-        row(_A.WITHDRAW_CONSENT, {_S.RETIRED, _S.AWARD_LOST}, None, _UNIT + _STANDING, "unit:consent:withdrawn", back=_A.RECORD_CONSENT),
-        row(_A.PUBLISH, {_S.TO_PUBLISH}, _S.ON_SHOW, _STANDING, "standing:exemplar:published", back=_A.RETURN),
-        row(_A.CORRECT, {_S.ON_SHOW}, None, _STANDING, "standing:exemplar:corrected", True, _A.CORRECT),
-        row(_A.RETURN, {_S.TO_PUBLISH, _S.ON_SHOW, _S.RETIRED}, _S.TO_WRITE, _STANDING, "standing:exemplar:returned", True, _A.WRITE),
-        row(_A.RETIRE, {*_DRAFT, _S.ON_SHOW}, _S.RETIRED, _STANDING, "standing:exemplar:retired", True, _A.RETURN),
-        row(_A.FORGET, {_S.RETIRED, _S.AWARD_LOST}, _S.FORGOTTEN, _STANDING + _PROCESS, FORGOTTEN),
-        row(_A.FORGET, {*_DRAFT, _S.ON_SHOW}, _S.FORGOTTEN, _PROCESS, FORGOTTEN),
-        row(_A.TAKE_UP, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:begun", back=_A.GIVE_UP),
-        row(_A.GIVE_UP, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:given_up", True, _A.TAKE_UP),
-        row(_A.REPORT_UPTAKE, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:reported", back=_A.REPORT_UPTAKE),
-        row(_A.CONFIRM_UPTAKE, {_S.ON_SHOW}, None, _STANDING, "standing:uptake:judged", back=_A.CONFIRM_UPTAKE),
-        row(_A.FOLLOW_AWARD, AWARD_STANDS, None, _PROCESS, "decision:exemplar:corrected"),
-        row(_A.LOSE_AWARD, AWARD_STANDS, _S.AWARD_LOST, _PROCESS, "decision:exemplar:withdrawn"),
+        define_transition(_A.OPEN, {_S.NEW, _S.AWARD_LOST}, _S.TO_WRITE, _STANDING + _PROCESS, "standing:exemplar:opened", back=_A.RETIRE),
+        define_transition(_A.WRITE, _DRAFT, _S.TO_PUBLISH, _UNIT + _STANDING, "unit:exemplar:written", back=_A.WRITE),
+        define_transition(_A.RECORD_CONSENT, _DRAFT, None, _UNIT + _STANDING, "unit:consent:recorded", back=_A.WITHDRAW_CONSENT),
+        define_transition(_A.WITHDRAW_CONSENT, {*_DRAFT, _S.ON_SHOW}, _S.TO_WRITE, _UNIT + _STANDING, "unit:consent:withdrawn", back=_A.RECORD_CONSENT),
+        define_transition(_A.WITHDRAW_CONSENT, {_S.RETIRED, _S.AWARD_LOST}, None, _UNIT + _STANDING, "unit:consent:withdrawn", back=_A.RECORD_CONSENT),
+        define_transition(_A.PUBLISH, {_S.TO_PUBLISH}, _S.ON_SHOW, _STANDING, "standing:exemplar:published", back=_A.RETURN),
+        define_transition(_A.CORRECT, {_S.ON_SHOW}, None, _STANDING, "standing:exemplar:corrected", True, _A.CORRECT),
+        define_transition(_A.RETURN, {_S.TO_PUBLISH, _S.ON_SHOW, _S.RETIRED}, _S.TO_WRITE, _STANDING, "standing:exemplar:returned", True, _A.WRITE),
+        define_transition(_A.RETIRE, {*_DRAFT, _S.ON_SHOW}, _S.RETIRED, _STANDING, "standing:exemplar:retired", True, _A.RETURN),
+        define_transition(_A.FORGET, {_S.RETIRED, _S.AWARD_LOST}, _S.FORGOTTEN, _STANDING + _PROCESS, EXEMPLAR_FORGOTTEN_TAG),
+        define_transition(_A.FORGET, {*_DRAFT, _S.ON_SHOW}, _S.FORGOTTEN, _PROCESS, EXEMPLAR_FORGOTTEN_TAG),
+        define_transition(_A.TAKE_UP, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:begun", back=_A.GIVE_UP),
+        define_transition(_A.GIVE_UP, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:given_up", True, _A.TAKE_UP),
+        define_transition(_A.REPORT_UPTAKE, {_S.ON_SHOW}, None, _UNIT, "unit:uptake:reported", back=_A.REPORT_UPTAKE),
+        define_transition(_A.CONFIRM_UPTAKE, {_S.ON_SHOW}, None, _STANDING, "standing:uptake:judged", back=_A.CONFIRM_UPTAKE),
+        define_transition(_A.FOLLOW_AWARD, STAGES_WITH_VALID_AWARD, None, _PROCESS, "decision:exemplar:corrected"),
+        define_transition(_A.LOSE_AWARD, STAGES_WITH_VALID_AWARD, _S.AWARD_LOST, _PROCESS, "decision:exemplar:withdrawn"),
     ),
 )
 # fmt: on
@@ -113,7 +113,7 @@ class ExemplarAward:
 
 @dataclass(frozen=True)
 class Gain:
-    """One figure before and after: ``what`` was counted, in which ``measure``."""
+    """One figure before and after. ``what`` is the thing counted, and ``measure`` its unit."""
 
     what: str
     before: Decimal
@@ -131,10 +131,10 @@ class MethodStep:
 
 @dataclass(frozen=True)
 class Method:
-    """How it was done, for others to copy."""
+    """A description of how the result was achieved, for others to copy."""
 
     gains: tuple[Gain, ...] = ()
-    """Units that take up the model measure their result by the first gain."""
+    """The figures before and after. Units that take up the model measure their result by the first."""
     steps: tuple[MethodStep, ...] = ()
     needs: str = ""
     contact: str = ""
@@ -144,9 +144,8 @@ class Method:
     def pictures(self) -> tuple[DocumentReference, ...]:
         return tuple(one for one in self.papers if one.media_type.startswith("image/"))
 
-    def schedule(self, first: date) -> tuple[date, ...]:
-        """Return the day on which each step ends, when starting on ``first``."""
-        return tuple(first + timedelta(days) for days in accumulate(one.days for one in self.steps))
+    def list_step_end_dates(self, start: date) -> tuple[date, ...]:
+        return tuple(start + timedelta(days) for days in accumulate(one.days for one in self.steps))
 
 
 @dataclass(frozen=True)
@@ -166,7 +165,7 @@ class UptakeStanding(StrEnum):
 
 @dataclass(frozen=True)
 class Uptake:
-    """One unit applies the model; its figures are in the measure of the model's first gain."""
+    """One unit's adoption of the model. Its figures use the measure of the model's first gain."""
 
     begun_on: date
     until: date
@@ -200,10 +199,10 @@ class Exemplar:
     published_on: date | None = None
     """The day of first publication."""
     uptakes: Mapping[str, Uptake] = field(default_factory=dict)
-    """By unit."""
+    """The uptakes by unit id."""
     revision: int = 0
     withdrawn: tuple[str, ...] = ()
-    """Who withdrew their consent and has not given it again, also if no longer among ``people``."""
+    """The people who withdrew consent and have not given it again, even if no longer among ``people``."""
 
     @property
     def chain(self) -> str:
@@ -214,41 +213,38 @@ class Exemplar:
         return self.stage is ExemplarStage.ON_SHOW
 
     @property
-    def without_consent(self) -> tuple[str, ...]:
-        """The names of those who are shown and do not consent."""
+    def names_without_consent(self) -> tuple[str, ...]:
         return tuple(one.name for one in self.people if not one.consents)
 
-    def uptake(self, unit_id: str) -> Uptake:
-        """Return a unit's uptake, or raise Unknown."""
+    def get_unit_uptake(self, unit_id: str) -> Uptake:
         if unit_id not in self.uptakes:
             raise Unknown(noun="uptake", id=unit_id)
         return self.uptakes[unit_id]
 
-    def units_that(self, standing: UptakeStanding) -> tuple[str, ...]:
-        return tuple(unit for unit, one in self.uptakes.items() if one.standing is standing)
+    def list_units_with_status(self, status: UptakeStanding) -> tuple[str, ...]:
+        return tuple(unit for unit, one in self.uptakes.items() if one.standing is status)
 
 
-def exemplar_id(nomination_id: str) -> str:
-    """Return the id of a nomination's only model. It is public, so it is a hash without names."""
-    return f"e-{sum_of(nomination_id)[:10]}"
+def build_exemplar_id(nomination_id: str) -> str:
+    """Derive the exemplar's id as a hash of the nomination's id, since it is public and must show no names."""
+    return f"e-{hash_user_input(nomination_id)[:10]}"
 
 
-def awaited_tasks(case: Exemplar, at: datetime) -> Iterator[Task]:
-    """Yield the model's open tasks after an act at ``at``."""
+def list_open_tasks(case: Exemplar, at: datetime) -> Iterator[Task]:
     unit, body = (Role.UNIT_OFFICER, case.unit_id), (Role.STANDING_OFFICER, case.standing_body_id)
 
-    def task(act: ExemplarAct, whom: tuple[Role, str], until: date | None = None) -> Task:
-        return Task(case.chain, act.value, *whom, at, end_of(until) if until else None, title=case.title)
+    def make_task(act: ExemplarAct, assignee: tuple[Role, str], until: date | None = None) -> Task:
+        return Task(case.chain, act.value, *assignee, at, end_of_day(until) if until else None, title=case.title)
 
     if case.stage is _S.TO_WRITE:
-        yield task(_A.WRITE, unit)
+        yield make_task(_A.WRITE, unit)
     elif case.stage is _S.TO_PUBLISH:
-        yield task(_A.RECORD_CONSENT, unit) if case.without_consent else task(_A.PUBLISH, body)
+        yield make_task(_A.RECORD_CONSENT, unit) if case.names_without_consent else make_task(_A.PUBLISH, body)
     elif case.is_public:
-        for unit_id in case.units_that(UptakeStanding.APPLYING):
-            yield task(_A.REPORT_UPTAKE, (Role.UNIT_OFFICER, unit_id), case.uptakes[unit_id].until)
-        if case.units_that(UptakeStanding.REPORTED):
-            yield task(_A.CONFIRM_UPTAKE, body)
+        for unit_id in case.list_units_with_status(UptakeStanding.APPLYING):
+            yield make_task(_A.REPORT_UPTAKE, (Role.UNIT_OFFICER, unit_id), case.uptakes[unit_id].until)
+        if case.list_units_with_status(UptakeStanding.REPORTED):
+            yield make_task(_A.CONFIRM_UPTAKE, body)
 
 
 @dataclass(frozen=True)
@@ -261,17 +257,17 @@ class ExemplarCounts:
     carried_through: int
 
 
-def count_year(every: Iterable[Exemplar], year: int, on: date | None = None) -> ExemplarCounts:
-    """Count up to the day ``on``; a model whose award was cancelled counts for nothing."""
-    models = [one for one in every if one.stage is not _S.AWARD_LOST]
+def count_exemplars_in_year(exemplars: Iterable[Exemplar], year: int, on: date | None = None) -> ExemplarCounts:
+    """Count a year's exemplars and uptakes up to the day ``on``, except those whose award was cancelled."""
+    models = [one for one in exemplars if one.stage is not _S.AWARD_LOST]
     uptakes = [uptake for one in models for uptake in one.uptakes.values()]
 
-    def count(days: Iterable[date | None]) -> int:
+    def count_dates_in_year(days: Iterable[date | None]) -> int:
         return sum(day.year == year and day <= (on or day) for day in days if day)
 
     return ExemplarCounts(
         year,
-        count(one.published_on for one in models),
-        count(one.begun_on for one in uptakes),
-        count(one.confirmed_on for one in uptakes),
+        count_dates_in_year(one.published_on for one in models),
+        count_dates_in_year(one.begun_on for one in uptakes),
+        count_dates_in_year(one.confirmed_on for one in uptakes),
     )

@@ -6,7 +6,7 @@ from datetime import date, datetime
 
 from suyton.domain import errors
 from suyton.domain.authority import Role
-from suyton.domain.calendar import HANOI, end_of
+from suyton.domain.calendar import HANOI, end_of_day
 from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, Endpoint
 from suyton.domain.exemplar.exemplar import (
     PROCEDURE,
@@ -19,30 +19,27 @@ from suyton.domain.exemplar.exemplar import (
     Uptake,
     UptakeStanding,
 )
-from suyton.domain.exemplar.following import forget_exemplar
+from suyton.domain.exemplar.lifecycle import erase_exemplar_content
 from suyton.domain.names import canonicalize_name, is_same_name
-from suyton.domain.nomination.limits import reminder_at
+from suyton.domain.nomination.limits import compute_reminder_time
 from suyton.domain.procedure import Act, Change, Scopes
 from suyton.domain.request import Figure, File, Files, Reason, Remark, Request, Text, find_requests
 from suyton.domain.rules.rulebook import Rulebook
 
-DAYS_AT_MOST = 3650
-"""The maximum total duration of a method's steps."""
+MAX_METHOD_DAYS = 3650
 
 
-def scopes(case: Exemplar, unit_id: str) -> Scopes:
-    """Return the scope at which each role must be held when this unit acts."""
+def build_role_scopes(case: Exemplar, unit_id: str) -> Scopes:
     return {Role.STANDING_OFFICER: case.standing_body_id, Role.UNIT_OFFICER: unit_id}
 
 
 class OnExemplar(Request[Exemplar]):
     procedure = PROCEDURE
 
-    def scopes(self, case: Exemplar) -> Scopes:
-        return scopes(case, self.concerns(case))
+    def get_role_scopes(self, case: Exemplar) -> Scopes:
+        return build_role_scopes(case, self.get_concerned_unit_id(case))
 
-    def concerns(self, case: Exemplar) -> str:
-        """Return the id of the unit that the act is about."""
+    def get_concerned_unit_id(self, case: Exemplar) -> str:
         return case.unit_id
 
 
@@ -57,7 +54,7 @@ class OpenExemplar(OnExemplar):
                "sector": "administration"}  # fmt: skip
     refusals = "not_awarded"
 
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         return Change(replace(case, title=self.title, sector=self.sector), {"title": self.title})
 
 
@@ -80,26 +77,26 @@ class WriteExemplar(OnExemplar):
                "people": ["Triệu Thị Mai"], "papers": [EXAMPLE_FILE]}  # fmt: skip
     refusals = "method_incomplete consent_paper_shown"
 
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        if not (self.gains and self.steps) or sum(one.days for one in self.steps) > DAYS_AT_MOST:
-            raise errors.MethodIncomplete(days=DAYS_AT_MOST)
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        if not (self.gains and self.steps) or sum(one.days for one in self.steps) > MAX_METHOD_DAYS:
+            raise errors.MethodIncomplete(days=MAX_METHOD_DAYS)
         after = replace(
             case,
             title=self.title,
             sector=self.sector,
             method=Method(self.gains, self.steps, self.needs, self.contact, self.papers),
-            people=_list_people(case, self.people),
+            people=_list_people_shown(case, self.people),
             reason="",
         )
         return Change(after, {"title": self.title})
 
 
-def _list_people(case: Exemplar, names: Iterable[str]) -> tuple[ShownPerson, ...]:
+def _list_people_shown(case: Exemplar, names: Iterable[str]) -> tuple[ShownPerson, ...]:
     """List the people shown, always including an honoured person, and keep existing consents."""
     honoured = [case.award.honoured_name] if case.award.names_a_person else []
     consenting = {canonicalize_name(one.name) for one in case.people if one.consents}
     each = {canonicalize_name(name): name for name in (*honoured, *names)}
-    return tuple(ShownPerson(name, spelt in consenting) for spelt, name in each.items())
+    return tuple(ShownPerson(name, canonical in consenting) for canonical, name in each.items())
 
 
 class CorrectExemplar(WriteExemplar):
@@ -110,15 +107,15 @@ class CorrectExemplar(WriteExemplar):
     example = {**WriteExemplar.example, "reason": "Sai số liệu."}
     refusals = "consent_missing"
 
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        change = super().on(case, act, rulebook)
-        _check_consent(change.state)
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        change = super().apply_change(case, act, rulebook)
+        _check_all_consent(change.state)
         return change
 
 
-def _check_consent(case: Exemplar) -> None:
-    if case.without_consent:
-        raise errors.ConsentMissing(names="; ".join(case.without_consent))
+def _check_all_consent(case: Exemplar) -> None:
+    if case.names_without_consent:
+        raise errors.ConsentMissing(names="; ".join(case.names_without_consent))
 
 
 class PublishExemplar(OnExemplar):
@@ -134,34 +131,34 @@ class PublishExemplar(OnExemplar):
     example = {"revision": 3}
     refusals = "consent_missing consent_withdrawn consent_paper_shown exemplar_changed"
 
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        _check_consent(case)
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        _check_all_consent(case)
         if self.revision != case.revision:
             raise errors.ExemplarChanged()
         if case.withdrawn and not self.remark.strip():
             raise errors.ConsentWithdrawn(names="; ".join(case.withdrawn))
-        return Change(replace(case, published_on=case.published_on or _day_of(act.at)))
+        return Change(replace(case, published_on=case.published_on or _to_local_date(act.at)))
 
 
 class OnUptake(OnExemplar):
     unit_id: str
 
-    def concerns(self, case: Exemplar) -> str:
+    def get_concerned_unit_id(self, case: Exemplar) -> str:
         return self.unit_id
 
-    def check_unconfirmed(self, case: Exemplar) -> None:
-        if self.unit_id in case.units_that(UptakeStanding.CONFIRMED):
+    def check_uptake_unconfirmed(self, case: Exemplar) -> None:
+        if self.unit_id in case.list_units_with_status(UptakeStanding.CONFIRMED):
             raise errors.UptakeConfirmed()
 
-    def keep(self, case: Exemplar, uptake: Uptake | None, **facts: str) -> Change[Exemplar]:
+    def replace_unit_uptake(self, case: Exemplar, uptake: Uptake | None, **facts: str) -> Change[Exemplar]:
         """Return the change that sets this unit's uptake, or removes it if None."""
-        every = {**case.uptakes, self.unit_id: uptake}
-        uptakes = {unit: one for unit, one in every.items() if one}
+        merged = {**case.uptakes, self.unit_id: uptake}
+        uptakes = {unit: one for unit, one in merged.items() if one}
         return Change(replace(case, uptakes=uptakes), {"unit": self.unit_id, **facts})
 
 
 class ConfirmUptake(OnUptake):
-    """The standing body confirms a unit's result; or says why not, and the unit reports again."""
+    """The standing body confirms a unit's result, or rejects it with a reason so that the unit reports again."""
 
     is_confirmed: bool
     reason: Reason = ""
@@ -169,18 +166,18 @@ class ConfirmUptake(OnUptake):
     example = {"is_confirmed": True, "reason": ""}
     refusals = "uptake_unreported reason_missing"
 
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        uptake = case.uptake(self.unit_id)
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        uptake = case.get_unit_uptake(self.unit_id)
         if uptake.reached is None:
             raise errors.UptakeUnreported()
         if self.is_confirmed:
-            day = uptake.confirmed_on or _day_of(act.at)
+            day = uptake.confirmed_on or _to_local_date(act.at)
             after = replace(uptake, standing=UptakeStanding.CONFIRMED, confirmed_on=day)
-            return self.keep(case, after, reached=str(uptake.reached))
+            return self.replace_unit_uptake(case, after, reached=str(uptake.reached))
         if not self.reason.strip():
             raise errors.ReasonMissing(act=self.act.value)
         after = replace(uptake, standing=UptakeStanding.APPLYING, confirmed_on=None)
-        return self.keep(case, replace(after, remark=self.reason))
+        return self.replace_unit_uptake(case, replace(after, remark=self.reason))
 
 
 class RecordConsent(OnExemplar):
@@ -192,35 +189,32 @@ class RecordConsent(OnExemplar):
     example = {"person": "Triệu Thị Mai", "paper": EXAMPLE_FILE | {"kind": "consent"}}
     refusals = "dossier_incomplete consent_paper_withdrawn"
 
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         if self.paper is None:
             raise errors.DossierIncomplete(missing="consent")
         return _set_consent(case, self.person, consents=True)
 
 
 class WithdrawConsent(OnExemplar):
-    """Record that a person withdraws consent.
-
-    The model is unpublished at once, as it may show them.
-    """
+    """Record that a person withdraws consent. The model is unpublished at once, as it may show them."""
 
     person: str
     endpoint = Endpoint("/consents/end", "Record that a person withdraws consent")
     example = {"person": "Triệu Thị Mai"}
 
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         return _set_consent(case, self.person, consents=False)
 
 
 def _set_consent(case: Exemplar, name: str, *, consents: bool) -> Change[Exemplar]:
     known = (*(one.name for one in case.people), *case.withdrawn)
-    meant = next((one for one in known if is_same_name(one, name)), None)
-    if meant is None:
+    matched_name = next((one for one in known if is_same_name(one, name)), None)
+    if matched_name is None:
         raise errors.Unknown(noun="shown_person", id=name)
-    people = (replace(one, consents=consents) if one.name == meant else one for one in case.people)
-    others = tuple(one for one in case.withdrawn if not is_same_name(one, meant))
-    withdrawn = others if consents else (*others, meant)
-    return Change(replace(case, people=tuple(people), withdrawn=withdrawn), {"person": meant})
+    people = (replace(one, consents=consents) if one.name == matched_name else one for one in case.people)
+    others = tuple(one for one in case.withdrawn if not is_same_name(one, matched_name))
+    withdrawn = others if consents else (*others, matched_name)
+    return Change(replace(case, people=tuple(people), withdrawn=withdrawn), {"person": matched_name})
 
 
 class ReturnExemplar(OnExemplar):
@@ -230,7 +224,7 @@ class ReturnExemplar(OnExemplar):
     endpoint = Endpoint("/return", "Return a model to its unit")
     example = {"reason": "Cần nêu rõ kinh phí."}
 
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         return Change(replace(case, reason=self.reason))
 
 
@@ -246,8 +240,8 @@ class ForgetExemplar(OnExemplar):
 
     endpoint = Endpoint("/destruction", "Destroy what a model told")
 
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        return Change(forget_exemplar(case))
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        return Change(erase_exemplar_content(case))
 
 
 # --- others apply it -------------------------------------------------------------------------------
@@ -263,20 +257,17 @@ class ReportUptake(OnUptake):
     example = {"reached": "6", "proof": EXAMPLE_FILE | {"kind": "uptake_proof"}, "remark": ""}
     refusals = "dossier_incomplete uptake_confirmed"
 
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        uptake = replace(case.uptake(self.unit_id), standing=UptakeStanding.REPORTED)
-        self.check_unconfirmed(case)
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        uptake = replace(case.get_unit_uptake(self.unit_id), standing=UptakeStanding.REPORTED)
+        self.check_uptake_unconfirmed(case)
         if not (proof := self.proof or uptake.proof):
             raise errors.DossierIncomplete(missing="uptake_proof")
         reported = replace(uptake, reached=self.reached, remark=self.remark, proof=proof)
-        return self.keep(case, reported, reached=str(self.reached))
+        return self.replace_unit_uptake(case, reported, reached=str(self.reached))
 
 
 class TakeUpExemplar(OnUptake):
-    """Another unit takes up the model, with its baseline, target and deadline.
-
-    Resend to change them.
-    """
+    """Another unit takes up the model, with its baseline, target and deadline. Resend to change them."""
 
     before: Figure
     aim: Figure
@@ -285,17 +276,17 @@ class TakeUpExemplar(OnUptake):
     example = {"unit_id": "so-y-te", "before": "12", "aim": "5", "until": "2027-06-30"}
     refusals = "own_exemplar exemplar_elsewhere day_passed uptake_confirmed"
 
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
         if self.unit_id == case.unit_id:
             raise errors.OwnExemplar()
-        self.check_unconfirmed(case)
-        if self.until < _day_of(act.at):
+        self.check_uptake_unconfirmed(case)
+        if self.until < _to_local_date(act.at):
             raise errors.DayPassed(day=self.until.isoformat())
         earlier = case.uptakes.get(self.unit_id)
-        begun_on = earlier.begun_on if earlier else _day_of(act.at)
-        remind_at = reminder_at(end_of(self.until), rulebook) or act.at
+        begun_on = earlier.begun_on if earlier else _to_local_date(act.at)
+        remind_at = compute_reminder_time(end_of_day(self.until), rulebook) or act.at
         uptake = Uptake(begun_on, self.until, self.before, self.aim, remind_at)
-        return self.keep(case, uptake, ends_on=self.until.isoformat())
+        return self.replace_unit_uptake(case, uptake, ends_on=self.until.isoformat())
 
 
 class GiveUpExemplar(OnUptake):
@@ -306,15 +297,14 @@ class GiveUpExemplar(OnUptake):
     example = {"reason": "Chưa bố trí được người."}
     refusals = "uptake_confirmed"
 
-    def on(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
-        case.uptake(self.unit_id)
-        self.check_unconfirmed(case)
-        return self.keep(case, None)
+    def apply_change(self, case: Exemplar, act: Act, rulebook: Rulebook) -> Change[Exemplar]:
+        case.get_unit_uptake(self.unit_id)
+        self.check_uptake_unconfirmed(case)
+        return self.replace_unit_uptake(case, None)
 
 
-def _day_of(at: datetime) -> date:
+def _to_local_date(at: datetime) -> date:
     return at.astimezone(HANOI).date()
 
 
 REQUESTS = find_requests(globals(), OnExemplar, exclude=OpenExemplar)
-"""The acts on an existing model."""

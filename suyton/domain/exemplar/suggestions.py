@@ -1,11 +1,11 @@
-"""Which honoured cases could be models, and why."""
+"""Suggest which honoured cases could become exemplars, and why."""
 
 from dataclasses import dataclass
 from decimal import Decimal
 from statistics import mean
 
 from suyton.domain.ballot.ballot import Tally
-from suyton.domain.exemplar.following import read_award
+from suyton.domain.exemplar.lifecycle import build_exemplar_award
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.round.bloc_round import BlocRound
@@ -24,13 +24,13 @@ class ExemplarSuggestion:
     """The names of the consulted agencies that supported it."""
 
     @property
-    def praises(self) -> int:
+    def endorsement_count(self) -> int:
         return len(self.unanimous) + len(self.agencies)
 
 
 def suggest_exemplar(case: Nomination, round_: BlocRound | None, council: Tally | None) -> ExemplarSuggestion | None:
-    """Suggest a case that leads its bloc by its score, or for which several bodies spoke."""
-    award, ahead = read_award(case, None, round_), None
+    """Suggest a case that leads its bloc by score, or that several bodies endorsed."""
+    award, ahead = build_exemplar_award(case, None, round_), None
     if round_ and award.place == 1 and award.score:
         scores = (one.final_score for one in round_.scores if one.final_score is not None)
         ahead = round(award.score - mean(scores), 1) or None
@@ -44,4 +44,4 @@ def suggest_exemplar(case: Nomination, round_: BlocRound | None, council: Tally 
     agreeing = (one for one in case.consultations if one.answer is AgencyAnswer.POSITIVE)
     agencies = tuple(dict.fromkeys(one.agency_name for one in agreeing))
     found = ExemplarSuggestion(case.id, case.title, case.named_award, ahead, unanimous, agencies)
-    return found if ahead or found.praises > 1 else None
+    return found if ahead or found.endorsement_count > 1 else None

@@ -17,7 +17,7 @@ from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
 from suyton.domain.errors import ExemplarUnhonoured, NotInMovement, PeriodReversed
 from suyton.domain.names import slugify_name
-from suyton.domain.procedure import Act, Change, Procedure, Scopes, row, without_empty
+from suyton.domain.procedure import Act, Change, Procedure, Scopes, define_transition, drop_empty_values
 from suyton.domain.request import Files, Request, Text, find_requests
 from suyton.domain.round.plan import Registration
 from suyton.domain.rules.rulebook import Rulebook
@@ -46,22 +46,22 @@ _STANDING = (Role.STANDING_OFFICER,)
 PROCEDURE: Procedure[MovementAct, MovementStage] = Procedure(
     "movement",
     (
-        row(_A.LAUNCH, {_S.NEW}, _S.LAUNCHED, _STANDING, "standing:movement:launched"),
-        row(_A.JOIN, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:joined"),
-        row(_A.REPORT, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:reported", back=_A.REPORT),
-        row(_A.REVIEW, {_S.LAUNCHED, _S.REVIEWED}, _S.REVIEWED, _STANDING, "standing:movement:reviewed", back=_A.REVIEW),
+        define_transition(_A.LAUNCH, {_S.NEW}, _S.LAUNCHED, _STANDING, "standing:movement:launched"),
+        define_transition(_A.JOIN, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:joined"),
+        define_transition(_A.REPORT, {_S.LAUNCHED}, None, (Role.UNIT_OFFICER,), "unit:movement:reported", back=_A.REPORT),
+        define_transition(_A.REVIEW, {_S.LAUNCHED, _S.REVIEWED}, _S.REVIEWED, _STANDING, "standing:movement:reviewed", back=_A.REVIEW),
     ),
 )
 # fmt: on
 
 
-NOMINATE = "nominate_for_movement"
+NOMINATE_TASK = "nominate_for_movement"
 """The task of a unit that the review has named for an award: to send its dossier."""
 
 
 @dataclass(frozen=True)
 class MovementResult:
-    """What a unit achieved, also as a percentage of its registered targets."""
+    """A unit's result, also as a percentage of its registered targets."""
 
     achieved: str
     percent: int
@@ -89,24 +89,23 @@ class Movement:
     stage_since: datetime
     papers: tuple[DocumentReference, ...] = ()
     registrations: Mapping[str, Registration] = field(default_factory=dict)
-    """By unit."""
+    """The registrations by unit id."""
     review: str = ""
     revision: int = 0
     results: Mapping[str, MovementResult] = field(default_factory=dict)
-    """By unit."""
+    """The results by unit id."""
     honours: tuple[MovementHonour, ...] = ()
     exemplary: tuple[str, ...] = ()
     """The honoured units that become exemplary models once they have their award."""
 
-    def check_joined(self, unit_id: str) -> None:
+    def check_unit_joined(self, unit_id: str) -> None:
         if unit_id not in self.registrations:
             raise NotInMovement(unit=unit_id)
 
-    def award_for(self, unit_id: str) -> str:
-        """Return the award for which the review named a unit, or ""."""
+    def find_unit_award_id(self, unit_id: str) -> str:
         return next((one.award_id for one in self.honours if one.unit_id == unit_id), "")
 
-    def sort_units(self) -> dict[str, list[str]]:
+    def group_units_by_result(self) -> dict[str, list[str]]:
         """Group the units into ``met``, ``missed`` and ``unreported``, the best result first."""
         reported = sorted(self.results, key=lambda unit: (-self.results[unit].percent, unit))
         return {
@@ -121,11 +120,11 @@ class Movement:
 
 
 class OnMovement(Request[Movement]):
-    """What people do to a movement."""
+    """Base class of the acts on a movement."""
 
     procedure = PROCEDURE
 
-    def scopes(self, case: Movement) -> Scopes:
+    def get_role_scopes(self, case: Movement) -> Scopes:
         return {Role.STANDING_OFFICER: case.standing_body_id}
 
 
@@ -143,14 +142,13 @@ class LaunchMovement(OnMovement):
                "papers": [EXAMPLE_FILE]}  # fmt: skip
     refusals = "period_reversed"
 
-    def on(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
+    def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         first, last = self.begins_on.isoformat(), self.ends_on.isoformat()
         if last < first:
             raise PeriodReversed(first=first, last=last)
         return Change(case, {"title": self.name, "begins_on": first, "ends_on": last})
 
-    def movement(self, province_id: str, standing_body_id: str, at: datetime) -> Movement:
-        """Build the new movement, before its launch."""
+    def build_new_movement(self, province_id: str, standing_body_id: str, at: datetime) -> Movement:
         return Movement(
             slugify_name(self.name),
             province_id,
@@ -175,11 +173,11 @@ class ReportMovement(OnMovement):
     example = {"unit_id": "ban-dan-toc", "percent": 97, "achieved": "97% hồ sơ trực tuyến."}
     refusals = "not_in_movement"
 
-    def scopes(self, case: Movement) -> Scopes:
+    def get_role_scopes(self, case: Movement) -> Scopes:
         return {Role.UNIT_OFFICER: self.unit_id}
 
-    def on(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
-        case.check_joined(self.unit_id)
+    def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
+        case.check_unit_joined(self.unit_id)
         results = {**case.results, self.unit_id: MovementResult(self.achieved, self.percent)}
         facts = {"unit": self.unit_id, "percent": str(self.percent)}
         return Change(replace(case, results=results), facts)
@@ -196,10 +194,10 @@ class JoinMovement(OnMovement):
                "targets": "100% hồ sơ trực tuyến."}  # fmt: skip
     refusals = "award_unknown"
 
-    def scopes(self, case: Movement) -> Scopes:
+    def get_role_scopes(self, case: Movement) -> Scopes:
         return {Role.UNIT_OFFICER: self.unit_id}
 
-    def on(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
+    def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         awards = tuple(rulebook.award(one).id for one in dict.fromkeys(self.award_ids))
         registered = {self.unit_id: Registration(awards, self.targets, act.at)}
         after = replace(case, registrations={**case.registrations, **registered})
@@ -222,25 +220,23 @@ class ReviewMovement(OnMovement):
                "award_id": "provincial_certificate_of_merit"}]}  # fmt: skip
     refusals = "not_in_movement award_unknown exemplar_unhonoured"
 
-    def on(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
+    def apply_change(self, case: Movement, act: Act, rulebook: Rulebook) -> Change[Movement]:
         named = {one.unit_id: one for one in self.honours}
         for one in named.values():
-            case.check_joined(one.unit_id)
+            case.check_unit_joined(one.unit_id)
             rulebook.only(list_movement_awards(rulebook)).award(one.award_id)
         if not named.keys() >= {*self.exemplary}:
             raise ExemplarUnhonoured()
         honours = tuple(named.values())
         after = replace(case, review=self.findings, honours=honours, exemplary=self.exemplary)
         facts = {"honours": ", ".join(named), "exemplary": ", ".join(self.exemplary)}
-        return Change(after, without_empty(facts))
+        return Change(after, drop_empty_values(facts))
 
 
 REQUESTS = find_requests(globals(), OnMovement, exclude=LaunchMovement)
-"""The acts on an existing movement."""
 
 
 def list_movement_awards(rulebook: Rulebook) -> tuple[str, ...]:
-    """List the awards that a unit can win in a movement."""
     return tuple(
         rule.id
         for rule in rulebook.awards
@@ -249,7 +245,7 @@ def list_movement_awards(rulebook: Rulebook) -> tuple[str, ...]:
     )
 
 
-def awaited_tasks(movement: Movement, nominated: Container[str]) -> Iterator[Task]:
+def list_open_tasks(movement: Movement, nominated: Container[str]) -> Iterator[Task]:
     """Yield the movement's open tasks.
 
     Units report, and the standing body reviews, by the last day. Then each unit named for an award
@@ -259,8 +255,8 @@ def awaited_tasks(movement: Movement, nominated: Container[str]) -> Iterator[Tas
     if movement.stage is MovementStage.LAUNCHED:
         until = datetime.combine(movement.ends_on, CLOSE_OF_BUSINESS, HANOI)
         yield task(_A.REVIEW.value, Role.STANDING_OFFICER, movement.standing_body_id, until=until)
-        for unit_id in movement.sort_units()["unreported"]:
+        for unit_id in movement.group_units_by_result()["unreported"]:
             yield task(_A.REPORT.value, Role.UNIT_OFFICER, unit_id, until=until)
     for one in movement.honours:
         if one.unit_id not in nominated:
-            yield task(NOMINATE, Role.UNIT_OFFICER, one.unit_id)
+            yield task(NOMINATE_TASK, Role.UNIT_OFFICER, one.unit_id)

@@ -1,1 +1,1 @@
-"""One nomination from its proposal to what becomes of it after the award."""
+"""A nomination, from its proposal to the award and any later correction or cancellation."""

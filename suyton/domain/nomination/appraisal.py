@@ -14,11 +14,17 @@ from suyton.domain import errors
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.incidents import Outcome, RefusalGround
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import CANCELLED_STAGES, CLOSED, NominationAct, NominationStage, tags_of
+from suyton.domain.nomination.procedure import (
+    CANCELLED_STAGES,
+    CLOSED_STAGES,
+    NominationAct,
+    NominationStage,
+    list_audit_tags,
+)
 from suyton.domain.procedure import Act, Step
-from suyton.domain.record import keeping
-from suyton.domain.record.eligibility import judge
-from suyton.domain.record.keeping import FactStanding, RecordedFact, Subject
+from suyton.domain.record import fact_acts
+from suyton.domain.record.eligibility import judge_eligibility
+from suyton.domain.record.fact_acts import FactStanding, RecordedFact, Subject
 from suyton.domain.record.record import Answer, Claim, Finding, Honour, SubjectRecord, Verdict
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, Unproven
@@ -29,7 +35,7 @@ class EvidenceQuestion:
     """A query for the recorded evidence on one nomination's claim."""
 
     subject: Subject
-    """As the nomination names it. A subject without a record is judged on an empty one."""
+    """The subject as the nomination names it. One without a record is judged on an empty record."""
     nomination_id: str
     round_id: str = ""
     achievement_id: str = ""
@@ -43,7 +49,7 @@ class Evidence:
     leads_bloc: bool | None = None
     """Whether the unit leads its bloc by adopted scores; None where that is not known."""
     achievement_used_by: str = ""
-    """Another live case that has the same achievement, or empty."""
+    """The id of another live case that has the same achievement, or empty."""
 
 
 @dataclass(frozen=True)
@@ -55,12 +61,12 @@ class Judgement:
 
 
 def build_evidence_query(nomination: Nomination) -> EvidenceQuestion:
-    """Build the evidence query for a nomination."""
-    return EvidenceQuestion(subject_of(nomination), nomination.id, nomination.round_id, nomination.achievement_id)
+    return EvidenceQuestion(
+        build_nomination_subject(nomination), nomination.id, nomination.round_id, nomination.achievement_id
+    )
 
 
-def claim_of(nomination: Nomination, leads_bloc: bool | None, at: datetime) -> Claim:
-    """Build the claim that a case makes, judged on the day of ``at`` in Vietnam."""
+def build_eligibility_claim(nomination: Nomination, leads_bloc: bool | None, at: datetime) -> Claim:
     return Claim(
         award_id=nomination.award_id,
         year=nomination.year,
@@ -71,18 +77,19 @@ def claim_of(nomination: Nomination, leads_bloc: bool | None, at: datetime) -> C
         initiatives=nomination.initiatives,
         on=at.astimezone(HANOI).date(),
         leads_bloc=leads_bloc,
-        movement_years=_movement_years(nomination),
+        movement_years=_count_movement_years(nomination),
         nomination_id=nomination.id,
     )
 
 
-def judge_nomination(nomination: Nomination, evidence: Evidence, rulebook: Rulebook, at: datetime) -> Judgement:
-    """Evaluate a nomination's claim against the evidence, under its own rulebook."""
-    claim = claim_of(nomination, evidence.leads_bloc, at)
-    return Judgement(judge(evidence.record, claim, rulebook), evidence)
+def judge_nomination_eligibility(
+    nomination: Nomination, evidence: Evidence, rulebook: Rulebook, at: datetime
+) -> Judgement:
+    claim = build_eligibility_claim(nomination, evidence.leads_bloc, at)
+    return Judgement(judge_eligibility(evidence.record, claim, rulebook), evidence)
 
 
-def check_passes(verdict: Verdict, rulebook: Rulebook, why: str) -> None:
+def check_verdict_passes(verdict: Verdict, rulebook: Rulebook, reason: str) -> None:
     """Check that the verdict allows the nomination to pass appraisal.
 
     Raises:
@@ -91,26 +98,27 @@ def check_passes(verdict: Verdict, rulebook: Rulebook, why: str) -> None:
         PassUnexplained: the verdict is inconclusive, and no reason for passing is given.
     """
     if verdict.answer is Answer.NOT_ELIGIBLE:
-        failing = decisive_findings(verdict, Answer.NOT_ELIGIBLE)
+        failing = list_decisive_findings(verdict, Answer.NOT_ELIGIBLE)
         raise errors.NotEligible(findings=findings_to_json(failing))
     if verdict.answer is Answer.CANNOT_TELL:
-        left = decisive_findings(verdict, Answer.CANNOT_TELL)
-        open_ = findings_to_json(left)
+        undetermined = list_decisive_findings(verdict, Answer.CANNOT_TELL)
+        open_ = findings_to_json(undetermined)
         if rulebook.unproven is Unproven.REFUSE:
             raise errors.EligibilityUnproven(findings=open_)
-        if not why:
-            raise errors.PassUnexplained(findings=open_, open=str(len(left)))
+        if not reason:
+            raise errors.PassUnexplained(findings=open_, open=str(len(undetermined)))
 
 
-def decisive_findings(verdict: Verdict, answer: Answer) -> tuple[Finding, ...]:
+def list_decisive_findings(verdict: Verdict, answer: Answer) -> tuple[Finding, ...]:
     """List the findings with this answer, from the general rules and the verdict's ground."""
-    near = {"", verdict.ground_id}
-    return tuple(one for one in verdict.findings if one.answer is answer and one.ground_id in near)
+    relevant_grounds = {"", verdict.ground_id}
+    return tuple(one for one in verdict.findings if one.answer is answer and one.ground_id in relevant_grounds)
 
 
-def verdict_facts(verdict: Verdict, passed_by: str) -> dict[str, str]:
-    """Return a verdict's audit log facts, including who passed an inconclusive claim."""
-    open_ = [needed_fact for one in decisive_findings(verdict, Answer.CANNOT_TELL) for needed_fact in one.would_change]
+def build_verdict_audit_facts(verdict: Verdict, passed_by: str) -> dict[str, str]:
+    open_ = [
+        needed_fact for one in list_decisive_findings(verdict, Answer.CANNOT_TELL) for needed_fact in one.would_change
+    ]
     return {
         "verdict": verdict.answer.value,
         "verdict_ground": verdict.ground_id,
@@ -119,34 +127,37 @@ def verdict_facts(verdict: Verdict, passed_by: str) -> dict[str, str]:
     }
 
 
-def refusal_outcome(ground: RefusalGround | None, judgement: Judgement | None) -> Outcome:
+def choose_refusal_outcome(ground: RefusalGround | None, judgement: Judgement | None) -> Outcome:
     """Return the outcome code of a refusal. The judgement may identify the missed standard."""
     if judgement is not None and ground in {None, RefusalGround.STANDARDS}:
-        if _is_rewarded(judgement):
+        if _is_already_rewarded(judgement):
             return Outcome.REFUSED_DUPLICATE_ACHIEVEMENT
-        if _misses_a_used_initiative(judgement.verdict):
+        if _fails_for_reused_initiative(judgement.verdict):
             return Outcome.REFUSED_INITIATIVE_USED
     return Outcome.REFUSED if ground is None else Outcome(f"refused_{ground.value}")
 
 
-def _is_rewarded(judgement: Judgement) -> bool:
+def _is_already_rewarded(judgement: Judgement) -> bool:
     if judgement.evidence.achievement_used_by:
         return True
-    failing = decisive_findings(judgement.verdict, Answer.NOT_ELIGIBLE)
+    failing = list_decisive_findings(judgement.verdict, Answer.NOT_ELIGIBLE)
     once = {GeneralRuleId.ONE_REWARD, GeneralRuleId.ONE_REWARD_A_YEAR}
     return any(one.rule_id in once for one in failing)
 
 
-def _misses_a_used_initiative(verdict: Verdict) -> bool:
+def _fails_for_reused_initiative(verdict: Verdict) -> bool:
     """Return whether an initiative was excluded as already used, and one is now missing."""
     left_out = f"{GeneralRuleId.INITIATIVE_ONCE}.left_out"
     if all(one.code != left_out for one in verdict.findings):
         return False
-    missed = (*decisive_findings(verdict, Answer.NOT_ELIGIBLE), *decisive_findings(verdict, Answer.CANNOT_TELL))
+    missed = (
+        *list_decisive_findings(verdict, Answer.NOT_ELIGIBLE),
+        *list_decisive_findings(verdict, Answer.CANNOT_TELL),
+    )
     return any(one.code.startswith(f"{Measure.INITIATIVE}.") for one in missed)
 
 
-def _movement_years(nomination: Nomination) -> int | None:
+def _count_movement_years(nomination: Nomination) -> int | None:
     """Count the whole years of the movement under review, first and last day included."""
     first, last = nomination.achieved_from, nomination.achieved_to
     if nomination.kind is not CommendationKind.MOVEMENT or first is None or last is None:
@@ -173,11 +184,8 @@ def findings_to_json(findings: Iterable[Finding]) -> str:
     )
 
 
-def subject_of(nomination: Nomination) -> Subject:
-    """Return the subject on whose record the award goes.
-
-    A name that is only given for printing does not rename a unit.
-    """
+def build_nomination_subject(nomination: Nomination) -> Subject:
+    """Build the subject whose record gets the award. A name given only for printing does not rename a unit."""
     return Subject(
         nomination.honoured_id,
         nomination.subject_kind,
@@ -187,27 +195,25 @@ def subject_of(nomination: Nomination) -> Subject:
     )
 
 
-def honour_id(nomination: Nomination) -> str:
-    """Return the id of the one honour that a nomination puts on the record."""
+def build_honour_id(nomination: Nomination) -> str:
     return f"h-{nomination.id}"
 
 
-def name_on_record(on_record: str, before: Nomination, step: Step[Nomination]) -> str:
+def derive_record_name_after(current_name: str, before: Nomination, step: Step[Nomination]) -> str:
     """Return the name that the subject's record has after a step.
 
     A correction renames it. A proposal made again and an annulled correction do so only while the
     record has the name that they replace: another award's correction may have renamed it since.
     """
     name = step.state.subject_name
-    is_from_record = step.entry.tag in tags_of(NominationAct.AWARD, NominationAct.FORWARD)
+    is_from_record = step.entry.tag in list_audit_tags(NominationAct.AWARD, NominationAct.FORWARD)
     if not name or name == before.subject_name or is_from_record:
-        return on_record
-    is_corrected = step.entry.tag in tags_of(NominationAct.CORRECT)
-    return name if is_corrected or on_record == before.subject_name else on_record
+        return current_name
+    is_corrected = step.entry.tag in list_audit_tags(NominationAct.CORRECT)
+    return name if is_corrected or current_name == before.subject_name else current_name
 
 
-def honour_of(case: Nomination) -> Honour:
-    """Build the honour that an award writes on the record."""
+def build_honour(case: Nomination) -> Honour:
     return Honour(
         award_id=case.award_id,
         year=case.year,
@@ -216,7 +222,7 @@ def honour_of(case: Nomination) -> Honour:
         achievement_name=case.achievement_name,
         initiatives=case.initiatives,
         decision_number=case.decision_number,
-        decided_on=_decided_on(case),
+        decided_on=_get_decision_date(case),
         nomination_id=case.id,
     )
 
@@ -225,17 +231,16 @@ def update_honour_from_case(
     subject: Subject, fact: RecordedFact, step: Step[Nomination], act: Act
 ) -> Step[RecordedFact]:
     """Update a recorded honour after its award was cancelled, undone or renumbered."""
-    stage, honour = step.state.stage, honour_of(step.state)
+    stage, honour = step.state.stage, build_honour(step.state)
     is_cancelled = stage in CANCELLED_STAGES
     if not is_cancelled and stage is not NominationStage.AWARDED:
-        return keeping.retract_honour(subject, fact, act)
+        return fact_acts.retract_honour(subject, fact, act)
     if is_cancelled and fact.standing is FactStanding.DECIDED:
-        return keeping.annul_honour(subject, fact, honour, act)
-    return keeping.amend_honour(subject, fact, replace(honour, cancelled=is_cancelled), act)
+        return fact_acts.annul_honour(subject, fact, honour, act)
+    return fact_acts.amend_honour(subject, fact, replace(honour, cancelled=is_cancelled), act)
 
 
-def _decided_on(case: Nomination) -> date:
-    """Return the date of the decision, in Vietnam time."""
+def _get_decision_date(case: Nomination) -> date:
     return (case.decided_at or case.stage_since).astimezone(HANOI).date()
 
 
@@ -244,56 +249,51 @@ _S = NominationStage
 RESERVING_STAGES = frozenset(
     {_S.AWAITING_COUNCIL, _S.IN_COUNCIL, _S.AWAITING_DECISION, _S.IN_SIGNING, _S.AWARDED, _S.FORWARDED}
 )
-"""Stages in which a case has reserved its achievement, year and initiatives.
+"""Stages in which a case reserves its achievement, year and initiatives; a forwarded one is undecided."""
 
-A forwarded case is still undecided, so it keeps them.
-"""
-
-RELEASING_STAGES = (CLOSED - RESERVING_STAGES) | {_S.IN_RECOVERY}
-"""Stages in which a case releases those reservations."""
+RELEASING_STAGES = (CLOSED_STAGES - RESERVING_STAGES) | {_S.IN_RECOVERY}
+"""Stages in which a case releases its achievement, year and initiatives."""
 
 
 @dataclass(frozen=True)
-class Use:
+class Reservation:
     """An achievement, year or initiative that a live case reserves. ``key`` is unique per kind."""
 
     what: str
     """``achievement``, ``year`` or ``initiative``."""
     key: str
     name: str
-    """As the unit calls it."""
+    """The unit's name for what is reserved."""
     beside: tuple[str, ...] = ()
-    """Cases for these awards may use it too."""
+    """The awards whose cases may use it too."""
 
 
-def uses_of(nomination: Nomination) -> tuple[Use, ...]:
+def list_reservations(nomination: Nomination) -> tuple[Reservation, ...]:
     """List what the case reserves, sorted so that concurrent cases lock in the same order."""
-    return tuple(sorted(_uses(nomination), key=lambda use: (use.what, use.key)))
+    return tuple(sorted(_iter_reservations(nomination), key=lambda reservation: (reservation.what, reservation.key)))
 
 
-def _uses(nomination: Nomination) -> Iterator[Use]:
+def _iter_reservations(nomination: Nomination) -> Iterator[Reservation]:
     if nomination.achievement_id:
-        key = achievement_key(nomination.honoured_id, nomination.achievement_id)
-        yield Use("achievement", key, nomination.achievement_name or nomination.achievement_id)
+        key = build_achievement_key(nomination.honoured_id, nomination.achievement_id)
+        yield Reservation("achievement", key, nomination.achievement_name or nomination.achievement_id)
     if nomination.rewards_year:
-        yield Use("year", f"{nomination.honoured_id}/{nomination.year}", str(nomination.year))
+        yield Reservation("year", f"{nomination.honoured_id}/{nomination.year}", str(nomination.year))
     for initiative in dict.fromkeys(nomination.initiatives):
-        yield Use("initiative", initiative, initiative, nomination.shares_initiatives_with)
+        yield Reservation("initiative", initiative, initiative, nomination.shares_initiatives_with)
 
 
-def achievement_key(subject_id: str, achievement_id: str) -> str:
+def build_achievement_key(subject_id: str, achievement_id: str) -> str:
     """Build a per-subject key: several subjects may each be rewarded once for a shared deed."""
     return f"{subject_id}/{achievement_id}"
 
 
-def starts_using(before: NominationStage | None, after: NominationStage) -> bool:
-    """Return whether this change of stage makes the case reserve what it uses."""
+def enters_reserving_stage(before: NominationStage | None, after: NominationStage) -> bool:
     return after in RESERVING_STAGES and before not in RESERVING_STAGES
 
 
-def already_used_error(use: Use, nomination: str, decision: str) -> errors.DomainError:
-    """Build the refusal for something that another case has already reserved."""
-    by = decision or "–"
-    if use.what == "initiative":
-        return errors.InitiativeUsed(initiative=use.name, nomination=nomination, decision=by)
-    return errors.AchievementRewarded(achievement=use.name, nomination=nomination, decision=by)
+def build_already_used_error(reservation: Reservation, nomination_id: str, decision_number: str) -> errors.DomainError:
+    by = decision_number or "–"
+    if reservation.what == "initiative":
+        return errors.InitiativeUsed(initiative=reservation.name, nomination=nomination_id, decision=by)
+    return errors.AchievementRewarded(achievement=reservation.name, nomination=nomination_id, decision=by)

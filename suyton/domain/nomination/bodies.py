@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 
-from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, end_of
+from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI, end_of_day
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import NominationNotReady, Unknown
 from suyton.domain.nomination.incidents import (
@@ -19,9 +19,9 @@ from suyton.domain.nomination.incidents import (
     Publication,
     Recovery,
 )
-from suyton.domain.nomination.limits import clock_after
-from suyton.domain.nomination.nomination import Nomination, check_not_held, step
-from suyton.domain.nomination.procedure import OFF_THE_AGENDA, NominationAct, NominationStage
+from suyton.domain.nomination.limits import compute_clock_after_act
+from suyton.domain.nomination.nomination import Nomination, apply_nomination_act, check_not_on_hold
+from suyton.domain.nomination.procedure import ACTS_LEAVING_AGENDA, NominationAct, NominationStage
 from suyton.domain.procedure import Act, Change, Step
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import Silence
@@ -51,108 +51,101 @@ class BodyAct:
     """The council, if the act comes from a sitting."""
 
 
-Done = tuple[str, BodyAct]
+AddressedAct = tuple[str, BodyAct]
 """A nomination id, and the act that a body applies to it."""
 
 
-PLACING = frozenset({_A.PLACE_ON_SLATE, _A.PLACE_ON_FRESH_BALLOT, _A.PLACE_ON_AGENDA, _A.PLACE_ON_DECISION})
+PLACING_ACTS = frozenset({_A.PLACE_ON_SLATE, _A.PLACE_ON_FRESH_BALLOT, _A.PLACE_ON_AGENDA, _A.PLACE_ON_DECISION})
 """Acts that put a nomination on a list. The list must be notified if the nomination has moved on.
 """
-LISTED = {
+LISTING_STAGES = {
     "sitting": (_S.AWAITING_COUNCIL, _S.IN_COUNCIL, _A.PLACE_ON_AGENDA),
     "decision": (_S.AWAITING_DECISION, _S.IN_SIGNING, _A.PLACE_ON_DECISION),
 }
 """For each kind of list: the stage required, the stage reached, and the act in between."""
-AFTER_THE_DECISION = frozenset({_A.CORRECT, _A.CANCEL})
-"""Acts of a later decision that changes or cancels an award."""
-UNDOING_AN_ENTRY = frozenset({_A.UNDO_DECISION, _A.UNDO_CORRECTION, _A.UNDO_CANCELLATION})
-"""Acts of a decision whose paper entry was annulled."""
-_OF_SITTINGS = frozenset({*OFF_THE_AGENDA, _A.RECOMMEND, _A.NOT_RECOMMEND, _A.NOTE_PUT_OFF})
-_OF_DECISIONS = frozenset({_A.SEND_BACK, _A.AWARD, _A.FORWARD, _A.UNDO_DECISION})
-_OF_ANY_LIST = AFTER_THE_DECISION | {
+AWARD_CHANGING_ACTS = frozenset({_A.CORRECT, _A.CANCEL})
+ENTRY_ANNULMENT_ACTS = frozenset({_A.UNDO_DECISION, _A.UNDO_CORRECTION, _A.UNDO_CANCELLATION})
+_SITTING_ACTS = frozenset({*ACTS_LEAVING_AGENDA, _A.RECOMMEND, _A.NOT_RECOMMEND, _A.NOTE_PUT_OFF})
+_DECISION_ACTS = frozenset({_A.SEND_BACK, _A.AWARD, _A.FORWARD, _A.UNDO_DECISION})
+_ACTS_FROM_ANY_SOURCE = AWARD_CHANGING_ACTS | {
     *(_A.PLACE_ON_AGENDA, _A.PLACE_ON_DECISION, _A.NOTE_NUMBER),
     *(_A.UNDO_CORRECTION, _A.UNDO_CANCELLATION),
 }
 
 
-def apply_body_act(nomination: Nomination, body: BodyAct, act: Act, rulebook: Rulebook) -> Step[Nomination]:
-    """Apply the act of a round, sitting or decision to a nomination.
-
-    Raises:
-        NominationNotReady: the nomination is not on that body's list.
-    """
-    if body.source != _find_body(nomination, body):
-        raise NominationNotReady(nomination=nomination.id, stage=nomination.stage.value, wanted=body.source)
-    return step(
+def apply_body_act(nomination: Nomination, body_act: BodyAct, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+    """Apply a round's, sitting's or decision's act; raise NominationNotReady if it does not list the case."""
+    if body_act.source != _get_expected_source_chain(nomination, body_act):
+        raise NominationNotReady(nomination=nomination.id, stage=nomination.stage.value, wanted=body_act.source)
+    return apply_nomination_act(
         nomination,
-        body.act,
+        body_act.act,
         act,
-        to=_next_stage_override(nomination, body),
-        outcome=body.outcome,
-        clock=clock_after(nomination, body.act, act.at, rulebook),
-        brings=lambda case: _change_by(case, body, act, rulebook),
+        to=_find_next_stage_override(nomination, body_act),
+        outcome=body_act.outcome,
+        clock=compute_clock_after_act(nomination, body_act.act, act.at, rulebook),
+        apply_effects=lambda case: _apply_body_act_effects(case, body_act, act, rulebook),
     )
 
 
-def _next_stage_override(case: Nomination, body: BodyAct) -> NominationStage | None:
+def _find_next_stage_override(case: Nomination, body_act: BodyAct) -> NominationStage | None:
     """Return the next stage if it is not the one that the procedure or the route gives."""
-    if body.act is _A.TAKE_OFF_SLATE and case.has_complained_rightly:
+    if body_act.act is _A.TAKE_OFF_SLATE and case.has_complained_rightly:
         return _S.AWAITING_FRESH_BALLOT
-    if body.act is _A.NOTE_NUMBER and case.recovery and case.recovery.is_whole:
-        corrected = _follow_prize(case, body)
+    if body_act.act is _A.NOTE_NUMBER and case.recovery and case.recovery.is_whole:
+        corrected = _update_recovery_amount(case, body_act)
         if corrected and not corrected.is_whole:  # the corrected prize exceeds the refund
             return _S.IN_RECOVERY
     return None
 
 
-def _find_body(nomination: Nomination, body: BodyAct) -> str:
+def _get_expected_source_chain(nomination: Nomination, body_act: BodyAct) -> str:
     """Return the audit chain of the body that may apply this act to the nomination now."""
     in_council = nomination.stage is NominationStage.IN_COUNCIL
-    if body.act in _OF_SITTINGS or (body.act is _A.NOTE_TIE and in_council):
+    if body_act.act in _SITTING_ACTS or (body_act.act is _A.NOTE_TIE and in_council):
         return f"sitting:{nomination.sitting_id}"
-    if body.act in _OF_DECISIONS:
+    if body_act.act in _DECISION_ACTS:
         return f"decision:{nomination.decision_id}"
-    if body.act in _OF_ANY_LIST:
-        return body.source
+    if body_act.act in _ACTS_FROM_ANY_SOURCE:
+        return body_act.source
     return f"round:{nomination.round_id}"
 
 
-def _change_by(case: Nomination, body: BodyAct, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-    """Return the changes that a body's act makes to a nomination, other than its stage."""
-    facts = {"source": body.source, **body.facts}
-    match body.act:
+def _apply_body_act_effects(case: Nomination, body_act: BodyAct, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    facts = {"source": body_act.source, **body_act.facts}
+    match body_act.act:
         case _A.CORRECT:
-            return _correct(case, body)
+            return _apply_award_correction(case, body_act)
         case _A.CANCEL:
-            return _cancel_award(case, body)
+            return _cancel_award(case, body_act)
         case _A.UNDO_DECISION | _A.UNDO_CORRECTION | _A.UNDO_CANCELLATION:
-            return _undo_entry(case, body)
+            return _undo_annulled_decision(case, body_act)
         case _A.PLACE_ON_AGENDA:
-            sitting_id = body.source.removeprefix("sitting:")
-            case = replace(case, sitting_id=sitting_id, council_id=body.council_id)
+            sitting_id = body_act.source.removeprefix("sitting:")
+            case = replace(case, sitting_id=sitting_id, council_id=body_act.council_id)
         case _A.PLACE_ON_DECISION:
-            case = replace(case, decision_id=body.source.removeprefix("decision:"))
+            case = replace(case, decision_id=body_act.source.removeprefix("decision:"))
         case _A.AWARD | _A.FORWARD:
-            return _take_printed_name(_enter_decision(case, body, act), facts)
+            return _adopt_name_from_decision(_set_decision_number_and_date(case, body_act, act), facts)
         case _A.NOTE_NUMBER:
-            return _renumber(case, body, act)
+            return _apply_renumbering(case, body_act, act)
         case _A.HOLD_AT_COUNCIL:
-            case = case.held(HoldCause(body.facts["cause"]), act)
+            case = case.held(HoldCause(body_act.facts["cause"]), act)
         case _A.REPORT:
-            case = register_arrival(case, rulebook, act.at)
+            case = record_dossier_arrival(case, rulebook, act.at)
     return Change(case, facts)
 
 
-def _enter_decision(case: Nomination, body: BodyAct, act: Act) -> Nomination:
-    """Set the decision's number and date: the date on the paper, even if it was sealed later."""
-    on = date.fromisoformat(body.facts["decided_on"]) if "decided_on" in body.facts else None
-    decided_at = min(act.at, end_of(on)) if on else act.at
-    return replace(case, decision_number=body.decision_number, decided_at=decided_at)
+def _set_decision_number_and_date(case: Nomination, body_act: BodyAct, act: Act) -> Nomination:
+    """Set the decision's number, and the date on its paper even if it was sealed later."""
+    on = date.fromisoformat(body_act.facts["decided_on"]) if "decided_on" in body_act.facts else None
+    decided_at = min(act.at, end_of_day(on)) if on else act.at
+    return replace(case, decision_number=body_act.decision_number, decided_at=decided_at)
 
 
-def _take_printed_name(case: Nomination, said: Mapping[str, str]) -> Change[Nomination]:
-    """Take the name that the decision prints: the record's, which may have been corrected since."""
-    facts = dict(said)
+def _adopt_name_from_decision(case: Nomination, act_facts: Mapping[str, str]) -> Change[Nomination]:
+    """Give the case the name that the decision prints, which may be a corrected one."""
+    facts = dict(act_facts)
     printed = facts.pop("name", "")
     if not case.subject_id or printed in {"", case.subject_name}:
         return Change(case, facts)
@@ -160,44 +153,42 @@ def _take_printed_name(case: Nomination, said: Mapping[str, str]) -> Change[Nomi
     return Change(replace(case, subject_name=printed), facts | names)
 
 
-def _renumber(case: Nomination, body: BodyAct, act: Act) -> Change[Nomination]:
-    """Apply the corrected number, date and prize of the granting or cancelling decision.
-
-    A higher level's answer that was entered since is not overwritten.
-    """
-    facts = {"number": body.decision_number}
-    if body.source == f"decision:{case.decision_id}":
+def _apply_renumbering(case: Nomination, body_act: BodyAct, act: Act) -> Change[Nomination]:
+    """Apply a decision's corrected number, date and prize, but keep a higher level's answer entered since."""
+    facts = {"number": body_act.decision_number}
+    if body_act.source == f"decision:{case.decision_id}":
         if case.is_decided_above and case.stage is not _S.FORWARDED:
             return Change(case)
-        after = replace(_enter_decision(case, body, act), recovery=_follow_prize(case, body))
-        return Change(after, facts | {"decided_on": body.facts["decided_on"]})
-    if case.recovery and _is_cancelled_by(case.recovery, body):
-        recovery = replace(case.recovery, cancelled_by=body.decision_number)
+        after = replace(
+            _set_decision_number_and_date(case, body_act, act), recovery=_update_recovery_amount(case, body_act)
+        )
+        return Change(after, facts | {"decided_on": body_act.facts["decided_on"]})
+    if case.recovery and _is_cancelled_by(case.recovery, body_act):
+        recovery = replace(case.recovery, cancelled_by=body_act.decision_number)
         return Change(replace(case, recovery=recovery), facts)
     return Change(case)
 
 
-def _is_cancelled_by(recovery: Recovery, body: BodyAct) -> bool:
+def _is_cancelled_by(recovery: Recovery, body_act: BodyAct) -> bool:
     if recovery.decision_id:
-        return body.source == f"decision:{recovery.decision_id}"
-    return recovery.cancelled_by in body.facts["numbers_before"].split("; ")
+        return body_act.source == f"decision:{recovery.decision_id}"
+    return recovery.cancelled_by in body_act.facts["numbers_before"].split("; ")
 
 
-def _follow_prize(case: Nomination, body: BodyAct) -> Recovery | None:
-    """Return the recovery with the prize that the case's grant has after its entry was corrected."""
-    if case.recovery and "money" in body.facts and body.source == f"decision:{case.decision_id}":
-        return replace(case.recovery, money_due_vnd=int(body.facts["money"]))
+def _update_recovery_amount(case: Nomination, body_act: BodyAct) -> Recovery | None:
+    """Return the recovery with the amount due after the grant's prize was corrected."""
+    if case.recovery and "money" in body_act.facts and body_act.source == f"decision:{case.decision_id}":
+        return replace(case.recovery, money_due_vnd=int(body_act.facts["money"]))
     return case.recovery
 
 
-def _correct(case: Nomination, body: BodyAct) -> Change[Nomination]:
-    """Apply a correction. The award and its decision number stay the same."""
-    after = _reprint(case, body.facts).settle_complaints(body.source)
+def _apply_award_correction(case: Nomination, body_act: BodyAct) -> Change[Nomination]:
+    after = _with_printed_details(case, body_act.facts).settle_complaints(body_act.source)
     names = {"before": case.honoured_name, "after": after.honoured_name}
-    return Change(after, (names if body.facts["name"] else {}) | {"number": body.decision_number})
+    return Change(after, (names if body_act.facts["name"] else {}) | {"number": body_act.decision_number})
 
 
-def _reprint(case: Nomination, printed: Mapping[str, str]) -> Nomination:
+def _with_printed_details(case: Nomination, printed: Mapping[str, str]) -> Nomination:
     """Set the name, unit and post that ``printed`` has. A unit's own name is ``unit_name``."""
     name = printed.get("name") or case.honoured_name
     if "post" in printed:
@@ -207,44 +198,42 @@ def _reprint(case: Nomination, printed: Mapping[str, str]) -> Nomination:
     return replace(case, subject_name=name, unit_name=printed.get("unit", case.unit_name))
 
 
-def _cancel_award(case: Nomination, body: BodyAct) -> Change[Nomination]:
-    """Cancel the award and start the recovery of artefact and money (VND)."""
-    ground, number = CancellationGround(body.facts["ground"]), body.decision_number
-    due = int(body.facts["money"]) if "money" in body.facts else None
-    by = body.source.removeprefix("decision:")
+def _cancel_award(case: Nomination, body_act: BodyAct) -> Change[Nomination]:
+    ground, number = CancellationGround(body_act.facts["ground"]), body_act.decision_number
+    due = int(body_act.facts["money"]) if "money" in body_act.facts else None
+    by = body_act.source.removeprefix("decision:")
     recovery = Recovery(number, ground, money_due_vnd=due, decision_id=by)
     after = replace(case, recovery=recovery, outcome=f"cancelled_{ground.value}")
     return Change(after, {"ground": ground.value, "number": number})
 
 
-def _undo_entry(case: Nomination, body: BodyAct) -> Change[Nomination]:
-    """Restore the case as it was before a decision whose entry is annulled."""
-    if body.act is _A.UNDO_DECISION:  # the contested result is gone
+def _undo_annulled_decision(case: Nomination, body_act: BodyAct) -> Change[Nomination]:
+    if body_act.act is _A.UNDO_DECISION:  # the contested result is gone
         case = case.settle_complaints()
-    after = _reprint(case, body.facts).with_complaints(
-        replace(one, is_settled=False, settled_by="") if one.settled_by == body.source else one
+    after = _with_printed_details(case, body_act.facts).with_complaints(
+        replace(one, is_settled=False, settled_by="") if one.settled_by == body_act.source else one
         for one in case.complaints
     )
-    return Change(after, {"source": body.source, "number": body.facts["number"]})
+    return Change(after, {"source": body_act.source, "number": body_act.facts["number"]})
 
 
 # --- lists ---------------------------------------------------------------------------------------
 
 
-def check_may_be_listed(nomination: Nomination, noun: str) -> None:
+def check_may_be_listed(nomination: Nomination, case_type: str) -> None:
     """Check that a sitting or decision may list the case. Raises NominationNotReady, CaseHeld."""
-    required, _, act = LISTED[noun]
+    required, _, act = LISTING_STAGES[case_type]
     if nomination.stage is not required:
         raise NominationNotReady(nomination=nomination.id, stage=nomination.stage.value, wanted=required.value)
-    check_not_held(nomination, act)
+    check_not_on_hold(nomination, act)
 
 
-def is_released(noun: str, before: NominationStage | None, after: Nomination) -> bool:
+def is_reservation_released(case_type: str, before: NominationStage | None, after: Nomination) -> bool:
     """Return whether this step releases the case from the sitting or decision that reserved it.
 
     A case that stays at its stage, awaiting the signal that lists it, is not released.
     """
-    required, listed, _ = LISTED[noun]
+    required, listed, _ = LISTING_STAGES[case_type]
     waits = before is after.stage is required and not after.is_held
     return before in {required, listed} and after.stage is not listed and not waits
 
@@ -252,22 +241,26 @@ def is_released(noun: str, before: NominationStage | None, after: Nomination) ->
 # --- clocks --------------------------------------------------------------------------------------
 
 
-def note_silence(nomination: Nomination, consultation_id: str, rulebook: Rulebook, act: Act) -> Step[Nomination]:
+def record_agency_silence(
+    nomination: Nomination, consultation_id: str, rulebook: Rulebook, act: Act
+) -> Step[Nomination]:
     """Record that an agency missed its deadline. Silence is consent only if the rules say so."""
     consents = rulebook.silence is Silence.CONSENT
     answer = AgencyAnswer.CONSENT_BY_SILENCE if consents else AgencyAnswer.SILENT
     outcome = Outcome.AGENCY_SILENCE_CONSENTS if consents else Outcome.AGENCY_SILENT
-    return step(
+    return apply_nomination_act(
         nomination,
         _A.NOTE_SILENCE,
         act,
         outcome=outcome,
         clock=nomination.clock,
-        brings=lambda case: answer_consultation(case, consultation_id, answer, act),
+        apply_effects=lambda case: record_consultation_answer(case, consultation_id, answer, act),
     )
 
 
-def answer_consultation(case: Nomination, consultation_id: str, answer: AgencyAnswer, act: Act) -> Change[Nomination]:
+def record_consultation_answer(
+    case: Nomination, consultation_id: str, answer: AgencyAnswer, act: Act
+) -> Change[Nomination]:
     """Record the answer to an open consultation, by its agency or in its place. Raises Unknown."""
     consultation = next((one for one in case.open_consultations if one.id == consultation_id), None)
     if consultation is None:
@@ -278,22 +271,18 @@ def answer_consultation(case: Nomination, consultation_id: str, answer: AgencyAn
     return Change(after, {"agency": consultation.agency_name, "answer": answer.value})
 
 
-def register_arrival(case: Nomination, rulebook: Rulebook, at: datetime) -> Nomination:
-    """Record the case's first arrival at the standing body.
-
-    This also sets whether it is late, and whether the name must be published.
-    """
+def record_dossier_arrival(case: Nomination, rulebook: Rulebook, at: datetime) -> Nomination:
+    """Record the first arrival at the standing body, whether it is late, and if the name must be published."""
     if case.received_at is not None:
         return case
     rule = rulebook.award(case.award_id)
-    late = None if case.has_complained_rightly else lateness(case, rule, at)
+    late = None if case.has_complained_rightly else find_dossier_lateness(case, rule, at)
     publication = Publication(rule.publication) if rule.publication else None
     arrived = replace(case, received_at=at, lateness=late, publication=publication)
     return replace(arrived, outcome=Outcome.LATE.value, reason="") if late else arrived
 
 
-def lateness(nomination: Nomination, rule: AwardRule, received_at: datetime) -> Lateness | None:
-    """Return the lateness of a dossier received after the award's cut-off, or None."""
+def find_dossier_lateness(nomination: Nomination, rule: AwardRule, received_at: datetime) -> Lateness | None:
     cut_off = rule.cut_off_for(nomination.kind)
     if cut_off is None:
         return None

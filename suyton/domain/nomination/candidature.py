@@ -6,15 +6,22 @@ from datetime import date
 
 from suyton.domain import errors
 from suyton.domain.names import slugify_name
-from suyton.domain.nomination.nomination import nomination_id
+from suyton.domain.nomination.nomination import build_nomination_id
 from suyton.domain.nomination.particulars import Particulars
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.terms import NEVER_THE_UNIT, CommendationKind, Occupation, Station, SubjectKind, is_within
+from suyton.domain.rules.terms import (
+    NON_UNIT_SUBJECT_KINDS,
+    CommendationKind,
+    Occupation,
+    Station,
+    SubjectKind,
+    is_subject_within_unit,
+)
 
 
 @dataclass(frozen=True)
 class Candidature:
-    """What a unit proposes. By default, the unit itself for its merit of the year."""
+    """A unit's proposal for an award; by default, of the unit itself for its merit of the year."""
 
     unit_id: str
     award_id: str
@@ -37,16 +44,13 @@ class Candidature:
     @property
     def nomination_id(self) -> str:
         """The id: unique per subject, award and round or, outside a bloc, year and achievement."""
-        whole = nomination_id(self.round_id or str(self.year), self.unit_id, self.award_id, self.subject_id)
-        apart = self.achievement_id if not self.round_id else ""
-        return f"{whole}.{apart}" if apart else whole
+        base_id = build_nomination_id(self.round_id or str(self.year), self.unit_id, self.award_id, self.subject_id)
+        suffix = self.achievement_id if not self.round_id else ""
+        return f"{base_id}.{suffix}" if suffix else base_id
 
     @property
-    def period(self) -> tuple[date, date]:
-        """The first and last day of the achievement.
-
-        It defaults to the emulation year. A sudden deed with one date lasts that day.
-        """
+    def achievement_period(self) -> tuple[date, date]:
+        """The first and last day: by default the emulation year; one day for a sudden deed with one date."""
         day = self.achieved_from or self.achieved_to
         if self.kind is CommendationKind.SUDDEN and day:
             return day, self.achieved_to or day
@@ -65,11 +69,11 @@ class Achievement:
     last: date | None = None
 
     @property
-    def called(self) -> str:
+    def display_name(self) -> str:
         return self.name or self.id
 
 
-def with_achievement(candidature: Candidature, known: Iterable[Achievement]) -> Candidature:
+def resolve_achievement(candidature: Candidature, known: Iterable[Achievement]) -> Candidature:
     """Match the candidature's achievement to a known one, or derive a new id from its name.
 
     Users cannot invent ids, because two ids would let one deed be rewarded twice. Raises
@@ -79,23 +83,23 @@ def with_achievement(candidature: Candidature, known: Iterable[Achievement]) -> 
     name, code = candidature.achievement_name, candidature.achievement_id
     if name:
         code = slugify_name(name)
-        code = next((one.id for one in by_id.values() if slugify_name(one.called) == code), code)
+        code = next((one.id for one in by_id.values() if slugify_name(one.display_name) == code), code)
     elif code and code not in by_id:
         if not by_id:
             raise errors.NoAchievementYet(achievement=code)
-        names = "; ".join(one.called for one in by_id.values())
+        names = "; ".join(one.display_name for one in by_id.values())
         raise errors.AchievementUnknown(achievement=code, known=names)
     deed = by_id.get(code, Achievement(code, name))
     return replace(
         candidature,
         achievement_id=code,
-        achievement_name=deed.called,
+        achievement_name=deed.display_name,
         achieved_from=candidature.achieved_from or deed.first,
         achieved_to=candidature.achieved_to or deed.last,
     )
 
 
-def check_dated(candidature: Candidature, today: date) -> None:
+def check_candidature_dates(candidature: Candidature, today: date) -> None:
     """Validate the candidature's year and period.
 
     Raises:
@@ -109,7 +113,7 @@ def check_dated(candidature: Candidature, today: date) -> None:
         raise errors.YearMissing()
     if not candidature.round_id and candidature.year > today.year:
         raise errors.YearAhead(year=candidature.year)
-    first, last = candidature.period
+    first, last = candidature.achievement_period
     if last < first:
         raise errors.PeriodReversed(first=first.isoformat(), last=last.isoformat())
     end_of_year = date(max(today.year, candidature.year), 12, 31)
@@ -122,20 +126,19 @@ def check_dated(candidature: Candidature, today: date) -> None:
             raise errors.AchievementAhead(day=day.isoformat())
 
 
-def with_default_kinds(candidature: Candidature, rule: AwardRule, unsaid: Collection[str]) -> Candidature:
+def with_default_kinds(candidature: Candidature, rule: AwardRule, omitted_fields: Collection[str]) -> Candidature:
     """Fill in an omitted ``kind`` or ``subject_kind`` if the award allows only one value."""
     kinds = [kind for kind in CommendationKind if rule.ways(kind)]
-    if "kind" in unsaid and len(kinds) == 1:
+    if "kind" in omitted_fields and len(kinds) == 1:
         candidature = replace(candidature, kind=kinds[0])
     subjects = rule.subjects_for(candidature.kind)
-    if "subject_kind" in unsaid and len(subjects) == 1:
+    if "subject_kind" in omitted_fields and len(subjects) == 1:
         candidature = replace(candidature, subject_kind=subjects[0])
     return candidature
 
 
-def begins_in_bloc(candidature: Candidature, rule: AwardRule) -> bool:
-    """Return whether the route begins in a bloc's round. Raises RouteUnknown, UnitsAlone."""
-    within = is_within(candidature.subject_kind, candidature.subject_id, candidature.unit_id)
+def route_begins_in_bloc(candidature: Candidature, rule: AwardRule) -> bool:
+    within = is_subject_within_unit(candidature.subject_kind, candidature.subject_id, candidature.unit_id)
     return rule.route(candidature.kind, within=within)[0] is Station.BLOC
 
 
@@ -159,12 +162,12 @@ def resolve_candidature_route(candidature: Candidature, rule: AwardRule) -> tupl
         allowed = ", ".join(kind.value for kind in subjects)
         raise errors.SubjectNotAllowed(subject=candidature.subject_kind.value, allowed=allowed)
     candidature.particulars.check(candidature.subject_kind, rule)
-    if _lacks_subject(candidature):
+    if _lacks_subject_id_or_name(candidature):
         raise errors.SubjectNameless(subject=candidature.subject_id)
-    within = is_within(candidature.subject_kind, candidature.subject_id, candidature.unit_id)
+    within = is_subject_within_unit(candidature.subject_kind, candidature.subject_id, candidature.unit_id)
     route = rule.route(candidature.kind, within=within)
     if candidature.ground_id:
-        _check_ground(candidature, rule)
+        _check_claimed_ground(candidature, rule)
     facts = {"award": rule.id, "kind": candidature.kind.value, "first": route[0].value}
     if route[0] is Station.BLOC and not candidature.round_id:
         raise errors.RoundNeeded(**facts)
@@ -175,7 +178,7 @@ def resolve_candidature_route(candidature: Candidature, rule: AwardRule) -> tupl
     return route
 
 
-def _check_ground(candidature: Candidature, rule: AwardRule) -> None:
+def _check_claimed_ground(candidature: Candidature, rule: AwardRule) -> None:
     ground = next((one for one in rule.grounds if one.id == candidature.ground_id), None)
     if ground is None:
         allowed = ", ".join(one.id for one in rule.grounds)
@@ -186,7 +189,6 @@ def _check_ground(candidature: Candidature, rule: AwardRule) -> None:
         )
 
 
-def _lacks_subject(candidature: Candidature) -> bool:
-    """Return whether a subject other than the unit itself lacks its id or name."""
-    is_another = candidature.subject_kind in NEVER_THE_UNIT or candidature.subject_id
+def _lacks_subject_id_or_name(candidature: Candidature) -> bool:
+    is_another = candidature.subject_kind in NON_UNIT_SUBJECT_KINDS or candidature.subject_id
     return bool(is_another and not (candidature.subject_id and candidature.subject_name))

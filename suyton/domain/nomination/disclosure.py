@@ -1,8 +1,4 @@
-"""Annotations on the fields of a case: visibility, history and retention.
-
-Each says who may read the field, whether its value is known for a past date, and whether it
-survives the destruction of the dossier.
-"""
+"""Annotations that say who may read a case's field, how its past value is found, and if it is retained."""
 
 from collections.abc import Callable, Mapping
 from dataclasses import MISSING, dataclass, fields, replace
@@ -27,7 +23,7 @@ class Past(StrEnum):
     """How a field's value on a past date is found."""
 
     AS_NOW = "as_now"
-    """No act changes it."""
+    """The same as now, since no act changes it."""
     IN_LISTS = "in_lists"
     """From the stored history of the list columns."""
     IN_BOOK = "in_book"
@@ -40,7 +36,7 @@ class Disclosure:
     read_by: ReadBy
     past: Past
     is_kept: bool
-    """Whether it stays when the dossier is destroyed."""
+    """Whether the field is retained when the dossier is destroyed."""
 
 
 IDENTITY_FIELD = Disclosure(ReadBy.EVERYBODY, Past.AS_NOW, is_kept=True)
@@ -51,28 +47,27 @@ AUDITED_PROGRESS_FIELD = Disclosure(ReadBy.EVERYBODY, Past.IN_BOOK, is_kept=True
 """Progress fields that lists do not show."""
 TRANSIENT_FIELD = Disclosure(ReadBy.EVERYBODY, Past.FORGOTTEN, is_kept=True)
 """Fields that matter only now, such as a running time limit."""
-PERSONAL = Disclosure(ReadBy.EVERYBODY, Past.AS_NOW, is_kept=False)
-"""What the unit stated about the nominee."""
-HANDED_IN = Disclosure(ReadBy.EVERYBODY, Past.IN_BOOK, is_kept=False)
-"""What the unit stated about the nominee and may supplement later."""
+PERSONAL_FIELD = Disclosure(ReadBy.EVERYBODY, Past.AS_NOW, is_kept=False)
+"""Fields that the unit stated about the nominee."""
+SUBMITTED_FIELD = Disclosure(ReadBy.EVERYBODY, Past.IN_BOOK, is_kept=False)
+"""Fields that the unit stated about the nominee and may supplement later."""
 REVIEW_FIELD = Disclosure(ReadBy.UNIT, Past.IN_BOOK, is_kept=False)
-"""What the bodies above the bloc write about the unit."""
+"""Fields that the bodies above the bloc write about the unit."""
 
-ASKED_FOR = Disclosure(ReadBy.UNIT, Past.FORGOTTEN, is_kept=False)
-"""What the unit is currently asked to supply."""
+REQUESTED_FIELD = Disclosure(ReadBy.UNIT, Past.FORGOTTEN, is_kept=False)
+"""Fields that say what the unit is currently asked to supply."""
 
 
 @cache
-def disclosures(kind: type) -> Mapping[str, Disclosure]:
-    """Map each field name of a case class to its ``Disclosure`` annotation."""
-    hints = get_type_hints(kind, include_extras=True)
-    marks = ((one.name, getattr(hints[one.name], "__metadata__", ())) for one in fields(kind))
+def map_field_disclosures(case_class: type) -> Mapping[str, Disclosure]:
+    hints = get_type_hints(case_class, include_extras=True)
+    marks = ((one.name, getattr(hints[one.name], "__metadata__", ())) for one in fields(case_class))
     return {name: one for name, mark in marks for one in mark if isinstance(one, Disclosure)}
 
 
-def leave_out(case: CaseT, is_left_out: Callable[[Disclosure], bool], **overrides: object) -> CaseT:
-    """Reset the selected fields to their defaults, then apply the keyword overrides."""
-    by_field = disclosures(case.__class__)
+def reset_fields(case: CaseT, is_left_out: Callable[[Disclosure], bool], **overrides: object) -> CaseT:
+    """Reset the fields that ``is_left_out`` selects to their defaults, then apply the keyword overrides."""
+    by_field = map_field_disclosures(case.__class__)
     blank = {
         one.name: one.default if one.default_factory is MISSING else one.default_factory()
         for one in fields(case)

@@ -15,23 +15,31 @@ from suyton.domain.calendar import CLOSE_OF_BUSINESS, HANOI
 from suyton.domain.nomination.incidents import AgencyAnswer
 from suyton.domain.nomination.limits import (
     ExplanationLine,
-    clocks,
-    consultation_limit,
-    explanation_line,
-    limit_for,
-    task_source,
+    build_explanation,
+    explain_time_limits,
+    find_task_deadline_clause,
+    find_time_limit,
+    get_consultation_limit,
 )
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import DECIDED, NominationStage
-from suyton.domain.record.eligibility import judge
+from suyton.domain.nomination.procedure import CONTESTABLE_STAGES, NominationStage
+from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Claim, SubjectRecord, Verdict
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule, Rulebook
-from suyton.domain.rules.terms import Citation, CutOff, GeneralRuleId, Station, SubjectKind, TieRule, is_within
+from suyton.domain.rules.terms import (
+    Citation,
+    CutOff,
+    GeneralRuleId,
+    Station,
+    SubjectKind,
+    TieRule,
+    is_subject_within_unit,
+)
 from suyton.domain.task import Task
 
 _S = NominationStage
 
-STATIONS_OF: dict[NominationStage, frozenset[Station]] = {
+STATIONS_BY_STAGE: dict[NominationStage, frozenset[Station]] = {
     _S.IN_BLOC: frozenset({Station.BLOC}),
     _S.IN_BALLOT: frozenset({Station.BLOC}),
     _S.AWAITING_FRESH_BALLOT: frozenset({Station.BLOC}),
@@ -106,7 +114,7 @@ class Explanation:
     outcome: ExplanationLine | None = None
 
 
-def explain(
+def explain_case_status(
     nomination: Nomination,
     rulebook: Rulebook,
     tasks: Iterable[Task],
@@ -118,30 +126,28 @@ def explain(
     ``tasks`` are those of the case and of its round, sitting or decision. ``left_at`` is the last
     stage in the audit log that belongs to a station; it locates a closed or returned case.
     """
-    route = _route(nomination, rulebook, left_at)
+    route = _explain_route(nomination, rulebook, left_at)
     return Explanation(
         nomination_id=nomination.id,
         stage=nomination.stage,
         route=route,
-        pack=explanation_line("pack", pack=nomination.pack_id, reason=nomination.pack_reason),
-        dates=_dates(nomination),
-        awaited=_list_awaited(nomination, rulebook, tuple(tasks), now),
-        clocks=clocks(nomination, rulebook, now),
+        pack=build_explanation("pack", pack=nomination.pack_id, reason=nomination.pack_reason),
+        dates=_explain_case_dates(nomination),
+        awaited=_list_awaited_parties(nomination, rulebook, tuple(tasks), now),
+        clocks=explain_time_limits(nomination, rulebook, now),
         stopped=explain_blockers(nomination, rulebook),
-        ahead=_explain_next(nomination, rulebook, route),
-        outcome=_outcome(nomination),
+        ahead=_explain_next_step(nomination, rulebook, route),
+        outcome=_explain_outcome(nomination),
     )
 
 
-def last_at_station(entries: Iterable[Entry]) -> NominationStage | None:
-    """Return the last stage in a case's audit entries that belongs to a station, or None."""
+def find_last_station_stage(entries: Iterable[Entry]) -> NominationStage | None:
     codes = (code for entry in entries for code in (entry.stage_from, entry.stage_to))
-    stages = [stage for code in codes for stage in STATIONS_OF if stage == code]
+    stages = [stage for code in codes for stage in STATIONS_BY_STAGE if stage == code]
     return stages[-1] if stages else None
 
 
-def stations_left(nomination: Nomination, entries: Iterable[Entry]) -> dict[Station, datetime]:
-    """Map each station that the case has passed to when it last left it."""
+def map_station_exit_times(nomination: Nomination, entries: Iterable[Entry]) -> dict[Station, datetime]:
     found: dict[Station, datetime] = {}
     here = 0
     for entry in entries:
@@ -149,58 +155,58 @@ def stations_left(nomination: Nomination, entries: Iterable[Entry]) -> dict[Stat
         if stage in ROUTE_COMPLETED_STAGES:
             reached = len(nomination.route)
         else:
-            lies_at = STATIONS_OF.get(stage, frozenset())
+            lies_at = STATIONS_BY_STAGE.get(stage, frozenset())
             reached = next((at for at, one in enumerate(nomination.route) if one in lies_at), here)
         found |= dict.fromkeys(nomination.route[here:reached], entry.at)
         here = reached
     return found
 
 
-def _route(nomination: Nomination, rulebook: Rulebook, left_at: NominationStage | None) -> tuple[Stop, ...]:
+def _explain_route(nomination: Nomination, rulebook: Rulebook, left_at: NominationStage | None) -> tuple[Stop, ...]:
     award = rulebook.award(nomination.award_id)
-    place = _count_stations_passed(nomination, left_at)
+    passed_count = _count_stations_passed(nomination, left_at)
     return tuple(
-        Stop(station, _standing(nomination, at, place), rules_at(station, award, rulebook))
+        Stop(
+            station, _get_station_status(nomination, at, passed_count), explain_station_rules(station, award, rulebook)
+        )
         for at, station in enumerate(nomination.route)
     )
 
 
 def _count_stations_passed(nomination: Nomination, left_at: NominationStage | None) -> int:
-    """Count the stations that the case has passed."""
     if nomination.stage in ROUTE_COMPLETED_STAGES:
         return len(nomination.route)
     stage = nomination.returned_from or nomination.stage
-    stations = STATIONS_OF.get(stage) or STATIONS_OF.get(left_at or _S.NEW, frozenset())
+    stations = STATIONS_BY_STAGE.get(stage) or STATIONS_BY_STAGE.get(left_at or _S.NEW, frozenset())
     return next((at for at, one in enumerate(nomination.route) if one in stations), 0)
 
 
-def _standing(nomination: Nomination, at: int, place: int) -> StationStanding:
-    if at < place:
+def _get_station_status(nomination: Nomination, index: int, passed_count: int) -> StationStanding:
+    if index < passed_count:
         return StationStanding.DONE
     if nomination.is_closed:
-        return StationStanding.ENDED_HERE if at == place else StationStanding.NOT_REACHED
-    is_here = at == place and nomination.stage is not _S.NEW
+        return StationStanding.ENDED_HERE if index == passed_count else StationStanding.NOT_REACHED
+    is_here = index == passed_count and nomination.stage is not _S.NEW
     return StationStanding.HERE if is_here else StationStanding.TO_COME
 
 
-def _dates(nomination: Nomination) -> tuple[ExplanationLine, ...]:
-    """Explain the dates of the achievement, the receipt and the decision."""
+def _explain_case_dates(nomination: Nomination) -> tuple[ExplanationLine, ...]:
     first, last = nomination.achieved_from, nomination.achieved_to
     if first is None or last is None:
-        achieved = explanation_line("achieved_year", year=str(nomination.year))
+        achieved = build_explanation("achieved_year", year=str(nomination.year))
     elif first == last:
-        achieved = explanation_line("achieved_day", day=first.isoformat())
+        achieved = build_explanation("achieved_day", day=first.isoformat())
     else:
-        achieved = explanation_line("achieved", since=first.isoformat(), until=last.isoformat())
+        achieved = build_explanation("achieved", since=first.isoformat(), until=last.isoformat())
     received, decided = nomination.received_at, nomination.decided_at
     return (
         achieved,
-        explanation_line("received", at=received.isoformat()) if received else explanation_line("not_received"),
-        explanation_line("decided", at=decided.isoformat()) if decided else explanation_line("not_decided"),
+        build_explanation("received", at=received.isoformat()) if received else build_explanation("not_received"),
+        build_explanation("decided", at=decided.isoformat()) if decided else build_explanation("not_decided"),
     )
 
 
-_BODY: dict[NominationStage, tuple[str, Role]] = {
+_DEFAULT_AWAITED_BY_STAGE: dict[NominationStage, tuple[str, Role]] = {
     _S.NEW: ("propose", Role.UNIT_OFFICER),
     _S.IN_BLOC: ("open_ballot", Role.BLOC_LEADER),
     _S.IN_BALLOT: ("cast", Role.UNIT_OFFICER),
@@ -211,13 +217,13 @@ _BODY: dict[NominationStage, tuple[str, Role]] = {
 """The act and role awaited at a stage when the body has no task of its own for the case."""
 
 
-def _list_awaited(
+def _list_awaited_parties(
     nomination: Nomination, rulebook: Rulebook, tasks: tuple[Task, ...], now: datetime
 ) -> tuple[AwaitedParty, ...]:
-    parties = [_party(task, nomination, rulebook, now) for task in tasks]
+    parties = [_build_awaited_party(task, nomination, rulebook, now) for task in tasks]
     side_acts = {"answer_consultation", "answer_complaint"}
-    if nomination.stage in _BODY and all(task.act in side_acts for task in tasks):
-        act, role = _BODY[nomination.stage]
+    if nomination.stage in _DEFAULT_AWAITED_BY_STAGE and all(task.act in side_acts for task in tasks):
+        act, role = _DEFAULT_AWAITED_BY_STAGE[nomination.stage]
         scope = nomination.bloc_id if role is Role.BLOC_LEADER else ""
         if act == "propose":
             scope = nomination.unit_id
@@ -225,8 +231,8 @@ def _list_awaited(
     return tuple(parties)
 
 
-def _party(task: Task, nomination: Nomination, rulebook: Rulebook, now: datetime) -> AwaitedParty:
-    source = task_source(task, nomination, rulebook) if task.until else None
+def _build_awaited_party(task: Task, nomination: Nomination, rulebook: Rulebook, now: datetime) -> AwaitedParty:
+    source = find_task_deadline_clause(task, nomination, rulebook) if task.until else None
     return AwaitedParty(
         act=task.act,
         role=task.role,
@@ -240,61 +246,63 @@ def _party(task: Task, nomination: Nomination, rulebook: Rulebook, now: datetime
     )
 
 
-def _explain_next(nomination: Nomination, rulebook: Rulebook, route: tuple[Stop, ...]) -> tuple[ExplanationLine, ...]:
-    """Explain what comes next: the station after, a supplement, a recovery or a complaint."""
+def _explain_next_step(
+    nomination: Nomination, rulebook: Rulebook, route: tuple[Stop, ...]
+) -> tuple[ExplanationLine, ...]:
+    """Explain what comes next: the next station, a supplement, a recovery or a complaint."""
     if nomination.stage is _S.RETURNED:
-        return (explanation_line("back_to", stage=(nomination.returned_from or _S.IN_BLOC).value),)
+        return (build_explanation("back_to", stage=(nomination.returned_from or _S.IN_BLOC).value),)
     if nomination.stage is _S.IN_RECOVERY:
-        return (explanation_line("recovery", _limit_citation(rulebook, "recovery")),)
-    if nomination.stage in DECIDED and nomination.complaint is None:
-        return (explanation_line("may_complain", _limit_citation(rulebook, "complaint")),)
+        return (build_explanation("recovery", _find_limit_citation(rulebook, "recovery")),)
+    if nomination.stage in CONTESTABLE_STAGES and nomination.complaint is None:
+        return (build_explanation("may_complain", _find_limit_citation(rulebook, "complaint")),)
     if nomination.is_closed:
         return ()
     for stop in route:
         if stop.standing is StationStanding.TO_COME:
-            return (explanation_line("next_station", station=stop.station.value),)
-    return (explanation_line("last_station"),)
+            return (build_explanation("next_station", station=stop.station.value),)
+    return (build_explanation("last_station"),)
 
 
-def _limit_citation(rulebook: Rulebook, matter: str) -> Citation | None:
-    limit = limit_for(matter, rulebook)
+def _find_limit_citation(rulebook: Rulebook, matter: str) -> Citation | None:
+    limit = find_time_limit(matter, rulebook)
     return limit.citation if limit else None
 
 
-def _outcome(nomination: Nomination) -> ExplanationLine | None:
+def _explain_outcome(nomination: Nomination) -> ExplanationLine | None:
     if not nomination.is_closed and nomination.stage is not _S.IN_RECOVERY:
         return None
     code = "ended_as" if nomination.outcome else "ended"
-    return explanation_line(code, stage=nomination.stage.value, outcome=nomination.outcome, reason=nomination.reason)
+    return build_explanation(code, stage=nomination.stage.value, outcome=nomination.outcome, reason=nomination.reason)
 
 
-def rules_at(station: Station, award: AwardRule, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
-    """Explain the rules by which a station decides on an award. The result is never empty."""
+def explain_station_rules(station: Station, award: AwardRule, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
     by, source = award.decided_by, award.decided_by_source
     match station:
         case Station.BLOC:
-            stands = explanation_line("candidates", award.citation, who=award.candidates.value)
-            return (stands, *vote_rules(award.bloc_ballot, award.candidates))
+            stands = build_explanation("candidates", award.citation, who=award.candidates.value)
+            return (stands, *explain_vote_rules(award.bloc_ballot, award.candidates))
         case Station.UNIT_DECISION:
-            return (explanation_line("unit_decides", source, by=by),)
+            return (build_explanation("unit_decides", source, by=by),)
         case Station.APPRAISAL:
             limit = rulebook.appraisal_limit_working_days
-            return (explanation_line("appraisal", limit.citation, days=str(limit.value)),)
+            return (build_explanation("appraisal", limit.citation, days=str(limit.value)),)
         case Station.STANDING_COMMITTEE | Station.COUNCIL:
-            return vote_rules(award.council_ballot)
+            return explain_vote_rules(award.council_ballot)
         case Station.DECISION:
             roles = ", ".join(role.value for role in award.signed_for_by)
-            decides = explanation_line("decided_by", source, by=by, signers=roles)
+            decides = build_explanation("decided_by", source, by=by, signers=roles)
         case Station.FORWARDING:
-            decides = explanation_line("forwarded_to", source, by=by)
+            decides = build_explanation("forwarded_to", source, by=by)
     limit = rulebook.signing_limit_working_days
-    return (decides, explanation_line("signing", limit.citation, days=str(limit.value)))
+    return (decides, build_explanation("signing", limit.citation, days=str(limit.value)))
 
 
-def vote_rules(rule: BallotRule, candidates: CandidateRule = CandidateRule.ANY_MEMBER) -> tuple[ExplanationLine, ...]:
-    """Explain how a body votes, and how a tie for the last place is settled."""
+def explain_vote_rules(
+    rule: BallotRule, candidates: CandidateRule = CandidateRule.ANY_MEMBER
+) -> tuple[ExplanationLine, ...]:
     found = [
-        explanation_line(
+        build_explanation(
             "vote_secret" if rule.secret else "vote_open",
             rule.citation,
             threshold=str(rule.threshold),
@@ -306,37 +314,36 @@ def vote_rules(rule: BallotRule, candidates: CandidateRule = CandidateRule.ANY_M
         # If only top scorers are candidates, their scores are equal and cannot break a tie.
         by_equal_scores = rule.tie is TieRule.RANKING and candidates is CandidateRule.TOP_SCORER
         tie = TieRule.NOBODY if by_equal_scores else rule.tie
-        found.append(explanation_line(code, rule.citation, quota=str(rule.quota), tie=tie.value))
+        found.append(build_explanation(code, rule.citation, quota=str(rule.quota), tie=tie.value))
     return tuple(found)
 
 
 def explain_blockers(nomination: Nomination, rulebook: Rulebook) -> tuple[ExplanationLine, ...]:
-    """List what must be settled before the case goes on, each with its rule."""
     if nomination.is_closed:
         return ()
     return (
-        *_explain_return(nomination, rulebook),
-        *_holds(nomination, rulebook),
-        *_consultations(nomination, rulebook),
-        *_lateness(nomination, rulebook),
+        *_explain_dossier_return(nomination, rulebook),
+        *_explain_holds(nomination, rulebook),
+        *_explain_open_consultations(nomination, rulebook),
+        *_explain_lateness(nomination, rulebook),
     )
 
 
-def _explain_return(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
+def _explain_dossier_return(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
     if nomination.stage is NominationStage.RETURNED:
         back_to = nomination.returned_from or NominationStage.IN_BLOC
         role = Role.BLOC_LEADER if back_to is NominationStage.IN_BLOC else Role.STANDING_OFFICER
-        yield explanation_line(
+        yield build_explanation(
             "returned", rulebook.supplement_limit_working_days.citation, by=role.value, reason=nomination.reason
         )
 
 
-def _holds(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
+def _explain_holds(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
     rule = rulebook.general_rule(GeneralRuleId.HOLD)
     for hold in nomination.holds:
         if hold.stands:
             code = "held" if hold.closed_at is None else "held_with_fault"
-            yield explanation_line(
+            yield build_explanation(
                 code,
                 rule.citation if rule else None,
                 cause=hold.cause.value,
@@ -345,19 +352,19 @@ def _holds(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLi
             )
 
 
-def _consultations(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
-    source = consultation_limit(rulebook).citation
+def _explain_open_consultations(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
+    source = get_consultation_limit(rulebook).citation
     for consultation in nomination.open_consultations:
         code = "agency_silent" if consultation.answer is AgencyAnswer.SILENT else "agency_awaited"
         until = consultation.due_at.isoformat()
-        yield explanation_line(code, source, agency=consultation.agency_name, until=until)
+        yield build_explanation(code, source, agency=consultation.agency_name, until=until)
 
 
-def _lateness(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
+def _explain_lateness(nomination: Nomination, rulebook: Rulebook) -> Iterable[ExplanationLine]:
     late = nomination.lateness
     if late is not None and not late.waived_by:
         cut_off = rulebook.award(nomination.award_id).cut_off
-        yield explanation_line(
+        yield build_explanation(
             "late",
             cut_off.citation if cut_off else None,
             last_day=late.last_day.isoformat(),
@@ -381,42 +388,39 @@ class Foresight:
     verdict: Verdict
 
 
-def with_hypothetical_facts(stored: SubjectRecord, by_hand: SubjectRecord) -> SubjectRecord:
-    """Add hypothetical facts to a stored record, keeping the stored subject."""
+def with_hypothetical_facts(stored: SubjectRecord, hypothetical: SubjectRecord) -> SubjectRecord:
     return replace(
         stored,
-        known_years=stored.known_years | by_hand.known_years,
-        ratings=stored.ratings + by_hand.ratings,
-        honours=stored.honours + by_hand.honours,
-        initiatives=stored.initiatives + by_hand.initiatives,
-        disciplines=stored.disciplines + by_hand.disciplines,
-        holds=stored.holds + by_hand.holds,
-        attestations=stored.attestations + by_hand.attestations,
-        shares=stored.shares + by_hand.shares,
-        member_honours=stored.member_honours + by_hand.member_honours,
+        known_years=stored.known_years | hypothetical.known_years,
+        ratings=stored.ratings + hypothetical.ratings,
+        honours=stored.honours + hypothetical.honours,
+        initiatives=stored.initiatives + hypothetical.initiatives,
+        disciplines=stored.disciplines + hypothetical.disciplines,
+        holds=stored.holds + hypothetical.holds,
+        attestations=stored.attestations + hypothetical.attestations,
+        shares=stored.shares + hypothetical.shares,
+        member_honours=stored.member_honours + hypothetical.member_honours,
     )
 
 
 def preview_claim(record: SubjectRecord, claim: Claim, rulebook: Rulebook, now: datetime) -> Foresight:
     """Preview the route, papers and verdict of a claim if it were submitted at ``now``.
 
-    Raises:
-        AwardUnknown: the rulebook has no such award.
-        RouteUnknown, UnitsAlone: as :meth:`AwardRule.route` does.
+    Raises AwardUnknown, RouteUnknown or UnitsAlone.
     """
     award = rulebook.award(claim.award_id)
-    within = is_within(record.kind, record.subject_id, record.unit_id)
+    within = is_subject_within_unit(record.kind, record.subject_id, record.unit_id)
     return Foresight(
         pack_id=rulebook.pack_id,
         pack_sha256=rulebook.pack_sha256,
         chosen_because=rulebook.chosen_because,
         route=tuple(
-            Stop(station, StationStanding.TO_COME, rules_at(station, award, rulebook))
+            Stop(station, StationStanding.TO_COME, explain_station_rules(station, award, rulebook))
             for station in award.route(claim.kind, within=within)
         ),
         papers=award.papers(claim.kind, claim.ground_id),
-        cut_off=_last_day(award.cut_off_for(claim.kind), claim.year, now),
-        verdict=judge(record, claim, rulebook),
+        cut_off=_explain_submission_deadline(award.cut_off_for(claim.kind), claim.year, now),
+        verdict=judge_eligibility(record, claim, rulebook),
     )
 
 
@@ -428,17 +432,17 @@ def list_relevant_facts(claim: Claim, subject: SubjectKind, rulebook: Rulebook) 
     empty_record = SubjectRecord("", subject, "", "")
     needed = (
         change
-        for finding in judge(empty_record, claim, rulebook).findings
+        for finding in judge_eligibility(empty_record, claim, rulebook).findings
         for change in finding.would_change
         if not change.startswith("paper:")
     )
     return tuple(dict.fromkeys(needed))
 
 
-def _last_day(cut_off: CutOff | None, year: int, now: datetime) -> ExplanationLine:
+def _explain_submission_deadline(cut_off: CutOff | None, year: int, now: datetime) -> ExplanationLine:
     if cut_off is None:
-        return explanation_line("cut_off_none")
+        return build_explanation("cut_off_none")
     day = cut_off.day_of(year)
     is_late = now > datetime.combine(day, CLOSE_OF_BUSINESS, HANOI)
     code = "cut_off_over" if is_late else "cut_off_ahead"
-    return explanation_line(code, cut_off.citation, day=day.isoformat())
+    return build_explanation(code, cut_off.citation, day=day.isoformat())

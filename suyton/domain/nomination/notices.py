@@ -3,8 +3,7 @@
 from suyton.domain.nomination.nomination import Nomination
 
 
-def list_notice_facts(case: Nomination) -> dict[str, str]:
-    """Return the facts that fill in a notification's text."""
+def build_notification_facts(case: Nomination) -> dict[str, str]:
     agencies = (one.agency_name for one in case.consultations if one.is_open)
     return {
         "unit": case.honoured_name,

@@ -2,9 +2,9 @@
 
 from enum import StrEnum
 
-from suyton.domain.audit import DESTROYED
+from suyton.domain.audit import DOSSIER_DESTROYED_TAG
 from suyton.domain.authority import Role
-from suyton.domain.procedure import Procedure, row
+from suyton.domain.procedure import Procedure, define_transition
 from suyton.domain.rules.terms import Station
 
 
@@ -20,7 +20,7 @@ class NominationStage(StrEnum):
     AWAITING_UNIT_DECISION = "awaiting_unit_decision"
     IN_APPRAISAL = "in_appraisal"
     AWAITING_COUNCIL = "awaiting_council"
-    """Before the council, or before its standing committee, as the route says."""
+    """Awaiting review by the council or by its standing committee, depending on the route."""
     IN_COUNCIL = "in_council"
     AWAITING_DECISION = "awaiting_decision"
     IN_SIGNING = "in_signing"
@@ -40,7 +40,7 @@ class NominationStage(StrEnum):
 
 _S = NominationStage
 
-CLOSED = frozenset(
+CLOSED_STAGES = frozenset(
     {
         _S.AWARDED,
         _S.FORWARDED,
@@ -54,7 +54,7 @@ CLOSED = frozenset(
 )
 """Stages in which the case has ended. The unit is notified of each, with the reason."""
 
-ENTRY: dict[Station, NominationStage] = {
+ENTRY_STAGE_BY_STATION: dict[Station, NominationStage] = {
     Station.BLOC: _S.IN_BLOC,
     Station.UNIT_DECISION: _S.AWAITING_UNIT_DECISION,
     Station.APPRAISAL: _S.IN_APPRAISAL,
@@ -63,7 +63,6 @@ ENTRY: dict[Station, NominationStage] = {
     Station.DECISION: _S.AWAITING_DECISION,
     Station.FORWARDING: _S.AWAITING_DECISION,
 }
-"""The stage in which a case arrives at a station."""
 
 
 class NominationAct(StrEnum):
@@ -120,87 +119,86 @@ class NominationAct(StrEnum):
 
 
 _A = NominationAct
-OFF_THE_AGENDA = (_A.TAKE_OFF_AGENDA, _A.HOLD_AT_COUNCIL, _A.SEND_TO_APPRAISAL)
+ACTS_LEAVING_AGENDA = (_A.TAKE_OFF_AGENDA, _A.HOLD_AT_COUNCIL, _A.SEND_TO_APPRAISAL)
 """Acts by which a case leaves a sitting without a result."""
-UNDER_WAY = frozenset(_S) - CLOSED - {_S.NEW, _S.IN_RECOVERY}
+UNDER_WAY_STAGES = frozenset(_S) - CLOSED_STAGES - {_S.NEW, _S.IN_RECOVERY}
 """Stages in which the unit may still withdraw, and a hold can be opened."""
-DECIDED = frozenset(CLOSED - {_S.WITHDRAWN, _S.NOT_GRANTED})
-"""Stages whose result the unit may complain of here."""
+CONTESTABLE_STAGES = frozenset(CLOSED_STAGES - {_S.WITHDRAWN, _S.NOT_GRANTED})
+"""Stages whose result the unit may complain about to the province."""
 CANCELLED_STAGES = frozenset({_S.IN_RECOVERY, _S.CANCELLED})
-"""Stages of an award that a decision has cancelled."""
-ANSWERED_ABOVE = frozenset({_S.FORWARDED, _S.AWARDED, _S.NOT_GRANTED})
+HIGHER_ANSWER_STAGES = frozenset({_S.FORWARDED, _S.AWARDED, _S.NOT_GRANTED})
 """Stages in which a higher level's answer can be entered, or entered again to correct it."""
 _OFFICE = (Role.STANDING_OFFICER, Role.RECORDS_CLERK)
 _PROCESS = (Role.PROCESS,)
 _UNIT = (Role.UNIT_OFFICER,)
 _STANDING = (Role.STANDING_OFFICER,)
-_PEOPLE = (
+_ROLES_THAT_MAY_UNDO = (
     *(*_UNIT, *_STANDING, Role.AGENCY_OFFICER, Role.BLOC_LEADER, Role.BLOC_DEPUTY),
     *(Role.COUNCIL_SECRETARY, Role.CHAIRMAN, Role.VICE_CHAIRMAN),
 )
-APPRAISED = frozenset({_S.IN_APPRAISAL, _S.AWAITING_COUNCIL, _S.AWAITING_DECISION})
+STANDING_BODY_STAGES = frozenset({_S.IN_APPRAISAL, _S.AWAITING_COUNCIL, _S.AWAITING_DECISION})
 """Stages in which the standing body has the case, and may return or refuse it."""
 _BY_ROUTE = None
-"""The next stage is that of the route's next station; see ``step``."""
+"""The next stage is that of the route's next station; see ``get_next_route_stage``."""
 
 
 # fmt: off
 PROCEDURE: Procedure[NominationAct, NominationStage] = Procedure(
     "nomination",
     (
-        row(_A.PROPOSE, {_S.NEW, _S.WITHDRAWN}, _BY_ROUTE, _UNIT, "unit:nomination:proposed", back=_A.WITHDRAW),
-        row(_A.RETURN, {_S.IN_BLOC}, _S.RETURNED, (Role.BLOC_LEADER, Role.BLOC_DEPUTY), "bloc:nomination:returned", True, _A.TAKE_BACK),
-        row(_A.RETURN, APPRAISED, _S.RETURNED, _STANDING, "standing:nomination:returned", True, _A.TAKE_BACK),
-        row(_A.RESUBMIT, {_S.RETURNED, _S.REFUSED}, None, _UNIT, "unit:nomination:resubmitted", back=_A.TAKE_BACK),
-        row(_A.WITHDRAW, UNDER_WAY, _S.WITHDRAWN, _UNIT, "unit:nomination:withdrawn", True, _A.PROPOSE),
-        row(_A.PLACE_ON_SLATE, {_S.IN_BLOC}, _S.IN_BALLOT, _PROCESS, "bloc:nomination:slated"),
-        row(_A.PLACE_ON_FRESH_BALLOT, {_S.AWAITING_FRESH_BALLOT}, _S.IN_BALLOT, _PROCESS, "bloc:nomination:slated_afresh"),
-        row(_A.TAKE_OFF_SLATE, {_S.IN_BALLOT}, _S.IN_BLOC, _PROCESS, "bloc:nomination:unslated", True),
-        row(_A.ACCLAIM, {_S.IN_BALLOT}, _S.ACCLAIMED, _PROCESS, "bloc:nomination:acclaimed"),
-        row(_A.NOT_ACCLAIM, {_S.IN_BLOC, _S.IN_BALLOT, _S.RETURNED}, _S.NOT_ACCLAIMED, _PROCESS, "bloc:nomination:not_acclaimed", True),
-        row(_A.REPORT, {_S.ACCLAIMED}, _BY_ROUTE, _PROCESS, "bloc:nomination:reported"),
-        row(_A.RECORD_UNIT_DECISION, {_S.AWAITING_UNIT_DECISION}, _S.AWARDED, _UNIT, "unit:decision:recorded", back=_A.TAKE_BACK),
-        row(_A.PASS_APPRAISAL, {_S.IN_APPRAISAL}, _BY_ROUTE, _STANDING, "standing:nomination:appraised", back=_A.TAKE_BACK),
-        row(_A.REFUSE, APPRAISED, _S.REFUSED, _STANDING, "standing:nomination:refused", True, _A.TAKE_BACK),
-        row(_A.CONSULT, {_S.IN_APPRAISAL}, None, _STANDING, "standing:consultation:asked", True, _A.TAKE_BACK),
-        row(_A.ANSWER_CONSULTATION, UNDER_WAY, None, (Role.AGENCY_OFFICER,), "agency:consultation:answered", back=_A.TAKE_BACK),
-        row(_A.ANSWER_CONSULTATION, UNDER_WAY, None, _STANDING, "standing:consultation:answered", back=_A.TAKE_BACK),
-        row(_A.NOTE_SILENCE, UNDER_WAY, None, _PROCESS, "agency:consultation:silent", True),
-        row(_A.CLOSE_CONSULTATION, UNDER_WAY, None, _STANDING, "standing:consultation:closed", True, _A.TAKE_BACK),
-        row(_A.WAIVE_LATENESS, {_S.IN_APPRAISAL}, None, (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.STANDING_OFFICER), "standing:lateness:waived", True, _A.TAKE_BACK),
-        row(_A.INVITE_OBJECTIONS, {_S.IN_APPRAISAL}, None, _STANDING, "standing:nomination:published", back=_A.TAKE_BACK),
-        row(_A.RECORD_OBJECTION, {_S.IN_APPRAISAL}, None, _STANDING, "standing:objection:recorded", back=_A.TAKE_BACK),
-        row(_A.ANSWER_OBJECTION, {_S.IN_APPRAISAL}, None, _STANDING, "standing:objection:answered", back=_A.TAKE_BACK),
-        row(_A.OPEN_HOLD, UNDER_WAY, None, _STANDING, "standing:hold:opened", True, _A.CLOSE_HOLD),
-        row(_A.CLOSE_HOLD, UNDER_WAY, None, _STANDING, "standing:hold:closed", True, _A.TAKE_BACK),
-        row(_A.PLACE_ON_AGENDA, {_S.AWAITING_COUNCIL}, _S.IN_COUNCIL, _PROCESS, "council:nomination:listed"),
-        row(_A.TAKE_OFF_AGENDA, {_S.IN_COUNCIL}, _S.AWAITING_COUNCIL, _PROCESS, "council:nomination:unlisted", True),
-        row(_A.RECOMMEND, {_S.IN_COUNCIL}, _BY_ROUTE, _PROCESS, "council:nomination:recommended"),
-        row(_A.NOT_RECOMMEND, {_S.IN_COUNCIL}, _S.NOT_RECOMMENDED, _PROCESS, "council:nomination:not_recommended", True),
-        row(_A.NOTE_TIE, {_S.IN_BALLOT}, None, _PROCESS, "bloc:nomination:tied", True),
-        row(_A.NOTE_TIE, {_S.IN_COUNCIL}, None, _PROCESS, "council:nomination:tied", True),
-        row(_A.NOTE_PUT_OFF, {_S.IN_COUNCIL}, None, _PROCESS, "council:nomination:put_off", True),
-        row(_A.HOLD_AT_COUNCIL, {_S.IN_COUNCIL}, _S.AWAITING_COUNCIL, _PROCESS, "council:nomination:held", True),
-        row(_A.SEND_TO_APPRAISAL, {_S.IN_COUNCIL}, _S.IN_APPRAISAL, _PROCESS, "council:nomination:sent_back", True),
-        row(_A.PLACE_ON_DECISION, {_S.AWAITING_DECISION}, _S.IN_SIGNING, _PROCESS, "decision:nomination:listed"),
-        row(_A.SEND_BACK, {_S.IN_SIGNING}, _S.AWAITING_DECISION, _PROCESS, "decision:nomination:sent_back", True),
-        row(_A.AWARD, {_S.IN_SIGNING}, _S.AWARDED, _PROCESS, "decision:nomination:awarded"),
-        row(_A.FORWARD, {_S.IN_SIGNING}, _S.FORWARDED, _PROCESS, "decision:nomination:forwarded"),
-        row(_A.RECORD_HIGHER_DECISION, ANSWERED_ABOVE, _S.AWARDED, _OFFICE, "office:higher_decision:granted", back=_A.RECORD_HIGHER_REFUSAL),
-        row(_A.RECORD_HIGHER_REFUSAL, ANSWERED_ABOVE, _S.NOT_GRANTED, _OFFICE, "office:higher_decision:refused", True, _A.RECORD_HIGHER_DECISION),
-        row(_A.CORRECT, {_S.AWARDED}, None, _PROCESS, "decision:nomination:corrected", True),
-        row(_A.NOTE_NUMBER, {_S.AWARDED, _S.FORWARDED, _S.IN_RECOVERY, _S.CANCELLED}, None, _PROCESS, "decision:nomination:renumbered"),
-        row(_A.CANCEL, {_S.AWARDED}, _S.IN_RECOVERY, _PROCESS, "decision:nomination:cancelled", True),
-        row(_A.UNDO_DECISION, {_S.AWARDED, _S.FORWARDED}, _S.IN_SIGNING, _PROCESS, "decision:nomination:decision_undone", True),
-        row(_A.UNDO_CORRECTION, {_S.AWARDED}, None, _PROCESS, "decision:nomination:correction_undone", True),
-        row(_A.UNDO_CANCELLATION, {_S.IN_RECOVERY}, _S.AWARDED, _PROCESS, "decision:nomination:cancellation_undone", True),
-        row(_A.RECORD_RECOVERY, {_S.IN_RECOVERY}, _S.CANCELLED, _STANDING, "standing:recovery:recorded", True, _A.TAKE_BACK),
-        row(_A.RECOVER_PART, {_S.IN_RECOVERY}, None, _STANDING, "standing:recovery:part_recorded", True, _A.TAKE_BACK),
-        row(_A.COMPLAIN, DECIDED, None, _UNIT, "unit:complaint:made", True, _A.TAKE_BACK),
-        row(_A.ANSWER_COMPLAINT, frozenset(_S) - {_S.NEW}, None, (Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY, Role.CHAIRMAN), "standing:complaint:answered", True, _A.TAKE_BACK),
-        row(_A.TAKE_BACK, frozenset(_S) - {_S.NEW}, None, _PEOPLE, "office:act:taken_back"),
-        row(_A.KEEP, CLOSED, None, (Role.RECORDS_CLERK, Role.STANDING_OFFICER), "clerk:dossier:kept", True, _A.KEEP),
-        row(_A.DESTROY, CLOSED, None, (Role.RECORDS_CLERK,), DESTROYED, True),
+        define_transition(_A.PROPOSE, {_S.NEW, _S.WITHDRAWN}, _BY_ROUTE, _UNIT, "unit:nomination:proposed", back=_A.WITHDRAW),
+        define_transition(_A.RETURN, {_S.IN_BLOC}, _S.RETURNED, (Role.BLOC_LEADER, Role.BLOC_DEPUTY), "bloc:nomination:returned", True, _A.TAKE_BACK),
+        define_transition(_A.RETURN, STANDING_BODY_STAGES, _S.RETURNED, _STANDING, "standing:nomination:returned", True, _A.TAKE_BACK),
+        define_transition(_A.RESUBMIT, {_S.RETURNED, _S.REFUSED}, None, _UNIT, "unit:nomination:resubmitted", back=_A.TAKE_BACK),
+        define_transition(_A.WITHDRAW, UNDER_WAY_STAGES, _S.WITHDRAWN, _UNIT, "unit:nomination:withdrawn", True, _A.PROPOSE),
+        define_transition(_A.PLACE_ON_SLATE, {_S.IN_BLOC}, _S.IN_BALLOT, _PROCESS, "bloc:nomination:slated"),
+        define_transition(_A.PLACE_ON_FRESH_BALLOT, {_S.AWAITING_FRESH_BALLOT}, _S.IN_BALLOT, _PROCESS, "bloc:nomination:slated_afresh"),
+        define_transition(_A.TAKE_OFF_SLATE, {_S.IN_BALLOT}, _S.IN_BLOC, _PROCESS, "bloc:nomination:unslated", True),
+        define_transition(_A.ACCLAIM, {_S.IN_BALLOT}, _S.ACCLAIMED, _PROCESS, "bloc:nomination:acclaimed"),
+        define_transition(_A.NOT_ACCLAIM, {_S.IN_BLOC, _S.IN_BALLOT, _S.RETURNED}, _S.NOT_ACCLAIMED, _PROCESS, "bloc:nomination:not_acclaimed", True),
+        define_transition(_A.REPORT, {_S.ACCLAIMED}, _BY_ROUTE, _PROCESS, "bloc:nomination:reported"),
+        define_transition(_A.RECORD_UNIT_DECISION, {_S.AWAITING_UNIT_DECISION}, _S.AWARDED, _UNIT, "unit:decision:recorded", back=_A.TAKE_BACK),
+        define_transition(_A.PASS_APPRAISAL, {_S.IN_APPRAISAL}, _BY_ROUTE, _STANDING, "standing:nomination:appraised", back=_A.TAKE_BACK),
+        define_transition(_A.REFUSE, STANDING_BODY_STAGES, _S.REFUSED, _STANDING, "standing:nomination:refused", True, _A.TAKE_BACK),
+        define_transition(_A.CONSULT, {_S.IN_APPRAISAL}, None, _STANDING, "standing:consultation:asked", True, _A.TAKE_BACK),
+        define_transition(_A.ANSWER_CONSULTATION, UNDER_WAY_STAGES, None, (Role.AGENCY_OFFICER,), "agency:consultation:answered", back=_A.TAKE_BACK),
+        define_transition(_A.ANSWER_CONSULTATION, UNDER_WAY_STAGES, None, _STANDING, "standing:consultation:answered", back=_A.TAKE_BACK),
+        define_transition(_A.NOTE_SILENCE, UNDER_WAY_STAGES, None, _PROCESS, "agency:consultation:silent", True),
+        define_transition(_A.CLOSE_CONSULTATION, UNDER_WAY_STAGES, None, _STANDING, "standing:consultation:closed", True, _A.TAKE_BACK),
+        define_transition(_A.WAIVE_LATENESS, {_S.IN_APPRAISAL}, None, (Role.CHAIRMAN, Role.VICE_CHAIRMAN, Role.STANDING_OFFICER), "standing:lateness:waived", True, _A.TAKE_BACK),
+        define_transition(_A.INVITE_OBJECTIONS, {_S.IN_APPRAISAL}, None, _STANDING, "standing:nomination:published", back=_A.TAKE_BACK),
+        define_transition(_A.RECORD_OBJECTION, {_S.IN_APPRAISAL}, None, _STANDING, "standing:objection:recorded", back=_A.TAKE_BACK),
+        define_transition(_A.ANSWER_OBJECTION, {_S.IN_APPRAISAL}, None, _STANDING, "standing:objection:answered", back=_A.TAKE_BACK),
+        define_transition(_A.OPEN_HOLD, UNDER_WAY_STAGES, None, _STANDING, "standing:hold:opened", True, _A.CLOSE_HOLD),
+        define_transition(_A.CLOSE_HOLD, UNDER_WAY_STAGES, None, _STANDING, "standing:hold:closed", True, _A.TAKE_BACK),
+        define_transition(_A.PLACE_ON_AGENDA, {_S.AWAITING_COUNCIL}, _S.IN_COUNCIL, _PROCESS, "council:nomination:listed"),
+        define_transition(_A.TAKE_OFF_AGENDA, {_S.IN_COUNCIL}, _S.AWAITING_COUNCIL, _PROCESS, "council:nomination:unlisted", True),
+        define_transition(_A.RECOMMEND, {_S.IN_COUNCIL}, _BY_ROUTE, _PROCESS, "council:nomination:recommended"),
+        define_transition(_A.NOT_RECOMMEND, {_S.IN_COUNCIL}, _S.NOT_RECOMMENDED, _PROCESS, "council:nomination:not_recommended", True),
+        define_transition(_A.NOTE_TIE, {_S.IN_BALLOT}, None, _PROCESS, "bloc:nomination:tied", True),
+        define_transition(_A.NOTE_TIE, {_S.IN_COUNCIL}, None, _PROCESS, "council:nomination:tied", True),
+        define_transition(_A.NOTE_PUT_OFF, {_S.IN_COUNCIL}, None, _PROCESS, "council:nomination:put_off", True),
+        define_transition(_A.HOLD_AT_COUNCIL, {_S.IN_COUNCIL}, _S.AWAITING_COUNCIL, _PROCESS, "council:nomination:held", True),
+        define_transition(_A.SEND_TO_APPRAISAL, {_S.IN_COUNCIL}, _S.IN_APPRAISAL, _PROCESS, "council:nomination:sent_back", True),
+        define_transition(_A.PLACE_ON_DECISION, {_S.AWAITING_DECISION}, _S.IN_SIGNING, _PROCESS, "decision:nomination:listed"),
+        define_transition(_A.SEND_BACK, {_S.IN_SIGNING}, _S.AWAITING_DECISION, _PROCESS, "decision:nomination:sent_back", True),
+        define_transition(_A.AWARD, {_S.IN_SIGNING}, _S.AWARDED, _PROCESS, "decision:nomination:awarded"),
+        define_transition(_A.FORWARD, {_S.IN_SIGNING}, _S.FORWARDED, _PROCESS, "decision:nomination:forwarded"),
+        define_transition(_A.RECORD_HIGHER_DECISION, HIGHER_ANSWER_STAGES, _S.AWARDED, _OFFICE, "office:higher_decision:granted", back=_A.RECORD_HIGHER_REFUSAL),
+        define_transition(_A.RECORD_HIGHER_REFUSAL, HIGHER_ANSWER_STAGES, _S.NOT_GRANTED, _OFFICE, "office:higher_decision:refused", True, _A.RECORD_HIGHER_DECISION),
+        define_transition(_A.CORRECT, {_S.AWARDED}, None, _PROCESS, "decision:nomination:corrected", True),
+        define_transition(_A.NOTE_NUMBER, {_S.AWARDED, _S.FORWARDED, _S.IN_RECOVERY, _S.CANCELLED}, None, _PROCESS, "decision:nomination:renumbered"),
+        define_transition(_A.CANCEL, {_S.AWARDED}, _S.IN_RECOVERY, _PROCESS, "decision:nomination:cancelled", True),
+        define_transition(_A.UNDO_DECISION, {_S.AWARDED, _S.FORWARDED}, _S.IN_SIGNING, _PROCESS, "decision:nomination:decision_undone", True),
+        define_transition(_A.UNDO_CORRECTION, {_S.AWARDED}, None, _PROCESS, "decision:nomination:correction_undone", True),
+        define_transition(_A.UNDO_CANCELLATION, {_S.IN_RECOVERY}, _S.AWARDED, _PROCESS, "decision:nomination:cancellation_undone", True),
+        define_transition(_A.RECORD_RECOVERY, {_S.IN_RECOVERY}, _S.CANCELLED, _STANDING, "standing:recovery:recorded", True, _A.TAKE_BACK),
+        define_transition(_A.RECOVER_PART, {_S.IN_RECOVERY}, None, _STANDING, "standing:recovery:part_recorded", True, _A.TAKE_BACK),
+        define_transition(_A.COMPLAIN, CONTESTABLE_STAGES, None, _UNIT, "unit:complaint:made", True, _A.TAKE_BACK),
+        define_transition(_A.ANSWER_COMPLAINT, frozenset(_S) - {_S.NEW}, None, (Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY, Role.CHAIRMAN), "standing:complaint:answered", True, _A.TAKE_BACK),
+        define_transition(_A.TAKE_BACK, frozenset(_S) - {_S.NEW}, None, _ROLES_THAT_MAY_UNDO, "office:act:taken_back"),
+        define_transition(_A.KEEP, CLOSED_STAGES, None, (Role.RECORDS_CLERK, Role.STANDING_OFFICER), "clerk:dossier:kept", True, _A.KEEP),
+        define_transition(_A.DESTROY, CLOSED_STAGES, None, (Role.RECORDS_CLERK,), DOSSIER_DESTROYED_TAG, True),
     ),
 )
 # fmt: on
@@ -211,6 +209,5 @@ the act that reverses it.
 """
 
 
-def tags_of(*acts: NominationAct) -> frozenset[str]:
-    """Return the audit tags of these acts."""
+def list_audit_tags(*acts: NominationAct) -> frozenset[str]:
     return frozenset(row.tag for row in PROCEDURE.transitions if row.act in acts)

@@ -1,7 +1,7 @@
 """The acts on a nomination: their input, what they change, and who is notified.
 
-``PROCEDURE`` says who may perform each act at which stage, and the stage that follows. Each ``on``
-receives the case with its stage and clock already updated, and applies the other changes.
+``PROCEDURE`` says who may perform each act at which stage, and the stage that follows. Each ``apply_change`` receives
+the case with its stage and clock already updated, and applies the other changes.
 """
 
 from collections.abc import Mapping
@@ -11,11 +11,11 @@ from typing import Annotated
 
 from suyton.domain import errors
 from suyton.domain.authority import Actor, Role
-from suyton.domain.calendar import HANOI, end_of, working_days_after
+from suyton.domain.calendar import HANOI, deadline_in_working_days, end_of_day
 from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination.appraisal import Judgement
-from suyton.domain.nomination.bodies import answer_consultation, register_arrival
+from suyton.domain.nomination.bodies import record_consultation_answer, record_dossier_arrival
 from suyton.domain.nomination.incidents import (
     AgencyAnswer,
     Complaint,
@@ -28,28 +28,28 @@ from suyton.domain.nomination.incidents import (
     RefusalGround,
 )
 from suyton.domain.nomination.limits import (
-    clock_after,
-    complaint_due,
-    consultation_due,
+    complaint_answer_deadline,
+    compute_clock_after_act,
+    consultation_deadline,
+    pause_clock,
     resume_clock,
-    start_clock_at,
-    stop_clock,
+    start_stage_clock,
 )
 from suyton.domain.nomination.nomination import (
-    STOPPED_BY_HOLD,
+    ACTS_BLOCKED_BY_HOLD,
     Nomination,
-    answerer_of,
-    check_dossier,
+    apply_nomination_act,
+    build_role_scopes,
+    check_dossier_complete,
+    get_complaint_answerer_role,
+    get_next_route_stage,
+    get_stage_after_reopening,
     is_refused_for_papers,
-    scopes,
-    stage_after,
-    stage_reopened,
-    step,
     without_personal_data,
 )
 from suyton.domain.nomination.particulars import Honorific, Particulars
-from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage, tags_of
-from suyton.domain.procedure import Act, Change, Scopes, Step, may_take_back, step_back
+from suyton.domain.nomination.procedure import PROCEDURE, NominationAct, NominationStage, list_audit_tags
+from suyton.domain.procedure import Act, Change, Scopes, Step, may_undo_last_act, undo_last_act
 from suyton.domain.request import File, Files, LookedUp, Reason, Remark, Request, Text, find_requests
 from suyton.domain.rules.rulebook import Rulebook
 
@@ -63,13 +63,13 @@ class OnNomination(Request[Nomination]):
 
     @property
     def outcome(self) -> str:
-        """The outcome code if the input determines it; empty for the default in ``RESULTS``."""
+        """The outcome code if the input determines it; empty for the act's default."""
         return ""
 
-    def scopes(self, case: Nomination) -> Scopes:
-        return scopes(case)
+    def get_role_scopes(self, case: Nomination) -> Scopes:
+        return build_role_scopes(case)
 
-    def facts_told(self, case: Nomination) -> Mapping[str, str]:
+    def build_notice_facts(self, case: Nomination) -> Mapping[str, str]:
         return {"reason": self.reason_given}
 
     def leads_to(self, case: Nomination) -> NominationStage | None:
@@ -77,20 +77,20 @@ class OnNomination(Request[Nomination]):
         return None
 
     def what(self, case: Nomination) -> NominationAct:
-        """Return the act of the procedure. Overridden where the input chooses between two."""
+        """Return the act to record. Overridden where the input chooses between two acts."""
         return NominationAct(self.act)
 
-    def step(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
-        what = self.what(case)
-        return step(
+    def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+        nomination_act = self.what(case)
+        return apply_nomination_act(
             case,
-            what,
+            nomination_act,
             act,
             to=self.leads_to(case),
             outcome=self.outcome,
-            clock=clock_after(case, what, act.at, rulebook),
-            brings=lambda moved: self.on(moved, act, rulebook),
-            where=self.scopes(case),
+            clock=compute_clock_after_act(case, nomination_act, act.at, rulebook),
+            apply_effects=lambda moved: self.apply_change(moved, act, rulebook),
+            role_scopes=self.get_role_scopes(case),
         )
 
     @staticmethod
@@ -105,23 +105,22 @@ class Propose(OnNomination):
     summary: Text = ""
     dossier: Files = ()
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        check_dossier(rulebook.award(case.award_id), self.dossier, case.kind, case.ground_id)
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        check_dossier_complete(rulebook.award(case.award_id), self.dossier, case.kind, case.ground_id)
         if case.stage is NominationStage.IN_APPRAISAL:
-            case = register_arrival(case, rulebook, act.at)
+            case = record_dossier_arrival(case, rulebook, act.at)
         return Change(replace(case, summary=self.summary), {"rules_sha256": case.pack_sha256})
 
-    def step(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+    def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
         try:
-            return super().step(case, act, rulebook)
+            return super().validate_and_apply(case, act, rulebook)
         except errors.WrongStage as refusal:
-            raise already_proposed_error(case) from refusal
+            raise build_already_proposed_error(case) from refusal
 
 
-def already_proposed_error(case: Nomination) -> errors.AlreadyProposed:
-    """Build the refusal for a duplicate nomination, which may also be that of a namesake."""
-    whom = "another" if case.subject_id else "ended" if case.is_closed else "itself"
-    return errors.AlreadyProposed(unit=case.unit_name, name=case.honoured_name, nomination=case.id, whom=whom)
+def build_already_proposed_error(case: Nomination) -> errors.AlreadyProposed:
+    variant = "another" if case.subject_id else "ended" if case.is_closed else "itself"
+    return errors.AlreadyProposed(unit=case.unit_name, name=case.honoured_name, nomination=case.id, whom=variant)
 
 
 class PassAppraisal(OnNomination):
@@ -140,7 +139,7 @@ class PassAppraisal(OnNomination):
         not_eligible eligibility_unproven pass_unexplained publication_needed publication_runs
         objection_open"""
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         late = case.lateness
         if late is not None and not late.waived_by:
             raise errors.LateUnwaived(last_day=late.last_day.astimezone(HANOI).date().isoformat())
@@ -151,8 +150,8 @@ class PassAppraisal(OnNomination):
             case.publication.check_over(act.at)
         if self.judgement is None:
             return Change(case)
-        appraisal.check_passes(self.judgement.verdict, rulebook, self.remark)
-        return Change(case, appraisal.verdict_facts(self.judgement.verdict, self.actor.name))
+        appraisal.check_verdict_passes(self.judgement.verdict, rulebook, self.remark)
+        return Change(case, appraisal.build_verdict_audit_facts(self.judgement.verdict, self.actor.name))
 
 
 class Resubmit(OnNomination):
@@ -169,11 +168,8 @@ class Resubmit(OnNomination):
     example = {"summary": "", "dossier": [EXAMPLE_FILE], "remark": "Đã bổ sung số liệu"}
     refusals = "nothing_changed"
 
-    def check_new(self, case: Nomination, at: datetime) -> None:
-        """Check that the resubmission has a remark, or else a change and every requested paper.
-
-        Raises NothingChanged, DossierIncomplete.
-        """
+    def check_before_accepting(self, case: Nomination, at: datetime) -> None:
+        """Raise NothingChanged or DossierIncomplete unless it has a remark, or a change and all requested papers."""
         if self.remark.strip():
             return
         known = {(paper.kind, paper.sha256) for paper in case.dossier}
@@ -181,16 +177,16 @@ class Resubmit(OnNomination):
         if lacking := [one for one in case.to_bring if one not in new_kinds]:
             raise errors.DossierIncomplete(missing=", ".join(lacking))
         is_same_summary = self.summary.split() in ([], case.summary.split())
-        if not new_kinds and is_same_summary and self._updated_particulars(case) == case.particulars:
+        if not new_kinds and is_same_summary and self._merge_particulars(case) == case.particulars:
             raise errors.NothingChanged()
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        told = self._updated_particulars(case)
-        if told != case.particulars:
-            told.check(case.subject_kind, rulebook.award(case.award_id))
-        return Change(replace(case, summary=self.summary or case.summary, particulars=told))
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        particulars = self._merge_particulars(case)
+        if particulars != case.particulars:
+            particulars.check(case.subject_kind, rulebook.award(case.award_id))
+        return Change(replace(case, summary=self.summary or case.summary, particulars=particulars))
 
-    def _updated_particulars(self, case: Nomination) -> Particulars:
+    def _merge_particulars(self, case: Nomination) -> Particulars:
         before = case.particulars
         return replace(
             before,
@@ -205,16 +201,16 @@ class Resubmit(OnNomination):
 
 
 class ReturnForSupplement(OnNomination):
-    """Bloc leader or standing body sends the dossier back; its clock stops."""
+    """The bloc leader or the standing body returns the dossier to the unit, which stops its time limit."""
 
     reason: Reason
     to_bring: tuple[str, ...] = ()
     """The papers to supply or redo, by kind or by name."""
-    told = (UNIT, "nomination_returned")
+    notice = (UNIT, "nomination_returned")
     endpoint = Endpoint("/return", "Return a dossier for changes")
     example = {"reason": "Báo cáo thành tích thiếu số liệu; đề nghị bổ sung."}
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         named = (name.strip() for one in self.to_bring for name in one.split(","))
         papers = tuple(dict.fromkeys(filter(None, named)))
         facts = {"to_bring": ", ".join(papers)} if papers else {}
@@ -235,20 +231,19 @@ class Consult(OnNomination):
     """The letter's number and date, if the request goes on paper."""
     answer_by: date | None = None
     """The deadline for the answer; by default the rule pack's limit."""
-    told = (AGENCY, "agency_asked")
+    notice = (AGENCY, "agency_asked")
     endpoint = Endpoint("/consultations", "Consult an agency")
     example = {"agency_id": "so-tai-chinh", "question": "Đề nghị cho ý kiến về thuế."}
     refusals = "already_consulted nobody_answers"
 
-    def check_new(self, case: Nomination, at: datetime) -> None:
-        """Raise DeadlineInPast if ``answer_by`` has passed."""
-        if self.answer_by is not None and end_of(self.answer_by) <= at:
-            raise errors.DeadlineInPast(given=end_of(self.answer_by).isoformat())
+    def check_before_accepting(self, case: Nomination, at: datetime) -> None:
+        if self.answer_by is not None and end_of_day(self.answer_by) <= at:
+            raise errors.DeadlineInPast(given=end_of_day(self.answer_by).isoformat())
 
-    def tells(self, case: Nomination) -> tuple[Role, str] | None:
-        return None if self.letter else self.told
+    def get_notice(self, case: Nomination) -> tuple[Role, str] | None:
+        return None if self.letter else self.notice
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if any(one.agency_id == self.agency_id for one in case.open_consultations):
             raise errors.AlreadyConsulted(agency=self.agency_name)
         consultation = Consultation(
@@ -257,17 +252,17 @@ class Consult(OnNomination):
             agency_name=self.agency_name,
             question=self.question,
             asked_at=act.at,
-            due_at=end_of(self.answer_by) if self.answer_by else consultation_due(act.at, rulebook),
+            due_at=end_of_day(self.answer_by) if self.answer_by else consultation_deadline(act.at, rulebook),
             letter=self.letter,
         )
         facts = {"agency": self.agency_name, "until": consultation.due_at.isoformat()}
         facts |= {"letter": self.letter} if self.letter else {}
         return Change(replace(case, consultations=(*case.consultations, consultation)), facts)
 
-    def scopes(self, case: Nomination) -> Scopes:
-        return scopes(case, self.agency_id)
+    def get_role_scopes(self, case: Nomination) -> Scopes:
+        return build_role_scopes(case, self.agency_id)
 
-    def facts_told(self, case: Nomination) -> Mapping[str, str]:
+    def build_notice_facts(self, case: Nomination) -> Mapping[str, str]:
         until = case.consultations[-1].due_at
         return {"question": self.question, "until": until.isoformat()}
 
@@ -284,7 +279,7 @@ class AnswerConsultation(OnNomination):
     remark: Remark = ""
     paper: File = None
     """The agency's letter."""
-    told = (STANDING_BODY, "agency_answered")
+    notice = (STANDING_BODY, "agency_answered")
     endpoint = Endpoint("/consultations/{consultation_id}/answer", "Answer for an agency", stage="in_appraisal")
     example = {"agrees": True, "remark": "Đã hoàn thành nghĩa vụ thuế."}
 
@@ -292,25 +287,24 @@ class AnswerConsultation(OnNomination):
     def outcome(self) -> str:
         return Outcome.AGENCY_AGREED if self.agrees else Outcome.AGENCY_OBJECTED
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        consultation = self._find_consultation(case)
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        consultation = self._get_consultation(case)
         if not (consultation.letter or act.actor.holds(AGENCY, consultation.agency_id, act.at)):
             raise errors.NotAuthorised(act=self.act.value, roles=AGENCY.value)
         answer = AgencyAnswer.POSITIVE if self.agrees else AgencyAnswer.NEGATIVE
-        change = answer_consultation(case, consultation.id, answer, act)
+        change = record_consultation_answer(case, consultation.id, answer, act)
         if self.agrees:
             return change
         held = change.state.held(HoldCause.CONSULTATION, act)
-        return Change(held.with_clock(stop_clock(case.clock, act.at, rulebook)), change.facts)
+        return Change(held.with_clock(pause_clock(case.clock, act.at, rulebook)), change.facts)
 
-    def scopes(self, case: Nomination) -> Scopes:
-        """Return the scopes with that of the consulted agency. Raises Unknown if there is none."""
-        return scopes(case, self._find_consultation(case).agency_id)
+    def get_role_scopes(self, case: Nomination) -> Scopes:
+        return build_role_scopes(case, self._get_consultation(case).agency_id)
 
-    def tells(self, case: Nomination) -> tuple[Role, str] | None:
-        return None if self._find_consultation(case).letter else self.told
+    def get_notice(self, case: Nomination) -> tuple[Role, str] | None:
+        return None if self._get_consultation(case).letter else self.notice
 
-    def _find_consultation(self, case: Nomination) -> Consultation:
+    def _get_consultation(self, case: Nomination) -> Consultation:
         for consultation in reversed(case.consultations):
             if self.consultation_id in (consultation.id, consultation.agency_id):
                 return consultation
@@ -327,8 +321,8 @@ class CloseConsultation(OnNomination):
     )
     example = {"reason": "Đã hết thời hạn và không có dấu hiệu vi phạm."}
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        return answer_consultation(case, self.consultation_id, AgencyAnswer.DISPENSED, act)
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+        return record_consultation_answer(case, self.consultation_id, AgencyAnswer.DISPENSED, act)
 
     @staticmethod
     def is_called_for(case: Nomination) -> bool:
@@ -338,18 +332,18 @@ class CloseConsultation(OnNomination):
 class InviteObjections(OnNomination):
     """The standing body publishes the name, so that people may object to the award."""
 
-    told = (UNIT, "objections_invited")
+    notice = (UNIT, "objections_invited")
     endpoint = Endpoint("/publication", "Publish a name for objections")
     refusals = "unknown"
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if case.publication is None or case.publication.until is not None:
             raise errors.Unknown(noun="publication", id=case.id)
-        until = working_days_after(act.at, case.publication.working_days, rulebook)
+        until = deadline_in_working_days(act.at, case.publication.working_days, rulebook)
         published = replace(case.publication, until=until)
         return Change(replace(case, publication=published), {"until": until.isoformat()})
 
-    def facts_told(self, case: Nomination) -> Mapping[str, str]:
+    def build_notice_facts(self, case: Nomination) -> Mapping[str, str]:
         until = case.publication and case.publication.until
         return {"until": until.isoformat()} if until else {}
 
@@ -365,7 +359,7 @@ class RecordObjection(OnNomination):
     endpoint = Endpoint("/objections", "Record an objection")
     example = {"text": "Ông Nguyễn Văn A: thành tích năm 2024 không đúng số liệu."}
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         publication = case.publication
         if publication is None or publication.until is None:
             raise errors.Unknown(noun="publication", id=case.id)
@@ -386,7 +380,7 @@ class AnswerObjection(OnNomination):
     endpoint = Endpoint("/objections/{objection_id}/answer", "Answer an objection")
     example = {"answer": "Đã đối chiếu với báo cáo thống kê; số liệu đúng."}
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         publication = case.publication
         unanswered = publication.open_objections if publication else ()
         found = next((one for one in unanswered if one.id == self.objection_id), None)
@@ -403,15 +397,12 @@ class AnswerObjection(OnNomination):
 
 
 class CloseHold(OnNomination):
-    """The standing body closes a hold.
-
-    Without fault the case goes on. If fault is found, it can only be refused or withdrawn.
-    """
+    """The standing body closes a hold. The case goes on or, if at fault, can only be refused or withdrawn."""
 
     hold_id: str
     conclusion: HoldConclusion
     reason: Reason
-    told = (UNIT, "nomination_hold_closed")
+    notice = (UNIT, "nomination_hold_closed")
     endpoint = Endpoint("/holds/{hold_id}/conclusion", "End a hold", stage="in_appraisal")
     example = {"conclusion": "no_fault", "reason": "Kết luận thanh tra: không có vi phạm."}
     refusals = "case_held"
@@ -421,7 +412,7 @@ class CloseHold(OnNomination):
         is_cleared = self.conclusion is HoldConclusion.NO_FAULT
         return Outcome.HOLD_CLEARED if is_cleared else Outcome.HOLD_CONFIRMED
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         found = next((one for one in case.open_holds if one.id == self.hold_id), None)
         if found is None:
             raise errors.Unknown(noun="hold", id=self.hold_id)
@@ -443,12 +434,12 @@ class WaiveLateness(OnNomination):
     endpoint = Endpoint("/lateness-waiver", "Accept a late dossier")
     example = {"reason": "Bưu điện chuyển chậm."}
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         late = case.lateness
         if late is None or late.waived_by:
             raise errors.Unknown(noun="lateness", id=case.id)
         role = rulebook.lateness_waived_by
-        if not act.actor.holds(role, scopes(case)[role], act.at):
+        if not act.actor.holds(role, build_role_scopes(case)[role], act.at):
             raise errors.NotAuthorised(act=self.act.value, roles=role.value)
         waived = replace(late, waived_by=act.actor.name, reason=self.reason)
         return Change(replace(case, lateness=waived), {"last_day": late.last_day.isoformat()})
@@ -461,12 +452,12 @@ class WaiveLateness(OnNomination):
 # --- the unit's own decision, and acts after a result --------------------------------------------
 
 
-def _check_day_has_come(day: date, at: datetime) -> None:
+def _check_date_not_in_future(day: date, at: datetime) -> None:
     if day > at.astimezone(HANOI).date():
         raise errors.DayAhead(day=f"{day:%d/%m/%Y}")
 
 
-def _check_follows_achievement(case: Nomination, day: date) -> None:
+def _check_date_after_achievement(case: Nomination, day: date) -> None:
     """Check that a decision is not older than what it rewards.
 
     It may be older than the nomination: a unit often enters both after its head has decided.
@@ -477,11 +468,8 @@ def _check_follows_achievement(case: Nomination, day: date) -> None:
         raise errors.DayBeforeAchievement(day=day.isoformat(), first=case.achieved_from.isoformat())
 
 
-def _record_decision(case: Nomination, number: str, day: date) -> Change[Nomination]:
-    """Set the decision's number and date.
-
-    The ministry's statistics count it by the start of that day, not by when it was entered.
-    """
+def _record_external_decision(case: Nomination, number: str, day: date) -> Change[Nomination]:
+    """Set the decision's number and date. The ministry's statistics use that day, not the day of entry."""
     after = replace(case, decision_number=number, decided_at=datetime.combine(day, time(), HANOI))
     return Change(after, {"number": number, "decided_on": day.isoformat()})
 
@@ -500,21 +488,18 @@ class RecordUnitDecision(OnNomination):
     refusals = """reason_missing day_ahead day_before_award_year day_before_achievement case_held
         achievement_rewarded initiative_used"""
 
-    def check_new(self, case: Nomination, at: datetime) -> None:
-        _check_day_has_come(self.decided_on, at)
-        _check_follows_achievement(case, self.decided_on)
+    def check_before_accepting(self, case: Nomination, at: datetime) -> None:
+        _check_date_not_in_future(self.decided_on, at)
+        _check_date_after_achievement(case, self.decided_on)
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if not self.number.strip():
             raise errors.ReasonMissing(act=self.act.value)
-        return _record_decision(case, self.number, self.decided_on)
+        return _record_external_decision(case, self.number, self.decided_on)
 
 
 class RecordHigherDecision(OnNomination):
-    """The office enters the higher level's decision on a forwarded nomination.
-
-    Entering it again replaces the previous answer.
-    """
+    """The office enters the higher level's decision on a forwarded nomination, replacing any earlier answer."""
 
     granted: bool
     number: str
@@ -524,21 +509,21 @@ class RecordHigherDecision(OnNomination):
     remark: Remark = ""
     """Why it was not granted, or any other remark."""
     forwarded_on: Annotated[date | None, LookedUp] = None
-    """The date of the letter that asked the higher level."""
+    """The date of the letter that forwarded the nomination to the higher level."""
     endpoint = Endpoint("/higher-decision", "Record what a higher level has decided")
     example = {"granted": True, "number": "1234/QĐ-TTg", "decided_on": "2024-03-15",
                "paper": EXAMPLE_FILE, "remark": ""}  # fmt: skip
     refusals = """reason_missing day_ahead day_before_forwarding day_before_award_year
         day_before_achievement"""
 
-    def check_new(self, case: Nomination, at: datetime) -> None:
+    def check_before_accepting(self, case: Nomination, at: datetime) -> None:
         if self.forwarded_on and self.decided_on < self.forwarded_on:
             raise errors.DayBeforeForwarding(day=self.decided_on.isoformat(), first=self.forwarded_on.isoformat())
-        _check_follows_achievement(case, self.decided_on)
+        _check_date_after_achievement(case, self.decided_on)
 
     @property
-    def tags(self) -> frozenset[str]:
-        return super().tags | tags_of(NominationAct.RECORD_HIGHER_REFUSAL)
+    def possible_audit_tags(self) -> frozenset[str]:
+        return super().possible_audit_tags | list_audit_tags(NominationAct.RECORD_HIGHER_REFUSAL)
 
     @staticmethod
     def is_called_for(case: Nomination) -> bool:
@@ -548,35 +533,35 @@ class RecordHigherDecision(OnNomination):
         act = NominationAct
         return act.RECORD_HIGHER_DECISION if self.granted else act.RECORD_HIGHER_REFUSAL
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if not self.number.strip():
             raise errors.ReasonMissing(act=self.act.value)
         if not case.is_decided_above:
             raise errors.WrongStage(
                 stage=NominationStage.AWARDED, act=self.act.value, allowed=NominationStage.FORWARDED.value
             )
-        _check_day_has_come(self.decided_on, act.at)
-        return _record_decision(case, self.number, self.decided_on)
+        _check_date_not_in_future(self.decided_on, act.at)
+        return _record_external_decision(case, self.number, self.decided_on)
 
 
 class Complain(OnNomination):
     """The unit complains about the result. Only one complaint can be open at a time."""
 
     reason: Reason
-    told = (STANDING_BODY, "complaint_made")
+    notice = (STANDING_BODY, "complaint_made")
     endpoint = Endpoint("/complaint", "Complain about the result", stage="refused")
     example = {"reason": "Kết quả kiểm phiếu chưa đúng."}
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if case.open_complaint is not None:
             raise errors.Unknown(noun="answer", id=case.id)
-        due_at, answerer = complaint_due(act.at, rulebook), answerer_of(case)
+        due_at, answerer = complaint_answer_deadline(act.at, rulebook), get_complaint_answerer_role(case)
         made = Complaint(self.reason, act.at, due_at, answerer=answerer, about=case.stage.value)
         after = case.with_complaints((*case.complaints, made))
         return Change(after, {"outcome": made.outcome.value})
 
-    def tells(self, case: Nomination) -> tuple[Role, str]:
-        return answerer_of(case), "complaint_made"
+    def get_notice(self, case: Nomination) -> tuple[Role, str]:
+        return get_complaint_answerer_role(case), "complaint_made"
 
     @staticmethod
     def is_called_for(case: Nomination) -> bool:
@@ -597,15 +582,14 @@ class AnswerComplaint(OnNomination):
     votes_afresh: Annotated[bool, LookedUp] = True
     """Whether a bloc's contested vote is held again. In older histories the case moved on."""
     spares_later_result: Annotated[bool, LookedUp] = True
-    """Whether a result later than the complaint stays. In older histories it was undone."""
-    told = (UNIT, "complaint_answered")
+    """Whether a result reached after the complaint is kept. In older histories it was undone."""
+    notice = (UNIT, "complaint_answered")
     endpoint = Endpoint("/complaint/answer", "Answer a complaint", stage="refused")
     example = {"upheld": False, "reason": "Kết quả kiểm phiếu đã được đối chiếu lại."}
 
-    def check_new(self, case: Nomination, at: datetime) -> None:
-        """Raise NotAuthorised unless the actor has the role that made the decision."""
-        if not may_answer(case, self.actor, at):
-            raise errors.NotAuthorised(act=self.act.value, roles=_answerer(case).value)
+    def check_before_accepting(self, case: Nomination, at: datetime) -> None:
+        if not may_answer_complaint(case, self.actor, at):
+            raise errors.NotAuthorised(act=self.act.value, roles=_get_open_complaint_role(case).value)
 
     def leads_to(self, case: Nomination) -> NominationStage | None:
         if not (self.upheld and self.goes_on):
@@ -613,43 +597,42 @@ class AnswerComplaint(OnNomination):
         if self.spares_later_result and case.complaint and not case.has_result_of(case.complaint):
             return None
         if case.stage is NominationStage.NOT_ACCLAIMED and not self.votes_afresh:
-            return stage_after(case, NominationAct.REPORT)
-        return stage_reopened(case)
+            return get_next_route_stage(case, NominationAct.REPORT)
+        return get_stage_after_reopening(case)
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         complaint = case.open_complaint
         if complaint is None:
             raise errors.Unknown(noun="complaint", id=case.id)
         answered = replace(complaint, upheld=self.upheld, answer=self.reason, answered_at=act.at)
         return Change(replace(case, complaint=answered), {"outcome": answered.outcome.value})
 
-    def step(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
-        answered = super().step(case, act, rulebook)
+    def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+        answered = super().validate_and_apply(case, act, rulebook)
         if answered.state.stage is case.stage:
             return answered
-        return Step(_reopen(answered.state, act, rulebook), answered.entry)
+        return Step(_reopen_after_complaint(answered.state, act, rulebook), answered.entry)
 
     @staticmethod
     def is_called_for(case: Nomination) -> bool:
         return case.open_complaint is not None
 
 
-def may_answer(case: Nomination, actor: Actor, at: datetime) -> bool:
-    """Return whether the actor has permission to answer the case's complaint."""
-    role = _answerer(case)
-    return actor.holds(role, scopes(case)[role], at)
+def may_answer_complaint(case: Nomination, actor: Actor, at: datetime) -> bool:
+    role = _get_open_complaint_role(case)
+    return actor.holds(role, build_role_scopes(case)[role], at)
 
 
-def _answerer(case: Nomination) -> Role:
+def _get_open_complaint_role(case: Nomination) -> Role:
     return case.open_complaint.answerer if case.open_complaint else STANDING_BODY
 
 
-_BEFORE_ARRIVAL = {NominationStage.AWAITING_UNIT_DECISION, NominationStage.AWAITING_FRESH_BALLOT}
+_STAGES_BEFORE_ARRIVAL = {NominationStage.AWAITING_UNIT_DECISION, NominationStage.AWAITING_FRESH_BALLOT}
 """Stages of a case that has yet to reach the standing body."""
 
 
-def _reopen(case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
-    """Reset a case after an upheld complaint: clear its decision and any findings of fault."""
+def _reopen_after_complaint(case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
+    """Clear the case's decision and any findings of fault, and restart its time limit."""
     cleared = HoldConclusion.NO_FAULT
     holds = tuple(replace(one, conclusion=cleared) if one.closed_at else one for one in case.holds)
     case = replace(
@@ -661,10 +644,10 @@ def _reopen(case: Nomination, act: Act, rulebook: Rulebook) -> Nomination:
         decision_id="",
         decision_number="",
     )
-    if case.received_at is None and case.stage not in _BEFORE_ARRIVAL:
-        case = register_arrival(case, rulebook, act.at)
-    clock = start_clock_at(case.stage, act.at, rulebook)
-    return case.with_clock(stop_clock(clock, act.at, rulebook) if case.is_held else clock)
+    if case.received_at is None and case.stage not in _STAGES_BEFORE_ARRIVAL:
+        case = record_dossier_arrival(case, rulebook, act.at)
+    clock = start_stage_clock(case.stage, act.at, rulebook)
+    return case.with_clock(pause_clock(clock, act.at, rulebook) if case.is_held else clock)
 
 
 class RecordRecovery(OnNomination):
@@ -685,29 +668,29 @@ class RecordRecovery(OnNomination):
     refusals = "recovery_too_much"
 
     @property
-    def tags(self) -> frozenset[str]:
-        return super().tags | tags_of(NominationAct.RECOVER_PART)
+    def possible_audit_tags(self) -> frozenset[str]:
+        return super().possible_audit_tags | list_audit_tags(NominationAct.RECOVER_PART)
 
     def what(self, case: Nomination) -> NominationAct:
-        is_over = self.is_final or case.recovery is None or self._after(case.recovery).is_whole
+        is_over = self.is_final or case.recovery is None or self._add_returned_items(case.recovery).is_whole
         return NominationAct.RECORD_RECOVERY if is_over else NominationAct.RECOVER_PART
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if case.recovery is None:
             raise errors.Unknown(noun="recovery", id=case.id)
         left = case.recovery.money_left_vnd
         if left is not None and self.money_returned_vnd > left:
             raise errors.RecoveryTooMuch(due=str(left))
-        recovery = replace(self._after(case.recovery), recorded_at=act.at)
+        recovery = replace(self._add_returned_items(case.recovery), recorded_at=act.at)
         returned = "yes" if self.artefact_returned else "no"
         facts = {"artefact": returned, "money": str(self.money_returned_vnd)}
         return Change(replace(case, recovery=recovery), facts)
 
-    def _after(self, before: Recovery) -> Recovery:
+    def _add_returned_items(self, recovery: Recovery) -> Recovery:
         return replace(
-            before,
-            artefact_returned=before.artefact_returned or self.artefact_returned,
-            money_returned_vnd=before.money_returned_vnd + self.money_returned_vnd,
+            recovery,
+            artefact_returned=recovery.artefact_returned or self.artefact_returned,
+            money_returned_vnd=recovery.money_returned_vnd + self.money_returned_vnd,
         )
 
 
@@ -722,11 +705,11 @@ class OpenHold(OnNomination):
     """The reason shown to the unit."""
     note: Text = ""
     """An internal note, hidden from the unit."""
-    told = (UNIT, "nomination_held")
+    notice = (UNIT, "nomination_held")
     endpoint = Endpoint("/holds", "Put on hold", stage="in_appraisal")
     example = {"cause": "inspection", "reason": "Đang thanh tra theo Quyết định số 12."}
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         held = replace(case.held(self.cause, act, self.note), decision_id="")
         return Change(held, {"hold": held.holds[-1].id, "cause": self.cause.value})
 
@@ -743,9 +726,9 @@ class Refuse(OnNomination):
 
     @property
     def outcome(self) -> str:
-        return appraisal.refusal_outcome(self.ground, self.judgement)
+        return appraisal.choose_refusal_outcome(self.ground, self.judgement)
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         return Change(case, {} if self.ground is None else {"ground": self.ground.value})
 
 
@@ -768,12 +751,12 @@ class TakeBack(OnNomination):
     example = {"remark": "Bấm nhầm hồ sơ."}
     refusals = "acted_on_since"
 
-    def scopes(self, case: Nomination) -> Scopes:
+    def get_role_scopes(self, case: Nomination) -> Scopes:
         last = {case.last_act.role: case.last_act.scope_id} if case.last_act else {}
-        return {**scopes(case), **last}
+        return {**build_role_scopes(case), **last}
 
-    def step(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
-        return step_back(case, self.before, self.permit(case, act.at), act)
+    def validate_and_apply(self, case: Nomination, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+        return undo_last_act(case, self.before, self.require_permission(case, act.at), act)
 
 
 class KeepDossier(OnNomination):
@@ -785,7 +768,7 @@ class KeepDossier(OnNomination):
     example = {"until": "2050-12-31", "reason": "Đang phục vụ thanh tra."}
     refusals = "dossier_destroyed"
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         return Change(replace(case, kept_until=self.until), {"until": self.until.isoformat()})
 
 
@@ -799,7 +782,7 @@ class DestroyDossier(OnNomination):
     example = {"reason": "Quyết định tiêu hủy tài liệu hết giá trị số 12/QĐ-SNV."}
     refusals = "still_kept kept_for_good dossier_destroyed"
 
-    def on(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+    def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
         if self.keep_until is None:
             raise errors.KeptForGood()
         until = max(self.keep_until, case.kept_until or self.keep_until)
@@ -812,18 +795,18 @@ REQUESTS = find_requests(globals(), OnNomination)
 """All acts that a user can perform on a nomination, in display order."""
 
 
-def open_requests(case: Nomination, actor: Actor, at: datetime) -> tuple[type[OnNomination], ...]:
+def list_available_requests(case: Nomination, actor: Actor, at: datetime) -> tuple[type[OnNomination], ...]:
     """List the acts to offer this user now. Each is fully validated only when it is performed."""
     consulted = (one.agency_id for one in case.open_consultations)
     agency = next((one for one in consulted if actor.holds(AGENCY, one, at)), "")
-    acts = {*PROCEDURE.open_acts(case.stage, actor, scopes(case, agency), at)}
+    acts = {*PROCEDURE.open_acts(case.stage, actor, build_role_scopes(case, agency), at)}
     if case.is_held:
-        acts -= STOPPED_BY_HOLD
-    if not may_answer(case, actor, at):
+        acts -= ACTS_BLOCKED_BY_HOLD
+    if not may_answer_complaint(case, actor, at):
         acts.discard(NominationAct.ANSWER_COMPLAINT)
     if not (agency or any(one.letter for one in case.open_consultations)):
         acts.discard(NominationAct.ANSWER_CONSULTATION)
-    if not may_take_back(case, actor, at):
+    if not may_undo_last_act(case, actor, at):
         acts.discard(NominationAct.TAKE_BACK)
     return tuple(one for one in REQUESTS if one.act in acts and one.is_called_for(case))
 
@@ -833,4 +816,4 @@ def find_notified_role(case: Nomination) -> Role | None:
     if case.is_closed:
         return UNIT
     last = case.last_act.act if case.last_act else ""
-    return next((one.told[0] for one in REQUESTS if one.act == last and one.told), None)
+    return next((one.notice[0] for one in REQUESTS if one.act == last and one.notice), None)

@@ -5,8 +5,8 @@ from datetime import datetime
 
 from suyton.domain.authority import Role
 from suyton.domain.nomination.incidents import AgencyAnswer
-from suyton.domain.nomination.nomination import Nomination, scopes
-from suyton.domain.nomination.procedure import APPRAISED, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import Nomination, build_role_scopes
+from suyton.domain.nomination.procedure import STANDING_BODY_STAGES, NominationAct, NominationStage
 from suyton.domain.task import Task
 
 _S = NominationStage
@@ -15,7 +15,7 @@ _S = NominationStage
 _A = NominationAct
 
 
-_AWAITED: dict[NominationStage, tuple[NominationAct, Role]] = {
+_AWAITED_ACT_BY_STAGE: dict[NominationStage, tuple[NominationAct, Role]] = {
     _S.AWAITING_FRESH_BALLOT: (_A.PLACE_ON_FRESH_BALLOT, Role.BLOC_LEADER),
     _S.AWAITING_UNIT_DECISION: (_A.RECORD_UNIT_DECISION, Role.UNIT_OFFICER),
     _S.IN_APPRAISAL: (_A.PASS_APPRAISAL, Role.STANDING_OFFICER),
@@ -26,36 +26,35 @@ _AWAITED: dict[NominationStage, tuple[NominationAct, Role]] = {
 }
 
 
-_WITH_THE_UNIT = {NominationStage.AWAITING_UNIT_DECISION, NominationStage.RETURNED}
+_STAGES_AWAITING_UNIT = {NominationStage.AWAITING_UNIT_DECISION, NominationStage.RETURNED}
 
 
-def awaited_tasks(nomination: Nomination) -> tuple[Task, ...]:
-    """List the open tasks: the next step, agencies' opinions and answers to complaints."""
-    return (*_next_step(nomination), *_consultation_tasks(nomination), *_answer(nomination))
+def list_open_tasks(nomination: Nomination) -> tuple[Task, ...]:
+    return (
+        *_list_next_step_tasks(nomination),
+        *_list_consultation_tasks(nomination),
+        *_list_complaint_tasks(nomination),
+    )
 
 
-def _next_step(nomination: Nomination) -> Iterator[Task]:
+def _list_next_step_tasks(nomination: Nomination) -> Iterator[Task]:
     if nomination.open_holds and not nomination.is_closed:
         # The case is blocked until the standing body closes the hold.
         act, role = NominationAct.CLOSE_HOLD, Role.STANDING_OFFICER
-    elif nomination.is_held and nomination.stage in APPRAISED:
+    elif nomination.is_held and nomination.stage in STANDING_BODY_STAGES:
         # Fault was found, so the case can only be refused, unless the unit withdraws it.
         act, role = NominationAct.REFUSE, Role.STANDING_OFFICER
-    elif nomination.is_held and nomination.stage in _WITH_THE_UNIT:
+    elif nomination.is_held and nomination.stage in _STAGES_AWAITING_UNIT:
         act, role = NominationAct.WITHDRAW, Role.UNIT_OFFICER
-    elif nomination.stage in _AWAITED:
-        act, role = _AWAITED[nomination.stage]
+    elif nomination.stage in _AWAITED_ACT_BY_STAGE:
+        act, role = _AWAITED_ACT_BY_STAGE[nomination.stage]
     else:
         return
     yield _make_task(nomination, act, role, nomination.stage_since, nomination.due_at)
 
 
-def _consultation_tasks(nomination: Nomination) -> Iterator[Task]:
-    """Yield the tasks of consulted agencies.
-
-    After an agency's deadline the standing body gets a task too, since it may go on without the
-    opinion.
-    """
+def _list_consultation_tasks(nomination: Nomination) -> Iterator[Task]:
+    """Yield each agency's task and, after its deadline, the standing body's task to go on without it."""
     if nomination.is_closed:
         return
     answer = NominationAct.ANSWER_CONSULTATION, Role.AGENCY_OFFICER
@@ -65,7 +64,7 @@ def _consultation_tasks(nomination: Nomination) -> Iterator[Task]:
             yield _make_task(nomination, act, role, consultation.asked_at, consultation.due_at, consultation.agency_id)
 
 
-def _answer(nomination: Nomination) -> Iterator[Task]:
+def _list_complaint_tasks(nomination: Nomination) -> Iterator[Task]:
     """Yield the tasks to answer a complaint, and to correct an award after an upheld one."""
     if complaint := nomination.open_complaint:
         role = complaint.answerer
@@ -84,5 +83,5 @@ def _make_task(
     until: datetime | None = None,
     agency_id: str = "",
 ) -> Task:
-    scope_id, title = scopes(nomination, agency_id)[role], nomination.honoured_name
+    scope_id, title = build_role_scopes(nomination, agency_id)[role], nomination.honoured_name
     return Task(nomination.chain, act.value, role, scope_id, since, until, title=title)

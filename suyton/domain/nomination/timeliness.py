@@ -6,10 +6,10 @@ from datetime import date, datetime
 from itertools import pairwise
 from statistics import median_high
 
-from suyton.domain.calendar import HANOI, working_days_between
-from suyton.domain.nomination.limits import end_of_limit, limit_of_stay
+from suyton.domain.calendar import HANOI, count_working_days
+from suyton.domain.nomination.limits import compute_deadline, find_max_time_at_stage
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import CLOSED, NominationStage
+from suyton.domain.nomination.procedure import CLOSED_STAGES, NominationStage
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind
 
@@ -41,7 +41,7 @@ class KindTime:
 
 
 @dataclass(frozen=True)
-class _Stay:
+class _StageDuration:
     stage: NominationStage
     working_days: int
     limit: int | None
@@ -51,9 +51,9 @@ class _Stay:
 def measure_award_times(
     kind: CommendationKind, cases: Sequence[tuple[Nomination, Arrivals]], rules_of: Callable[[Nomination], Rulebook]
 ) -> KindTime:
-    """Compute the statistics of one or more awarded cases, each under its own rules."""
-    days = [_count_days(case, arrivals) for case, arrivals in cases]
-    stays = [one for case, came in cases for one in _list_stays(case, came, rules_of(case))]
+    """Measure how long awarded cases took, in total and per stage, under their own rules."""
+    days = [_count_days_to_award(case, arrivals) for case, arrivals in cases]
+    stays = [one for case, came in cases for one in _list_stage_durations(case, came, rules_of(case))]
     stages = tuple(
         StageTime(
             stage,
@@ -68,18 +68,18 @@ def measure_award_times(
     return KindTime(kind, len(cases), median_high(days), max(days), stages)
 
 
-def _count_days(case: Nomination, arrivals: Arrivals) -> int:
+def _count_days_to_award(case: Nomination, arrivals: Arrivals) -> int:
     proposed, awarded = (at.astimezone(HANOI).date() for at in (arrivals[0][1], case.decided_at or arrivals[-1][1]))
-    done = case.achieved_to or date(case.year, 12, 31)
-    return max(0, (awarded - min(done, proposed)).days)
+    achieved_on = case.achieved_to or date(case.year, 12, 31)
+    return max(0, (awarded - min(achieved_on, proposed)).days)
 
 
-def _list_stays(case: Nomination, arrivals: Arrivals, rulebook: Rulebook) -> Iterator[_Stay]:
+def _list_stage_durations(case: Nomination, arrivals: Arrivals, rulebook: Rulebook) -> Iterator[_StageDuration]:
     """Yield the time spent at each open stage, skipping stays in which a hold paused the clock."""
-    for (stage, came), (_, left) in pairwise(arrivals):
-        was_held = any(one.opened_at < left and came < (one.closed_at or left) for one in case.holds)
-        if stage not in CLOSED and not was_held:
-            limit = limit_of_stay(stage, rulebook)
-            is_late = limit is not None and end_of_limit(came, limit, rulebook) < left
-            took = working_days_between(came, left, rulebook)
-            yield _Stay(stage, took, limit.value if limit else None, is_late)
+    for (stage, arrived_at), (_, left_at) in pairwise(arrivals):
+        was_held = any(one.opened_at < left_at and arrived_at < (one.closed_at or left_at) for one in case.holds)
+        if stage not in CLOSED_STAGES and not was_held:
+            limit = find_max_time_at_stage(stage, rulebook)
+            is_late = limit is not None and compute_deadline(arrived_at, limit, rulebook) < left_at
+            working_days = count_working_days(arrived_at, left_at, rulebook)
+            yield _StageDuration(stage, working_days, limit.value if limit else None, is_late)

@@ -1,1 +1,1 @@
-"""What a unit or person has on record, and what it makes them eligible for."""
+"""The record of a unit or person, and the awards for which it makes them eligible."""

@@ -32,7 +32,7 @@ from suyton.domain.rules.terms import (
     Ratio,
 )
 
-NOT_TOWARD_MERIT = (CommendationKind.SUDDEN, CommendationKind.MOVEMENT)
+KINDS_NOT_TOWARD_MERIT = (CommendationKind.SUDDEN, CommendationKind.MOVEMENT)
 """Kinds of honour that do not count toward a merit award, if the rule pack says so."""
 
 AFTER_DISCIPLINE = "achieved_after_discipline"
@@ -51,15 +51,15 @@ class RuleResult(NamedTuple):
     code: str = ""
 
 
-class _OfAYear(Protocol):
+class _HasYear(Protocol):
     @property
     def year(self) -> int: ...
 
 
-F = TypeVar("F", bound=_OfAYear)
+F = TypeVar("F", bound=_HasYear)
 
 
-class RecordReading:
+class ClaimFacts:
     """The facts that count for a claim, indexed by year."""
 
     def __init__(self, record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> None:
@@ -71,14 +71,14 @@ class RecordReading:
         self.known_years = record.known_years
         self.standing = [honour for honour in record.honours if not honour.cancelled]
         builds_on_merit = claim.kind is CommendationKind.MERIT and GeneralRuleId.NO_SUDDEN_TOWARD_MERIT in in_force
-        shut_out = NOT_TOWARD_MERIT if builds_on_merit else ()
-        self.left_out = [one for one in self.standing if one.kind in shut_out]
-        self.ratings = _by_year(record.ratings)
-        self.honours = _by_year(one for one in self.standing if one.kind not in shut_out)
-        self.attestations = _by_year(record.attestations)
-        self.shares = _by_year(record.shares)
-        self.member_honours = _by_year(record.member_honours)
-        self.spent = self._spent_initiatives(in_force)
+        excluded_kinds = KINDS_NOT_TOWARD_MERIT if builds_on_merit else ()
+        self.left_out = [one for one in self.standing if one.kind in excluded_kinds]
+        self.ratings = _group_by_year(record.ratings)
+        self.honours = _group_by_year(one for one in self.standing if one.kind not in excluded_kinds)
+        self.attestations = _group_by_year(record.attestations)
+        self.shares = _group_by_year(record.shares)
+        self.member_honours = _group_by_year(record.member_honours)
+        self.spent = self._find_used_initiative_ids(in_force)
         discipline = rulebook.general_rule(GeneralRuleId.DISCIPLINE_PERIOD)
         self._months_left = discipline.months_left if discipline else 0
         self._periods = (
@@ -87,72 +87,68 @@ class RecordReading:
             else []
         )
 
-    def years_up_to_the_claim(self, years: int) -> range:
-        """Return the given number of consecutive years ending with the claimed year."""
-        return range(self.claim.year - years + 1, self.claim.year + 1)
+    def list_years_up_to_claim(self, count: int) -> range:
+        return range(self.claim.year - count + 1, self.claim.year + 1)
 
-    def disciplines_over(self, year: int) -> list[Discipline]:
+    def list_disciplines_in_year(self, year: int) -> list[Discipline]:
         """List the subject's own disciplinary periods that overlap a year."""
-        return [one for one in self._periods if in_force_in(one, year)]
+        return [one for one in self._periods if is_discipline_in_year(one, year)]
 
-    def under_discipline(self, year: int) -> Answer:
+    def judge_year_under_discipline(self, year: int) -> Answer:
         """Judge whether a year counts despite the subject's disciplinary periods.
 
-        Achievements count again after a period ends. If enough of the year is left, an attestation
-        decides whether any dates from then.
+        Achievements count again after a period ends. If enough of the year is left, an attestation decides whether an
+        achievement dates from after the end.
         """
-        over = self.disciplines_over(year)
-        if not over:
+        disciplines = self.list_disciplines_in_year(year)
+        if not disciplines:
             return Answer.ELIGIBLE
-        ends = [one.to for one in over if one.to is not None and one.to.year == year]
-        is_rest_long = len(ends) == len(over) and 12 - max(ends).month >= self._months_left
+        ends = [one.to for one in disciplines if one.to is not None and one.to.year == year]
+        is_rest_long = len(ends) == len(disciplines) and 12 - max(ends).month >= self._months_left
         if not self._months_left or not is_rest_long:
             return Answer.NOT_ELIGIBLE
-        return self.affirmed(AFTER_DISCIPLINE, year)
+        return self.judge_by_attestations(AFTER_DISCIPLINE, year)
 
-    def _counts_on(self, day: date) -> bool:
+    def _is_clear_of_discipline(self, day: date) -> bool:
         """Return whether an achievement of this day counts despite that year's discipline."""
-        over = self.disciplines_over(day.year)
-        after_all = all(one.to is not None and one.to < day for one in over)
-        return not over or (after_all and self._months_left > 0)
+        disciplines = self.list_disciplines_in_year(day.year)
+        after_all = all(one.to is not None and one.to < day for one in disciplines)
+        return not disciplines or (after_all and self._months_left > 0)
 
-    def affirmed(self, what: str, year: int) -> Answer:
+    def judge_by_attestations(self, attested_fact: str, year: int) -> Answer:
         """Judge by a year's attestations: CANNOT_TELL if there are none or they conflict."""
-        answers = {one.holds for one in self.attestations.get(year, ()) if one.what == what}
+        answers = {one.holds for one in self.attestations.get(year, ()) if one.what == attested_fact}
         if len(answers) != 1:
             return Answer.CANNOT_TELL
         return Answer.ELIGIBLE if answers == {True} else Answer.NOT_ELIGIBLE
 
-    def prove(self, held: Holding) -> tuple[str, ...]:
+    def list_facts_proving(self, holding: Holding) -> tuple[str, ...]:
         """List the recorded honours and ratings that prove a condition; empty if too few."""
-        last = self.claim.year - held.before
-        first = self.claim.year - held.within + 1 if held.within else 0
+        last = self.claim.year - holding.before
+        first = self.claim.year - holding.within + 1 if holding.within else 0
         years = sorted(year for year in {*self.honours, *self.ratings} if first <= year <= last)
         honours = {
             # An award that was entered by hand as well counts once.
             (one.award_id, year, one.kind, one.achievement_id): one
             for year in years
             for one in self.honours.get(year, ())
-            if self.of_another_nomination(one.nomination_id)
+            if self.is_other_nomination(one.nomination_id)
         }.values()
         ratings = [one for year in years for one in self.ratings.get(year, ())]
-        row = _longest_run((one for one in honours if one.award_id == held.award_id), held.apart)
-        used = list(map(describe_honour, row)) if len(row) >= held.times else []
-        for code in held.besides:
+        run = _find_longest_honour_streak((one for one in honours if one.award_id == holding.award_id), holding.apart)
+        used = list(map(describe_honour, run)) if len(run) >= holding.times else []
+        for code in holding.besides:
             found = [describe_honour(one) for one in honours if one.award_id == code]
             found += [describe_rating(one) for one in ratings if one.level == code]
             used = [*used, *found] if used and found else []
         return tuple(used)
 
-    def absent(self, year: int) -> Answer:
-        """Judge a missing fact: NOT_ELIGIBLE if the year is complete, else CANNOT_TELL."""
+    def judge_missing_fact(self, year: int) -> Answer:
+        """Return NOT_ELIGIBLE if the year's record is complete, else CANNOT_TELL."""
         return Answer.NOT_ELIGIBLE if year in self.known_years else Answer.CANNOT_TELL
 
-    def usable_initiatives(self) -> list[Initiative]:
-        """List the claimed initiatives that are recognised, unused and not barred by discipline.
-
-        A claim that names none claims all on record.
-        """
+    def list_usable_initiatives(self) -> list[Initiative]:
+        """List claimed initiatives (all, if none is named) that are recognised, unused and clear of discipline."""
         named = self.claim.initiatives
         return [
             one
@@ -160,44 +156,43 @@ class RecordReading:
             if (not named or one.id in named)
             and one.id not in self.spent
             and one.recognised_on <= self.on
-            and self._counts_on(one.recognised_on)
+            and self._is_clear_of_discipline(one.recognised_on)
         ]
 
-    def of_another_nomination(self, nomination_id: str) -> bool:
+    def is_other_nomination(self, nomination_id: str) -> bool:
         """Return whether a nomination id is empty or differs from the claim's."""
         return not nomination_id or nomination_id != self.claim.nomination_id
 
-    def rewards(self) -> list[Honour]:
+    def list_other_valid_honours(self) -> list[Honour]:
         """List the uncancelled honours, except those from the claiming nomination itself."""
-        return [one for one in self.standing if self.of_another_nomination(one.nomination_id)]
+        return [one for one in self.standing if self.is_other_nomination(one.nomination_id)]
 
-    def _spent_initiatives(self, in_force: list[GeneralRuleId]) -> frozenset[str]:
+    def _find_used_initiative_ids(self, in_force: list[GeneralRuleId]) -> frozenset[str]:
         if GeneralRuleId.INITIATIVE_ONCE not in in_force:
             return frozenset()
         shared = self.rulebook.shares_initiatives(self.claim.award_id)
         free = {one.nomination_id for one in self.standing if one.award_id in shared}
-        kept = {
+        reserved = {
             one.id
             for one in self.record.initiatives
-            if one.used_for and self.of_another_nomination(one.used_for) and one.used_for not in free.union(shared)
+            if one.used_for and self.is_other_nomination(one.used_for) and one.used_for not in free.union(shared)
         }
         honoured = {
             initiative
             for honour in self.standing
-            if self.of_another_nomination(honour.nomination_id) and honour.award_id not in shared
+            if self.is_other_nomination(honour.nomination_id) and honour.award_id not in shared
             for initiative in honour.initiatives
         }
-        return frozenset(kept | honoured)
+        return frozenset(reserved | honoured)
 
 
-def in_force_in(discipline: Discipline, year: int) -> bool:
-    """Return whether a disciplinary period, possibly open-ended, overlaps the year."""
+def is_discipline_in_year(discipline: Discipline, year: int) -> bool:
     ended = discipline.to is not None and discipline.to.year < year
     return discipline.since.year <= year and not ended
 
 
-def all_of(answers: Iterable[Answer]) -> Answer:
-    """Combine answers with Kleene's three-valued AND. No answers means ELIGIBLE."""
+def combine_answers_with_and(answers: Iterable[Answer]) -> Answer:
+    """Combine answers with Kleene's three-valued AND; return ELIGIBLE if there are none."""
     answer = Answer.ELIGIBLE
     for one in answers:
         if one is Answer.NOT_ELIGIBLE:
@@ -207,8 +202,8 @@ def all_of(answers: Iterable[Answer]) -> Answer:
     return answer
 
 
-def any_of(answers: Iterable[Answer]) -> Answer:
-    """Combine answers with Kleene's three-valued OR. No answers means NOT_ELIGIBLE."""
+def combine_answers_with_or(answers: Iterable[Answer]) -> Answer:
+    """Combine answers with Kleene's three-valued OR; return NOT_ELIGIBLE if there are none."""
     answer = Answer.NOT_ELIGIBLE
     for one in answers:
         if one is Answer.ELIGIBLE:
@@ -228,29 +223,28 @@ def describe_rating(rating: Rating) -> str:
     return f"rating {rating.year}: {rating.level}"
 
 
-def period(discipline: Discipline) -> str:
-    """Format a disciplinary measure with its level and dates."""
+def describe_discipline(discipline: Discipline) -> str:
     return f"discipline {discipline.level} {discipline.since}..{discipline.to or ''}"
 
 
-def _longest_run(honours: Iterable[Honour], apart: int) -> list[Honour]:
-    """Return the longest run of honours at most ``apart`` years apart (0: no limit)."""
-    rows: list[list[Honour]] = [[]]
+def _find_longest_honour_streak(honours: Iterable[Honour], max_gap_years: int) -> list[Honour]:
+    """Find the longest series of honours at most ``max_gap_years`` apart; 0 allows any gap."""
+    streaks: list[list[Honour]] = [[]]
     for one in honours:
-        if rows[-1] and apart and one.year - rows[-1][-1].year > apart:
-            rows.append([])
-        rows[-1].append(one)
-    return max(rows, key=len)
+        if streaks[-1] and max_gap_years and one.year - streaks[-1][-1].year > max_gap_years:
+            streaks.append([])
+        streaks[-1].append(one)
+    return max(streaks, key=len)
 
 
-def _by_year(facts: Iterable[F]) -> dict[int, list[F]]:
+def _group_by_year(facts: Iterable[F]) -> dict[int, list[F]]:
     found: dict[int, list[F]] = {}
     for fact in facts:
         found.setdefault(fact.year, []).append(fact)
     return found
 
 
-UNCHANGEABLE = frozenset(
+UNFIXABLE_FINDING_CODES = frozenset(
     {
         "subject.not_eligible",
         "ground_subject.not_eligible",
@@ -261,10 +255,10 @@ UNCHANGEABLE = frozenset(
 )
 """Codes of findings that no evidence can fix, because the claim itself is wrong."""
 
-_RANK = {Answer.ELIGIBLE: 0, Answer.CANNOT_TELL: 1, Answer.NOT_ELIGIBLE: 2}
+_ANSWER_RANKS = {Answer.ELIGIBLE: 0, Answer.CANNOT_TELL: 1, Answer.NOT_ELIGIBLE: 2}
 
 
-def judge(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> Verdict:
+def judge_eligibility(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> Verdict:
     """Judge a claim by every rule that bears on it.
 
     The subject, the general rules and the award's requirements must all hold, and so must the
@@ -275,143 +269,151 @@ def judge(record: SubjectRecord, claim: Claim, rulebook: Rulebook) -> Verdict:
         AwardUnknown: the rulebook has no such award.
     """
     award = rulebook.award(claim.award_id)
-    reading = RecordReading(record, claim, rulebook)
-    findings = [_subject(record, award), *_general(reading)]
-    findings += [_condition(reading, one) for one in award.requirements if not one.kinds or claim.kind in one.kinds]
-    answer = all_of([finding.answer for finding in findings])
+    claim_facts = ClaimFacts(record, claim, rulebook)
+    findings = [_judge_subject_kind(record, award), *_judge_general_rules(claim_facts)]
+    findings += [
+        _judge_condition(claim_facts, one) for one in award.requirements if not one.kinds or claim.kind in one.kinds
+    ]
+    answer = combine_answers_with_and([finding.answer for finding in findings])
     if not award.grounds:
         return Verdict(answer, tuple(findings))
-    by_ground = _grounds(reading, award)
-    answers = {ground_id: all_of([finding.answer for finding in found]) for ground_id, found in by_ground.items()}
+    by_ground = _judge_award_grounds(claim_facts, award)
+    answers = {
+        ground_id: combine_answers_with_and([finding.answer for finding in found])
+        for ground_id, found in by_ground.items()
+    }
     for found in by_ground.values():
         findings += found
-    return Verdict(all_of((answer, any_of(answers.values()))), tuple(findings), _best(by_ground, answers))
+    return Verdict(
+        combine_answers_with_and((answer, combine_answers_with_or(answers.values()))),
+        tuple(findings),
+        _choose_closest_ground(by_ground, answers),
+    )
 
 
-def _subject(record: SubjectRecord, award: AwardRule) -> Finding:
+def _judge_subject_kind(record: SubjectRecord, award: AwardRule) -> Finding:
     fits = record.kind in award.subjects
     facts = (("subject", record.kind.value), ("subjects", ", ".join(kind.value for kind in award.subjects)))
-    return _finding("subject", "subject", _yes(fits, facts), award.citation)
+    return _build_finding("subject", "subject", _build_boolean_result(fits, facts), award.citation)
 
 
-def _general(reading: RecordReading) -> Iterator[Finding]:
-    citations = {rule.id: rule.citation for rule in reading.rulebook.general}
-    for rule_id, applied in GENERAL.items():
+def _judge_general_rules(claim_facts: ClaimFacts) -> Iterator[Finding]:
+    citations = {rule.id: rule.citation for rule in claim_facts.rulebook.general}
+    for rule_id, judge_rule in GENERAL_RULE_JUDGES.items():
         if rule_id in citations:
             name = str(rule_id)
-            yield _finding(name, name, applied(reading), citations[rule_id])
+            yield _build_finding(name, name, judge_rule(claim_facts), citations[rule_id])
 
 
-def _condition(reading: RecordReading, condition: Condition, ground_id: str = "") -> Finding:
-    judged = MEASURES[condition.measure](reading, condition)
+def _judge_condition(claim_facts: ClaimFacts, condition: Condition, ground_id: str = "") -> Finding:
+    judged = MEASURE_JUDGES[condition.measure](claim_facts, condition)
     if judged.answer is not Answer.ELIGIBLE and condition.evidence:
         papers = tuple(f"paper:{kind}" for kind in condition.evidence)
         judged = judged._replace(would_change=judged.would_change + papers)
-    return _finding(condition.id, condition.measure, judged, condition.citation, ground_id)
+    return _build_finding(condition.id, condition.measure, judged, condition.citation, ground_id)
 
 
-def _grounds(reading: RecordReading, award: AwardRule) -> dict[str, list[Finding]]:
+def _judge_award_grounds(claim_facts: ClaimFacts, award: AwardRule) -> dict[str, list[Finding]]:
     """Return findings by ground: the claimed one, or all that fit the kind and subject."""
-    claim, record = reading.claim, reading.record
+    claim, record = claim_facts.claim, claim_facts.record
     if claim.ground_id:
         claimed = [ground for ground in award.grounds if ground.id == claim.ground_id]
         if not claimed:
-            return {"": [_no_ground("ground_unknown", award, ("ground", claim.ground_id))]}
-        return {claim.ground_id: _one_ground(reading, claimed[0])}
+            return {"": [_build_no_ground_finding("ground_unknown", award, ("ground", claim.ground_id))]}
+        return {claim.ground_id: _judge_ground(claim_facts, claimed[0])}
     fitting = {
-        ground.id: _one_ground(reading, ground)
+        ground.id: _judge_ground(claim_facts, ground)
         for ground in award.grounds
         if claim.kind in ground.kinds and record.kind in ground.subjects
     }
-    return fitting or {"": [_no_ground("ground_none", award, ("subject", record.kind.value))]}
+    return fitting or {"": [_build_no_ground_finding("ground_none", award, ("subject", record.kind.value))]}
 
 
-def _one_ground(reading: RecordReading, ground: Ground) -> list[Finding]:
-    kind, subject = reading.claim.kind, reading.record.kind
+def _judge_ground(claim_facts: ClaimFacts, ground: Ground) -> list[Finding]:
+    kind, subject = claim_facts.claim.kind, claim_facts.record.kind
     found = []
     if kind not in ground.kinds:
         kinds = ("kinds", ", ".join(one.value for one in ground.kinds))
-        judged = _yes(False, (("kind", kind.value), kinds))
-        found.append(_finding(ground.id, "ground_kind", judged, ground.citation, ground.id))
+        judged = _build_boolean_result(False, (("kind", kind.value), kinds))
+        found.append(_build_finding(ground.id, "ground_kind", judged, ground.citation, ground.id))
     if subject not in ground.subjects:
         subjects = ("subjects", ", ".join(one.value for one in ground.subjects))
-        judged = _yes(False, (("subject", subject.value), subjects))
-        found.append(_finding(ground.id, "ground_subject", judged, ground.citation, ground.id))
-    found += [_condition(reading, one, ground.id) for one in ground.conditions]
-    found += _years_once(reading, ground)
+        judged = _build_boolean_result(False, (("subject", subject.value), subjects))
+        found.append(_build_finding(ground.id, "ground_subject", judged, ground.citation, ground.id))
+    found += [_judge_condition(claim_facts, one, ground.id) for one in ground.conditions]
+    found += _judge_reused_years(claim_facts, ground)
     # A ground without conditions still gets a finding, to show that it was checked.
-    return found or [_finding(ground.id, "ground", _yes(True, ()), ground.citation, ground.id)]
+    return found or [_build_finding(ground.id, "ground", _build_boolean_result(True, ()), ground.citation, ground.id)]
 
 
-def _years_once(reading: RecordReading, ground: Ground) -> Iterator[Finding]:
+def _judge_reused_years(claim_facts: ClaimFacts, ground: Ground) -> Iterator[Finding]:
     """Require an attestation if an earlier year of the period counted toward the same award."""
-    claim, rule = reading.claim, reading.rulebook.general_rule(GeneralRuleId.YEARS_ONCE)
+    claim, rule = claim_facts.claim, claim_facts.rulebook.general_rule(GeneralRuleId.YEARS_ONCE)
     if rule is None or claim.award_id not in rule.awards:
         return
-    years = reading.years_up_to_the_claim(max([one.years for one in ground.conditions], default=1))
+    years = claim_facts.list_years_up_to_claim(max([one.years for one in ground.conditions], default=1))
     before = [
         one
-        for one in reading.rewards()
+        for one in claim_facts.list_other_valid_honours()
         if one.award_id == claim.award_id and one.kind is CommendationKind.MERIT and one.year in years[:-1]
     ]
     if before:
         judged = RuleResult(
-            reading.affirmed(ANOTHER_ACHIEVEMENT, claim.year),
+            claim_facts.judge_by_attestations(ANOTHER_ACHIEVEMENT, claim.year),
             tuple(sorted(map(describe_honour, before))),
             (f"attestation:{ANOTHER_ACHIEVEMENT}:{claim.year}",),
             (("years", _join_years(sorted({one.year for one in before}))),),
         )
-        yield _finding(rule.id, rule.id, judged, rule.citation, ground.id)
+        yield _build_finding(rule.id, rule.id, judged, rule.citation, ground.id)
 
 
-def _no_ground(code: str, award: AwardRule, fact: tuple[str, str]) -> Finding:
-    return _finding("ground", code, _yes(False, (fact,)), award.citation)
+def _build_no_ground_finding(code: str, award: AwardRule, fact: tuple[str, str]) -> Finding:
+    return _build_finding("ground", code, _build_boolean_result(False, (fact,)), award.citation)
 
 
-def _best(by_ground: dict[str, list[Finding]], answers: dict[str, Answer]) -> str:
-    """Return the ground that holds or comes closest; among equals, the first in the pack."""
+def _choose_closest_ground(by_ground: dict[str, list[Finding]], answers: dict[str, Answer]) -> str:
+    """Return the ground that holds or comes closest; among equals, the first in the rule pack."""
 
-    def distance(ground_id: str) -> tuple[int, int]:
+    def rank_ground_by_failures(ground_id: str) -> tuple[int, int]:
         missed = sum(one.answer is not Answer.ELIGIBLE for one in by_ground[ground_id])
-        return _RANK[answers[ground_id]], missed
+        return _ANSWER_RANKS[answers[ground_id]], missed
 
-    return min(by_ground, key=distance)
-
-
-def _yes(holds: bool, facts: tuple[tuple[str, str], ...]) -> RuleResult:
-    return RuleResult(Answer.ELIGIBLE if holds else Answer.NOT_ELIGIBLE, facts=facts)
+    return min(by_ground, key=rank_ground_by_failures)
 
 
-def _finding(rule_id: str, code: str, judged: RuleResult, citation: Citation, ground_id: str = "") -> Finding:
+def _build_boolean_result(is_met: bool, facts: tuple[tuple[str, str], ...]) -> RuleResult:
+    return RuleResult(Answer.ELIGIBLE if is_met else Answer.NOT_ELIGIBLE, facts=facts)
+
+
+def _build_finding(rule_id: str, code: str, result: RuleResult, citation: Citation, ground_id: str = "") -> Finding:
     return Finding(
         rule_id=rule_id,
-        answer=judged.answer,
+        answer=result.answer,
         source=citation.source,
         confirmed=citation.confirmed,
-        code=judged.code or f"{code}.{judged.answer}",
-        facts=judged.facts,
-        used=judged.used,
-        would_change=judged.would_change,
+        code=result.code or f"{code}.{result.answer}",
+        facts=result.facts,
+        used=result.used,
+        would_change=result.would_change,
         ground_id=ground_id,
     )
 
 
-def parse_would_change(code: str) -> tuple[str, dict[str, str]]:
-    """Parse a ``would_change`` code into its wording key and the facts for that message.
-
-    ``honour:title:2023`` becomes ``("honour", {"what": "title", "year": "2023"})``.
-    """
+def parse_would_change_code(code: str) -> tuple[str, dict[str, str]]:
+    """Split ``honour:title:2023`` into its message key ``honour`` and the facts ``what`` and ``year``."""
     head, *parts = code.split(":")
     facts = {"year" if part.isdigit() else "what": part for part in parts}
     return head, facts
 
 
-def _hold(reading: RecordReading) -> RuleResult:
+def _judge_open_holds(claim_facts: ClaimFacts) -> RuleResult:
     """Judge open holds: nothing is proposed or awarded during an investigation."""
-    day = reading.on
+    day = claim_facts.on
     # On the day a hold is closed it no longer stands in the way.
     open_holds = sorted(
-        (one.since, one.cause) for one in reading.record.holds if one.since <= day and (one.to is None or day < one.to)
+        (one.since, one.cause)
+        for one in claim_facts.record.holds
+        if one.since <= day and (one.to is None or day < one.to)
     )
     causes = tuple(dict.fromkeys(cause for _, cause in open_holds))
     facts = (("day", day.isoformat()), ("causes", ", ".join(causes)))
@@ -422,31 +424,30 @@ def _hold(reading: RecordReading) -> RuleResult:
     return RuleResult(Answer.NOT_ELIGIBLE, used, remedies, facts)
 
 
-def _discipline_period(reading: RecordReading) -> RuleResult:
-    """Judge whether a disciplinary period bars the claimed year."""
-    year = reading.claim.year
-    answer = reading.under_discipline(year)
+def _judge_discipline_period(claim_facts: ClaimFacts) -> RuleResult:
+    year = claim_facts.claim.year
+    answer = claim_facts.judge_year_under_discipline(year)
     facts = (("year", str(year)),)
-    used = tuple(sorted(period(one) for one in reading.disciplines_over(year)))
-    return RuleResult(answer, used, _changing_discipline(answer, year), facts)
+    used = tuple(sorted(describe_discipline(one) for one in claim_facts.list_disciplines_in_year(year)))
+    return RuleResult(answer, used, _list_discipline_remedies(answer, year), facts)
 
 
-def _changing_discipline(answer: Answer, year: int) -> tuple[str, ...]:
+def _list_discipline_remedies(answer: Answer, year: int) -> tuple[str, ...]:
     """Return the ``would_change`` codes for a year affected by discipline."""
     if answer is Answer.CANNOT_TELL:
         return (f"attestation:{AFTER_DISCIPLINE}:{year}",)
     return (f"discipline:{year}",) if answer is Answer.NOT_ELIGIBLE else ()
 
 
-def _one_reward(reading: RecordReading) -> RuleResult:
+def _judge_achievement_rewarded(claim_facts: ClaimFacts) -> RuleResult:
     """Judge the rule that one achievement is rewarded only once, in one form."""
-    claim = reading.claim
+    claim = claim_facts.claim
     if not claim.achievement_id:
         return RuleResult(Answer.ELIGIBLE, code="one_reward.unnamed")
-    named = [one for one in reading.rewards() if one.achievement_id]
+    named = [one for one in claim_facts.list_other_valid_honours() if one.achievement_id]
     facts = ("achievement", claim.achievement_name or claim.achievement_id)
     if found := [one for one in named if one.achievement_id == claim.achievement_id]:
-        return _judge_reward(found, facts, "achievement")
+        return _reject_as_already_rewarded(found, facts, "achievement")
     # The same achievement may have two names; list the others for the appraiser to check.
     of_year = {one.achievement_name or one.achievement_id for one in named if one.year == claim.year}
     others = ("others", "; ".join(sorted(of_year)))
@@ -454,46 +455,49 @@ def _one_reward(reading: RecordReading) -> RuleResult:
     return RuleResult(Answer.ELIGIBLE, facts=(facts, others), code=code)
 
 
-def _one_reward_a_year(reading: RecordReading) -> RuleResult:
-    """Judge the rule that a year's merit earns only one of the awards that the pack lists."""
-    claim, rewards_year = reading.claim, reading.rulebook.rewards_year
-    found = [one for one in reading.rewards() if one.year == claim.year and rewards_year(one.award_id, one.kind)]
+def _judge_one_award_per_year(claim_facts: ClaimFacts) -> RuleResult:
+    """Judge the rule that a year's merit earns only one of the awards that the rule pack lists."""
+    claim, rewards_year = claim_facts.claim, claim_facts.rulebook.rewards_year
+    found = [
+        one
+        for one in claim_facts.list_other_valid_honours()
+        if one.year == claim.year and rewards_year(one.award_id, one.kind)
+    ]
     facts = ("year", str(claim.year))
     if found and rewards_year(claim.award_id, claim.kind):
-        return _judge_reward(found, facts)
-    beside = {
+        return _reject_as_already_rewarded(found, facts)
+    other_award_ids = {
         one.award_id
-        for one in reading.rewards()
+        for one in claim_facts.list_other_valid_honours()
         if one.year == claim.year and one.kind is claim.kind is CommendationKind.MERIT
     }
-    others = ("awards", ", ".join(sorted(beside)))
-    code = "one_reward_a_year.others" if beside else ""
+    others = ("awards", ", ".join(sorted(other_award_ids)))
+    code = "one_reward_a_year.others" if other_award_ids else ""
     return RuleResult(Answer.ELIGIBLE, facts=(facts, others), code=code)
 
 
-def _judge_reward(rewards: list[Honour], of: tuple[str, str], *changing: str) -> RuleResult:
-    """Refuse to reward again what was rewarded before, unless that reward is cancelled."""
+def _reject_as_already_rewarded(rewards: list[Honour], rewarded_fact: tuple[str, str], *remedies: str) -> RuleResult:
     awards = sorted({one.award_id for one in rewards})
     cancelling = sorted({f"cancellation:{one.award_id}:{one.year}" for one in rewards})
     used = tuple(sorted(describe_honour(one) for one in rewards))
-    facts = (of, ("awards", ", ".join(awards)))
-    return RuleResult(Answer.NOT_ELIGIBLE, used, (*changing, *cancelling), facts)
+    facts = (rewarded_fact, ("awards", ", ".join(awards)))
+    return RuleResult(Answer.NOT_ELIGIBLE, used, (*remedies, *cancelling), facts)
 
 
-def _no_sudden_toward_merit(reading: RecordReading) -> RuleResult:
+def _report_excluded_honours(claim_facts: ClaimFacts) -> RuleResult:
     """Report the honours that were not counted. Conditions that need them fail separately."""
-    left_out = tuple(sorted(describe_honour(one) for one in reading.left_out))
+    left_out = tuple(sorted(describe_honour(one) for one in claim_facts.left_out))
     if not left_out:
         return RuleResult(Answer.ELIGIBLE)
-    facts = (("awards", ", ".join(sorted({one.award_id for one in reading.left_out}))),)
+    facts = (("awards", ", ".join(sorted({one.award_id for one in claim_facts.left_out}))),)
     return RuleResult(Answer.ELIGIBLE, left_out, (), facts, "no_sudden_toward_merit.left_out")
 
 
-def _initiative_once(reading: RecordReading) -> RuleResult:
+def _report_used_initiatives(claim_facts: ClaimFacts) -> RuleResult:
     """Report the initiatives that were already used. Conditions that need them fail separately."""
-    named = reading.claim.initiatives
-    put_forward = {one.id for one in reading.record.initiatives if not named or one.id in named}
-    spent = sorted(put_forward & reading.spent)
+    named = claim_facts.claim.initiatives
+    put_forward = {one.id for one in claim_facts.record.initiatives if not named or one.id in named}
+    spent = sorted(put_forward & claim_facts.spent)
     if not spent:
         return RuleResult(Answer.ELIGIBLE)
     used = tuple(f"initiative {one}: used before" for one in spent)
@@ -501,72 +505,74 @@ def _initiative_once(reading: RecordReading) -> RuleResult:
     return RuleResult(Answer.ELIGIBLE, used, (), facts, "initiative_once.left_out")
 
 
-GENERAL: dict[GeneralRuleId, Callable[[RecordReading], RuleResult]] = {
-    GeneralRuleId.HOLD: _hold,
-    GeneralRuleId.DISCIPLINE_PERIOD: _discipline_period,
-    GeneralRuleId.ONE_REWARD: _one_reward,
-    GeneralRuleId.ONE_REWARD_A_YEAR: _one_reward_a_year,
-    GeneralRuleId.NO_SUDDEN_TOWARD_MERIT: _no_sudden_toward_merit,
-    GeneralRuleId.INITIATIVE_ONCE: _initiative_once,
+GENERAL_RULE_JUDGES: dict[GeneralRuleId, Callable[[ClaimFacts], RuleResult]] = {
+    GeneralRuleId.HOLD: _judge_open_holds,
+    GeneralRuleId.DISCIPLINE_PERIOD: _judge_discipline_period,
+    GeneralRuleId.ONE_REWARD: _judge_achievement_rewarded,
+    GeneralRuleId.ONE_REWARD_A_YEAR: _judge_one_award_per_year,
+    GeneralRuleId.NO_SUDDEN_TOWARD_MERIT: _report_excluded_honours,
+    GeneralRuleId.INITIATIVE_ONCE: _report_used_initiatives,
 }
 """The general rules that hold whatever the ground, in the order in which findings are given."""
 
-YearRule = Callable[[RecordReading, Condition, int], RuleResult]
-MeasureRule = Callable[[RecordReading, Condition], RuleResult]
+YearRule = Callable[[ClaimFacts, Condition, int], RuleResult]
+MeasureRule = Callable[[ClaimFacts, Condition], RuleResult]
 
-LEVELS = frozenset(level.value for level in RatingLevel)
+RATING_LEVELS = frozenset(level.value for level in RatingLevel)
 
 
-def _rating(reading: RecordReading, condition: Condition, year: int) -> RuleResult:
-    rated = reading.ratings.get(year, [])
+def _judge_rating_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
+    rated = claim_facts.ratings.get(year, [])
     used = tuple(map(describe_rating, rated))
     if any(rating.level in condition.any_of for rating in rated):
         return RuleResult(Answer.ELIGIBLE, used)
     # There is one official rating a year, so a rating once given is final.
-    answer = Answer.NOT_ELIGIBLE if rated else reading.absent(year)
+    answer = Answer.NOT_ELIGIBLE if rated else claim_facts.judge_missing_fact(year)
     return RuleResult(answer, used, (f"rating:{year}",))
 
 
-def _honour(reading: RecordReading, condition: Condition, year: int) -> RuleResult:
-    held = [one for one in reading.honours.get(year, ()) if one.award_id in condition.any_of]
+def _judge_honour_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
+    held = [one for one in claim_facts.honours.get(year, ()) if one.award_id in condition.any_of]
     if held:
         return RuleResult(Answer.ELIGIBLE, tuple(describe_honour(one) for one in held))
-    remedies = tuple(f"honour:{code}:{year}" for code in condition.any_of if code not in LEVELS)
-    return RuleResult(reading.absent(year), (), remedies)
+    remedies = tuple(f"honour:{code}:{year}" for code in condition.any_of if code not in RATING_LEVELS)
+    return RuleResult(claim_facts.judge_missing_fact(year), (), remedies)
 
 
-def _rating_or_honour(reading: RecordReading, condition: Condition, year: int) -> RuleResult:
-    rating, honour = _rating(reading, condition, year), _honour(reading, condition, year)
-    answer = any_of((rating.answer, honour.answer))
+def _judge_rating_or_honour(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
+    rating, honour = (
+        _judge_rating_condition(claim_facts, condition, year),
+        _judge_honour_condition(claim_facts, condition, year),
+    )
+    answer = combine_answers_with_or((rating.answer, honour.answer))
     used = rating.used + honour.used
     facts = (
-        ("levels", ", ".join([code for code in condition.any_of if code in LEVELS])),
-        ("awards", ", ".join([code for code in condition.any_of if code not in LEVELS])),
+        ("levels", ", ".join([code for code in condition.any_of if code in RATING_LEVELS])),
+        ("awards", ", ".join([code for code in condition.any_of if code not in RATING_LEVELS])),
     )
     if answer is Answer.ELIGIBLE:
         return RuleResult(answer, used, (), facts)
     return RuleResult(answer, used, rating.would_change + honour.would_change, facts)
 
 
-def _share(reading: RecordReading, condition: Condition, year: int) -> RuleResult:
+def _judge_share_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
     name = condition.any_of[0]
-    counted = [one.value for one in reading.shares.get(year, ()) if one.what == name]
+    counted = [one.value for one in claim_facts.shares.get(year, ()) if one.what == name]
     used = tuple(f"share {year}: {name} {value}" for value in counted)
     facts = (("at_least", str(condition.at_least or "")),)
-    if any(_reaches(value, condition.at_least) for value in counted):
+    if any(_is_ratio_at_least(value, condition.at_least) for value in counted):
         return RuleResult(Answer.ELIGIBLE, used, (), facts)
-    answer = Answer.NOT_ELIGIBLE if counted else reading.absent(year)
+    answer = Answer.NOT_ELIGIBLE if counted else claim_facts.judge_missing_fact(year)
     return RuleResult(answer, used, (f"share:{name}:{year}",), facts)
 
 
-def _reaches(value: Ratio, least: Ratio | None) -> bool:
-    """Return whether a share is at least ``least``, if given, using integer arithmetic."""
-    return least is None or (value.numerator * least.denominator >= least.numerator * value.denominator)
+def _is_ratio_at_least(value: Ratio, minimum: Ratio | None) -> bool:
+    return minimum is None or (value.numerator * minimum.denominator >= minimum.numerator * value.denominator)
 
 
-def _member_honour(reading: RecordReading, condition: Condition, year: int) -> RuleResult:
+def _judge_member_honours(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
     counts: dict[str, int] = {}
-    for one in reading.member_honours.get(year, ()):
+    for one in claim_facts.member_honours.get(year, ()):
         if one.award_id in condition.any_of:
             counts[one.award_id] = max(one.count, counts.get(one.award_id, 0))
     used = tuple(f"member_honours {year}: {award} {count}" for award, count in counts.items())
@@ -576,69 +582,71 @@ def _member_honour(reading: RecordReading, condition: Condition, year: int) -> R
     # One member may hold several awards, so the total is only an upper bound.
     possible = sum(counts.values()) >= condition.count
     remedies = tuple(f"member_honours:{award}:{year}" for award in condition.any_of)
-    answer = Answer.CANNOT_TELL if possible else reading.absent(year)
+    answer = Answer.CANNOT_TELL if possible else claim_facts.judge_missing_fact(year)
     return RuleResult(answer, used, remedies, facts)
 
 
-def _no_discipline(reading: RecordReading, condition: Condition, year: int) -> RuleResult:
-    given = [one for one in reading.record.disciplines if one.since.year == year and one.level in condition.any_of]
-    if given:
-        used = tuple(period(one) for one in given)
+def _judge_no_discipline(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
+    disciplines = [
+        one for one in claim_facts.record.disciplines if one.since.year == year and one.level in condition.any_of
+    ]
+    if disciplines:
+        used = tuple(describe_discipline(one) for one in disciplines)
         return RuleResult(Answer.NOT_ELIGIBLE, used, (f"discipline:{year}",))
-    if year in reading.known_years:
+    if year in claim_facts.known_years:
         return RuleResult(Answer.ELIGIBLE)
     return RuleResult(Answer.CANNOT_TELL, (), (f"known_year:{year}",))
 
 
-def _judge_attestation(reading: RecordReading, condition: Condition, year: int) -> RuleResult:
-    what = condition.any_of[0]
-    if proof := next(filter(None, map(reading.prove, condition.held)), None):
+def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
+    attested_fact = condition.any_of[0]
+    if proof := next(filter(None, map(claim_facts.list_facts_proving, condition.held)), None):
         return RuleResult(Answer.ELIGIBLE, proof, code="attested.held")
-    attestations = [one for one in reading.attestations.get(year, ()) if one.what == what]
-    used = tuple(f"attestation {year}: {what} {'so' if one.holds else 'not so'}" for one in attestations)
-    remedies = (f"attestation:{what}:{year}",)
+    attestations = [one for one in claim_facts.attestations.get(year, ()) if one.what == attested_fact]
+    used = tuple(f"attestation {year}: {attested_fact} {'so' if one.holds else 'not so'}" for one in attestations)
+    remedies = (f"attestation:{attested_fact}:{year}",)
     proven = any(one.holds and one.evidence for one in attestations)
     denied = any(not one.holds for one in attestations)
     if proven and denied:
         return RuleResult(Answer.CANNOT_TELL, used, remedies)
     if proven:
         return RuleResult(Answer.ELIGIBLE, used)
-    return RuleResult(Answer.NOT_ELIGIBLE if denied else reading.absent(year), used, remedies)
+    return RuleResult(Answer.NOT_ELIGIBLE if denied else claim_facts.judge_missing_fact(year), used, remedies)
 
 
-def _in_each_year(rule: YearRule, reading: RecordReading, condition: Condition) -> RuleResult:
+def _judge_each_year(rule: YearRule, claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
     """Apply a rule to every year of the condition's period. A year under discipline fails."""
-    years = reading.years_up_to_the_claim(condition.years)
-    judged = [_judge_count(rule, reading, condition, year) for year in years]
-    answer = all_of([one.answer for one in judged])
+    years = claim_facts.list_years_up_to_claim(condition.years)
+    judged = [_judge_year_with_discipline(rule, claim_facts, condition, year) for year in years]
+    answer = combine_answers_with_and([one.answer for one in judged])
     facts = (("years", _join_years(years)), ("accepted", ", ".join(condition.any_of)), *judged[-1].facts)
     used = tuple(sorted([used for one in judged for used in one.used]))
     if answer is Answer.ELIGIBLE:
         return RuleResult(answer, used, (), facts, judged[-1].code)
     facts += (
-        ("failing", _where(Answer.NOT_ELIGIBLE, years, judged)),
-        ("unknown", _where(Answer.CANNOT_TELL, years, judged)),
+        ("failing", _join_years_with_answer(Answer.NOT_ELIGIBLE, years, judged)),
+        ("unknown", _join_years_with_answer(Answer.CANNOT_TELL, years, judged)),
     )
     remedies = tuple(code for one in judged for code in one.would_change)
     return RuleResult(answer, used, remedies, facts)
 
 
-def _judge_count(rule: YearRule, reading: RecordReading, condition: Condition, year: int) -> RuleResult:
-    judged = rule(reading, condition, year)
-    counts = reading.under_discipline(year)
-    if counts is Answer.ELIGIBLE or rule is _no_discipline:
+def _judge_year_with_discipline(rule: YearRule, claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
+    judged = rule(claim_facts, condition, year)
+    discipline_answer = claim_facts.judge_year_under_discipline(year)
+    if discipline_answer is Answer.ELIGIBLE or rule is _judge_no_discipline:
         return judged
-    used = judged.used + tuple(period(one) for one in reading.disciplines_over(year))
-    remedies = (*_changing_discipline(counts, year), *judged.would_change)
-    return RuleResult(all_of((judged.answer, counts)), used, remedies, judged.facts)
+    used = judged.used + tuple(describe_discipline(one) for one in claim_facts.list_disciplines_in_year(year))
+    remedies = (*_list_discipline_remedies(discipline_answer, year), *judged.would_change)
+    return RuleResult(combine_answers_with_and((judged.answer, discipline_answer)), used, remedies, judged.facts)
 
 
-def _initiative(reading: RecordReading, condition: Condition) -> RuleResult:
-    years = reading.years_up_to_the_claim(condition.years)
+def _judge_initiative_condition(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
+    years = claim_facts.list_years_up_to_claim(condition.years)
     # What is recognised after the year, but before the day of judging, still belongs to it.
     found = [
         one
-        for one in reading.usable_initiatives()
+        for one in claim_facts.list_usable_initiatives()
         if one.scope in condition.any_of and one.recognised_on.year >= years.start
     ]
     used = tuple(sorted(f"initiative {one.id}: {one.scope} {one.recognised_on}" for one in found))
@@ -650,13 +658,13 @@ def _initiative(reading: RecordReading, condition: Condition) -> RuleResult:
     )
     if len(found) >= condition.count:
         return RuleResult(Answer.ELIGIBLE, used, (), facts)
-    complete = all(year in reading.known_years for year in years)
+    complete = all(year in claim_facts.known_years for year in years)
     answer = Answer.NOT_ELIGIBLE if complete else Answer.CANNOT_TELL
     return RuleResult(answer, used, tuple(f"initiative:{one}" for one in condition.any_of), facts)
 
 
-def _leads_bloc(reading: RecordReading, condition: Condition) -> RuleResult:
-    year, leads = reading.claim.year, reading.claim.leads_bloc
+def _judge_leads_bloc(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
+    year, leads = claim_facts.claim.year, claim_facts.claim.leads_bloc
     facts = (("year", str(year)),)
     if leads is None:
         return RuleResult(Answer.CANNOT_TELL, (), (f"scores:{year}",), facts)
@@ -666,8 +674,8 @@ def _leads_bloc(reading: RecordReading, condition: Condition) -> RuleResult:
     return RuleResult(Answer.NOT_ELIGIBLE, used, (f"scores:{year}",), facts)
 
 
-def _movement_years(reading: RecordReading, condition: Condition) -> RuleResult:
-    lasted = reading.claim.movement_years
+def _judge_movement_duration(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
+    lasted = claim_facts.claim.movement_years
     facts = (("count", str(condition.count)), ("lasted", "" if lasted is None else str(lasted)))
     if lasted is None:
         return RuleResult(Answer.CANNOT_TELL, (), ("movement_years",), facts)
@@ -681,20 +689,19 @@ def _join_years(years: Iterable[int]) -> str:
     return ", ".join([str(year) for year in years])
 
 
-def _where(answer: Answer, years: range, judged: list[RuleResult]) -> str:
-    return _join_years(year for year, one in zip(years, judged, strict=True) if one.answer is answer)
+def _join_years_with_answer(answer: Answer, years: range, results: list[RuleResult]) -> str:
+    return _join_years(year for year, one in zip(years, results, strict=True) if one.answer is answer)
 
 
-MEASURES: dict[Measure, MeasureRule] = {
-    Measure.RATING: partial(_in_each_year, _rating),
-    Measure.HONOUR: partial(_in_each_year, _honour),
-    Measure.RATING_OR_HONOUR: partial(_in_each_year, _rating_or_honour),
-    Measure.INITIATIVE: _initiative,
-    Measure.SHARE: partial(_in_each_year, _share),
-    Measure.MEMBER_HONOUR: partial(_in_each_year, _member_honour),
-    Measure.NO_DISCIPLINE: partial(_in_each_year, _no_discipline),
-    Measure.ATTESTED: partial(_in_each_year, _judge_attestation),
-    Measure.LEADS_BLOC: _leads_bloc,
-    Measure.MOVEMENT_YEARS: _movement_years,
+MEASURE_JUDGES: dict[Measure, MeasureRule] = {
+    Measure.RATING: partial(_judge_each_year, _judge_rating_condition),
+    Measure.HONOUR: partial(_judge_each_year, _judge_honour_condition),
+    Measure.RATING_OR_HONOUR: partial(_judge_each_year, _judge_rating_or_honour),
+    Measure.INITIATIVE: _judge_initiative_condition,
+    Measure.SHARE: partial(_judge_each_year, _judge_share_condition),
+    Measure.MEMBER_HONOUR: partial(_judge_each_year, _judge_member_honours),
+    Measure.NO_DISCIPLINE: partial(_judge_each_year, _judge_no_discipline),
+    Measure.ATTESTED: partial(_judge_each_year, _judge_attestation),
+    Measure.LEADS_BLOC: _judge_leads_bloc,
+    Measure.MOVEMENT_YEARS: _judge_movement_duration,
 }
-"""The rule for each measure. A test checks that every `Measure` has one."""

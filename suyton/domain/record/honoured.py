@@ -11,8 +11,6 @@ from suyton.domain.units.organisation import UnitHistories
 
 @dataclass(frozen=True)
 class YearsHonoured:
-    """One subject with the awards of each year."""
-
     subject: SubjectRecord
     awards: Mapping[int, tuple[str, ...]]
     """Award ids by year, without cancelled ones."""
@@ -20,35 +18,33 @@ class YearsHonoured:
     """The latest year of the requested award, or of any award; 0 for none."""
 
 
-def list_honoured(records: Iterable[SubjectRecord], award_id: str = "") -> list[YearsHonoured]:
+def list_awards_by_subject(records: Iterable[SubjectRecord], award_id: str = "") -> list[YearsHonoured]:
     """List each subject's awards, starting with who has waited longest for this (or any) award."""
-    found = [_read_years(one, award_id) for one in records]
+    found = [_group_awards_by_year(one, award_id) for one in records]
     return sorted(found, key=lambda one: one.last)
 
 
-def follow_mergers(records: Sequence[SubjectRecord], units: UnitHistories, today: date) -> Iterator[SubjectRecord]:
-    """Yield the records as the list shows them.
-
-    An award decided after its unit's merger is printed for the successor, and listed there. A unit
-    that has ended is listed only if it has other awards.
-    """
+def move_honours_to_successors(
+    records: Sequence[SubjectRecord], units: UnitHistories, today: date
+) -> Iterator[SubjectRecord]:
+    """Move awards decided after a merger to the successor unit, and drop ended units left without awards."""
     listed = {one.subject_id for one in records}
     honours: defaultdict[str, list[Honour]] = defaultdict(list)
     for record in records:
         for one in record.honours:
-            holder = units.successor_on(record.subject_id, one.decided_on or date.min)
+            holder = units.resolve_active_unit_id(record.subject_id, one.decided_on or date.min)
             honours[holder if holder in listed else record.subject_id].append(one)
     for record in records:
         own = tuple(honours[record.subject_id])
-        has_ended = units.successor_on(record.subject_id, today) != record.subject_id
+        has_ended = units.resolve_active_unit_id(record.subject_id, today) != record.subject_id
         if not has_ended or any(not one.cancelled for one in own):
             yield replace(record, honours=own)
 
 
-def _read_years(record: SubjectRecord, award_id: str) -> YearsHonoured:
+def _group_awards_by_year(record: SubjectRecord, award_id: str) -> YearsHonoured:
     awards: dict[int, tuple[str, ...]] = {}
     for one in record.honours:
         if not one.cancelled:
             awards[one.year] = (*awards.get(one.year, ()), one.award_id)
-    meant = (year for year, ids in awards.items() if award_id in ("", *ids))
-    return YearsHonoured(record, awards, max(meant, default=0))
+    matching_years = (year for year, ids in awards.items() if award_id in ("", *ids))
+    return YearsHonoured(record, awards, max(matching_years, default=0))

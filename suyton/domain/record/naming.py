@@ -1,4 +1,4 @@
-"""Whether the name in a nomination is that of the person whose record it names."""
+"""Check that the name in a nomination matches the record that it uses."""
 
 from dataclasses import dataclass
 
@@ -13,34 +13,34 @@ class RecordNames:
     name: str
     former: frozenset[str] = frozenset()
     is_complete: bool = True
-    """False once one of its dossiers is destroyed, which may have held a correction."""
+    """Whether all its names are known. A destroyed dossier may have held a correction."""
 
-    def has(self, name: str) -> bool:
-        """Tell whether this is one of the names, also without its accents or its namesake's mark."""
+    def includes_name(self, name: str) -> bool:
+        """Return whether the name matches, also without diacritics or a namesake suffix."""
         known = {form for one in (self.name, *self.former) for form in (one, strip_namesake_suffix(one))}
         return any(is_same_name(name, one) or is_same_name(name, fold_for_search(one)) for one in known)
 
-    def resembles(self, name: str) -> bool:
-        """Tell whether this is one of the names, or one with a typing error."""
-        return self.has(name) or any(_is_typo(name, one) for one in (self.name, *self.former))
+    def includes_similar_name(self, name: str) -> bool:
+        """Return whether the name matches one on record, allowing for one typing error."""
+        return self.includes_name(name) or any(_differ_by_typo(name, one) for one in (self.name, *self.former))
 
 
-def check_name(name: str, record: RecordNames, *, withdrawn_as: str, is_shared: bool) -> None:
+def check_name_matches_record(name: str, record: RecordNames, *, withdrawn_as: str, is_shared: bool) -> None:
     """Raise NameNotOnRecord unless a nomination under this name may use the record.
 
     A withdrawn nomination that is proposed again renames its record. It may correct a typing error,
     and more only if the record is not shared with facts or other nominations.
     """
-    renames = withdrawn_as == record.name and (record.resembles(name) or not is_shared)
-    if not (renames or record.has(name)):
+    renames = withdrawn_as == record.name and (record.includes_similar_name(name) or not is_shared)
+    if not (renames or record.includes_name(name)):
         raise NameNotOnRecord(name=name, on_record=record.name)
 
 
-def _is_typo(one: str, other: str) -> bool:
-    """Tell whether two names differ only in accents and in one letter, or two swapped ones."""
-    one, other = fold_for_search(one), fold_for_search(other)
-    while one and other and one[0] == other[0]:
-        one, other = one[1:], other[1:]
-    while one and other and one[-1] == other[-1]:
-        one, other = one[:-1], other[:-1]
-    return max(len(one), len(other)) <= 1 or (len(one) == 2 and one == other[::-1])
+def _differ_by_typo(name: str, other: str) -> bool:
+    """Return whether names differ at most in diacritics and one wrong or swapped letter."""
+    name, other = fold_for_search(name), fold_for_search(other)
+    while name and other and name[0] == other[0]:
+        name, other = name[1:], other[1:]
+    while name and other and name[-1] == other[-1]:
+        name, other = name[:-1], other[:-1]
+    return max(len(name), len(other)) <= 1 or (len(name) == 2 and name == other[::-1])

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import date
 
-from suyton.domain.record.eligibility import judge
+from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Claim, Finding, SubjectRecord, Verdict
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
@@ -16,7 +16,7 @@ from suyton.domain.rules.terms import CommendationKind, SubjectKind
 
 @dataclass(frozen=True)
 class Prospect:
-    """An award within reach on one of its grounds."""
+    """An award for which a subject's past years qualify it, or nearly do."""
 
     award_id: str
     ground_id: str
@@ -26,25 +26,22 @@ class Prospect:
     """If one fact is missing: the alternatives, any of which would do."""
 
 
-def prospects(record: SubjectRecord, year: int, rulebook: Rulebook, on: date) -> tuple[Prospect, ...]:
-    """List the awards of a year for which the record qualifies so far, or lacks one fact.
-
-    Awards that the subject already has for that year are left out.
-    """
+def list_attainable_awards(record: SubjectRecord, year: int, rulebook: Rulebook, on: date) -> tuple[Prospect, ...]:
+    """List the year's awards that the subject does not have yet, and qualifies for so far or lacks one fact."""
     given = {one.award_id for one in record.honours if one.year == year and not one.cancelled}
     nearest: dict[str, Prospect] = {}
     for award in rulebook.awards:
         if record.kind not in award.subjects or award.id in given:
             continue
-        for ground_id in _grounds_over_years(award, record.kind):
+        for ground_id in _list_multi_year_grounds(award, record.kind):
             claim = Claim(award.id, year, ground_id=ground_id, on=on)
-            found = _within_reach(judge(record, claim, rulebook), claim)
+            found = _find_prospect(judge_eligibility(record, claim, rulebook), claim)
             if found and (award.id not in nearest or not found.lacking):
                 nearest[award.id] = found
     return tuple(nearest.values())
 
 
-def _grounds_over_years(award: AwardRule, subject: SubjectKind) -> Iterator[str]:
+def _list_multi_year_grounds(award: AwardRule, subject: SubjectKind) -> Iterator[str]:
     """List the grounds on which past years count; an empty one for an award without grounds."""
     always = any(one.years > 1 for one in award.requirements)
     if always and not award.grounds:
@@ -55,22 +52,22 @@ def _grounds_over_years(award: AwardRule, subject: SubjectKind) -> Iterator[str]
             yield ground.id
 
 
-def _within_reach(verdict: Verdict, claim: Claim) -> Prospect | None:
+def _find_prospect(verdict: Verdict, claim: Claim) -> Prospect | None:
     over_years = [one for one in verdict.findings if "," in dict(one.facts).get("years", "")]
     used = tuple(fact for one in over_years for fact in one.used)
-    lacking = [gap for one in over_years for gap in _gaps(one, claim.year)]
+    lacking = [gap for one in over_years for gap in _list_missing_facts(one, claim.year)]
     if verdict.answer is Answer.NOT_ELIGIBLE or not used or len(lacking) > 1:
         return None
     return Prospect(claim.award_id, claim.ground_id, used, next(iter(lacking), ()))
 
 
-def _gaps(finding: Finding, running: int) -> Iterable[tuple[str, ...]]:
-    """List the missing facts, each as the codes of its alternatives."""
+def _list_missing_facts(finding: Finding, current_year: int) -> Iterable[tuple[str, ...]]:
+    """List each missing fact as the codes of the alternatives that would supply it."""
     if finding.answer is Answer.ELIGIBLE:
         return []
     remedies = [one for one in finding.would_change if not one.startswith("paper:")]
     facts = dict(finding.facts)
     if "found" in facts:
         return [tuple(remedies)] * (int(facts["count"]) - int(facts["found"]))
-    years = [year for year in facts["unknown"].split(", ") if year != str(running)]
+    years = [year for year in facts["unknown"].split(", ") if year != str(current_year)]
     return [tuple(one for one in remedies if one.endswith(f":{year}")) for year in years]

@@ -14,7 +14,7 @@ from suyton.domain.rules.terms import CommendationKind, Ratio, SubjectKind
 
 
 class FactKind(StrEnum):
-    """What kind of thing a fact is; each kind has its own dataclass below."""
+    """The kind of a fact on a record. Each kind has its own data type."""
 
     RATING = "rating"
     HONOUR = "honour"
@@ -47,7 +47,7 @@ class Rating:
 
 @dataclass(frozen=True)
 class Honour:
-    """An award held; a cancelled one stays on record and counts for nothing."""
+    """An award that the subject holds. A cancelled one stays on record but does not count."""
 
     award_id: str
     year: int
@@ -84,15 +84,12 @@ class Discipline:
     since: date
     to: date | None = None
     of_member: bool = False
-    """Whether a member was disciplined.
-
-    That fails “no discipline” conditions, but does not bar the collective's years.
-    """
+    """Whether a member was disciplined, which fails “no discipline” conditions but bars no collective year."""
 
 
 @dataclass(frozen=True)
 class RecordedHold:
-    """Discipline, inspection, audit or a complaint under way; closed by ``to``."""
+    """A disciplinary case, inspection, audit or complaint under way; ``to`` is when it ended."""
 
     cause: str
     since: date
@@ -129,9 +126,10 @@ class MemberHonours:
 
 @dataclass(frozen=True)
 class SubjectRecord:
-    """Everything on record of one subject. ``known_years``: years declared complete.
+    """All facts on record about one subject.
 
-    A fact missing in a known year is absent; missing in another year it may still come.
+    ``known_years`` are the years declared complete: a fact missing there is false, while in other years it may still be
+    added.
     """
 
     subject_id: str
@@ -152,10 +150,7 @@ class SubjectRecord:
 
 @dataclass(frozen=True)
 class Claim:
-    """A claim to an award for a year, on a ground and of a kind.
-
-    An empty ``ground_id`` asks whether any ground holds.
-    """
+    """A claim to an award for a year, by kind and ground. An empty ``ground_id`` accepts any ground."""
 
     award_id: str
     year: int
@@ -164,7 +159,7 @@ class Claim:
     achievement_id: str = ""
     initiatives: tuple[str, ...] = ()
     on: date | None = None
-    """The day on which it is judged; None: the last day of the year."""
+    """The day as of which the claim is judged; None for the last day of the year."""
     leads_bloc: bool | None = None
     """Whether its adopted score leads the bloc; None while the scores are not adopted."""
     movement_years: int | None = None
@@ -183,9 +178,9 @@ class Answer(StrEnum):
 
 @dataclass(frozen=True)
 class Finding:
-    """One rule applied: its citation, the facts it used, and what would change the answer.
+    """One applied rule: its citation, the facts that it used, and what would change the answer.
 
-    ``code`` names a sentence in the wording; ``facts`` fill it.
+    ``code`` is the key of a translated message, and ``facts`` are its variables.
     """
 
     rule_id: str
@@ -195,7 +190,7 @@ class Finding:
     code: str
     facts: tuple[tuple[str, str], ...] = ()
     used: tuple[str, ...] = ()
-    """The facts on record it looked at, such as ``rating 2023: excellent``."""
+    """The recorded facts that the rule read, such as ``rating 2023: excellent``."""
     would_change: tuple[str, ...] = ()
     """Kinds of paper or fact that would change the answer, such as ``rating:2022``."""
     ground_id: str = ""
@@ -213,7 +208,7 @@ class Verdict:
 
 Fact = Rating | Honour | Initiative | Discipline | RecordedHold | Attestation | Share | MemberHonours
 
-FACTS: dict[FactKind, type[Fact]] = {
+FACT_CLASS_BY_KIND: dict[FactKind, type[Fact]] = {
     FactKind.RATING: Rating,
     FactKind.HONOUR: Honour,
     FactKind.INITIATIVE: Initiative,
@@ -223,9 +218,8 @@ FACTS: dict[FactKind, type[Fact]] = {
     FactKind.SHARE: Share,
     FactKind.MEMBER_HONOURS: MemberHonours,
 }
-"""The dataclass of each kind of fact. A test checks that every `FactKind` has one."""
 
-KINDS: dict[type[Fact], FactKind] = {shape: kind for kind, shape in FACTS.items()}
+FACT_KIND_BY_CLASS: dict[type[Fact], FactKind] = {shape: kind for kind, shape in FACT_CLASS_BY_KIND.items()}
 
 FIRST_YEAR = 1948
 """The President's call for patriotic emulation is of 11 June 1948; nothing was awarded before."""
@@ -235,12 +229,11 @@ DISCIPLINE_LEVELS = ("reprimand", "warning", "salary_reduction", "demotion", "re
 HOLD_CAUSES = ("discipline", "investigation", "inspection", "audit", "complaint", "press")
 
 
-def kind_of(content: Fact) -> FactKind:
-    return KINDS[type(content)]
+def get_fact_kind(content: Fact) -> FactKind:
+    return FACT_KIND_BY_CLASS[type(content)]
 
 
-def year_of(content: Fact) -> int:
-    """Return a fact's year, or the year of its start or recognition date."""
+def get_fact_year(content: Fact) -> int:
     if isinstance(content, Initiative):
         return content.recognised_on.year
     if isinstance(content, Discipline | RecordedHold):
@@ -248,20 +241,19 @@ def year_of(content: Fact) -> int:
     return content.year
 
 
-def check_year(year: int, today: date) -> None:
-    """Raise FactInvalid unless the year is between 1948 and the current year."""
+def check_year_in_range(year: int, today: date) -> None:
     if not FIRST_YEAR <= year <= today.year:
         raise FactInvalid(field="year", given=str(year), allowed=f"{FIRST_YEAR} .. {today.year}")
 
 
-def check_content(content: Fact, today: date) -> None:
+def check_fact_content(content: Fact, today: date) -> None:
     """Validate a declared fact as of ``today``.
 
     Raises:
         FactInvalid: a year is out of range, a period ends before it begins, a code is unknown, or a
             field is set that only a decision may set.
     """
-    check_year(year_of(content), today)
+    check_year_in_range(get_fact_year(content), today)
     for field, given, allowed in _find_fact_errors(content, today):
         raise FactInvalid(field=field, given=given, allowed=allowed)
 
@@ -273,48 +265,48 @@ def _find_fact_errors(content: Fact, today: date) -> Iterator[_FieldError]:
     """Yield each validation error as (field, given value, allowed values)."""
     match content:
         case Initiative():
-            yield from _check_name("id", content.id)
-            yield from _check_choice("scope", content.scope, INITIATIVE_SCOPES)
-            yield from _check_dates("recognised_on", content.recognised_on, None, today)
-            yield from _decided_only("used_for", content.used_for)
+            yield from _find_blank_field_error("id", content.id)
+            yield from _find_choice_error("scope", content.scope, INITIATIVE_SCOPES)
+            yield from _find_period_errors("recognised_on", content.recognised_on, None, today)
+            yield from _find_reserved_field_error("used_for", content.used_for)
         case Discipline():
-            yield from _check_choice("level", content.level, DISCIPLINE_LEVELS)
-            yield from _check_dates("since", content.since, content.to, today)
+            yield from _find_choice_error("level", content.level, DISCIPLINE_LEVELS)
+            yield from _find_period_errors("since", content.since, content.to, today)
         case RecordedHold():
-            yield from _check_choice("cause", content.cause, HOLD_CAUSES)
-            yield from _check_dates("since", content.since, content.to, today)
+            yield from _find_choice_error("cause", content.cause, HOLD_CAUSES)
+            yield from _find_period_errors("since", content.since, content.to, today)
         case Honour():
-            yield from _check_name("award_id", content.award_id)
-            yield from _decided_only("nomination_id", content.nomination_id)
-            yield from _decided_only("cancelled", "yes" if content.cancelled else "")
+            yield from _find_blank_field_error("award_id", content.award_id)
+            yield from _find_reserved_field_error("nomination_id", content.nomination_id)
+            yield from _find_reserved_field_error("cancelled", "yes" if content.cancelled else "")
         case Attestation() | Share():
-            yield from _check_name("what", content.what)
+            yield from _find_blank_field_error("what", content.what)
         case MemberHonours():
-            yield from _check_name("award_id", content.award_id)
+            yield from _find_blank_field_error("award_id", content.award_id)
             if content.count < 0:
                 yield "count", str(content.count), "0, 1, 2 …"
         case Rating():
             return
 
 
-def _check_name(field: str, given: str) -> Iterator[_FieldError]:
+def _find_blank_field_error(field: str, given: str) -> Iterator[_FieldError]:
     if not given.strip():
         yield field, "", "…"
 
 
-def _check_choice(field: str, given: str, allowed: tuple[str, ...]) -> Iterator[_FieldError]:
+def _find_choice_error(field: str, given: str, allowed: tuple[str, ...]) -> Iterator[_FieldError]:
     if given not in allowed:
         yield field, given, ", ".join(allowed)
 
 
-def _check_dates(field: str, since: date, to: date | None, today: date) -> Iterator[_FieldError]:
+def _find_period_errors(field: str, since: date, to: date | None, today: date) -> Iterator[_FieldError]:
     if since > today:
         yield field, since.isoformat(), f"… {today}"
     if to is not None and to < since:
         yield "to", to.isoformat(), f"{since} …"
 
 
-def _decided_only(field: str, given: str) -> Iterator[_FieldError]:
+def _find_reserved_field_error(field: str, given: str) -> Iterator[_FieldError]:
     """Yield an error if a field that only a decision may set has a value."""
     if given:
         yield field, given, "–"

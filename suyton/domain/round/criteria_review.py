@@ -12,19 +12,19 @@ from suyton.domain.round.score_table import (
     CriterionKind,
     ScoreSheet,
     ScoreTable,
-    changed_criteria,
-    total,
+    compute_total_score,
+    list_cross_check_changes,
 )
 
 
 class CriterionAdvice(StrEnum):
-    """What the figures suggest; the bloc decides."""
+    """Whether the year's scores suggest keeping, changing or dropping a criterion."""
 
     KEEP = "keep"
     CHANGE = "change"
     """A unit disputed it, or the cross-check changed it for half of the units or more."""
     DROP = "drop"
-    """All had the same points. A bonus or deduction that nobody got is kept: it is for rare years."""
+    """All units had the same points. An unused bonus or deduction is kept: it is meant for rare years."""
 
 
 @dataclass(frozen=True)
@@ -47,7 +47,7 @@ class WeighedCriterion:
     criterion: Criterion
     lowest: Decimal
     highest: Decimal
-    """Of the adopted points."""
+    """The highest adopted points of any unit."""
     checked_otherwise: tuple[UnitRemark, ...]
     """The units whose points the cross-check changed, each with the checker's reason."""
     argued: tuple[UnitRemark, ...]
@@ -56,38 +56,36 @@ class WeighedCriterion:
     advice: CriterionAdvice
 
 
-def weigh_criteria(round_: BlocRound, sheets: Mapping[str, ScoreSheet]) -> Iterator[WeighedCriterion]:
-    """Analyse each criterion of the round's table; yield nothing before sheets are adopted.
-
-    ``sheets`` is keyed by hash.
-    """
+def analyse_score_criteria(round_: BlocRound, sheets: Mapping[str, ScoreSheet]) -> Iterator[WeighedCriterion]:
+    """Analyse each criterion from ``sheets``, keyed by hash; yield nothing before sheets are adopted."""
     table = round_.table
     adopted = {line: line.final_sheet for line in round_.scores if line.final_sheet}
     if table is None or not adopted:
         return
     points = [sheet.points for sheet in adopted.values()]
-    places = _place_by_totals(table, points)
-    for at, criterion in enumerate(table.criteria):
+    ranks = _rank_by_totals(table, points)
+    for index, criterion in enumerate(table.criteria):
         checked = tuple(
-            UnitRemark(line.unit_name, sheets[line.cross_sheet.sha256].lines[at].reason)
+            UnitRemark(line.unit_name, sheets[line.cross_sheet.sha256].lines[index].reason)
             for line in adopted
-            if line.cross_sheet and criterion in changed_criteria(table, line)
+            if line.cross_sheet and criterion in list_cross_check_changes(table, line)
         )
         disputed = tuple(
             UnitRemark(line.unit_name, one.reason)
             for line in adopted
             for one in line.disputes
-            if one.criterion == criterion.code or (not one.criterion and criterion in changed_criteria(table, line))
+            if one.criterion == criterion.code
+            or (not one.criterion and criterion in list_cross_check_changes(table, line))
         )
         settled = tuple(
-            UnitRemark(line.unit_name, sheets[final.sha256].lines[at].reason)
+            UnitRemark(line.unit_name, sheets[final.sha256].lines[index].reason)
             for line, final in adopted.items()
-            if line.latest_sheet and line.latest_sheet.points[at] != final.points[at]
+            if line.latest_sheet and line.latest_sheet.points[index] != final.points[index]
         )
-        without = _place_by_totals(table, [(*one[:at], ZERO, *one[at + 1 :]) for one in points])
-        compared = zip(adopted, places, without, strict=True)
+        without = _rank_by_totals(table, [(*one[:index], ZERO, *one[index + 1 :]) for one in points])
+        compared = zip(adopted, ranks, without, strict=True)
         moves = tuple(PlaceWithout(line.unit_name, a, b) for line, a, b in compared if a != b)
-        given = {one[at] for one in points}
+        given = {one[index] for one in points}
         advice = CriterionAdvice.KEEP
         if disputed or 2 * len(checked) >= len(adopted):
             advice = CriterionAdvice.CHANGE
@@ -96,6 +94,6 @@ def weigh_criteria(round_: BlocRound, sheets: Mapping[str, ScoreSheet]) -> Itera
         yield WeighedCriterion(criterion, min(given), max(given), checked, disputed + settled, moves, advice)
 
 
-def _place_by_totals(table: ScoreTable, points: Sequence[Sequence[Decimal]]) -> list[int]:
-    totals = [total(table, one) for one in points]
+def _rank_by_totals(table: ScoreTable, points: Sequence[Sequence[Decimal]]) -> list[int]:
+    totals = [compute_total_score(table, one) for one in points]
     return [1 + sum(other > own for other in totals) for own in totals]

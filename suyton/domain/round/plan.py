@@ -3,7 +3,7 @@
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, time
 
-from suyton.domain.calendar import HANOI, working_days_after
+from suyton.domain.calendar import HANOI, deadline_in_working_days
 from suyton.domain.documents import DocumentReference
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import CommendationKind, SubjectKind
@@ -11,7 +11,7 @@ from suyton.domain.rules.terms import CommendationKind, SubjectKind
 
 @dataclass(frozen=True)
 class Plan:
-    """The plan that a bloc has adopted; its covenant is to fulfil it."""
+    """The plan that a bloc has adopted for the year, which its units pledge to fulfil."""
 
     text: str
     registrations_due_at: datetime | None = None
@@ -28,27 +28,29 @@ class Plan:
 
 @dataclass(frozen=True)
 class Registration:
-    """What a unit aims at in the year. By registering it signs the covenant."""
+    """The awards and targets that a unit pledges to aim at in the year."""
 
     award_ids: tuple[str, ...]
     targets: str
     at: datetime
 
 
-def plan_year(text: str, papers: tuple[DocumentReference, ...], year: int, at: datetime, rulebook: Rulebook) -> Plan:
-    """Build the plan with the rule pack's deadlines. The review's is counted from 30 June."""
+def build_year_plan(
+    text: str, papers: tuple[DocumentReference, ...], year: int, at: datetime, rulebook: Rulebook
+) -> Plan:
+    """Build the plan with the rule pack's deadlines; the mid-year review's runs from 30 June."""
     half_time = datetime.combine(date(year, 6, 30), time(17), HANOI).astimezone(UTC)
     return Plan(
         text,
-        _due(at, "registration_limit_working_days", rulebook),
-        _due(half_time, "review_limit_working_days", rulebook) if at < half_time else None,
+        _find_plan_deadline(at, "registration_limit_working_days", rulebook),
+        _find_plan_deadline(half_time, "review_limit_working_days", rulebook) if at < half_time else None,
         papers,
     )
 
 
-def _due(start: datetime, name: str, rulebook: Rulebook) -> datetime | None:
-    limit = rulebook.limit(name)
-    return working_days_after(start, limit.value, rulebook) if limit else None
+def _find_plan_deadline(start: datetime, limit_name: str, rulebook: Rulebook) -> datetime | None:
+    limit = rulebook.limit(limit_name)
+    return deadline_in_working_days(start, limit.value, rulebook) if limit else None
 
 
 def list_target_awards(rulebook: Rulebook) -> tuple[str, ...]:
@@ -62,6 +64,6 @@ def list_target_awards(rulebook: Rulebook) -> tuple[str, ...]:
     )
 
 
-def rules_of_year(rulebook: Rulebook) -> Rulebook:
+def narrow_rulebook_for_round(rulebook: Rulebook) -> Rulebook:
     """Return a round's rulebook, with the awards that its units may aim at or stand for."""
     return rulebook.to_vote_on((*rulebook.begun_in_blocs(), *list_target_awards(rulebook)))

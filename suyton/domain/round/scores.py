@@ -14,7 +14,7 @@ from suyton.domain import errors
 from suyton.domain.authority import Role
 from suyton.domain.procedure import Change
 from suyton.domain.round import score_table
-from suyton.domain.round.bloc_round import BlocRound, RoundAct, with_line
+from suyton.domain.round.bloc_round import BlocRound, RoundAct, with_unit_scores
 from suyton.domain.round.score_table import (
     ZERO,
     CriterionKind,
@@ -28,7 +28,7 @@ from suyton.domain.round.score_table import (
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import EqualScores
 
-TOTAL = ""
+TOTAL_CRITERION_CODE = ""
 """The code of the only criterion when a unit gets just a total score."""
 
 # --- the scales ----------------------------------------------------------------------------------
@@ -45,8 +45,6 @@ class FilledSheet:
 
 @dataclass(frozen=True)
 class SheetScore:
-    """The computed result of a filled sheet."""
-
     total: Decimal
     sheet: ScoreSheet | None = None
     """The sheet to store in the database; None for a bare total, which the round's state holds."""
@@ -54,7 +52,7 @@ class SheetScore:
     """The audit facts for each criterion whose points changed."""
 
     @property
-    def kept(self) -> KeptSheet | None:
+    def sheet_hash_and_points(self) -> KeptSheet | None:
         return self.sheet.kept if self.sheet else None
 
 
@@ -62,13 +60,13 @@ class SheetScore:
 class TotalScale:
     maximum: int
 
-    def reckon(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> SheetScore:
+    def validate_and_score(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> SheetScore:
         (score,) = (line.points for line in filled.lines)
         if not score.is_finite() or not 0 <= score <= self.maximum:
             raise errors.ScoreOutOfRange(maximum=self.maximum, given=str(score), unit=unit.unit_name)
         if kind is not SheetKind.SELF:
             before = unit.self_score if kind is SheetKind.CROSS else unit.latest
-            _check_explained(unit, before, score, filled.reason)
+            _check_change_has_reason(unit, before, score, filled.reason)
         return SheetScore(score)
 
 
@@ -76,7 +74,7 @@ class TotalScale:
 class TableScale:
     table: ScoreTable
 
-    def reckon(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> SheetScore:
+    def validate_and_score(self, kind: SheetKind, unit: ScoreLine, by_unit: str, filled: FilledSheet) -> SheetScore:
         table, lines = self.table, filled.lines
         before = {SheetKind.CROSS: unit.self_sheet, SheetKind.FINAL: unit.latest_sheet}.get(kind)
         if kind is SheetKind.SELF:
@@ -84,56 +82,49 @@ class TableScale:
                 raise error
         if kind is SheetKind.FINAL and before:  # omitted criteria keep their points
             named = {line.code for line in lines}
-            stood = zip(table.criteria, before.points, strict=True)
-            lines += tuple(SheetLine(one.code, points) for one, points in stood if one.code not in named)
-        lines = score_table.complete_sheet(table, lines)
+            previous_points = zip(table.criteria, before.points, strict=True)
+            lines += tuple(SheetLine(one.code, points) for one, points in previous_points if one.code not in named)
+        lines = score_table.validate_and_fill_sheet(table, lines)
         sheet = ScoreSheet(kind, unit.unit_id, by_unit, table.version, lines)
-        total = score_table.total(table, sheet.kept.points)
+        total = score_table.compute_total_score(table, sheet.kept.points)
         if before:
-            changed = score_table.changes(table, before.points, lines, unit.unit_name)
+            changed = score_table.describe_point_changes(table, before.points, lines, unit.unit_name)
             changes = {f"criterion:{code}": description for code, description in changed.items()}
             return SheetScore(total, sheet, changes)
         if kind is SheetKind.FINAL:
-            _check_explained(unit, None, total, filled.reason)
+            _check_change_has_reason(unit, None, total, filled.reason)
         return SheetScore(total, sheet)
 
 
 Scale = TotalScale | TableScale
 
 
-def total_scale(round_: BlocRound, rulebook: Rulebook) -> TotalScale:
+def get_total_scale(round_: BlocRound, rulebook: Rulebook) -> TotalScale:
     """Return the scale for total scores. Raise ScoredByTable if the bloc has a table."""
     if round_.table is not None:
         raise errors.ScoredByTable(version=round_.table.version)
     return TotalScale(rulebook.score_maximum.value)
 
 
-def table_scale(round_: BlocRound, version: int) -> TableScale:
-    """Return the scale of the bloc's table.
-
-    Raises:
-        NoScoreTable: the bloc has none.
-        OtherTable: ``version`` is not the current one.
-    """
-    table = table_of(round_)
+def get_table_scale(round_: BlocRound, version: int) -> TableScale:
+    """Return the score table's scale. Raise NoScoreTable, or OtherTable if ``version`` is not current."""
+    table = get_score_table(round_)
     if table.version != version:
         raise errors.OtherTable(given=version, version=table.version)
     return TableScale(table)
 
 
-def table_of(round_: BlocRound) -> ScoreTable:
-    """Return the bloc's current score table, or raise NoScoreTable."""
+def get_score_table(round_: BlocRound) -> ScoreTable:
     if round_.table is None:
         raise errors.NoScoreTable()
     return round_.table
 
 
-def fill_total(unit_id: str, score: Decimal, reason: str = "") -> FilledSheet:
-    """Wrap a total score as a sheet with one line."""
-    return FilledSheet(unit_id, (SheetLine(TOTAL, score),), reason)
+def build_total_only_sheet(unit_id: str, score: Decimal, reason: str = "") -> FilledSheet:
+    return FilledSheet(unit_id, (SheetLine(TOTAL_CRITERION_CODE, score),), reason)
 
 
-def _check_explained(unit: ScoreLine, before: Decimal | None, after: Decimal, reason: str) -> None:
+def _check_change_has_reason(unit: ScoreLine, before: Decimal | None, after: Decimal, reason: str) -> None:
     if before != after and not reason.strip():
         was = "–" if before is None else str(before)
         raise errors.DifferenceUnexplained(unit=unit.unit_name, before=was, after=str(after))
@@ -144,21 +135,19 @@ def _check_explained(unit: ScoreLine, before: Decimal | None, after: Decimal, re
 
 @dataclass(frozen=True)
 class ScoredChange(Change[BlocRound]):
-    """A change with filled score sheets."""
-
     sheets: tuple[ScoreSheet, ...] = ()
 
 
-def score_self(round_: BlocRound, scale: Scale, filled: FilledSheet) -> ScoredChange:
+def apply_self_score(round_: BlocRound, scale: Scale, filled: FilledSheet) -> ScoredChange:
     """Apply a self-score. Changed points void the earlier cross-check."""
     line = round_.line(filled.unit_id)
-    scored = scale.reckon(SheetKind.SELF, line, line.unit_id, filled)
-    if (line.self_score, line.self_sheet) != (scored.total, scored.kept):
-        line = replace(line.unscored, self_score=scored.total, self_sheet=scored.kept)
-    return _enter_score(round_, line, scored)
+    scored = scale.validate_and_score(SheetKind.SELF, line, line.unit_id, filled)
+    if (line.self_score, line.self_sheet) != (scored.total, scored.sheet_hash_and_points):
+        line = replace(line.unscored, self_score=scored.total, self_sheet=scored.sheet_hash_and_points)
+    return _build_score_change(round_, line, scored)
 
 
-def cross_check(round_: BlocRound, scale: Scale, filled: FilledSheet, by_unit: str, role: Role) -> ScoredChange:
+def apply_cross_check(round_: BlocRound, scale: Scale, filled: FilledSheet, by_unit: str, role: Role) -> ScoredChange:
     """Apply a cross-check. Leader and deputy may check only in their own unit's name."""
     round_.line(by_unit)
     leads_as = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
@@ -167,30 +156,30 @@ def cross_check(round_: BlocRound, scale: Scale, filled: FilledSheet, by_unit: s
     line = round_.line(filled.unit_id)
     if by_unit == line.unit_id:
         raise errors.OwnScore(unit=line.unit_name)
-    if not may_check(line, by_unit):
+    if not may_cross_check(line, by_unit):
         raise errors.CheckedByAnother(unit=line.unit_name, by=round_.line(line.checker).unit_name)
     if line.self_score is None:
         raise errors.ScoreMissing(units=line.unit_name)
-    scored = scale.reckon(SheetKind.CROSS, line, by_unit, filled)
-    checked = replace(line, cross_score=scored.total, cross_sheet=scored.kept)
+    scored = scale.validate_and_score(SheetKind.CROSS, line, by_unit, filled)
+    checked = replace(line, cross_score=scored.total, cross_sheet=scored.sheet_hash_and_points)
     checked = replace(checked, cross_reason=filled.reason, cross_checked_by=by_unit)
-    return _enter_score(round_, checked, scored, by_unit=by_unit)
+    return _build_score_change(round_, checked, scored, by_unit=by_unit)
 
 
-def may_check(line: ScoreLine, by_unit: str) -> bool:
+def may_cross_check(line: ScoreLine, by_unit: str) -> bool:
     """Return whether ``by_unit`` is another unit and, if a checker is assigned, that one."""
     return by_unit != line.unit_id and line.checker in ("", by_unit)
 
 
-def _enter_score(round_: BlocRound, line: ScoreLine, scored: SheetScore, **more: str) -> ScoredChange:
-    facts = {"unit": line.unit_id, "score": str(scored.total), **more}
+def _build_score_change(round_: BlocRound, line: ScoreLine, scored: SheetScore, **extra_facts: str) -> ScoredChange:
+    facts = {"unit": line.unit_id, "score": str(scored.total), **extra_facts}
     if scored.sheet is None:
-        return ScoredChange(with_line(round_, line), facts)
+        return ScoredChange(with_unit_scores(round_, line), facts)
     facts |= {"sheet_sha256": scored.sheet.sha256, **scored.changes}
-    return ScoredChange(with_line(round_, line), facts, (scored.sheet,))
+    return ScoredChange(with_unit_scores(round_, line), facts, (scored.sheet,))
 
 
-def adopt_finals(
+def adopt_final_scores(
     round_: BlocRound, scale: Scale, finals: Sequence[FilledSheet], at: datetime, rulebook: Rulebook
 ) -> ScoredChange:
     """Apply the final scores. A unit may be left unranked only after the scoring deadline."""
@@ -202,9 +191,11 @@ def adopt_finals(
     sheets = []
     for line in (line for line in round_.scores if line.unit_id in given):
         unit, final = line.unit_id, given[line.unit_id]
-        scored = scale.reckon(SheetKind.FINAL, line, "", final)
-        adopted = replace(line, final_score=scored.total, final_sheet=scored.kept, final_reason=final.reason)
-        round_, facts[unit] = with_line(round_, adopted), str(scored.total)
+        scored = scale.validate_and_score(SheetKind.FINAL, line, "", final)
+        adopted = replace(
+            line, final_score=scored.total, final_sheet=scored.sheet_hash_and_points, final_reason=final.reason
+        )
+        round_, facts[unit] = with_unit_scores(round_, adopted), str(scored.total)
         if scored.sheet:
             sheets.append(scored.sheet)
             sheet_facts = {"sheet": scored.sheet.sha256, **scored.changes}
@@ -212,31 +203,32 @@ def adopt_finals(
         elif final.reason:
             facts[f"{unit}:reason"] = final.reason
     if round_.table:
-        for unit, place in places(round_.scores, round_.table, rulebook).items():
-            round_ = with_line(round_, replace(round_.line(unit), place=place))
-            facts[f"{unit}:place"] = str(place)
+        for unit, rank in rank_units_with_tie_break(round_.scores, round_.table, rulebook).items():
+            round_ = with_unit_scores(round_, replace(round_.line(unit), place=rank))
+            facts[f"{unit}:place"] = str(rank)
     return ScoredChange(round_, facts, tuple(sheets))
 
 
 # --- the places ----------------------------------------------------------------------------------
 
 
-def places(lines: Sequence[ScoreLine], table: ScoreTable, rulebook: Rulebook) -> dict[str, int]:
+def rank_units_with_tie_break(lines: Sequence[ScoreLine], table: ScoreTable, rulebook: Rulebook) -> dict[str, int]:
     """Rank the units that have a final sheet, from 1. Equals share a rank and the next is skipped.
 
     The rule pack may break equal totals by bonus points or by a group of criteria. Ranks are stored
     on adoption, so that later readers need no rules.
     """
-    standings = {
-        line.unit_id: (line.final_score, _tie_breaker(line.final_sheet.points, table, rulebook))
+    scores_by_unit = {
+        line.unit_id: (line.final_score, _compute_tie_break_points(line.final_sheet.points, table, rulebook))
         for line in lines
         if line.final_score is not None and line.final_sheet is not None
     }
-    return {unit_id: 1 + sum(other > own for other in standings.values()) for unit_id, own in standings.items()}
+    return {
+        unit_id: 1 + sum(other > own for other in scores_by_unit.values()) for unit_id, own in scores_by_unit.items()
+    }
 
 
-def _tie_breaker(points: Sequence[Decimal], table: ScoreTable, rulebook: Rulebook) -> Decimal:
-    """Return the tie-breaker for equal totals; 0 if the rule pack has none."""
+def _compute_tie_break_points(points: Sequence[Decimal], table: ScoreTable, rulebook: Rulebook) -> Decimal:
     scored, group = zip(table.criteria, points, strict=True), rulebook.equal_scores_group
     if rulebook.equal_scores is EqualScores.BONUS:
         given = sum((p for one, p in scored if one.kind is CriterionKind.BONUS), ZERO)

@@ -33,7 +33,7 @@ class Stated:
     code: str
     facts: tuple[tuple[str, str], ...]
     papers: tuple[str, ...]
-    """Kinds of paper that it asks for."""
+    """The kinds of paper that the provision requires."""
     source: str
     confirmed: bool
     phrase: str = ""
@@ -45,15 +45,15 @@ class Stated:
 
     @property
     def award_id(self) -> str:
-        return award_of(self.path)
+        return extract_award_id(self.path)
 
     @property
-    def group(self) -> str:
-        """What the provision is about, within its award: ``route``, ``ground``, ``bloc_ballot``…"""
-        return self.rest.partition(".")[0]
+    def provision_topic(self) -> str:
+        """The provision's topic within its award, such as ``route``, ``ground`` or ``bloc_ballot``."""
+        return self.path_without_prefix.partition(".")[0]
 
     @property
-    def rest(self) -> str:
+    def path_without_prefix(self) -> str:
         """The path without its ``award.<id>.`` prefix, or else without its first segment."""
         head, _, rest = self.path.partition(".")
         return rest.partition(".")[2] if head == "award" else rest
@@ -64,7 +64,7 @@ class Stated:
         return self.path.rpartition(".")[2]
 
 
-def award_of(path: str) -> str:
+def extract_award_id(path: str) -> str:
     """Return the award id in a provision's path, or "" if it applies to all awards."""
     head, _, rest = path.partition(".")
     return rest.partition(".")[0] if head == "award" else ""
@@ -72,7 +72,7 @@ def award_of(path: str) -> str:
 
 @dataclass(frozen=True)
 class Edition:
-    """One pack in the edition that cases record."""
+    """One edition of a rule pack, as cases refer to it."""
 
     id: str
     title: str
@@ -83,35 +83,31 @@ class Edition:
     award_ids: tuple[str, ...]
     provisions: tuple[Stated, ...] = ()
     valid_to: date | None = None
-    """The first day of the pack that followed; None while none has."""
+    """The first day of the next pack; None if there is none yet."""
     text: str = ""
-    """The text that ``sha256`` covers, so that a case can be exported with its rules.
+    """The text that ``sha256`` covers, to export a case with its rules. Empty if stored before version 1.1."""
 
-    Empty in editions stored before version 1.1.
-    """
-
-    def holds(self, on: date) -> bool:
+    def is_in_force_on(self, on: date) -> bool:
         return self.valid_from <= on and (self.valid_to is None or on < self.valid_to)
 
     @property
-    def pack(self) -> str:
+    def base_pack_name(self) -> str:
         """The pack's name without its version or a province's overrides, such as ``2024-01``."""
         return re.split(r"[.+]", self.id, maxsplit=1)[0]
 
     @property
-    def across(self) -> tuple[Stated, ...]:
-        """The provisions that hold for all awards."""
+    def provisions_for_all_awards(self) -> tuple[Stated, ...]:
         return tuple(one for one in self.provisions if not one.path.startswith("award."))
 
-    def of_award(self, award_id: str) -> tuple[Stated, ...]:
-        """List all provisions on an award, its defaults included. Raises Unknown."""
+    def list_award_provisions(self, award_id: str) -> tuple[Stated, ...]:
+        """List all provisions on an award, its defaults included. Raise Unknown if there is no such award."""
         if award_id not in self.award_ids:
             raise Unknown(noun="award", id=award_id)
         prefix = f"award.{award_id}."
         its_own = [one for one in self.provisions if one.path.startswith(prefix)]
-        overridden = {one.rest for one in its_own}
+        overridden = {one.path_without_prefix for one in its_own}
         defaults = (one for one in self.provisions if one.path.startswith("default."))
-        return (*its_own, *(one for one in defaults if one.rest not in overridden))
+        return (*its_own, *(one for one in defaults if one.path_without_prefix not in overridden))
 
     @property
     def unconfirmed(self) -> int:
@@ -121,7 +117,7 @@ class Edition:
 
 @dataclass(frozen=True)
 class Difference:
-    """One path on which two editions differ; None where one of them says nothing there."""
+    """One path on which two editions differ; a side is None if that edition has no such provision."""
 
     path: str
     before: Stated | None
@@ -129,11 +125,11 @@ class Difference:
 
     @property
     def award_id(self) -> str:
-        return award_of(self.path)
+        return extract_award_id(self.path)
 
 
-def edition_of(editions: tuple[Edition, ...], edition_id: str) -> Edition:
-    """Find an edition by its id, or by its pack's name without version. Raises Unknown."""
+def get_edition(editions: tuple[Edition, ...], edition_id: str) -> Edition:
+    """Return an edition by its id, or by its pack's name without version; raise Unknown if there is none."""
     for edition in editions:
         if edition_id in {edition.id, edition.id.partition("+")[0].partition(".")[0]}:
             return edition
@@ -142,10 +138,10 @@ def edition_of(editions: tuple[Edition, ...], edition_id: str) -> Edition:
 
 def find_edition_in_force(editions: tuple[Edition, ...], day: date) -> Edition:
     """Return the edition in force on a day, or the first one if none is."""
-    return next((one for one in editions if one.holds(day)), editions[0])
+    return next((one for one in editions if one.is_in_force_on(day)), editions[0])
 
 
-def differences(before: Edition, after: Edition) -> tuple[Difference, ...]:
+def list_edition_differences(before: Edition, after: Edition) -> tuple[Difference, ...]:
     """List the provisions whose value, papers or source differ between two editions."""
     old = {one.path: one for one in before.provisions}
     new = {one.path: one for one in after.provisions}
@@ -156,5 +152,5 @@ def differences(before: Edition, after: Edition) -> tuple[Difference, ...]:
     )
 
 
-def _comparable_content(one: Stated) -> tuple[object, ...]:
-    return (one.code, one.facts, one.papers, one.source, one.confirmed)
+def _comparable_content(provision: Stated) -> tuple[object, ...]:
+    return (provision.code, provision.facts, provision.papers, provision.source, provision.confirmed)

@@ -20,7 +20,7 @@ class OwnRule:
     rule: str
     """The path of the provision in a pack, without its award."""
     award_id: str
-    """Empty: for all awards, or for none in particular, as with a time limit."""
+    """Empty if the rule applies to all awards or, like a time limit, to none in particular."""
     value: tuple[str, ...]
     """The value as typed, such as ``4/5``, or the stations of a route."""
     citation: Citation
@@ -45,60 +45,56 @@ class OwnDay:
         return self.day.isoformat()
 
 
-WAGE = "money.base_wage"
+BASE_WAGE_RULE = "money.base_wage"
 """A base wage is stored under its start date, so that a new one does not replace the previous."""
 
 
-def key_wage_by_date(rule: str, value: tuple[str, ...]) -> tuple[str, tuple[str, ...]]:
-    """Return the rule and value for storage, moving a base wage's date into the rule's path."""
-    if rule == WAGE and len(value) > 1:
-        return f"{WAGE}.{value[1]}", value[:1]
+def move_wage_date_to_path(rule: str, value: tuple[str, ...]) -> tuple[str, tuple[str, ...]]:
+    if rule == BASE_WAGE_RULE and len(value) > 1:
+        return f"{BASE_WAGE_RULE}.{value[1]}", value[:1]
     return rule, value
 
 
-OneT = TypeVar("OneT", OwnRule, OwnDay)
+OverrideT = TypeVar("OverrideT", OwnRule, OwnDay)
 
 
 @dataclass(frozen=True)
 class OwnRules:
-    """One edition of all that a province has set for itself."""
+    """One edition of a province's own rules and days."""
 
     edition: int = 0
     """Incremented with every change; 0 if the province has never set anything."""
     rules: tuple[OwnRule, ...] = ()
-    """In the order in which they were first set: a later one may rest on an earlier."""
+    """In the order in which they were first set, since a later rule may depend on an earlier one."""
     days: tuple[OwnDay, ...] = ()
 
-    def having(self, one: OwnRule | OwnDay) -> "OwnRules":
-        """Return the next edition with this rule or day set. Raises AlreadySo."""
-        if isinstance(one, OwnDay):
-            days = tuple(sorted(_having(self.days, one), key=lambda own: own.day))
+    def with_override(self, override: OwnRule | OwnDay) -> "OwnRules":
+        """Return the next edition with this rule or day set; raise AlreadySo if nothing changes."""
+        if isinstance(override, OwnDay):
+            days = tuple(sorted(_add_or_replace_override(self.days, override), key=lambda own: own.day))
             return OwnRules(self.edition + 1, self.rules, days)
-        return OwnRules(self.edition + 1, _having(self.rules, one), self.days)
+        return OwnRules(self.edition + 1, _add_or_replace_override(self.rules, override), self.days)
 
-    def lacking(self, one: OwnRule | OwnDay) -> "OwnRules":
-        """Return the next edition without this rule or day."""
-        rules = tuple(own for own in self.rules if own != one)
-        return OwnRules(self.edition + 1, rules, tuple(own for own in self.days if own != one))
+    def without_override(self, override: OwnRule | OwnDay) -> "OwnRules":
+        rules = tuple(own for own in self.rules if own != override)
+        return OwnRules(self.edition + 1, rules, tuple(own for own in self.days if own != override))
 
-    def rule(self, rule: str, award_id: str) -> OwnRule:
-        """Find a rule that the province has set. Raises Unknown."""
-        return _find_own(self.rules, f"{rule}@{award_id}", "own_rule")
+    def get_rule(self, rule: str, award_id: str) -> OwnRule:
+        return _get_override(self.rules, f"{rule}@{award_id}", "own_rule")
 
-    def day(self, day: date) -> OwnDay:
-        """Find a day that the province has set. Raises Unknown."""
-        return _find_own(self.days, day.isoformat(), "own_day")
+    def get_day_override(self, day: date) -> OwnDay:
+        return _get_override(self.days, day.isoformat(), "own_day")
 
 
-def _having(every: tuple[OneT, ...], one: OneT) -> tuple[OneT, ...]:
-    if one in every:
+def _add_or_replace_override(overrides: tuple[OverrideT, ...], override: OverrideT) -> tuple[OverrideT, ...]:
+    if override in overrides:
         raise AlreadySo()
-    by_key = {own.key: own for own in every} | {one.key: one}
+    by_key = {own.key: own for own in overrides} | {override.key: override}
     return tuple(by_key.values())
 
 
-def _find_own(every: Iterable[OneT], key: str, noun: str) -> OneT:
-    for one in every:
+def _get_override(overrides: Iterable[OverrideT], key: str, entity_type: str) -> OverrideT:
+    for one in overrides:
         if one.key == key:
             return one
-    raise Unknown(noun=noun, id=key)
+    raise Unknown(noun=entity_type, id=key)

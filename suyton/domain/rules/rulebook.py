@@ -57,20 +57,20 @@ class BallotRule:
     quorum: Ratio
     secret: bool
     quota: int | None
-    """At most this many may be put forward; None where nothing limits it."""
+    """The most candidates that may be put forward; None if there is no limit."""
     citation: Citation
     tie: TieRule = TieRule.RANKING
     form: PaperForm = PaperForm.EACH
     choose_at_most: int | None = None
-    """Where candidates are chosen: at most this many on one paper; None: as many as the quota."""
+    """On a ``CHOOSE`` paper, the most candidates that may be marked; None means the quota."""
     caps_yes: bool = False
-    """Where each candidate is answered for: no paper may say yes to more than the quota."""
+    """Whether an ``EACH`` paper may say yes to no more candidates than the quota."""
 
     second_ballots: int = 0
     """How often those tied at the last place may be voted on again before ``tie`` settles it."""
     recusal: Recusal = Recusal.NONE
     secrecy_least: int | None = None
-    """The smallest number of secret papers for which secrecy is promised; None: none is stated."""
+    """The fewest papers for which secrecy is promised; None if the pack states no minimum."""
 
     @property
     def marks(self) -> int | None:
@@ -89,7 +89,7 @@ class CandidateRule(StrEnum):
 
 @dataclass(frozen=True)
 class AwardRule:
-    """One award as the pack in force sees it."""
+    """One award's rules, as the rule pack defines them."""
 
     id: str
     """Such as ``provincial_emulation_flag``."""
@@ -106,9 +106,9 @@ class AwardRule:
     category: AwardCategory = AwardCategory.FORM
     subjects: tuple[SubjectKind, ...] = (SubjectKind.COLLECTIVE,)
     requirements: tuple[Condition, ...] = ()
-    """What must hold whatever the ground."""
+    """The conditions that must hold on every ground."""
     grounds: tuple[Ground, ...] = ()
-    """Alternatives, one of which must hold; empty where the requirements say it all."""
+    """The alternative grounds, one of which must hold; empty if the requirements suffice."""
     routes: tuple[Route, ...] = ()
     """By kind of commendation, with separate routes for subjects within a unit where a bloc ranks
     the units. Empty in older packs, which use the merit route.
@@ -120,11 +120,9 @@ class AwardRule:
     decision_citation: Citation | None = None
     """The source of ``decided_by``; None in older packs."""
     units: tuple[UnitKind, ...] = ()
-    """The kinds of unit that it is for; empty: any."""
+    """The kinds of unit that may receive it; empty for any."""
     publication: int | None = None
-    """Working days for which a name is published for objections before it is forwarded; None for
-    none.
-    """
+    """Working days for which a name is published for objections before forwarding; None if it is not."""
     orders: tuple[str, ...] = ()
     """The State orders and medals that it may be, by name and class. Empty in older packs."""
 
@@ -137,11 +135,11 @@ class AwardRule:
             RouteUnknown: the award is not given for this kind.
             UnitsAlone: a bloc gives it only to its units, not to anybody within one.
         """
-        ways = self.ways(kind)
-        if not ways:
+        routes = self.ways(kind)
+        if not routes:
             given = ", ".join(one.value for one in CommendationKind if self.ways(one))
             raise RouteUnknown(award=self.id, kind=kind.value, given=given)
-        found = ways.get(within, ways[False])
+        found = routes.get(within, routes[False])
         if within and found[0] is Station.BLOC:
             raise UnitsAlone(award=self.id)
         return found
@@ -163,13 +161,13 @@ class AwardRule:
 
     @property
     def decided_by_source(self) -> Citation:
-        """The source for who decides; in older packs, the source of the award itself."""
+        """The legal source for who decides; in older packs, that of the award itself."""
         return self.decision_citation or self.citation
 
     @property
     def begins_in_bloc(self) -> bool:
         """Whether one of its routes begins in a bloc."""
-        return any(way[0] is Station.BLOC for kind in CommendationKind for way in self.ways(kind).values())
+        return any(route[0] is Station.BLOC for kind in CommendationKind for route in self.ways(kind).values())
 
     def papers(self, kind: CommendationKind, ground_id: str = "") -> tuple[str, ...]:
         """List the kinds of paper that the dossier and the claimed ground require."""
@@ -212,12 +210,12 @@ class Rulebook:
     general: tuple[GeneralRule, ...] = ()
     base_wages: tuple[BaseWage, ...] = ()
     prize_rounding: int = 1
-    """Prizes are rounded up to a whole multiple of so many VND."""
+    """Prizes are rounded up to a multiple of this many VND."""
     silence: Silence = Silence.ESCALATE
     escalation_role: Role = Role.CHAIRMAN
-    """Who is notified when a time limit expires."""
+    """The role that is notified when a time limit expires."""
     lateness_waived_by: Role = Role.CHAIRMAN
-    """Who may let a late dossier in."""
+    """The role that may accept a late dossier."""
     fund: str = ""
     """The fund that pays, in the words of the decision."""
     unproven: Unproven = Unproven.NOTE
@@ -235,11 +233,7 @@ class Rulebook:
         return replace(self, awards=tuple(rule for rule in self.awards if rule.id in ids))
 
     def to_vote_on(self, award_ids: Iterable[str] | None = None) -> "Rulebook":
-        """Return the rulebook for a round, sitting or decision: these awards (None: all).
-
-        Their grounds and requirements are left out, since the standing body judges those case by
-        case.
-        """
+        """Return a copy with these awards (None: all), without the grounds and requirements used in appraisal."""
         awards = self.awards if award_ids is None else self.only(award_ids).awards
         return replace(self, awards=tuple(replace(rule, requirements=(), grounds=()) for rule in awards))
 
@@ -248,7 +242,6 @@ class Rulebook:
         return tuple(rule.id for rule in self.awards if rule.begins_in_bloc)
 
     def limit(self, name: str) -> Limit | None:
-        """Return an optional limit by name, or None."""
         return self.limits.get(name)
 
     def general_rule(self, rule_id: GeneralRuleId) -> GeneralRule | None:

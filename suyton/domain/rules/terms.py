@@ -25,7 +25,7 @@ class Ratio:
     numerator: int
     denominator: int
     more_than: bool = False
-    """The share itself is not enough, as with a majority: more than 1/2."""
+    """Whether the share must be exceeded, as with a majority: more than 1/2."""
 
     def __post_init__(self) -> None:
         if not 0 <= self.numerator <= self.denominator or self.denominator < 1:
@@ -57,7 +57,7 @@ class Limit:
     value: int
     citation: Citation
     is_calendar: bool = False
-    """Whether every day counts, and not working days alone."""
+    """Whether it counts calendar days instead of working days."""
 
 
 class SubjectKind(StrEnum):
@@ -70,7 +70,7 @@ class SubjectKind(StrEnum):
 
 
 class UnitKind(StrEnum):
-    """What a unit is. Some awards are for one kind alone."""
+    """The kind of a unit. Some awards are open to one kind only."""
 
     DEPARTMENT = "department"
     """A specialised agency of the province's or a commune's committee."""
@@ -86,12 +86,11 @@ class UnitKind(StrEnum):
     """Any other body of the State, the Party or the armed forces."""
 
 
-NEVER_THE_UNIT = frozenset({SubjectKind.INDIVIDUAL, SubjectKind.HOUSEHOLD})
-"""The kinds of subject that can never be the unit itself."""
+NON_UNIT_SUBJECT_KINDS = frozenset({SubjectKind.INDIVIDUAL, SubjectKind.HOUSEHOLD})
 
 
 class Occupation(StrEnum):
-    """What a recipient does, as the ministry's yearly tables tell people apart."""
+    """A recipient's occupation, in the categories of the ministry's yearly tables."""
 
     PROVINCE_LEADER = "province_leader"
     """At the head of a province or a ministry, or above."""
@@ -103,13 +102,13 @@ class Occupation(StrEnum):
     """Works, studies or fights without leading others."""
 
 
-def is_within(kind: SubjectKind, subject_id: str, unit_id: str) -> bool:
+def is_subject_within_unit(kind: SubjectKind, subject_id: str, unit_id: str) -> bool:
     """Return whether the subject is a person, household or part of the unit, not the unit."""
-    return kind in NEVER_THE_UNIT or subject_id not in {"", unit_id}
+    return kind in NON_UNIT_SUBJECT_KINDS or subject_id not in {"", unit_id}
 
 
 class AwardCategory(StrEnum):
-    """A title and a form differ in the name of their minutes (Law 06/2022/QH15 Art. 84.1, 84.2)."""
+    """Title or form of commendation; their minutes have different names (Law 06/2022/QH15 Art. 84.1, 84.2)."""
 
     TITLE = "emulation_title"
     FORM = "form_of_commendation"
@@ -158,7 +157,7 @@ class Route:
 
 
 class Measure(StrEnum):
-    """What a condition looks at in the recorded facts. The engine has one rule for each."""
+    """The recorded fact that a condition checks. Each has one eligibility rule."""
 
     RATING = "rating"
     """In each of ``years`` consecutive years, rated as one of ``any_of``."""
@@ -169,7 +168,7 @@ class Measure(StrEnum):
     INITIATIVE = "initiative"
     """At least ``count`` recognised, unused initiatives with a scope among ``any_of``."""
     SHARE = "share"
-    """The share named ``any_of[0]`` in the year is ``at_least``."""
+    """The year's share named ``any_of[0]`` reaches ``at_least``."""
     MEMBER_HONOUR = "member_honour"
     """At least ``count`` members of the collective hold one of ``any_of`` in the year."""
     NO_DISCIPLINE = "no_discipline"
@@ -184,23 +183,23 @@ class Measure(StrEnum):
 
 @dataclass(frozen=True)
 class Holding:
-    """An award on record that proves a condition: held so often, and when."""
+    """A requirement on past awards: which one, how many times, and in which years."""
 
     award_id: str
     times: int = 1
     within: int = 0
-    """In so many years that end with the one claimed; 0: at any time."""
+    """The awards must fall in this many years, ending with the claimed year; 0 for any time."""
     before: int = 0
-    """At least so many years before the one claimed."""
+    """The awards must be at least this many years older than the claimed year."""
     apart: int = 0
-    """In a row: each at most so many years after the last one; 0: however far apart."""
+    """The most years allowed between consecutive awards; 0 for no limit."""
     besides: tuple[str, ...] = ()
-    """Awards and ratings that must stand on record in the same years as well."""
+    """The awards and ratings that must also be on record for the same years."""
 
 
 @dataclass(frozen=True)
 class Condition:
-    """One thing that must be so, in the year counted and the years just before it."""
+    """One requirement for an award, checked over the claimed year and those before it."""
 
     id: str
     measure: Measure
@@ -212,9 +211,9 @@ class Condition:
     evidence: tuple[str, ...] = ()
     """Kinds of paper that prove it."""
     held: tuple[Holding, ...] = ()
-    """Any of these on record proves it without a paper."""
+    """Past awards, any of which proves the condition without a paper."""
     kinds: tuple[CommendationKind, ...] = ()
-    """For which commendations it is asked; empty: for all."""
+    """The kinds of commendation that it applies to; empty for all."""
 
 
 @dataclass(frozen=True)
@@ -240,7 +239,7 @@ class Prize:
     multiple: Decimal
     citation: Citation
     by_class: tuple[Decimal, ...] = ()
-    """Of ``order``, by its class from the first down."""
+    """The multiple for each class of ``order``, first class first."""
     order: str = ""
     """The State order that carries the prize. Empty in older packs."""
 
@@ -294,23 +293,20 @@ class GeneralRule:
     id: GeneralRuleId
     citation: Citation
     awards: tuple[str, ...] = ()
-    """Between which awards it holds, where it does not hold for all."""
+    """The awards between which the rule applies; empty for all."""
     except_between: tuple[str, ...] = ()
-    """Between which awards it does not hold."""
+    """The awards between which the rule does not apply."""
     months_left: int = 0
-    """If at least this many whole months of a partly barred year are left, an attestation decides.
-
-    With 0 the whole year is barred.
-    """
+    """If this many whole months of a partly barred year remain, an attestation decides; 0 bars all of it."""
 
 
 class TieRule(StrEnum):
-    """What settles a tie at the last place under a quota."""
+    """The way to settle a tie for the last place under a quota."""
 
     RANKING = "ranking"
-    """The adopted scores; a tie that they leave carries nobody."""
+    """The adopted scores decide; if they are equal too, none of those tied is carried."""
     CASTING = "casting"
-    """Whoever chairs (in a bloc its leader) says in the open which of those tied go in."""
+    """The chair (in a bloc, its leader) openly chooses which of those tied are carried."""
     NOBODY = "nobody"
     """None of those tied is carried."""
 
@@ -325,18 +321,18 @@ class PaperForm(StrEnum):
 
 
 class Recusal(StrEnum):
-    """Whether a unit answers the line on its own nomination, and what that does to N."""
+    """Whether a unit votes on its own nomination and, if not, stays in the electorate."""
 
     NONE = "none"
-    """Everyone answers every line."""
+    """Every voter votes on every candidate."""
     STAYS = "stays"
-    """It does not answer, and N stays: its silence weighs as a “no”."""
+    """The unit does not vote on it but stays in the electorate, which has the effect of a “no”."""
     DROPS = "drops"
-    """It does not answer, and N of that line is without it."""
+    """The unit does not vote on it, and is left out of that candidate's electorate."""
 
 
 class Silence(StrEnum):
-    """What happens when an agency does not answer by its deadline."""
+    """The consequence when an agency does not answer by its deadline."""
 
     ESCALATE = "escalate"
     """Silence is not consent: the escalation role is notified and must act."""
@@ -344,12 +340,12 @@ class Silence(StrEnum):
 
 
 class RulesBy(StrEnum):
-    """Which rules judge the merit of a year that is put forward outside a bloc."""
+    """Which date selects the rule pack for a yearly award proposed outside a bloc."""
 
     YEAR = "year"
-    """Those in force when the year is over."""
+    """Use the rules in force when the year is over."""
     RECEIPT = "receipt"
-    """Those in force when the dossier is received; one of an earlier day stays under the pack before."""
+    """Use the rules in force when the dossier is received; an earlier dossier stays under the older pack."""
 
 
 class EqualScores(StrEnum):
@@ -358,7 +354,7 @@ class EqualScores(StrEnum):
     SHARED = "shared"
     """They share their place."""
     BONUS = "bonus"
-    """The one with more bonus points that count comes first."""
+    """The unit with more bonus points, up to the cap, comes first."""
     GROUP = "group"
     """The one with more points in the group of criteria that the pack names comes first."""
 
@@ -367,17 +363,17 @@ class YearPlan(StrEnum):
     """Whether a bloc must begin its year with a plan, under which its units register."""
 
     FREE = "free"
-    """It may begin with the scores."""
+    """The bloc may begin with the scores, without a plan."""
     NEEDED = "needed"
 
 
 class Unproven(StrEnum):
-    """What an appraisal does with a claim that the record neither proves nor disproves."""
+    """The treatment, at appraisal, of a claim that the record neither proves nor disproves."""
 
     NOTE = "note"
-    """It passes, and the audit log records the open questions."""
+    """The claim passes, and the audit log records the open questions."""
     REFUSE = "refuse"
-    """It waits until they are answered."""
+    """The claim cannot pass until the open questions are answered."""
 
 
 class StandIns(StrEnum):
@@ -391,9 +387,9 @@ class Unreturned(StrEnum):
     """How a written opinion counts that was requested but never returned."""
 
     AGAINST = "against"
-    """It is not among those who agree, and its member stays in N."""
+    """It does not count in favour, and its member stays in the electorate."""
     LEFT_OUT = "left_out"
-    """Its member is taken off N. No source says so; a province may."""
+    """Its member is left out of the electorate. No legal source says so, but a province may choose it."""
 
 
 class VoteBy(StrEnum):
@@ -406,7 +402,7 @@ class VoteBy(StrEnum):
 
 
 class VotingForms(StrEnum):
-    """Which of the two a pack lets a council take."""
+    """Whether a rule pack fixes how a council votes: on one paper or item by item."""
 
     CHOSEN = "chosen"
     """The office chooses when it calls the sitting."""
@@ -414,7 +410,7 @@ class VotingForms(StrEnum):
     ITEM_BY_ITEM = "item_by_item"
 
 
-_PLACE = {
+_STATION_ORDER = {
     Station.BLOC: 0,
     Station.UNIT_DECISION: 0,
     Station.APPRAISAL: 1,
@@ -425,7 +421,7 @@ _PLACE = {
 }
 """Each station's position in a route. A route has at most one station at each position."""
 
-END_OF = {
+LAST_STATION_BY_AUTHORITY = {
     "chairman": Station.DECISION,
     "unit_head": Station.UNIT_DECISION,
     "commune_chairman": Station.UNIT_DECISION,
@@ -438,12 +434,12 @@ END_OF = {
 
 def find_route_error(stations: Sequence[Station], decided_by: str) -> str:
     """Return an error message for the pack's author if the route is invalid, else ""."""
-    end = END_OF[decided_by]
+    end = LAST_STATION_BY_AUTHORITY[decided_by]
     if not stations or stations[-1] is not end:
         return f"does not end at {end.value}, where an award decided by {decided_by} ends"
-    places = [_PLACE[station] for station in stations]
+    positions = [_STATION_ORDER[station] for station in stations]
     for before, station in enumerate(stations[1:]):
-        if places[before + 1] <= places[before]:
+        if positions[before + 1] <= positions[before]:
             return f"cannot reach {station.value} after {stations[before].value}"
     if end is not Station.UNIT_DECISION and Station.APPRAISAL not in stations:
         return f"cannot reach {end.value} without {Station.APPRAISAL.value}"

@@ -3,21 +3,22 @@
 from dataclasses import replace
 
 from suyton.domain.authority import Role
-from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, rules_for
+from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, list_slate_rules
 from suyton.domain.rules.rulebook import BallotRule, Rulebook
 from suyton.domain.rules.terms import TieRule, VoteBy
 from suyton.domain.sitting import items as sitting_items
-from suyton.domain.sitting import voice
+from suyton.domain.sitting import vote_entitlement
 from suyton.domain.sitting.state import ItemVote, Sitting
 from suyton.domain.units.organisation import Seat
 
 
-def rules(sitting: Sitting, slate: tuple[Candidate, ...], rulebook: Rulebook) -> tuple[AwardBallotRule, ...]:
-    """Return the council's ballot rule for each award on a slate."""
-    found = rules_for(slate, rulebook, lambda award: award.council_ballot)
+def list_council_ballot_rules(
+    sitting: Sitting, slate: tuple[Candidate, ...], rulebook: Rulebook
+) -> tuple[AwardBallotRule, ...]:
+    found = list_slate_rules(slate, rulebook, lambda award: award.council_ballot)
     if not sitting.chairing:
         # Without a chair, nobody could give the casting vote.
-        found = tuple(replace(line, rule=_without_casting(line.rule)) for line in found)
+        found = tuple(replace(award_rule, rule=_without_casting_vote(award_rule.rule)) for award_rule in found)
     return found
 
 
@@ -28,45 +29,50 @@ def build_council_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot:
     only the tied candidates.
     """
     if sitting.second is not None:
-        return _ballot(sitting, sitting.ballot_id, sitting.second.slate, sitting.second.rules)
+        return _build_ballot_for_slate(sitting, sitting.ballot_id, sitting.second.slate, sitting.second.rules)
     since = (one for one in sitting.set_aside if one.at > sitting.stage_since)
     slate = (*sitting.agenda, *(one.item for one in since))
-    return _ballot(sitting, sitting.ballot_id, slate, rules(sitting, slate, rulebook))
+    return _build_ballot_for_slate(
+        sitting, sitting.ballot_id, slate, list_council_ballot_rules(sitting, slate, rulebook)
+    )
 
 
-def asked_in_writing(
+def build_written_opinion_slate(
     sitting: Sitting, seat: Seat, rulebook: Rulebook
 ) -> tuple[tuple[Candidate, ...], tuple[AwardBallotRule, ...]]:
     """Return the items that a member answers in writing, all at once, and their rules."""
-    slate = voice.list_unanswered(sitting, seat)
+    slate = vote_entitlement.list_unanswered_items(sitting, seat)
     if sitting.second is not None:
         return slate, sitting.second.rules
-    return slate, rules(sitting, slate, rulebook)
+    return slate, list_council_ballot_rules(sitting, slate, rulebook)
 
 
-def item_ballot(sitting: Sitting, vote: ItemVote, rulebook: Rulebook) -> Ballot:
+def build_item_ballot(sitting: Sitting, vote: ItemVote, rulebook: Rulebook) -> Ballot:
     """Build the ballot on one item, without its quota, which is applied across all items later."""
     slate = tuple(item for item in sitting.agenda if item.nomination_id == vote.nomination_id)
-    alone = tuple(replace(line, rule=replace(line.rule, quota=None)) for line in rules(sitting, slate, rulebook))
-    found = _ballot(sitting, vote.ballot_id, slate, alone)
-    return replace(found, opens_at=vote.opened_at, roll=voice.find_roll(sitting, vote))
+    rules_without_quota = tuple(
+        replace(award_rule, rule=replace(award_rule.rule, quota=None))
+        for award_rule in list_council_ballot_rules(sitting, slate, rulebook)
+    )
+    found = _build_ballot_for_slate(sitting, vote.ballot_id, slate, rules_without_quota)
+    return replace(found, opens_at=vote.opened_at, roll=vote_entitlement.list_item_voters(sitting, vote))
 
 
 def current_sitting_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot | None:
-    """Return the sitting's current ballot, or None between two items."""
+    """Return the sitting's current ballot, or None between the votes on two items."""
     if sitting.vote_by is VoteBy.ONE_PAPER or sitting.second is not None:
         return build_council_ballot(sitting, rulebook)
-    vote = sitting_items.open_vote(sitting)
-    return None if vote is None else item_ballot(sitting, vote, rulebook)
+    vote = sitting_items.find_open_item_vote(sitting)
+    return None if vote is None else build_item_ballot(sitting, vote, rulebook)
 
 
-def _without_casting(rule: BallotRule) -> BallotRule:
-    """Adapt a rule to a sitting without a chair: a tie that needs a casting vote carries nobody."""
+def _without_casting_vote(rule: BallotRule) -> BallotRule:
+    """Adapt a rule to a sitting without a chair: no casting vote and no second ballot."""
     tie = TieRule.NOBODY if rule.tie is TieRule.CASTING else rule.tie
     return replace(rule, tie=tie, second_ballots=0)
 
 
-def _ballot(
+def _build_ballot_for_slate(
     sitting: Sitting, ballot_id: str, slate: tuple[Candidate, ...], rules: tuple[AwardBallotRule, ...]
 ) -> Ballot:
     if sitting.closes_at is None:

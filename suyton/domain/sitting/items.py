@@ -7,56 +7,48 @@ without knowing how the room voted.
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 
-from suyton.domain.ballot.ballot import AwardBallotRule, Candidate, Choice, Tally, within_quotas
+from suyton.domain.ballot.ballot import AwardBallotRule, Candidate, Choice, Tally, apply_award_quotas
 from suyton.domain.errors import ItemCounted, ItemUnknown, VotingFormFixed
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.procedure import Act, Step, make_step
+from suyton.domain.procedure import Act, Step, build_case_step
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import VoteBy, VotingForms
-from suyton.domain.sitting.state import Aside, ItemVote, SetAside, Sitting, SittingAct, SittingStage, permit
+from suyton.domain.sitting.state import Aside, ItemVote, SetAside, Sitting, SittingAct, SittingStage, require_permission
 
 
-def voting_form(rulebook: Rulebook, wanted: VoteBy | None) -> VoteBy:
-    """Return the voting form: the one that the rule pack fixes, else the convener's choice.
-
-    Raises:
-        VotingFormFixed: the pack fixes another form than the one requested.
-    """
+def choose_voting_form(rulebook: Rulebook, requested: VoteBy | None) -> VoteBy:
+    """Return the rule pack's voting form, else the requested one; raise VotingFormFixed if they conflict."""
     fixed = rulebook.voting_form
     if fixed is VotingForms.CHOSEN:
-        return wanted or VoteBy.ONE_PAPER
-    if wanted is not None and wanted.value != fixed.value:
+        return requested or VoteBy.ONE_PAPER
+    if requested is not None and requested.value != fixed.value:
         raise VotingFormFixed(pack=rulebook.pack_id, form=fixed.value)
     return VoteBy(fixed.value)
 
 
-def item_of(sitting: Sitting, nomination_id: str) -> Candidate:
-    """Return a nomination's item on the agenda. Raises ItemUnknown."""
+def get_agenda_item(sitting: Sitting, nomination_id: str) -> Candidate:
     for item in sitting.agenda:
         if item.nomination_id == nomination_id:
             return item
     raise ItemUnknown(nomination=nomination_id)
 
 
-def order_by_group(nominations: Sequence[Nomination]) -> tuple[Nomination, ...]:
-    """Group nominations by award and bloc, so that each group gets consecutive item numbers."""
+def group_by_award_and_bloc(nominations: Sequence[Nomination]) -> tuple[Nomination, ...]:
+    """Sort nominations so that each award and bloc gets consecutive item numbers."""
     groups = dict.fromkeys((one.award_id, one.bloc_id) for one in nominations)
-    places = {group: place for place, group in enumerate(groups)}
-    return tuple(sorted(nominations, key=lambda one: places[one.award_id, one.bloc_id]))
+    positions = {group: position for position, group in enumerate(groups)}
+    return tuple(sorted(nominations, key=lambda one: positions[one.award_id, one.bloc_id]))
 
 
 def can_add_items(sitting: Sitting) -> bool:
-    """Return whether items can still be added to the agenda.
-
-    They cannot once a ballot on the whole list has opened, or a written opinion has come in.
-    """
+    """Return whether the agenda is still open: no ballot on the whole list, and no written opinion yet."""
     if sitting.stage is SittingStage.CONVENED:
         return True
     by_item = sitting.vote_by is VoteBy.ITEM_BY_ITEM and sitting.second is None
     return by_item and not sitting.opinions
 
 
-def with_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
+def add_agenda_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
     """Add items to the agenda. A new item comes last; a returning one gets its old number."""
     listed = {one.nomination_id for one in sitting.agenda}
     new = {one.nomination_id: one for one in added if one.nomination_id not in listed}
@@ -72,43 +64,38 @@ def with_items(sitting: Sitting, added: tuple[Candidate, ...]) -> Sitting:
 
 
 def find_item_vote(sitting: Sitting, nomination_id: str) -> ItemVote | None:
-    """Return the vote that was opened on an item, or None."""
     found = (vote for vote in sitting.item_votes if vote.nomination_id == nomination_id)
     return next(found, None)
 
 
-def open_vote(sitting: Sitting) -> ItemVote | None:
-    """Return the item vote that is open now, or None between two items."""
+def find_open_item_vote(sitting: Sitting) -> ItemVote | None:
     return next((vote for vote in sitting.item_votes if not vote.is_closed), None)
 
 
-def is_between_votes(sitting: Sitting) -> bool:
-    """Tell whether the sitting votes item by item and no item's vote is open."""
+def is_between_item_votes(sitting: Sitting) -> bool:
     by_item = sitting.vote_by is VoteBy.ITEM_BY_ITEM and sitting.second is None
-    return by_item and open_vote(sitting) is None
+    return by_item and find_open_item_vote(sitting) is None
 
 
-def waiting_items(sitting: Sitting) -> tuple[Candidate, ...]:
-    """List the items on which no vote has been opened."""
+def list_unopened_items(sitting: Sitting) -> tuple[Candidate, ...]:
     opened = {vote.nomination_id for vote in sitting.item_votes}
     return tuple(item for item in sitting.agenda if item.nomination_id not in opened)
 
 
 def list_unfinished_items(sitting: Sitting) -> tuple[Candidate, ...]:
-    """List the items on which voting has not ended."""
     if sitting.second is not None:
         return ()  # all were voted on once
     ended = {vote.nomination_id for vote in sitting.item_votes if vote.is_closed}
     return tuple(item for item in sitting.agenda if item.nomination_id not in ended)
 
 
-def left_to_vote_on(sitting: Sitting) -> tuple[Candidate, ...]:
+def list_remaining_items(sitting: Sitting) -> tuple[Candidate, ...]:
     """List the items of the second ballot, or else all items, that are still on the agenda."""
     slate = sitting.agenda if sitting.second is None else sitting.second.slate
     return tuple(item for item in slate if item in sitting.agenda)
 
 
-def set_aside(sitting: Sitting, aside: SetAside) -> Sitting:
+def set_item_aside(sitting: Sitting, aside: SetAside) -> Sitting:
     """Set one item aside, discarding any vote on it."""
     item = aside.item
     votes = (vote for vote in sitting.item_votes if vote.nomination_id != item.nomination_id)
@@ -120,7 +107,7 @@ def set_aside(sitting: Sitting, aside: SetAside) -> Sitting:
     )
 
 
-def take_out_withdrawn(sitting: Sitting, nomination_id: str, act: Act, *, counting: bool) -> Step[Sitting]:
+def set_aside_withdrawn_item(sitting: Sitting, nomination_id: str, act: Act, *, is_counting: bool) -> Step[Sitting]:
     """Set aside a nomination that was withdrawn during the vote.
 
     It stays on the ballot papers but is not counted.
@@ -129,75 +116,67 @@ def take_out_withdrawn(sitting: Sitting, nomination_id: str, act: Act, *, counti
         ItemUnknown: it is not on the agenda.
         ItemCounted: the ballot boxes are closed and being counted.
     """
-    permission = permit(sitting, SittingAct.TAKE_OFF, act)
-    item = item_of(sitting, nomination_id)
-    if counting:
+    permission = require_permission(sitting, SittingAct.TAKE_OFF, act)
+    item = get_agenda_item(sitting, nomination_id)
+    if is_counting:
         raise ItemCounted(name=item.unit_name)
-    after = set_aside(sitting, SetAside(item, Aside.WITHDRAWN, act.reason, act.at))
-    return make_step(sitting, after, permission, act, {"nomination": nomination_id})
+    after = set_item_aside(sitting, SetAside(item, Aside.WITHDRAWN, act.reason, act.at))
+    return build_case_step(sitting, after, permission, act, {"nomination": nomination_id})
 
 
-def not_reached(sitting: Sitting, act: Act) -> Step[Sitting]:
+def postpone_unreached_items(sitting: Sitting, act: Act) -> Step[Sitting]:
     """Put off the items on which no vote was opened before the sitting's time ran out."""
-    return _put_off(sitting, waiting_items(sitting), act)
+    return _postpone_items(sitting, list_unopened_items(sitting), act)
 
 
-def put_off_uncounted(sitting: Sitting, nomination_ids: Collection[str], act: Act) -> Step[Sitting]:
+def postpone_uncounted_items(sitting: Sitting, nomination_ids: Collection[str], act: Act) -> Step[Sitting]:
     """Put off the items whose votes were void, to await another sitting."""
-    left = tuple(item for item in sitting.agenda if item.nomination_id in nomination_ids)
-    return _put_off(sitting, left, act)
+    postponed = tuple(item for item in sitting.agenda if item.nomination_id in nomination_ids)
+    return _postpone_items(sitting, postponed, act)
 
 
-def _put_off(sitting: Sitting, left: Sequence[Candidate], act: Act) -> Step[Sitting]:
-    permission = permit(sitting, SittingAct.SET_ASIDE, act)
-    agenda = tuple(item for item in sitting.agenda if item not in left)
-    aside = (SetAside(item, Aside.PUT_OFF, act.reason, act.at) for item in left)
+def _postpone_items(sitting: Sitting, postponed: Sequence[Candidate], act: Act) -> Step[Sitting]:
+    permission = require_permission(sitting, SittingAct.SET_ASIDE, act)
+    agenda = tuple(item for item in sitting.agenda if item not in postponed)
+    aside = (SetAside(item, Aside.PUT_OFF, act.reason, act.at) for item in postponed)
     after = replace(sitting, agenda=agenda, set_aside=(*sitting.set_aside, *aside))
-    names = ", ".join(item.nomination_id for item in left)
+    names = ", ".join(item.nomination_id for item in postponed)
     facts = {"nomination": names, "way": Aside.PUT_OFF.value}
-    return make_step(sitting, after, permission, act, facts)
+    return build_case_step(sitting, after, permission, act, facts)
 
 
 def conclude_empty_sitting(sitting: Sitting, act: Act) -> Step[Sitting]:
     """Conclude a sitting whose items were all set aside before it opened."""
-    permission = permit(sitting, SittingAct.CONCLUDE_EMPTY, act)
-    return make_step(sitting, sitting, permission, act, {"set_aside": str(len(sitting.set_aside))})
+    permission = require_permission(sitting, SittingAct.CONCLUDE_EMPTY, act)
+    return build_case_step(sitting, sitting, permission, act, {"set_aside": str(len(sitting.set_aside))})
 
 
-def is_emptied(sitting: Sitting) -> bool:
-    """Return whether the agenda is empty and at least one item was set aside.
-
-    A sitting whose items were all withdrawn before the vote is cancelled instead.
-    """
+def is_whole_agenda_set_aside(sitting: Sitting) -> bool:
+    """Return whether the agenda is empty and an item was set aside, not just withdrawn before the vote."""
     return not sitting.agenda and bool(sitting.set_aside)
 
 
 def close_item_vote(sitting: Sitting, ballot_id: str, act: Act) -> Step[Sitting]:
-    """Close the vote on one item, once everyone present has voted or the office ends it.
-
-    Raises:
-        ItemUnknown: no vote is open under this id.
-    """
-    permission = permit(sitting, SittingAct.CLOSE_ITEM, act)
-    vote = open_vote(sitting)
+    """Close the vote on one item; raise ItemUnknown if no vote is open under this id."""
+    permission = require_permission(sitting, SittingAct.CLOSE_ITEM, act)
+    vote = find_open_item_vote(sitting)
     if vote is None or vote.ballot_id != ballot_id:
         for ended in (one for one in sitting.item_votes if one.ballot_id == ballot_id):
             raise ItemUnknown(nomination=ended.nomination_id, variant="vote_ended")
         raise ItemUnknown(nomination=ballot_id, variant="no_vote")
-    done = replace(vote, is_closed=True, roll=len(sitting.roll), off_roll=list_off_roll(sitting))
+    done = replace(vote, is_closed=True, roll=len(sitting.roll), off_roll=list_voters_off_roll(sitting))
     votes = tuple(done if one is vote else one for one in sitting.item_votes)
     facts = {"nomination": vote.nomination_id, "present": str(len(sitting.roll))}
-    return make_step(sitting, replace(sitting, item_votes=votes), permission, act, facts)
+    return build_case_step(sitting, replace(sitting, item_votes=votes), permission, act, facts)
 
 
-def list_off_roll(sitting: Sitting) -> tuple[str, ...]:
+def list_voters_off_roll(sitting: Sitting) -> tuple[str, ...]:
     """List the accounts of the members and stand-ins who cannot cast a paper now."""
     on_roll = {one.id for one in sitting.roll}
     return tuple(one.id for one in sitting.possible_voters if one.id not in on_roll)
 
 
-def opinions_on(sitting: Sitting, nomination_id: str) -> tuple[Mapping[str, Choice], ...]:
-    """List the choices that written opinions make on one item."""
+def list_item_opinion_choices(sitting: Sitting, nomination_id: str) -> tuple[Mapping[str, Choice], ...]:
     return tuple(
         {nomination_id: opinion.choices[nomination_id]}
         for opinion in sitting.opinions
@@ -205,13 +184,10 @@ def opinions_on(sitting: Sitting, nomination_id: str) -> tuple[Mapping[str, Choi
     )
 
 
-def merge_item_counts(
+def merge_item_tallies(
     sitting: Sitting, tallies: Sequence[Tally], rules: Sequence[AwardBallotRule], electorate: int
 ) -> Tally:
-    """Merge the tallies of single items, applying each award's quota across all of them.
-
-    ``cast`` is the highest turnout of any item.
-    """
+    """Merge the items' tallies, applying each quota across all of them. ``cast`` is the highest turnout."""
     lines = [line for tally in tallies for line in tally.lines]
     return Tally(
         ballot_id=f"{sitting.id}.items",
@@ -219,5 +195,5 @@ def merge_item_counts(
         cast=max((tally.cast for tally in tallies), default=0),
         quorum_needed=max((tally.quorum_needed for tally in tallies), default=0),
         quorum_met=all(tally.quorum_met for tally in tallies),
-        lines=tuple(within_quotas(lines, rules)),
+        lines=tuple(apply_award_quotas(lines, rules)),
     )

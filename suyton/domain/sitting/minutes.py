@@ -14,7 +14,7 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Recusal
 from suyton.domain.sitting.items import find_item_vote
 from suyton.domain.sitting.state import DifferingOpinion, Guest, Opinion, SetAside, Sitting, StandIn, TieBreak
-from suyton.domain.sitting.voice import list_asked, list_unreturned
+from suyton.domain.sitting.vote_entitlement import list_seats_asked_in_writing, list_seats_owing_opinion
 from suyton.domain.units.organisation import Seat
 
 
@@ -64,7 +64,7 @@ class MinutesData:
     """Members present who have no vote, such as a secretary."""
     guests: tuple[Guest, ...]
     stand_ins: tuple[StandIn, ...]
-    """Those who came in a member's place."""
+    """The stand-ins who attended in a member's place."""
     opinions_asked: tuple[Seat, ...]
     opinions: tuple[Opinion, ...]
     """Opinions on the latest vote. Those given before a second ballot are ``first_opinions``."""
@@ -96,15 +96,14 @@ class RoundMinutes:
     ties: tuple[str, ...]
 
 
-def hundredths(votes: int, of: int) -> int:
-    """Return a share in hundredths of a per cent, rounded half up; 0 if ``of`` is 0."""
-    return (20_000 * votes + of) // (2 * of) if of else 0
+def compute_basis_points(votes: int, total: int) -> int:
+    """Return a share in hundredths of a per cent, rounded half up; 0 if ``total`` is 0."""
+    return (20_000 * votes + total) // (2 * total) if total else 0
 
 
-def minutes_of(sitting: Sitting) -> MinutesData:
-    """Collect the figures for a sitting's minutes from its current state."""
+def build_sitting_minutes(sitting: Sitting) -> MinutesData:
     tally = sitting.tally
-    lines = tuple(_line_of(sitting, tally, line) for line in tally.counted_lines) if tally else ()
+    lines = tuple(_build_item_minutes(sitting, tally, line) for line in tally.counted_lines) if tally else ()
     present = [seat for seat in sitting.seats if seat.account_id in sitting.present]
     return MinutesData(
         subject=sitting.chain,
@@ -116,21 +115,21 @@ def minutes_of(sitting: Sitting) -> MinutesData:
         without_vote=tuple(seat for seat in present if not seat.votes),
         guests=sitting.guests,
         stand_ins=sitting.standing_in,
-        opinions_asked=list_asked(sitting) if sitting.closes_at else (),
+        opinions_asked=list_seats_asked_in_writing(sitting) if sitting.closes_at else (),
         opinions=sitting.opinions,
         first_opinions=sitting.first_opinions,
-        opinions_unreturned=list_unreturned(sitting) if sitting.closes_at else (),
+        opinions_unreturned=list_seats_owing_opinion(sitting) if sitting.closes_at else (),
         differing=sitting.differing,
         set_aside=sitting.set_aside,
         lines=lines,
-        ties=tuple(dict.fromkeys((*sitting.tied, *_ties(lines)))),
+        ties=tuple(dict.fromkeys((*sitting.tied, *_list_tied_nomination_ids(lines)))),
         tie_break=sitting.tie_break,
         chaired_by=sitting.chairing,
         closes_at=sitting.closes_at,
     )
 
 
-def minutes_of_round(round_: BlocRound, rulebook: Rulebook | None) -> RoundMinutes | None:
+def build_round_minutes(round_: BlocRound, rulebook: Rulebook | None) -> RoundMinutes | None:
     """Collect the figures for the minutes of a bloc's ballot, or None before the count.
 
     The rulebook says whether recused voters leave the base of a share. Without one, they do not.
@@ -141,11 +140,13 @@ def minutes_of_round(round_: BlocRound, rulebook: Rulebook | None) -> RoundMinut
     awards = rulebook.awards if rulebook else ()
     dropping = {one.id for one in awards if one.bloc_ballot.recusal is Recusal.DROPS}
 
-    def line_of(line: TallyLine) -> LineMinutes:
-        of = tally.electorate - (line.recused if line.award_id in dropping else 0)
-        return _line(line, of, tally.electorate, 0, returned=None if line.ballot_id else tally.cast)
+    def build_candidate_minutes(line: TallyLine) -> LineMinutes:
+        vote_base = tally.electorate - (line.recused if line.award_id in dropping else 0)
+        return _build_vote_figures(
+            line, vote_base, tally.electorate, 0, returned=None if line.ballot_id else tally.cast
+        )
 
-    lines = tuple(map(line_of, tally.counted_lines))
+    lines = tuple(map(build_candidate_minutes, tally.counted_lines))
     return RoundMinutes(
         subject=round_.chain,
         electorate=tally.electorate,
@@ -155,46 +156,48 @@ def minutes_of_round(round_: BlocRound, rulebook: Rulebook | None) -> RoundMinut
         returned=tally.cast,
         not_returned=tally.electorate - tally.cast,
         lines=lines,
-        ties=_ties(lines),
+        ties=_list_tied_nomination_ids(lines),
     )
 
 
-def _line_of(sitting: Sitting, tally: Tally, line: TallyLine) -> LineMinutes:
+def _build_item_minutes(sitting: Sitting, tally: Tally, line: TallyLine) -> LineMinutes:
     given = sitting.opinions
     if sitting.second is not None and not line.ballot_id:
         given = sitting.first_opinions  # later ones are on the second ballot
     opinions = sum(line.nomination_id in opinion.choices for opinion in given)
     vote = None if line.ballot_id else find_item_vote(sitting, line.nomination_id)
     issued = vote.roll if vote and vote.roll else len(sitting.roll)
-    return _line(line, tally.electorate, issued, opinions)
+    return _build_vote_figures(line, tally.electorate, issued, opinions)
 
 
-def _line(line: TallyLine, of: int, issued: int, opinions: int, *, returned: int | None = None) -> LineMinutes:
+def _build_vote_figures(
+    line: TallyLine, vote_base: int, papers_issued: int, opinion_count: int, *, returned: int | None = None
+) -> LineMinutes:
     """Build one candidate's figures. Pass ``returned`` if the tally line does not imply it."""
     answers = line.yes + line.no + line.abstain
     if returned is None:
-        returned = answers - opinions
+        returned = answers - opinion_count
     return LineMinutes(
         nomination_id=line.nomination_id,
         name=line.unit_name,
         award_id=line.award_id,
-        issued=issued,
+        issued=papers_issued,
         returned=returned,
-        not_returned=issued - returned,
+        not_returned=papers_issued - returned,
         valid=returned,
         invalid=0,
-        opinions=opinions,
+        opinions=opinion_count,
         yes=line.yes,
         no=line.no,
         abstain=line.abstain,
-        silent=returned + opinions - answers,
+        silent=returned + opinion_count - answers,
         needed=line.needed,
-        of=of,
-        hundredths=hundredths(line.yes, of),
+        of=vote_base,
+        hundredths=compute_basis_points(line.yes, vote_base),
         result=line.result,
     )
 
 
-def _ties(lines: tuple[LineMinutes, ...]) -> tuple[str, ...]:
+def _list_tied_nomination_ids(lines: tuple[LineMinutes, ...]) -> tuple[str, ...]:
     tied = {LineResult.TIE_OPEN, LineResult.TIE_LOST, LineResult.TIE_AGAIN}
     return tuple(line.nomination_id for line in lines if line.result in tied)

@@ -11,22 +11,28 @@ from typing import Annotated, Self
 
 from suyton.domain import errors
 from suyton.domain.ballot import ties
-from suyton.domain.ballot.ballot import REVEALS_VOTE, Choice, complete_paper, meeting_facts, meeting_of
-from suyton.domain.calendar import HANOI, check_extension, check_future
+from suyton.domain.ballot.ballot import (
+    REVEALS_VOTE,
+    Choice,
+    build_meeting,
+    build_meeting_audit_facts,
+    validate_ballot_paper,
+)
+from suyton.domain.calendar import HANOI, check_deadline_extension, check_deadline_in_future
 from suyton.domain.decision import decision
 from suyton.domain.documents import DocumentReference
 from suyton.domain.endpoint import EXAMPLE_FILE, EXAMPLE_ID, Endpoint
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.procedure import Act, Change, Scopes, Step, make_step, step_back
+from suyton.domain.procedure import Act, Change, Scopes, Step, build_case_step, undo_last_act
 from suyton.domain.request import File, LookedUp, Reason, Remark, Request, Text, find_requests
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import StandIns, VoteBy
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting import people as sitting_people
-from suyton.domain.sitting import voice
-from suyton.domain.sitting.ballot import asked_in_writing
-from suyton.domain.sitting.sitting import chair_of, quorum_needed
+from suyton.domain.sitting import vote_entitlement
+from suyton.domain.sitting.ballot import build_written_opinion_slate
+from suyton.domain.sitting.sitting import compute_attendance_quorum, require_chair_seat
 from suyton.domain.sitting.state import (
     PROCEDURE,
     Aside,
@@ -40,8 +46,8 @@ from suyton.domain.sitting.state import (
     SittingStage,
     StandIn,
     TieBreak,
-    permit,
-    scopes,
+    build_role_scopes,
+    require_permission,
 )
 from suyton.domain.units.organisation import Seat
 
@@ -51,8 +57,8 @@ class OnSitting(Request[Sitting]):
 
     procedure = PROCEDURE
 
-    def scopes(self, case: Sitting) -> Scopes:
-        return scopes(case)
+    def get_role_scopes(self, case: Sitting) -> Scopes:
+        return build_role_scopes(case)
 
 
 class Convene(OnSitting):
@@ -61,14 +67,14 @@ class Convene(OnSitting):
     nominations: Annotated[tuple[Nomination, ...] | None, LookedUp] = None
     """The nominations on the agenda; None until the handler has loaded them."""
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if not case.voting:
             raise errors.NoSeats(body=case.body.value)
         if not case.agenda:
             raise errors.NoCandidates()
-        check_future(case.meets_at, act.at)
+        check_deadline_in_future(case.meets_at, act.at)
         if self.nominations is not None:
-            decision.check_for_sitting(self.nominations, case.body)
+            decision.check_ready_for_sitting(self.nominations, case.body)
         facts = {
             "meets_at": case.meets_at.isoformat(),
             "members": str(case.members),
@@ -93,25 +99,25 @@ class AddItems(OnSitting):
     example = {"nomination_ids": [EXAMPLE_ID]}
     refusals = "list_voted_on no_candidates nomination_not_ready not_for_this_body mixed_rules"
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if not sitting_items.can_add_items(case):
             raise errors.ListVotedOn()
         if not self.nomination_ids:
             raise errors.NoCandidates()
         added = self.nominations or ()
-        decision.check_for_sitting(added, case.body)
+        decision.check_ready_for_sitting(added, case.body)
         packs = {case.pack_id, *(one.pack_id for one in added)}
         if len(packs) > 1:
             raise errors.MixedRules(packs=", ".join(sorted(packs)))
         for one in added:
             rulebook.award(one.award_id)
-        after = sitting_items.with_items(case, tuple(map(decision.build_candidate, added)))
+        after = sitting_items.add_agenda_items(case, tuple(map(decision.build_ballot_candidate, added)))
         numbers = (f"{after.numbers[one.id]}: {one.id}" for one in added)
         return Change(after, {"added": ", ".join(numbers)})
 
 
-def _put_off(sitting: Sitting, meets_at: datetime, act: Act) -> Change[Sitting]:
-    check_future(meets_at, act.at)
+def _postpone_sitting(sitting: Sitting, meets_at: datetime, act: Act) -> Change[Sitting]:
+    check_deadline_in_future(meets_at, act.at)
     after = replace(sitting, meets_at=meets_at, times_postponed=sitting.times_postponed + 1, stage_since=act.at)
     return Change(after, {"meets_at": meets_at.isoformat()})
 
@@ -119,27 +125,25 @@ def _put_off(sitting: Sitting, meets_at: datetime, act: Act) -> Change[Sitting]:
 # --- who is there --------------------------------------------------------------------------------
 
 
-def _voting_seat(sitting: Sitting, account_id: str, name: str) -> Seat:
-    """Return a voting member's seat. Raises NotASeat."""
+def _get_voting_seat(sitting: Sitting, account_id: str, name: str) -> Seat:
     seat = sitting.seat_of(account_id)
     if seat is None or not seat.votes:
         raise errors.NotASeat(names=name)
     return seat
 
 
-def _check_open(sitting: Sitting, at: datetime) -> None:
-    """Raise BallotClosed if the voting deadline has passed."""
+def _check_voting_open(sitting: Sitting, at: datetime) -> None:
     if sitting.closes_at is not None and at >= sitting.closes_at:
         raise errors.BallotClosed()
 
 
-HEAD_START = timedelta(hours=1)
+EARLY_OPENING_MARGIN = timedelta(hours=1)
 """How long before its day begins a sitting may be opened, for one convened just after midnight."""
 
 
-def day_has_come(sitting: Sitting, at: datetime) -> bool:
+def has_sitting_day_come(sitting: Sitting, at: datetime) -> bool:
     """Return whether the sitting may be opened, so that nobody is marked absent before its day."""
-    today = (at + HEAD_START).astimezone(HANOI).date()
+    today = (at + EARLY_OPENING_MARGIN).astimezone(HANOI).date()
     return today >= sitting.meets_at.astimezone(HANOI).date()
 
 
@@ -168,34 +172,33 @@ class RecordPresence(OnSitting):
         deadline_in_past"""
 
     @property
-    def tags(self) -> frozenset[str]:
+    def possible_audit_tags(self) -> frozenset[str]:
         missed = (row.tag for row in PROCEDURE.transitions if row.act is SittingAct.MISS_QUORUM)
-        return super().tags | frozenset(missed)
+        return super().possible_audit_tags | frozenset(missed)
 
-    def check_new(self, case: Sitting, at: datetime) -> None:
-        """Raise SittingNotYet before the day of the sitting."""
-        if not day_has_come(case, at):
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        if not has_sitting_day_come(case, at):
             raise errors.SittingNotYet(meets_at=case.meets_at.isoformat())
 
-    def step(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
-        permission = self.permit(case, act.at)
+    def validate_and_apply(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
+        permission = self.require_permission(case, act.at)
         present = tuple(dict.fromkeys(self.present))  # a name given twice is one member
-        after = sitting_people.record_arrivals(case, present)
+        after = sitting_people.record_attendance(case, present)
         attendance = len(after.roll)
         if not case.agenda:
             raise errors.NoCandidates()
-        needed = quorum_needed(case, rulebook)
+        needed = compute_attendance_quorum(case, rulebook)
         facts = {"present": str(attendance), "quorum": str(needed), "members": str(case.members)}
         if attendance < needed:
             if self.postpone_to is None:
                 raise errors.NewTimeMissing(present=attendance, quorum=needed)
-            permission = permit(case, SittingAct.MISS_QUORUM, act)
-            postponed = _put_off(case, self.postpone_to, act)
-            return make_step(case, postponed.state, permission, act, facts | dict(postponed.facts))
-        check_future(self.closes_at, act.at)
+            permission = require_permission(case, SittingAct.MISS_QUORUM, act)
+            postponed = _postpone_sitting(case, self.postpone_to, act)
+            return build_case_step(case, postponed.state, permission, act, facts | dict(postponed.facts))
+        check_deadline_in_future(self.closes_at, act.at)
         one_paper = case.vote_by is VoteBy.ONE_PAPER
         ballot_id = f"{case.id}.b{case.times_postponed + 1}" if one_paper else ""
-        meeting = meeting_of(self.place, self.tellers)
+        meeting = build_meeting(self.place, self.tellers)
         after = replace(
             after,
             guests=self.guests,
@@ -206,8 +209,8 @@ class RecordPresence(OnSitting):
             tally=None,
         )
         facts |= {"ballot": ballot_id} if ballot_id else {}
-        facts |= sitting_people.guest_and_stand_in_facts(after)
-        return make_step(case, after, permission, act, facts | meeting_facts(meeting))
+        facts |= sitting_people.build_attendee_audit_facts(after)
+        return build_case_step(case, after, permission, act, facts | build_meeting_audit_facts(meeting))
 
 
 class CorrectPresence(OnSitting):
@@ -226,16 +229,18 @@ class CorrectPresence(OnSitting):
     example = {"present": ["uy-vien-01", "uy-vien-02", "uy-vien-03"]}
     refusals = "not_a_seat member_came already_voted ballot_closed quorum_lost"
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        _check_open(case, act.at)
-        after = sitting_people.record_arrivals(voice.fill_in_rolls(case), tuple(dict.fromkeys(self.present)))
-        attendance, needed = len(after.roll), quorum_needed(case, rulebook)
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        _check_voting_open(case, act.at)
+        after = sitting_people.record_attendance(
+            vote_entitlement.freeze_closed_vote_rolls(case), tuple(dict.fromkeys(self.present))
+        )
+        attendance, needed = len(after.roll), compute_attendance_quorum(case, rulebook)
         if attendance < needed:
             raise errors.QuorumLost(present=attendance, quorum=needed)
         arrived = [seat for seat in case.absent if seat not in after.absent]
-        after = voice.remove_entered_opinions(after, *arrived)
+        after = vote_entitlement.remove_paper_opinions(after, *arrived)
         for seat in arrived:
-            _check_may_get_papers(after, seat)
+            _check_no_pending_opinion(after, seat)
         after = replace(after, asks_absent_only=self.asks_absent_only)
         came = (one.name for one in after.roll if one not in case.roll)
         left = (one.name for one in case.roll if one not in after.roll)
@@ -243,12 +248,12 @@ class CorrectPresence(OnSitting):
         return Change(after, {name: value for name, value in facts.items() if value})
 
 
-def _check_may_get_papers(sitting: Sitting, seat: Seat) -> None:
+def _check_no_pending_opinion(sitting: Sitting, seat: Seat) -> None:
     """Raise AlreadyVoted if the member has answered in writing an item that is not closed."""
-    closed = {vote.nomination_id for vote in voice.list_closed_votes(sitting)}
-    gone = {one.item.nomination_id for one in sitting.set_aside} if closed else set()
-    for opinion in voice.list_opinions_of(sitting, seat.account_id):
-        if opinion.choices.keys() - closed - gone:
+    closed = {vote.nomination_id for vote in vote_entitlement.list_closed_votes(sitting)}
+    set_aside_ids = {one.item.nomination_id for one in sitting.set_aside} if closed else set()
+    for opinion in vote_entitlement.list_member_opinions(sitting, seat.account_id):
+        if opinion.choices.keys() - closed - set_aside_ids:
             raise errors.AlreadyVoted(voter=seat.name)
 
 
@@ -262,14 +267,14 @@ class OpenItem(OnSitting):
     endpoint = Endpoint("/items/{nomination_id}/vote", "Open the vote on one item")
     refusals = "not_by_item item_open item_unknown item_counted ballot_closed"
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if case.vote_by is not VoteBy.ITEM_BY_ITEM:
             raise errors.NotByItem()
-        _check_open(case, act.at)
-        item = sitting_items.item_of(case, self.nomination_id)
-        under_way = sitting_items.open_vote(case)
+        _check_voting_open(case, act.at)
+        item = sitting_items.get_agenda_item(case, self.nomination_id)
+        under_way = sitting_items.find_open_item_vote(case)
         if under_way is not None:
-            voted_on = sitting_items.item_of(case, under_way.nomination_id)
+            voted_on = sitting_items.get_agenda_item(case, under_way.nomination_id)
             raise errors.ItemOpen(name=voted_on.unit_name)
         if sitting_items.find_item_vote(case, self.nomination_id) is not None:
             raise errors.ItemCounted(name=item.unit_name)
@@ -286,7 +291,7 @@ class CloseItem(OnSitting):
     endpoint = Endpoint("/item-votes/{ballot_id}/end", "End the vote on an item")
     refusals = "item_unknown"
 
-    def step(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
+    def validate_and_apply(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
         return sitting_items.close_item_vote(case, self.ballot_id, act)
 
 
@@ -307,14 +312,14 @@ class GiveOpinion(OnSitting):
     refusals = """not_a_seat not_absent already_voted ballot_closed paper_incomplete paper_foreign
         not_a_mark too_many_marks"""
 
-    def with_content_sum(self, *besides: object) -> Self:
+    def with_input_hash(self, *besides: object) -> Self:
         """Return the request without a content hash, which could reveal the opinion too early."""
         return self
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        seat = _voting_seat(case, act.actor.account_id, name=act.actor.name)
-        cleared = voice.remove_entered_opinions(case, seat)
-        after = _with_opinion(cleared, seat, self, act, rulebook)
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        seat = _get_voting_seat(case, act.actor.account_id, name=act.actor.name)
+        cleared = vote_entitlement.remove_paper_opinions(case, seat)
+        after = _add_written_opinion(cleared, seat, self, act, rulebook)
         return Change(after, {} if cleared == case else {"replaces_opinion_of": seat.name})
 
 
@@ -337,7 +342,7 @@ class RecordOpinion(OnSitting):
     refusals = """not_a_seat not_absent already_voted ballot_closed paper_incomplete paper_foreign
         not_a_mark too_many_marks scan_missing scan_of_another_member"""
 
-    def with_content_sum(self, *besides: object) -> Self:
+    def with_input_hash(self, *besides: object) -> Self:
         """Return the request without a content hash, which could reveal the opinion too early."""
         return self
 
@@ -345,22 +350,22 @@ class RecordOpinion(OnSitting):
         """Build the act without the scan, which the audit log records only with the count."""
         return replace(super().to_act(key, at), attachments=())
 
-    def check_new(self, case: Sitting, at: datetime) -> None:
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
         """Raise ScanOfAnotherMember if the scan was entered for somebody else."""
         for one in (*case.first_opinions, *case.opinions):
             is_same = one.paper and self.paper and one.paper.sha256 == self.paper.sha256
             if is_same and one.account_id != self.member_id:
                 raise errors.ScanOfAnotherMember(member=one.name)
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        seat = _voting_seat(case, self.member_id, name=self.member_id)
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        seat = _get_voting_seat(case, self.member_id, name=self.member_id)
         if self.paper is None:
             raise errors.ScanMissing(member=seat.name)
-        after = _with_opinion(case, seat, self, act, rulebook, self.paper)
+        after = _add_written_opinion(case, seat, self, act, rulebook, self.paper)
         return Change(after, {"member": seat.name})
 
 
-def _with_opinion(
+def _add_written_opinion(
     case: Sitting,
     seat: Seat,
     request: GiveOpinion | RecordOpinion,
@@ -369,18 +374,18 @@ def _with_opinion(
     paper: DocumentReference | None = None,
 ) -> Sitting:
     """Add a member's written opinion on the items on which they have not voted."""
-    slate, rules = asked_in_writing(case, seat, rulebook)
-    if seat not in voice.list_unreturned(case):
-        has_answered = voice.list_opinions_of(case, seat.account_id)
+    slate, rules = build_written_opinion_slate(case, seat, rulebook)
+    if seat not in vote_entitlement.list_seats_owing_opinion(case):
+        has_answered = vote_entitlement.list_member_opinions(case, seat.account_id)
         if has_answered or seat in case.absent:
             raise errors.AlreadyVoted(voter=seat.name)
         raise errors.NotAbsent()
-    _check_open(case, act.at)
+    _check_voting_open(case, act.at)
     # A signed paper, or a client's request, may answer the whole list.
-    not_asked = {one.nomination_id for one in sitting_items.left_to_vote_on(case)}
+    not_asked = {one.nomination_id for one in sitting_items.list_remaining_items(case)}
     not_asked -= {one.nomination_id for one in slate}
     relevant = {name: choice for name, choice in request.choices.items() if name not in not_asked}
-    choices = complete_paper(slate, rules, relevant, rest=request.rest)
+    choices = validate_ballot_paper(slate, rules, relevant, default_choice=request.rest)
     opinion = Opinion(seat.account_id, seat.name, choices, act.at, request.remark, paper)
     return replace(case, opinions=(*case.opinions, opinion))
 
@@ -394,11 +399,11 @@ class RemoveOpinion(OnSitting):
     example = {"reason": "Ghi nhầm thành viên."}
     refusals = "not_a_seat no_opinion_entered ballot_closed"
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        seat = _voting_seat(case, self.member_id, name=self.member_id)
-        if seat not in voice.list_entered(case):
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        seat = _get_voting_seat(case, self.member_id, name=self.member_id)
+        if seat not in vote_entitlement.list_seats_with_paper_opinion(case):
             raise errors.NoOpinionEntered(member=seat.name)
-        return Change(voice.remove_entered_opinions(case, seat), {"member": seat.name})
+        return Change(vote_entitlement.remove_paper_opinions(case, seat), {"member": seat.name})
 
 
 # --- a tie at the last place ---------------------------------------------------------------------
@@ -416,10 +421,10 @@ class BreakTie(OnSitting):
                "reason": "Thành tích nổi trội hơn trong phong trào chung"}  # fmt: skip
     refusals = "tie_break_wrong second_ballot_due not_in_the_chair"
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        seat = chair_of(case, act.actor)
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        seat = require_chair_seat(case, act.actor)
         rules = {rule.id: rule.council_ballot for rule in rulebook.awards}
-        tally = ties.settle_tie(case.tally, self.nomination_ids, rules, self.gone)
+        tally = ties.apply_chairs_tie_choice(case.tally, self.nomination_ids, rules, self.gone)
         broken = TieBreak(seat.account_id, seat.name, seat.post, self.reason, act.at)
         after = replace(case, tally=tally, tie_break=broken)
         return Change(after, {"post": seat.post, **tally.facts()})
@@ -441,11 +446,11 @@ class HoldSecondBallot(OnSitting):
     example = {"closes_at": "2023-12-20T17:00:00+07:00"}
     refusals = "not_in_the_chair no_second_ballot deadline_in_past"
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        seat = chair_of(case, act.actor)
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        seat = require_chair_seat(case, act.actor)
         rules = {rule.id: rule.council_ballot for rule in rulebook.awards}
-        second = ties.next_second_ballot(case.tally, case.agenda, rules, case.second, self.gone)
-        check_future(self.closes_at, act.at)
+        second = ties.build_next_second_ballot(case.tally, case.agenda, rules, case.second, self.gone)
+        check_deadline_in_future(self.closes_at, act.at)
         second = replace(second, holds_again=self.holds_again)
         after = replace(
             case,
@@ -463,10 +468,7 @@ class HoldSecondBallot(OnSitting):
 
 
 class RecordStandIn(OnSitting):
-    """The office records a member's stand-in, who is appointed in writing.
-
-    A second stand-in for the same member replaces the first.
-    """
+    """The office records a member's stand-in, appointed in writing, replacing any earlier one."""
 
     member_id: str
     account_id: str
@@ -482,15 +484,15 @@ class RecordStandIn(OnSitting):
     refusals = """stand_ins_not_allowed own_substitute not_a_seat stand_in_has_seat
         stand_in_incomplete stand_in_not_appointed"""
 
-    def check_new(self, case: Sitting, at: datetime) -> None:
-        super().check_new(case, at)
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        super().check_before_accepting(case, at)
         if self.account_id == self.actor.account_id:
             raise errors.OwnSubstitute()
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         if rulebook.stand_ins is not StandIns.ALLOWED:
             raise errors.StandInsNotAllowed(pack=rulebook.pack_id)
-        member = _voting_seat(case, self.member_id, name=self.member_id)
+        member = _get_voting_seat(case, self.member_id, name=self.member_id)
         others = tuple(one for one in case.stand_ins if one.member_id != self.member_id)
         taken = {seat.account_id for seat in case.seats} | {one.account_id for one in others}
         if self.account_id in taken:
@@ -520,7 +522,7 @@ class RecordDiffering(OnSitting):
     example = {"text": "Đề nghị xem lại tiêu chí về sáng kiến.", "nomination_id": ""}
     refusals = "not_a_seat text_missing item_unknown"
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
         who = act.actor.account_id
         names = {voter.id: voter.name for voter in case.roll}
         names |= {seat.account_id: seat.name for seat in case.voting}
@@ -529,7 +531,7 @@ class RecordDiffering(OnSitting):
         if not self.text.strip():
             raise errors.TextMissing()
         if self.nomination_id:
-            sitting_items.item_of(case, self.nomination_id)
+            sitting_items.get_agenda_item(case, self.nomination_id)
         opinion = DifferingOpinion(who, names[who], self.text.strip(), act.at, self.nomination_id)
         facts = {"text": opinion.text}
         if self.nomination_id:
@@ -554,17 +556,17 @@ class SetAsideItem(OnSitting):
     example = {"way": "put_off", "reason": "Chờ bổ sung báo cáo.", "cause": None}
     refusals = "item_unknown item_counted only_unit_withdraws"
 
-    def check_new(self, case: Sitting, at: datetime) -> None:
-        """Raise OnlyUnitWithdraws for a withdrawal, which would never reach the nomination."""
+    def check_before_accepting(self, case: Sitting, at: datetime) -> None:
+        """Raise OnlyUnitWithdraws if the office tries to mark an item as withdrawn."""
         if self.way is Aside.WITHDRAWN:
             raise errors.OnlyUnitWithdraws()
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        item = sitting_items.item_of(case, self.nomination_id)
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        item = sitting_items.get_agenda_item(case, self.nomination_id)
         if self.counting or item not in sitting_items.list_unfinished_items(case):
             raise errors.ItemCounted(name=item.unit_name)
         held = (self.cause or HoldCause.INSPECTION) if self.way is Aside.HELD else None
-        after = sitting_items.set_aside(case, SetAside(item, self.way, self.reason, act.at, held))
+        after = sitting_items.set_item_aside(case, SetAside(item, self.way, self.reason, act.at, held))
         return Change(after, {"nomination": self.nomination_id, "way": self.way.value})
 
 
@@ -577,8 +579,8 @@ class ExtendSitting(OnSitting):
     example = {"until": "2023-12-15T17:00:00+07:00", "reason": "Chờ hai đơn vị"}
     refusals = "ballot_closed deadline_in_past deadline_not_later"
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        check_extension(self.until, case.closes_at, act.at)
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        check_deadline_extension(self.until, case.closes_at, act.at)
         return Change(replace(case, closes_at=self.until), {"until": self.until.isoformat()})
 
 
@@ -591,8 +593,8 @@ class Postpone(OnSitting):
     example = {"meets_at": "2024-01-18T08:00:00+07:00", "reason": "Trùng kỳ họp HĐND"}
     refusals = "deadline_in_past"
 
-    def on(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
-        return _put_off(case, self.meets_at, act)
+    def apply_change(self, case: Sitting, act: Act, rulebook: Rulebook) -> Change[Sitting]:
+        return _postpone_sitting(case, self.meets_at, act)
 
 
 class Cancel(OnSitting):
@@ -617,8 +619,8 @@ class TakeBackSittingAct(OnSitting):
     example = {"remark": "Bấm nhầm."}
     refusals = "acted_on_since ballot_closed"
 
-    def step(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
-        permission, before = self.permit(case, act.at), self.before
+    def validate_and_apply(self, case: Sitting, act: Act, rulebook: Rulebook) -> Step[Sitting]:
+        permission, before = self.require_permission(case, act.at), self.before
         if case.last_act is not None and case.last_act.act == SittingAct.CONVENE:
             before = replace(case, stage=SittingStage.CANCELLED, stage_since=act.at, revision=case.revision - 1)
         elif before is not None:
@@ -635,7 +637,7 @@ class TakeBackSittingAct(OnSitting):
                     sitting_items.find_item_vote(case, one.nomination_id) or one for one in before.item_votes
                 ),
             )
-        return step_back(case, before, permission, act)
+        return undo_last_act(case, before, permission, act)
 
 
 REQUESTS = find_requests(globals(), OnSitting)

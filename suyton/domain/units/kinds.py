@@ -1,7 +1,4 @@
-"""The kind of a unit, and whether an award is open to that kind.
-
-A kind guessed from the name is only a suggestion, which a user must confirm.
-"""
+"""The kind of a unit, and the awards open to it. A user must confirm a kind guessed from the name."""
 
 from collections.abc import Mapping
 
@@ -11,7 +8,7 @@ from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.organisation import UnitHistory
 
-_BEGINNINGS: Mapping[UnitKind, tuple[str, ...]] = {
+_NAME_PREFIXES: Mapping[UnitKind, tuple[str, ...]] = {
     UnitKind.DEPARTMENT: (
         *("Sở", "Phòng", "Thanh tra", "Ban Dân tộc", "Ban Quản lý khu"),
         *("Văn phòng Ủy ban nhân dân", "Văn phòng UBND"),
@@ -35,25 +32,24 @@ _BEGINNINGS: Mapping[UnitKind, tuple[str, ...]] = {
 }
 
 
-def guess_kind(name: str) -> UnitKind | None:
+def guess_unit_kind(name: str) -> UnitKind | None:
     """Guess a unit's kind from the longest known prefix of its name."""
-    called = f"{canonicalize_name(name)} "
-    found = (
-        (len(beginning), kind)
-        for kind, beginnings in _BEGINNINGS.items()
-        for beginning in map(canonicalize_name, beginnings)
-        if called.startswith(f"{beginning} ")
+    canonical = f"{canonicalize_name(name)} "
+    matches = (
+        (len(prefix), kind)
+        for kind, prefixes in _NAME_PREFIXES.items()
+        for prefix in map(canonicalize_name, prefixes)
+        if canonical.startswith(f"{prefix} ")
     )
-    return max(found, default=(0, None), key=lambda one: one[0])[1]
+    return max(matches, default=(0, None), key=lambda one: one[0])[1]
 
 
-def is_for(rule: AwardRule, kind: UnitKind | None) -> bool:
-    """Return whether the award is open to this kind of unit. An unknown kind may be any."""
+def is_award_open_to_kind(rule: AwardRule, kind: UnitKind | None) -> bool:
+    """Return whether the award is open to this kind of unit; True if the kind is None."""
     return not rule.units or kind is None or kind in rule.units
 
 
-def check_is_for(rule: AwardRule, unit: UnitHistory, name: str) -> None:
-    """Raise AwardForOthers unless the award is open to the unit's kind."""
+def check_award_open_to_unit(rule: AwardRule, unit: UnitHistory, name: str) -> None:
     if rule.units and unit.kind not in rule.units:
         kinds, kind = ", ".join(rule.units), unit.kind or "unknown"
         raise AwardForOthers(award=rule.id, kinds=kinds, unit=name, kind=kind)

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime, time
 
-from suyton.domain.authority import Appointment, Role, bloc_year_scope
+from suyton.domain.authority import Appointment, Role, build_bloc_year_scope
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import UnitDissolved, UnitMerged, Unknown
 from suyton.domain.rules.terms import Station, UnitKind
@@ -47,7 +47,7 @@ class Bloc:
 
 
 POSTS = ("chair", "vice_chair", "member")
-"""In the council, in the order in which its minutes name them."""
+"""The council's posts, in the order in which its minutes name them."""
 
 
 @dataclass(frozen=True)
@@ -61,7 +61,7 @@ class Seat:
     on_committee: bool = False
     """Whether the member also sits on the council's standing committee."""
     votes: bool = True
-    """Whether the seat votes, and is counted in N; a secretary who is no member does not."""
+    """Whether the seat votes and counts as a member; a non-member secretary does not."""
 
 
 @dataclass(frozen=True)
@@ -74,7 +74,7 @@ class Council:
     founding_decision: str
     seats: tuple[Seat, ...]
 
-    def seats_of(self, body: Station) -> tuple[Seat, ...]:
+    def list_seats(self, body: Station) -> tuple[Seat, ...]:
         """Return the seats of the whole council, or of its standing committee."""
         if body is Station.STANDING_COMMITTEE:
             return tuple(seat for seat in self.seats if seat.on_committee)
@@ -98,12 +98,12 @@ class Province:
     """The province-level roles whose holders need a passkey besides the password."""
 
     @property
-    def centre(self) -> tuple[str, str, str]:
+    def central_scope_ids(self) -> tuple[str, str, str]:
         """The scopes of province-level roles: the province, its standing body and its council."""
         return self.id, self.standing_body_id, self.council_id
 
 
-def carrying(provinces: Mapping[str, Province], province_id: str, day: date = date.max) -> Province:
+def get_responsible_province(provinces: Mapping[str, Province], province_id: str, day: date = date.max) -> Province:
     """Return the province responsible on a day: this one, or the one it was merged into."""
     province = provinces[province_id]
     while province.merged_on and province.merged_on <= day:
@@ -144,46 +144,38 @@ class UnitHistory:
 
     def name_on(self, day: date) -> str:
         """Return the unit's own name on a day; after its end, its last name."""
-        borne = self.borne_on(day)
-        return borne.name if borne else self.founding_name
+        renaming = self.find_renaming_on(day)
+        return renaming.name if renaming else self.founding_name
 
     def short_name_on(self, day: date) -> str:
-        """Return the unit's short name on a day, or "" if it had none."""
-        borne = self.borne_on(day)
-        return borne.short_name if borne else self.founding_short_name
+        renaming = self.find_renaming_on(day)
+        return renaming.short_name if renaming else self.founding_short_name
 
     @property
-    def every_name(self) -> tuple[str, ...]:
-        """All past and present names, short names included."""
+    def all_names(self) -> tuple[str, ...]:
         later = (name for one in self.names for name in (one.name, one.short_name))
         return (self.founding_name, self.founding_short_name, *later)
 
     def is_active_on(self, day: date) -> bool:
         return self.ending is None or day < self.ending.ended_on
 
-    def borne_on(self, day: date) -> UnitName | None:
-        """Return the renaming in force on a day, or None if the unit has its original name."""
+    def find_renaming_on(self, day: date) -> UnitName | None:
         return next((one for one in reversed(self.names) if one.valid_from <= day), None)
 
 
 @dataclass(frozen=True)
 class UnitHistories:
-    """Every unit of the province over time; successions run from one unit to another."""
+    """The histories of all units of the province, linked by their mergers."""
 
     by_id: Mapping[str, UnitHistory] = field(default_factory=dict)
 
-    def of(self, unit_id: str) -> UnitHistory:
-        """Return a unit's history, or raise Unknown."""
+    def get_history(self, unit_id: str) -> UnitHistory:
         if unit_id not in self.by_id:
             raise Unknown(noun="unit", id=unit_id)
         return self.by_id[unit_id]
 
-    def successor_on(self, unit_id: str, day: date) -> str:
-        """Return the unit itself while active, then its successor, or "" once dissolved.
-
-        Mergers never form a cycle (:mod:`suyton.domain.units.changes` refuses one), so the loop
-        ends.
-        """
+    def resolve_active_unit_id(self, unit_id: str, day: date) -> str:
+        """Return the unit while active, then its successor, or "" once dissolved. Mergers never form a cycle."""
         while unit_id and (unit := self.by_id.get(unit_id)) is not None:
             if unit.ending is None or day < unit.ending.ended_on:
                 break
@@ -191,9 +183,8 @@ class UnitHistories:
         return unit_id
 
     @property
-    def every_name(self) -> Mapping[str, tuple[str, ...]]:
-        """All past and present names, by unit."""
-        return {unit_id: unit.every_name for unit_id, unit in self.by_id.items()}
+    def all_names_by_unit(self) -> Mapping[str, tuple[str, ...]]:
+        return {unit_id: unit.all_names for unit_id, unit in self.by_id.items()}
 
     @property
     def successions(self) -> list[tuple[str, date, str]]:
@@ -202,56 +193,47 @@ class UnitHistories:
             (unit_id, day, successor)
             for unit_id, unit in self.by_id.items()
             if unit.ending
-            for day in {one.ending.ended_on for one in self._onward(unit_id) if one.ending}
-            if (successor := self.successor_on(unit_id, day)) not in {"", unit_id}
+            for day in {one.ending.ended_on for one in self._iter_unit_and_successors(unit_id) if one.ending}
+            if (successor := self.resolve_active_unit_id(unit_id, day)) not in {"", unit_id}
         )
 
-    def merged_into(self, unit_id: str) -> tuple[UnitHistory, ...]:
+    def list_units_merged_into(self, unit_id: str) -> tuple[UnitHistory, ...]:
         """List the units merged directly into this one, whatever the effective date."""
         return tuple(
             unit for unit in self.by_id.values() if unit.ending is not None and unit.ending.successor_id == unit_id
         )
 
-    def known_as(self) -> Mapping[str, tuple[str, ...]]:
+    def list_search_names(self) -> Mapping[str, tuple[str, ...]]:
         """List the search names of each renamed or ended unit: its own and its successors'."""
         return {
-            unit_id: tuple(name for one in self._onward(unit_id) for name in one.every_name)
+            unit_id: tuple(name for one in self._iter_unit_and_successors(unit_id) for name in one.all_names)
             for unit_id, unit in self.by_id.items()
             if unit.names or unit.ending
         }
 
-    def _onward(self, unit_id: str) -> Iterator[UnitHistory]:
+    def _iter_unit_and_successors(self, unit_id: str) -> Iterator[UnitHistory]:
         while (unit := self.by_id.get(unit_id)) is not None:
             yield unit
             unit_id = unit.ending.successor_id if unit.ending else ""
 
-    def printed_on(self, unit_id: str, day: date) -> str:
-        """Return the name to print for a unit on a day: its own, or its successor's.
-
-        A dissolved unit is printed under its last name.
-        """
-        carrying = self.successor_on(unit_id, day)
-        return self.of(carrying or unit_id).name_on(day)
+    def get_printed_name(self, unit_id: str, day: date) -> str:
+        """Return a unit's name on a day: its own, its successor's if merged, or its last if dissolved."""
+        active_id = self.resolve_active_unit_id(unit_id, day)
+        return self.get_history(active_id or unit_id).name_on(day)
 
     def check_active(self, unit_id: str, day: date) -> None:
-        """Check that a unit has not ended by ``day``.
-
-        Raises:
-            Unknown: there is no such unit.
-            UnitMerged: it was merged; the error names the successor.
-            UnitDissolved: it has no successor.
-        """
-        unit = self.of(unit_id)
+        """Raise Unknown, or UnitMerged (naming the successor) or UnitDissolved if it has ended by ``day``."""
+        unit = self.get_history(unit_id)
         if unit.ending is None or unit.is_active_on(day):
             return
         name, ended_on = unit.name_on(day), unit.ending.ended_on.isoformat()
-        successor = self.successor_on(unit_id, day)
+        successor = self.resolve_active_unit_id(unit_id, day)
         if not successor:
             raise UnitDissolved(unit=name, day=ended_on)
-        raise UnitMerged(unit=name, day=ended_on, successor=self.of(successor).name_on(day))
+        raise UnitMerged(unit=name, day=ended_on, successor=self.get_history(successor).name_on(day))
 
 
-OF_UNITS = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
+UNIT_LEVEL_ROLES = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
 """Roles held at a unit. A successor's officers also hold them at the units merged into it."""
 
 
@@ -260,8 +242,8 @@ def derive_merged_unit_roles(appointments: Iterable[Appointment], units: UnitHis
     return tuple(
         replace(one, scope_id=unit_id, valid_from=max(one.valid_from, since))
         for one in appointments
-        if one.role in OF_UNITS
-        for unit_id, since in _carried_on(units, one.scope_id)
+        if one.role in UNIT_LEVEL_ROLES
+        for unit_id, since in _iter_merged_units(units, one.scope_id)
     )
 
 
@@ -270,12 +252,14 @@ def derive_merged_province_roles(
 ) -> tuple[Appointment, ...]:
     """Derive appointments at merged provinces: one held at a province holds at all merged into it."""
     return tuple(
-        replace(one, scope_id=there, valid_from=max(one.valid_from, _midnight(merged.merged_on)))
+        replace(one, scope_id=merged_scope, valid_from=max(one.valid_from, _local_midnight_in_utc(merged.merged_on)))
         for merged in provinces.values()
         if merged.merged_on
-        for there, here in zip(merged.centre, carrying(provinces, merged.id).centre, strict=True)
+        for merged_scope, successor_scope in zip(
+            merged.central_scope_ids, get_responsible_province(provinces, merged.id).central_scope_ids, strict=True
+        )
         for one in appointments
-        if one.scope_id == here
+        if one.scope_id == successor_scope
     )
 
 
@@ -283,7 +267,7 @@ def derive_bloc_roles(appointments: Iterable[Appointment], years: Iterable[BlocY
     """Derive yearly bloc leader and deputy appointments from a user's unit officer roles."""
     known = tuple(years)
     return tuple(
-        replace(one, role=role, scope_id=bloc_year_scope(year.bloc_id, year.year))
+        replace(one, role=role, scope_id=build_bloc_year_scope(year.bloc_id, year.year))
         for one in appointments
         if one.role is Role.UNIT_OFFICER
         for year in known
@@ -292,16 +276,18 @@ def derive_bloc_roles(appointments: Iterable[Appointment], years: Iterable[BlocY
     )
 
 
-def _carried_on(units: UnitHistories, unit_id: str, since: datetime | None = None) -> Iterator[tuple[str, datetime]]:
-    """Yield the units merged into this one, directly or not, each with the time from when."""
-    for unit in units.merged_into(unit_id):
+def _iter_merged_units(
+    units: UnitHistories, unit_id: str, since: datetime | None = None
+) -> Iterator[tuple[str, datetime]]:
+    """Yield the units merged into this one, directly or not, with the effective time."""
+    for unit in units.list_units_merged_into(unit_id):
         if unit.ending is None:
             continue
-        merged_at = _midnight(unit.ending.ended_on)
+        merged_at = _local_midnight_in_utc(unit.ending.ended_on)
         from_then = merged_at if since is None else max(since, merged_at)
         yield unit.unit_id, from_then
-        yield from _carried_on(units, unit.unit_id, from_then)
+        yield from _iter_merged_units(units, unit.unit_id, from_then)
 
 
-def _midnight(day: date) -> datetime:
+def _local_midnight_in_utc(day: date) -> datetime:
     return datetime.combine(day, time(), HANOI).astimezone(UTC)

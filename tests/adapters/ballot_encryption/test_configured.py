@@ -1,4 +1,4 @@
-"""A worker that cannot keep keys says so at its start, not at the first ballot."""
+"""A worker that cannot store ballot keys fails at startup, not at the first ballot."""
 
 import os
 
@@ -24,7 +24,7 @@ def test_a_folder_is_made_and_left_empty(tmp_path):
     assert [file.name for file in folder.iterdir()] == ["b1.key"]
 
 
-def test_a_folder_that_cannot_be_one_is_told(tmp_path):
+def test_an_unusable_key_folder_is_reported(tmp_path):
     file = tmp_path / "file"
     file.touch()
     settings = Settings.read(NEEDED | {"SUYTON_BALLOT_KEYS_DIR": str(file)})
@@ -32,7 +32,7 @@ def test_a_folder_that_cannot_be_one_is_told(tmp_path):
         build_ballot_keys(settings)
 
 
-def test_a_file_system_without_hard_links_is_told_at_the_start(tmp_path, monkeypatch):
+def test_a_file_system_without_hard_links_is_reported_at_startup(tmp_path, monkeypatch):
     def refuse(*_: object) -> None:
         raise OSError(1, "Operation not permitted")
 

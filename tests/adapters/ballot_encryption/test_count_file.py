@@ -1,4 +1,4 @@
-"""A published count as a file: the same bytes for the same count, and nothing read that is unsure."""
+"""The file of a published count is written deterministically and parsed strictly."""
 
 import json
 from collections.abc import Callable
@@ -7,7 +7,13 @@ from typing import Any
 
 import pytest
 
-from suyton.adapters.ballot_encryption.count_file import CountFileFault, from_bytes, from_text, sum_of, to_text
+from suyton.adapters.ballot_encryption.count_file import (
+    CountFileFault,
+    hash_count_text,
+    parse_count_bytes,
+    parse_count_text,
+    serialize_count,
+)
 from suyton.domain.ballot.ballot import Choice
 from suyton.domain.ballot.published import PublishedPaper
 from tests.support.counts import HEALTH, published
@@ -16,36 +22,36 @@ COUNT = published()
 
 
 def test_a_count_comes_back_as_it_was():
-    assert from_text(to_text(COUNT)) == COUNT
-    assert to_text(from_text(to_text(COUNT))) == to_text(COUNT)
+    assert parse_count_text(serialize_count(COUNT)) == COUNT
+    assert serialize_count(parse_count_text(serialize_count(COUNT))) == serialize_count(COUNT)
 
 
-def test_the_form_of_a_count_never_changes():
-    """The book keeps its SHA-256: in another form, every count of before would seem altered."""
+def test_the_format_of_a_count_never_changes():
+    """The audit log has its SHA-256, so a new format would make earlier counts look altered."""
     known = "ed9583bf44e48d21f34de6191e1ccbe4e6c5442e629fb7671ee49ae60d57f983"
-    assert sum_of(to_text(COUNT)) == known
+    assert hash_count_text(serialize_count(COUNT)) == known
 
 
 def test_names_stay_with_the_papers_of_an_open_ballot():
     paper = PublishedPaper({HEALTH: Choice.YES}, "u1", "Đơn vị 1")
     held = replace(COUNT, papers=(paper,), opinions=({HEALTH: Choice.NO},))
-    assert from_text(to_text(held)) == held
+    assert parse_count_text(serialize_count(held)) == held
 
 
-def test_the_order_in_which_a_paper_was_filled_in_is_not_kept():
+def test_the_order_in_which_a_paper_was_filled_in_is_not_stored():
     turned = tuple(PublishedPaper(dict(reversed(list(paper.choices.items())))) for paper in COUNT.papers)
-    assert to_text(replace(COUNT, papers=turned)) == to_text(COUNT)
+    assert serialize_count(replace(COUNT, papers=turned)) == serialize_count(COUNT)
 
 
 def test_what_has_its_usual_value_is_left_out_and_may_be_written():
-    document = json.loads(to_text(COUNT))
+    document = json.loads(serialize_count(COUNT))
     assert set(document["papers"][0]) == {"choices"}
     document["papers"][0] |= {"voter_id": "", "voter_name": ""}
-    assert from_text(json.dumps(document, indent=2)) == COUNT
+    assert parse_count_text(json.dumps(document, indent=2)) == COUNT
 
 
 def _changed(change: Callable[[dict[str, Any]], object]) -> bytes:
-    document = json.loads(to_text(COUNT))
+    document = json.loads(serialize_count(COUNT))
     change(document)
     return json.dumps(document).encode()
 
@@ -55,7 +61,7 @@ BROKEN: list[tuple[str, bytes]] = [
     ("(file)", b"\xff\xfe"),
     ("(file)", b"[]"),
     ("(file)", b"[" * 100_000),
-    ("(file)", to_text(COUNT)[:-20].encode()),
+    ("(file)", serialize_count(COUNT)[:-20].encode()),
     ("(file)", b'{"format": ' + b"9" * 5_000 + b"}"),
     ("(file)", b'{"format": 1, "title": "\\ud800"}'),
     ("format", b"{}"),
@@ -78,8 +84,8 @@ BROKEN: list[tuple[str, bytes]] = [
 
 
 @pytest.mark.parametrize(("place", "content"), BROKEN)
-def test_a_broken_file_is_refused_by_its_first_fault_with_its_place(place, content):
+def test_a_broken_file_is_refused_with_its_first_error_and_location(place, content):
     with pytest.raises(CountFileFault) as refused:
-        from_bytes(content)
+        parse_count_bytes(content)
     assert refused.value.place == place
     assert "\n" not in str(refused.value)

@@ -1,4 +1,4 @@
-"""One key a ballot, whoever makes it; readable by its owner alone; gone when it is destroyed."""
+"""Each ballot has one key, which only its owner can read and which is gone once destroyed."""
 
 import os
 import stat
@@ -9,7 +9,13 @@ import pytest
 
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.ballot_encryption.no_keys import KeysOutOfReach, NoKeys
-from suyton.adapters.ballot_encryption.sealed_box import KeyPair, encrypt_paper, new_key, sum_of, unseal
+from suyton.adapters.ballot_encryption.sealed_box import (
+    KeyPair,
+    decrypt_paper,
+    encrypt_paper,
+    generate_key_pair,
+    hash_encrypted_paper,
+)
 from suyton.domain.errors import BallotKeyMissing, PaperUnreadable
 from tests.adapters.persistence.racing import race
 
@@ -21,10 +27,10 @@ def keys(tmp_path: Path) -> FolderKeys:
     return FolderKeys(tmp_path / "ballot-keys")
 
 
-def test_a_key_opens_what_was_sealed_to_it(keys):
+def test_a_key_decrypts_what_was_encrypted_for_it(keys):
     public = keys.make(BALLOT)
-    sealed = [encrypt_paper(public, content) for content in (b"one", b"two")]
-    assert keys.unseal(BALLOT, sealed) == [b"one", b"two"]
+    encrypted = [encrypt_paper(public, content) for content in (b"one", b"two")]
+    assert keys.unseal(BALLOT, encrypted) == [b"one", b"two"]
 
 
 def test_making_a_key_twice_gives_the_same(keys, tmp_path):
@@ -36,15 +42,15 @@ def test_making_a_key_twice_gives_the_same(keys, tmp_path):
 
 def test_workers_that_race_agree_on_one_key(tmp_path):
     workers = [FolderKeys(tmp_path / "ballot-keys") for _ in range(16)]
-    made, faults = race([partial(worker.make, BALLOT) for worker in workers])
-    assert faults == []
+    made, errors = race([partial(worker.make, BALLOT) for worker in workers])
+    assert errors == []
     assert len(set(made)) == 1
     assert [file.name for file in (tmp_path / "ballot-keys").iterdir()] == [f"{BALLOT}.key"]
 
 
 def test_the_folder_and_its_files_are_their_owners_alone(keys):
     keys.make(BALLOT)
-    file = keys.file_of(BALLOT)
+    file = keys.get_key_path(BALLOT)
     assert stat.S_IMODE(file.stat().st_mode) == 0o600
     assert stat.S_IMODE(file.parent.stat().st_mode) == 0o700
 
@@ -52,28 +58,28 @@ def test_the_folder_and_its_files_are_their_owners_alone(keys):
 def test_no_ballots_name_leads_out_of_the_folder(keys):
     for name in ("../outside", "/etc/passwd", "..", "đơn vị/1"):
         keys.make(name)
-        assert keys.file_of(name).parent == keys.file_of(BALLOT).parent
+        assert keys.get_key_path(name).parent == keys.get_key_path(BALLOT).parent
 
 
 def test_a_destroyed_key_is_overwritten_and_gone(keys, tmp_path):
-    sealed = encrypt_paper(keys.make(BALLOT), b"one")
-    os.link(keys.file_of(BALLOT), tmp_path / "the-same-blocks-on-disk")
+    encrypted = encrypt_paper(keys.make(BALLOT), b"one")
+    os.link(keys.get_key_path(BALLOT), tmp_path / "the-same-blocks-on-disk")
     keys.destroy(BALLOT)
     keys.destroy(BALLOT)
-    assert not keys.file_of(BALLOT).exists()
+    assert not keys.get_key_path(BALLOT).exists()
     assert set((tmp_path / "the-same-blocks-on-disk").read_bytes()) == {0}
-    with pytest.raises(BallotKeyMissing) as fault:
-        keys.unseal(BALLOT, [sealed])
-    assert fault.value.facts == {"ballot": BALLOT, "folder": str(tmp_path / "ballot-keys")}
+    with pytest.raises(BallotKeyMissing) as error:
+        keys.unseal(BALLOT, [encrypted])
+    assert error.value.facts == {"ballot": BALLOT, "folder": str(tmp_path / "ballot-keys")}
 
 
 def test_a_key_that_was_overwritten_and_not_yet_removed_is_removed(keys):
     keys.make(BALLOT)
-    keys.file_of(BALLOT).write_bytes(bytes(64))
+    keys.get_key_path(BALLOT).write_bytes(bytes(64))
     with pytest.raises(BallotKeyMissing):
         keys.unseal(BALLOT, [])
     keys.destroy(BALLOT)
-    assert not keys.file_of(BALLOT).exists()
+    assert not keys.get_key_path(BALLOT).exists()
 
 
 def test_destroying_where_there_is_no_folder_changes_nothing(keys):
@@ -83,17 +89,17 @@ def test_destroying_where_there_is_no_folder_changes_nothing(keys):
 def test_papers_of_another_key_are_counted_and_none_is_given_out(keys):
     own = encrypt_paper(keys.make(BALLOT), b"one")
     foreign = encrypt_paper(keys.make("another"), b"two")
-    with pytest.raises(PaperUnreadable) as fault:
+    with pytest.raises(PaperUnreadable) as error:
         keys.unseal(BALLOT, [own, foreign, own[:-1]])
-    assert fault.value.facts == {"ballot": BALLOT, "papers": "2"}
+    assert error.value.facts == {"ballot": BALLOT, "papers": "2"}
 
 
-def test_a_changed_paper_does_not_open():
-    key = new_key()
-    sealed = bytearray(encrypt_paper(key.public, b"one"))
-    sealed[-1] ^= 1
+def test_a_changed_paper_does_not_decrypt():
+    key = generate_key_pair()
+    encrypted = bytearray(encrypt_paper(key.public, b"one"))
+    encrypted[-1] ^= 1
     with pytest.raises(ValueError, match="does not open"):
-        unseal(key, bytes(sealed))
+        decrypt_paper(key, bytes(encrypted))
 
 
 def test_a_key_does_not_show_its_secret_by_mistake():
@@ -101,8 +107,8 @@ def test_a_key_does_not_show_its_secret_by_mistake():
     assert "02" not in repr(key)
 
 
-def test_the_sum_of_a_sealed_paper_is_its_sha256():
-    assert sum_of(b"abc").startswith("ba7816bf8f01cfea")
+def test_the_hash_of_an_encrypted_paper_is_its_sha256():
+    assert hash_encrypted_paper(b"abc").startswith("ba7816bf8f01cfea")
 
 
 def test_a_process_without_keys_says_so():

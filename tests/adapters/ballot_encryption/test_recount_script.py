@@ -1,4 +1,4 @@
-"""docs/recount.py and docs/published-count.md: written apart from the service, and of one mind."""
+"""The independently written docs/recount.py and docs/published-count.md agree with the service."""
 
 import json
 import re
@@ -13,14 +13,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 from pydantic import TypeAdapter
 
-from suyton.adapters.ballot_encryption.count_file import from_text, to_text
+from suyton.adapters.ballot_encryption.count_file import parse_count_text, serialize_count
 from suyton.domain.authority import Role
-from suyton.domain.ballot.ballot import AwardBallotRule, Candidate, Choice, Voter, own_lines
-from suyton.domain.ballot.published import PublishedCount, PublishedPaper, examine
-from suyton.domain.ballot.published import publish_count as lay_open
+from suyton.domain.ballot.ballot import AwardBallotRule, Candidate, Choice, Voter, list_recused_nominations
+from suyton.domain.ballot.published import PublishedCount, PublishedPaper, verify_published_count
+from suyton.domain.ballot.published import build_published_count as lay_open
 from suyton.domain.rules.rulebook import BallotRule
 from suyton.domain.rules.terms import Citation, Ratio, Recusal, TieRule
-from tests.support.counts import ballot, published, sealed_sum, with_votes
+from tests.support.counts import ballot, fake_paper_hash, published, with_votes
 
 DOCS = Path(__file__).parents[3] / "docs"
 SCRIPT = DOCS / "recount.py"
@@ -29,7 +29,7 @@ COUNTED = runpy.run_path(str(SCRIPT))["counted"]
 
 def _script(folder: Path, count: PublishedCount) -> int:
     file = folder / "count.json"
-    file.write_bytes(to_text(count).encode())
+    file.write_bytes(serialize_count(count).encode())
     # -I and -S: neither this service nor any other package is within its reach.
     done = subprocess.run([sys.executable, "-I", "-S", SCRIPT, file], capture_output=True, text=True)
     assert not done.stderr
@@ -43,8 +43,8 @@ def test_the_script_and_the_command_agree_on_a_true_count_and_on_an_altered_one(
 
 def test_the_worked_example_is_a_published_count_that_holds():
     example = (DOCS / "published-count.json").read_text("utf-8")
-    assert not examine(from_text(example)).wrong
-    assert from_text(example) == published(5, health="yyyy", culture="ynny")
+    assert not verify_published_count(parse_count_text(example)).discrepancy_count
+    assert parse_count_text(example) == published(5, health="yyyy", culture="ynny")
 
 
 def test_every_key_of_a_file_is_named_in_the_page():
@@ -91,21 +91,22 @@ def counts(draw: Any) -> PublishedCount:
     names = [one.nomination_id for one in slate]
     whole = st.fixed_dictionaries({name: st.sampled_from(Choice) for name in names})
     papers = [
-        PublishedPaper({name: said[name] for name in names if name not in own})
+        PublishedPaper({name: choice[name] for name in names if name not in own})
         for voter in roll
-        if (said := draw(st.none() | whole)) is not None and (own := own_lines(slate, rules, voter)) is not None
+        if (choice := draw(st.none() | whole)) is not None
+        and (own := list_recused_nominations(slate, rules, voter)) is not None
     ]
     opinions = draw(st.lists(whole, max_size=voters - len(papers)))
     places = draw(st.lists(st.integers(0, 3), min_size=len(names), max_size=len(names)))
     ranking = tuple(
         tuple(name for name, place in zip(names, places, strict=True) if place == here) for here in range(3)
     )
-    sealed = tuple(sorted(sealed_sum(place) for place in range(len(papers))))
-    return lay_open(held, sealed, tuple(papers), tuple(opinions), ranking)
+    paper_hashes = tuple(sorted(fake_paper_hash(place) for place in range(len(papers))))
+    return lay_open(held, paper_hashes, tuple(papers), tuple(opinions), ranking)
 
 
 @given(counts())
 def test_the_script_counts_every_ballot_as_the_service_does(published_count):
-    document = json.loads(to_text(published_count))
+    document = json.loads(serialize_count(published_count))
     assert COUNTED(document) == document["tally"]["lines"]
-    assert not examine(from_text(to_text(published_count))).wrong
+    assert not verify_published_count(parse_count_text(serialize_count(published_count))).discrepancy_count

@@ -1,7 +1,7 @@
-"""Pages as pictures, compared with those that were looked at and kept.
+"""Compare rendered pages with reviewed reference images.
 
-After a wanted change: run the test with ``SUYTON_TEST_KEEP_PICTURES=1``, look at every picture
-that changed, and commit it.
+After an intended change, run the test with ``SUYTON_TEST_KEEP_PICTURES=1``, review every image that changed, and commit
+it.
 """
 
 import os
@@ -10,7 +10,7 @@ from pathlib import Path
 import pypdfium2
 from PIL import Image, ImageChops
 
-KEPT = Path(__file__).with_name("kept_pictures")
+REFERENCE_DIR = Path(__file__).with_name("kept_pictures")
 DOTS_PER_INCH = 50
 SEEN = 60
 """Greys of 255 by which a dot must differ to be seen as another; less is the smoothing of edges."""
@@ -35,22 +35,22 @@ def dots_apart(one: Image.Image, other: Image.Image) -> int:
     return sum(histogram[SEEN:])
 
 
-def assert_looks_as_kept(name: str, pdf: bytes) -> None:
-    """Every page of ``pdf`` looks like the kept picture ``name-1.png``, ``name-2.png`` …"""
-    drawn = pages(pdf)
+def assert_matches_reference(name: str, pdf: bytes) -> None:
+    """Compare each page of ``pdf`` with its reference image ``name-1.png``, ``name-2.png`` …"""
+    rendered = pages(pdf)
     if os.environ.get("SUYTON_TEST_KEEP_PICTURES"):
-        _keep(name, drawn)
-    kept = sorted(KEPT.glob(f"{name}-?.png"))
-    assert len(kept) == len(drawn), f"{name}: {len(drawn)} pages, {len(kept)} are kept"
-    for file, page in zip(kept, drawn, strict=True):
+        _save_references(name, rendered)
+    references = sorted(REFERENCE_DIR.glob(f"{name}-?.png"))
+    assert len(references) == len(rendered), f"{name}: {len(rendered)} pages, {len(references)} are kept"
+    for file, page in zip(references, rendered, strict=True):
         with Image.open(file) as picture:
             apart = dots_apart(page, picture.convert("L"))
         assert apart <= DOTS_ALLOWED, f"{file.name}: {apart} dots differ"
 
 
-def _keep(name: str, drawn: list[Image.Image]) -> None:
-    KEPT.mkdir(exist_ok=True)
-    for old in KEPT.glob(f"{name}-?.png"):
+def _save_references(name: str, rendered: list[Image.Image]) -> None:
+    REFERENCE_DIR.mkdir(exist_ok=True)
+    for old in REFERENCE_DIR.glob(f"{name}-?.png"):
         old.unlink()
-    for number, page in enumerate(drawn, start=1):
-        page.quantize(32).save(KEPT / f"{name}-{number}.png", optimize=True)
+    for number, page in enumerate(rendered, start=1):
+        page.quantize(32).save(REFERENCE_DIR / f"{name}-{number}.png", optimize=True)

@@ -1,22 +1,22 @@
-"""Papers drawn with the same faces on every machine."""
+"""Sample papers, rendered with the same fonts on every machine."""
 
 from functools import cache
 
-from suyton.adapters.documents.rendering import Content, Rendered, TypstRenderer
+from suyton.adapters.documents.rendering import Content, RenderedPdf, TypstRenderer
 from suyton.domain.documents import DocumentKind
-from tests.papers.drawn import DRAWN
+from tests.papers.decision_contents import DRAWN
 from tests.papers.earlier import EARLIER
 from tests.papers.samples import AT
 
 RENDERER = TypstRenderer(system_fonts=False)
 
 
-def draw(content: Content, kind: DocumentKind = DocumentKind.DECISION) -> Rendered:
+def render_paper(content: Content, kind: DocumentKind = DocumentKind.DECISION) -> RenderedPdf:
     return RENDERER.render(kind, content, AT)
 
 
 @cache
 def sample_pdf(name: str) -> bytes:
-    """A sample by the name of its picture, drawn once."""
+    """Render the sample with this reference image name, once."""
     kind, content = (DRAWN | EARLIER)[name]
-    return draw(content, kind).pdf
+    return render_paper(content, kind).pdf

@@ -65,19 +65,19 @@ def read(store: DocumentStore, sha256: str) -> bytes:
         return content.read()
 
 
-def test_what_was_stored_is_read_back_by_its_sum(store):
-    kept = store.put(io.BytesIO(CONTENT), "application/pdf", "qd.pdf", "issued")
-    assert (kept.sha256, kept.size, kept.kind) == (SHA256, len(CONTENT), "issued")
+def test_what_was_stored_is_read_back_by_its_hash(store):
+    stored = store.put(io.BytesIO(CONTENT), "application/pdf", "qd.pdf", "issued")
+    assert (stored.sha256, stored.size, stored.kind) == (SHA256, len(CONTENT), "issued")
     assert store.has(SHA256)
     assert read(store, SHA256) == CONTENT
     again = store.put(io.BytesIO(CONTENT), "application/pdf", "qd.pdf", "issued")
-    assert again == kept
+    assert again == stored
 
 
 def test_a_file_of_more_than_one_piece_comes_back_whole(store):
     large = bytes(range(256)) * 7_000
-    kept = store.put(io.BytesIO(large), "application/pdf", "a.pdf", "other")
-    assert read(store, kept.sha256) == large
+    stored = store.put(io.BytesIO(large), "application/pdf", "a.pdf", "other")
+    assert read(store, stored.sha256) == large
 
 
 def test_a_file_over_the_limit_leaves_nothing(store):
@@ -126,17 +126,17 @@ class BreaksOff(BaseHTTPRequestHandler):
         self.wfile.write(b"x" * 5_000)
         self.close_connection = True
 
-    def log_message(self, *said: object) -> None:
+    def log_message(self, *args: object) -> None:
         pass
 
 
-def test_a_bucket_that_breaks_off_in_the_middle_is_away():
+def test_a_bucket_that_breaks_off_in_the_middle_is_unavailable():
     with bucket_behind(BreaksOff) as broken, pytest.raises(StoreAway):
         broken.open(SHA256)
 
 
-class WithoutSums(BreaksOff):
-    """Speaks like S3 and refuses what boto3 adds to it, as several services do."""
+class WithoutChecksums(BreaksOff):
+    """A fake S3 that rejects the checksums that boto3 adds, as several services do."""
 
     def do_PUT(self) -> None:
         self.rfile.read(int(self.headers["Content-Length"]))
@@ -146,26 +146,30 @@ class WithoutSums(BreaksOff):
         self.end_headers()
 
 
-def test_a_service_without_sums_of_its_own_will_do():
-    with bucket_behind(WithoutSums) as plain:
+def test_a_service_without_checksum_support_works():
+    with bucket_behind(WithoutChecksums) as plain:
         assert plain.put(io.BytesIO(CONTENT), "application/pdf", "a.pdf", "other").sha256 == SHA256
 
 
-def test_a_bucket_that_is_away_says_so():
+def test_an_unavailable_bucket_is_reported():
     with socket.socket() as taken:
         taken.bind(("127.0.0.1", 0))
         port = taken.getsockname()[1]
-        away = S3Store(f"s3://{BUCKET}", 1, endpoint=f"http://127.0.0.1:{port}", region="x")
-        for act in (lambda: away.has(SHA256), lambda: away.open(SHA256)):
+        unavailable = S3Store(f"s3://{BUCKET}", 1, endpoint=f"http://127.0.0.1:{port}", region="x")
+        for act in (lambda: unavailable.has(SHA256), lambda: unavailable.open(SHA256)):
             with pytest.raises(StoreAway):
                 act()
         with pytest.raises(StoreAway):
-            away.put(io.BytesIO(CONTENT), "application/pdf", "a.pdf", "other")
+            unavailable.put(io.BytesIO(CONTENT), "application/pdf", "a.pdf", "other")
 
 
 def test_the_settings_choose_the_store(tmp_path):
-    told = {"SUYTON_DATABASE_URL": "sqlite:///x", "SUYTON_TEMPORAL_ADDRESS": "x:1", "SUYTON_STORE_DIR": str(tmp_path)}
-    assert isinstance(build_document_store(Settings.read(told)), FolderStore)
-    told |= {"SUYTON_STORE_DIR": "", "SUYTON_STORE_URL": "s3://suyton-papers"}
-    told |= {"SUYTON_S3_REGION": "x"}
-    assert isinstance(build_document_store(Settings.read(told)), S3Store)
+    options = {
+        "SUYTON_DATABASE_URL": "sqlite:///x",
+        "SUYTON_TEMPORAL_ADDRESS": "x:1",
+        "SUYTON_STORE_DIR": str(tmp_path),
+    }
+    assert isinstance(build_document_store(Settings.read(options)), FolderStore)
+    options |= {"SUYTON_STORE_DIR": "", "SUYTON_STORE_URL": "s3://suyton-papers"}
+    options |= {"SUYTON_S3_REGION": "x"}
+    assert isinstance(build_document_store(Settings.read(options)), S3Store)

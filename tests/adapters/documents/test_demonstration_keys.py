@@ -1,4 +1,4 @@
-"""The demonstration's keys: made once, marked for what they are, closed to others."""
+"""Demonstration keys are created once, marked as such, and unreadable by other users."""
 
 import stat
 from pathlib import Path
@@ -8,7 +8,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives.serialization import pkcs12
 
 from suyton.adapters.documents.signing.certificates import read_certificate
-from suyton.demo.keys import MARK, PASSWORD, certificate_file, key_file, make_demonstration
+from suyton.demo.keys import MARK, PASSWORD, build_certificate_path, build_key_path, create_demo_keys_and_ca
 from suyton.domain.errors import CertificateUnreadable
 
 HOLDERS = {"pho-chu-tich": "Phó Chủ tịch", "seal:bac-kan": "Ủy ban nhân dân tỉnh Bắc Kạn"}
@@ -17,27 +17,27 @@ HOLDERS = {"pho-chu-tich": "Phó Chủ tịch", "seal:bac-kan": "Ủy ban nhân 
 @pytest.fixture
 def folders(tmp_path: Path) -> tuple[Path, Path]:
     keys, trust = tmp_path / "keys", tmp_path / "trust"
-    make_demonstration(keys, trust, HOLDERS)
+    create_demo_keys_and_ca(keys, trust, HOLDERS)
     return keys, trust
 
 
 def test_a_second_start_signs_with_the_same_certificates(folders):
     keys, trust = folders
     before = {file: file.read_bytes() for folder in folders for file in folder.rglob("*.*")}
-    make_demonstration(keys, trust, {**HOLDERS, "chu-tich": "Chủ tịch"})
+    create_demo_keys_and_ca(keys, trust, {**HOLDERS, "chu-tich": "Chủ tịch"})
     assert {file: file.read_bytes() for file in before} == before
-    assert key_file(keys, "chu-tich").exists()
+    assert build_key_path(keys, "chu-tich").exists()
 
 
 def test_every_certificate_says_that_it_is_a_demonstration(folders):
     keys, trust = folders
     root = x509.load_pem_x509_certificate((trust / "roots" / "authority.crt").read_bytes())
     for holder, name in HOLDERS.items():
-        opened = pkcs12.load_pkcs12(key_file(keys, holder).read_bytes(), PASSWORD.encode())
+        opened = pkcs12.load_pkcs12(build_key_path(keys, holder).read_bytes(), PASSWORD.encode())
         assert opened.cert is not None
         certificate = opened.cert.certificate
         certificate.verify_directly_issued_by(root)
-        found = read_certificate(certificate_file(keys, holder))
+        found = read_certificate(build_certificate_path(keys, holder))
         assert found.fingerprint
         assert MARK in found.subject
         assert name in found.subject
@@ -55,6 +55,6 @@ def test_nobody_else_on_the_machine_reads_a_key(folders):
 
 def test_what_is_no_certificate_is_named(folders, tmp_path):
     keys, _ = folders
-    for file in (key_file(keys, "pho-chu-tich"), tmp_path / "nothing.crt"):
+    for file in (build_key_path(keys, "pho-chu-tich"), tmp_path / "nothing.crt"):
         with pytest.raises(CertificateUnreadable, match=file.name):
             read_certificate(file)

@@ -1,4 +1,4 @@
-"""Word drafts: what they say, what an office's own template may do, and how its faults are told."""
+"""Word drafts: their content, what an office's template may do, and how errors are reported."""
 
 import io
 import unicodedata
@@ -10,15 +10,15 @@ import docx
 import pytest
 from docx.oxml.parser import parse_xml
 
-from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN, DocxDrafts
+from suyton.adapters.documents.drafts.docx_drafts import BUILT_IN_TEMPLATES_DIR, WordDraftRenderer
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import FileTooHard, TemplateFailed
 from suyton.papers.decision import build_decision_content
-from suyton.papers.draft_fields import fields_of
-from suyton.papers.draft_samples import AT, UNIT, sample_decision, sample_nomination
+from suyton.papers.draft_fields import list_template_fields
+from suyton.papers.draft_samples import SAMPLE_TIME, SAMPLE_UNIT, build_sample_decision, build_sample_nomination
 from suyton.papers.phrases import Content
-from suyton.papers.submission_letter import submission_letter
+from suyton.papers.submission_letter import build_submission_letter
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.documents.test_rendering import AS_MARKUP
 from tests.papers.earlier import term
@@ -26,13 +26,13 @@ from tests.papers.samples import OFFICE, RULES
 from tests.support.draft_templates import MADE
 
 RELATION = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
-NOMINATED = sample_nomination(RULES)
+NOMINATED = build_sample_nomination(RULES)
 LETTER = DocumentKind.SUBMISSION_LETTER
 SAID: dict[DocumentKind, Content] = {
-    LETTER: submission_letter(NOMINATED, UNIT, RULES.award(NOMINATED.award_id), OFFICE, term),
-    DocumentKind.DECISION: build_decision_content(sample_decision(RULES), OFFICE, RULES, AT.astimezone(HANOI).date())[
-        1
-    ],
+    LETTER: build_submission_letter(NOMINATED, SAMPLE_UNIT, RULES.award(NOMINATED.award_id), OFFICE, term),
+    DocumentKind.DECISION: build_decision_content(
+        build_sample_decision(RULES), OFFICE, RULES, SAMPLE_TIME.astimezone(HANOI).date()
+    )[1],
 }
 
 
@@ -45,27 +45,27 @@ def lines(written: bytes) -> Iterator[str]:
             yield text
 
 
-def refusal_of(drafts: DocxDrafts) -> Mapping[str, str]:
-    """What is told of a letter that cannot be written."""
+def refusal_of(drafts: WordDraftRenderer) -> Mapping[str, str]:
+    """Return the refusal for a letter that cannot be generated."""
     with pytest.raises(TemplateFailed) as refusal:
-        drafts.write(LETTER, SAID[LETTER])
+        drafts.render_draft(LETTER, SAID[LETTER])
     return refusal.value.facts
 
 
-def own_template(folder: Path, *paragraphs: str) -> DocxDrafts:
+def own_template(folder: Path, *paragraphs: str) -> WordDraftRenderer:
     """An office's template of these paragraphs."""
     document = docx.Document()
     for paragraph in paragraphs:
         document.add_paragraph(paragraph)
     document.save(str(folder / "submission_letter.docx"))
-    return DocxDrafts(folder)
+    return WordDraftRenderer(folder)
 
 
 @pytest.mark.parametrize("kind", SAID)
-def test_a_draft_says_what_the_paper_says(kind):
-    found = list(lines(DocxDrafts().write(kind, SAID[kind])))
+def test_a_draft_has_the_same_text_as_the_paper(kind):
+    found = list(lines(WordDraftRenderer().render_draft(kind, SAID[kind])))
     assert not [line for line in found if "{" in line or "Undefined" in line]
-    told = {
+    texts = {
         LETTER: (
             "UBND TỈNH BẮC KẠN",
             "Sở Mẫu kính đề nghị Chủ tịch Ủy ban nhân dân tỉnh Bắc Kạn xem xét, tặng "
@@ -82,12 +82,12 @@ def test_a_draft_says_what_the_paper_says(kind):
             "Trần Thị Mẫu",
         ),
     }
-    assert set(told[kind]) - set(found) == set()
+    assert set(texts[kind]) - set(found) == set()
 
 
 @pytest.mark.parametrize("kind", SAID)
 def test_a_draft_is_laid_out_by_decree_30(kind):
-    document: Any = docx.Document(io.BytesIO(DocxDrafts().write(kind, SAID[kind])))
+    document: Any = docx.Document(io.BytesIO(WordDraftRenderer().render_draft(kind, SAID[kind])))
     page = document.sections[0]
     assert (round(page.page_width.mm), round(page.page_height.mm)) == (210, 297)
     assert 30 <= round(page.left_margin.mm) <= 35
@@ -99,35 +99,39 @@ def test_a_draft_is_laid_out_by_decree_30(kind):
 
 
 @pytest.mark.parametrize("kind", MADE)
-def test_the_templates_that_come_along_are_those_that_the_script_makes(kind):
-    kept: Any = docx.Document(str(BUILT_IN / f"{kind.value}.docx"))
-    assert MADE[kind]().element.xml == kept.element.xml
+def test_the_built_in_templates_are_those_that_the_script_makes(kind):
+    built_in: Any = docx.Document(str(BUILT_IN_TEMPLATES_DIR / f"{kind.value}.docx"))
+    assert MADE[kind]().element.xml == built_in.element.xml
 
 
 @pytest.mark.parametrize("kind", SAID)
 @pytest.mark.parametrize("language", LANGUAGES)
-def test_every_field_is_told_in_both_languages(kind, language):
+def test_every_field_is_documented_in_both_languages(kind, language):
     wording = Wording.load()
-    assert not [field.path for field in fields_of(SAID[kind]) if not wording.has(language, f"draft_field.{field.path}")]
+    assert not [
+        field.path
+        for field in list_template_fields(SAID[kind])
+        if not wording.has_message(language, f"draft_field.{field.path}")
+    ]
 
 
-def test_no_field_is_told_that_no_draft_has():
-    told = {
+def test_no_field_is_documented_that_no_draft_has():
+    documented = {
         key.removeprefix("draft_field.") for key in Wording.load().sentences["vi"] if key.startswith("draft_field.")
     }
-    assert told == {field.path for said in SAID.values() for field in fields_of(said)}
+    assert documented == {field.path for content in SAID.values() for field in list_template_fields(content)}
 
 
 @pytest.mark.parametrize("kind", SAID)
 def test_a_template_that_asks_as_the_page_says_gets_what_the_page_shows(tmp_path, kind):
     document = docx.Document()
-    fields = list(fields_of(SAID[kind]))
+    fields = list(list_template_fields(SAID[kind]))
     for field in fields:
         document.add_paragraph(f"{field.path}=")
         for part in field.written.splitlines():
             document.add_paragraph(part)
     document.save(str(tmp_path / f"{kind.value}.docx"))
-    found = list(lines(DocxDrafts(tmp_path).write(kind, SAID[kind])))
+    found = list(lines(WordDraftRenderer(tmp_path).render_draft(kind, SAID[kind])))
     for field in fields:
         after = found[found.index(f"{field.path}=") + 1 :]
         assert not field.example or after[0] == field.example.replace(" / ", " ")
@@ -136,14 +140,14 @@ def test_a_template_that_asks_as_the_page_says_gets_what_the_page_shows(tmp_path
 def test_what_people_wrote_is_text_and_never_markup(tmp_path):
     drafts = own_template(tmp_path, "{{ summary }}")
     for words in (AS_MARKUP, "{{ title }} {% raw %} <w:p> & <b>", "Quye\u0302\u0301t đi\u0323nh"):
-        found = list(lines(drafts.write(LETTER, {**SAID[LETTER], "summary": words})))
+        found = list(lines(drafts.render_draft(LETTER, {**SAID[LETTER], "summary": words})))
         assert found == [unicodedata.normalize("NFC", words)]
 
 
-def test_signs_that_a_file_cannot_hold_are_left_out(tmp_path):
+def test_characters_that_a_file_cannot_hold_are_left_out(tmp_path):
     drafts = own_template(tmp_path, "{{ summary }}")
-    said = {**SAID[LETTER], "summary": "Một\x00\x07\x0c hai"}
-    assert list(lines(drafts.write(LETTER, said))) == ["Một hai"]
+    content = {**SAID[LETTER], "summary": "Một\x00\x07\x0c hai"}
+    assert list(lines(drafts.render_draft(LETTER, content))) == ["Một hai"]
 
 
 @pytest.mark.parametrize(
@@ -176,7 +180,7 @@ def test_a_template_cannot_run_code(tmp_path, attempt):
         ("{{ year + 1 }}", "can only concatenate str"),
     ],
 )
-def test_a_fault_is_told_with_its_paragraph_and_field(tmp_path, fault, problem):
+def test_an_error_is_reported_with_its_paragraph_and_field(tmp_path, fault, problem):
     facts = refusal_of(own_template(tmp_path, "{{ unit }}", "Dòng hai", fault))
     assert problem in facts["problem"]
     if "Unexpected end" not in problem:
@@ -184,9 +188,9 @@ def test_a_fault_is_told_with_its_paragraph_and_field(tmp_path, fault, problem):
         assert fault.strip() in facts["words"]
 
 
-def test_a_file_that_is_no_word_file_is_told(tmp_path):
+def test_a_file_that_is_not_a_word_file_is_reported(tmp_path):
     (tmp_path / "submission_letter.docx").write_bytes(b"%PDF-1.7")
-    assert refusal_of(DocxDrafts(tmp_path))["cause"]
+    assert refusal_of(WordDraftRenderer(tmp_path))["cause"]
 
 
 @pytest.mark.parametrize(
@@ -198,8 +202,8 @@ def test_a_file_that_is_no_word_file_is_told(tmp_path):
         '{{ \'<v:imagedata xmlns:v="urn:v" src="//elsewhere/x"/>\' | safe }}',
     ],
 )
-def test_a_draft_has_word_fetch_and_start_nothing(tmp_path, attempt):
-    """Whoever opens it would tell a stranger what it says of the case."""
+def test_a_draft_cannot_make_word_fetch_or_run_anything(tmp_path, attempt):
+    """Otherwise opening it could leak the case to a third party."""
     assert refusal_of(own_template(tmp_path, attempt))["cause"] == "reaches_out"
 
 
@@ -211,7 +215,7 @@ def test_a_template_is_tied_to_nothing_outside_it(kind):
     made = io.BytesIO()
     document.save(made)
     with pytest.raises(TemplateFailed) as refusal:
-        DocxDrafts().write(LETTER, SAID[LETTER], made.getvalue())
+        WordDraftRenderer().render_draft(LETTER, SAID[LETTER], made.getvalue())
     assert kind in refusal.value.facts["problem"]
 
 
@@ -230,7 +234,7 @@ def test_what_belongs_to_its_author_is_left_out_and_fields_stay_as_they_read():
     document.part.relate_to("file:///C:/Normal.dotm", f"{RELATION}/attachedTemplate", is_external=True)
     made = io.BytesIO()
     document.save(made)
-    draft = DocxDrafts().write(LETTER, SAID[LETTER], made.getvalue())
+    draft = WordDraftRenderer().render_draft(LETTER, SAID[LETTER], made.getvalue())
     assert list(lines(draft)) == [SAID[LETTER]["summary"], "24/12/2026, mẫu"]
 
 
@@ -238,9 +242,9 @@ def test_a_template_that_never_ends_is_ended(tmp_path):
     loops = "{% for a in range(99999) %}{% for b in range(99999) %}{% endfor %}{% endfor %}"
     own_template(tmp_path, loops)
     with pytest.raises(FileTooHard):
-        DocxDrafts(tmp_path, seconds=3).write(LETTER, SAID[LETTER])
+        WordDraftRenderer(tmp_path, seconds=3).render_draft(LETTER, SAID[LETTER])
 
 
-def test_a_kind_without_a_template_is_told():
+def test_a_kind_without_a_template_is_reported():
     with pytest.raises(TemplateFailed):
-        DocxDrafts().template(DocumentKind.MONEY_TABLE)
+        WordDraftRenderer().read_default_template(DocumentKind.MONEY_TABLE)

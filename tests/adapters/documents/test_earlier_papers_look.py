@@ -1,9 +1,9 @@
-"""Papers that come before a decision look as they did when they were looked at, and can be read back."""
+"""Papers that precede a decision match their reference images, and their text can be extracted."""
 
 import pytest
 
-from tests.adapters.documents.pictures import assert_looks_as_kept
-from tests.adapters.documents.samples import draw, sample_pdf
+from tests.adapters.documents.pictures import assert_matches_reference
+from tests.adapters.documents.samples import render_paper, sample_pdf
 from tests.adapters.documents.test_papers_look import by_pypdf, each_reader, squeezed
 from tests.adapters.documents.test_rendering import AS_MARKUP
 from tests.papers.earlier import EARLIER
@@ -113,12 +113,12 @@ UNTOLD = {
 
 @pytest.mark.parametrize("name", EARLIER)
 def test_a_paper_looks_as_it_did_when_it_was_looked_at(name):
-    assert_looks_as_kept(name, sample_pdf(name))
+    assert_matches_reference(name, sample_pdf(name))
 
 
 @pytest.mark.parametrize("name", EARLIER)
 @each_reader
-def test_what_a_paper_tells_can_be_read_back(name, read):
+def test_the_text_of_a_paper_can_be_extracted(name, read):
     found = read(sample_pdf(name))
     assert not [words for words in TOLD[name] if squeezed(words) not in found]
     assert not [words for words in UNTOLD.get(name, ()) if squeezed(words) in found]
@@ -128,4 +128,4 @@ def test_what_a_paper_tells_can_be_read_back(name, read):
 def test_what_people_wrote_is_text_and_never_markup(name):
     kind, content = EARLIER[name]
     said = {**content, "summary": AS_MARKUP, "differing": [{"name": "", "on": "", "text": AS_MARKUP}]}
-    assert squeezed(AS_MARKUP) in by_pypdf(draw(said, kind).pdf)
+    assert squeezed(AS_MARKUP) in by_pypdf(render_paper(said, kind).pdf)

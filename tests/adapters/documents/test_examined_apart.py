@@ -1,4 +1,4 @@
-"""A file that is made to do harm harms a process of its own, and the next one is examined."""
+"""A malicious file harms only a sandboxed process, and the next file is still examined."""
 
 from pathlib import Path
 
@@ -17,16 +17,16 @@ def file(tmp_path: Path) -> Path:
 
 
 def test_what_is_no_pdf_is_a_finding(file):
-    assert not SandboxedExaminer(None).examine(file).readable
+    assert not SandboxedExaminer(None).examine_signatures(file).readable
 
 
-def test_a_file_that_takes_too_long_is_given_up_and_the_next_is_heard(file):
+def test_a_file_that_takes_too_long_is_given_up_and_the_next_is_examined(file):
     # No process of Python is ready this soon: it is ended while it reads.
     hurried = SandboxedExaminer(None, seconds=0)
-    for _ in range(sandbox.AT_ONCE + 1):
+    for _ in range(sandbox.MAX_CONCURRENT + 1):
         with pytest.raises(FileTooHard):
-            hurried.examine(file)
-    assert not SandboxedExaminer(None).examine(file).readable
+            hurried.examine_signatures(file)
+    assert not SandboxedExaminer(None).examine_signatures(file).readable
 
 
 def test_a_file_that_needs_too_much_memory_is_given_up(file, monkeypatch):
@@ -34,15 +34,15 @@ def test_a_file_that_needs_too_much_memory_is_given_up(file, monkeypatch):
     with file.open("r+b") as opened:
         opened.truncate(100_000_000)
     with pytest.raises(FileTooHard):
-        SandboxedExaminer(None).examine(file)
+        SandboxedExaminer(None).examine_signatures(file)
 
 
-def test_whoever_comes_while_all_places_are_taken_is_told_so(file, monkeypatch):
+def test_a_caller_is_refused_while_all_slots_are_taken(file, monkeypatch):
     busy = SandboxedExaminer(None, seconds=1)
-    for _ in range(sandbox.AT_ONCE):
+    for _ in range(sandbox.MAX_CONCURRENT):
         busy._confined._slots.acquire()
     with pytest.raises(CheckerBusy):
-        busy.examine(file)
+        busy.examine_signatures(file)
     busy._confined._slots.release()
 
 
@@ -51,4 +51,4 @@ def test_a_file_of_endlessly_nested_lists_is_survived(tmp_path):
     deep.write_bytes(
         b"%PDF-1.7\n1 0 obj\n" + b"[" * 200_000 + b"\nendobj\ntrailer\n<</Root 1 0 R>>\nstartxref\n9\n%%EOF\n"
     )
-    assert not SandboxedExaminer(None).examine(deep).readable
+    assert not SandboxedExaminer(None).examine_signatures(deep).readable

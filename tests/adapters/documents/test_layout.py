@@ -1,4 +1,4 @@
-"""The measures of Decree 30/2020, Annex I, taken from drawn pages."""
+"""The measurements of Decree 30/2020, Annex I, checked on rendered pages."""
 
 import ctypes
 from collections.abc import Iterator
@@ -10,18 +10,18 @@ import pypdfium2.raw as pdfium
 import pytest
 
 from suyton.domain.rules.terms import SubjectKind
-from tests.adapters.documents.samples import draw, sample_pdf
-from tests.papers.drawn import DRAWN
+from tests.adapters.documents.samples import render_paper, sample_pdf
+from tests.papers.decision_contents import DRAWN
 from tests.papers.earlier import EARLIER
-from tests.papers.samples import GRANT, OFFICE, long_grant, said
+from tests.papers.samples import GRANT, OFFICE, long_grant, paper_content
 
 MM = 72 / 25.4
 PORTRAIT = [name for name in DRAWN if not name.startswith("certificate")]
 
 
 @dataclass(frozen=True)
-class Letter:
-    """One letter on a page; millimetres from the left and top edge, its size in points."""
+class Glyph:
+    """One character on a page: millimetres from the left and top edge, and size in points."""
 
     sign: str
     left: float
@@ -36,19 +36,19 @@ class Letter:
 class Page:
     width: float
     height: float
-    letters: tuple[Letter, ...]
+    letters: tuple[Glyph, ...]
 
-    def words(self, wanted: str) -> list[Letter]:
-        """The letters of ``wanted``, spaces left out, where it stands first."""
-        sought = wanted.replace(" ", "")
-        at = "".join(letter.sign for letter in self.letters).index(sought)
+    def find_glyphs(self, phrase: str) -> list[Glyph]:
+        """Return the glyphs of the first occurrence of ``phrase``, without spaces."""
+        sought = phrase.replace(" ", "")
+        at = "".join(glyph.sign for glyph in self.letters).index(sought)
         return list(self.letters[at : at + len(sought)])
 
-    def style(self, wanted: str) -> set[tuple[float, str]]:
-        return {(letter.size, letter.face) for letter in self.words(wanted)}
+    def style(self, phrase: str) -> set[tuple[float, str]]:
+        return {(glyph.size, glyph.face) for glyph in self.find_glyphs(phrase)}
 
 
-def letters(page: pypdfium2.PdfPage) -> Iterator[Letter]:
+def extract_glyphs(page: pypdfium2.PdfPage) -> Iterator[Glyph]:
     text, height = page.get_textpage(), page.get_height()
     for nth in range(text.count_chars()):
         sign = chr(pdfium.FPDFText_GetUnicode(text, nth))
@@ -59,7 +59,7 @@ def letters(page: pypdfium2.PdfPage) -> Iterator[Letter]:
         pdfium.FPDFText_GetFontInfo(text, nth, name, 100, None)
         face = name.value.decode().partition("+")[2] or name.value.decode()
         size = round(pdfium.FPDFText_GetFontSize(text, nth), 2)
-        yield Letter(sign, left / MM, right / MM, (height - top) / MM, (height - bottom) / MM, size, face)
+        yield Glyph(sign, left / MM, right / MM, (height - top) / MM, (height - bottom) / MM, size, face)
 
 
 def pages_of(name: str) -> list[Page]:
@@ -68,7 +68,7 @@ def pages_of(name: str) -> list[Page]:
 
 def measured(pdf: bytes) -> list[Page]:
     document = pypdfium2.PdfDocument(pdf)
-    found = [Page(page.get_width() / MM, page.get_height() / MM, tuple(letters(page))) for page in document]
+    found = [Page(page.get_width() / MM, page.get_height() / MM, tuple(extract_glyphs(page))) for page in document]
     document.close()
     return found
 
@@ -78,11 +78,11 @@ def test_a_paper_is_a4_with_the_margins_of_the_decree(name):
     for page in pages_of(name):
         assert (page.width, page.height) == pytest.approx((210, 297), abs=0.2)
         # The code for verification stands below, the page's number above.
-        body = [letter for letter in page.letters if letter.size > 8 and letter.bottom > 18]
-        assert min(letter.left for letter in body) >= 29.5
-        assert max(letter.right for letter in body) <= 191, "a leaning letter may lean out"
-        assert min(letter.top for letter in body) >= 17, "marks stand above capitals"
-        assert max(letter.bottom for letter in body) <= 272.5
+        body = [glyph for glyph in page.letters if glyph.size > 8 and glyph.bottom > 18]
+        assert min(glyph.left for glyph in body) >= 29.5
+        assert max(glyph.right for glyph in body) <= 191, "a leaning letter may lean out"
+        assert min(glyph.top for glyph in body) >= 17, "marks stand above capitals"
+        assert max(glyph.bottom for glyph in body) <= 272.5
 
 
 @pytest.mark.parametrize("name", ["certificate", "certificate_overprint"])
@@ -111,19 +111,19 @@ def test_sizes_and_faces_are_those_of_the_decree():
 
 def test_the_national_name_stands_on_the_right_and_the_body_on_the_left():
     page = pages_of("decision")[0]
-    national, body = page.words("CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM"), page.words("TỈNH BẮC KẠN")
-    assert min(letter.left for letter in national) > max(letter.right for letter in body)
-    assert abs(national[0].bottom - page.words("ỦY BAN NHÂN DÂN")[0].bottom) < 0.5
+    national, body = page.find_glyphs("CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM"), page.find_glyphs("TỈNH BẮC KẠN")
+    assert min(glyph.left for glyph in national) > max(glyph.right for glyph in body)
+    assert abs(national[0].bottom - page.find_glyphs("ỦY BAN NHÂN DÂN")[0].bottom) < 0.5
 
 
 def test_the_first_page_bears_no_number_and_the_others_do_in_the_middle_of_the_top_margin():
     pages = pages_of("decision_with_list")
-    assert [letter.sign for letter in pages[0].letters if letter.bottom < 20] == []
+    assert [glyph.sign for glyph in pages[0].letters if glyph.bottom < 20] == []
     for number, page in enumerate(pages[1:], start=2):
-        above = [letter for letter in page.letters if letter.bottom < 20]
-        assert "".join(letter.sign for letter in above) == str(number)
+        above = [glyph for glyph in page.letters if glyph.bottom < 20]
+        assert "".join(glyph.sign for glyph in above) == str(number)
         assert (above[0].left + above[-1].right) / 2 == pytest.approx(110, abs=0.5)
-        assert {letter.size for letter in above} == {13}
+        assert {glyph.size for glyph in above} == {13}
 
 
 def test_a_table_repeats_its_heading_on_every_page_it_reaches():
@@ -136,33 +136,33 @@ def test_a_table_repeats_its_heading_on_every_page_it_reaches():
 def test_lines_of_the_text_begin_a_finger_in():
     page = pages_of("decision")[0]
     for words in ("Căn cứ Luật Thi đua", "Điều 1.", "Điều 2."):
-        assert page.words(words)[0].left == pytest.approx(30 + 12.7, abs=0.6)
+        assert page.find_glyphs(words)[0].left == pytest.approx(30 + 12.7, abs=0.6)
 
 
 def test_text_printed_over_stands_where_the_office_measured_it():
-    name = pages_of("certificate_overprint")[1].words("Bà Nguyễn Thị Phượng Huyền")
+    name = pages_of("certificate_overprint")[1].find_glyphs("Bà Nguyễn Thị Phượng Huyền")
     assert (name[0].left + name[-1].right) / 2 == pytest.approx(30 + 237 / 2, abs=0.5)
-    plain = next(letter for letter in name if letter.sign == "N")
+    plain = next(glyph for glyph in name if glyph.sign == "N")
     assert plain.top == pytest.approx(96, abs=0.6)
 
 
 def test_a_sheet_of_another_size_and_a_printer_that_is_off_are_the_offices_data():
     kind, content = DRAWN["certificate_overprint"]
     stock = {"width": 400, "height": 300, "shift_right": 2, "shift_down": -3}
-    page = measured(draw(content | {"stock": stock}, kind).pdf)[1]
+    page = measured(render_paper(content | {"stock": stock}, kind).pdf)[1]
     assert (page.width, page.height) == pytest.approx((400, 300), abs=0.2)
-    name = page.words("Bà Nguyễn Thị Phượng Huyền")
+    name = page.find_glyphs("Bà Nguyễn Thị Phượng Huyền")
     assert (name[0].left + name[-1].right) / 2 == pytest.approx(32 + 237 / 2, abs=0.5)
-    assert next(letter for letter in name if letter.sign == "N").top == pytest.approx(93, abs=0.6)
+    assert next(glyph for glyph in name if glyph.sign == "N").top == pytest.approx(93, abs=0.6)
 
 
 def test_a_heading_never_stands_last_on_a_page():
-    """With 32 schools the heading of the one household would."""
+    """With 32 schools, the heading for the one household would otherwise end the page."""
     schools = long_grant(33)
     household = replace(schools.recipients[-1], name="Hộ ông Lịch", subject_kind=SubjectKind.HOUSEHOLD)
     mixed = replace(schools, recipients=(*schools.recipients[:-1], household))
-    drawn = pypdfium2.PdfDocument(draw(said(mixed)).pdf)
-    pages = [page.get_textpage().get_text_range() for page in drawn]
+    rendered = pypdfium2.PdfDocument(render_paper(paper_content(mixed)).pdf)
+    pages = [page.get_textpage().get_text_range() for page in rendered]
     assert ["Hộ ông Lịch" in page for page in pages if "II. HỘ GIA ĐÌNH" in page] == [True]
 
 
@@ -175,23 +175,23 @@ def test_no_page_of_a_decision_is_left_half_empty_before_its_end(unit):
     one = GRANT.recipients[1]
     for names in range(1, 11):
         named = replace(GRANT, recipients=(replace(one, unit_name=unit),) * names)
-        pages = measured(draw(said(named)).pdf)
-        assert pages[-1].words("Điều 4."), "the signature stands alone"
+        pages = measured(render_paper(paper_content(named)).pdf)
+        assert pages[-1].find_glyphs("Điều 4."), "the signature stands alone"
         for page in pages[:-1]:
-            text = [letter.bottom for letter in page.letters if letter.size > 8]
+            text = [glyph.bottom for glyph in page.letters if glyph.size > 8]
             assert max(text) > 272 - 30, f"{names} names leave a gap"
 
 
 @pytest.mark.parametrize("name", ["submission_letter_for_a_person", "submission_to_chairman"])
 def test_a_letter_has_more_than_its_closing_sentence_on_a_second_page(name):
     kind, content = EARLIER[name]
-    content = content | {"bases": OFFICE.bases_on(date(2026, 12, 1))}
+    content = content | {"bases": OFFICE.list_legal_basis_texts(date(2026, 12, 1))}
     lengths = set()
     for count in range(1, 9):
         longer = {"attachments": ["Báo cáo"] * count, "lines": content.get("lines", [])[:1] * count}
-        drawn = pypdfium2.PdfDocument(draw(content | longer, kind).pdf)
-        lengths.add(len(drawn))
-        lines = drawn[len(drawn) - 1].get_textpage().get_text_range().splitlines()
+        rendered = pypdfium2.PdfDocument(render_paper(content | longer, kind).pdf)
+        lengths.add(len(rendered))
+        lines = rendered[len(rendered) - 1].get_textpage().get_text_range().splitlines()
         closing = max(at for at, line in enumerate(lines) if "kính trình Chủ tịch Ủy" in line.replace("K", "k"))
         assert closing > 2, f"{count}: {lines}"  # the first line is the page number
     assert 2 in lengths

@@ -1,4 +1,4 @@
-"""The offices of a province as files give them: read strictly, and a province's own first."""
+"""Office files are parsed strictly, and a province's own file takes precedence."""
 
 from dataclasses import replace
 from datetime import date, timedelta
@@ -6,15 +6,15 @@ from pathlib import Path
 
 import pytest
 
-from suyton.adapters.documents.offices import OFFICES, IssuingOffices, read_office
+from suyton.adapters.documents.offices import BUILT_IN_OFFICES_DIR, IssuingOffices, read_office_file
 from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.errors import BasesMissing, PeriodReversed, SymbolFaulty, TemplateFailed
+from suyton.domain.units.document_settings import OwnBasis, OwnOffice
 from suyton.domain.units.organisation import Province
-from suyton.domain.units.own_papers import OwnBasis, OwnOffice
 from suyton.papers.office import derive_office
 
-each_province = pytest.mark.parametrize("province", [file.stem for file in sorted(OFFICES.glob("*.toml"))])
-OURS = (OFFICES / "bac-kan.toml").read_text("utf-8")
+each_province = pytest.mark.parametrize("province", [file.stem for file in sorted(BUILT_IN_OFFICES_DIR.glob("*.toml"))])
+OURS = (BUILT_IN_OFFICES_DIR / "bac-kan.toml").read_text("utf-8")
 
 
 def write_own(folder: Path, text: str) -> None:
@@ -24,16 +24,16 @@ def write_own(folder: Path, text: str) -> None:
 
 @each_province
 def test_every_office_that_comes_along_can_be_read(province):
-    assert read_office(province).province_id == province
+    assert read_office_file(province).province_id == province
 
 
 @each_province
 def test_every_basis_says_where_it_was_read_and_one_of_each_is_named_on_every_day(province):
-    office = read_office(province)
+    office = read_office_file(province)
     assert all(basis.source for basis in office.bases)
     day = date(2020, 7, 1)
     while day < date(2028, 1, 1):
-        named = office.bases_on(day)
+        named = office.list_legal_basis_texts(day)
         kinds = ("Luật Tổ chức chính quyền", "Luật Thi đua", "Nghị định")
         found = [[one for one in named if one.startswith(f"Căn cứ {kind}")] for kind in kinds]
         assert [len(one) for one in found] == [1, 1, 1], day
@@ -42,30 +42,30 @@ def test_every_basis_says_where_it_was_read_and_one_of_each_is_named_on_every_da
 
 
 def test_what_is_not_confirmed_are_the_instruments_of_october_2026():
-    open_ones = [one for one in read_office("bac-kan").bases if not one.confirmed]
+    open_ones = [one for one in read_office_file("bac-kan").bases if not one.confirmed]
     assert {one.valid_from for one in open_ones} == {date(2026, 10, 1)}
-    said = " ".join(one.text for one in open_ones)
-    assert all(one in said for one in ("23 tháng 4 năm 2026", "368/2026/NĐ-CP", "25/2026/TT-BNV"))
+    texts = " ".join(one.text for one in open_ones)
+    assert all(one in texts for one in ("23 tháng 4 năm 2026", "368/2026/NĐ-CP", "25/2026/TT-BNV"))
 
 
 @each_province
 def test_circular_25_is_cited_as_of_1_october_2026_and_unconfirmed(province):
-    (circular,) = [one for one in read_office(province).bases if "25/2026/TT-BNV" in one.text]
+    (circular,) = [one for one in read_office_file(province).bases if "25/2026/TT-BNV" in one.text]
     assert "25/2026/TT-BNV ngày 01 tháng 10 năm 2026" in circular.text
     assert not circular.confirmed
 
 
 def test_a_basis_of_a_provinces_own_without_a_source_counts_as_unconfirmed(tmp_path):
     lines = OURS.splitlines(keepends=True)
-    kept = [one for one in lines if not one.startswith(("source =", "confirmed ="))]
-    write_own(tmp_path, "".join(kept))
-    assert not any(one.confirmed or one.source for one in read_office("bac-kan", tmp_path).bases)
+    remaining = [one for one in lines if not one.startswith(("source =", "confirmed ="))]
+    write_own(tmp_path, "".join(remaining))
+    assert not any(one.confirmed or one.source for one in read_office_file("bac-kan", tmp_path).bases)
 
 
 def test_a_provinces_own_office_comes_before_ours(tmp_path):
     write_own(tmp_path, OURS.replace("listed_up_to = 10", "listed_up_to = 3"))
-    assert read_office("bac-kan", tmp_path).listed_up_to == 3
-    assert read_office("son-ha", tmp_path) == read_office("son-ha")
+    assert read_office_file("bac-kan", tmp_path).listed_up_to == 3
+    assert read_office_file("son-ha", tmp_path) == read_office_file("son-ha")
 
 
 @pytest.mark.parametrize(
@@ -80,15 +80,15 @@ def test_a_provinces_own_office_comes_before_ours(tmp_path):
         ('symbol = "SNV"', 'symbol = "SNV"\ncolour = "red"', "standing.colour"),
     ],
 )
-def test_a_fault_is_named_with_its_key(tmp_path, before, after, key):
+def test_an_error_is_named_with_its_key(tmp_path, before, after, key):
     assert before in OURS
     write_own(tmp_path, OURS.replace(before, after))
-    with pytest.raises(DataFileFault) as fault:
-        read_office("bac-kan", tmp_path)
-    assert fault.value.key == key
+    with pytest.raises(DataFileFault) as error:
+        read_office_file("bac-kan", tmp_path)
+    assert error.value.key == key
 
 
-def test_whoever_prepares_a_paper_is_told_of_a_faulty_file_and_can_mend_it(tmp_path):
+def test_an_invalid_file_is_reported_when_a_paper_is_prepared_and_can_be_fixed(tmp_path):
     office_of = IssuingOffices(tmp_path)
     write_own(tmp_path, OURS.replace('place = "Bắc Kạn"', 'palce = "Bắc Kạn"'))
     with pytest.raises(TemplateFailed) as refusal:
@@ -96,11 +96,11 @@ def test_whoever_prepares_a_paper_is_told_of_a_faulty_file_and_can_mend_it(tmp_p
     assert refusal.value.facts["template"] == "offices/bac-kan.toml"
     assert refusal.value.facts["problem"].startswith("place: ")
     write_own(tmp_path, OURS)
-    assert office_of("bac-kan") == read_office("bac-kan")
+    assert office_of("bac-kan") == read_office_file("bac-kan")
 
 
 def test_a_province_that_begins_heads_its_papers_by_its_own_names(tmp_path):
-    model = read_office("bac-kan")
+    model = read_office_file("bac-kan")
     of_its_own = Province("bac-kan", "Tỉnh Bắc Kạn", "snv", "Sở Nội vụ (cơ quan thường trực)", "hd")
     undivided = replace(model.standing, division="")
     assert derive_office(of_its_own, model) == replace(model, standing=undivided)
@@ -116,19 +116,19 @@ def test_a_province_that_begins_heads_its_papers_by_its_own_names(tmp_path):
     assert office.bases == model.bases
 
 
-def test_a_province_without_a_file_is_told_so(tmp_path):
+def test_a_missing_office_file_is_reported(tmp_path):
     with pytest.raises(TemplateFailed) as refusal:
         IssuingOffices(tmp_path)("nowhere")
     assert refusal.value.facts["template"] == "offices/nowhere.toml"
 
 
 def test_what_names_the_standing_body_follows_its_new_name():
-    office = read_office("bac-kan").with_overrides(OwnOffice(standing_name="Ban Thi đua - Khen thưởng"))
+    office = read_office_file("bac-kan").apply_province_overrides(OwnOffice(standing_name="Ban Thi đua - Khen thưởng"))
     assert office.standing.lines == ("BAN THI ĐUA - KHEN THƯỞNG",)
     assert (office.standing.symbol, office.standing.head) == ("BTĐKT", "Trưởng ban")
     assert "Trưởng ban Ban Thi đua - Khen thưởng" in office.carried_out_by
     assert "Sở Nội vụ" not in str(office)
-    again = office.with_overrides(OwnOffice(standing_name="Sở Nội vụ và Lao động"))
+    again = office.apply_province_overrides(OwnOffice(standing_name="Sở Nội vụ và Lao động"))
     assert "Giám đốc Sở Tài chính" in again.carried_out_by
     assert "Thủ trưởng Sở Nội vụ và Lao động" not in again.carried_out_by
     assert "Giám đốc Sở Nội vụ và Lao động" in again.carried_out_by
@@ -136,8 +136,8 @@ def test_what_names_the_standing_body_follows_its_new_name():
 
 
 def test_a_province_adds_bases_of_its_own_and_leaves_others_out():
-    along, today = read_office("bac-kan"), date(2026, 12, 24)
-    law, *others = along.bases_on(today)
+    along, today = read_office_file("bac-kan"), date(2026, 12, 24)
+    law, *others = along.list_legal_basis_texts(today)
     typed = "Quyết định số 31/2024/QĐ-UBND ngày 05 tháng 8 năm 2024;"
     own = OwnOffice(
         left_out=(law,),
@@ -147,22 +147,22 @@ def test_a_province_adds_bases_of_its_own_and_leaves_others_out():
             OwnBasis("Căn cứ Quyết định của năm sau", date(2027, 1, 1)),
         ),
     )
-    office = along.with_overrides(own)
-    assert set(office.bases_on(today)) == {
+    office = along.apply_province_overrides(own)
+    assert set(office.list_legal_basis_texts(today)) == {
         *others,
         "Căn cứ Luật Tổ chức chính quyền",
         "Căn cứ Quyết định số 31/2024/QĐ-UBND ngày 05 tháng 8 năm 2024",
     }
-    assert office.bases_on(today)[-1].startswith("Căn cứ Quyết định"), "laws come first"
+    assert office.list_legal_basis_texts(today)[-1].startswith("Căn cứ Quyết định"), "laws come first"
     assert [one.confirmed for one in office.bases if one.source == "Công báo"] == [True]
 
 
-def test_only_what_was_changed_is_kept_so_that_the_rest_follows():
-    along = read_office("bac-kan")
-    kept = OwnOffice(standing_head_name="Nguyễn Văn A", place_name="Thành phố Bắc Kạn")
-    shown = along.with_overrides(kept).said
-    typed = replace(shown, standing_name="Ban Thi đua - Khen thưởng", place_name="Bắc Kạn")
-    own = typed.beyond(along.said, shown, kept)
+def test_only_overrides_are_stored_so_that_the_rest_follows_the_file():
+    along = read_office_file("bac-kan")
+    overrides = OwnOffice(standing_head_name="Nguyễn Văn A", place_name="Thành phố Bắc Kạn")
+    effective = along.apply_province_overrides(overrides).overridable_details
+    typed = replace(effective, standing_name="Ban Thi đua - Khen thưởng", place_name="Bắc Kạn")
+    own = typed.extract_overrides(along.overridable_details, effective, overrides)
     assert own == OwnOffice(standing_head_name="Nguyễn Văn A", standing_name="Ban Thi đua - Khen thưởng")
 
 
@@ -172,10 +172,10 @@ def test_only_what_was_changed_is_kept_so_that_the_rest_follows():
         (OwnOffice(standing_symbol="s n v"), SymbolFaulty, "standing_symbol"),
         (OwnOffice(committee_symbol="UBND/QĐ"), SymbolFaulty, "committee_symbol"),
         (OwnOffice(bases=(OwnBasis("Căn cứ X", date(2025, 1, 1), date(2024, 1, 1)),)), PeriodReversed, ""),
-        (OwnOffice(left_out=tuple(one.text for one in read_office("bac-kan").bases)), BasesMissing, "left_out"),
+        (OwnOffice(left_out=tuple(one.text for one in read_office_file("bac-kan").bases)), BasesMissing, "left_out"),
     ],
 )
 def test_what_cannot_stand_on_a_paper_is_refused(own, refusal, field):
     with pytest.raises(refusal) as refused:
-        read_office("bac-kan").with_overrides(own).check(date(2026, 12, 24))
+        read_office_file("bac-kan").apply_province_overrides(own).check_required_details(date(2026, 12, 24))
     assert not field or field in refused.value.concerns

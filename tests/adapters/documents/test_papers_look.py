@@ -1,4 +1,4 @@
-"""Every paper looks as it did when it was last looked at; what it says can be read back from it."""
+"""Every paper matches its reference images, and its text can be extracted."""
 
 import io
 import subprocess
@@ -10,14 +10,14 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from suyton.adapters.documents.templates_folder import BUILT_IN
+from suyton.adapters.documents.templates_folder import BUILT_IN_TEMPLATES_DIR
 from suyton.domain.decision.decision import MAX_MERIT_LENGTH
 from suyton.domain.documents import DocumentKind
-from suyton.papers.certificate import certificates_of
-from tests.adapters.documents.pictures import DOTS_ALLOWED, KEPT, assert_looks_as_kept, dots_apart, pages
-from tests.adapters.documents.samples import draw, sample_pdf
-from tests.papers.drawn import DRAWN
-from tests.papers.samples import CORRECT, GRANT, ISSUED, OFFICE, ON, RULES, long_grant, said
+from suyton.papers.certificate import build_certificate_pages
+from tests.adapters.documents.pictures import DOTS_ALLOWED, REFERENCE_DIR, assert_matches_reference, dots_apart, pages
+from tests.adapters.documents.samples import render_paper, sample_pdf
+from tests.papers.decision_contents import DRAWN
+from tests.papers.samples import CORRECT, GRANT, ISSUED, OFFICE, ON, RULES, long_grant, paper_content
 from tests.support.not_run import needs_pdfsig
 
 SYLLABLES = (
@@ -48,14 +48,14 @@ each_reader = pytest.mark.parametrize("read", [by_pypdf, pytest.param(by_poppler
 
 @pytest.mark.parametrize("name", DRAWN)
 def test_a_paper_looks_as_it_did_when_it_was_looked_at(name):
-    assert_looks_as_kept(name, sample_pdf(name))
+    assert_matches_reference(name, sample_pdf(name))
 
 
-def test_one_other_letter_in_a_name_is_seen():
+def test_one_changed_character_in_a_name_is_detected():
     other = replace(GRANT, signer_name=GRANT.signer_name.replace("Hạnh", "Hạch"))
-    one, two = (pages(draw(said(decision)).pdf)[-1] for decision in (GRANT, other))
+    one, two = (pages(render_paper(paper_content(decision)).pdf)[-1] for decision in (GRANT, other))
     assert dots_apart(one, two) > 0
-    moved = pages(draw(said(GRANT) | {"bases": []}).pdf)[-1]
+    moved = pages(render_paper(paper_content(GRANT) | {"bases": []}).pdf)[-1]
     assert dots_apart(one, moved) > DOTS_ALLOWED
 
 
@@ -131,7 +131,7 @@ TOLD = {
 
 @pytest.mark.parametrize("name", DRAWN)
 @each_reader
-def test_what_a_paper_tells_can_be_read_back(name, read):
+def test_the_text_of_a_paper_can_be_extracted(name, read):
     found = read(sample_pdf(name))
     assert not [words for words in TOLD[name] if squeezed(words) not in found]
 
@@ -166,24 +166,24 @@ LONG_NAME = "Trung tâm Kiểm soát bệnh tật và Phòng chống dịch bệ
     ids=["one", "a long name", "400"],
 )
 def test_a_decision_reads_well_aloud_for_one_and_for_many(decision, told):
-    found = by_pypdf(draw(said(decision)).pdf)
+    found = by_pypdf(render_paper(paper_content(decision)).pdf)
     assert not [words for words in told if squeezed(words) not in found]
 
 
 def test_what_people_typed_ends_with_one_stop():
     for typed in ("In thiếu chữ", "In thiếu chữ."):
-        content = said(replace(CORRECT, explanation=typed))
-        found = by_pypdf(draw(content, DocumentKind.CORRECTION_DECISION).pdf)
+        content = paper_content(replace(CORRECT, explanation=typed))
+        found = by_pypdf(render_paper(content, DocumentKind.CORRECTION_DECISION).pdf)
         assert "Inthiếuchữ.Điều2" in found
 
 
 @pytest.mark.parametrize("kind", [DocumentKind.CERTIFICATE, DocumentKind.CERTIFICATE_OVERPRINT])
-def test_a_certificate_tells_for_what_each_is_honoured(kind):
+def test_a_certificate_states_for_what_each_is_honoured(kind):
     told, silent, _ = ISSUED.recipients
     told = replace(told, merit="Đã dẫn đầu phong trào thi đua năm 2023")
     of_before = replace(silent, merit="")
-    content = certificates_of(replace(ISSUED, recipients=(told, of_before)), OFFICE, RULES, ON)
-    read = pypdf.PdfReader(io.BytesIO(draw(content, kind).pdf))
+    content = build_certificate_pages(replace(ISSUED, recipients=(told, of_before)), OFFICE, RULES, ON)
+    read = pypdf.PdfReader(io.BytesIO(render_paper(content, kind).pdf))
     first, second = (squeezed(page.extract_text()) for page in read.pages)
     assert squeezed("Đã dẫn đầu phong trào thi đua năm 2023") in first
     assert squeezed("Đã có thành tích xuất sắc trong phong trào thi đua") in second
@@ -192,8 +192,8 @@ def test_a_certificate_tells_for_what_each_is_honoured(kind):
 def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock():
     merit = ("Đã hoàn thành xuất sắc nhiệm vụ. " * 9)[:MAX_MERIT_LENGTH]
     one = replace(ISSUED.recipients[1], name=LONG_NAME, merit=merit)
-    content = certificates_of(replace(ISSUED, recipients=(one,)), OFFICE, RULES, ON)
-    pdf = draw(content, DocumentKind.CERTIFICATE_OVERPRINT).pdf
+    content = build_certificate_pages(replace(ISSUED, recipients=(one,)), OFFICE, RULES, ON)
+    pdf = render_paper(content, DocumentKind.CERTIFICATE_OVERPRINT).pdf
     lines = pypdf.PdfReader(io.BytesIO(pdf)).pages[0].extract_text().splitlines()
     assert lines[:2] == [LONG_NAME, "Sở Y tế"]
     assert lines[5].startswith("Quyết định số"), "the merit has three lines"
@@ -205,12 +205,12 @@ def test_a_name_longer_than_its_line_leaves_room_for_the_next_on_printed_stock()
 def test_any_vietnamese_name_is_read_back_as_it_was_given(read, names, taken_apart):
     typed = [unicodedata.normalize("NFD", name) for name in names] if taken_apart else names
     recipients = tuple(replace(GRANT.recipients[1], name=name) for name in typed)
-    found = read(draw(said(replace(GRANT, recipients=recipients))).pdf)
+    found = read(render_paper(paper_content(replace(GRANT, recipients=recipients))).pdf)
     # Inside a sentence “Ông” and “Bà” begin with a small letter.
     assert all(squeezed(name)[1:] in found for name in names)
 
 
 def test_every_template_has_a_picture():
-    """A template without a picture would draw a paper that nobody has looked at."""
-    there = {kind.value for kind in DocumentKind if (BUILT_IN / f"{kind.value}.typ").exists()}
-    assert {name for name in there if not (KEPT / f"{name}-1.png").exists()} == set()
+    """A template without a reference image would render a paper that nobody has reviewed."""
+    there = {kind.value for kind in DocumentKind if (BUILT_IN_TEMPLATES_DIR / f"{kind.value}.typ").exists()}
+    assert {name for name in there if not (REFERENCE_DIR / f"{name}-1.png").exists()} == set()

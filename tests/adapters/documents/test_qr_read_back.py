@@ -1,4 +1,4 @@
-"""The QR code of a paper is read as a telephone reads it: from dots, not from the file."""
+"""A paper's QR code is decoded from pixels, as a phone would decode it."""
 
 from dataclasses import replace
 from datetime import date
@@ -11,9 +11,9 @@ from suyton.adapters.documents.decision_papers import DecisionRenderer
 from suyton.domain.decision.decision import Decision
 from suyton.domain.decision.issue import build_verification_url
 from suyton.domain.documents import DocumentKind
-from suyton.papers.certificate import certificates_of
-from tests.adapters.documents.samples import RENDERER, draw
-from tests.adapters.documents.signing.desk import FIELDS
+from suyton.papers.certificate import build_certificate_pages
+from tests.adapters.documents.samples import RENDERER, render_paper
+from tests.adapters.documents.signing.kit import FIELDS
 from tests.papers.samples import AT, CANCEL, CORRECT, FORWARD, GRANT, ISSUED, OFFICE, ON, RULES
 
 PUBLIC_URL, CODE = "https://thidua.example.vn", "0JKMNPQRSTVW"
@@ -52,17 +52,19 @@ def test_a_decision_on_paper_leads_to_where_it_is_verified(decision, dots_per_in
 @pytest.mark.parametrize("kind", [DocumentKind.CERTIFICATE, DocumentKind.CERTIFICATE_OVERPRINT])
 @pytest.mark.parametrize("dots_per_inch", [OFFICE_SCANNER, COARSE_FAX])
 def test_each_certificate_leads_to_where_its_decision_is_verified(dots_per_inch, kind):
-    content = certificates_of(ISSUED, OFFICE, RULES, ON, address=build_verification_url(PUBLIC_URL, CODE))
-    pdf = draw(content, kind).pdf
+    content = build_certificate_pages(
+        ISSUED, OFFICE, RULES, ON, verification_url=build_verification_url(PUBLIC_URL, CODE)
+    )
+    pdf = render_paper(content, kind).pdf
     assert read_from(pdf, dots_per_inch) == [[SAYS]] * len(ISSUED.standing)
 
 
-def test_a_paper_laid_upside_down_is_read_all_the_same():
+def test_a_paper_turned_upside_down_is_read_all_the_same():
     paper = decision_paper(replace(GRANT, code=CODE), PUBLIC_URL)
     assert read_from(paper, OFFICE_SCANNER, turned=180)[0] == [SAYS]
 
 
-def test_without_a_public_address_or_a_code_nothing_is_printed_to_read():
+def test_no_qr_code_is_printed_without_a_public_url_or_a_code():
     for decision, public_url in ((replace(GRANT, code=CODE), ""), (GRANT, PUBLIC_URL)):
         paper = decision_paper(decision, public_url)
         assert not any(read_from(paper, OFFICE_SCANNER))

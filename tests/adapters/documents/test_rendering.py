@@ -1,4 +1,4 @@
-"""Papers as Typst draws them: what they say, for whom they are readable, where they stay open."""
+"""Papers as Typst renders them: their text, their accessibility, and the areas left blank."""
 
 import io
 from concurrent.futures import ThreadPoolExecutor
@@ -8,43 +8,43 @@ from typing import Any
 import pypdf
 import pytest
 
-from suyton.adapters.documents.rendering import Rendered, TypstRenderer
-from suyton.adapters.documents.templates_folder import BUILT_IN
+from suyton.adapters.documents.rendering import RenderedPdf, TypstRenderer
+from suyton.adapters.documents.templates_folder import BUILT_IN_TEMPLATES_DIR
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import SignUnprintable, TemplateFailed
-from tests.adapters.documents.samples import draw
-from tests.adapters.documents.signing.desk import FIELDS
-from tests.papers.samples import AT, GRANT, long_grant, said
+from tests.adapters.documents.samples import render_paper
+from tests.adapters.documents.signing.kit import FIELDS
+from tests.papers.samples import AT, GRANT, long_grant, paper_content
 
-DECISION = said(GRANT)
+DECISION = paper_content(GRANT)
 AS_MARKUP = '#let x = 1 *đậm* _nghiêng_ $a^2$ \\ @nhãn "ngoặc" <label> // hết -- ~ = tựa'
 
 
-def text_of(drawn: Rendered) -> str:
+def text_of(rendered: RenderedPdf) -> str:
     """The text of all pages on one line, so that where lines break does not matter."""
-    pages = pypdf.PdfReader(io.BytesIO(drawn.pdf)).pages
+    pages = pypdf.PdfReader(io.BytesIO(rendered.pdf)).pages
     return " ".join(" ".join(page.extract_text() for page in pages).split())
 
 
 def test_the_same_content_and_time_give_the_same_bytes():
-    first = draw(DECISION)
-    draw({**DECISION, "title": "Khác"})
-    assert draw(DECISION) == first
+    first = render_paper(DECISION)
+    render_paper({**DECISION, "title": "Khác"})
+    assert render_paper(DECISION) == first
     assert TypstRenderer(system_fonts=False).render(DocumentKind.DECISION, DECISION, AT) == first
 
 
 def test_what_people_wrote_is_text_and_never_markup():
-    said = {**DECISION, "proposal": {"by": AS_MARKUP, "paper": ""}}
-    assert AS_MARKUP in text_of(draw(said))
+    content = {**DECISION, "proposal": {"by": AS_MARKUP, "paper": ""}}
+    assert AS_MARKUP in text_of(render_paper(content))
 
 
-def test_letters_sent_taken_apart_are_found_composed():
-    said = {**DECISION, "authority": "Nguye\u0302\u0303n Thi\u0323 Hue\u0323\u0302"}
-    assert "Nguyễn Thị Huệ" in text_of(draw(said))
+def test_decomposed_characters_are_rendered_composed():
+    content = {**DECISION, "authority": "Nguye\u0302\u0303n Thi\u0323 Hue\u0323\u0302"}
+    assert "Nguyễn Thị Huệ" in text_of(render_paper(content))
 
 
 def test_a_paper_is_made_for_the_archive_and_for_screen_readers():
-    read = pypdf.PdfReader(io.BytesIO(draw(DECISION).pdf))
+    read = pypdf.PdfReader(io.BytesIO(render_paper(DECISION).pdf))
     catalog: Any = read.root_object
     metadata = catalog["/Metadata"].get_object().get_data().decode()
     assert "<pdfaid:part>2</pdfaid:part>" in metadata
@@ -57,7 +57,7 @@ def test_a_paper_is_made_for_the_archive_and_for_screen_readers():
 
 
 def test_every_face_is_in_the_file():
-    read = pypdf.PdfReader(io.BytesIO(draw(DECISION).pdf))
+    read = pypdf.PdfReader(io.BytesIO(render_paper(DECISION).pdf))
     resources: list[Any] = [page["/Resources"] for page in read.pages]
     faces = [
         face.get_object()["/DescendantFonts"][0].get_object() for one in resources for face in one["/Font"].values()
@@ -67,7 +67,7 @@ def test_every_face_is_in_the_file():
 
 
 def test_the_places_left_open_lie_where_the_decree_puts_them():
-    places = draw(DECISION).places
+    places = render_paper(DECISION).places
     assert set(places) == {"Number", "Date", "Signature", "Seal"}
     signature, seal = places["Signature"], places["Seal"]
     covered = seal.left + seal.width - signature.left
@@ -78,10 +78,12 @@ def test_the_places_left_open_lie_where_the_decree_puts_them():
 
 
 def test_an_annex_bears_the_number_and_day_of_its_decision():
-    drawn = draw(said(long_grant(45)))
-    first, again = drawn.places["Number"], drawn.places["AnnexNumber"]
-    assert (first.page, again.page, drawn.places["AnnexDate"].page) == (1, 2, 2)
-    filled = FIELDS.fill(FIELDS.lay(drawn), "2051/QĐ-UBND", "Bắc Kạn, ngày 05 tháng 01 năm 2024")
+    rendered = render_paper(paper_content(long_grant(45)))
+    first, again = rendered.places["Number"], rendered.places["AnnexNumber"]
+    assert (first.page, again.page, rendered.places["AnnexDate"].page) == (1, 2, 2)
+    filled = FIELDS.fill_number_and_date(
+        FIELDS.add_empty_fields(rendered), "2051/QĐ-UBND", "Bắc Kạn, ngày 05 tháng 01 năm 2024"
+    )
     given = pypdf.PdfReader(io.BytesIO(filled)).get_form_text_fields()
     assert given == {
         "Number": "2051/QĐ-UBND",
@@ -93,10 +95,10 @@ def test_an_annex_bears_the_number_and_day_of_its_decision():
 
 
 def test_a_field_that_is_missing_is_named_with_its_template_and_line():
-    template = (BUILT_IN / "decision.typ").read_text("utf-8").splitlines()
+    template = (BUILT_IN_TEMPLATES_DIR / "decision.typ").read_text("utf-8").splitlines()
     lacking = {name: value for name, value in DECISION.items() if name != "money"}
     with pytest.raises(TemplateFailed) as refusal:
-        draw(lacking)
+        render_paper(lacking)
     facts = refusal.value.facts
     assert facts["template"] == "decision.typ"
     assert "facts.money" in template[int(facts["line"]) - 1]
@@ -107,18 +109,18 @@ def test_a_provinces_template_takes_the_place_of_ours_and_may_build_on_it(tmp_pa
     (tmp_path / "decision.typ").write_text(
         '#import "decree30.typ": *\n#show: paper\n#letterhead(facts.letterhead)\nMẫu của tỉnh', "utf-8"
     )
-    drawn = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, AT)
-    assert "Độc lập - Tự do - Hạnh phúc" in text_of(drawn)
-    assert "Mẫu của tỉnh" in text_of(drawn)
-    assert set(drawn.places) == {"Number", "Date"}
+    rendered = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, AT)
+    assert "Độc lập - Tự do - Hạnh phúc" in text_of(rendered)
+    assert "Mẫu của tỉnh" in text_of(rendered)
+    assert set(rendered.places) == {"Number", "Date"}
 
 
 def test_a_provinces_layout_serves_our_templates_too(tmp_path):
     (tmp_path / "decree30.typ").write_text(
         '#import "built-in/decree30.typ": *\n#let authority(words) = [Thay: #words]', "utf-8"
     )
-    drawn = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, AT)
-    assert "Thay: CHỦ TỊCH ỦY BAN NHÂN DÂN" in text_of(drawn)
+    rendered = TypstRenderer(tmp_path, system_fonts=False).render(DocumentKind.DECISION, DECISION, AT)
+    assert "Thay: CHỦ TỊCH ỦY BAN NHÂN DÂN" in text_of(rendered)
 
 
 @pytest.mark.parametrize(
@@ -144,22 +146,22 @@ def test_a_templates_folder_that_is_not_there_is_refused_at_once(tmp_path):
         TypstRenderer(tmp_path / "none")
 
 
-def test_drawings_at_the_same_time_do_not_mix():
-    contents = [said(replace(GRANT, signer_name=f"Người ký số {nth}")) for nth in range(12)]
-    alone = [draw(content) for content in contents]
+def test_concurrent_renderings_do_not_mix():
+    contents = [paper_content(replace(GRANT, signer_name=f"Người ký số {nth}")) for nth in range(12)]
+    alone = [render_paper(content) for content in contents]
     with ThreadPoolExecutor(4) as threads:
-        assert list(threads.map(draw, contents)) == alone
-    assert all(f"Người ký số {nth}" in text_of(drawn) for nth, drawn in enumerate(alone))
+        assert list(threads.map(render_paper, contents)) == alone
+    assert all(f"Người ký số {nth}" in text_of(rendered) for nth, rendered in enumerate(alone))
 
 
 @pytest.mark.parametrize("sign", ["\x00", "\x07", "\u202e", "\u200b", "\ue000", "\ud800"])
-def test_what_has_no_shape_is_left_out(sign):
-    drawn = draw({**DECISION, "authority": f"GIÁM{sign} ĐỐC"})
-    assert "GIÁM ĐỐC" in text_of(drawn)
+def test_invisible_characters_are_left_out(sign):
+    rendered = render_paper({**DECISION, "authority": f"GIÁM{sign} ĐỐC"})
+    assert "GIÁM ĐỐC" in text_of(rendered)
 
 
 @pytest.mark.parametrize("sign", ["😀", "中"])
 def test_a_sign_that_no_face_has_is_named_and_not_blamed_on_the_template(sign):
     with pytest.raises(SignUnprintable) as refusal:
-        draw({**DECISION, "authority": f"CHỦ TỊCH {sign}"})
+        render_paper({**DECISION, "authority": f"CHỦ TỊCH {sign}"})
     assert refusal.value.facts == {"sign": sign}

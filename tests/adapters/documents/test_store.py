@@ -1,4 +1,4 @@
-"""The folder of documents: whole or nothing, by SHA-256, under clean names."""
+"""The document folder stores files atomically, by SHA-256, under sanitized names."""
 
 import errno
 import hashlib
@@ -24,15 +24,15 @@ def files(tmp_path: Path) -> list[str]:
     return sorted(path.name for path in tmp_path.rglob("*") if path.is_file())
 
 
-def test_a_document_is_kept_by_its_sha256_and_read_back(store):
-    kept = store.put(io.BytesIO(CONTENT), "text/plain", "a.txt", "other")
-    assert (kept.sha256, kept.size, kept.kind) == (SHA256, len(CONTENT), "other")
+def test_a_document_is_stored_by_its_sha256_and_read_back(store):
+    stored = store.put(io.BytesIO(CONTENT), "text/plain", "a.txt", "other")
+    assert (stored.sha256, stored.size, stored.kind) == (SHA256, len(CONTENT), "other")
     assert store.has(SHA256)
     with store.open(SHA256) as content:
         assert content.read() == CONTENT
 
 
-def test_the_same_bytes_are_kept_once(store, tmp_path):
+def test_the_same_bytes_are_stored_once(store, tmp_path):
     for name in ("a.txt", "b.txt"):
         store.put(io.BytesIO(CONTENT), "text/plain", name, "other")
     assert files(tmp_path) == [SHA256]
@@ -61,7 +61,7 @@ def test_a_stream_that_breaks_leaves_nothing(store, tmp_path):
 
 
 @pytest.mark.parametrize("harm", [b"", CONTENT + b"x", CONTENT[:-1] + b"!"])
-def test_a_damaged_file_is_said_and_not_given_and_storing_it_again_mends_it(store, tmp_path, harm):
+def test_a_damaged_file_is_reported_and_not_returned_and_storing_it_again_repairs_it(store, tmp_path, harm):
     store.put(io.BytesIO(CONTENT), "text/plain", "a.txt", "other")
     (tmp_path / "documents" / SHA256[:2] / SHA256).write_bytes(harm)
     with pytest.raises(DocumentDamaged) as refusal:
@@ -79,7 +79,7 @@ def test_what_is_not_stored_or_no_sha256_is_missing(store, sha256):
         store.open(sha256)
 
 
-def test_a_full_disk_is_said_and_leaves_nothing(store, tmp_path):
+def test_a_full_disk_is_reported_and_leaves_nothing(store, tmp_path):
     class NoRoom(io.BytesIO):
         def read(self, size: int | None = -1, /) -> bytes:
             raise OSError(errno.ENOSPC, "No space left on device")

@@ -10,7 +10,7 @@ from zipfile import ZipFile
 import pytest
 
 from suyton.__main__ import run
-from suyton.adapters.evidence.case_file import NoCaseFile, examine, pack
+from suyton.adapters.evidence.case_file import NoCaseFile, build_case_file_zip, verify_case_file
 from suyton.adapters.persistence.database import Database
 from suyton.domain.documents import DocumentReference
 from suyton.domain.nomination import nomination
@@ -20,10 +20,10 @@ from suyton.transparency.notes import LOG, SigningKey
 from suyton.transparency.witnesses import LogKeys
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import LEADER, NOW, act, officer
-from tests.factories.registers import QUICK_HASHER
+from tests.factories.databases import QUICK_HASHER
 from tests.support.not_run import needs_node
 
-KEY = SigningKey.new("thidua.example.vn/log", LOG)
+KEY = SigningKey.generate_key("thidua.example.vn/log", LOG)
 LETTER = b"The unit's letter"
 PAPER = DocumentReference(sha256(LETTER).hexdigest(), len(LETTER), "text/plain", "letter.txt")
 OTHER_VERIFIER = Path(__file__).parents[3] / "docs/check-case-file.mjs"
@@ -31,17 +31,17 @@ OTHER_VERIFIER = Path(__file__).parents[3] / "docs/check-case-file.mjs"
 
 @pytest.fixture
 def case_file(sqlite_url: str, tmp_path: Path) -> Iterator[Path]:
-    """Of a nomination that was proposed with a letter and returned, among others."""
+    """Export the case file of a nomination that was proposed with a letter and returned."""
     with Database.connect(sqlite_url, hasher=QUICK_HASHER, log_keys=LogKeys(KEY)) as database:
         proposing = Act("k", officer("a"), NOW, attachments=(PAPER,))
-        proposed = nomination.step(samples.new_nomination("a"), NominationAct.PROPOSE, proposing)
+        proposed = nomination.apply_nomination_act(samples.new_nomination("a"), NominationAct.PROPOSE, proposing)
         database.register.record_nomination(proposed)
         database.register.record_nomination(samples.proposed("b"))
         back = act("back", LEADER, reason="Thiếu\nchữ ký\x1b[2J")
-        database.register.record_nomination(nomination.step(proposed.state, NominationAct.RETURN, back))
-        proofs = database.log.proofs([proposed.state.chain])
+        database.register.record_nomination(nomination.apply_nomination_act(proposed.state, NominationAct.RETURN, back))
+        proofs = database.log.build_inclusion_proofs([proposed.state.chain])
         file = tmp_path / "case.zip"
-        with pack(proofs, KEY.verifier, [("letter.txt", BytesIO(LETTER))], b"%PDF") as packed:
+        with build_case_file_zip(proofs, KEY.public_key, [("letter.txt", BytesIO(LETTER))], b"%PDF") as packed:
             file.write_bytes(packed.read())
         yield file
 
@@ -65,11 +65,11 @@ FORGED: dict[str, Callable[[str, bytes], bytes | None]] = {
 }
 
 
-def test_a_case_file_tells_what_was_done_and_holds(case_file, capsys):
-    assert run(["verify", "case", str(case_file), "--log", str(KEY.verifier)]) == 0
-    told = capsys.readouterr().out
-    assert "Thiếu chữ ký\N{REPLACEMENT CHARACTER}[2J\n" in told, "it commands no terminal"
-    assert "        3  " in told  # its place in the whole book
+def test_a_case_file_shows_what_was_done_and_verifies(case_file, capsys):
+    assert run(["verify", "case", str(case_file), "--log", str(KEY.public_key)]) == 0
+    output = capsys.readouterr().out
+    assert "Thiếu chữ ký\N{REPLACEMENT CHARACTER}[2J\n" in output, "it commands no terminal"
+    assert "        3  " in output  # its place in the whole book
 
 
 def test_a_case_file_that_was_unpacked_and_packed_with_its_folder_holds(case_file):
@@ -80,28 +80,28 @@ def test_a_case_file_that_was_unpacked_and_packed_with_its_folder_holds(case_fil
         for name in whole.namelist():
             folder.writestr(f"Hồ sơ/{name}", whole.read(name))
     with case_file.open("rb") as file:
-        assert examine(again, [KEY.verifier]) == examine(file, [KEY.verifier])
+        assert verify_case_file(again, [KEY.public_key]) == verify_case_file(file, [KEY.public_key])
 
 
 @pytest.mark.parametrize("fault", FORGED)
 def test_whatever_was_changed_is_named(case_file, fault):
     with altered(case_file, FORGED[fault]).open("rb") as file:
-        found = examine(file, [KEY.verifier])
+        found = verify_case_file(file, [KEY.public_key])
     assert fault in {one.code for one in found.faults}
 
 
 def test_another_log_proves_nothing(case_file):
     with case_file.open("rb") as file:
-        found = examine(file, [SigningKey.new(KEY.name, LOG).verifier])
+        found = verify_case_file(file, [SigningKey.generate_key(KEY.name, LOG).public_key])
     assert {one.code for one in found.faults} >= {"unproved"}
     with pytest.raises(NoCaseFile):
-        examine(BytesIO(b"no ZIP"))
+        verify_case_file(BytesIO(b"no ZIP"))
 
 
 @needs_node
-def test_a_verifier_in_another_language_says_the_same(case_file):
+def test_a_verifier_in_another_language_agrees(case_file):
     def says(file: Path) -> int:
-        command = ["node", str(OTHER_VERIFIER), str(file), str(KEY.verifier)]
+        command = ["node", str(OTHER_VERIFIER), str(file), str(KEY.public_key)]
         return subprocess.run(command, check=False, capture_output=True, timeout=60).returncode
 
     assert says(case_file) == 0
@@ -109,4 +109,4 @@ def test_a_verifier_in_another_language_says_the_same(case_file):
         packed_again.mkdir("lines")
         packed_again.mkdir("files")
     assert says(case_file) == 0
-    assert {fault: says(altered(case_file, change)) for fault, change in FORGED.items()} == (dict.fromkeys(FORGED, 1))
+    assert {error: says(altered(case_file, change)) for error, change in FORGED.items()} == (dict.fromkeys(FORGED, 1))

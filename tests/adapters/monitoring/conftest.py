@@ -1,4 +1,4 @@
-"""One watched service, in which a round was opened and its time extended, and a case failed."""
+"""A monitored service in which a round was opened and extended, and a case failed."""
 
 from dataclasses import dataclass
 from datetime import timedelta
@@ -17,8 +17,8 @@ from temporalio.worker import UnsandboxedWorkflowRunner, Worker
 from suyton.adapters.monitoring.monitor import monitor_process
 from suyton.adapters.monitoring.traces import Traces
 from suyton.adapters.persistence.database import Database
-from suyton.process import free_port
-from tests.api.callers import in_days, program
+from suyton.process import find_free_port
+from tests.api.callers import in_days, sign_in_client
 from tests.fixtures.service import running, settings_for
 from tests.fixtures.temporal import running_dev_server
 from workflows.connection import connect
@@ -39,18 +39,18 @@ class Watched:
 @pytest.fixture(scope="session")
 async def watched(tmp_path_factory: pytest.TempPathFactory) -> Watched:
     folder = tmp_path_factory.mktemp("watched")
-    address = f"127.0.0.1:{free_port()}"
+    address = f"127.0.0.1:{find_free_port()}"
     exporter = InMemorySpanExporter()
     traces = Traces(exporter)
 
     def follow(app: FastAPI, database: Database) -> None:
         traces.trace_requests(app)
-        traces.trace_statements(database.engine)
+        traces.trace_sql_statements(database.engine)
 
     with Database.connect(settings_for(folder).database_url) as database, monitor_process(database, address) as monitor:
-        async with running_dev_server() as engine:
+        async with running_dev_server() as temporal:
             client = await connect(
-                engine.client.service_client.config.target_host,
+                temporal.client.service_client.config.target_host,
                 runtime=monitor.runtime,
                 interceptors=traces.interceptors,
             )
@@ -60,25 +60,25 @@ async def watched(tmp_path_factory: pytest.TempPathFactory) -> Watched:
                     await caller.get("/health/ready")
                 await fail(client)
                 async with httpx.AsyncClient() as prometheus:
-                    figures = (await prometheus.get(f"http://{address}/metrics")).text
+                    metrics_text = (await prometheus.get(f"http://{address}/metrics")).text
         traces.close()
-    return Watched(figures, exporter.get_finished_spans())
+    return Watched(metrics_text, exporter.get_finished_spans())
 
 
 async def extend_a_round(caller: httpx.AsyncClient) -> None:
-    leader = await program(caller, "pho-khoi")
+    leader = await sign_in_client(caller, "pho-khoi")
     opening = {"bloc_id": "vhxh", "year": 2024, "scores_due_at": in_days(5)}
     opened = await leader.act("/rounds", opening)
     extension = {"until": in_days(6), "reason": REASON}
     extended = await leader.act("/rounds/2024.vhxh/scoring-extension", extension)
     refused = await leader.act("/rounds/2024.vhxh/scoring-extension", extension)
-    asked = await leader.ask("/nominations", text=SOUGHT)
-    answers = (opened, extended, refused, asked)
+    response = await leader.ask("/nominations", text=SOUGHT)
+    answers = (opened, extended, refused, response)
     assert [answer.status_code for answer in answers] == [201, 200, 422, 200], refused.text
 
 
 async def fail(client: Client) -> None:
-    """What goes wrong in the engine is counted from the first time on only."""
+    """Cause a failure, because Temporal reports failure metrics only after the first one."""
     with pytest.raises(RPCError):
         await client.get_workflow_handle("nobody").describe()
     runner = UnsandboxedWorkflowRunner()

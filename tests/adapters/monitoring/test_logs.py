@@ -1,4 +1,4 @@
-"""The log: one line an event, searched by its event and by each of its data."""
+"""The log has one line per event, searchable by event name and by each field."""
 
 import json
 import logging
@@ -10,9 +10,9 @@ from pathlib import Path
 import httpx
 import pytest
 
-from suyton.adapters.monitoring.logs import REPEAT_WARNING_AFTER_SECONDS, start_logging
-from suyton.process import CannotStart, check_port
-from tests.api.callers import in_days, program
+from suyton.adapters.monitoring.logs import REPEAT_WARNING_AFTER_SECONDS, configure_logging
+from suyton.process import CannotStart, check_port_free
+from tests.api.callers import in_days, sign_in_client
 from tests.fixtures.browser import served
 from tests.support.in_process import build_app
 
@@ -22,7 +22,7 @@ log = logging.getLogger("suyton.test")
 @pytest.fixture
 def written(tmp_path: Path) -> Iterator[Path]:
     before = logging.root.handlers[:], logging.root.level
-    start_logging("INFO", tmp_path / "suyton.log")
+    configure_logging("INFO", tmp_path / "suyton.log")
     yield tmp_path / "suyton.log"
     logging.root.handlers[0].close()
     logging.root.handlers[:], logging.root.level = before
@@ -36,7 +36,7 @@ def test_a_line_names_its_event_and_gives_its_data(written):
 
 @pytest.mark.filterwarnings("always")
 def test_a_warning_of_a_library_is_a_line_like_any_other(tmp_path):
-    start_logging("INFO", tmp_path / "suyton.log")
+    configure_logging("INFO", tmp_path / "suyton.log")
     warnings.warn("this will\ngo away", stacklevel=1)
     [line] = (tmp_path / "suyton.log").read_text("utf-8").splitlines()
     assert re.search("WARNING py.warnings .* UserWarning: this will go away", line)
@@ -47,9 +47,9 @@ def test_less_than_the_level_is_not_written(written):
     assert written.read_text("utf-8") == ""
 
 
-def test_a_fault_is_one_line_with_its_place_and_none_of_its_words(written):
+def test_an_exception_is_one_line_with_its_location_but_not_its_message(written):
     try:
-        check_port("máy của ông An", 1)
+        check_port_free("máy của ông An", 1)
     except CannotStart:
         log.exception("word.failed\nINFO suyton.forged")
     (line,) = written.read_text("utf-8").splitlines()
@@ -58,7 +58,7 @@ def test_a_fault_is_one_line_with_its_place_and_none_of_its_words(written):
     assert "ông An" not in line
 
 
-def test_a_fault_that_lasts_is_told_once_a_minute_with_its_number(written, monkeypatch):
+def test_a_persistent_error_is_logged_once_a_minute_with_its_count(written, monkeypatch):
     now = 0.0
     monkeypatch.setattr("time.monotonic", lambda: now)
     for tried in range(100):
@@ -70,9 +70,9 @@ def test_a_fault_that_lasts_is_told_once_a_minute_with_its_number(written, monke
     assert second.endswith("tried 100 times also=99")
 
 
-async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joined_to(without_engine, capfd):
-    leader = await program(without_engine, "pho-khoi")
-    start_logging("INFO", form="json")
+async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joined_to(without_temporal, capfd):
+    leader = await sign_in_client(without_temporal, "pho-khoi")
+    configure_logging("INFO", log_format="json")
     extension = {"until": in_days(6), "reason": "Chờ ông An"}
     answer = await leader.act("/rounds/2024.vhxh/scoring-extension", extension)
     lines = [json.loads(line) for line in capfd.readouterr().err.splitlines()]
@@ -83,20 +83,20 @@ async def test_a_request_leaves_one_line_of_json_that_its_other_lines_can_be_joi
     assert "ông An" not in str(lines)
 
 
-async def test_a_defect_is_found_by_the_number_that_its_answer_tells(sqlite_database, tmp_path, capfd, monkeypatch):
+async def test_a_defect_is_found_by_the_request_id_in_its_response(sqlite_database, tmp_path, capfd, monkeypatch):
     # Other tests let the server log in its own way, which lasts; the service never does.
     monkeypatch.setattr(logging.getLogger("uvicorn"), "propagate", True)
     monkeypatch.setattr(logging.getLogger("uvicorn"), "handlers", [])
     app = await build_app(sqlite_database, tmp_path)
-    app.add_api_route("/broken", lambda: check_port("máy của ông An", 1))
-    async with served(app, log_config=None) as address, httpx.AsyncClient(timeout=30) as caller:
-        start_logging("INFO")
-        answer = await caller.get(f"{address}/broken")
+    app.add_api_route("/broken", lambda: check_port_free("máy của ông An", 1))
+    async with served(app, log_config=None) as url, httpx.AsyncClient(timeout=30) as caller:
+        configure_logging("INFO")
+        answer = await caller.get(f"{url}/broken")
         lines = capfd.readouterr().err.splitlines()
     assert answer.status_code == 500
-    answered, fault = [line for line in lines if answer.headers["x-request-id"] in line]
+    answered, error_line = [line for line in lines if answer.headers["x-request-id"] in line]
     assert "route=/broken status=500" in answered
     assert "code=internal_error" in answered
-    assert " ERROR " in fault
-    assert "fault=CannotStart at=api/" in fault
+    assert " ERROR " in error_line
+    assert "fault=CannotStart at=api/" in error_line
     assert "ông An" not in str(lines)

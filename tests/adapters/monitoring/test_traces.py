@@ -1,4 +1,4 @@
-"""An act is one trace from its request to its row, and no trace says who did what, or why."""
+"""An act is one trace from request to database row, and no trace reveals who did what or why."""
 
 import subprocess
 import sys
@@ -37,37 +37,37 @@ def test_an_act_is_one_trace_from_its_request_to_its_row(watched):
     assert WAY in entries
 
 
-def test_a_refused_act_is_no_fault_of_the_service(watched):
+def test_a_refused_act_is_not_an_error_of_the_service(watched):
     refused = [span for span in watched.spans if span.name == EXTENSION][1]
     assert refused.attributes
     assert refused.attributes["http.status_code"] == 422
     assert refused.status.is_ok or refused.status.is_unset
 
 
-def test_a_trace_names_nobody_and_repeats_nothing_that_was_said(watched):
-    told = "\n".join(span.to_json(None) for span in watched.spans)
+def test_a_trace_contains_no_names_and_no_user_input(watched):
+    exported = "\n".join(span.to_json(None) for span in watched.spans)
     people = {officer.account.name for officer in province_file().officers}
     secrets = {REASON, SOUGHT, PASSWORD, "Bearer", "pho-khoi"} | people
-    assert not [secret for secret in secrets if secret in told]
+    assert not [secret for secret in secrets if secret in exported]
 
 
 def test_nothing_that_makes_traces_is_imported_while_they_are_off():
-    """It would cost each process time to start and memory."""
-    asked = (
+    """The imports would cost each process startup time and memory."""
+    code = (
         "import sys, worker, api.app, suyton.adapters.monitoring.monitor;"
         "makers = 'sdk', 'exporter', 'instrumentation';"
         "sys.exit(' '.join(one for one in makers if f'opentelemetry.{one}' in sys.modules))"
     )
-    ended = subprocess.run((sys.executable, "-c", asked), capture_output=True, text=True)
+    ended = subprocess.run((sys.executable, "-c", code), capture_output=True, text=True)
     assert ended.stderr.strip() == ""
 
 
-def test_the_newer_names_of_what_a_trace_tells_are_kept_and_no_others():
+def test_the_newer_span_attribute_names_are_kept_and_no_others():
     exporter = InMemorySpanExporter()
-    told = {"http.request.method": "POST", "db.query.text": "SELECT 1", "db.system.name": "sqlite"}
+    allowed = {"http.request.method": "POST", "db.query.text": "SELECT 1", "db.system.name": "sqlite"}
     above = SpanContext(1, 1, is_remote=False)
-    asked = ReadableSpan("SELECT", above, above, attributes={**told, "url.full": SOUGHT})
-    own_round = ReadableSpan("SELECT", above, attributes=told)
-    RedactingExporter(exporter).export([asked, own_round])
+    query_span = ReadableSpan("SELECT", above, above, attributes={**allowed, "url.full": SOUGHT})
+    own_round = ReadableSpan("SELECT", above, attributes=allowed)
+    RedactingExporter(exporter).export([query_span, own_round])
     (span,) = exporter.get_finished_spans()
-    assert span.attributes == told
+    assert span.attributes == allowed

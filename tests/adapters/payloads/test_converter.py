@@ -1,11 +1,11 @@
-"""A type's reader is built once for the whole process, and only for types that live as long."""
+"""A type's deserializer is cached for the process, but only for types that live as long."""
 
 from decimal import Decimal
 from unittest.mock import patch
 
 from pydantic import TypeAdapter
 
-from suyton.adapters.payloads.converter import DATA_CONVERTER, SharedReaders
+from suyton.adapters.payloads.converter import DATA_CONVERTER, CachedPayloadConverter
 from suyton.domain.round.score_table import FinalScore
 
 SCORE = FinalScore("unit-1", Decimal("97.50"), "theo kết luận của hội nghị")
@@ -16,8 +16,8 @@ def test_a_decimal_comes_back_as_it_went():
     assert DATA_CONVERTER.payload_converter.from_payloads(payloads, [FinalScore]) == [SCORE]
 
 
-def test_another_run_builds_no_reader_anew():
-    payload = SharedReaders().to_payload(SCORE)
-    SharedReaders().from_payload(payload, FinalScore)
+def test_another_run_builds_no_reader_again():
+    payload = CachedPayloadConverter().to_payload(SCORE)
+    CachedPayloadConverter().from_payload(payload, FinalScore)
     with patch.object(TypeAdapter, "__init__", side_effect=AssertionError("built anew")):
-        assert SharedReaders().from_payload(payload, FinalScore) == SCORE
+        assert CachedPayloadConverter().from_payload(payload, FinalScore) == SCORE

@@ -8,8 +8,8 @@ from temporalio.client import Schedule, ScheduleActionStartWorkflow, ScheduleSpe
 
 from suyton.__main__ import run
 from suyton.adapters.payloads.cipher import Secrets
-from suyton.adapters.payloads.keys import PayloadKeys, add_key, create_key_file, promote_key
-from suyton.adapters.webhooks import with_fresh_key
+from suyton.adapters.payloads.keys import PayloadKeys, add_key, create_key_file, promote_newest_key
+from suyton.adapters.webhooks import add_new_signing_key
 from suyton.domain.authority import Role
 from suyton.domain.subscription import Subscribe
 from tests.adapters.persistence import samples
@@ -32,9 +32,9 @@ def environment(folder, database_url, address):
 def subscribe(database, keys):
     settle(database)
     administrator, now = samples.someone("a", (Role.ADMINISTRATOR, "bac-kan")), datetime.now(UTC)
-    asked = with_fresh_key(Subscribe(administrator, "Văn thư", "https://a.test"), Secrets(keys))
-    case = asked.subscription("s-1", "bac-kan", now)
-    database.subscriptions.do(case, asked, "key", now, rule_packs().packs()[-1])
+    request = add_new_signing_key(Subscribe(administrator, "Văn thư", "https://a.test"), Secrets(keys))
+    case = request.build_subscription("s-1", "bac-kan", now)
+    database.subscriptions.apply_request(case, request, "key", now, rule_packs().packs()[-1])
 
 
 @pytest.mark.proof
@@ -49,7 +49,7 @@ async def test_an_older_key_is_needed_while_anything_names_it(sqlite_database, s
             return status, capsys.readouterr().out
 
         old = add_key(file)
-        promote_key(file)
+        promote_newest_key(file)
         free = f"Key {unused} can be removed; keep a copy for backups.\n"
         assert await check() == (0, free)
 
@@ -63,15 +63,15 @@ async def test_an_older_key_is_needed_while_anything_names_it(sqlite_database, s
         action = ScheduleActionStartWorkflow("Case", True, id="daily", task_queue="none")
         await client.create_schedule("daily", Schedule(action, ScheduleSpec()))
         add_key(file)
-        promote_key(file)
+        promote_newest_key(file)
         uses = "ended workflows: 1, open workflows: 1, schedules: 1, subscriptions: 1"
         expected = (1, f"Key {old} is still needed ({uses}).\n{free}")
         await until(check, lambda found: found == expected)
 
 
-def test_no_key_is_called_unused_while_temporal_is_away(sqlite_url, tmp_path, capsys):
+def test_no_key_is_called_unused_while_temporal_is_unavailable(sqlite_url, tmp_path, capsys):
     create_key_file(tmp_path / "keys")
     add_key(tmp_path / "keys")
     assert run(["payload-keys", "check"], environment(tmp_path, sqlite_url, NO_SERVER)) == 2
-    said = capsys.readouterr()
-    assert (said.out, "Keep every key" in said.err) == ("", True)
+    output = capsys.readouterr()
+    assert (output.out, "Keep every key" in output.err) == ("", True)

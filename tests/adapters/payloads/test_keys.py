@@ -11,7 +11,7 @@ from suyton.adapters.payloads.keys import (
     PayloadKeys,
     add_key,
     create_key_file,
-    promote_key,
+    promote_newest_key,
     read_payload_keys,
 )
 from suyton.settings import Settings
@@ -41,7 +41,7 @@ def test_an_added_key_closes_nothing_before_it_is_promoted(file):
     first = create_key_file(file)
     second = add_key(file)
     assert list(PayloadKeys.read(file).keys) == [first, second]
-    assert promote_key(file) == second
+    assert promote_newest_key(file) == second
     assert list(PayloadKeys.read(file).keys) == [second, first]
     assert stat.S_IMODE(file.stat().st_mode) == 0o600
     assert [path.name for path in file.parent.iterdir()] == [file.name]
@@ -57,7 +57,7 @@ def test_an_added_key_closes_nothing_before_it_is_promoted(file):
         ("khóa " + "A" * 44 + "\n", "line 1"),
     ],
 )
-def test_a_wrong_file_is_told_in_one_sentence(file, text, told):
+def test_a_wrong_file_is_reported_in_one_sentence(file, text, told):
     file.write_text(text, encoding="utf-8")
     with pytest.raises(KeysFault, match=told):
         PayloadKeys.read(file)
@@ -76,7 +76,7 @@ def test_without_the_setting_nothing_is_encrypted():
     assert read_payload_keys(Settings.read(NEEDED | {"SUYTON_PAYLOAD_KEYS_FILE": ""})) is None
 
 
-def test_a_file_that_is_not_there_is_told_with_how_to_make_one(file):
+def test_a_missing_file_is_reported_with_how_to_make_one(file):
     settings = Settings.read(NEEDED | {"SUYTON_PAYLOAD_KEYS_FILE": str(file)})
     with pytest.raises(KeysFault, match="payload-keys new"):
         read_payload_keys(settings)

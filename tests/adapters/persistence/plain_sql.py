@@ -1,4 +1,4 @@
-"""SQL sent straight to the database, past the ports; the guards of the book stay in place."""
+"""Raw SQL that bypasses the ports. The audit log's guards stay in place."""
 
 from typing import Any
 

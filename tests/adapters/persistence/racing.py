@@ -1,4 +1,4 @@
-"""Many threads at one gate: what each of them came to, result or refusal."""
+"""Start many threads at once, and collect each one's result or exception."""
 
 import threading
 from collections.abc import Callable, Sequence
@@ -9,7 +9,7 @@ T = TypeVar("T")
 
 
 def race(acts: Sequence[Callable[[], T]]) -> tuple[list[T], list[Exception]]:
-    """Start all acts at the same moment; the results of some, the errors of the others."""
+    """Start all acts at once, and return the results and the exceptions."""
     gate = threading.Barrier(len(acts))
 
     def run(act: Callable[[], T]) -> T:
@@ -18,6 +18,6 @@ def race(acts: Sequence[Callable[[], T]]) -> tuple[list[T], list[Exception]]:
 
     with ThreadPoolExecutor(len(acts)) as pool:
         futures = [pool.submit(run, act) for act in acts]
-    faults = [future.exception() for future in futures]
+    errors = [future.exception() for future in futures]
     done = [future.result() for future in futures if future.exception() is None]
-    return done, [fault for fault in faults if isinstance(fault, Exception)]
+    return done, [error for error in errors if isinstance(error, Exception)]

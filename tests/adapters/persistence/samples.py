@@ -6,7 +6,7 @@ from decimal import Decimal
 from typing import Any
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import PROCESS, Actor, Appointment, Assignment, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Actor, Appointment, Assignment, Role
 from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, LineResult, Tally, TallyLine, Voter
 from suyton.domain.ballot.ties import SecondBallot
 from suyton.domain.decision import issue as decision_issue
@@ -63,7 +63,7 @@ def act(key: str, actor: Actor, at: datetime = NOW, reason: str = "") -> Act:
 
 def done(case: CaseT, request: Request[CaseT], key: str, at: datetime = NOW) -> Step[CaseT]:
     """What a person's request comes to."""
-    return request.step(case, act_of(request, at, key), rulebook())
+    return request.validate_and_apply(case, act_of(request, at, key), rulebook())
 
 
 def altered(step: Step[CaseT], **changes: Any) -> Step[CaseT]:
@@ -72,7 +72,7 @@ def altered(step: Step[CaseT], **changes: Any) -> Step[CaseT]:
 
 
 def dated(step: Step[CaseT], at: datetime) -> Step[CaseT]:
-    """The same step, entered at another moment."""
+    """Return the same step with another timestamp."""
     return replace(step, entry=replace(step.entry, at=at))
 
 
@@ -84,7 +84,7 @@ def new_nomination(unit_id: str = "ban-dan-toc", year: int = 2023) -> Nomination
 
 def proposed(unit_id: str = "ban-dan-toc", year: int = 2023, key: str = "k1") -> Step[Nomination]:
     proposing = Act(key, officer(unit_id), NOW, attachments=(PAPER,))
-    return nomination.step(new_nomination(unit_id, year), NominationAct.PROPOSE, proposing)
+    return nomination.apply_nomination_act(new_nomination(unit_id, year), NominationAct.PROPOSE, proposing)
 
 
 def at_stage(stage: NominationStage, unit_id: str = "ban-dan-toc") -> Step[Nomination]:
@@ -93,7 +93,7 @@ def at_stage(stage: NominationStage, unit_id: str = "ban-dan-toc") -> Step[Nomin
 
 
 def store(database: Database, stage: NominationStage, unit_id: str = "ban-dan-toc", **changes: Any) -> Nomination:
-    """A case that stands in the register at a stage, and is otherwise as ``changes`` say."""
+    """Store a case at this stage, with ``changes`` applied."""
     step = at_stage(stage, unit_id)
     state = replace(step.state, **changes)
     database.register.record_nomination(Step(state, replace(step.entry, chain=state.chain)))
@@ -101,13 +101,13 @@ def store(database: Database, stage: NominationStage, unit_id: str = "ban-dan-to
 
 
 def propose(database: Database, unit_id: str = "ban-dan-toc") -> Nomination:
-    """A case that stands in the register as it was proposed."""
+    """Store a newly proposed case."""
     return store(database, NominationStage.IN_BLOC, unit_id)
 
 
 def move(database: Database, case: Nomination, what: NominationAct, by: Act, clock: Clock = Clock()) -> Nomination:
-    """A case as it stands in the register after one more act."""
-    step = nomination.step(case, what, by, clock=clock)
+    """Apply one more act to a case, and store it."""
+    step = nomination.apply_nomination_act(case, what, by, clock=clock)
     database.register.record_nomination(step)
     return step.state
 
@@ -168,10 +168,10 @@ def drafted(items: tuple[Nomination, ...], decision_id: str = "d-1") -> Step[Dec
     return done(new_decision(items, decision_id), Draft(STANDING), f"{decision_id}:draft")
 
 
-def prepared(laid: Decision, at: datetime = NOW, names: tuple[Recipient, ...] = ()) -> Step[Decision]:
-    draft = decision_issue.with_signing_capacity(laid, ASSIGNMENT, act("", SIGNER, at))
-    drawn = DrawnPaper(draft, names or laid.recipients, PAPER)
-    return done(laid, Prepare(SIGNER, drawn), f"{laid.id}:prepare", at)
+def prepared(decision: Decision, at: datetime = NOW, names: tuple[Recipient, ...] = ()) -> Step[Decision]:
+    draft = decision_issue.with_signing_capacity(decision, ASSIGNMENT, act("", SIGNER, at))
+    rendered = DrawnPaper(draft, names or decision.recipients, PAPER)
+    return done(decision, Prepare(SIGNER, rendered), f"{decision.id}:prepare", at)
 
 
 def signed(ready: Decision, at: datetime = NOW) -> Step[Decision]:
@@ -179,16 +179,16 @@ def signed(ready: Decision, at: datetime = NOW) -> Step[Decision]:
     return done(ready, signing, f"{ready.id}:sign", at)
 
 
-def numbered(laid: Decision, at: datetime = NOW) -> Step[Decision]:
-    return done(laid, Number(CLERK), f"{laid.id}:number", at)
+def numbered(decision: Decision, at: datetime = NOW) -> Step[Decision]:
+    return done(decision, Number(CLERK), f"{decision.id}:number", at)
 
 
-def filled(laid: Decision) -> Step[Decision]:
-    return decision_issue.enter_numbered_paper(laid, PAPER, act(f"{laid.id}:filled", PROCESS))
+def filled(decision: Decision) -> Step[Decision]:
+    return decision_issue.record_numbered_paper(decision, PAPER, act(f"{decision.id}:filled", SYSTEM_ACTOR))
 
 
-def issued(laid: Decision) -> Step[Decision]:
-    return done(laid, Issue(CLERK, PAPER), f"{laid.id}:issue")
+def issued(decision: Decision) -> Step[Decision]:
+    return done(decision, Issue(CLERK, PAPER), f"{decision.id}:issue")
 
 
 RULE = BallotRule(Ratio(4, 5), Ratio(2, 3), True, 1, Citation("Điều 30", False))

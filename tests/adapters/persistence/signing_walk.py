@@ -10,9 +10,9 @@ from tests.adapters.persistence.samples import NOW
 
 
 def to_be_signed(database: Database, draft: Step[Decision], at: datetime = NOW) -> Step[Decision]:
-    """Laid before its signer and prepared; the step that signs it."""
-    laid = database.register.record_decision(draft).decision
-    ready = database.register.record_decision(samples.prepared(laid, at)).decision
+    """Submit and prepare the draft, and return the step that signs it."""
+    submitted = database.register.record_decision(draft).decision
+    ready = database.register.record_decision(samples.prepared(submitted, at)).decision
     return samples.signed(ready, at)
 
 

@@ -25,10 +25,10 @@ def known(database: Database) -> Database:
 
 def test_the_right_password_opens_the_account_and_nothing_else_does(known):
     credentials = known.credentials
-    assert credentials.check_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
-    assert credentials.check_password("ban-dan-toc", "mat khau", NOW) is None
-    assert credentials.check_password("ban-dan-toc", "", NOW) is None
-    assert credentials.check_password("nobody", "mật khẩu", NOW) is None
+    assert credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
+    assert credentials.authenticate_by_password("ban-dan-toc", "mat khau", NOW) is None
+    assert credentials.authenticate_by_password("ban-dan-toc", "", NOW) is None
+    assert credentials.authenticate_by_password("nobody", "mật khẩu", NOW) is None
 
 
 class _CountingHasher(PasswordHasher):
@@ -42,9 +42,9 @@ class _CountingHasher(PasswordHasher):
 def test_an_unknown_login_costs_the_same_work_as_a_known_one(known, database_url):
     hasher = _CountingHasher(time_cost=1, memory_cost=8, parallelism=1)
     with Database.connect(database_url, hasher=hasher) as counted:
-        counted.credentials.check_password("nobody", "mật khẩu", NOW)
+        counted.credentials.authenticate_by_password("nobody", "mật khẩu", NOW)
         assert hasher.checked == 1
-        counted.credentials.check_password("ban-dan-toc", "mật khẩu", NOW)
+        counted.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW)
         assert hasher.checked == 2
 
 
@@ -56,50 +56,50 @@ def test_a_password_is_stored_as_an_argon2id_hash(known):
 
 def test_a_hash_made_with_weaker_parameters_is_renewed_at_sign_in(known, database_url):
     with Database.connect(database_url) as strict:
-        assert strict.credentials.check_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
+        assert strict.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
         (stored,) = read_column(strict, "SELECT password_hash FROM accounts")
     assert "m=65536" in stored
-    assert known.credentials.check_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
+    assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == ACCOUNT
 
 
 def test_an_account_without_a_password_cannot_be_signed_in_to(database):
     database.accounts.save_account(ACCOUNT, None)
-    assert database.credentials.check_password("ban-dan-toc", "", NOW) is None
+    assert database.credentials.authenticate_by_password("ban-dan-toc", "", NOW) is None
 
 
 def test_saving_an_account_keeps_its_password_unless_a_new_one_is_given(known):
     renamed = replace(ACCOUNT, name="Trần Văn B")
     known.accounts.save_account(renamed, None)
-    assert known.credentials.check_password("ban-dan-toc", "mật khẩu", NOW) == renamed
+    assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) == renamed
     known.accounts.save_account(renamed, "khác")
-    assert known.credentials.check_password("ban-dan-toc", "mật khẩu", NOW) is None
-    assert known.accounts.accounts() == (renamed,)
-    assert known.accounts.account("ban-dan-toc") == renamed
+    assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) is None
+    assert known.accounts.list_accounts() == (renamed,)
+    assert known.accounts.get_account("ban-dan-toc") == renamed
 
 
 def test_a_session_lasts_until_it_expires_or_is_ended(known):
     credentials = known.credentials
-    secret, session = credentials.open_session("ban-dan-toc", NOW, later(hours=8))
-    assert known.callers.by_session(secret, NOW).session == session
+    secret, session = credentials.create_session("ban-dan-toc", NOW, later(hours=8))
+    assert known.callers.authenticate_by_session(secret, NOW).session == session
     assert (session.account, session.expires_at) == (ACCOUNT, later(hours=8))
-    assert known.callers.by_session(secret, later(hours=1)) is None, "nobody used it for an hour"
+    assert known.callers.authenticate_by_session(secret, later(hours=1)) is None, "nobody used it for an hour"
     credentials.record_last_use(secret, later(hours=7.5))
-    assert known.callers.by_session(secret, later(hours=7.9)) is not None
-    assert known.callers.by_session(secret, later(hours=8)) is None
-    assert known.callers.by_session("x", NOW) is None
+    assert known.callers.authenticate_by_session(secret, later(hours=7.9)) is not None
+    assert known.callers.authenticate_by_session(secret, later(hours=8)) is None
+    assert known.callers.authenticate_by_session("x", NOW) is None
     credentials.end_session(secret)
-    assert known.callers.by_session(secret, NOW) is None
+    assert known.callers.authenticate_by_session(secret, NOW) is None
 
 
 def test_sessions_differ_in_secret_and_csrf(known):
-    opened = [known.credentials.open_session("ban-dan-toc", NOW, later(hours=8)) for _ in range(2)]
+    opened = [known.credentials.create_session("ban-dan-toc", NOW, later(hours=8)) for _ in range(2)]
     assert len({value for secret, session in opened for value in (secret, session.csrf)}) == 4
     assert all(len(secret) >= 43 for secret, _ in opened)
 
 
 def test_expired_sessions_are_swept_out_at_the_next_sign_in(known):
-    known.credentials.open_session("ban-dan-toc", NOW, later(hours=8))
-    known.credentials.open_session("ban-dan-toc", later(hours=9), later(hours=17))
+    known.credentials.create_session("ban-dan-toc", NOW, later(hours=8))
+    known.credentials.create_session("ban-dan-toc", later(hours=9), later(hours=17))
     assert read_column(known, "SELECT count(*) FROM sessions") == [1]
 
 
@@ -107,21 +107,21 @@ def test_a_token_works_until_it_expires_or_is_revoked(known):
     credentials = known.credentials
     secret, token = credentials.issue_token("ban-dan-toc", "máy", NOW, later(days=1))
     lasting, other = credentials.issue_token("ban-dan-toc", "khác", later(hours=1), None)
-    found = known.callers.by_token(secret, NOW)
+    found = known.callers.authenticate_by_token(secret, NOW)
     assert (found.account, found.token) == (ACCOUNT, token)
-    assert known.callers.by_token(secret, later(days=1)) is None
-    assert known.callers.by_token(lasting, later(days=999)).token == other
-    assert credentials.tokens("ban-dan-toc") == (other, token)
+    assert known.callers.authenticate_by_token(secret, later(days=1)) is None
+    assert known.callers.authenticate_by_token(lasting, later(days=999)).token == other
+    assert credentials.list_tokens("ban-dan-toc") == (other, token)
     with pytest.raises(Unknown):
         credentials.revoke_token("so-y-te", token.id)
     credentials.revoke_token("ban-dan-toc", token.id)
-    assert known.callers.by_token(secret, NOW) is None
+    assert known.callers.authenticate_by_token(secret, NOW) is None
     with pytest.raises(Unknown):
         credentials.revoke_token("ban-dan-toc", token.id)
 
 
 def test_secrets_are_stored_as_hashes_only(known):
-    cookie, _ = known.credentials.open_session("ban-dan-toc", NOW, later(hours=8))
+    cookie, _ = known.credentials.create_session("ban-dan-toc", NOW, later(hours=8))
     bearer, _ = known.credentials.issue_token("ban-dan-toc", "máy", NOW, None)
     with known.engine.connect() as connection:
         stored = [
@@ -132,36 +132,36 @@ def test_secrets_are_stored_as_hashes_only(known):
 
 
 def test_an_inactive_account_opens_nothing(known):
-    cookie, _ = known.credentials.open_session("ban-dan-toc", NOW, later(hours=8))
+    cookie, _ = known.credentials.create_session("ban-dan-toc", NOW, later(hours=8))
     bearer, _ = known.credentials.issue_token("ban-dan-toc", "máy", NOW, None)
     known.accounts.save_account(replace(ACCOUNT, active=False), None)
-    assert known.credentials.check_password("ban-dan-toc", "mật khẩu", NOW) is None
-    assert known.callers.by_session(cookie, NOW) is None
-    assert known.callers.by_token(bearer, NOW) is None
+    assert known.credentials.authenticate_by_password("ban-dan-toc", "mật khẩu", NOW) is None
+    assert known.callers.authenticate_by_session(cookie, NOW) is None
+    assert known.callers.authenticate_by_token(bearer, NOW) is None
 
 
 def test_an_actor_holds_all_their_appointments(known):
     first = Appointment(Role.UNIT_OFFICER, "ban-dan-toc", LONG_AGO)
     second = Appointment(Role.BLOC_LEADER, "vhxh", NOW, later(days=365))
     for appointment in (second, first, first):
-        known.accounts.appoint("ban-dan-toc", appointment)
-    actor = known.accounts.actor("ban-dan-toc")
+        known.accounts.add_appointment("ban-dan-toc", appointment)
+    actor = known.accounts.get_actor("ban-dan-toc")
     assert (actor.account_id, actor.name) == ("ban-dan-toc", "Nguyễn Thị A")
     assert actor.appointments == (first, second)
     ended = replace(second, valid_to=later(days=1))
-    known.accounts.appoint("ban-dan-toc", ended)
-    assert known.accounts.actor("ban-dan-toc").appointments == (first, ended)
+    known.accounts.add_appointment("ban-dan-toc", ended)
+    assert known.accounts.get_actor("ban-dan-toc").appointments == (first, ended)
 
 
 def test_somebody_unknown_is_unknown(database):
     appointment = Appointment(Role.UNIT_OFFICER, "x", LONG_AGO)
     with pytest.raises(Unknown):
-        database.accounts.account("x")
+        database.accounts.get_account("x")
     with pytest.raises(Unknown):
-        database.accounts.actor("x")
+        database.accounts.get_actor("x")
     with pytest.raises(Unknown):
-        database.accounts.appoint("x", appointment)
+        database.accounts.add_appointment("x", appointment)
     with pytest.raises(Unknown):
-        database.credentials.open_session("x", NOW, later(hours=8))
+        database.credentials.create_session("x", NOW, later(hours=8))
     with pytest.raises(Unknown):
         database.credentials.issue_token("x", "máy", NOW, None)

@@ -1,4 +1,4 @@
-"""The box: who may put a paper in, when, and what is left behind."""
+"""The ballot box: who may cast a paper, when, and what is stored."""
 
 from dataclasses import replace
 
@@ -7,8 +7,8 @@ import pytest
 from suyton.adapters.ballot_encryption import count_file
 from suyton.adapters.persistence.accounts import Account
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import PROCESS, Actor, Appointment, Role
-from suyton.domain.ballot.ballot import Ballot, BallotStage, Choice, Choices, Turnout, Voter, count
+from suyton.domain.authority import SYSTEM_ACTOR, Actor, Appointment, Role
+from suyton.domain.ballot.ballot import Ballot, BallotStage, Choice, Choices, Turnout, Voter, tally_ballot
 from suyton.domain.ballot.published import PublishedCount, PublishedPaper
 from suyton.domain.errors import (
     ActedOnSince,
@@ -41,28 +41,28 @@ def opened(database: Database) -> Database:
     return database
 
 
-def test_a_ballot_is_kept_as_it_was_opened(opened):
-    view = opened.records.ballot(BALLOT.id)
+def test_a_ballot_is_stored_as_it_was_opened(opened):
+    view = opened.records.get_ballot_view(BALLOT.id)
     assert (view.ballot, view.stage, view.tally) == (BALLOT, BallotStage.OPEN, None)
     assert view.turnout == Turnout(BALLOT.id, 0, 3, BALLOT.roll)
-    assert opened.records.ballots("round:2023.vhxh") == (view,)
-    assert opened.records.ballots("round:2024.vhxh") == ()
+    assert opened.records.list_ballot_views("round:2023.vhxh") == (view,)
+    assert opened.records.list_ballot_views("round:2024.vhxh") == ()
 
 
 def test_opening_twice_changes_nothing(opened):
     opened.box.cast(BALLOT.id, officer("u0"), YES, "u0:k", NOW)
     opened.box.open(BALLOT, "open", NOW)
     assert opened.box.turnout(BALLOT.id).cast == 1
-    assert len(opened.records.chain(CHAIN)) == 2
+    assert len(opened.records.list_chain_entries(CHAIN)) == 2
 
 
 def test_casting_leaves_a_receipt_an_entry_and_word_for_the_workflow(opened):
     receipt = opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(hours=1))
-    entry = opened.records.chain(CHAIN)[-1]
+    entry = opened.records.list_chain_entries(CHAIN)[-1]
     assert (receipt.voter_id, receipt.cast_at) == ("u1", later(hours=1))
     assert (receipt.sequence, receipt.hash) == (entry.sequence, entry.hash)
     assert (entry.entry.tag, entry.entry.account_id) == ("voter:ballot:cast", "u1")
-    (word,) = opened.outbox.pending(10)
+    (word,) = opened.outbox.list_pending_updates(10)
     assert (word.workflow_id, word.turnout) == ("round:2023.vhxh", Turnout(BALLOT.id, 1, 3))
     assert [voter.id for voter in opened.box.turnout(BALLOT.id).awaited] == ["u0", "u2"]
 
@@ -71,7 +71,7 @@ def test_the_same_paper_sent_twice_is_one_paper_and_one_receipt(opened):
     first = opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
     assert opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(hours=1)) == first
     assert opened.box.turnout(BALLOT.id).cast == 1
-    assert len(opened.outbox.pending(10)) == 1
+    assert len(opened.outbox.list_pending_updates(10)) == 1
     opened.box.close(BALLOT.id, "close", later(hours=2))
     assert opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(hours=3)) == first
 
@@ -101,7 +101,7 @@ def test_a_key_of_somebody_else_gives_no_receipt(opened):
 REFUSED: list[tuple[type[Exception], Actor, Choices, int]] = [
     (NotOnRoll, officer("u9"), YES, 1),
     (NotOnRoll, someone("u1"), YES, 1),
-    (NotOnRoll, PROCESS, YES, 1),
+    (NotOnRoll, SYSTEM_ACTOR, YES, 1),
     (PaperIncomplete, officer("u1"), dict(list(YES.items())[:1]), 1),
     (PaperForeign, officer("u1"), {**YES, "2023.x": Choice.YES}, 1),
     (BallotNotOpen, officer("u1"), YES, -1),
@@ -114,8 +114,8 @@ def test_a_paper_that_may_not_go_in_leaves_no_trace(opened, fault, actor, choice
     with pytest.raises(fault):
         opened.box.cast(BALLOT.id, actor, choices, "k", later(hours=hour))
     assert opened.box.turnout(BALLOT.id).cast == 0
-    assert opened.outbox.pending(10) == ()
-    assert len(opened.records.chain(CHAIN)) == 1
+    assert opened.outbox.list_pending_updates(10) == ()
+    assert len(opened.records.list_chain_entries(CHAIN)) == 1
 
 
 def test_a_ballot_that_is_not_there_is_unknown(database):
@@ -149,7 +149,7 @@ def test_papers_are_given_from_a_closed_box_only(opened):
     assert sorted(box.papers, key=str) == [PublishedPaper(dict(NO)), PublishedPaper(dict(YES))]
 
 
-def test_the_count_is_kept_and_published_with_its_entry(opened):
+def test_the_count_is_stored_and_published_with_its_entry(opened):
     opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
     published = _count([YES], ("ab" * 32,))
     with pytest.raises(WrongStage):
@@ -160,30 +160,30 @@ def test_the_count_is_kept_and_published_with_its_entry(opened):
     assert opened.box.tally(BALLOT.id) is None
     opened.box.record_count(published, "count", NOW)
     opened.box.record_count(published, "count", NOW)
-    view = opened.records.ballot(BALLOT.id)
+    view = opened.records.get_ballot_view(BALLOT.id)
     assert (view.stage, view.tally) == (BallotStage.COUNTED, published.tally)
     assert opened.box.tally(BALLOT.id) == published.tally
     assert opened.box.published(BALLOT.id) == published
-    counted = opened.records.chain(CHAIN)[-1].entry
-    assert counted.facts["published"] == count_file.sum_of(count_file.to_text(published))
-    tags = [sealed.entry.tag for sealed in opened.records.chain(CHAIN)]
+    counted = opened.records.list_chain_entries(CHAIN)[-1].entry
+    assert counted.facts["published"] == count_file.hash_count_text(count_file.serialize_count(published))
+    tags = [hashed.entry.tag for hashed in opened.records.list_chain_entries(CHAIN)]
     assert tags == ["process:ballot:opened", "voter:ballot:cast", "process:ballot:closed", "process:ballot:counted"]
 
 
-def _count(papers: list[Choices], sealed: tuple[str, ...]) -> PublishedCount:
+def _count(papers: list[Choices], paper_hashes: tuple[str, ...]) -> PublishedCount:
     opened = tuple(PublishedPaper(paper) for paper in papers)
-    return PublishedCount(BALLOT, sealed, opened, (), (), count(BALLOT, papers))
+    return PublishedCount(BALLOT, paper_hashes, opened, (), (), tally_ballot(BALLOT, papers))
 
 
 def test_an_extension_keeps_the_box_open_longer(opened):
     opened.box.extend(BALLOT.id, later(days=4), "extend", NOW)
     opened.box.extend(BALLOT.id, later(days=4), "extend", NOW)
     opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(days=3))
-    assert opened.records.ballot(BALLOT.id).ballot.closes_at == later(days=4)
-    assert len(opened.records.chain(CHAIN)) == 3
+    assert opened.records.get_ballot_view(BALLOT.id).ballot.closes_at == later(days=4)
+    assert len(opened.records.list_chain_entries(CHAIN)) == 3
 
 
-def test_an_extension_is_heeded_where_papers_were_cast_before_it(opened):
+def test_an_extension_applies_where_papers_were_cast_before_it(opened):
     opened.box.cast(BALLOT.id, officer("u0"), YES, "u0:k", NOW)
     opened.box.extend(BALLOT.id, later(days=4), "extend", NOW)
     opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", later(days=3))
@@ -192,14 +192,14 @@ def test_an_extension_is_heeded_where_papers_were_cast_before_it(opened):
 
 
 def test_each_voter_has_a_task_until_the_paper_is_in(opened):
-    task = opened.records.tasks(officer("u1"), NOW)[0]
+    task = opened.records.list_user_tasks(officer("u1"), NOW)[0]
     assert (task.act, task.until, task.subject) == ("cast", later(days=2), CHAIN)
     opened.box.extend(BALLOT.id, later(days=4), "extend", NOW)
-    assert {task.until for task in opened.records.awaited(CHAIN)} == {later(days=4)}
+    assert {task.until for task in opened.records.list_case_tasks(CHAIN)} == {later(days=4)}
     opened.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
-    assert [task.scope_id for task in opened.records.awaited(CHAIN)] == ["u0", "u2"]
+    assert [task.scope_id for task in opened.records.list_case_tasks(CHAIN)] == ["u0", "u2"]
     opened.box.close(BALLOT.id, "close", NOW)
-    assert opened.records.awaited(CHAIN) == ()
+    assert opened.records.list_case_tasks(CHAIN) == ()
 
 
 def _council_ballot() -> Ballot:
@@ -211,10 +211,10 @@ def test_a_council_member_votes_in_person(database):
     database.box.open(_council_ballot(), "open", NOW)
     member = someone("uv-1", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
     other = someone("uv-9", (Role.COUNCIL_MEMBER, "hoi-dong-tdkt"))
-    assert [task.account_id for task in database.records.tasks(member, NOW)] == ["uv-1"]
-    assert database.records.tasks(other, NOW) == ()
+    assert [task.account_id for task in database.records.list_user_tasks(member, NOW)] == ["uv-1"]
+    assert database.records.list_user_tasks(other, NOW) == ()
     database.box.cast("s-1.b1", member, YES, "uv-1:k", NOW)
-    assert database.records.tasks(member, NOW) == ()
+    assert database.records.list_user_tasks(member, NOW) == ()
     with pytest.raises(NotOnRoll):
         database.box.cast("s-1.b1", other, YES, "uv-9:k", NOW)
 
@@ -224,7 +224,7 @@ def test_a_member_who_has_left_is_awaited_in_vain(database):
         login = f"uv-{number}"
         database.accounts.save_account(Account(login, login, login), "mật khẩu")
         seat = Appointment(Role.COUNCIL_MEMBER, "hoi-dong-tdkt", NOW, later(days=1) if number == 2 else None)
-        database.accounts.appoint(login, seat)
+        database.accounts.add_appointment(login, seat)
     database.box.open(_council_ballot(), "open", NOW)
     assert database.records.list_awaited_former_members(NOW) == {}
     assert database.records.list_awaited_former_members(later(days=1)) == {"sitting:s-1": ("uv-2",)}
@@ -233,10 +233,10 @@ def test_a_member_who_has_left_is_awaited_in_vain(database):
 def test_the_outbox_forgets_what_was_sent(opened):
     for unit_id in ("u0", "u1", "u2"):
         opened.box.cast(BALLOT.id, officer(unit_id), YES, f"{unit_id}:k", NOW)
-    words = opened.outbox.pending(2)
+    words = opened.outbox.list_pending_updates(2)
     assert [word.turnout.cast for word in words] == [1, 2]
-    opened.outbox.sent([word.id for word in words])
-    assert [word.turnout.cast for word in opened.outbox.pending(10)] == [3]
+    opened.outbox.delete_sent_updates([word.id for word in words])
+    assert [word.turnout.cast for word in opened.outbox.list_pending_updates(10)] == [3]
 
 
 MARKED = replace(RULE, quota=None, form=PaperForm.CHOOSE, choose_at_most=1, tie=TieRule.CASTING)
@@ -250,8 +250,8 @@ def marking(database: Database) -> Database:
     return database
 
 
-def test_a_ballots_own_rules_are_kept_with_it(marking):
-    assert marking.records.ballot(BALLOT.id).ballot == CHOSEN
+def test_a_ballots_own_rules_are_stored_with_it(marking):
+    assert marking.records.get_ballot_view(BALLOT.id).ballot == CHOSEN
 
 
 def test_a_paper_with_too_many_marks_leaves_the_voter_free_to_send_another(marking):
@@ -273,7 +273,7 @@ def test_a_unit_is_not_asked_about_itself_where_the_rules_say_so(database):
     itself = replace(BALLOT, rules=(rule,), slate=(replace(first, unit_id="u1"), second))
     database.register.record_round(samples.opened_round())
     database.box.open(itself, "open", NOW)
-    assert database.records.ballot(BALLOT.id).ballot == itself
+    assert database.records.get_ballot_view(BALLOT.id).ballot == itself
     with pytest.raises(OwnLine):
         database.box.cast(BALLOT.id, officer("u1"), YES, "u1:k", NOW)
     database.box.cast(BALLOT.id, officer("u1"), {second.nomination_id: Choice.NO}, "u1:2", NOW)

@@ -1,4 +1,4 @@
-"""Whoever changes units takes the record along; who only has the same name does not."""
+"""A person's record follows them to another unit; a namesake does not get it."""
 
 from typing import Any
 
@@ -43,7 +43,7 @@ def test_titles_and_initiatives_count_at_the_new_unit(database):
     person(database, UNIT, "thuy")
     confirm(database, "thuy", UNIT)
     case = person(database, NEXT, "thuy-2", subject_name="Vũ Thị Thủy")
-    assert [one.subject_id for one in database.records.namesakes_of(case)] == ["thuy"]
+    assert [one.subject_id for one in database.records.list_namesake_nominations(case)] == ["thuy"]
 
     records = database.subject_records
     with pytest.raises(NotAuthorised):
@@ -55,7 +55,7 @@ def test_titles_and_initiatives_count_at_the_new_unit(database):
     judged = database.subject_records.evidence(build_evidence_query(case)).record
     assert [one.year for one in judged.honours] == [2022, 2021]
     assert [one.id for one in judged.initiatives] == ["sk-1"]
-    assert database.records.namesakes_of(case) == ()
+    assert database.records.list_namesake_nominations(case) == ()
     with pytest.raises(WrongStage):
         records.carry("thuy", NEXT, STANDING, "again", NOW)
 
@@ -91,5 +91,5 @@ def test_one_collective_put_forward_by_two_bodies_is_seen(database):
     first = centre(UNIT, "Trung tâm Ứng dụng khoa học – công nghệ")
     second = centre(NEXT, "Trung tâm ứng dụng Khoa học - Công nghệ")
     centre("so-giao-duc", "Trung tâm Ứng dụng khoa học - công nghệ", year=2022)
-    assert database.records.namesakes_of(first) == (second,)
-    assert database.records.namesakes_of(second) == (first,)
+    assert database.records.list_namesake_nominations(first) == (second,)
+    assert database.records.list_namesake_nominations(second) == (first,)

@@ -1,11 +1,11 @@
-"""A nomination is on one agenda, and in one draft, at a time, until it has heard that it is free."""
+"""A nomination is on one agenda and in one draft at a time, until it is signalled that it is free."""
 
 from dataclasses import replace
 
 import pytest
 
 from suyton.adapters.persistence.database import Database
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.decision.requests import SendBack
 from suyton.domain.errors import ActedOnSince, CaseHeld, NominationNotReady, Unknown
 from suyton.domain.nomination import nomination
@@ -27,8 +27,8 @@ from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, SIGNER, STANDING, act, done
 
 
-def _hears(database: Database, before: Nomination, what: NominationAct, key: str) -> Nomination:
-    return samples.move(database, before, what, Act(key, PROCESS, NOW, reason="Theo danh sách"))
+def _apply_signal(database: Database, before: Nomination, what: NominationAct, key: str) -> Nomination:
+    return samples.move(database, before, what, Act(key, SYSTEM_ACTOR, NOW, reason="Theo danh sách"))
 
 
 def test_an_agenda_lists_only_nominations_that_await_the_council(database):
@@ -37,7 +37,7 @@ def test_an_agenda_lists_only_nominations_that_await_the_council(database):
         database.register.record_sitting(samples.convened((early,)))
     with pytest.raises(Unknown):
         database.register.record_sitting(samples.convened((samples.new_nomination("x"),)))
-    assert database.records.chain("sitting:s-1") == ()
+    assert database.records.list_chain_entries("sitting:s-1") == ()
 
 
 def test_a_second_agenda_cannot_list_what_the_first_has(database):
@@ -48,7 +48,7 @@ def test_a_second_agenda_cannot_list_what_the_first_has(database):
     assert database.register.record_sitting(samples.convened((item,))) == receipt
 
 
-def test_a_cancelled_sitting_frees_a_nomination_once_it_has_heard(database):
+def test_a_cancelled_sitting_frees_a_nomination_once_it_is_signalled(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     step = samples.convened((item,))
     database.register.record_sitting(step)
@@ -56,23 +56,23 @@ def test_a_cancelled_sitting_frees_a_nomination_once_it_has_heard(database):
     database.register.record_sitting(called_off)
     with pytest.raises(NominationNotReady):
         database.register.record_sitting(samples.convened((item,), "s-2"))
-    listed = _hears(database, item, NominationAct.PLACE_ON_AGENDA, "w1")
-    free = _hears(database, listed, NominationAct.TAKE_OFF_AGENDA, "w2")
+    listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA, "w1")
+    free = _apply_signal(database, listed, NominationAct.TAKE_OFF_AGENDA, "w2")
     database.register.record_sitting(samples.convened((free,), "s-3"))
 
 
-def test_a_sitting_that_ends_lets_go_of_what_has_heard_of_it(database):
+def test_a_sitting_that_ends_releases_the_nominations_that_got_its_signal(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     step = samples.convened((item,))
     database.register.record_sitting(step)
-    listed = _hears(database, item, NominationAct.PLACE_ON_AGENDA, "w1")
+    listed = _apply_signal(database, item, NominationAct.PLACE_ON_AGENDA, "w1")
     called_off = done(step.state, Cancel(STANDING, "Bận"), "cancel")
     database.register.record_sitting(called_off)
     with pytest.raises(NominationNotReady, match="in_council"):
         database.register.record_sitting(samples.convened((listed,), "s-2"))
-    assert database.registered.find_lists_with_pending_signals() == (step.state.chain,)  # should its word be lost
-    free = _hears(database, listed, NominationAct.TAKE_OFF_AGENDA, "w2")
-    assert database.registered.find_lists_with_pending_signals() == ()
+    assert database.registered.list_cases_owing_signals() == (step.state.chain,)  # should its word be lost
+    free = _apply_signal(database, listed, NominationAct.TAKE_OFF_AGENDA, "w2")
+    assert database.registered.list_cases_owing_signals() == ()
     database.register.record_sitting(samples.convened((free,), "s-3"))
 
 
@@ -82,10 +82,10 @@ def test_a_draft_sent_back_frees_its_nominations(database):
     database.register.record_decision(step)
     with pytest.raises(NominationNotReady):
         database.register.record_decision(samples.drafted((item,), "d-2"))
-    listed = _hears(database, item, NominationAct.PLACE_ON_DECISION, "w1")
+    listed = _apply_signal(database, item, NominationAct.PLACE_ON_DECISION, "w1")
     returned = done(step.state, SendBack(SIGNER, "Sai tên"), "back")
     database.register.record_decision(returned)
-    free = _hears(database, listed, NominationAct.SEND_BACK, "w2")
+    free = _apply_signal(database, listed, NominationAct.SEND_BACK, "w2")
     database.register.record_decision(samples.drafted((free,), "d-2"))
 
 
@@ -94,7 +94,7 @@ def test_a_withdrawn_nomination_is_free_when_it_is_put_forward_again(database):
     database.register.record_sitting(samples.convened((item,)))
     unit = samples.officer(item.unit_id)
     gone = samples.move(database, item, NominationAct.WITHDRAW, act("out", unit, reason="Xin rút"))
-    back = nomination.step(gone, NominationAct.PROPOSE, act("in", unit))
+    back = nomination.apply_nomination_act(gone, NominationAct.PROPOSE, act("in", unit))
     ready = samples.altered(back, stage=NominationStage.AWAITING_COUNCIL)
     database.register.record_nomination(ready)
     database.register.record_sitting(samples.convened((ready.state,), "s-2"))
@@ -120,15 +120,15 @@ def test_what_is_held_is_listed_only_once_its_matter_is_concluded(database):
     database.register.record_sitting(samples.convened((_after(database, held, NO_FAULT),)))
 
 
-def test_what_was_held_before_it_heard_of_a_draft_is_free_for_another(database):
-    """It declines the first draft, so that no word of that one will free it."""
+def test_a_case_held_before_a_drafts_signal_arrives_is_free_for_another(database):
+    """It declines the first draft, so no signal from that draft will free it."""
     item = samples.store(database, NominationStage.AWAITING_DECISION)
     database.register.record_decision(samples.drafted((item,)))
     free = _after(database, item, OpenHold(STANDING, HoldCause.PRESS, "Báo nêu"), NO_FAULT)
     database.register.record_decision(samples.drafted((free,), "d-2"))
 
 
-def test_what_was_returned_before_it_heard_of_an_agenda_is_free_for_another(database):
+def test_a_case_returned_before_an_agendas_signal_arrives_is_free_for_another(database):
     item = samples.store(database, NominationStage.AWAITING_COUNCIL)
     database.register.record_sitting(samples.convened((item,)))
     unit = samples.officer(item.unit_id)

@@ -22,14 +22,14 @@ def _stored(database: Database, at: datetime) -> object:
         return connection.scalars(select(TABLE.c.at)).one()
 
 
-def test_a_moment_comes_back_in_utc_to_the_microsecond(database):
+def test_a_timestamp_comes_back_in_utc_to_the_microsecond(database):
     at = _stored(database, datetime(2023, 11, 2, 7, 0, 0, 1, tzinfo=HANOI))
     assert at == datetime(2023, 11, 2, 0, 0, 0, 1, tzinfo=UTC)
     assert isinstance(at, datetime)
     assert at.tzinfo is UTC
 
 
-def test_a_moment_without_its_zone_is_refused(database):
+def test_a_timestamp_without_its_zone_is_refused(database):
     with pytest.raises(StatementError, match="needs a time zone"):
         _stored(database, datetime(2023, 11, 2))  # noqa: DTZ001 (the fault under test)
 

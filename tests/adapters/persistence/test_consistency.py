@@ -20,8 +20,8 @@ from suyton.domain.decision.requests import Draft
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.nomination import without_personal_data
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.person import ABSENCE, APPOINTED
-from suyton.domain.record.keeping import FactStanding
+from suyton.domain.person import ABSENCE_TAG, APPOINTED_TAG
+from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.sitting.state import ItemVote, Opinion, SittingStage
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW, STANDING
@@ -48,9 +48,9 @@ def repair(awards):
     for _ in range(2):
         for violation in list_violations(database) * 2:
             assert violation.repair == remedies.REPAIR_DATA, violation
-            database.data_repairs.repair(violation, datetime.now(UTC))
+            database.data_repairs.repair_violation(violation, datetime.now(UTC))
     assert list_violations(database) == []
-    assert list(database.records.broken_links()) == []
+    assert list(database.records.find_broken_audit_links()) == []
 
 
 def run(awards, statement):
@@ -102,7 +102,7 @@ def test_an_honour_gets_the_standing_number_and_day_of_its_case(awards, standing
     assert found(awards) == [(Invariant.ONE_SOURCE, CASE, remedies.REPAIR_DATA)]
     repair(awards)
     assert honour(awards) == right
-    tags = [one.entry.tag for one in awards.database.records.chain(RECORD)]
+    tags = [one.entry.tag for one in awards.database.records.list_chain_entries(RECORD)]
     assert tags.count("process:record:repaired") == 1
 
 
@@ -233,7 +233,7 @@ def test_prizes_are_recalculated_for_the_day_of_their_decision(awards):
     pay_old_wage(awards, grant)
     assert found(awards) == [(Invariant.MONEY_FOLLOWS_DATE, grant.chain, remedies.REPAIR_DATA)]
     repair(awards)
-    repaired = awards.database.records.decision(grant.id)
+    repaired = awards.database.records.get_decision(grant.id)
     assert (repaired.wage_vnd, repaired.recipients) == (1_800_000, grant.recipients)
     assert repaired.total_vnd == grant.total_vnd
 
@@ -250,11 +250,11 @@ def test_a_wage_entered_after_the_signature_changes_nothing(awards):
     wages = awards.rulebook.base_wages
     raised = replace(wages[0], valid_from=date(2023, 10, 1), vnd=2_000_000)
     later = replace(awards.rulebook, pack_id="later", base_wages=(*wages, raised))
-    awards.database.rulebooks.keep([later], samples.later(days=9))
+    awards.database.rulebooks.save_rulebooks([later], samples.later(days=9))
     assert found(awards) == []
     pay_old_wage(awards, grant)
     repair(awards)
-    assert awards.database.records.decision(grant.id).wage_vnd == 1_800_000
+    assert awards.database.records.get_decision(grant.id).wage_vnd == 1_800_000
 
 
 def test_only_what_another_title_paid_is_deducted(awards):
@@ -269,7 +269,7 @@ def test_only_what_another_title_paid_is_deducted(awards):
 
 
 def test_a_number_given_twice_is_listed_across_pages(awards, monkeypatch):
-    monkeypatch.setattr(consistency, "LISTS_PAGE", 1)
+    monkeypatch.setattr(consistency, "LARGE_CASE_PAGE_SIZE", 1)
     first, second = awards.grant(), awards.grant("n2", 8)
     golden = replace(second.recipients[0], golden_number=first.recipients[0].golden_number)
     awards.rewrite(second.chain, number=first.number, recipients=(golden,))
@@ -303,13 +303,13 @@ def test_a_decision_drafted_and_issued_on_paper_by_one_account_is_listed(awards)
 
 def test_a_role_given_to_oneself_is_listed(awards):
     admin = samples.someone("quan-tri")
-    awards.write("account:so-noi-vu", tag=ABSENCE, by=admin, substitute="van-thu")
-    awards.write("account:van-thu", tag=APPOINTED, by=admin)
-    awards.database.accounts.assign(samples.ASSIGNMENT, samples.CHAIRMAN, "given", NOW)
+    awards.write("account:so-noi-vu", tag=ABSENCE_TAG, by=admin, substitute="van-thu")
+    awards.write("account:van-thu", tag=APPOINTED_TAG, by=admin)
+    awards.database.accounts.record_signing_assignment(samples.ASSIGNMENT, samples.CHAIRMAN, "given", NOW)
     awards.write("assignment:a1", tag="office:assignment:entered", by=samples.CLERK)
     assert found(awards) == []
-    awards.write("account:van-thu", tag=ABSENCE, by=admin, substitute="quan-tri")
-    awards.write("account:quan-tri", tag=APPOINTED, by=admin)
+    awards.write("account:van-thu", tag=ABSENCE_TAG, by=admin, substitute="quan-tri")
+    awards.write("account:quan-tri", tag=APPOINTED_TAG, by=admin)
     awards.write("assignment:a1", tag="office:assignment:entered", by=samples.SIGNER)
     assert found(awards) == [
         (Invariant.TWO_ACCOUNTS, chain, remedies.REVIEW_ROLE)
@@ -368,8 +368,8 @@ def test_lost_tasks_are_written_again(awards):
     awards.database.register.record_round(samples.opened_round())
     awards.database.register.record_decision(samples.drafted((awards.propose("n2"),)))
     run(awards, delete(TaskRow))
-    nouns = [subject.partition(":")[0] for _, subject, _ in found(awards)]
-    assert nouns == ["round", "sitting", "decision", "nomination", "nomination"]
+    case_types = [subject.partition(":")[0] for _, subject, _ in found(awards)]
+    assert case_types == ["round", "sitting", "decision", "nomination", "nomination"]
     repair(awards)
 
 
@@ -384,7 +384,7 @@ def test_a_role_with_tasks_and_no_holder_is_listed(awards):
     (vacant,) = database.consistency.find_violations()
     assert (vacant.subject, vacant.repair) == ("role:standing_officer/so-noi-vu", remedies.APPOINT)
     database.accounts.save_account(Account("hoa", "hoa", "Hoa"), None)
-    database.accounts.appoint("hoa", Appointment(Role.STANDING_OFFICER, "so-noi-vu", NOW))
+    database.accounts.add_appointment("hoa", Appointment(Role.STANDING_OFFICER, "so-noi-vu", NOW))
     assert list(database.consistency.find_violations()) == []
 
 
@@ -422,8 +422,8 @@ def test_a_repair_does_not_cover_up_a_change_past_the_audit_log(awards):
     tamper(awards.database, "UPDATE facts SET standing = 'struck'")
     (violation,) = list_violations(awards.database)
     with pytest.raises(BrokenChain):
-        awards.database.data_repairs.repair(violation, NOW)
-    assert [link.chain for link in awards.database.records.broken_links()] == [RECORD]
+        awards.database.data_repairs.repair_violation(violation, NOW)
+    assert [link.chain for link in awards.database.records.find_broken_audit_links()] == [RECORD]
 
 
 def test_an_unreadable_state_is_left_to_the_check_of_the_audit_log(awards):
@@ -460,9 +460,9 @@ def test_a_decision_that_its_drafter_signed_is_listed(awards):
 def test_an_administrator_who_is_a_substitute_is_listed(awards):
     accounts = awards.database.accounts
     accounts.save_account(Account("second", "second", "Quản trị"), None)
-    accounts.appoint("second", Appointment(Role.RECORDS_CLERK, "bac-kan", NOW, None, "van-thu"))
+    accounts.add_appointment("second", Appointment(Role.RECORDS_CLERK, "bac-kan", NOW, None, "van-thu"))
     assert found(awards) == []
-    accounts.appoint("second", Appointment(Role.ADMINISTRATOR, "bac-kan", NOW))
+    accounts.add_appointment("second", Appointment(Role.ADMINISTRATOR, "bac-kan", NOW))
     assert found(awards) == [(Invariant.TWO_ACCOUNTS, "account:van-thu", remedies.REVIEW_ROLE)]
 
 
@@ -481,4 +481,4 @@ def test_a_draft_that_a_cancellation_has_overtaken_gets_the_task_to_send_it_back
     run(awards, update(TaskRow).filter_by(subject=late.chain).values(act="sign"))
     assert found(awards) == [(Invariant.NO_DEAD_END, late.chain, remedies.REPAIR_DATA)]
     repair(awards)
-    assert [task.act for task in awards.database.records.awaited(late.chain)] == ["send_back"]
+    assert [task.act for task in awards.database.records.list_case_tasks(late.chain)] == ["send_back"]

@@ -1,4 +1,4 @@
-"""Series of numbers beside one another, and an award that is cancelled once."""
+"""Number series are independent, and an award is cancelled only once."""
 
 from dataclasses import replace
 from functools import partial
@@ -27,15 +27,15 @@ def _signed(database: Database, place: int, kind: DecisionKind) -> Step[Decision
 
 
 def test_two_series_are_each_without_a_gap_whoever_numbers_at_once(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     kinds = (DecisionKind.GRANT, DecisionKind.FORWARD, DecisionKind.GRANT)
     numberings = [_signed(database, place, kinds[place % 3]) for place in range(24)]
 
     def number_some(thread: int) -> list[str]:
         return [database.register.record_decision(step).decision.number for step in numberings[thread::4]]
 
-    done, faults = race([partial(number_some, thread) for thread in range(4)])
-    assert faults == []
+    done, errors = race([partial(number_some, thread) for thread in range(4)])
+    assert errors == []
     numbers = [number.split("/") for some in done for number in some]
     for symbol, count in (("QĐ-UBND", 16), ("TTr-UBND", 8)):
         series = sorted(int(number) for number, of in numbers if of == symbol)
@@ -56,7 +56,7 @@ def _cancelling(database: Database, name: str, kind: DecisionKind, grant_id: str
 
 
 def test_an_award_is_cancelled_once_whoever_numbers_at_once(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
     numberings = [_cancelling(database, f"c-{place}", DecisionKind.CANCEL) for place in range(4)]
     late = _cancelling(database, "e-1", DecisionKind.CORRECT)
@@ -67,15 +67,15 @@ def test_an_award_is_cancelled_once_whoever_numbers_at_once(database):
         except AlreadyCancelled:
             return ""
 
-    done, faults = race([partial(number, step) for step in numberings])
-    assert faults == []
+    done, errors = race([partial(number, step) for step in numberings])
+    assert errors == []
     assert sorted(done) == ["", "", "", "01/QĐ-UBND"], "one is numbered, and no number is lost"
     with pytest.raises(AlreadyCancelled):
         database.register.record_decision(late)
 
 
 def test_an_award_stays_cancelled_once_its_cancellation_is_issued(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
     late = _cancelling(database, "c-2", DecisionKind.CANCEL)
     state = database.register.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL)).decision
@@ -84,22 +84,22 @@ def test_an_award_stays_cancelled_once_its_cancellation_is_issued(database):
     assert (state.stage, state.number) == (DecisionStage.ISSUED, "01/QĐ-UBND")
     with pytest.raises(AlreadyCancelled):
         database.register.record_decision(late)
-    assert database.records.decision("c-2").number == ""
+    assert database.records.get_decision("c-2").number == ""
 
 
 def test_a_signed_change_that_another_has_overtaken_awaits_its_signer_and_not_the_clerk(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
     late = _cancelling(database, "c-2", DecisionKind.CANCEL).state
-    assert [task.act for task in database.records.awaited(late.chain)] == ["issue"]
+    assert [task.act for task in database.records.list_case_tasks(late.chain)] == ["issue"]
     database.register.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL))
-    (task,) = database.records.awaited(late.chain)
+    (task,) = database.records.list_case_tasks(late.chain)
     assert (task.act, task.account_id) == ("send_back", late.signer_id)
-    assert [task.act for task in database.records.awaited("decision:c-1")] == ["issue"]
+    assert [task.act for task in database.records.list_case_tasks("decision:c-1")] == ["issue"]
 
 
 def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_number(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
     record = database.register.record_decision
     numbering = _cancelling(database, "c-1", DecisionKind.CANCEL)
@@ -107,7 +107,7 @@ def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_numb
     late = record(done(replace(blank, code="", paper=None), Draft(STANDING), "late")).decision
 
     def awaited():
-        return {task.act for task in database.records.awaited(late.chain)}
+        return {task.act for task in database.records.list_case_tasks(late.chain)}
 
     assert "sign" in awaited()
     numbered = record(numbering).decision
@@ -118,22 +118,22 @@ def test_an_unsigned_change_is_to_be_sent_back_while_a_cancellation_has_its_numb
 
 
 def test_what_a_decision_says_and_who_refers_to_it_is_read_back(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     step = _cancelling(database, "c-1", DecisionKind.CANCEL)
-    (found,) = database.records.changes_of("d-old")
+    (found,) = database.records.list_decision_changes("d-old")
     assert (found.id, found.kind, found.ground) == ("c-1", step.state.kind, step.state.ground)
     assert found.explanation == "Kết luận"
-    assert database.records.changes_of("c-1") == ()
+    assert database.records.list_decision_changes("c-1") == ()
 
 
 def test_an_award_granted_again_is_cancelled_by_its_new_grant_only(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     database.register.record_nomination(samples.at_stage(NominationStage.AWARDED))
     database.register.record_decision(_cancelling(database, "c-1", DecisionKind.CANCEL))
     with pytest.raises(AlreadyCancelled):
         _cancelling(database, "c-2", DecisionKind.CANCEL)
     with pytest.raises(Unknown):
-        database.records.decision("c-2")
+        database.records.get_decision("c-2")
     of_new_grant = _cancelling(database, "c-3", DecisionKind.CANCEL, "d-new")
     assert database.register.record_decision(of_new_grant).decision.number == "02/QĐ-UBND"
 

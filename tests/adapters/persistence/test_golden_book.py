@@ -6,11 +6,11 @@ from functools import partial
 
 import pytest
 
-from suyton.adapters.persistence import register
+from suyton.adapters.persistence import case_repository
 from suyton.domain.authority import Role
 from suyton.domain.calendar import HANOI
-from suyton.domain.decision.changes import apply_changes
-from suyton.domain.decision.decision import GOLDEN_BOOK, DecisionStage
+from suyton.domain.decision.changes import apply_later_decisions
+from suyton.domain.decision.decision import GOLDEN_BOOK_SERIES, DecisionStage
 from suyton.domain.decision.requests import Number, with_first_golden_number
 from suyton.domain.errors import NumberTaken
 from suyton.domain.nomination.procedure import NominationStage
@@ -26,7 +26,7 @@ LAST_YEAR = date(TODAY.year - 1, 12, 30)
 
 @pytest.fixture(autouse=True)
 def assigned(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
 
 
 def draft(database, name, names):
@@ -46,15 +46,15 @@ def record(database, step):
 
 def next_step(database, decision, **changes):
     """Make a step that changes a stored decision, as an act of the clerk would."""
-    entry = database.records.chain(decision.chain)[0].entry
+    entry = database.records.list_chain_entries(decision.chain)[0].entry
     after = replace(decision, revision=decision.revision + 1, **changes)
     return Step(after, replace(entry, key=f"{decision.id}:{after.revision}"))
 
 
-def enter_on_paper(database, laid, number, typed=None, on=TODAY):
+def enter_on_paper(database, decision, number, typed=None, on=TODAY):
     step = next_step(
         database,
-        with_first_golden_number(laid, typed),
+        with_first_golden_number(decision, typed),
         stage=DecisionStage.ISSUED,
         is_on_paper=True,
         signer_role=Role.CHAIRMAN,
@@ -75,11 +75,11 @@ def annul(database, issued):
 
 
 def printed(decision):
-    return [one.golden_number for one in apply_changes(decision, ()).standing]
+    return [one.golden_number for one in apply_later_decisions(decision, ()).standing]
 
 
-def shown_as_next(database):
-    return database.centres.next_numbers("bac-kan", TODAY.year, [GOLDEN_BOOK])[GOLDEN_BOOK]
+def next_golden_book_number(database):
+    return database.centres.peek_next_numbers("bac-kan", TODAY.year, [GOLDEN_BOOK_SERIES])[GOLDEN_BOOK_SERIES]
 
 
 def test_numbers_go_on_from_the_last_one_in_both_ways(database):
@@ -88,25 +88,25 @@ def test_numbers_go_on_from_the_last_one_in_both_ways(database):
     assert printed(record(database, step)) == [1, 2], "the same act sent twice"
     assert printed(on_paper(database, "b", 3, 50)) == [3, 4, 5]
     assert printed(record(database, numbering(database, "c", 1))) == [6]
-    assert database.records.chain("decision:b")[-1].entry.facts["golden_number"] == "3 - 5"
-    assert shown_as_next(database) == 7
+    assert database.records.list_chain_entries("decision:b")[-1].entry.facts["golden_number"] == "3 - 5"
+    assert next_golden_book_number(database) == 7
     assert printed(on_paper(database, "d", 1, 9, on=LAST_YEAR)) == [1]
 
 
 def test_decisions_numbered_at_once_share_no_number(database):
     steps = [numbering(database, f"d{nth}", 3) for nth in range(4)]
-    numbered, faults = race([partial(record, database, step) for step in steps])
-    assert faults == []
+    numbered, errors = race([partial(record, database, step) for step in steps])
+    assert errors == []
     assert sorted(map(printed, numbered)) == [[1, 2, 3], [4, 5, 6], [7, 8, 9], [10, 11, 12]]
 
 
 def test_certificates_of_an_earlier_version_keep_their_numbers(database, monkeypatch):
     with monkeypatch.context() as earlier:
-        earlier.setattr(register, "update_golden_book", lambda session, step, before: step)
+        earlier.setattr(case_repository, "update_golden_book", lambda session, step, before: step)
         old = [record(database, numbering(database, name, n)) for name, n in (("a", 3), ("b", 2))]
-    assert shown_as_next(database) == 4
+    assert next_golden_book_number(database) == 4
     assert printed(record(database, numbering(database, "c", 2))) == [4, 5]
-    assert [printed(database.records.decision(one.id)) for one in old] == [[1, 2, 3], [1, 2]]
+    assert [printed(database.records.get_decision(one.id)) for one in old] == [[1, 2, 3], [1, 2]]
 
 
 def test_a_typed_number_is_used_unless_a_certificate_has_it(database):
@@ -115,17 +115,17 @@ def test_a_typed_number_is_used_unless_a_certificate_has_it(database):
         record(database, numbering(database, "b", 1, 341))
     assert refusal.value.concerns == ("golden_number",)
     assert printed(on_paper(database, "c", 2, 50, typed=300)) == [300, 301]
-    assert shown_as_next(database) == 342, "a paper that is entered late moves nothing back"
+    assert next_golden_book_number(database) == 342, "a paper that is entered late moves nothing back"
 
 
 def test_an_annulled_entry_frees_its_numbers(database):
     first, second = on_paper(database, "a", 2, 1), on_paper(database, "b", 2, 2)
-    laid = annul(database, second)
+    annulled = annul(database, second)
     assert printed(on_paper(database, "c", 1, 3)) == [3]
-    assert printed(enter_on_paper(database, laid, 4)) == [4, 5]
-    laid = annul(database, first)
-    assert shown_as_next(database) == 6
-    assert printed(enter_on_paper(database, laid, 5, typed=1)) == [1, 2]
+    assert printed(enter_on_paper(database, annulled, 4)) == [4, 5]
+    annulled = annul(database, first)
+    assert next_golden_book_number(database) == 6
+    assert printed(enter_on_paper(database, annulled, 5, typed=1)) == [1, 2]
 
 
 def test_a_day_corrected_into_another_year_takes_numbers_of_that_year(database):

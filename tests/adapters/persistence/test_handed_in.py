@@ -1,31 +1,31 @@
-"""Who handed a file in and which cases name it, kept in the transaction that writes the case."""
+"""A file's uploader and the cases that refer to it are stored in the transaction of the case."""
 
 from dataclasses import replace
 
 from tests.adapters.persistence.samples import NOW, PAPER, later, proposed
-from tests.adapters.persistence.test_score_keeping import self_scored, with_table
+from tests.adapters.persistence.test_score_storage import self_scored, with_table
 from tests.factories.sheets import PROOF
 
 
 def test_a_file_is_noted_once_for_each_who_handed_it_in(database):
     handed_in = database.handed_in
-    handed_in.note(PAPER, "so-y-te", "Tờ trình.pdf", NOW)
-    handed_in.note(PAPER, "so-y-te", "bản khác.pdf", later(hours=1))
-    handed_in.note(PAPER, "ban-dan-toc", "Của tôi.pdf", later(hours=2))
-    assert handed_in.is_from(PAPER.sha256, "so-y-te")
-    assert not handed_in.is_from(PAPER.sha256, "chu-tich")
-    assert not handed_in.is_from("0" * 64, "so-y-te")
-    assert handed_in.names_of(PAPER.sha256) == ("Tờ trình.pdf", "Của tôi.pdf")
+    handed_in.record_upload(PAPER, "so-y-te", "Tờ trình.pdf", NOW)
+    handed_in.record_upload(PAPER, "so-y-te", "bản khác.pdf", later(hours=1))
+    handed_in.record_upload(PAPER, "ban-dan-toc", "Của tôi.pdf", later(hours=2))
+    assert handed_in.was_uploaded_by(PAPER.sha256, "so-y-te")
+    assert not handed_in.was_uploaded_by(PAPER.sha256, "chu-tich")
+    assert not handed_in.was_uploaded_by("0" * 64, "so-y-te")
+    assert handed_in.list_upload_names(PAPER.sha256) == ("Tờ trình.pdf", "Của tôi.pdf")
 
 
 def test_a_file_counts_for_its_sender_until_a_case_names_it(database):
     handed_in, other = database.handed_in, replace(PAPER, sha256="0" * 64, size=5)
     for file in (PAPER, other):
-        handed_in.note(file, "so-y-te", "Tờ trình.pdf", NOW)
-    assert handed_in.unused("so-y-te", NOW) == PAPER.size + 5
-    assert handed_in.unused("so-y-te", later(hours=1)) == handed_in.unused("chu-tich", NOW) == 0
+        handed_in.record_upload(file, "so-y-te", "Tờ trình.pdf", NOW)
+    assert handed_in.count_unused_bytes("so-y-te", NOW) == PAPER.size + 5
+    assert handed_in.count_unused_bytes("so-y-te", later(hours=1)) == handed_in.count_unused_bytes("chu-tich", NOW) == 0
     database.register.record_nomination(proposed())
-    assert handed_in.unused("so-y-te", NOW) == 5
+    assert handed_in.count_unused_bytes("so-y-te", NOW) == 5
 
 
 def test_a_case_that_names_a_file_is_found_by_it(database):

@@ -9,8 +9,8 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import NominationFilter
-from suyton.adapters.persistence.statistics import HONOURED
-from suyton.domain.authority import PROCESS
+from suyton.adapters.persistence.statistics import HONOURED_STAGES
+from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.errors import (
     AchievementRewarded,
     ActedOnSince,
@@ -48,7 +48,7 @@ CHAIN = f"subject:{UNIT}"
 
 
 def passed(case: Nomination) -> Step[Nomination]:
-    return nomination.step(case, NominationAct.PASS_APPRAISAL, act(f"pass-{case.id}", STANDING))
+    return nomination.apply_nomination_act(case, NominationAct.PASS_APPRAISAL, act(f"pass-{case.id}", STANDING))
 
 
 def in_appraisal(database: Database, id_: str, **claimed: Any) -> Nomination:
@@ -63,12 +63,12 @@ def let_pass(database: Database, case: Nomination) -> Nomination:
 
 def awarded(case: Nomination) -> Step[Nomination]:
     chain = f"decision:{case.decision_id}"
-    return heard(case, BodyAct(NominationAct.AWARD, chain, "w1", decision_number="2051/QĐ-UBND"))
+    return apply_signal(case, BodyAct(NominationAct.AWARD, chain, "w1", decision_number="2051/QĐ-UBND"))
 
 
 def cancelled(case: Nomination) -> Step[Nomination]:
     facts = {"ground": CancellationGround.FALSE_DECLARATION.value}
-    return heard(case, of_later(NominationAct.CANCEL, "99/QĐ-UBND", facts))
+    return apply_signal(case, of_later(NominationAct.CANCEL, "99/QĐ-UBND", facts))
 
 
 def of_later(what: NominationAct, number: str, facts: dict[str, str]) -> BodyAct:
@@ -76,9 +76,9 @@ def of_later(what: NominationAct, number: str, facts: dict[str, str]) -> BodyAct
     return BodyAct(what, "decision:later", "w2", "Sai", facts=facts, decision_number=number)
 
 
-def heard(case: Nomination, said: BodyAct) -> Step[Nomination]:
-    act = Act(said.key, PROCESS, NOW, said.reason)
-    return apply_body_act(case, said, act, rule_packs().for_year(2023))
+def apply_signal(case: Nomination, body_act: BodyAct) -> Step[Nomination]:
+    act = Act(body_act.key, SYSTEM_ACTOR, NOW, body_act.reason)
+    return apply_body_act(case, body_act, act, rule_packs().select_rulebook_for_year(2023))
 
 
 def test_an_award_leaves_one_honour_however_often_it_is_written(database):
@@ -90,7 +90,7 @@ def test_an_award_leaves_one_honour_however_often_it_is_written(database):
     assert honour.decision_number == "2051/QĐ-UBND"
     assert (honour.decided_on, honour.initiatives) == (date(2023, 11, 2), ("sk-1",))
     assert honour.nomination_id == step.state.id
-    (entry,) = database.records.chain(CHAIN)
+    (entry,) = database.records.list_chain_entries(CHAIN)
     assert (entry.entry.tag, entry.entry.role) == ("decision:honour:granted", "process")
 
 
@@ -111,9 +111,9 @@ def test_a_cancelled_award_stays_on_record_and_counts_for_nothing(database):
     assert database.register.record_nomination(off) == first
     (honour,) = database.subject_records.record(UNIT).honours
     assert honour.cancelled
-    tags = [sealed.entry.tag for sealed in database.records.chain(CHAIN)]
+    tags = [hashed.entry.tag for hashed in database.records.list_chain_entries(CHAIN)]
     assert tags == ["decision:honour:granted", "decision:honour:annulled"]
-    assert list(database.records.broken_links()) == []
+    assert list(database.records.find_broken_audit_links()) == []
     let_pass(database, in_appraisal(database, "again", achievement_id="lu-2023"))
 
 
@@ -121,7 +121,7 @@ def test_the_cancellation_of_an_award_from_before_records_is_written_all_the_sam
     case = store(database, NominationStage.AWARDED)
     run_sql(database, "DELETE FROM facts")
     database.register.record_nomination(cancelled(case))
-    assert database.records.nomination(case.id).stage is NominationStage.IN_RECOVERY
+    assert database.records.get_nomination(case.id).stage is NominationStage.IN_RECOVERY
     assert database.subject_records.record(UNIT).honours == ()
 
 
@@ -139,8 +139,8 @@ def test_a_person_has_a_record_from_the_first_proposal_on(database):
 
 def test_a_decision_that_corrects_a_name_corrects_it_on_the_record(database):
     case = store(database, NominationStage.AWARDED, subject_id="nguyen-van-a", subject_name="Nguyễn Văn Á")
-    said = of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"})
-    database.register.record_nomination(heard(case, said))
+    body_act = of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"})
+    database.register.record_nomination(apply_signal(case, body_act))
     assert database.subject_records.subject("nguyen-van-a").name == "Nguyễn Văn A"
 
 
@@ -178,7 +178,7 @@ def test_what_a_live_case_uses_is_refused_to_another_by_name(database, use):
     assert database.register.record_nomination(step) == database.register.record_nomination(step)
     with pytest.raises(refusal, match="n-1"):
         let_pass(database, second)
-    assert database.records.nomination("n-2").stage is NominationStage.IN_APPRAISAL
+    assert database.records.get_nomination("n-2").stage is NominationStage.IN_APPRAISAL
 
 
 GRASSROOTS, PROVINCIAL = "grassroots_emulation_fighter", "provincial_emulation_fighter"
@@ -207,7 +207,7 @@ def refused(case: Nomination) -> Step[Nomination]:
 
 def withdrawn(case: Nomination) -> Step[Nomination]:
     unit = samples.officer(case.unit_id)
-    return nomination.step(case, NominationAct.WITHDRAW, act("out", unit, reason="Xin rút"))
+    return nomination.apply_nomination_act(case, NominationAct.WITHDRAW, act("out", unit, reason="Xin rút"))
 
 
 @each_use
@@ -249,20 +249,20 @@ def test_of_two_cases_appraised_at_once_with_one_initiative_one_passes(database)
         store(database, NominationStage.IN_APPRAISAL, unit, initiatives=(f"sk-{unit}", "sk-1", "sk-2"))
         for unit in ("so-y-te", UNIT, "so-giao-duc")
     ]
-    through, faults = race([partial(database.register.record_nomination, passed(case)) for case in cases])
+    through, errors = race([partial(database.register.record_nomination, passed(case)) for case in cases])
     assert len(through) == 1
-    assert [type(fault) for fault in faults] == [InitiativeUsed, InitiativeUsed]
-    stages = [database.records.nomination(case.id).stage for case in cases]
+    assert [type(error) for error in errors] == [InitiativeUsed, InitiativeUsed]
+    stages = [database.records.get_nomination(case.id).stage for case in cases]
     assert sorted(stages) == ["awaiting_council", "in_appraisal", "in_appraisal"]
 
 
 def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database):
-    """What was only asked for is none; what was refused frees what it stood on."""
+    """A pending request is no honour, and a refusal frees the facts that the case used."""
     for unit, granted in ((UNIT, True), ("so-y-te", False)):
         route = (Station.APPRAISAL, Station.FORWARDING)
-        asked = store(database, NominationStage.FORWARDED, unit, route=route)
+        forwarded = store(database, NominationStage.FORWARDED, unit, route=route)
         answer = RecordHigherDecision(STANDING, granted, "1234/QĐ-TTg", date(2023, 9, 1), remark="-")
-        step = done(asked, answer, f"answer-{unit}")
+        step = done(forwarded, answer, f"answer-{unit}")
         database.register.record_nomination(step)
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("1234/QĐ-TTg", date(2023, 9, 1))
@@ -270,12 +270,12 @@ def test_what_a_higher_level_grants_is_an_honour_of_its_day_and_number(database)
         database.subject_records.record("so-y-te")
     assert (step.state.stage, step.state.reason) == (NominationStage.NOT_GRANTED, "-")
     again = RecordHigherDecision(STANDING, True, "1235/QĐ-TTg", date(2023, 9, 2))
-    wrongly = database.records.nomination(honour.nomination_id)
+    wrongly = database.records.get_nomination(honour.nomination_id)
     database.register.record_nomination(done(wrongly, again, "again"))
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("1235/QĐ-TTg", date(2023, 9, 2))
     year = (date(2022, 12, 1), date(2023, 11, 30))
-    counted = database.records.sorts(NominationFilter(stages=HONOURED, decided=year))
+    counted = database.records.count_by_report_category(NominationFilter(stages=HONOURED_STAGES, decided=year))
     assert sum(counted.values()) == 1
 
 
@@ -290,8 +290,8 @@ def record(database, case, *requests):
     return case
 
 
-def hear(database, case, said):
-    step = heard(case, said)
+def record_signal(database, case, body_act):
+    step = apply_signal(case, body_act)
     database.register.record_nomination(step)
     return step.state
 
@@ -302,7 +302,7 @@ OWN_DECISION = RecordUnitDecision(samples.officer(UNIT), "12/QĐ-BDT", date(2023
 
 def test_only_a_corrected_name_renames_the_record(database):
     first, other = (store(database, NominationStage.AWARDED, id=id_, **PERSON) for id_ in "12")
-    hear(database, first, of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"}))
+    record_signal(database, first, of_later(NominationAct.CORRECT, "100/QĐ-UBND", {"name": "Nguyễn Văn A"}))
     for request in (
         KeepDossier(STANDING, date(2020, 1, 1), "Tòa yêu cầu"),
         DestroyDossier(samples.CLERK, "Hết hạn", date.min),
@@ -322,7 +322,7 @@ def test_an_undone_decision_leaves_no_cancelled_honour(database):
     case = store(database, NominationStage.AWAITING_UNIT_DECISION)
     record(database, case, OWN_DECISION, TakeBack(OWN_DECISION.actor))
     assert database.subject_records.record(UNIT).honours == ()
-    assert list(database.records.broken_links()) == []
+    assert list(database.records.find_broken_audit_links()) == []
 
 
 def test_an_honour_that_an_undo_restores_keeps_its_day(database):
@@ -339,12 +339,12 @@ def test_a_cancelled_honour_follows_the_corrected_number_of_its_grant(database):
     step = cancelled(step.state)
     database.register.record_nomination(step)
     facts = {"numbers_before": "2051/QĐ-UBND", "decided_on": "2023-11-01"}
-    said = of_later(NominationAct.NOTE_NUMBER, "2052/QĐ-UBND", facts)
-    hear(database, step.state, replace(said, source="decision:d-1", key="w3"))
+    body_act = of_later(NominationAct.NOTE_NUMBER, "2052/QĐ-UBND", facts)
+    record_signal(database, step.state, replace(body_act, source="decision:d-1", key="w3"))
     (honour,) = database.subject_records.record(UNIT).honours
     assert (honour.decision_number, honour.decided_on) == ("2052/QĐ-UBND", date(2023, 11, 1))
     assert honour.cancelled
-    assert list(database.records.broken_links()) == []
+    assert list(database.records.find_broken_audit_links()) == []
 
 
 def test_an_undo_does_not_bring_back_a_number_that_was_corrected_since(database):

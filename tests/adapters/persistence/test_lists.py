@@ -7,7 +7,7 @@ import pytest
 
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, CaseOrder, Facet, NominationFilter, StageCount
-from suyton.adapters.persistence.transactions import read_pages
+from suyton.adapters.persistence.transactions import iterate_pages
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.rules.terms import SubjectKind
@@ -27,17 +27,19 @@ def filled(database: Database) -> Database:
 
 
 def test_a_line_says_of_a_case_what_its_state_says(filled):
-    for line in filled.records.lines(NominationFilter()).items:
-        state = filled.records.nomination(line.id)
+    for line in filled.records.list_nomination_rows(NominationFilter()).items:
+        state = filled.records.get_nomination(line.id)
         for name in vars(line):
             if name != "due_at":
                 assert getattr(line, name) == getattr(state, name), name
         assert line.chain == state.chain
-        limits = [task.until for task in filled.records.awaited(line.chain)]
+        limits = [task.until for task in filled.records.list_case_tasks(line.chain)]
         assert [line.due_at] == limits
-    assert filled.records.lines_by_id([], EVERYTHING) == {}
-    some = filled.records.lines(NominationFilter(), limit=2).items
-    assert filled.records.lines_by_id([*(one.id for one in some), "x"], EVERYTHING) == {one.id: one for one in some}
+    assert filled.records.find_nomination_rows_by_id([], EVERYTHING) == {}
+    some = filled.records.list_nomination_rows(NominationFilter(), limit=2).items
+    assert filled.records.find_nomination_rows_by_id([*(one.id for one in some), "x"], EVERYTHING) == {
+        one.id: one for one in some
+    }
 
 
 @pytest.mark.parametrize(
@@ -47,18 +49,18 @@ def test_a_line_says_of_a_case_what_its_state_says(filled):
 @pytest.mark.parametrize("turned", [False, True])
 @pytest.mark.parametrize("limit", [1, 2, 5])
 def test_a_list_is_sorted_and_paged_both_ways(filled, order, units, turned, limit):
-    lines = partial(filled.records.lines, NominationFilter(), order, limit=limit, turned=turned)
-    shown = "".join(line.unit_id[1:] for page in read_pages(lines) for line in page)
-    assert shown == (units[::-1] if turned else units)
+    lines = partial(filled.records.list_nomination_rows, NominationFilter(), order, limit=limit, turned=turned)
+    listed = "".join(row.unit_id[1:] for page in iterate_pages(lines) for row in page)
+    assert listed == (units[::-1] if turned else units)
 
 
-def _units(database: Database, wanted: NominationFilter) -> str:
-    found = database.records.lines(wanted, CaseOrder.NAME).items
+def _units(database: Database, filters: NominationFilter) -> str:
+    found = database.records.list_nomination_rows(filters, CaseOrder.NAME).items
     return "".join(line.unit_id[1:] for line in found)
 
 
 def _withdraw(database: Database, unit_id: str) -> None:
-    case = database.records.nomination(samples.new_nomination(unit_id).id)
+    case = database.records.get_nomination(samples.new_nomination(unit_id).id)
     out = act("out", officer(unit_id), later(hours=20), "Xin rút")
     samples.move(database, case, NominationAct.WITHDRAW, out)
 
@@ -77,27 +79,27 @@ def test_lists_are_narrowed_by_what_is_late_open_or_waits_for_somebody(filled):
 def test_stages_and_facets_are_counted(filled):
     filled.register.record_nomination(samples.proposed("new", 2024))
     now = later(days=1, hours=1)
-    assert filled.records.stages(NominationFilter(), now) == {
+    assert filled.records.count_cases_by_stage(NominationFilter(), now) == {
         NominationStage.RETURNED: StageCount(5, 1, later(hours=6)),
         NominationStage.IN_BLOC: StageCount(1, 0, NOW),
     }
-    assert filled.records.facets(NominationFilter(), Facet.AWARD) == {samples.FLAG: 6}
+    assert filled.records.count_cases_by_facet(NominationFilter(), Facet.AWARD) == {samples.FLAG: 6}
     worded = NominationFilter(year=2024, text="đơn vị")
-    assert filled.records.facets(worded, Facet.AWARD) == {samples.FLAG: 1}
+    assert filled.records.count_cases_by_facet(worded, Facet.AWARD) == {samples.FLAG: 1}
     of_2024 = NominationFilter(year=2024, visible_to=EVERYTHING)
-    assert filled.records.facets(of_2024, Facet.YEAR) == {2023: 5, 2024: 1}
-    assert filled.records.facets(of_2024, Facet.STAGE) == {NominationStage.IN_BLOC: 1}
-    assert filled.records.facets(of_2024, Facet.AWARD) == {samples.FLAG: 1}
+    assert filled.records.count_cases_by_facet(of_2024, Facet.YEAR) == {2023: 5, 2024: 1}
+    assert filled.records.count_cases_by_facet(of_2024, Facet.STAGE) == {NominationStage.IN_BLOC: 1}
+    assert filled.records.count_cases_by_facet(of_2024, Facet.AWARD) == {samples.FLAG: 1}
 
 
 def test_counts_keep_step_with_whatever_is_written(filled):
     _withdraw(filled, "u3")
-    by_stage = filled.records.facets(NominationFilter(), Facet.STAGE)
+    by_stage = filled.records.count_cases_by_facet(NominationFilter(), Facet.STAGE)
     assert by_stage == {NominationStage.RETURNED: 4, NominationStage.WITHDRAWN: 1}
     still_open = NominationFilter(is_open=True)
-    assert filled.records.facets(still_open, Facet.STAGE) == {NominationStage.RETURNED: 4}
+    assert filled.records.count_cases_by_facet(still_open, Facet.STAGE) == {NominationStage.RETURNED: 4}
     run_sql(filled, "DELETE FROM nominations WHERE unit_id = 'u3'")
-    assert filled.records.facets(NominationFilter(), Facet.STAGE) == {NominationStage.RETURNED: 4}
+    assert filled.records.count_cases_by_facet(NominationFilter(), Facet.STAGE) == {NominationStage.RETURNED: 4}
 
 
 def test_names_are_sorted_as_in_a_vietnamese_dictionary():
@@ -113,6 +115,9 @@ def test_names_are_sorted_as_in_a_vietnamese_dictionary():
 
 def test_a_persons_tasks_are_counted_by_what_they_are_on(filled):
     filled.register.record_round(samples.opened_round())
-    counts = filled.records.open_counts(officer("u2"), NOW + timedelta(days=1, hours=1))
-    assert {noun: (one.tasks, one.late) for noun, one in counts.items()} == {"nomination": (1, 1), "round": (1, 0)}
-    assert filled.records.open_counts(officer("nobody"), NOW) == {}
+    counts = filled.records.count_tasks_by_case_type(officer("u2"), NOW + timedelta(days=1, hours=1))
+    assert {case_type: (one.tasks, one.late) for case_type, one in counts.items()} == {
+        "nomination": (1, 1),
+        "round": (1, 0),
+    }
+    assert filled.records.count_tasks_by_case_type(officer("nobody"), NOW) == {}

@@ -19,8 +19,8 @@ from suyton.domain.procedure import Act, Step
 from suyton.domain.rules.terms import VoteBy
 from suyton.domain.sitting.requests import Postpone
 from suyton.domain.sitting.state import Aside, DifferingOpinion, Guest, ItemVote, Opinion, SetAside, StandIn, TieBreak
+from suyton.domain.units.document_settings import OwnPapers
 from suyton.domain.units.organisation import Seat
-from suyton.domain.units.own_papers import OwnPapers
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import ASSIGNMENT, CHAIRMAN, LONG_AGO, NOW, SIGNER, STANDING, done, later
 from tests.adapters.persistence.signing_walk import to_be_signed
@@ -49,7 +49,7 @@ def test_a_sitting_is_stored_with_seats_agenda_and_opinions(database):
         first_opinions=(replace(opinion, remark="Lần đầu"),),
     )
     database.register.record_sitting(full)
-    assert database.records.sitting("s-1") == full.state
+    assert database.records.get_sitting("s-1") == full.state
 
 
 def test_all_that_a_sitting_holds_besides_its_members_is_stored(database):
@@ -74,7 +74,7 @@ def test_all_that_a_sitting_holds_besides_its_members_is_stored(database):
         meeting=Meeting("Phòng họp số 1", ("Nguyễn Văn Đếm", "Trần Thị Ghi")),
     )
     database.register.record_sitting(replace(step, state=full))
-    assert database.records.sitting("s-1") == full
+    assert database.records.get_sitting("s-1") == full
     assert database.register.sitting("s-1") == full
 
 
@@ -84,10 +84,10 @@ def test_a_decision_is_stored_with_its_recipients(database):
     recorded = database.register.record_decision(step)
     assert database.register.record_decision(step) == recorded
     assert recorded.decision == step.state
-    assert database.records.decision("d-1") == step.state
+    assert database.records.get_decision("d-1") == step.state
     back = done(step.state, SendBack(SIGNER, "Sai tên"), "back")
     database.register.record_decision(back)
-    assert database.records.decision("d-1") == back.state
+    assert database.records.get_decision("d-1") == back.state
 
 
 def _signing(database: Database, number: int, at: datetime = NOW) -> Step[Decision]:
@@ -102,19 +102,19 @@ def _numbering(database: Database, number: int, at: datetime = NOW) -> Step[Deci
 
 
 def test_the_clerk_gives_the_number_in_the_decision_and_in_the_book(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     step = _numbering(database, 1)
     recorded = database.register.record_decision(step)
     assert recorded.decision.number == "01/QĐ-UBND"
-    assert database.records.decision("d-1") == recorded.decision
-    assert database.records.chain("decision:d-1")[-1].entry.facts["number"] == "01/QĐ-UBND"
+    assert database.records.get_decision("d-1") == recorded.decision
+    assert database.records.list_chain_entries("decision:d-1")[-1].entry.facts["number"] == "01/QĐ-UBND"
     assert database.register.record_decision(step) == recorded
     second = database.register.record_decision(_numbering(database, 2))
     assert second.decision.number == "02/QĐ-UBND"
 
 
 def test_the_clerk_takes_numbers_from_the_offices_own_register(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
 
     def give(place: int, number: int | None = None, golden: int | None = None) -> Decision:
         signed = database.register.record_decision(_signing(database, place)).decision
@@ -122,13 +122,13 @@ def test_the_clerk_takes_numbers_from_the_offices_own_register(database):
         return database.register.record_decision(step).decision
 
     first = give(1, 2051, 340)
-    facts = database.records.chain("decision:d-1")[-1].entry.facts
+    facts = database.records.list_chain_entries("decision:d-1")[-1].entry.facts
     assert (facts["number"], facts["passed_over"]) == ("2051/QĐ-UBND", "1 - 2050")
     assert facts["golden_number"] == "340"
-    assert database.records.next_number(first, NOW.year) == "2052/QĐ-UBND"
+    assert database.records.peek_next_decision_number(first, NOW.year) == "2052/QĐ-UBND"
     then = give(2)
     assert then.number == "2052/QĐ-UBND"
-    assert "passed_over" not in database.records.chain("decision:d-2")[-1].entry.facts
+    assert "passed_over" not in database.records.list_chain_entries("decision:d-2")[-1].entry.facts
     golden = [one.golden_number for one in (*first.standing, *then.standing)]
     assert golden == list(range(340, 340 + len(golden))), "the golden book goes on too"
     with pytest.raises(NumberTaken):
@@ -139,27 +139,27 @@ def test_the_clerk_takes_numbers_from_the_offices_own_register(database):
 
 
 def test_a_mistyped_number_is_put_right_and_free_again(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     record = database.register.record_decision
     first = record(_numbering(database, 1)).decision
 
     def put_right(number: int) -> Step[Decision]:
-        case = database.records.decision(first.id)
+        case = database.records.get_decision(first.id)
         renumber = Renumber(samples.CLERK, number, "Gõ nhầm")
         return samples.done(case, renumber, f"{case.id}:renumber:{number}", NOW)
 
     assert record(put_right(3100)).decision.number == "3100/QĐ-UBND"
     assert record(put_right(3128)).decision.number == "3128/QĐ-UBND"
-    facts = database.records.chain("decision:d-1")[-1].entry.facts
+    facts = database.records.list_chain_entries("decision:d-1")[-1].entry.facts
     assert (facts["number_before"], facts["number"]) == ("3100/QĐ-UBND", "3128/QĐ-UBND")
     assert record(_numbering(database, 2)).decision.number == "3129/QĐ-UBND"
     with pytest.raises(NumberTaken):
         record(put_right(3129))
-    assert database.records.decision(first.id).number == "3128/QĐ-UBND"
+    assert database.records.get_decision(first.id).number == "3128/QĐ-UBND"
 
 
 def test_no_number_is_taken_by_itself_where_other_papers_share_the_register(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     with Session(database.engine) as session, session.begin():
         shared = OwnPapers(is_register_shared=True)
         session.add(OwnPapersRow(province_id="bac-kan", said=shared))
@@ -171,7 +171,7 @@ def test_no_number_is_taken_by_itself_where_other_papers_share_the_register(data
 
 
 def test_numbers_begin_again_with_the_calendar_year_of_the_province(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     # Six in the evening of the 31st in UTC is already the first of January in Hà Nội.
     new_year = datetime(2023, 12, 31, 18, 0, tzinfo=UTC)
     moments = (NOW, new_year.replace(hour=16), new_year)
@@ -183,28 +183,28 @@ def test_numbers_begin_again_with_the_calendar_year_of_the_province(database):
 
 
 def test_a_signature_under_a_revoked_assignment_is_not_recorded(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", LONG_AGO)
     step = _signing(database, 1)
     database.accounts.revoke_assignment(ASSIGNMENT.id, Act("revoke", CHAIRMAN, later(hours=-1), "Đi học"))
     with pytest.raises(NoLiveAssignment):
         database.register.record_decision(step)
-    assert database.records.decision("d-1").stage is DecisionStage.IN_SIGNING
-    database.accounts.assign(replace(ASSIGNMENT, id="a2"), CHAIRMAN, "again", NOW)
+    assert database.records.get_decision("d-1").stage is DecisionStage.IN_SIGNING
+    database.accounts.record_signing_assignment(replace(ASSIGNMENT, id="a2"), CHAIRMAN, "again", NOW)
     signed = samples.altered(step, assignment_id="a2")
     assert database.register.record_decision(signed).decision.stage is DecisionStage.SIGNED
 
 
 def test_an_assignment_to_somebody_else_does_not_cover_the_signer(database):
     other = replace(ASSIGNMENT, signer_id="pho-chu-tich-2")
-    database.accounts.assign(other, CHAIRMAN, "assign", LONG_AGO)
+    database.accounts.record_signing_assignment(other, CHAIRMAN, "assign", LONG_AGO)
     with pytest.raises(NoLiveAssignment):
         database.register.record_decision(_signing(database, 1))
 
 
 def test_the_live_assignment_of_a_signer_is_found(database):
     ended = replace(ASSIGNMENT, id="a0", valid_to=later(days=-1))
-    database.accounts.assign(ended, CHAIRMAN, "one", LONG_AGO)
+    database.accounts.record_signing_assignment(ended, CHAIRMAN, "one", LONG_AGO)
     assert database.register.assignment_for(SIGNER.account_id, "bac-kan", NOW) is None
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "two", LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "two", LONG_AGO)
     assert database.register.assignment_for(SIGNER.account_id, "bac-kan", NOW) == ASSIGNMENT
     assert database.register.assignment_for(SIGNER.account_id, "cao-bang", NOW) is None

@@ -14,11 +14,11 @@ from sqlalchemy import MetaData, Table, insert, inspect, text, update
 
 from suyton.adapters.persistence.case_writer import CaseWriter
 from suyton.adapters.persistence.database import Database
-from suyton.adapters.persistence.migrating import migrate
+from suyton.adapters.persistence.migrating import migrate_schema
 from suyton.adapters.persistence.migrations.list_columns import add_list_column
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, NominationFilter
 from suyton.adapters.persistence.tables import Base
-from suyton.adapters.persistence.tables.base import type_adapter_for
+from suyton.adapters.persistence.tables.base import get_type_adapter
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.domain.calendar import HANOI
 from suyton.domain.nomination.nomination import Nomination
@@ -41,14 +41,14 @@ def test_migrations_make_the_tables_that_the_code_describes(database):
 
 
 def test_a_migrated_database_is_ready_and_migrating_again_is_harmless(database):
-    assert database.records.is_ready()
+    assert database.records.is_database_ready()
     database.migrate()
-    assert database.records.is_ready()
+    assert database.records.is_database_ready()
 
 
 def test_a_database_at_another_revision_is_not_ready(database):
     run_sql(database, "UPDATE alembic_version SET version_num = '0000'")
-    assert not database.records.is_ready()
+    assert not database.records.is_database_ready()
     with pytest.raises(CannotStart, match="made by another version"):
         database.migrate()
 
@@ -90,24 +90,24 @@ def test_services_that_start_together_migrate_one_after_the_other(blank_url):
     assert ended == [(b"", 0)] * 3
 
 
-def test_the_columns_of_cases_written_by_the_version_before_are_drawn(blank_url):
-    kept = samples.proposed().state
+def test_the_columns_of_cases_written_by_the_version_before_are_derived(blank_url):
+    stored = samples.proposed().state
     with Database.connect(blank_url) as old:
-        migrate(old.engine, "0001")
+        migrate_schema(old.engine, "0001")
         with old.engine.begin() as connection:
             # As version 1.0 writes it: it knows nothing of the newer columns.
             table = Table("nominations", MetaData(), autoload_with=connection)
-            whole = {name: getattr(NominationRow(state=kept), name) for name in table.c.keys()}  # noqa: SIM118
-            state = type_adapter_for(Nomination).dump_python(kept, mode="json")
+            whole = {name: getattr(NominationRow(state=stored), name) for name in table.c.keys()}  # noqa: SIM118
+            state = get_type_adapter(Nomination).dump_python(stored, mode="json")
             connection.execute(insert(table).values(whole | {"state": state}))
         old.migrate()
-        assert old.records.lines(NominationFilter()).items[0].unit_name == "Ban Dân tộc"
-        moved = replace(kept, unit_name="Ban Dân tộc và Tôn giáo", revision=kept.revision + 1)
-        state = type_adapter_for(Nomination).dump_python(moved, mode="json")
+        assert old.records.list_nomination_rows(NominationFilter()).items[0].unit_name == "Ban Dân tộc"
+        moved = replace(stored, unit_name="Ban Dân tộc và Tôn giáo", revision=stored.revision + 1)
+        state = get_type_adapter(Nomination).dump_python(moved, mode="json")
         with old.engine.begin() as connection:
             connection.execute(update(table).values(state=state, revision=moved.revision))
         old.migrate()
-        assert old.records.lines(NominationFilter()).items[0].unit_name == moved.unit_name
+        assert old.records.list_nomination_rows(NominationFilter()).items[0].unit_name == moved.unit_name
 
 
 def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blank_url):
@@ -125,7 +125,7 @@ def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blan
         database.register.record_nomination(samples.proposed("u2"))
 
         def list_numbers(wanted: NominationFilter) -> dict[str, str]:
-            lines = database.records.lines(wanted).items
+            lines = database.records.list_nomination_rows(wanted).items
             return {one.unit_id: one.decision_number for one in lines}
 
         that_day = samples.NOW.astimezone(HANOI).date()
@@ -134,20 +134,20 @@ def test_one_line_adds_a_column_that_lists_show_today_and_keep_for_each_day(blan
 
 
 def test_a_round_of_before_is_known_whole_from_its_last_day_on(blank_url, monkeypatch):
-    monkeypatch.setattr(CaseWriter, "keep_state_before", lambda *_: None)  # its table came later
+    monkeypatch.setattr(CaseWriter, "save_state_for_undo", lambda *_: None)  # its table came later
     opened = samples.opened_round()
     scored = samples.scored(opened.state, "u1", "95.5", "score")
     with Database.connect(blank_url) as old:
-        migrate(old.engine, "0024")
+        migrate_schema(old.engine, "0024")
         old.register.record_round(opened)
         old.register.record_round(samples.dated(scored, samples.later(days=1)))
         old.migrate()
         first, last = (samples.later(days=day).date() for day in (0, 1))
-        assert old.records.as_of(last).round(scored.state.id) == scored.state
-        assert old.records.as_of(last).untold("round", EVERYTHING) == 0
-        assert old.records.as_of(first).rounds().items == ()
-        assert old.records.as_of(first).untold("round", EVERYTHING) == 1
-        assert list(old.records.broken_links()) == []
+        assert old.records.with_past_day(last).get_round(scored.state.id) == scored.state
+        assert old.records.with_past_day(last).count_cases_without_snapshot("round", EVERYTHING) == 0
+        assert old.records.with_past_day(first).list_rounds().items == ()
+        assert old.records.with_past_day(first).count_cases_without_snapshot("round", EVERYTHING) == 1
+        assert list(old.records.find_broken_audit_links()) == []
 
 
 def test_units_are_settled_where_their_blocs_are(blank_url):
@@ -158,17 +158,17 @@ def test_units_are_settled_where_their_blocs_are(blank_url):
         "bloc_years": {"bloc_id": "vhxh", "year": 2023, "member_unit_ids": ["so-y-te"]},
     }
     with Database.connect(blank_url) as old:
-        migrate(old.engine, "0002")
+        migrate_schema(old.engine, "0002")
         with old.engine.begin() as connection:
             for name, given in rows.items():
                 table = Table(name, MetaData(), autoload_with=connection)
                 blank: dict[str, object] = dict.fromkeys(table.c.keys(), "")
                 connection.execute(insert(table).values(blank | given))
         old.migrate()
-        assert old.records.rounds_of(["so-y-te"]) == {"2023.vhxh"}
-        assert old.records.province_of("so-y-te").id == "bac-kan"
+        assert old.records.list_round_ids(["so-y-te"]) == {"2023.vhxh"}
+        assert old.records.get_province_of_unit("so-y-te").id == "bac-kan"
 
 
 def test_a_blank_database_is_not_ready(blank_url):
     with Database.connect(blank_url) as blank:
-        assert not blank.records.is_ready()
+        assert not blank.records.is_database_ready()

@@ -1,4 +1,4 @@
-"""Every entry has a place in one order, without a gap, though nobody waited for it."""
+"""Every audit entry gets a position in one gapless order, without making writers wait."""
 
 from collections import defaultdict
 from collections.abc import Callable
@@ -19,13 +19,13 @@ def _proposed_and_returned(database: Database, unit_id: str) -> None:
     samples.send_back(database, samples.propose(database, unit_id))
 
 
-def test_places_have_no_gap_whoever_writes_and_asks_at_once(database):
+def test_positions_have_no_gap_under_concurrent_writes_and_reads(database):
     writing: list[Callable[[], object]] = [partial(_proposed_and_returned, database, unit) for unit in UNITS]
-    asking: list[Callable[[], object]] = [database.order.last] * 3
-    _, faults = race([*writing, *asking])
-    assert faults == []
-    assert database.order.last() == 2 * len(UNITS)
-    placed = database.order.after(0, 100)
+    reading: list[Callable[[], object]] = [database.order.assign_and_get_last_position] * 3
+    _, errors = race([*writing, *reading])
+    assert errors == []
+    assert database.order.assign_and_get_last_position() == 2 * len(UNITS)
+    placed = database.order.list_entries_after(0, 100)
     assert [one.place for one in placed] == list(range(1, 2 * len(UNITS) + 1))
     sequences = defaultdict(list)
     for one in placed:
@@ -35,17 +35,17 @@ def test_places_have_no_gap_whoever_writes_and_asks_at_once(database):
 
 def test_who_reads_on_finds_what_came_since(database):
     _proposed_and_returned(database, UNITS[0])
-    seen = database.order.last()
-    assert database.order.after(seen, 10) == ()
+    seen = database.order.assign_and_get_last_position()
+    assert database.order.list_entries_after(seen, 10) == ()
     _proposed_and_returned(database, UNITS[1])
-    assert database.order.last() == seen + 2
-    (first,) = database.order.after(seen, 1)
+    assert database.order.assign_and_get_last_position() == seen + 2
+    (first,) = database.order.list_entries_after(seen, 1)
     assert (first.place, first.sealed.entry.tag) == (seen + 1, "unit:nomination:proposed")
 
 
 @pytest.mark.parametrize("change", ["UPDATE audit_places SET place = 9", "DELETE FROM audit_places"])
 def test_a_place_is_given_once(database, change):
     _proposed_and_returned(database, UNITS[0])
-    database.order.last()
+    database.order.assign_and_get_last_position()
     with pytest.raises(DatabaseError, match="given once"):
         run_sql(database, change)

@@ -1,4 +1,4 @@
-"""The province's bodies are kept as they were set up, and may be saved again."""
+"""The province's bodies are stored as they were set up, and may be saved again."""
 
 from dataclasses import replace
 
@@ -23,25 +23,25 @@ def _save_all(database: Database) -> None:
     database.organisation.save_council(COUNCIL)
 
 
-def test_bodies_are_kept_as_they_were_set_up_however_often(database):
+def test_bodies_are_stored_as_they_were_set_up_however_often(database):
     for _ in range(2):
         _save_all(database)
     records = database.records
-    assert records.provinces() == (PROVINCE,)
-    assert records.units() == UNITS
-    assert records.unit("so-y-te") == UNITS[1]
-    assert records.blocs() == (BLOC,)
-    assert records.bloc("vhxh") == BLOC
-    assert records.bloc_year("vhxh", 2023) == YEAR
-    assert [found.year for found in records.bloc_years("vhxh")] == [2024, 2023]
-    assert records.council("hoi-dong-tdkt") == COUNCIL
+    assert records.list_provinces() == (PROVINCE,)
+    assert records.list_units() == UNITS
+    assert records.get_unit("so-y-te") == UNITS[1]
+    assert records.list_blocs() == (BLOC,)
+    assert records.get_bloc("vhxh") == BLOC
+    assert records.get_bloc_year("vhxh", 2023) == YEAR
+    assert [found.year for found in records.list_bloc_years("vhxh")] == [2024, 2023]
+    assert records.get_council("hoi-dong-tdkt") == COUNCIL
 
 
-def test_a_changed_body_is_kept_as_it_was_saved_last(database):
+def test_a_changed_body_is_stored_as_it_was_saved_last(database):
     _save_all(database)
     fewer = replace(COUNCIL, seats=SEATS[1:], founding_decision="99/QĐ-UBND")
     database.organisation.save_council(fewer)
     joined = replace(YEAR, member_unit_ids=(*YEAR.member_unit_ids, "cao-dang"))
     database.organisation.save_bloc_year(joined)
-    assert database.records.council("hoi-dong-tdkt") == fewer
-    assert database.records.bloc_year("vhxh", 2023) == joined
+    assert database.records.get_council("hoi-dong-tdkt") == fewer
+    assert database.records.get_bloc_year("vhxh", 2023) == joined

@@ -19,7 +19,7 @@ SCAN = replace(PAPER, sha256="ef" * 32)
 
 
 def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     listed = samples.store(database, NominationStage.AWAITING_DECISION)
     draft = database.register.record_decision(samples.drafted((listed,))).decision
     drafter = samples.someone(STANDING.account_id, (Role.RECORDS_CLERK, "bac-kan"))
@@ -32,9 +32,9 @@ def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
 
     for one, name in ((drafter, "Soạn Thảo"), (CLERK, "Triệu Thị Nga")):
         database.accounts.save_account(Account(one.account_id, one.account_id, name), None)
-    database.accounts.appoint(drafter.account_id, *drafter.appointments)
+    database.accounts.add_appointment(drafter.account_id, *drafter.appointments)
     assert "Ask the administrator" in refusal()
-    database.accounts.appoint(CLERK.account_id, *CLERK.appointments)
+    database.accounts.add_appointment(CLERK.account_id, *CLERK.appointments)
     assert refusal().endswith("enter it: Triệu Thị Nga.")
 
     by_clerk = samples.done(draft, replace(entry, actor=CLERK), "enter")
@@ -42,12 +42,12 @@ def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
 
 
 def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     record = database.register.record_decision
     both = samples.someone(SIGNER.account_id, (Role.STANDING_OFFICER, "so-noi-vu"))
     listed = samples.store(database, NominationStage.AWAITING_DECISION)
-    laid = record(samples.done(samples.new_decision((listed,)), Draft(both), "draft")).decision
-    ready = record(samples.prepared(laid)).decision
+    submitted = record(samples.done(samples.new_decision((listed,)), Draft(both), "draft")).decision
+    ready = record(samples.prepared(submitted)).decision
 
     def refused(step):
         with pytest.raises(DomainError) as refusal:
@@ -59,14 +59,14 @@ def test_the_drafter_does_not_sign_and_the_draft_can_go_to_another_signer(databa
         assert refused(samples.done(ready, request, "enter")) == "drafter_cannot_sign"
     assert refused(samples.signed(ready)) == "drafter_cannot_sign"
 
-    away = Reassign(both, CHAIRMAN.account_id, "Người soạn", CHAIRMAN.name, Role.CHAIRMAN)
-    moved = record(samples.done(ready, away, "away")).decision
+    reassignment = Reassign(both, CHAIRMAN.account_id, "Người soạn", CHAIRMAN.name, Role.CHAIRMAN)
+    moved = record(samples.done(ready, reassignment, "away")).decision
     back = Reassign(STANDING, SIGNER.account_id, "Đi vắng", SIGNER.name)
     assert refused(samples.done(moved, back, "back")) == "drafter_cannot_sign"
 
 
 def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", NOW)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", NOW)
     record, later = database.register.record_decision, NOW + timedelta(days=1)
     listed = samples.store(database, NominationStage.AWAITING_DECISION)
     draft = record(samples.drafted((listed,))).decision
@@ -79,8 +79,8 @@ def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(
     entry = IssueOnPaper(CLERK, 7, old_day, "", PAPER, None, ASSIGNMENT)
     with pytest.raises(DayBeforeDraft) as refused:
         do(changed, entry, "enter")
-    said = Wording.load().say("en", "error.day_before_draft", **refused.value.facts)
-    assert "The draft changed" in said
+    message = Wording.load().say("en", "error.day_before_draft", **refused.value.facts)
+    assert "The draft changed" in message
 
     issued = do(changed, replace(entry, signed_on=new_day), "enter")
     backdated = CorrectEntry(CLERK, 7, old_day, "", reason="Ghi nhầm", assignment=ASSIGNMENT)

@@ -1,4 +1,4 @@
-"""A thousand papers against the closing: box, roll, book, receipts and count tell one story."""
+"""A thousand papers race the closing: box, roll, audit log, receipts and count must agree."""
 
 import random
 from collections import Counter, defaultdict
@@ -13,7 +13,7 @@ from activities.ballots import BallotActivities, BallotCount
 from suyton.adapters.ballot_encryption.key_folder import FolderKeys
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import AwardBallotRule, BallotReceipt, Choice, Choices
-from suyton.domain.ballot.published import CAST_TAG, PublishedCount, examine
+from suyton.domain.ballot.published import CAST_TAG, PublishedCount, verify_published_count
 from suyton.domain.errors import AlreadyVoted, BallotClosed
 from suyton.domain.rules.terms import Ratio
 from tests.adapters.persistence import samples
@@ -39,7 +39,7 @@ class Sent:
 
 @dataclass
 class Race:
-    """What was sent, and what each sender was told."""
+    """What was sent, and the answer that each sender got."""
 
     given: dict[Sent, list[BallotReceipt]] = field(default_factory=lambda: defaultdict(list))
     refused: dict[Sent, list[Exception]] = field(default_factory=lambda: defaultdict(list))
@@ -70,9 +70,9 @@ def requests() -> list[Sent]:
 
 @pytest.fixture
 def services(database_url: str, ballot_keys: FolderKeys) -> Iterator[tuple[Database, Database]]:
-    """Two processes, each with its own pool of connections.
+    """Simulate two processes, each with its own connection pool.
 
-    In service, whoever waits too long for one is asked to come again. Here nobody comes again.
+    In production, a caller that waits too long for a connection is asked to retry. Here nobody retries.
     """
     connected = partial(Database.connect, database_url, ballot_keys=ballot_keys, wait_seconds=PATIENCE_SECONDS)
     with connected() as one, connected() as other:
@@ -82,26 +82,28 @@ def services(database_url: str, ballot_keys: FolderKeys) -> Iterator[tuple[Datab
 @pytest.fixture
 def raced(services: tuple[Database, Database]) -> Race:
     services[0].box.open(BALLOT, "open", NOW)
-    told = Race()
-    sending = [partial(told.send, services[place % 2], sent) for place, sent in enumerate(requests())]
+    outcomes = Race()
+    sending = [partial(outcomes.send, services[place % 2], sent) for place, sent in enumerate(requests())]
     # Both databases serve those who wait about in the order they came: the closing comes amid.
     middle = len(sending) // 2
     sending.insert(middle, partial(close, services[0]))
-    _, faults = race(sending)
-    assert faults == []
-    return told
+    _, errors = race(sending)
+    assert errors == []
+    return outcomes
 
 
 def test_a_thousand_papers_against_the_closing_all_end_in_one_paper_or_a_refusal(services, raced):
     database, _ = services
     everyone_got_one_answer(raced)
-    refusals = [one for told in raced.refused.values() for one in told]
+    refusals = [one for answers in raced.refused.values() for one in answers]
     assert any(isinstance(one, BallotClosed) for one in refusals)  # the closing came in between
     in_box = database.box.papers(BALLOT.id).sealed
     published = counted(database)
     receipts = {receipt.paper: receipt for given in raced.given.values() for receipt in given}
     marked = database.box.turnout(BALLOT.id)
-    casts = [sealed for sealed in database.records.chain(f"ballot:{BALLOT.id}") if sealed.entry.tag == CAST_TAG]
+    casts = [
+        hashed for hashed in database.records.list_chain_entries(f"ballot:{BALLOT.id}") if hashed.entry.tag == CAST_TAG
+    ]
     assert set(in_box) == set(published.sealed) == set(receipts)
     assert len(in_box) == len(published.sealed) == marked.cast == len(casts) == len(raced.given)
     assert {voter.id for voter in BALLOT.roll} - {voter.id for voter in marked.awaited} == {
@@ -110,7 +112,7 @@ def test_a_thousand_papers_against_the_closing_all_end_in_one_paper_or_a_refusal
     assert [(one.sequence, one.hash) for one in casts] == sorted(
         (receipt.sequence, receipt.hash) for receipt in receipts.values()
     )
-    assert list(database.records.broken_links()) == []
+    assert list(database.records.find_broken_audit_links()) == []
     holds_what_was_acknowledged(published, [sent.choices for sent in raced.given])
 
 
@@ -129,20 +131,20 @@ def everyone_got_one_answer(raced: Race) -> None:
 
 
 def counted(database: Database) -> PublishedCount:
-    """The count as the process has it done, delivered twice."""
-    wanted = BallotCount(BALLOT, (), (), "count", NOW)
+    """Count as the workflow does, with the activity delivered twice."""
+    count_input = BallotCount(BALLOT, (), (), "count", NOW)
     hands = BallotActivities(database.box)
-    assert hands.count_box(wanted) == hands.count_box(wanted)
+    assert hands.count_box(count_input) == hands.count_box(count_input)
     return database.box.published(BALLOT.id)
 
 
 def holds_what_was_acknowledged(published: PublishedCount, known: list[Choices]) -> None:
-    """The published papers and totals, counted anew from what the senders remember."""
-    assert examine(published).faults == ()
+    """Compare the published papers and totals with a recount of what the senders sent."""
+    assert verify_published_count(published).discrepancies == ()
     assert Counter(frozenset(paper.choices.items()) for paper in published.papers) == Counter(
         frozenset(choices.items()) for choices in known
     )
     assert published.tally.cast == len(known)
     for line in published.tally.lines:
-        said = [choices[line.nomination_id] for choices in known]
-        assert (line.yes, line.no, line.abstain) == tuple(map(said.count, Choice))
+        votes = [choices[line.nomination_id] for choices in known]
+        assert (line.yes, line.no, line.abstain) == tuple(map(votes.count, Choice))

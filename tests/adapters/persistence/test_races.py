@@ -1,4 +1,4 @@
-"""Two at once: one wins, and nothing is lost, doubled or left out."""
+"""Concurrent writes: one wins, and nothing is lost, doubled or left out."""
 
 from functools import partial
 
@@ -22,20 +22,20 @@ YES: Choices = {candidate.nomination_id: Choice.YES for candidate in BALLOT.slat
 
 def test_of_two_writers_at_one_revision_one_wins(database):
     steps = [samples.proposed(key=f"k{n}") for n in range(2)]
-    done, faults = race([partial(database.register.record_nomination, step) for step in steps])
+    done, errors = race([partial(database.register.record_nomination, step) for step in steps])
     assert len(done) == 1
-    assert [type(fault) for fault in faults] == [StaleRevision]
-    assert list(database.records.broken_links()) == []
+    assert [type(error) for error in errors] == [StaleRevision]
+    assert list(database.records.find_broken_audit_links()) == []
 
 
 def test_of_two_writers_at_a_later_revision_one_wins(database):
     case = samples.propose(database)
     acts = (act(f"back-{n}", samples.LEADER, reason="Thiếu") for n in range(6))
-    returns = [nomination.step(case, NominationAct.RETURN, one) for one in acts]
-    done, faults = race([partial(database.register.record_nomination, one) for one in returns])
+    returns = [nomination.apply_nomination_act(case, NominationAct.RETURN, one) for one in acts]
+    done, errors = race([partial(database.register.record_nomination, one) for one in returns])
     assert len(done) == 1
-    assert [type(fault) for fault in faults] == [StaleRevision] * 5
-    assert len(database.records.chain(case.chain)) == 2
+    assert [type(error) for error in errors] == [StaleRevision] * 5
+    assert len(database.records.list_chain_entries(case.chain)) == 2
 
 
 def test_two_services_on_one_database_write_in_turn(database, database_url):
@@ -46,27 +46,27 @@ def test_two_services_on_one_database_write_in_turn(database, database_url):
             partial(services[place % 2].box.cast, BALLOT.id, officer(voter.id), YES, voter.id, NOW)
             for place, voter in enumerate(BALLOT.roll)
         ]
-        done, faults = race(casts)
-    assert faults == []
+        done, errors = race(casts)
+    assert errors == []
     assert sorted(receipt.sequence for receipt in done) == list(range(2, len(BALLOT.roll) + 2))
-    assert list(database.records.broken_links()) == []
+    assert list(database.records.find_broken_audit_links()) == []
 
 
 def test_one_act_delivered_many_times_at_once_gives_one_receipt(database):
     step = samples.proposed()
-    done, faults = race([partial(database.register.record_nomination, step)] * 8)
-    assert faults == []
+    done, errors = race([partial(database.register.record_nomination, step)] * 8)
+    assert errors == []
     assert len(set(done)) == 1
-    assert len(database.records.chain(step.state.chain)) == 1
+    assert len(database.records.list_chain_entries(step.state.chain)) == 1
 
 
 def test_fifty_papers_at_once_from_one_unit_are_one_paper(database):
     database.box.open(BALLOT, "open", NOW)
     casts = [partial(database.box.cast, BALLOT.id, officer("u1"), YES, f"u1:{n}", NOW) for n in range(50)]
-    done, faults = race(casts)
+    done, errors = race(casts)
     assert len(done) == 1
-    assert {type(fault) for fault in faults} == {AlreadyVoted}
-    assert len(faults) == 49
+    assert {type(error) for error in errors} == {AlreadyVoted}
+    assert len(errors) == 49
     assert database.box.close(BALLOT.id, "close", NOW).cast == 1
     assert len(database.box.papers(BALLOT.id).papers) == 1
 
@@ -74,35 +74,35 @@ def test_fifty_papers_at_once_from_one_unit_are_one_paper(database):
 def test_one_paper_sent_many_times_at_once_gives_one_receipt(database):
     database.box.open(BALLOT, "open", NOW)
     cast = partial(database.box.cast, BALLOT.id, officer("u1"), YES, "u1:k", NOW)
-    done, faults = race([cast] * 20)
-    assert faults == []
+    done, errors = race([cast] * 20)
+    assert errors == []
     assert len(set(done)) == 1
     assert database.box.turnout(BALLOT.id).cast == 1
 
 
-def test_the_last_word_of_the_outbox_tells_the_whole_turnout(database):
+def test_the_last_update_in_the_outbox_has_the_whole_turnout(database):
     database.box.open(BALLOT, "open", NOW)
-    _, faults = race(
+    _, errors = race(
         [partial(database.box.cast, BALLOT.id, officer(voter.id), YES, f"{voter.id}:k", NOW) for voter in BALLOT.roll]
     )
-    assert faults == []
-    told = [word.turnout.cast for word in database.outbox.pending(100)]
-    assert told == list(range(1, len(BALLOT.roll) + 1))
+    assert errors == []
+    turnouts = [update.turnout.cast for update in database.outbox.list_pending_updates(100)]
+    assert turnouts == list(range(1, len(BALLOT.roll) + 1))
 
 
 @pytest.mark.parametrize("noun", ["sitting", "decision"])
 def test_of_two_lists_that_take_up_one_nomination_one_wins(database, noun):
-    register = database.register
-    wanted, listing, record = {
-        "sitting": (NominationStage.AWAITING_COUNCIL, samples.convened, register.record_sitting),
-        "decision": (NominationStage.AWAITING_DECISION, samples.drafted, register.record_decision),
+    repository = database.register
+    request, listing, record = {
+        "sitting": (NominationStage.AWAITING_COUNCIL, samples.convened, repository.record_sitting),
+        "decision": (NominationStage.AWAITING_DECISION, samples.drafted, repository.record_decision),
     }[noun]
-    items = tuple(samples.store(database, wanted, unit_id) for unit_id in ("a", "b", "c"))
+    items = tuple(samples.store(database, request, unit_id) for unit_id in ("a", "b", "c"))
     # The two lists name them in opposite order, which is how two writers come to a deadlock.
     lists = listing(items, "first"), listing(items[::-1], "second")
-    done, faults = race([partial(record, step) for step in lists])
+    done, errors = race([partial(record, step) for step in lists])
     assert len(done) == 1
-    assert [type(fault) for fault in faults] == [NominationNotReady]
+    assert [type(error) for error in errors] == [NominationNotReady]
 
 
 def _signed(database: Database, place: int) -> Step[Decision]:
@@ -112,7 +112,7 @@ def _signed(database: Database, place: int) -> Step[Decision]:
 
 
 def test_numbers_are_given_without_a_gap_whoever_numbers_at_once(database):
-    database.accounts.assign(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
+    database.accounts.record_signing_assignment(ASSIGNMENT, CHAIRMAN, "assign", samples.LONG_AGO)
     numberings = [_signed(database, place) for place in range(48)]
     # Every sixth cannot be recorded: its number, if it got one, must go to the next.
     for place in range(5, 48, 6):
@@ -127,7 +127,7 @@ def test_numbers_are_given_without_a_gap_whoever_numbers_at_once(database):
                 continue
         return numbers
 
-    done, faults = race([partial(number_some, thread) for thread in range(8)])
-    assert faults == []
+    done, errors = race([partial(number_some, thread) for thread in range(8)])
+    assert errors == []
     numbers = [int(number.removesuffix("/QĐ-UBND")) for some in done for number in some]
     assert sorted(numbers) == list(range(1, 41))

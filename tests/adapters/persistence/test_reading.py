@@ -8,7 +8,7 @@ from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.decision_queries import DecisionFilter, DecisionLine
 from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
-from suyton.adapters.persistence.transactions import Page, read_pages
+from suyton.adapters.persistence.transactions import Page, iterate_pages
 from suyton.domain.decision.decision import Decision, DecisionStage
 from suyton.domain.errors import Unknown
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
@@ -32,8 +32,8 @@ def filled(database: Database) -> Database:
     return database
 
 
-def _units(database: Database, **wanted: object) -> list[str]:
-    found = database.records.nominations(NominationFilter(**wanted))  # type: ignore[arg-type]
+def _units(database: Database, **filters: object) -> list[str]:
+    found = database.records.list_nominations(NominationFilter(**filters))  # type: ignore[arg-type]
     return [item.unit_id for item in found.items]
 
 
@@ -58,12 +58,12 @@ def test_a_name_is_found_however_it_is_typed(database, typed):
 
 
 @pytest.mark.parametrize("typed", ["%", "vhxh_u", "\\", "đơn vị %"])
-def test_signs_that_mean_something_to_sql_mean_themselves(filled, typed):
+def test_special_sql_characters_are_matched_literally(filled, typed):
     assert _units(filled, text=typed) == []
     assert len(_units(filled, text="đơn vị")) == 10
 
 
-def test_sight_limits_what_is_read(filled):
+def test_visibility_limits_what_is_read(filled):
     assert _units(filled, visible_to=Visibility(everything=False)) == []
     assert _units(filled, visible_to=Visibility(False, unit_ids=("u1",))) == ["u1"]
     visibility = Visibility(False, unit_ids=("u8",), round_ids=("2023.vhxh",))
@@ -73,29 +73,29 @@ def test_sight_limits_what_is_read(filled):
 
 @pytest.mark.parametrize("limit", [1, 3, 10, 11])
 def test_paging_shows_every_nomination_once(filled, limit):
-    pages = list(read_pages(partial(filled.records.nominations, NominationFilter(), limit=limit)))
+    pages = list(iterate_pages(partial(filled.records.list_nominations, NominationFilter(), limit=limit)))
     assert [item.unit_id for page in pages for item in page] == _units(filled)
     assert len(pages) == -(-10 // limit)
 
 
-def test_nominations_are_found_by_their_ids_in_one_question(filled):
-    listed = filled.records.nominations(NominationFilter(year=2024)).items
-    wanted = [one.id for one in listed]
-    assert filled.records.nominations_by_id([*wanted, "none"]) == {one.id: one for one in listed}
-    assert filled.records.nominations_by_id([]) == {}
+def test_nominations_are_found_by_their_ids_in_one_query(filled):
+    listed = filled.records.list_nominations(NominationFilter(year=2024)).items
+    ids = [one.id for one in listed]
+    assert filled.records.find_nominations_by_id([*ids, "none"]) == {one.id: one for one in listed}
+    assert filled.records.find_nominations_by_id([]) == {}
 
 
 @pytest.mark.parametrize("cursor", ["x", "é", "WzFd", "WzEsMl0=", "bnVsbA==", "WzIwMjMsIG51bGxd"])
 def test_a_cursor_from_elsewhere_is_unknown(filled, cursor):
     with pytest.raises(Unknown):
-        filled.records.nominations(NominationFilter(), cursor)
+        filled.records.list_nominations(NominationFilter(), cursor)
     with pytest.raises(Unknown):
-        filled.records.history(HistoryFilter(), cursor)
+        filled.records.list_audit_entries(HistoryFilter(), cursor)
 
 
-def _keys(database: Database, **wanted: object) -> list[tuple[str, str]]:
-    found = database.records.history(HistoryFilter(**wanted))  # type: ignore[arg-type]
-    return [(sealed.entry.account_id, sealed.entry.key) for sealed in found.items]
+def _keys(database: Database, **filters: object) -> list[tuple[str, str]]:
+    found = database.records.list_audit_entries(HistoryFilter(**filters))  # type: ignore[arg-type]
+    return [(hashed.entry.account_id, hashed.entry.key) for hashed in found.items]
 
 
 def test_history_is_filtered_by_each_field(filled):
@@ -113,8 +113,8 @@ def test_history_is_filtered_by_each_field(filled):
     assert _keys(filled, since=later(hours=2)) == []
 
 
-def test_the_history_tells_who_acted_for_whom_on_a_units_cases(database):
-    database.accounts.assign(samples.ASSIGNMENT, samples.CHAIRMAN, "assign", samples.LONG_AGO)
+def test_the_history_shows_who_acted_for_whom_on_a_units_cases(database):
+    database.accounts.record_signing_assignment(samples.ASSIGNMENT, samples.CHAIRMAN, "assign", samples.LONG_AGO)
     for unit in ("u1", "u2"):
         listed = samples.store(database, NominationStage.AWAITING_DECISION, unit, decision_id=f"d-{unit}")
         draft = samples.drafted((listed,), f"d-{unit}")
@@ -126,13 +126,13 @@ def test_the_history_tells_who_acted_for_whom_on_a_units_cases(database):
     assert _keys(database, cases_of=("u1", 2022)) == []
     assert len(_keys(database, role="vice_chairman")) == 4
     tags = ("signer:decision:signed", "standing:decision:drafted")
-    wanted = HistoryFilter(tags=tags)
-    newest = database.records.history(wanted).items
+    filters = HistoryFilter(tags=tags)
+    newest = database.records.list_audit_entries(filters).items
     assert len(newest) == 4
-    assert database.records.history(wanted, oldest_first=True).items == newest[::-1]
+    assert database.records.list_audit_entries(filters, oldest_first=True).items == newest[::-1]
 
 
-def test_sight_limits_the_history_too(filled):
+def test_visibility_limits_the_history_too(filled):
     assert _keys(filled, visible_to=Visibility(everything=False)) == []
     assert len(_keys(filled, visible_to=Visibility(False, unit_ids=("u3",)))) == 2
     assert len(_keys(filled, visible_to=Visibility(False, round_ids=("2023.vhxh",)))) == 4
@@ -141,31 +141,31 @@ def test_sight_limits_the_history_too(filled):
 
 @pytest.mark.parametrize("chain", ["", samples.new_nomination("u3").chain])
 def test_paging_shows_every_entry_once(filled, chain):
-    wanted = HistoryFilter(chain=chain)
-    pages = read_pages(partial(filled.records.history, wanted, limit=1))
-    shown = [sealed for page in pages for sealed in page]
-    assert tuple(shown) == filled.records.history(wanted).items
-    assert len({sealed.hash for sealed in shown}) == (2 if chain else 11)
+    filters = HistoryFilter(chain=chain)
+    pages = iterate_pages(partial(filled.records.list_audit_entries, filters, limit=1))
+    entries = [hashed for page in pages for hashed in page]
+    assert tuple(entries) == filled.records.list_audit_entries(filters).items
+    assert len({hashed.hash for hashed in entries}) == (2 if chain else 11)
 
 
 def test_a_page_is_not_disturbed_by_what_is_added_meanwhile(filled):
-    first = filled.records.history(HistoryFilter(), limit=6)
+    first = filled.records.list_audit_entries(HistoryFilter(), limit=6)
     filled.register.record_nomination(samples.proposed("late"))
-    second = filled.records.history(HistoryFilter(), first.next_cursor, 6)
-    keys = [(sealed.entry.account_id, sealed.entry.key) for sealed in (*first.items, *second.items)]
+    second = filled.records.list_audit_entries(HistoryFilter(), first.next_cursor, 6)
+    keys = [(hashed.entry.account_id, hashed.entry.key) for hashed in (*first.items, *second.items)]
     assert len(keys) == len(set(keys)) == 11
 
 
 def test_rounds_are_filtered_and_paged(database):
     for year in (2022, 2023, 2024):
         database.register.record_round(samples.opened_round(year))
-    first = database.records.rounds(limit=2)
+    first = database.records.list_rounds(limit=2)
     assert [found.year for found in first.items] == [2024, 2023]
-    rest = database.records.rounds(cursor=first.next_cursor, limit=2)
+    rest = database.records.list_rounds(cursor=first.next_cursor, limit=2)
     assert [found.year for found in rest.items] == [2022]
-    assert [found.year for found in database.records.rounds(year=2023).items] == [2023]
-    assert len(database.records.rounds(bloc_id="vhxh").items) == 3
-    assert database.records.rounds(bloc_id="x").items == ()
+    assert [found.year for found in database.records.list_rounds(year=2023).items] == [2023]
+    assert len(database.records.list_rounds(bloc_id="vhxh").items) == 3
+    assert database.records.list_rounds(bloc_id="x").items == ()
 
 
 def _ids(page: Page[Sitting] | Page[Decision] | Page[DecisionLine]) -> list[str]:
@@ -180,48 +180,48 @@ def test_sittings_and_decisions_are_paged_from_the_latest(database):
         database.register.record_sitting(samples.dated(sitting, later(minutes=number)))
         draft = samples.drafted((signing,), f"d-{number}")
         database.register.record_decision(samples.dated(draft, later(minutes=number)))
-    sittings = database.records.sittings(limit=2)
+    sittings = database.records.list_sittings(limit=2)
     assert _ids(sittings) == ["s-2", "s-1"]
-    assert _ids(database.records.sittings(sittings.next_cursor, 2)) == ["s-0"]
-    decisions = database.records.decisions(limit=2)
+    assert _ids(database.records.list_sittings(sittings.next_cursor, 2)) == ["s-0"]
+    decisions = database.records.list_decisions(limit=2)
     assert _ids(decisions) == ["d-2", "d-1"]
-    assert _ids(database.records.decisions(decisions.next_cursor, 2)) == ["d-0"]
+    assert _ids(database.records.list_decisions(decisions.next_cursor, 2)) == ["d-0"]
     drafted = decisions.items[0]
-    listed = database.records.decision_lines(DecisionFilter())
+    listed = database.records.list_decision_rows(DecisionFilter())
     assert _ids(listed) == ["d-2", "d-1", "d-0"]
     line = listed.items[0]
     assert (line.honoured_name, line.names) == (drafted.honoured_name, 1)
     assert (line.stage, line.due_at, line.dated_on) == (drafted.stage, drafted.due_at, None)
-    for wanted, there in (
+    for filters, there in (
         (DecisionFilter(drafted.award_id, drafted.stage, samples.NOW.year), 3),
         (DecisionFilter(award_id="another_award"), 0),
         (DecisionFilter(stage=DecisionStage.ISSUED), 0),
         (DecisionFilter(year=samples.NOW.year - 1), 0),
         (DecisionFilter(visible_to=Visibility(everything=False)), 0),
     ):
-        assert len(database.records.decisions(wanted=wanted).items) == there, wanted
+        assert len(database.records.list_decisions(filters=filters).items) == there, filters
 
 
 def test_a_missing_subject_is_unknown(database):
     records = database.records
     for ask in (
-        records.nomination,
-        records.round,
-        records.ballot,
-        records.sitting,
-        records.decision,
-        records.unit,
-        records.bloc,
-        records.council,
+        records.get_nomination,
+        records.get_round,
+        records.get_ballot_view,
+        records.get_sitting,
+        records.get_decision,
+        records.get_unit,
+        records.get_bloc,
+        records.get_council,
     ):
         with pytest.raises(Unknown):
             ask("x")
     with pytest.raises(Unknown):
-        records.bloc_year("x", 2023)
-    assert records.receipt("nomination:x", "k") is None
-    assert records.chain("nomination:x") == ()
+        records.get_bloc_year("x", 2023)
+    assert records.find_act_receipt("nomination:x", "k") is None
+    assert records.list_chain_entries("nomination:x") == ()
 
 
 def test_a_database_that_does_not_answer_is_not_ready():
     with Database.connect("postgresql://nobody@127.0.0.1:1/nothing?connect_timeout=1") as gone:
-        assert not gone.records.is_ready()
+        assert not gone.records.is_database_ready()

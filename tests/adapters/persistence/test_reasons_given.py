@@ -7,13 +7,13 @@ from tests.adapters.persistence.samples import LEADER, act, later
 
 
 def test_short_reasons_are_looked_for_among_the_latest_acts_alone(database, monkeypatch):
-    """However many years of acts without one lie before them."""
+    """The search is bounded, however many years of acts without a reason precede them."""
     for minute, reason in enumerate(("Thiếu biên bản", "Thiếu chữ ký", "Thiếu chữ ký", "x" * 61)):
         case = samples.propose(database, f"u{minute}")
         returning = act("return", LEADER, later(minutes=minute), reason)
         samples.move(database, case, NominationAct.RETURN, returning, Clock(later(days=5)))
-    asked = LEADER.account_id, [database.records.chain(case.chain)[-1].entry.tag]
-    assert database.personal.reasons_given(*asked) == ("Thiếu chữ ký", "Thiếu biên bản")
-    assert database.personal.reasons_given(LEADER.account_id, ["another:act"]) == ()
+    args = LEADER.account_id, [database.records.list_chain_entries(case.chain)[-1].entry.tag]
+    assert database.personal.list_recent_reasons(*args) == ("Thiếu chữ ký", "Thiếu biên bản")
+    assert database.personal.list_recent_reasons(LEADER.account_id, ["another:act"]) == ()
     monkeypatch.setattr("suyton.adapters.persistence.personal.LOOKED_THROUGH", 3)
-    assert database.personal.reasons_given(*asked) == ("Thiếu chữ ký",)
+    assert database.personal.list_recent_reasons(*args) == ("Thiếu chữ ký",)

@@ -1,4 +1,4 @@
-"""A register on PostgreSQL, whose owner is no superuser, is put back whole or stays as it is."""
+"""A PostgreSQL database whose owner is no superuser is restored completely or left unchanged."""
 
 import uuid
 from collections.abc import Iterator
@@ -8,7 +8,7 @@ import psycopg
 import pytest
 from sqlalchemy import make_url
 
-from suyton.adapters.persistence.backup import describe
+from suyton.adapters.persistence.backup import describe_database_contents
 from suyton.adapters.persistence.database import Database
 from suyton.cli.backup import Stores, create_backup, restore_backup, verify_newest_backup
 from suyton.process import CannotStart
@@ -27,8 +27,8 @@ def stores(postgres_server: str) -> Iterator[Stores]:
         with psycopg.connect(url, autocommit=True) as server:
             server.execute(f"CREATE ROLE {owner} LOGIN CREATEROLE CREATEDB PASSWORD 'any'")
             server.execute(f"ALTER DATABASE {make_url(url).database} OWNER TO {owner}")
-        address = make_url(url).set(username=owner, password="any")
-        owners = address.render_as_string(hide_password=False)
+        owner_url = make_url(url).set(username=owner, password="any")
+        owners = owner_url.render_as_string(hide_password=False)
         with Database.connect(owners) as database:
             database.migrate()
             database.register.record_round(samples.opened_round(2024))
@@ -44,25 +44,25 @@ def taken_in(stores: Stores, folder: Path) -> Path:
 def enter_more(stores: Stores) -> str:
     with Database.connect(stores.databases["register"]) as database:
         database.register.record_round(samples.opened_round(2025))
-    return describe(stores.databases["register"])
+    return describe_database_contents(stores.databases["register"])
 
 
-def test_what_was_there_is_kept_and_can_be_put_back(stores, tmp_path, capsys):
-    address, before = stores.databases["register"], describe(stores.databases["register"])
+def test_the_replaced_data_is_saved_and_can_be_restored(stores, tmp_path, capsys):
+    url, before = stores.databases["register"], describe_database_contents(stores.databases["register"])
     taken = taken_in(stores, tmp_path)
     after = enter_more(stores)
     assert restore_backup(stores, taken) == 0
-    assert describe(address) == before
+    assert describe_database_contents(url) == before
     assert f"Replaces {after},\nby {before}." in capsys.readouterr().out
-    [kept] = tmp_path.glob("*-before-restore")
-    assert restore_backup(stores, kept) == 0
-    assert describe(address) == after
+    [saved] = tmp_path.glob("*-before-restore")
+    assert restore_backup(stores, saved) == 0
+    assert describe_database_contents(url) == after
 
 
-def test_what_is_new_after_a_restore_is_told_past_what_was_lost(stores, tmp_path):
+def test_new_entries_after_a_restore_get_positions_beyond_the_lost_ones(stores, tmp_path):
     def last_told() -> int:
         with Database.connect(stores.databases["register"]) as database:
-            return database.order.last_public_position()
+            return database.order.get_last_public_position()
 
     taken = taken_in(stores, tmp_path)
     enter_more(stores)
@@ -78,7 +78,7 @@ def test_a_backup_that_was_cut_off_changes_nothing(stores, tmp_path):
     after = enter_more(stores)
     with pytest.raises(CannotStart, match="end of file"):
         restore_backup(stores, dump.parent)
-    assert describe(stores.databases["register"]) == after
+    assert describe_database_contents(stores.databases["register"]) == after
 
 
 def test_nothing_is_put_back_under_a_service_in_a_role_of_its_own(stores, postgres_server, tmp_path):

@@ -23,7 +23,7 @@ def filled(database: Database) -> Database:
     database.organisation.save_unit(Unit("so-y-te", "Sở Y tế", "SYT"))
     database.organisation.save_bloc(Bloc("vhxh", "Khối Văn hóa - Xã hội", "bac-kan"))
     name = UnitName("Sở Dân tộc và Tôn giáo", date(2025, 3, 1), "1/QĐ", "SDTTG")
-    with Transactions(database.engine).write() as session:
+    with Transactions(database.engine).open_write_session() as session:
         session.add(to_row(name, UnitNameRow, unit_id="ban-dan-toc"))
     database.accounts.save_account(Account("hanh", "hanh", "Nguyễn Thị Hạnh"), None)
     database.register.record_round(samples.opened_round())
@@ -36,7 +36,7 @@ def filled(database: Database) -> Database:
 
 
 def found(database: Database, text: str, visibility: Visibility = EVERYTHING) -> list[str]:
-    return [one.subject for one in database.records.find(text, visibility)]
+    return [one.subject for one in database.records.search_everything(text, visibility)]
 
 
 @pytest.mark.parametrize("typed", ["Hạnh", "hanh", "HẠNH thị", unicodedata.normalize("NFD", "Hạnh")])
@@ -56,10 +56,10 @@ def test_each_kind_is_found_by_what_people_call_it(filled):
 
 
 def test_a_unit_is_found_by_its_old_name_and_says_so(filled):
-    unit = filled.records.find("ban dân", EVERYTHING)[0]
+    unit = filled.records.search_everything("ban dân", EVERYTHING)[0]
     assert (unit.noun, unit.title) == ("unit", "Sở Dân tộc và Tôn giáo")
     assert unit.facts == {"before": "Ban Dân tộc"}
-    assert filled.records.find("tôn giáo", EVERYTHING)[0].facts == {}
+    assert filled.records.search_everything("tôn giáo", EVERYTHING)[0].facts == {}
 
 
 @pytest.mark.parametrize("typed", ["tôn giáo", "ban dan toc", "Sở Dân tộc và Tôn giáo 2023", "sdttg"])
@@ -73,7 +73,7 @@ def test_a_merged_units_cases_are_found_by_who_carries_it_on(filled):
     assert of_health not in found(filled, "dân tộc")
     into = UnitEnding(date(2025, 7, 1), "2/QĐ", "ban-dan-toc")
     filled.organisation.save_province(Province("bac-kan", "Bắc Kạn", "so-noi-vu", "Sở Nội vụ", ""))
-    filled.units.end("so-y-te", into, samples.STANDING, "k", samples.NOW)
+    filled.units.merge_or_dissolve("so-y-te", into, samples.STANDING, "k", samples.NOW)
     assert of_health in found(filled, "tôn giáo")
 
 

@@ -11,7 +11,7 @@ from sqlalchemy import inspect, text
 from sqlalchemy.exc import OperationalError
 
 from activities.ballots import BallotActivities, BallotCount
-from suyton.adapters.ballot_encryption.sealed_box import sum_of
+from suyton.adapters.ballot_encryption.sealed_box import hash_encrypted_paper
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Ballot, BallotReceipt, Choice, Choices, Voter
 from tests.adapters.persistence import samples
@@ -23,10 +23,10 @@ BALLOT = samples.unit_ballot(voters=VOTERS)
 FIRST, SECOND = (candidate.nomination_id for candidate in BALLOT.slate)
 
 
-def _paper(place: int) -> Choices:
-    """The first half says yes and the second no, so that the order of casting can be told."""
-    said = Choice.YES if place < VOTERS // 2 else Choice.NO
-    return {FIRST: said, SECOND: Choice.ABSTAIN}
+def _paper(index: int) -> Choices:
+    """The first half votes yes and the second no, so that the casting order is detectable."""
+    choice = Choice.YES if index < VOTERS // 2 else Choice.NO
+    return {FIRST: choice, SECOND: Choice.ABSTAIN}
 
 
 def _cast_all(database: Database, ballot: Ballot = BALLOT) -> list[BallotReceipt]:
@@ -47,10 +47,10 @@ def _rows(database: Database, without: tuple[str, ...]) -> Iterator[str]:
         for table in inspect(connection).get_table_names():
             if table not in without:
                 for row in connection.execute(text(f"SELECT * FROM {table}")):
-                    yield json.dumps([_shown(value) for value in row], default=str)
+                    yield json.dumps([_as_text(value) for value in row], default=str)
 
 
-def _shown(value: object) -> object:
+def _as_text(value: object) -> object:
     return bytes(value).decode("latin-1") if isinstance(value, bytes | memoryview) else value
 
 
@@ -70,7 +70,7 @@ def test_a_dump_of_the_open_ballot_holds_no_choice(database):
     assert _choices_in(database) == []
 
 
-def test_the_dump_would_show_a_choice_that_was_not_sealed(database):
+def test_the_dump_would_show_a_choice_that_was_not_encrypted(database):
     _cast_all(database)
     _count(database)
     assert len(_choices_in(database)) == 1  # what is published of the count
@@ -79,35 +79,35 @@ def test_the_dump_would_show_a_choice_that_was_not_sealed(database):
 def test_the_file_of_an_open_ballot_holds_no_choice(sqlite_database, sqlite_url):
     _cast_all(sqlite_database)
     file = Path(sqlite_url.removeprefix("sqlite:///"))
-    stored = b"".join(kept.read_bytes() for kept in file.parent.glob(f"{file.name}*"))
+    stored = b"".join(database_file.read_bytes() for database_file in file.parent.glob(f"{file.name}*"))
     assert b"u7:k" in stored  # the journal is among the files
     assert not re.search(rb'"(yes|no|abstain)"', stored)
 
 
-def test_every_sealed_paper_is_as_long_as_the_next(database):
-    choices = [dict.fromkeys((FIRST, SECOND), said) for said in Choice]
+def test_every_encrypted_paper_is_as_long_as_the_next(database):
+    choices = [dict.fromkeys((FIRST, SECOND), choice) for choice in Choice]
     database.box.open(BALLOT, "open", NOW)
-    for voter, said in zip(BALLOT.roll, choices, strict=False):
-        database.box.cast(BALLOT.id, officer(voter.id), said, f"{voter.id}:k", NOW)
-    assert len({len(sealed) for sealed in _sealed(database).values()}) == 1
+    for voter, choice in zip(BALLOT.roll, choices, strict=False):
+        database.box.cast(BALLOT.id, officer(voter.id), choice, f"{voter.id}:k", NOW)
+    assert len({len(encrypted) for encrypted in _read_encrypted_papers(database).values()}) == 1
 
 
-def _sealed(database: Database) -> dict[str, bytes]:
+def _read_encrypted_papers(database: Database) -> dict[str, bytes]:
     with database.engine.connect() as connection:
         found = connection.execute(text("SELECT id, sealed FROM ballot_papers"))
         return {row[0]: bytes(row[1]) for row in found}
 
 
-def test_a_paper_lies_under_the_sum_that_its_voters_receipt_names(database):
+def test_a_paper_is_stored_under_the_hash_that_its_voters_receipt_names(database):
     receipts = _cast_all(database)
-    sealed = _sealed(database)
-    assert {sum_of(paper): paper for paper in sealed.values()} == sealed
-    assert {receipt.paper for receipt in receipts} == set(sealed)
+    encrypted = _read_encrypted_papers(database)
+    assert {hash_encrypted_paper(paper): paper for paper in encrypted.values()} == encrypted
+    assert {receipt.paper for receipt in receipts} == set(encrypted)
 
 
-def test_two_papers_that_say_the_same_are_sealed_to_different_texts(database):
+def test_two_equal_papers_have_different_ciphertexts(database):
     _cast_all(database)
-    assert len(set(_sealed(database).values())) == VOTERS
+    assert len(set(_read_encrypted_papers(database).values())) == VOTERS
 
 
 def test_papers_stand_in_no_order_of_casting_once_the_box_is_closed(database):
@@ -131,11 +131,11 @@ def test_the_same_papers_are_opened_in_another_order_each_time(database):
     assert list(opened[0].sealed) == sorted(opened[0].sealed)
 
 
-def test_after_the_count_sealed_papers_and_key_are_gone(database, tmp_path):
+def test_after_the_count_encrypted_papers_and_key_are_gone(database, tmp_path):
     _cast_all(database)
     assert [file.name for file in (tmp_path / "ballot-keys").iterdir()] == [f"{BALLOT.id}.key"]
     _count(database)
-    assert _sealed(database) == {}
+    assert _read_encrypted_papers(database) == {}
     assert list((tmp_path / "ballot-keys").iterdir()) == []
 
 
@@ -153,8 +153,8 @@ def test_an_open_ballot_hides_its_votes_until_the_count_and_names_them_then(data
     by_name = replace(BALLOT, secret=False, roll=roll, electorate=4)
     _cast_all(database, by_name)
     assert _choices_in(database) == []
-    assert len({len(sealed) for sealed in _sealed(database).values()}) == 1
+    assert len({len(encrypted) for encrypted in _read_encrypted_papers(database).values()}) == 1
     _count(database, by_name)
     published = database.box.published(by_name.id)
-    said = {paper.voter_id: (paper.voter_name, paper.choices) for paper in published.papers}
-    assert said == {voter.id: (voter.name, _paper(place)) for place, voter in enumerate(roll)}
+    votes = {paper.voter_id: (paper.voter_name, paper.choices) for paper in published.papers}
+    assert votes == {voter.id: (voter.name, _paper(place)) for place, voter in enumerate(roll)}

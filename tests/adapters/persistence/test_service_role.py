@@ -1,4 +1,4 @@
-"""On PostgreSQL the service works in a role that owns nothing, and cannot touch the book's guards."""
+"""The service's PostgreSQL role owns nothing, and cannot alter the audit log's guards."""
 
 from collections.abc import Iterator
 
@@ -12,8 +12,8 @@ from suyton.adapters.persistence.migrating import grant_service_role
 from suyton.cli.backup import Stores, create_backup, restore_backup
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.plain_sql import run_sql
-from tests.adapters.persistence.test_past_kept import fill, found
-from tests.support.machine import service_address
+from tests.adapters.persistence.test_tamper_detection import fill, found
+from tests.support.machine import service_role_url
 from tests.support.not_run import needs_postgresql
 
 pytestmark = needs_postgresql
@@ -21,26 +21,26 @@ pytestmark = needs_postgresql
 
 @pytest.fixture
 def service(postgres_url: str, ballot_keys: FolderKeys) -> Iterator[Database]:
-    """The register as the service's own role sees it."""
-    address = service_address(postgres_url)
+    """Connect to the database in the service's own role."""
+    url = service_role_url(postgres_url)
     with Database.connect(postgres_url) as owners:
-        grant_service_role(owners.engine, address)
-        grant_service_role(owners.engine, address)  # as every `suyton migrate` does
-    with Database.connect(address, ballot_keys=ballot_keys) as opened:
+        grant_service_role(owners.engine, url)
+        grant_service_role(owners.engine, url)  # as every `suyton migrate` does
+    with Database.connect(url, ballot_keys=ballot_keys) as opened:
         yield opened
 
 
 def test_the_service_can_do_all_its_work(service):
-    assert service.records.is_ready()
+    assert service.records.is_database_ready()
     fill(service)
-    service.marks.set()
+    service.marks.mark_chain_heads()
     assert found(service) == []
 
 
-def test_it_works_on_in_a_register_that_was_put_back(service, postgres_url, tmp_path):
+def test_the_role_still_works_in_a_restored_database(service, postgres_url, tmp_path):
     fill(service)
     service.close()
-    stores = Stores({"register": postgres_url}, None, service=service_address(postgres_url))
+    stores = Stores({"register": postgres_url}, None, service=service_role_url(postgres_url))
     assert create_backup(stores, tmp_path) == 0
     assert restore_backup(stores, next(tmp_path.glob("2*"))) == 0
     service.register.record_round(samples.opened_round(2024))

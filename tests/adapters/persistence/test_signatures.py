@@ -4,7 +4,7 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from suyton.adapters.persistence.audit_log import NOBODY, append_entry, lock_chain
+from suyton.adapters.persistence.audit_log import NO_FILTER_KEYS, append_audit_entry, lock_audit_chain
 from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.adapters.persistence.nomination_queries import EVERYTHING, Visibility
 from suyton.adapters.persistence.transactions import Transactions
@@ -29,18 +29,18 @@ def write(database):
     draft = drafted.state
 
     def append(*entries):
-        with Transactions(database.engine).write() as session:
-            head = lock_chain(session, draft.chain)
+        with Transactions(database.engine).open_write_session() as session:
+            head = lock_audit_chain(session, draft.chain)
             for tag, facts in entries:
                 clerk = "van-thu", "Vũ Thị Mai", "records_clerk", "bac-kan"
                 entry = Entry(draft.chain, f"k{head.length}", tag, NOW, *clerk, "", "", facts=facts)
-                append_entry(session, head, entry, NOBODY)
+                append_audit_entry(session, head, entry, NO_FILTER_KEYS)
 
     return append
 
 
-def signatures(database, **wanted):
-    found = database.records.history(HistoryFilter(**wanted), oldest_first=True).items
+def signatures(database, **filters):
+    found = database.records.list_audit_entries(HistoryFilter(**filters), oldest_first=True).items
     return [(one.signature.account_id, one.signature.status) for one in found if one.signature]
 
 
@@ -75,7 +75,7 @@ def test_a_paper_counts_on_its_own_date(database, write):
 
 def test_an_earlier_number_finds_its_decision_for_those_who_may_read_it(database, write):
     write((ENTRY_CORRECTED, VICE | {"number_before": "07/QĐ-UBND", "number": "08/QĐ-UBND"}))
-    numbered = database.records.numbered
+    numbered = database.records.find_decisions_by_number
     for typed in ("7/qd-ubnd", "07/QĐ-UBND", "7"):
         assert [one.id for one in numbered(typed, EVERYTHING)] == ["d-1"]
     assert numbered("7/TTr-UBND", EVERYTHING) == numbered("70", EVERYTHING) == ()

@@ -1,4 +1,4 @@
-"""A case is kept as one value: whole, whatever its fields, with the columns that follow from it."""
+"""A case is stored as one value with all its fields, and the columns are derived from it."""
 
 import json
 from collections.abc import Mapping
@@ -13,7 +13,7 @@ import pytest
 from sqlalchemy import Column, MetaData, Table, insert, select, text
 
 from suyton.adapters.persistence.tables import Base
-from suyton.adapters.persistence.tables.base import StateRow, Structured, type_adapter_for
+from suyton.adapters.persistence.tables.base import StateRow, Structured, get_type_adapter
 from tests.adapters.persistence import samples
 
 SAMPLES = {
@@ -69,7 +69,7 @@ def test_every_field_of_a_value_comes_back_as_it_was(name, database):
         connection.execute(insert(table).values(value=full(kind)))
         back = connection.scalars(select(table.c.value)).one()
     assert back == full(kind)
-    written = type_adapter_for(kind).dump_json
+    written = get_type_adapter(kind).dump_json
     assert sorted(written(back)) == sorted(written(full(kind)))  # 98.50 is not 98.5
 
 
@@ -80,20 +80,20 @@ STATES = sorted(
 
 
 @pytest.mark.parametrize("row_kind", STATES, ids=lambda kind: kind.__name__)
-def test_the_columns_that_are_asked_follow_from_the_state(row_kind):
+def test_the_columns_that_are_queried_follow_from_the_state(row_kind):
     columns = row_kind.__table__.columns
     state = full(columns["state"].type.kind)
-    drawn = {column.name for column in columns} - {"state"} - BESIDE.get(row_kind.__tablename__, set())
+    derived = {column.name for column in columns} - {"state"} - BESIDE.get(row_kind.__tablename__, set())
     row = row_kind(state=state)
-    assert {name: getattr(row, name) for name in drawn} == {name: getattr(state, name) for name in drawn}
+    assert {name: getattr(row, name) for name in derived} == {name: getattr(state, name) for name in derived}
 
 
 def test_a_case_of_before_a_field_was_there_has_its_default(database):
     case = samples.propose(database)
     with database.engine.begin() as connection:
-        kept = connection.scalar(text("SELECT state FROM nominations"))
-        state = json.loads(kept) if isinstance(kept, str) else kept
+        stored = connection.scalar(text("SELECT state FROM nominations"))
+        state = json.loads(stored) if isinstance(stored, str) else stored
         for later_field in ("holds", "outcome", "route"):
             del state[later_field]
         connection.execute(text("UPDATE nominations SET state = :it"), {"it": json.dumps(state)})
-    assert database.records.nomination(case.id) == case
+    assert database.records.get_nomination(case.id) == case

@@ -1,4 +1,4 @@
-"""Figures say what the register holds: honours by sort, open cases by age, days at each stage."""
+"""Statistics match the database: honours by sort, open cases by age, days at each stage."""
 
 from datetime import UTC, date, datetime, timedelta
 
@@ -15,18 +15,18 @@ def test_honours_are_counted_by_sort_and_year(database):
         database.register.record_nomination(awarded)
     database.register.record_nomination(samples.proposed("u3"))
     samples.store(database, NominationStage.FORWARDED, "u4")
-    figures = database.records.figures(NominationFilter(year=2023), NOW)
+    figures = database.records.compute_statistics(NominationFilter(year=2023), NOW)
     assert [(one.unit_id, one.bloc_id, one.cases) for one in figures.honoured] == [("u1", "vhxh", 1), ("u2", "vhxh", 1)]
     assert figures.years == {2023: 2, 2022: 1}
     of_u2 = NominationFilter(visible_to=Visibility(False, unit_ids=("u2",)))
-    assert database.records.figures(of_u2, NOW).years == {2023: 1}
+    assert database.records.compute_statistics(of_u2, NOW).years == {2023: 1}
 
 
 def test_open_cases_are_counted_by_age_and_late_ones_by_month(database):
     for number, (since, due) in enumerate(((0, 10), (40, 45), (100, 400))):
         case = samples.propose(database, f"u{number}")
         samples.send_back(database, case, later(days=-since), later(days=-due))
-    figures = database.records.figures(NominationFilter(year=1999), NOW + timedelta(hours=1))
+    figures = database.records.compute_statistics(NominationFilter(year=1999), NOW + timedelta(hours=1))
     (waiting,) = figures.open
     assert (waiting.under_a_month, waiting.under_three, waiting.longer) == (1, 1, 1)
     assert waiting.oldest == NOW - timedelta(days=100)
@@ -35,24 +35,24 @@ def test_open_cases_are_counted_by_age_and_late_ones_by_month(database):
     assert len(figures.late) == 12
 
 
-def test_the_days_at_each_stage_come_from_the_book(database):
+def test_the_days_at_each_stage_come_from_the_audit_log(database):
     returned = samples.send_back(database, samples.propose(database), later(days=4))
     last = act("again", samples.officer("ban-dan-toc"), later(days=5))
-    again = nomination.step(returned, NominationAct.RESUBMIT, last)
+    again = nomination.apply_nomination_act(returned, NominationAct.RESUBMIT, last)
     database.register.record_nomination(samples.altered(again, stage=NominationStage.AWARDED))
-    pace = database.records.figures(NominationFilter(), datetime.now(UTC)).pace
+    pace = database.records.compute_statistics(NominationFilter(), datetime.now(UTC)).pace
     assert pace.cases == 1
     assert pace.days == {NominationStage.IN_BLOC: 4, NominationStage.RETURNED: 1}
 
 
-def test_what_a_province_has_on_hand_is_told_in_numbers(database):
+def test_what_a_province_has_on_hand_is_counted(database):
     samples.send_back(database, samples.propose(database), due_at=later(days=5))
     for recorded in (samples.proposed("u2"), samples.proposed("u3", 2022)):
         database.register.record_nomination(recorded)
     samples.store(database, NominationStage.AWARDED, "u4")
     database.register.record_round(samples.opened_round())
-    heard = samples.store(database, NominationStage.AWAITING_COUNCIL, "u5")
-    database.register.record_sitting(samples.convened((heard,)))
+    awaiting_council = samples.store(database, NominationStage.AWAITING_COUNCIL, "u5")
+    database.register.record_sitting(samples.convened((awaiting_council,)))
     found = database.records.collect_metrics(later(days=6))
     assert found.cases == {
         ("nomination", "in_bloc"): 2,

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from suyton.domain.decision.decision import recipients_of
+from suyton.domain.decision.decision import build_recipients
 from suyton.domain.decision.issue import with_recipients
 from suyton.domain.errors import DomainError
 from suyton.domain.invariants import Invariant
@@ -37,7 +37,7 @@ def is_accepted(awards, name, **fields):
 
 def draft_of(case, number):
     blank = samples.new_decision((), f"d-{number}")
-    return replace(blank, award_id=case.award_id, recipients=recipients_of([case]))
+    return replace(blank, award_id=case.award_id, recipients=build_recipients([case]))
 
 
 def test_a_proposal_has_a_name_that_its_record_has_or_had(awards):

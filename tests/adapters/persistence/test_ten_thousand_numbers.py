@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 from sqlalchemy import select
 
-from suyton.adapters.persistence.signing import Series, give_number
+from suyton.adapters.persistence.signing import NumberSeries, allocate_number
 from suyton.adapters.persistence.tables.cases import DecisionNumberRow, NumberGivenRow
 from suyton.adapters.persistence.transactions import Transactions, make_engine
 from suyton.domain.errors import StaleRevision
@@ -14,7 +14,7 @@ from tests.adapters.persistence.racing import race
 from tests.support.not_run import needs_postgresql
 
 WANTED, THREADS = 10_000, 8
-SERIES = Series("bac-kan", 2023, "QĐ-UBND")
+SERIES = NumberSeries("bac-kan", 2023, "QĐ-UBND")
 SPOILT_EACH = 7
 """Every so many-th transaction takes its number and then fails, as one that meets a fault does."""
 
@@ -40,25 +40,25 @@ def test_ten_thousand_numbers_leave_no_gap_and_no_twin(services):
             given.append(_give(services[thread % 2], f"d-{place}"))
         return given
 
-    done, faults = race([partial(take, thread) for thread in range(THREADS)])
-    assert faults == []
+    done, errors = race([partial(take, thread) for thread in range(THREADS)])
+    assert errors == []
     for some in done:
         assert some == sorted(some), "whoever asks later gets a later number"
     assert sorted(number for some in done for number in some) == list(range(1, WANTED + 1))
-    with services[0].read() as session:
-        kept = session.execute(select(NumberGivenRow.number, NumberGivenRow.decision_id)).all()
-        assert sorted(number for number, _ in kept) == list(range(1, WANTED + 1))
-        assert {decision for _, decision in kept} == {f"d-{place}" for place in range(WANTED)}
+    with services[0].open_read_session() as session:
+        stored = session.execute(select(NumberGivenRow.number, NumberGivenRow.decision_id)).all()
+        assert sorted(number for number, _ in stored) == list(range(1, WANTED + 1))
+        assert {decision for _, decision in stored} == {f"d-{place}" for place in range(WANTED)}
         assert session.scalars(select(DecisionNumberRow.last)).one() == WANTED
 
 
 def _give(service: Transactions, name: str) -> int:
-    with service.write() as session:
-        return give_number(session, SERIES, name)
+    with service.open_write_session() as session:
+        return allocate_number(session, SERIES, name)
 
 
 def _spoil(service: Transactions, name: str) -> None:
-    with service.write() as session:
-        give_number(session, SERIES, name)
+    with service.open_write_session() as session:
+        allocate_number(session, SERIES, name)
         session.flush()
         raise StaleRevision(subject=name)

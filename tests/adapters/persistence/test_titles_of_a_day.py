@@ -27,7 +27,7 @@ def title(database: Database, name: str, prize: int, year: int = 2023) -> Step[D
 @pytest.mark.parametrize(("year", "later", "left"), [(2023, 0, 0), (2022, 0, 5), (2023, 1, 5)], ids=str)
 def test_the_second_title_brings_only_what_it_brings_more(database, year, later, left):
     """The flag brings 8; the other title 5, alike, for another year, or on another day."""
-    database.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
+    database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
     other = database.register.record_decision(title(database, "other", 5, year)).decision
     database.register.record_decision(to_be_signed(database, title(database, "flag", 8)))
     found = database.register.recipients_on(other, NOW + timedelta(days=later))
@@ -35,7 +35,7 @@ def test_the_second_title_brings_only_what_it_brings_more(database, year, later,
 
 
 def test_a_paper_that_pays_twice_is_not_signed(database):
-    database.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
+    database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
     signing = to_be_signed(database, title(database, "other", 5))
     database.register.record_decision(to_be_signed(database, title(database, "flag", 8)))
     with pytest.raises(DocumentNotPrepared):
@@ -50,10 +50,10 @@ def issue(database, draft):
 
 
 def test_a_cancelled_title_takes_nothing_off_another(database):
-    database.accounts.assign(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
+    database.accounts.record_signing_assignment(samples.ASSIGNMENT, CHAIRMAN, "give", LONG_AGO)
     flag = issue(database, title(database, "flag", 8))
     cancelling = samples.altered(
-        samples.drafted((database.records.nomination("flag"),), "c-1"),
+        samples.drafted((database.records.get_nomination("flag"),), "c-1"),
         recipients=flag.recipients,
         kind=DecisionKind.CANCEL,
         refers_to=flag.id,

@@ -1,4 +1,4 @@
-"""A fault that will never pass is a refusal; one that may pass is left to be tried again."""
+"""A permanent database error becomes a refusal; a transient one is left to be retried."""
 
 import secrets
 from contextlib import suppress
@@ -22,7 +22,7 @@ BEYOND = datetime.fromisoformat("9999-12-31T23:59:59-12:00")
 
 @pytest.mark.parametrize(("value", "kind"), [("\ud800", String()), (10**25, Integer()), (BEYOND, UtcDateTime())])
 def test_what_no_database_takes_is_refused_for_good(database, value, kind):
-    with pytest.raises(Unrecordable), Transactions(database.engine).read() as session:
+    with pytest.raises(Unrecordable), Transactions(database.engine).open_read_session() as session:
         session.execute(select(cast(bindparam("given", value, kind), kind)))
 
 
@@ -31,25 +31,25 @@ def test_what_no_database_takes_is_refused_for_good(database, value, kind):
 def test_what_postgresql_alone_does_not_take_is_refused_too(postgres_url, name):
     with Database.connect(postgres_url) as database:
         transactions = Transactions(database.engine)
-        with pytest.raises(Unrecordable), transactions.write() as session:
+        with pytest.raises(Unrecordable), transactions.open_write_session() as session:
             session.add(UnitRow(id=name, name="Sở", short_name="", province_id=""))
 
 
-def test_any_other_fault_of_the_database_passes_unchanged(database):
-    with pytest.raises(DBAPIError), Transactions(database.engine).read() as session:
+def test_any_other_error_of_the_database_passes_unchanged(database):
+    with pytest.raises(DBAPIError), Transactions(database.engine).open_read_session() as session:
         session.execute(text("SELECT nothing FROM nowhere"))
 
 
 def named(database: Database) -> set[str]:
-    return {unit.name for unit in database.records.units()}
+    return {unit.name for unit in database.records.list_units()}
 
 
 def add_unit(database: Database, unit_id: str) -> None:
-    with Transactions(database.engine).write() as session:
+    with Transactions(database.engine).open_write_session() as session:
         session.add(UnitRow(id=unit_id, name=unit_id, short_name="", province_id=""))
 
 
-def test_all_questions_within_one_moment_see_the_same(database):
+def test_all_queries_in_one_snapshot_see_the_same_data(database):
     with database.read_snapshot():
         before = named(database)
         add_unit(database, "of-somebody-else")
@@ -57,22 +57,22 @@ def test_all_questions_within_one_moment_see_the_same(database):
     assert named(database) == before | {"of-somebody-else"}
 
 
-def test_what_is_written_within_a_moment_is_seen_at_once(database):
+def test_what_is_written_within_a_snapshot_is_seen_at_once(database):
     with database.read_snapshot():
-        before = database.accounts.accounts()
+        before = database.accounts.list_accounts()
         new = Account("moi", "moi", "Người mới")
         database.accounts.save_account(new, None)
-        assert database.accounts.accounts() == tuple(sorted((*before, new), key=lambda one: one.id))
+        assert database.accounts.list_accounts() == tuple(sorted((*before, new), key=lambda one: one.id))
 
 
-def test_a_question_that_fails_leaves_the_moment_to_the_next_one(database):
+def test_a_failed_query_leaves_the_snapshot_usable(database):
     with database.read_snapshot():
         with pytest.raises(Unrecordable):
-            database.accounts.account("\ud800")
+            database.accounts.get_account("\ud800")
         assert named(database) == set()
 
 
-def test_who_outlives_a_moment_asks_anew(database):
+def test_a_reader_that_outlives_a_snapshot_queries_afresh(database):
     with database.read_snapshot() as end:
         before = named(database)
         end()
@@ -80,7 +80,7 @@ def test_who_outlives_a_moment_asks_anew(database):
         assert named(database) == before | {"later"}
 
 
-def test_a_moment_within_another_sees_the_same_and_does_not_end_it(database):
+def test_a_snapshot_within_another_sees_the_same_and_does_not_end_it(database):
     with database.read_snapshot():
         before = named(database)
         add_unit(database, "later")
@@ -89,19 +89,19 @@ def test_a_moment_within_another_sees_the_same_and_does_not_end_it(database):
         assert (named(database), database.connections_in_use) == (before, 1)
 
 
-def test_a_query_outside_the_moment_leaves_no_connection_taken(database):
+def test_a_query_outside_the_snapshot_leaves_no_connection_taken(database):
     with database.read_snapshot():
         with database.outside_moment():
-            database.records.provinces()
+            database.records.list_provinces()
         assert database.connections_in_use == 0
-        database.records.provinces()
+        database.records.list_provinces()
         assert database.connections_in_use == 1
 
 
 def test_a_connection_has_transactions_again_after_a_single_query(database):
-    database.records.provinces()
+    database.records.list_provinces()
     before = named(database)
-    with suppress(KeyError), Transactions(database.engine).write() as session:
+    with suppress(KeyError), Transactions(database.engine).open_write_session() as session:
         session.add(UnitRow(id="undone", name="", short_name="", province_id=""))
         session.flush()
         raise KeyError

@@ -3,7 +3,7 @@
 import pytest
 
 from activities.ballots import BallotActivities, BallotCount
-from suyton.adapters.ballot_encryption.sealed_box import encrypt_paper, sum_of
+from suyton.adapters.ballot_encryption.sealed_box import encrypt_paper, hash_encrypted_paper
 from suyton.adapters.persistence.database import Database
 from suyton.domain.ballot.ballot import Choice, Choices
 from tests.adapters.persistence import samples
@@ -29,60 +29,60 @@ def counted(voted: Database) -> Database:
     return voted
 
 
-def faults(database: Database) -> list[str]:
-    return [link.fault for link in database.records.broken_links()]
+def verification_errors(database: Database) -> list[str]:
+    return [link.fault for link in database.records.find_broken_audit_links()]
 
 
 def test_an_honest_ballot_holds_while_open_when_closed_and_when_counted(voted):
-    assert faults(voted) == []
+    assert verification_errors(voted) == []
     voted.box.close(BALLOT.id, "close", NOW)
-    assert faults(voted) == []
+    assert verification_errors(voted) == []
     BallotActivities(voted.box).count_box(BallotCount(BALLOT, (), (), "count", NOW))
-    assert faults(voted) == []
+    assert verification_errors(voted) == []
 
 
 def test_a_paper_taken_out_of_the_box_is_missed(voted):
     run_sql(voted, "DELETE FROM ballot_papers WHERE id = (SELECT min(id) FROM ballot_papers)")
-    assert faults(voted) == ["the paper cast here is not in the box"]
+    assert verification_errors(voted) == ["the paper cast here is not in the box"]
 
 
 def test_a_paper_stuffed_into_the_box_is_found(voted):
-    sealed = encrypt_paper(voted.ballot_keys.make(BALLOT.id), b"one more")
+    encrypted = encrypt_paper(voted.ballot_keys.make(BALLOT.id), b"one more")
     run_sql(
         voted,
         "INSERT INTO ballot_papers (id, ballot_id, sealed) VALUES (:id, :ballot, :sealed)",
-        id=sum_of(sealed),
+        id=hash_encrypted_paper(encrypted),
         ballot=BALLOT.id,
-        sealed=sealed,
+        sealed=encrypted,
     )
-    assert faults(voted) == ["1 papers in the box were never cast"]
+    assert verification_errors(voted) == ["1 papers in the box were never cast"]
 
 
-def test_a_paper_exchanged_under_its_sum_is_found(voted):
+def test_a_paper_exchanged_under_its_hash_is_found(voted):
     other = encrypt_paper(voted.ballot_keys.make(BALLOT.id), b"another")
     first = "(SELECT min(id) FROM ballot_papers)"
     run_sql(voted, f"UPDATE ballot_papers SET sealed = :sealed WHERE id = {first}", sealed=other)
-    (fault,) = faults(voted)
-    assert fault.endswith("was changed in the box")
+    (error,) = verification_errors(voted)
+    assert error.endswith("was changed in the box")
 
 
 def test_a_voter_marked_without_a_paper_is_found(voted):
     yes = {"sqlite": "1", "postgresql": "true"}[voted.engine.dialect.name]
     run_sql(voted, f"UPDATE ballot_roll SET has_voted = {yes} WHERE voter_id = 'u2'")
-    assert faults(voted) == ["1 marked on the roll cast no paper"]
+    assert verification_errors(voted) == ["1 marked on the roll cast no paper"]
 
 
 def test_a_voter_whose_mark_was_taken_away_is_found(voted):
     no = {"sqlite": "0", "postgresql": "false"}[voted.engine.dialect.name]
     run_sql(voted, f"UPDATE ballot_roll SET has_voted = {no} WHERE voter_id = 'u1'")
-    assert faults(voted) == ["the voter is not marked on the roll"]
+    assert verification_errors(voted) == ["the voter is not marked on the roll"]
 
 
 def test_a_published_count_that_was_changed_or_taken_away_is_found(counted):
     run_sql(counted, "UPDATE ballot_counts SET published = replace(published, '\"yes\"', '\"no\"')")
-    assert faults(counted) == ["the published count was changed"]
+    assert verification_errors(counted) == ["the published count was changed"]
     run_sql(counted, "DELETE FROM ballot_counts")
-    assert faults(counted) == ["the published count is gone"]
+    assert verification_errors(counted) == ["the published count is gone"]
 
 
 def test_a_tally_other_than_the_published_one_is_found(counted):
@@ -92,7 +92,7 @@ def test_a_tally_other_than_the_published_one_is_found(counted):
         tally='{"ballot_id": "2023.vhxh.b1", "electorate": 3, "cast": 3, "quorum_needed": 2, '
         '"quorum_met": true, "lines": []}',
     )
-    assert faults(counted) == ["the tally kept is not the one published"]
+    assert verification_errors(counted) == ["the tally kept is not the one published"]
 
 
 def test_a_count_recorded_without_the_papers_that_were_cast_is_found(voted):
@@ -100,4 +100,4 @@ def test_a_count_recorded_without_the_papers_that_were_cast_is_found(voted):
     voted.box.close(BALLOT.id, "close", NOW)
     run_sql(voted, "DELETE FROM ballot_papers WHERE id = (SELECT min(id) FROM ballot_papers)")
     BallotActivities(voted.box).count_box(BallotCount(BALLOT, (), (), "count", NOW))
-    assert faults(voted) == ["the paper cast here is not in the published list"]
+    assert verification_errors(voted) == ["the paper cast here is not in the published list"]

@@ -1,4 +1,4 @@
-"""Tasks follow the state they are derived from; notices are told once."""
+"""Tasks follow the state they are derived from, and each notice is sent once."""
 
 from dataclasses import replace
 
@@ -11,13 +11,13 @@ from tests.adapters.persistence.samples import LONG_AGO, NOW, act, later, office
 
 def test_tasks_come_and_go_with_the_state(database):
     case = samples.propose(database)
-    assert database.records.awaited(case.chain) == ()
+    assert database.records.list_case_tasks(case.chain) == ()
     back = samples.send_back(database, case, due_at=later(days=5))
-    (task,) = database.records.awaited(case.chain)
+    (task,) = database.records.list_case_tasks(case.chain)
     assert (task.act, task.role, task.scope_id) == ("resubmit", Role.UNIT_OFFICER, "ban-dan-toc")
     assert (task.since, task.until, task.title) == (NOW, later(days=5), "Ban Dân tộc")
     samples.move(database, back, NominationAct.RESUBMIT, act("k3", officer("ban-dan-toc")))
-    assert database.records.awaited(case.chain) == ()
+    assert database.records.list_case_tasks(case.chain) == ()
 
 
 def test_who_has_waited_goes_on_waiting_since_then(database):
@@ -26,7 +26,7 @@ def test_who_has_waited_goes_on_waiting_since_then(database):
     after = samples.scored(step.state, "u1", "90", "k2")
     later_on = samples.altered(after, stage_since=later(days=1))
     database.register.record_round(later_on)
-    scores = [task for task in database.records.awaited(step.state.chain) if task.act == "submit_self_score"]
+    scores = [task for task in database.records.list_case_tasks(step.state.chain) if task.act == "submit_self_score"]
     assert [(task.scope_id, task.since) for task in scores] == [("u0", NOW), ("u2", NOW)]
     assert {task.until for task in scores} == {later(days=20)}
 
@@ -36,7 +36,7 @@ def test_a_person_sees_what_waits_for_their_live_capacities(database):
 
     def acts(*held: Appointment) -> list[str]:
         actor = replace(someone("x"), appointments=held)
-        return [task.act for task in database.records.tasks(actor, NOW)]
+        return [task.act for task in database.records.list_user_tasks(actor, NOW)]
 
     assert acts(Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO)) == ["submit_self_score"]
     assert acts(Appointment(Role.UNIT_OFFICER, "u1", LONG_AGO, NOW)) == []
@@ -59,7 +59,7 @@ def test_near_a_case_are_the_tasks_for_the_acts_that_it_awaits(database):
         returned.append(samples.send_back(database, proposed.state).chain)
 
     def near(*cases: str) -> list[str]:
-        found = database.records.tasks_near(cases, officer("u1"), NOW)
+        found = database.records.list_tasks_for_same_acts(cases, officer("u1"), NOW)
         return sorted(task.subject for task in found)
 
     assert near(returned[0]) == returned
@@ -81,23 +81,23 @@ def _notice(key: str, account_id: str = "") -> Notice:
     )
 
 
-def test_a_notice_is_told_once(database):
+def test_a_notice_is_sent_once(database):
     database.register.tell(_notice("n1"))
     database.register.tell(_notice("n1"))
-    assert database.records.notices(officer("u1"), NOW).items == (_notice("n1"),)
+    assert database.records.list_notices(officer("u1"), NOW).items == (_notice("n1"),)
 
 
 def test_a_notice_to_one_person_is_not_shown_to_another_officer(database):
     database.register.tell(_notice("n1", account_id="other"))
-    assert database.records.notices(officer("u1"), NOW).items == ()
-    assert len(database.records.notices(someone("other"), NOW).items) == 1
-    assert database.records.notices(officer("u2"), NOW).items == ()
+    assert database.records.list_notices(officer("u1"), NOW).items == ()
+    assert len(database.records.list_notices(someone("other"), NOW).items) == 1
+    assert database.records.list_notices(officer("u2"), NOW).items == ()
 
 
 def test_notices_are_paged_from_the_latest(database):
     for number in range(5):
         database.register.tell(_notice(f"n{number}"))
-    first = database.records.notices(officer("u1"), NOW, limit=3)
-    rest = database.records.notices(officer("u1"), NOW, first.next_cursor, 3)
+    first = database.records.list_notices(officer("u1"), NOW, limit=3)
+    rest = database.records.list_notices(officer("u1"), NOW, first.next_cursor, 3)
     assert [notice.key for notice in (*first.items, *rest.items)] == ["n4", "n3", "n2", "n1", "n0"]
     assert rest.next_cursor == ""

@@ -5,7 +5,7 @@ from decimal import Decimal
 
 import pytest
 
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import Unrecordable
 from suyton.domain.nomination import nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
@@ -26,16 +26,16 @@ def notices_to(*units):
     return [Notice(f"k:{one}", Role.UNIT_OFFICER, one, "round:r", "code", NOW) for one in units]
 
 
-def told(database, unit):
-    return len(database.records.notices(officer(unit), NOW).items)
+def count_notices(database, unit):
+    return len(database.records.list_notices(officer(unit), NOW).items)
 
 
 def test_a_step_of_a_nomination_locks_reads_and_writes_state_entry_and_head(database):
     record = database.register.record_nomination
     proposed = samples.proposed()
     assert count(database, record, proposed) == 7
-    placing = samples.act("placed", PROCESS)
-    placed = nomination.step(proposed.state, NominationAct.PLACE_ON_SLATE, placing)
+    placing = samples.act("placed", SYSTEM_ACTOR)
+    placed = nomination.apply_nomination_act(proposed.state, NominationAct.PLACE_ON_SLATE, placing)
     assert count(database, record, placed) == 5
     assert count(database, record, placed) == 3, "sent again, it only finds its receipt"
 
@@ -58,7 +58,7 @@ def test_a_step_of_a_round_takes_one_statement_for_all_its_notices(database):
     alone = count(database, record, first)
     assert alone == 7
     assert count(database, record, second, (), notices_to("u0", "u1", "u2")) == alone + 1
-    assert told(database, "u2") == 1
+    assert count_notices(database, "u2") == 1
 
 
 @pytest.mark.parametrize("names", [1, 6])
@@ -77,7 +77,7 @@ def test_an_act_and_its_notices_are_written_together_or_not_at_all(database):
     broken = samples.dated(step, NOW.replace(tzinfo=None))
     with pytest.raises(ValueError, match="has no zone"):
         database.register.record_nomination(broken, [notice])
-    assert told(database, "u0") == 0
+    assert count_notices(database, "u0") == 0
     for _ in range(2):
         database.register.record_nomination(step, [notice])
-    assert told(database, "u0") == 1
+    assert count_notices(database, "u0") == 1

@@ -8,21 +8,21 @@ from uuid import uuid4
 
 from sqlalchemy.orm import Session
 
-from suyton.adapters.persistence.audit_log import NOBODY, append_entry, lock_chain
+from suyton.adapters.persistence.audit_log import NO_FILTER_KEYS, append_audit_entry, lock_audit_chain
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.tables.cases import DecisionRow, NominationRow, RoundRow, SittingRow
 from suyton.domain.audit import Entry
-from suyton.domain.authority import PROCESS, Actor, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Actor, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision import outcomes
-from suyton.domain.decision.decision import Decision, DecisionKind, recipients_of, recipients_of_change
-from suyton.domain.decision.issue import add_prizes
+from suyton.domain.decision.decision import Decision, DecisionKind, build_change_recipients, build_recipients
+from suyton.domain.decision.issue import with_calculated_prizes
 from suyton.domain.decision.requests import Draft, IssueOnPaper
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.bodies import Done, apply_body_act
+from suyton.domain.nomination.bodies import AddressedAct, apply_body_act
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.notices import list_notice_facts
+from suyton.domain.nomination.notices import build_notification_facts
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.procedure import Act
 from suyton.domain.rules.terms import SubjectKind
@@ -42,11 +42,11 @@ class Awards:
 
     def __init__(self, database: Database) -> None:
         self.database = database
-        self.rulebook = rule_packs().for_year(2023)
-        database.rulebooks.keep(rule_packs().packs(), samples.LONG_AGO)
+        self.rulebook = rule_packs().select_rulebook_for_year(2023)
+        database.rulebooks.save_rulebooks(rule_packs().packs(), samples.LONG_AGO)
 
     def case(self, case_id: str) -> Nomination:
-        return self.database.records.nomination(case_id)
+        return self.database.records.get_nomination(case_id)
 
     def propose(self, case_id: str = "n1", **fields: Any) -> Nomination:
         """Store a person's nomination that awaits its decision."""
@@ -58,7 +58,7 @@ class Awards:
     def grant(self, case_id: str = "n1", number: int = 7, **terms: Any) -> Decision:
         case = self.propose(case_id)
         blank = replace(samples.new_decision((), f"d-{number}"), award_id=MERIT)
-        priced = add_prizes(replace(blank, recipients=recipients_of([case])), self.rulebook, NOW)
+        priced = with_calculated_prizes(replace(blank, recipients=build_recipients([case])), self.rulebook, NOW)
         return self.issue(priced, number, **terms)
 
     def correct(self, grant: Decision, name: str, number: int = 8, **terms: Any) -> Decision:
@@ -76,7 +76,7 @@ class Awards:
             samples.new_decision((), f"d-{number}"),
             award_id=MERIT,
             kind=kind,
-            recipients=recipients_of_change(grant, cases, names),
+            recipients=build_change_recipients(grant, cases, names),
             refers_to=grant.id,
             refers_to_number=grant.number,
             explanation="Sai",
@@ -84,22 +84,22 @@ class Awards:
 
     def issue(self, blank: Decision, number: int, *, is_heard: bool = True) -> Decision:
         draft = self._record(replace(blank, signer_role=Role.CHAIRMAN), Draft(STANDING))
-        self.signal(outcomes.when_placed(draft))
+        self.signal(outcomes.list_acts_on_drafting(draft))
         self.database.paper_entries.record_print(draft, NOW, shows_version=True)
         scan = DocumentReference(f"{number:064}", 1, "application/pdf", "scan.pdf", "paper_original")
         issued = self._record(draft, IssueOnPaper(CLERK, number, TODAY, scan=scan))
         if is_heard:
-            self.signal(outcomes.when_issued(issued))
+            self.signal(outcomes.list_acts_on_issue(issued))
         return issued
 
     def _record(self, decision: Decision, request: Draft | IssueOnPaper) -> Decision:
         at = samples.later(minutes=int(decision.id.partition("-")[2]))
-        step = request.step(decision, Act(uuid4().hex, request.actor, at), self.rulebook)
+        step = request.validate_and_apply(decision, Act(uuid4().hex, request.actor, at), self.rulebook)
         return self.database.register.record_decision(step).decision
 
-    def signal(self, acts: Iterable[Done]) -> None:
+    def signal(self, acts: Iterable[AddressedAct]) -> None:
         for case_id, body in acts:
-            act = Act(body.key, PROCESS, samples.later(hours=1), body.reason)
+            act = Act(body.key, SYSTEM_ACTOR, samples.later(hours=1), body.reason)
             step = apply_body_act(self.case(case_id), body, act, self.rulebook)
             self.database.register.record_nomination(step)
             if step.state.is_closed:
@@ -107,7 +107,7 @@ class Awards:
 
     def announce(self, case: Nomination) -> None:
         to, code = (Role.UNIT_OFFICER, case.unit_id), f"nomination_{case.stage}"
-        facts = list_notice_facts(case)
+        facts = build_notification_facts(case)
         notice = Notice(uuid4().hex, *to, case.chain, code, case.stage_since, facts=facts)
         self.database.register.tell(notice)
 
@@ -117,26 +117,26 @@ class Awards:
         change: Callable[[Session], object] = id,
         *,
         tag: str = "office:act:taken_back",
-        by: Actor = PROCESS,
+        by: Actor = SYSTEM_ACTOR,
         at: datetime = samples.later(hours=2),
         stages: tuple[str, str] = ("", ""),
         **facts: str,
     ) -> None:
         """Change rows past every guard, with an audit entry, so that the log stays intact."""
         with Session(self.database.engine) as session, session.begin():
-            head = lock_chain(session, chain)
+            head = lock_audit_chain(session, chain)
             change(session)
             who = by.account_id, by.name, "process", ""
             entry = Entry(chain, uuid4().hex, tag, at, *who, *stages, facts=facts)
-            append_entry(session, head, entry, NOBODY)
+            append_audit_entry(session, head, entry, NO_FILTER_KEYS)
 
     def rewrite(self, chain: str, entry: dict[str, Any] | None = None, **fields: Any) -> None:
         """Change the state of a case alone: nothing else follows it."""
-        noun, _, case_id = chain.partition(":")
-        before = self.database.records.case(chain)
+        case_type, _, case_id = chain.partition(":")
+        before = self.database.records.get_case(chain)
         after = replace(before, revision=before.revision + 1, **fields)
 
         def change(session: Session) -> None:
-            session.get_one(ROWS[noun], case_id).state = after
+            session.get_one(ROWS[case_type], case_id).state = after
 
         self.write(chain, change, stages=(before.stage, after.stage), **entry or {})

@@ -1,4 +1,4 @@
-"""What a province sets for itself: read like a file, laid over every pack, held against the Law."""
+"""A province's own rules are parsed like a file, merged into every pack, and checked against the Law."""
 
 from dataclasses import replace
 from datetime import date
@@ -6,22 +6,29 @@ from datetime import date
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.adapters.rules.own import SETTABLE, awards_with, list_valid_routes, path_of, suppose_rule, write_as_typed
+from suyton.adapters.rules.own import (
+    SETTABLE_RULES,
+    build_rule_path,
+    describe_hypothetical_rule,
+    format_as_form_values,
+    list_awards_for_rule,
+    list_valid_routes,
+)
 from suyton.domain.calendar import is_working_day
 from suyton.domain.decision.issue import calculate_prize
 from suyton.domain.errors import AlreadySo, AwardUnknown, RuleBelowLaw, RuleUnfounded, RuleValueWrong, Unknown
-from suyton.domain.rules.edition import Origin, differences
+from suyton.domain.rules.edition import Origin, list_edition_differences
 from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules
 from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.rules.terms import Citation, PaperForm, Ratio, SubjectKind, TieRule
-from suyton.domain.units.centre import SetRule
+from suyton.domain.units.province_settings import SetRule
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.persistence.samples import STANDING
 from tests.factories.blanks import FLAG, MERIT
 
 PACKS = RulePacks.load(overlay="")
 TODAY = date(2026, 12, 24)
-LATEST = PACKS.editions()[-1]
+LATEST = PACKS.list_editions()[-1]
 SOURCE = Citation("Quyết định 12/2026/QĐ-UBND Điều 5", confirmed=True)
 FIGHTER = "provincial_emulation_fighter"
 
@@ -33,7 +40,7 @@ def rule(name: str, *value: str, award_id: str = "") -> OwnRule:
 def having(*rules: OwnRule | OwnDay) -> OwnRules:
     own = OwnRules()
     for one in rules:
-        own = own.having(one)
+        own = own.with_override(one)
     return own
 
 
@@ -45,15 +52,15 @@ def latest_with(*rules: OwnRule | OwnDay) -> Rulebook:
     return proposed(*rules).packs()[-1]
 
 
-@pytest.mark.parametrize("known", SETTABLE.values(), ids=lambda known: known.rule)
+@pytest.mark.parametrize("known", SETTABLE_RULES.values(), ids=lambda known: known.rule)
 def test_what_a_pack_says_can_be_typed_as_a_rule_of_ones_own(known):
-    said = {one.path: one for one in LATEST.provisions}
-    awards = awards_with(known, LATEST.award_ids, said) if known.is_of_awards else ()
-    found = {path_of(known.rule, one): one for one in (*awards, *[""] * known.is_for_all)}
-    found |= {} if known.is_of_awards else {known.rule: ""}
+    by_path = {one.path: one for one in LATEST.provisions}
+    awards = list_awards_for_rule(known, LATEST.award_ids, by_path) if known.is_set_per_award else ()
+    found = {build_rule_path(known.rule, one): one for one in (*awards, *[""] * known.can_be_set_for_all_awards)}
+    found |= {} if known.is_set_per_award else {known.rule: ""}
     for path, award_id in found.items():
-        if there := said.get(path):
-            again = suppose_rule(known.rule, award_id, write_as_typed(known, there))
+        if there := by_path.get(path):
+            again = describe_hypothetical_rule(known.rule, award_id, format_as_form_values(known, there))
             assert (again.path, again.code, again.facts) == (path, there.code, there.facts)
     assert found
 
@@ -61,17 +68,17 @@ def test_what_a_pack_says_can_be_typed_as_a_rule_of_ones_own(known):
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_every_rule_and_each_of_its_values_has_words(language):
     wording = Wording.load()
-    for known in SETTABLE.values():
+    for known in SETTABLE_RULES.values():
         head, _, key = known.rule.rpartition(".")
         vocabulary = {"route": "kind", "prize": "subject_kind"}.get(head, "rule_name")
-        assert wording.has(language, f"{vocabulary}.{key}"), known.rule  # type: ignore[arg-type]
-        assert wording.has(language, f"rule_shape.{known.shape}")  # type: ignore[arg-type]
-        assert wording.has(language, f"rule_group.{known.group}")  # type: ignore[arg-type]
+        assert wording.has_message(language, f"{vocabulary}.{key}"), known.rule  # type: ignore[arg-type]
+        assert wording.has_message(language, f"rule_shape.{known.shape}")  # type: ignore[arg-type]
+        assert wording.has_message(language, f"rule_group.{known.display_group}")  # type: ignore[arg-type]
 
 
 def test_a_rule_for_all_awards_holds_for_each_unless_the_state_asks_for_more():
-    book = latest_with(rule("council_ballot.threshold", "4/5"))
-    shares = {one.id: one.council_ballot.threshold for one in book.awards}
+    rulebook = latest_with(rule("council_ballot.threshold", "4/5"))
+    shares = {one.id: one.council_ballot.threshold for one in rulebook.awards}
     assert shares[MERIT] == shares[FLAG] == Ratio(4, 5)
     assert shares[FIGHTER] == Ratio(9, 10)
 
@@ -80,8 +87,8 @@ def test_one_award_may_have_a_rule_of_its_own_in_whatever_order_they_are_set():
     one = rule("council_ballot.quorum", "4/5", award_id=FLAG)
     every = rule("council_ballot.quorum", "3/4")
     for rules in ((one, every), (every, one)):
-        book = latest_with(*rules)
-        found = [book.award(award).council_ballot.quorum for award in (FLAG, MERIT)]
+        rulebook = latest_with(*rules)
+        found = [rulebook.award(award).council_ballot.quorum for award in (FLAG, MERIT)]
         assert found == [Ratio(4, 5), Ratio(3, 4)]
 
 
@@ -131,47 +138,47 @@ def test_what_another_rule_rests_on_is_not_taken_back_under_it():
     own = having(quota, rule("bloc_ballot.second_ballots", "1", award_id=MERIT))
     now = PACKS.proposed("", own, TODAY)
     with pytest.raises(RuleUnfounded):
-        PACKS.with_own(own.lacking(quota)).allowed_after(now, TODAY)
+        PACKS.apply_province_rules(own.without_override(quota)).require_no_new_rejections(now, TODAY)
 
 
-def test_what_a_newer_law_forbids_is_left_out_and_told_and_stands_in_the_way_of_nothing():
-    """As if the Law had changed since: it was never asked."""
+def test_a_rule_that_a_newer_law_forbids_is_skipped_and_reported_and_blocks_nothing():
+    """The rule was never checked against the Law, as if the Law had changed since."""
     below, tie = rule("council_ballot.quorum", "1/2"), rule("council_ballot.tie", "nobody")
-    packs = PACKS.with_own(having(below, tie))
-    assert [*packs.left_out(TODAY)] == [below]
-    assert isinstance(packs.left_out(TODAY)[below], RuleBelowLaw)
+    packs = PACKS.apply_province_rules(having(below, tie))
+    assert [*packs.list_rejected_rules(TODAY)] == [below]
+    assert isinstance(packs.list_rejected_rules(TODAY)[below], RuleBelowLaw)
     ballot = packs.packs()[-1].award(MERIT).council_ballot
     assert (ballot.quorum, ballot.tie) == (Ratio(2, 3), TieRule.NOBODY)
     more = having(below, tie, rule("limit.signing_limit_working_days", "3"))
-    assert PACKS.with_own(more).allowed_after(packs, TODAY)
+    assert PACKS.apply_province_rules(more).require_no_new_rejections(packs, TODAY)
 
 
 def test_the_same_rules_are_the_same_edition_and_none_of_ones_own_is_the_states():
     first = rule("council_ballot.quorum", "3/4")
-    names = [one.id for one in proposed(first).editions()]
-    assert names == [one.id for one in proposed(first).editions()]
-    assert set(names).isdisjoint(one.id for one in PACKS.editions())
+    names = [one.id for one in proposed(first).list_editions()]
+    assert names == [one.id for one in proposed(first).list_editions()]
+    assert set(names).isdisjoint(one.id for one in PACKS.list_editions())
     elsewhere = replace(first, citation=Citation("Quy chế", confirmed=False))
-    cited = proposed(elsewhere).editions()
+    cited = proposed(elsewhere).list_editions()
     assert [one.id for one in cited] == names, "they may share a list"
-    assert cited[-1].sha256 != proposed(first).editions()[-1].sha256
+    assert cited[-1].sha256 != proposed(first).list_editions()[-1].sha256
     day = OwnDay(date(2027, 6, 11), is_worked=False, occasion="Lễ", citation=SOURCE)
-    assert [one.id for one in proposed(day).editions()] == [one.id for one in PACKS.editions()]
+    assert [one.id for one in proposed(day).list_editions()] == [one.id for one in PACKS.list_editions()]
 
 
 def test_a_change_names_its_source_and_who_says_so():
-    after = proposed(rule("limit.signing_limit_working_days", "3")).editions()[-1]
-    (found,) = differences(LATEST, after)
+    after = proposed(rule("limit.signing_limit_working_days", "3")).list_editions()[-1]
+    (found,) = list_edition_differences(LATEST, after)
     assert found.after is not None
     assert (found.after.source, found.after.confirmed) == (SOURCE.source, True)
     assert found.after.origin is Origin.PAGE
 
 
-def test_a_day_of_the_provinces_own_has_the_last_word():
+def test_a_day_of_the_provinces_own_takes_precedence():
     friday, sunday = date(2027, 6, 11), date(2027, 6, 13)
     days = (OwnDay(friday, False, "Lễ", SOURCE), OwnDay(sunday, True, "Làm bù", SOURCE))
-    book = latest_with(*days)
-    assert [is_working_day(one, book) for one in (friday, sunday)] == [False, True]
+    rulebook = latest_with(*days)
+    assert [is_working_day(one, rulebook) for one in (friday, sunday)] == [False, True]
     assert [is_working_day(one, PACKS.packs()[-1]) for one in (friday, sunday)] == [True, False]
 
 
@@ -193,15 +200,15 @@ def test_another_way_asks_for_the_papers_that_the_old_one_did():
 
 def test_a_prize_is_written_with_a_comma_or_a_point():
     for written in ("2,05", "2.05"):
-        said = suppose_rule("prize.collective", MERIT, (written,))
-        assert dict(said.facts) == {"multiple": "2.05"}
+        parsed = describe_hypothetical_rule("prize.collective", MERIT, (written,))
+        assert dict(parsed.facts) == {"multiple": "2.05"}
 
 
 def test_a_prize_of_ones_own_goes_with_the_same_order():
-    book = latest_with(rule("prize.collective", "20; 15; 9", award_id="state_order"))
-    order = next(one for one in book.award("state_order").orders if one.endswith("Lao động” hạng Nhất"))
+    rulebook = latest_with(rule("prize.collective", "20; 15; 9", award_id="state_order"))
+    order = next(one for one in rulebook.award("state_order").orders if one.endswith("Lao động” hạng Nhất"))
     unit = SubjectKind.COLLECTIVE
-    assert calculate_prize(book.award("state_order"), unit, book, TODAY, order) == 50_600_000
+    assert calculate_prize(rulebook.award("state_order"), unit, rulebook, TODAY, order) == 50_600_000
 
 
 def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition():
@@ -212,10 +219,10 @@ def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition(
     packs = PACKS.proposed("", own, TODAY)
     paid = [one.vnd for one in packs.packs()[-1].base_wages]
     assert paid == [1_490_000, 1_800_000, 2_340_000, 2_530_000, 2_750_000, 3_000_000]
-    said = [(one.id, one.sha256) for one in packs.editions()]
-    assert said == [(one.id, one.sha256) for one in PACKS.editions()], "they may share a list"
-    after = own.lacking(own.rule("money.base_wage.2027-07-01", ""))
-    assert [one.vnd for one in PACKS.with_own(after).packs()[-1].base_wages] == [*paid[:4], paid[5]]
+    editions = [(one.id, one.sha256) for one in packs.list_editions()]
+    assert editions == [(one.id, one.sha256) for one in PACKS.list_editions()], "they may share a list"
+    after = own.without_override(own.get_rule("money.base_wage.2027-07-01", ""))
+    assert [one.vnd for one in PACKS.apply_province_rules(after).packs()[-1].base_wages] == [*paid[:4], paid[5]]
     for wrong in (wage("2,75", "2027-07-01"), wage("2750000", "1/7/2027"), wage("2750000", "")):
         with pytest.raises(RuleValueWrong):
             proposed(wrong)
@@ -223,9 +230,9 @@ def test_each_base_wage_of_ones_own_holds_from_its_day_and_makes_no_new_edition(
 
 def test_every_way_offered_can_be_gone():
     for award in PACKS.packs()[-1].awards:
-        for kind in (name for name in SETTABLE if name.startswith("route.")):
+        for kind in (name for name in SETTABLE_RULES if name.startswith("route.")):
             for stations in list_valid_routes(kind, award.decided_by):
-                assert suppose_rule(kind, award.id, stations).code == "route"
+                assert describe_hypothetical_rule(kind, award.id, stations).code == "route"
 
 
 def test_a_year_that_ended_is_worked_on_first_until_a_day_that_the_province_sets():
@@ -235,9 +242,9 @@ def test_a_year_that_ended_is_worked_on_first_until_a_day_that_the_province_sets
         date(2027, 3, 31): (2026, 2027),
         date(2027, 4, 1): (2027,),
     }.items():
-        assert PACKS.years_worked_on(day) == years
+        assert PACKS.list_open_award_years(day) == years
     packs = proposed(rule("policy.last_year_until", "28/2", "1"))
-    assert packs.years_worked_on(date(2027, 2, 28)) == (2026, 2027)
-    assert packs.years_worked_on(date(2027, 3, 1)) == (2027,)
-    said = [(one.id, one.sha256) for one in packs.editions()]
-    assert said == [(one.id, one.sha256) for one in PACKS.editions()], "they may share a list"
+    assert packs.list_open_award_years(date(2027, 2, 28)) == (2026, 2027)
+    assert packs.list_open_award_years(date(2027, 3, 1)) == (2027,)
+    editions = [(one.id, one.sha256) for one in packs.list_editions()]
+    assert editions == [(one.id, one.sha256) for one in PACKS.list_editions()], "they may share a list"

@@ -1,4 +1,4 @@
-"""The working calendar against the days that were announced, and what a province lays over it."""
+"""The working calendar matches the announced days, and a province can override it."""
 
 from datetime import date, timedelta
 
@@ -62,16 +62,16 @@ def test_a_province_has_days_of_its_own_and_its_neighbour_has_not():
 
 def test_a_province_may_work_on_a_day_that_others_have_off(rule_files):
     rule_files.change("calendar/son-ha.toml", "day = 2026-06-13", "day = 2026-08-31")
-    book = rule_files.load(overlay="son-ha").packs()[-1]
-    assert is_working_day(date(2026, 8, 31), book)
+    rulebook = rule_files.load(overlay="son-ha").packs()[-1]
+    assert is_working_day(date(2026, 8, 31), rulebook)
 
 
 def test_what_the_package_swaps_is_not_taken_from_it(rule_files):
-    """A swap counts when it stands in the file with its announcement, and only then."""
+    """A swapped day counts only if the file lists it with its announcement."""
     rule_files.change("calendar/vn.toml", "off = 2024-04-29", "off = 2024-04-26")
-    book = rule_files.load().packs()[-1]
-    assert is_working_day(date(2024, 4, 29), book)
-    assert not is_working_day(date(2024, 4, 26), book)
+    rulebook = rule_files.load().packs()[-1]
+    assert is_working_day(date(2024, 4, 29), rulebook)
+    assert not is_working_day(date(2024, 4, 26), rulebook)
 
 
 @pytest.mark.parametrize(

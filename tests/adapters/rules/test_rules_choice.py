@@ -1,4 +1,4 @@
-"""Which pack judges which year, what it says, and what a province lays over it."""
+"""Which pack applies to which year, what it contains, and how a province overrides it."""
 
 from dataclasses import replace
 from datetime import UTC, date, datetime
@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime
 import pytest
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.calendar import HANOI, is_working_day, working_days_after
+from suyton.domain.calendar import HANOI, deadline_in_working_days, is_working_day
 from suyton.domain.errors import RulesMissing
 from suyton.domain.rules.rulebook import CandidateRule
 from suyton.domain.rules.terms import CommendationKind, Ratio
@@ -18,7 +18,7 @@ CERTIFICATE = "provincial_certificate_of_merit"
 
 def test_the_packs_are_what_the_port_asks_for(packs):
     port: Rulebooks = packs
-    assert [book.pack_id for book in port.packs()] == ["2017-10.2", "2024-01.5", "2025-07.5", "2026-10.5"]
+    assert [rulebook.pack_id for rulebook in port.packs()] == ["2017-10.2", "2024-01.5", "2025-07.5", "2026-10.5"]
 
 
 @pytest.mark.parametrize(
@@ -33,13 +33,13 @@ def test_the_packs_are_what_the_port_asks_for(packs):
     ],
 )
 def test_a_year_is_judged_by_the_pack_in_force_when_it_has_closed(packs, year, pack_id):
-    book = packs.for_year(year)
-    assert book.pack_id == pack_id
-    assert f"01/01/{year + 1}" in book.chosen_because
+    rulebook = packs.select_rulebook_for_year(year)
+    assert rulebook.pack_id == pack_id
+    assert f"01/01/{year + 1}" in rulebook.chosen_because
 
 
 def test_the_reason_for_2023_names_the_transitional_article(packs):
-    assert "Điều 95" in packs.for_year(2023).chosen_because
+    assert "Điều 95" in packs.select_rulebook_for_year(2023).chosen_because
 
 
 @pytest.mark.parametrize(
@@ -53,12 +53,12 @@ def test_the_reason_for_2023_names_the_transitional_article(packs):
     ],
 )
 def test_since_the_law_of_2026_a_dossier_goes_by_the_day_it_was_received(packs, year, received, pack_id):
-    assert packs.for_case(CommendationKind.MERIT, year, received).pack_id == pack_id
+    assert packs.select_rulebook_for_case(CommendationKind.MERIT, year, received).pack_id == pack_id
 
 
 def test_a_year_before_the_first_pack_is_refused(packs):
     with pytest.raises(RulesMissing) as refusal:
-        packs.for_year(2015)
+        packs.select_rulebook_for_year(2015)
     assert refusal.value.facts["date"] == "2016-01-01"
 
 
@@ -72,10 +72,10 @@ def test_the_flag_is_for_one_top_scorer_and_four_fifths_of_the_council(rulebook)
 
 
 def test_a_vote_carries_its_awards_without_their_grounds(rulebook):
-    book = rulebook.to_vote_on([FLAG])
-    assert [award.id for award in book.awards] == [FLAG]
-    assert (book.awards[0].requirements, book.awards[0].grounds) == ((), ())
-    assert book.award(FLAG).council_ballot == rulebook.award(FLAG).council_ballot
+    reduced = rulebook.to_vote_on([FLAG])
+    assert [award.id for award in reduced.awards] == [FLAG]
+    assert (reduced.awards[0].requirements, reduced.awards[0].grounds) == ((), ())
+    assert reduced.award(FLAG).council_ballot == rulebook.award(FLAG).council_ballot
     assert rulebook.award(FLAG).grounds
 
 
@@ -84,8 +84,8 @@ def test_any_member_may_stand_for_the_certificate(rulebook):
 
 
 def test_an_overlay_sets_only_what_it_names():
-    plain = RulePacks.load(overlay="").for_year(2023).award(CERTIFICATE)
-    ours = RulePacks.load(overlay="bac-kan").for_year(2023).award(CERTIFICATE)
+    plain = RulePacks.load(overlay="").select_rulebook_for_year(2023).award(CERTIFICATE)
+    ours = RulePacks.load(overlay="bac-kan").select_rulebook_for_year(2023).award(CERTIFICATE)
     assert plain.bloc_ballot.quota is None
     assert ours.bloc_ballot.quota == 2
     assert ours.council_ballot.quorum == Ratio(4, 5)
@@ -94,16 +94,16 @@ def test_an_overlay_sets_only_what_it_names():
 
 def test_the_fingerprint_tells_rules_apart_and_ignores_layout(rule_files):
     pack = rule_files.home / "packs" / "2024-01" / "pack.toml"
-    before = rule_files.load().for_year(2023).pack_sha256
+    before = rule_files.load().select_rulebook_for_year(2023).pack_sha256
     pack.write_text("# another comment\n\n" + pack.read_text("utf-8"), "utf-8")
-    assert rule_files.load().for_year(2023).pack_sha256 == before
+    assert rule_files.load().select_rulebook_for_year(2023).pack_sha256 == before
     pack.write_text(pack.read_text("utf-8").replace('value = "4/5"', 'value = "9/10"'), "utf-8")
-    assert rule_files.load().for_year(2023).pack_sha256 != before
+    assert rule_files.load().select_rulebook_for_year(2023).pack_sha256 != before
     assert len(before) == 64
 
 
 def test_the_same_pack_gives_the_same_rulebook_but_for_the_reason(packs):
-    first, second = packs.for_year(2023), packs.for_year(2024)
+    first, second = packs.select_rulebook_for_year(2023), packs.select_rulebook_for_year(2024)
     assert replace(first, chosen_because="") == replace(second, chosen_because="")
 
 
@@ -115,11 +115,11 @@ def test_the_calendar_knows_tet_and_swapped_saturdays(rulebook):
 
 def test_five_working_days_across_tet_2024_end_after_it(rulebook):
     received = datetime(2024, 2, 6, 9, tzinfo=HANOI)
-    due = working_days_after(received, 5, rulebook)
+    due = deadline_in_working_days(received, 5, rulebook)
     assert due == datetime(2024, 2, 20, 10, tzinfo=UTC)
 
 
 def test_a_tie_for_the_flag_is_voted_on_again(packs):
     """Those on the paper share the best score, so that no score could part them."""
-    rule = packs.for_year(2026).award(FLAG).bloc_ballot
+    rule = packs.select_rulebook_for_year(2026).award(FLAG).bloc_ballot
     assert (rule.quota, rule.second_ballots) == (1, 1)

@@ -1,4 +1,4 @@
-"""The hash of a pack is that of its text: the program may grow around it."""
+"""A pack's hash depends on its text alone, so changes to the code do not affect it."""
 
 from dataclasses import field, make_dataclass, replace
 from datetime import date
@@ -6,7 +6,7 @@ from decimal import Decimal
 
 import pytest
 
-from suyton.adapters.rules.fingerprint import fingerprint
+from suyton.adapters.rules.fingerprint import hash_rule_pack
 from suyton.adapters.rules.pack import AwardName, Pack
 from suyton.adapters.rules.provision import Provision
 from suyton.domain.rules.terms import (
@@ -53,21 +53,21 @@ PACK = Pack(
 
 
 def hash_with(provision: Provision) -> str:
-    return fingerprint(replace(PACK, provisions={"one": provision}))
+    return hash_rule_pack(replace(PACK, provisions={"one": provision}))
 
 
 def test_this_text_has_the_hash_that_it_always_had():
     """Another way of hashing would make every pack in use look changed, and refuse every start."""
-    assert fingerprint(PACK) == ("15f3266f1c918f88c73de908eb6ae7397a9d7ecf288aba7c6ec21ee6f7d7ca9d")
+    assert hash_rule_pack(PACK) == ("15f3266f1c918f88c73de908eb6ae7397a9d7ecf288aba7c6ec21ee6f7d7ca9d")
 
 
 @pytest.mark.parametrize("term", [term for term in TERMS if hasattr(term, "citation")])
-def test_a_field_that_a_term_gets_later_counts_only_once_it_says_something(term):
+def test_a_field_that_a_term_gets_later_counts_only_once_it_is_set(term):
     grown = make_dataclass(type(term).__name__, [("later", str, field(default=""))], bases=(type(term),), frozen=True)
-    said = {name: getattr(term, name) for name in type(term).__dataclass_fields__}  # type: ignore[attr-defined]
+    values = {name: getattr(term, name) for name in type(term).__dataclass_fields__}  # type: ignore[attr-defined]
     before = hash_with(Provision(term, SOURCE))
-    assert hash_with(Provision(grown(**said), SOURCE)) == before
-    assert hash_with(Provision(grown(**said, later="more"), SOURCE)) != before
+    assert hash_with(Provision(grown(**values), SOURCE)) == before
+    assert hash_with(Provision(grown(**values, later="more"), SOURCE)) != before
 
 
 def test_a_note_or_a_file_is_not_hashed_but_a_phrase_is():

@@ -112,7 +112,7 @@ def test_one_path_may_stand_in_one_file_of_a_pack_only(rule_files):
 
 
 def test_a_later_pack_takes_over_what_it_does_not_replace(packs):
-    older, later = packs.for_year(2024), packs.for_year(2025)
+    older, later = packs.select_rulebook_for_year(2024), packs.select_rulebook_for_year(2025)
     assert later.base_wages == older.base_wages
     flag = later.award(FLAG).council_ballot
     assert flag.threshold == older.award(FLAG).council_ballot.threshold
@@ -123,10 +123,10 @@ def test_a_later_pack_takes_over_what_it_does_not_replace(packs):
 def test_a_later_pack_may_leave_out_what_its_base_has(rule_files):
     gone = f'without = [\n"award.cultural_village", "award.{FLAG}.ground.movement_leader",'
     rule_files.change(FILLED, "without = [", gone)
-    book = rule_files.load().for_year(2026)
-    assert "cultural_village" not in {award.id for award in book.awards}
-    assert [ground.id for ground in book.award(FLAG).grounds] == ["bloc_leader"]
-    assert "cultural_village" in {award.id for award in rule_files.load().for_year(2025).awards}
+    rulebook = rule_files.load().select_rulebook_for_year(2026)
+    assert "cultural_village" not in {award.id for award in rulebook.awards}
+    assert [ground.id for ground in rulebook.award(FLAG).grounds] == ["bloc_leader"]
+    assert "cultural_village" in {award.id for award in rule_files.load().select_rulebook_for_year(2025).awards}
 
 
 def test_a_pack_cannot_leave_out_what_its_base_never_had(rule_files):
@@ -146,19 +146,19 @@ def test_a_pack_cannot_leave_out_what_its_base_never_had(rule_files):
     ],
 )
 def test_a_sudden_achievement_is_judged_by_the_rules_of_its_day_of_receipt(packs, kind, received, pack_id):
-    book = packs.for_case(kind, 2023, received)
-    assert book.pack_id == pack_id
+    rulebook = packs.select_rulebook_for_case(kind, 2023, received)
+    assert rulebook.pack_id == pack_id
     day = "01/01/2024" if kind is CommendationKind.MERIT else f"{received:%d/%m/%Y}"
-    assert day in book.chosen_because
+    assert day in rulebook.chosen_because
 
 
 def test_a_day_that_no_pack_covers_has_no_rules(packs):
     with pytest.raises(RulesMissing):
-        packs.for_case(CommendationKind.SUDDEN, 2017, date(2017, 9, 30))
+        packs.select_rulebook_for_case(CommendationKind.SUDDEN, 2017, date(2017, 9, 30))
 
 
 def test_a_second_province_overrides_quorum_route_cut_off_and_limits():
-    ours, theirs = (RulePacks.load(overlay=one).for_year(2024) for one in ("bac-kan", "son-ha"))
+    ours, theirs = (RulePacks.load(overlay=one).select_rulebook_for_year(2024) for one in ("bac-kan", "son-ha"))
     assert ours.award(FLAG).council_ballot.quorum == Ratio(4, 5)
     assert theirs.award(FLAG).council_ballot.quorum == Ratio(3, 4)
     assert Station.COUNCIL in ours.award(CERTIFICATE).route(CommendationKind.MERIT)
@@ -188,15 +188,15 @@ def test_a_second_province_overrides_quorum_route_cut_off_and_limits():
 def test_a_raised_version_is_part_of_what_a_case_records(rule_files):
     rule_files.change("packs/2024-01/pack.toml", "version = 5", "version = 6")
     rule_files.change(SON_HA, "province_id", "version = 3\nprovince_id")
-    assert rule_files.load().for_year(2024).pack_id == "2024-01.6"
-    assert rule_files.load(overlay="son-ha").for_year(2024).pack_id == "2024-01.6+son-ha.3"
+    assert rule_files.load().select_rulebook_for_year(2024).pack_id == "2024-01.6"
+    assert rule_files.load(overlay="son-ha").select_rulebook_for_year(2024).pack_id == "2024-01.6+son-ha.3"
 
 
 def test_a_note_or_a_new_holiday_leaves_the_fingerprint_as_it_was(rule_files):
-    before = rule_files.load().for_year(2024).pack_sha256
+    before = rule_files.load().select_rulebook_for_year(2024).pack_sha256
     rule_files.change("packs/2024-01/pack.toml", 'note = "', 'note = "Nay: ')
     rule_files.change("calendar/vn.toml", "worked = 2024-05-04", "worked = 2024-05-11")
-    assert rule_files.load().for_year(2024).pack_sha256 == before
+    assert rule_files.load().select_rulebook_for_year(2024).pack_sha256 == before
 
 
 @pytest.mark.parametrize(
@@ -219,7 +219,7 @@ def test_what_a_ballot_limits_by_nothing_is_refused(rule_files, path, value, key
     assert problem in str(refusal)
 
 
-def test_a_council_cannot_be_told_to_recuse_units(rule_files):
+def test_a_council_cannot_be_configured_to_recuse_units(rule_files):
     table = '[default.council_ballot.recusal]\nvalue = "stays"\n'
     rule_files.append(SON_HA, f"\n{table}{CITED}")
     refusal = rule_files.refusal(overlay="son-ha")

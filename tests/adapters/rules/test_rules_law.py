@@ -1,9 +1,9 @@
-"""What the packs quote from the Law is in its text, whether it says all that the pack does or not."""
+"""Every quotation in the packs is in the text of the Law, even if it covers only part of a rule."""
 
 import re
 
 from suyton.adapters.rules.pack import Pack
-from suyton.adapters.rules.quotation import quote_source
+from suyton.adapters.rules.quotation import read_cited_text
 from tests.fixtures.province import rule_packs
 from tests.support.rows import each_of
 
@@ -18,7 +18,7 @@ def _quotations(pack: Pack) -> list[tuple[str, str]]:
 
 QUOTED = {
     f"pack {pack.id}, {source}: {phrase}": (source, phrase)
-    for pack in rule_packs().sources()
+    for pack in rule_packs().list_source_packs()
     for source, phrase in _quotations(pack)
     if source.startswith(LAW)
 }
@@ -27,19 +27,19 @@ QUOTED = {
 @each_of(QUOTED)
 def test_a_clause_cited_from_the_law_says_what_the_pack_quotes(source, phrase):
     assert phrase, "it is cited without being quoted"
-    assert phrase in quote_source(source)
+    assert phrase in read_cited_text(source)
 
 
 def test_every_order_and_medal_of_the_law_can_be_asked_for():
-    lists = "\n".join(quote_source(f"{LAW} Điều {article} khoản 2") for article in (33, 54))
+    lists = "\n".join(read_cited_text(f"{LAW} Điều {article} khoản 2") for article in (33, 54))
     listed = [
         f"{name} {one}".strip()
         for name, classes in re.findall(r"\) (“.+?”)(.*)[;.]", lists)
         for one in re.findall(r"hạng \w+", classes) or [""]
     ]
     assert len(listed) == 26
-    for book in rule_packs().packs()[1:]:
-        assert sorted(book.award("state_order").orders) == sorted(listed)
+    for rulebook in rule_packs().packs()[1:]:
+        assert sorted(rulebook.award("state_order").orders) == sorted(listed)
 
 
 def test_the_packs_cite_the_law_at_all():
@@ -47,6 +47,6 @@ def test_the_packs_cite_the_law_at_all():
 
 
 def test_the_law_came_into_force_on_the_day_its_pack_begins():
-    day = next(pack.valid_from for pack in rule_packs().sources() if pack.id == "2024-01")
+    day = next(pack.valid_from for pack in rule_packs().list_source_packs() if pack.id == "2024-01")
     words = f"{day.day:02} tháng {day.month:02} năm {day.year}"
-    assert words in quote_source(f"{LAW} Điều 94 khoản 1")
+    assert words in read_cited_text(f"{LAW} Điều 94 khoản 1")

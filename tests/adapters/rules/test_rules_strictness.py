@@ -143,7 +143,7 @@ def test_equal_totals_are_parted_by_a_group_only_where_it_is_named(rule_files):
     assert (refusal.file, refusal.key) == ("overlays/bac-kan.toml", "policy.equal_scores_group")
     named = policy.replace("scores]", "scores_group]").replace('group"', 'I"')
     rule_files.change(OVERLAY, first, named + first)
-    assert rule_files.load().for_year(2024).equal_scores_group == "I"
+    assert rule_files.load().select_rulebook_for_year(2024).equal_scores_group == "I"
 
 
 def test_a_file_that_is_not_toml_is_refused_by_name(rule_files):

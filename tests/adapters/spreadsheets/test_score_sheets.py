@@ -89,7 +89,9 @@ filled = st.tuples(
 @given(filled)
 @settings(max_examples=40, deadline=None)
 def test_what_is_exported_is_imported_again(lines):
-    assert score_table.complete_sheet(TABLE, read(file_of(lines))) == score_table.complete_sheet(TABLE, lines)
+    assert score_table.validate_and_fill_sheet(TABLE, read(file_of(lines))) == score_table.validate_and_fill_sheet(
+        TABLE, lines
+    )
 
 
 @pytest.mark.parametrize("text", ["=1+1", "+84", "-5", "@SUM(A1)", '=HYPERLINK("http://x")'])

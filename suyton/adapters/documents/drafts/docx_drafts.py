@@ -1,57 +1,50 @@
-"""Renders Word drafts of papers from templates.
-
-An office can supply its own template, so templates are untrusted and are rendered in a sandboxed
-subprocess (:mod:`suyton.adapters.documents.drafts.filling`).
-"""
+"""Renders Word drafts in a sandboxed subprocess (``filling``), as an office's own template is untrusted."""
 
 import json
 from base64 import b64encode
 from pathlib import Path
 
 from suyton.adapters.documents.rendering import Content
-from suyton.adapters.documents.sandbox import SECONDS, SandboxedProcess
+from suyton.adapters.documents.sandbox import TIMEOUT_SECONDS, SandboxedProcess
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import WordTemplateFaulty, WordTemplateUnfit
 
-BUILT_IN = Path(__file__).parent
+BUILT_IN_TEMPLATES_DIR = Path(__file__).parent
 
 
-class DocxDrafts:
+class WordDraftRenderer:
     """Renders Word templates, with the keys of the paper's content as template variables."""
 
-    def __init__(self, province_dir: Path | None = None, *, seconds: int = SECONDS) -> None:
+    def __init__(self, province_dir: Path | None = None, *, seconds: int = TIMEOUT_SECONDS) -> None:
         self._province_dir = province_dir
         self._confined = SandboxedProcess(seconds=seconds)
 
-    def template(self, kind: DocumentKind) -> bytes:
-        """Return the default template: from the operator's folder, else the built-in one.
-
-        Raises WordTemplateUnfit if there is none of this kind, or it cannot be read.
-        """
+    def read_default_template(self, kind: DocumentKind) -> bytes:
+        """Return the operator's template, else the built-in one; raise WordTemplateUnfit if missing or unreadable."""
         name = f"{kind.value}.docx"
-        own = self._province_dir / name if self._province_dir else None
-        file = own if own is not None and own.is_file() else BUILT_IN / name
+        override = self._province_dir / name if self._province_dir else None
+        file = override if override is not None and override.is_file() else BUILT_IN_TEMPLATES_DIR / name
         try:
             return file.read_bytes()
         except OSError as error:
-            given = error.strerror or ""
-            raise WordTemplateUnfit(template=name, cause="other", problem=given) from error
+            problem = error.strerror or ""
+            raise WordTemplateUnfit(template=name, cause="other", problem=problem) from error
 
-    def write(self, kind: DocumentKind, content: Content, template: bytes = b"") -> bytes:
+    def render_draft(self, kind: DocumentKind, content: Content, template: bytes = b"") -> bytes:
         """Render a .docx file from ``template``, or else from the default template.
 
         Raises:
             WordTemplateFaulty: a paragraph has an error, such as an unknown field. The error gives
                 the paragraph's number and text.
             WordTemplateUnfit: the template has an error that is not tied to a paragraph.
-            FileTooHard, CheckerBusy: see :meth:`SandboxedProcess.run`.
+            FileTooHard, CheckerBusy: see :meth:`SandboxedProcess.run_module`.
         """
-        made_from = b64encode(template or self.template(kind)).decode()
-        given = json.dumps({"template": made_from, "content": content}).encode()
-        answer = self._confined.run("suyton.adapters.documents.drafts.filling", given=given)
-        if answer.startswith(b"PK"):
-            return answer
-        failure = json.loads(answer)
+        encoded_template = b64encode(template or self.read_default_template(kind)).decode()
+        request = json.dumps({"template": encoded_template, "content": content}).encode()
+        output = self._confined.run_module("suyton.adapters.documents.drafts.filling", given=request)
+        if output.startswith(b"PK"):
+            return output
+        failure = json.loads(output)
         if failure["line"]:
             raise WordTemplateFaulty(template=f"{kind.value}.docx", **failure)
         raise WordTemplateUnfit(template=f"{kind.value}.docx", **failure)

@@ -21,13 +21,13 @@ from docxtpl import DocxTemplate
 from jinja2 import StrictUndefined, TemplateSyntaxError, UndefinedError
 from jinja2.sandbox import ImmutableSandboxedEnvironment
 
-from suyton.adapters.documents.drafts.standing_alone import PAGE_NUMBER_FIELD, make_self_contained
+from suyton.adapters.documents.drafts.self_contained import PAGE_NUMBER_FIELD, make_self_contained
 from suyton.adapters.documents.sandbox import apply_resource_limits
 
 MAX_EXCERPT_CHARS = 120
 
-_TAG = re.compile(r"<[^>]+>")
-_NOT_TEXT = re.compile(r"[\x00-\x08\x0b-\x1f\x7f]")
+_XML_TAG = re.compile(r"<[^>]+>")
+_CONTROL_CHARS = re.compile(r"[\x00-\x08\x0b-\x1f\x7f]")
 """Control characters that XML forbids, or that docxtpl reads as a page or paragraph break."""
 
 ALLOWED_RELATIONSHIPS = re.compile(
@@ -46,8 +46,8 @@ class ExternalReference(Exception):
 def main() -> None:
     """Write the draft to stdout, or else the template's error and its paragraph as JSON."""
     apply_resource_limits()
-    given = json.load(sys.stdin)
-    sys.stdout.buffer.write(_fill_template(b64decode(given["template"]), given["content"]))
+    request = json.load(sys.stdin)
+    sys.stdout.buffer.write(_fill_template(b64decode(request["template"]), request["content"]))
 
 
 def _fill_template(template: bytes, content: Any) -> bytes:
@@ -56,20 +56,20 @@ def _fill_template(template: bytes, content: Any) -> bytes:
         draft.init_docx()
         make_self_contained(draft.docx.part.package)
         sandbox = ImmutableSandboxedEnvironment(undefined=StrictUndefined, autoescape=True)
-        draft.render(_clean(content), sandbox)
+        draft.render(_normalize_content(content), sandbox)
         _check_no_external_references(draft)
-        written = io.BytesIO()
-        draft.save(written)
+        output = io.BytesIO()
+        draft.save(output)
     except Exception as error:
         # Report every error to the office, which has to fix its own template.
-        return json.dumps(_describe_failure(draft, error)).encode()
-    return written.getvalue()
+        return json.dumps(_describe_template_error(draft, error)).encode()
+    return output.getvalue()
 
 
 def _check_no_external_references(draft: DocxTemplate) -> None:
-    """Raise ExternalReference if Word would fetch or run anything; hyperlinks are allowed.
+    """Raise ExternalReference if Word would fetch or run anything in the rendered draft, hyperlinks aside.
 
-    The rendered draft is checked, because a template could assemble such a reference from pieces.
+    Checking the template would not do: it could assemble such a reference from pieces.
     """
     package = draft.docx.part.package
     for one in package.iter_rels():
@@ -88,52 +88,51 @@ def _check_no_external_references(draft: DocxTemplate) -> None:
                     raise ExternalReference(f"“{value}” is not fetched from here")
 
 
-def _clean(value: Any) -> Any:
-    """Normalize all text in the content to NFC and strip control characters."""
+def _normalize_content(value: Any) -> Any:
     if isinstance(value, str):
-        return _NOT_TEXT.sub("", unicodedata.normalize("NFC", value))
+        return _CONTROL_CHARS.sub("", unicodedata.normalize("NFC", value))
     if isinstance(value, dict):
-        return {name: _clean(one) for name, one in value.items()}
+        return {name: _normalize_content(one) for name, one in value.items()}
     if isinstance(value, list):
-        return [_clean(one) for one in value]
+        return [_normalize_content(one) for one in value]
     return value
 
 
-def _describe_failure(draft: DocxTemplate, fault: Exception) -> dict[str, object]:
+def _describe_template_error(draft: DocxTemplate, error: Exception) -> dict[str, object]:
     """Describe the error and its paragraph. docxtpl puts each paragraph on its own line."""
-    line = getattr(fault, "lineno", None) or _line_in_template(fault.__traceback__)
-    paragraphs = _paragraphs(draft)
+    line = getattr(error, "lineno", None) or _find_template_line_number(error.__traceback__)
+    paragraphs = _list_paragraph_texts(draft)
     if not 0 < line <= len(paragraphs):
-        return {"line": 0, **_name_problem(fault)}
-    words = paragraphs[line - 1][:MAX_EXCERPT_CHARS]
+        return {"line": 0, **_classify_template_error(error)}
+    excerpt = paragraphs[line - 1][:MAX_EXCERPT_CHARS]
     number = sum(bool(one) for one in paragraphs[:line])
-    return {"line": number, "words": words, **_name_problem(fault)}
+    return {"line": number, "words": excerpt, **_classify_template_error(error)}
 
 
-def _name_problem(fault: Exception) -> dict[str, str]:
+def _classify_template_error(error: Exception) -> dict[str, str]:
     """Return the error's cause (a wording key under ``template_problem``) and its detail."""
-    message = str(fault) or type(fault).__name__
-    if isinstance(fault, UndefinedError):
+    message = str(error) or type(error).__name__
+    if isinstance(error, UndefinedError):
         return {"cause": "field_unknown", "problem": re.findall(r"'([^']*)'", message)[-1]}
     kinds = {TemplateSyntaxError: "tag_wrong", ExternalReference: "reaches_out"}
-    cause = next((name for kind, name in kinds.items() if isinstance(fault, kind)), "other")
+    cause = next((name for kind, name in kinds.items() if isinstance(error, kind)), "other")
     return {"cause": cause, "problem": message}
 
 
-def _line_in_template(trace: TracebackType | None) -> int:
-    """Return the template line number from Jinja2's traceback, or 0 if there is none."""
+def _find_template_line_number(trace: TracebackType | None) -> int:
+    """Return the template line from Jinja2's traceback, or 0 if there is none."""
     lines = [line for frame, line in walk_tb(trace) if frame.f_code.co_filename == "<template>"]
     return lines[-1] if lines else 0
 
 
-def _paragraphs(draft: DocxTemplate) -> list[str]:
+def _list_paragraph_texts(draft: DocxTemplate) -> list[str]:
     """Return the text of each line passed to Jinja2, without XML tags."""
     part = getattr(draft, "current_rendering_part", None)
     if part is None:
         return []
     source = draft.patch_xml(draft.get_part_xml(part))
     lines = re.sub(r"<w:p([ >])", r"\n<w:p\1", source).splitlines()
-    return [_TAG.sub("", one).strip() for one in lines]
+    return [_XML_TAG.sub("", one).strip() for one in lines]
 
 
 if __name__ == "__main__":

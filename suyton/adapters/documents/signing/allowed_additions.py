@@ -33,10 +33,7 @@ _FORM_RULE = FormUpdatingRule(
 
 
 class _UnusedNumberRule(WhitelistRule):
-    """Lets a revision mark as free only object numbers that were never used.
-
-    iText 5 does so with the number of its own cross-reference stream, which pyHanko would refuse.
-    """
+    """Lets a revision free never-used object numbers, as iText 5 does for its xref stream; pyHanko would not."""
 
     def apply(self, old: HistoricalResolver, new: HistoricalResolver) -> Iterable[ReferenceUpdate]:
         previous = new.reader.get_historical_resolver(new.revision - 1)
@@ -68,18 +65,18 @@ class _CertificationRule(CatalogModificationRule):
             yield ModificationLevel.FORM_FILLING, ReferenceUpdate(entry.reference)
 
 
-def _make_policy(catalog_rule: CatalogModificationRule) -> StandardDiffPolicy:
-    usual = DEFAULT_DIFF_POLICY.global_rules
-    rules = [catalog_rule if isinstance(one, CatalogModificationRule) else one for one in usual]
+def _make_diff_policy(catalog_rule: CatalogModificationRule) -> StandardDiffPolicy:
+    default_rules = DEFAULT_DIFF_POLICY.global_rules
+    rules = [catalog_rule if isinstance(one, CatalogModificationRule) else one for one in default_rules]
     freeing = _UnusedNumberRule().as_qualified(ModificationLevel.LTA_UPDATES)
     return StandardDiffPolicy([freeing, *rules], _FORM_RULE, reject_object_freeing=False)
 
 
-POLICY = _make_policy(CatalogModificationRule())
-_CERTIFYING_POLICY = _make_policy(_CertificationRule())
+POLICY = _make_diff_policy(CatalogModificationRule())
+_CERTIFYING_POLICY = _make_diff_policy(_CertificationRule())
 
 
-def only_adds(
+def has_only_allowed_additions(
     reader: PdfFileReader,
     after_revision: int,
     fillable: set[str],

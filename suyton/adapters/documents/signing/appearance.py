@@ -18,14 +18,14 @@ from pyhanko.pdf_utils.generic import IndirectObject
 from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.pdf_utils.writer import BasePdfFileWriter
 
-from suyton.adapters.documents.faces import faces
+from suyton.adapters.documents.font_loading import load_fonts
 from suyton.domain.calendar import HANOI
 from suyton.domain.errors import PictureDamaged, PictureTooLarge
 
 TEXT_POINTS, PERSON_POINTS, OFFICE_POINTS = 13, 10, 8
 """Font sizes: for number and date, and for the text of a signature or seal without an image."""
 
-FREE_OF_SEAL = 2 / 3
+SEAL_TEXT_SHARE = 2 / 3
 """The fraction of the seal's field that does not overlap the signature's field."""
 
 MAX_PIXELS = 16_000_000
@@ -38,32 +38,32 @@ Size = tuple[float, float]
 """Width and height in millimetres."""
 
 
-class Appearances:
+class AppearanceRenderer:
     """Renders field appearances as small PDFs. Thread-safe: a lock serializes rendering."""
 
     def __init__(self, *, system_fonts: bool = True) -> None:
         # Images can be anywhere on disk, so Typst's root is the file system's root.
-        self._compiler = typst.Compiler(_TEMPLATE, root="/", font_paths=faces(system_fonts=system_fonts))
+        self._compiler = typst.Compiler(_TEMPLATE, root="/", font_paths=load_fonts(system_fonts=system_fonts))
         self._lock = threading.Lock()
 
-    def line(self, words: str, size: Size, *, italic: bool, side: str) -> bytes:
+    def render_text_line(self, text: str, size: Size, *, italic: bool, side: str) -> bytes:
         """Render one line of text, shrinking it to fit. ``side`` is ``left`` or ``center``."""
-        return self._render(size, TEXT_POINTS, words=[words], italic=italic, side=side, whole=True)
+        return self._render_appearance(size, TEXT_POINTS, words=[text], italic=italic, side=side, whole=True)
 
-    def signature(self, picture: Path | None, name: str, at: datetime, size: Size) -> bytes:
+    def render_signature(self, picture: Path | None, name: str, at: datetime, size: Size) -> bytes:
         """Render a signature: the image alone (II.7d), or else the name and the Hanoi time."""
         if picture is None:
             time = f"{at.astimezone(HANOI):%H:%M %d/%m/%Y}"
-            return self._render(size, PERSON_POINTS, words=[name, time])
+            return self._render_appearance(size, PERSON_POINTS, words=[name, time])
         return self._render_picture(picture, size)
 
-    def seal(self, picture: Path | None, name: str, at: datetime, size: Size) -> bytes:
+    def render_seal(self, picture: Path | None, name: str, at: datetime, size: Size) -> bytes:
         """Render a seal: the image alone, or else the name and time beside the signature."""
         if picture is not None:
             return self._render_picture(picture, size)
         local_time = at.astimezone(HANOI)
         day, time = f"{local_time:%d/%m/%Y}", f"{local_time:%H:%M}"
-        return self._render(size, OFFICE_POINTS, words=[name, day, time], share=FREE_OF_SEAL)
+        return self._render_appearance(size, OFFICE_POINTS, words=[name, day, time], share=SEAL_TEXT_SHARE)
 
     def check_picture(self, picture: Path) -> None:
         """Raise PictureDamaged or PictureTooLarge unless a signature can show this PNG file."""
@@ -77,13 +77,13 @@ class Appearances:
                 raise PictureDamaged()
             if width * height > MAX_PIXELS:
                 raise PictureTooLarge(width=width, height=height, limit=MAX_PIXELS // 10**6)
-            return self._render(size, PERSON_POINTS, picture=str(picture.resolve()))
+            return self._render_appearance(size, PERSON_POINTS, picture=str(picture.resolve()))
         except (OSError, struct.error, typst.TypstError) as error:
             raise PictureDamaged() from error
 
-    def _render(self, size: Size, points: int, **more: Any) -> bytes:
+    def _render_appearance(self, size: Size, font_size: int, **overrides: Any) -> bytes:
         defaults = {"italic": False, "side": "center", "height_side": "horizon", "share": 1, "whole": False}
-        inputs = {"width": size[0], "height": size[1], "size": points, **defaults, **more}
+        inputs = {"width": size[0], "height": size[1], "size": font_size, **defaults, **overrides}
         with self._lock:
             pdf = self._compiler.compile(
                 format="pdf",
@@ -97,7 +97,6 @@ class Appearances:
 
 
 def import_appearance(writer: BasePdfFileWriter, appearance: bytes) -> IndirectObject:
-    """Import a rendered appearance into the PDF as a form XObject."""
     xobject = writer.import_page_as_xobject(PdfFileReader(BytesIO(appearance)))
     assert isinstance(xobject, IndirectObject)  # noqa: S101 (pyHanko leaves it untyped)
     return xobject

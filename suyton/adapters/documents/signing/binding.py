@@ -5,16 +5,16 @@ from contextlib import suppress
 from datetime import UTC, datetime
 
 from suyton.adapters.documents.signing.certificates import (
-    dump_certificates,
+    dump_certificates_as_pem,
     load_certificates,
-    make_untrusted,
+    make_untrusted_error,
     require_valid_certificate,
 )
 from suyton.adapters.documents.signing.fetching import RevocationFetcher
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
-from suyton.domain.decision.certificates import BoundCertificate, bind_to_holder, check_bindable
+from suyton.domain.decision.certificates import BoundCertificate, bind_certificate_to_holder, check_certificate_bindable
 from suyton.domain.errors import DomainError
 from suyton.domain.procedure import Act
 from suyton.ports import Certificates
@@ -28,39 +28,38 @@ class CertificateBinder:
         self._revocations = revocations
         self._fetcher = RevocationFetcher(trust, revocations)
 
-    async def bind(self, bound: BoundCertificate, content: bytes, actor: Actor, key: str) -> Receipt:
+    async def validate_and_bind(self, bound: BoundCertificate, content: bytes, actor: Actor, key: str) -> Receipt:
         """Bind the certificate in the file ``content``, unless it could never sign.
 
         A certificate that only lacks a trusted authority or a revocation list is bound;
-        :func:`find_problem` explains why it cannot sign yet.
+        :func:`find_certificate_problem` explains why it cannot sign yet.
 
-        Raises CertificateExpired, CertificateRevoked, CertificateUntrusted, and the errors of the
-        port's ``bind``.
+        Raises CertificateExpired, CertificateRevoked, CertificateUntrusted, and the repository's errors.
         """
-        at, file = bound.bound_at, dump_certificates(load_certificates(content))
-        bind_to_holder(bound, Act(key, actor, at))  # Check permission before any network request.
+        at, file = bound.bound_at, dump_certificates_as_pem(load_certificates(content))
+        bind_certificate_to_holder(bound, Act(key, actor, at))  # Check permission before any network request.
         known = await asyncio.to_thread(self._certificates.all_bound, bound.province_id)
         # A repeated request gets its receipt, even if the certificate was revoked since.
         if all(one.certificate != bound.certificate for one in known):
-            if bound.province_id in await asyncio.to_thread(self._revocations.fetching_provinces):
+            if bound.province_id in await asyncio.to_thread(self._revocations.list_fetching_provinces):
                 with suppress(ValueError, OSError):  # find_problem names an unreadable folder
-                    await self._fetcher.refresh([file])
-            problem = await asyncio.to_thread(find_problem, file, self._trust)
-            check_bindable(bound, problem)
+                    await self._fetcher.refresh_sources([file])
+            problem = await asyncio.to_thread(find_certificate_problem, file, self._trust)
+            check_certificate_bindable(bound, problem)
         return await asyncio.to_thread(self._certificates.bind, bound, actor, key, at, file)
 
 
-def find_problem(file: bytes, trust: TrustFolder) -> DomainError | None:
+def find_certificate_problem(file: bytes, trust: TrustFolder) -> DomainError | None:
     """Return the refusal that a signature with the certificate in ``file`` would get now."""
     certificate, *others = load_certificates(file)
     try:
-        trusted = trust.now()
+        trusted = trust.load_snapshot()
     except (ValueError, OSError):
-        return make_untrusted(certificate, "folder_unreadable", certificate.issuer)
+        return make_untrusted_error(certificate, "folder_unreadable", certificate.issuer)
     try:
         require_valid_certificate(certificate, trusted, datetime.now(UTC), others)
     except DomainError as problem:
         return problem
     except (ValueError, TypeError):  # a malformed extension
-        return make_untrusted(certificate, "path_invalid", certificate.issuer)
+        return make_untrusted_error(certificate, "path_invalid", certificate.issuer)
     return None

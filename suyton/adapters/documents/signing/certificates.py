@@ -20,7 +20,7 @@ from pyhanko_certvalidator.path import ValidationPath
 from pyhanko_certvalidator.validate import async_validate_path
 
 from suyton.adapters.documents.signing.revocation import require_unrevoked
-from suyton.adapters.documents.signing.trust import ALGORITHMS, SignatureVerifier, TrustSnapshot, name_of
+from suyton.adapters.documents.signing.trust import ALGORITHM_POLICY, SignatureVerifier, TrustSnapshot, get_common_name
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import CertificateExpired, CertificateRevoked, CertificateUnreadable, CertificateUntrusted
 
@@ -37,51 +37,46 @@ def read_certificate(file: Path) -> Certificate:
 
 
 def parse_first_certificate(content: bytes, file: str) -> Certificate:
-    """Parse the first certificate in PEM or DER content (RFC 7468, RFC 5280).
-
-    Raises CertificateUnreadable, naming ``file``, if there is none.
-    """
+    """Parse the first PEM or DER certificate (RFC 7468, RFC 5280); else raise CertificateUnreadable."""
     try:
         if pem.detect(content):
             kind, _, content = pem.unarmor(content)
             if kind != "CERTIFICATE":
                 raise CertificateUnreadable(file=file)
-        return describe_certificate(x509.Certificate.load(content, strict=True))
+        return to_domain_certificate(x509.Certificate.load(content, strict=True))
     except (ValueError, TypeError) as error:
         raise CertificateUnreadable(file=file) from error
 
 
-def describe_certificate(certificate: x509.Certificate) -> Certificate:
-    """Convert an X.509 certificate to the domain's ``Certificate``."""
+def to_domain_certificate(certificate: x509.Certificate) -> Certificate:
     return Certificate(
-        fingerprint=fingerprint_of(certificate),
-        subject=_write_name(certificate, "subject"),
-        issuer=_write_name(certificate, "issuer"),
+        fingerprint=compute_fingerprint(certificate),
+        subject=_format_x509_name(certificate, "subject"),
+        issuer=_format_x509_name(certificate, "issuer"),
         serial=f"{certificate.serial_number:x}",
         valid_from=certificate.not_valid_before.astimezone(UTC),
         valid_to=certificate.not_valid_after.astimezone(UTC),
     )
 
 
-def fingerprint_of(certificate: x509.Certificate) -> str:
+def compute_fingerprint(certificate: x509.Certificate) -> str:
     """Return the SHA-256 of the certificate's DER encoding, in lower-case hexadecimal."""
     return str(certificate.sha256.hex())
 
 
 def load_certificates(content: bytes) -> list[x509.Certificate]:
-    """Load the certificates of a file that :func:`parse_first_certificate` accepts, skipping anything else."""
+    """Load the certificates of a PEM or DER file, stopping at the first invalid block."""
     blocks = pem.unarmor(content, multiple=True) if pem.detect(content) else [("", "", content)]
     found = []
     with suppress(ValueError, TypeError):
         for _, _, der in blocks:
             certificate = x509.Certificate.load(der, strict=True)
-            describe_certificate(certificate)  # a broken one fails here, not during validation
+            to_domain_certificate(certificate)  # a broken one fails here, not during validation
             found.append(certificate)
     return found
 
 
-def dump_certificates(certificates: Iterable[x509.Certificate]) -> bytes:
-    """Write certificates as one PEM file."""
+def dump_certificates_as_pem(certificates: Iterable[x509.Certificate]) -> bytes:
     return b"".join(pem.armor("CERTIFICATE", one.dump()) for one in certificates)
 
 
@@ -102,11 +97,13 @@ def require_valid_certificate(
     valid_from, valid_to = certificate.not_valid_before, certificate.not_valid_after
     if not valid_from <= at <= valid_to:
         raise CertificateExpired(
-            subject=name_of(certificate.subject), valid_from=valid_from.isoformat(), valid_to=valid_to.isoformat()
+            subject=get_common_name(certificate.subject),
+            valid_from=valid_from.isoformat(),
+            valid_to=valid_to.isoformat(),
         )
     usage = certificate.key_usage_value
     if usage is not None and not usage.native & set(SIGNING_KEY_USAGES):
-        raise make_untrusted(certificate, "key_usage", certificate.issuer)
+        raise make_untrusted_error(certificate, "key_usage", certificate.issuer)
     asyncio.run(_require_unrevoked_path(certificate, trusted, at, tuple(others), tuple(crls)))
 
 
@@ -117,22 +114,18 @@ async def _require_unrevoked_path(
     others: Sequence[x509.Certificate],
     crls: Sequence[crl.CertificateList],
 ) -> None:
-    *alternatives, last = await find_paths(certificate, trusted, at, others)
+    *alternatives, last = await build_trusted_paths(certificate, trusted, at, others)
     for path in alternatives:
         with suppress(CertificateRevoked, CertificateUntrusted):
             return await require_unrevoked(path, trusted, at, others, crls)
     return await require_unrevoked(last, trusted, at, others, crls)
 
 
-async def find_paths(
+async def build_trusted_paths(
     certificate: x509.Certificate, trusted: TrustSnapshot, at: datetime, others: Sequence[x509.Certificate]
 ) -> list[ValidationPath]:
-    """Find the valid paths to a trusted root, without checking revocation.
-
-    Raises:
-        CertificateUntrusted: there is none; its ``cause`` says why.
-    """
-    context = trusted.context(at, others)
+    """Build the valid paths to a trusted root, ignoring revocation; raise CertificateUntrusted if none."""
+    context = trusted.build_path_context(at, others)
     try:
         paths = await context.path_builder.async_build_paths(certificate)
     except PathBuildingError:
@@ -140,79 +133,72 @@ async def find_paths(
     valid, refusals = [], []
     for path in paths:
         try:
-            _require_sound_links(path, at)
+            _require_valid_chain_links(path, at)
             await async_validate_path(context, path)
         except CertificateUntrusted as refusal:
             refusals.append(refusal)
         except ValidationError:
-            refusals.append(make_untrusted(certificate, "path_invalid", certificate.issuer))
+            refusals.append(make_untrusted_error(certificate, "path_invalid", certificate.issuer))
         else:
             valid.append(path)
     if not valid:
-        raise refusals[0] if refusals else _explain_missing_path(certificate, trusted, others)
+        raise refusals[0] if refusals else _explain_missing_trust_path(certificate, trusted, others)
     return valid
 
 
-def _require_sound_links(path: ValidationPath, at: datetime) -> None:
-    """Raise common path errors with a specific cause; pyHanko has only messages for some."""
+def _require_valid_chain_links(path: ValidationPath, at: datetime) -> None:
+    """Raise CertificateUntrusted for a weak algorithm, bad signature or expired issuer; pyHanko omits causes."""
     chain = list(path.iter_certs(include_root=True))
     for issuer, issued in pairwise(chain):
         algorithm, key = issued["signature_algorithm"], issuer.public_key
-        if not ALGORITHMS.signature_algorithm_allowed(algorithm, at, key):
-            raise make_untrusted(chain[-1], "weak_algorithm", issuer.subject)
+        if not ALGORITHM_POLICY.signature_algorithm_allowed(algorithm, at, key):
+            raise make_untrusted_error(chain[-1], "weak_algorithm", issuer.subject)
         try:
             signed = issued["tbs_certificate"].dump()
             SignatureVerifier().validate_signature(issued.signature, signed, key, algorithm)
         except (InvalidSignature, ValueError):
-            raise make_untrusted(chain[-1], "bad_signature", issuer.subject) from None
+            raise make_untrusted_error(chain[-1], "bad_signature", issuer.subject) from None
         if not issuer.not_valid_before <= at <= issuer.not_valid_after:
-            raise make_untrusted(chain[-1], "authority_expired", issuer.subject)
+            raise make_untrusted_error(chain[-1], "authority_expired", issuer.subject)
 
 
-def _explain_missing_path(
+def _explain_missing_trust_path(
     certificate: x509.Certificate, trusted: TrustSnapshot, others: Sequence[x509.Certificate]
 ) -> CertificateUntrusted:
-    """Follow the issuers by name, up to the first one that is missing."""
+    """Build the error that says why there is no path, following issuers by name to the first missing one."""
     known = {one.subject.hashable: one for one in (*others, *trusted.intermediates)}
     roots = {one.subject.hashable for one in trusted.roots}
     last = certificate
     while last.issuer.hashable not in roots:
-        above = known.pop(last.issuer.hashable, None)
-        if above is None:
+        issuer = known.pop(last.issuer.hashable, None)
+        if issuer is None:
             cause = "issuer_unknown" if last.issuer == certificate.issuer else "chain_incomplete"
-            return make_untrusted(certificate, cause, last.issuer)
-        last = above
-    return make_untrusted(certificate, "other_key", certificate.issuer)
+            return make_untrusted_error(certificate, cause, last.issuer)
+        last = issuer
+    return make_untrusted_error(certificate, "other_key", certificate.issuer)
 
 
-def make_untrusted(certificate: x509.Certificate, cause: str, authority: x509.Name) -> CertificateUntrusted:
-    """Build the refusal of a certificate, naming the cause and the authority that it concerns."""
+def make_untrusted_error(certificate: x509.Certificate, cause: str, authority: x509.Name) -> CertificateUntrusted:
     return CertificateUntrusted(
-        subject=name_of(certificate.subject),
-        issuer=name_of(certificate.issuer),
+        subject=get_common_name(certificate.subject),
+        issuer=get_common_name(certificate.issuer),
         cause=cause,
-        authority=name_of(authority),
+        authority=get_common_name(authority),
     )
 
 
-def is_by_known_authority(certificate: Certificate, trusted: TrustSnapshot) -> bool:
-    """Return whether the issuer is trusted and has a revocation list.
-
-    The issuer is matched by name, for certificates that were bound before their files were stored.
-    """
-    listing = {one.issuer.human_friendly for one in trusted.crls}
+def has_trusted_issuer(certificate: Certificate, trusted: TrustSnapshot) -> bool:
+    """Return whether the issuer is trusted and has a CRL; by name, as older bindings have no stored file."""
+    crl_issuers = {one.issuer.human_friendly for one in trusted.crls}
     return certificate.issuer in {
-        _write_name(one, "subject")
+        _format_x509_name(one, "subject")
         for one in (*trusted.roots, *trusted.intermediates)
-        if one.subject.human_friendly in listing and not trusted.find_missing_root(one)
+        if one.subject.human_friendly in crl_issuers and not trusted.find_missing_issuer(one)
     }
 
 
 def verify_raw_signature(certificate: x509.Certificate, signed: bytes, signature: bytes) -> bool:
-    """Return whether the certificate's key made a raw signature.
-
-    Supports RSA PKCS#1 v1.5 and ECDSA, both with SHA-256.
-    """
+    """Return whether the certificate's key made a raw signature (RSA PKCS#1 v1.5 or ECDSA, with SHA-256)."""
     key = load_der_public_key(certificate.public_key.dump())
     try:
         if isinstance(key, RSAPublicKey):
@@ -226,11 +212,11 @@ def verify_raw_signature(certificate: x509.Certificate, signed: bytes, signature
     return True
 
 
-def _write_name(certificate: x509.Certificate, which: str) -> str:
+def _format_x509_name(certificate: x509.Certificate, attribute: str) -> str:
     """Format the subject or issuer by RFC 4514, such as ``CN=Nông Văn A,C=VN``."""
     try:
-        name = getattr(load_der_x509_certificate(certificate.dump()), which)
+        name = getattr(load_der_x509_certificate(certificate.dump()), attribute)
         return str(name.rfc4514_string())
     except ValueError:
         # Some authorities issue certificates that the strict parser rejects.
-        return str(getattr(certificate, which).human_friendly)
+        return str(getattr(certificate, attribute).human_friendly)

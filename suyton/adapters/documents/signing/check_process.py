@@ -1,8 +1,4 @@
-"""The subprocess that verifies the signatures of one PDF and prints the results as JSON.
-
-Its arguments are the resource limits and ``FILE``. It reads the pickled authorities and revocation
-lists from stdin.
-"""
+"""The subprocess that prints the signature checks of ``FILE`` as JSON; stdin is the pickled trust store."""
 
 import pickle
 import sys
@@ -10,27 +6,27 @@ from pathlib import Path
 
 from suyton.adapters.documents.sandbox import apply_resource_limits
 from suyton.adapters.documents.signing.checker import PadesChecker
-from suyton.adapters.documents.signing.sandboxed_checker import EXAMINATION
+from suyton.adapters.documents.signing.sandboxed_checker import EXAMINATION_ADAPTER
 from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot
-from suyton.process import end
+from suyton.process import flush_and_exit
 
 
-class _GivenTrust(TrustFolder):
+class _FixedTrust(TrustFolder):
     def __init__(self, trusted: TrustSnapshot) -> None:
         super().__init__(None)
         self._given = trusted
 
-    def now(self) -> TrustSnapshot:
+    def load_snapshot(self) -> TrustSnapshot:
         return self._given
 
 
 def main() -> None:
     (file,) = apply_resource_limits()
     trusted = pickle.load(sys.stdin.buffer)  # noqa: S301 (written by the parent process)
-    found = PadesChecker(_GivenTrust(trusted)).examine(Path(file).read_bytes())
-    sys.stdout.buffer.write(EXAMINATION.dump_json(found))
+    found = PadesChecker(_FixedTrust(trusted)).examine(Path(file).read_bytes())
+    sys.stdout.buffer.write(EXAMINATION_ADAPTER.dump_json(found))
     sys.stdout.buffer.flush()
-    end(0)
+    flush_and_exit(0)
 
 
 if __name__ == "__main__":

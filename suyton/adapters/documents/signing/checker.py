@@ -16,29 +16,29 @@ from pyhanko.pdf_utils.misc import PdfError
 from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.validation import EmbeddedPdfSignature
 
-from suyton.adapters.documents.page_pictures import can_open
-from suyton.adapters.documents.signing.certificates import fingerprint_of, require_valid_certificate
+from suyton.adapters.documents.page_pictures import can_open_pdf
+from suyton.adapters.documents.signing.added_signature import find_added_signature
+from suyton.adapters.documents.signing.certificates import compute_fingerprint, require_valid_certificate
 from suyton.adapters.documents.signing.evidence import SignatureEvidence, SignedFile
-from suyton.adapters.documents.signing.number_fields import read_proof_field
-from suyton.adapters.documents.signing.one_added import find_added_signature
-from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot, name_of
+from suyton.adapters.documents.signing.number_fields import read_log_proof_field
+from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot, get_common_name
 from suyton.domain.decision.signing import Examination, SignatureFacts
 from suyton.domain.errors import DocumentAltered, DomainError, WeakDigest, WrongCertificate
 
-MOST_SIGNATURES = 30
+MAX_SIGNATURES = 30
 """The limit per file. Each takes up to a second to verify, and a paper has two."""
 
 _log = logging.getLogger(__name__)
 
 
-def _now() -> datetime:
+def _utc_now() -> datetime:
     return datetime.now(UTC)
 
 
 class PadesChecker:
     """Verifies PAdES signatures. Do not call it from an event loop: it runs its own."""
 
-    def __init__(self, trust: TrustFolder, clock: Callable[[], datetime] = _now) -> None:
+    def __init__(self, trust: TrustFolder, clock: Callable[[], datetime] = _utc_now) -> None:
         self._trust = trust
         self._clock = clock
 
@@ -46,32 +46,32 @@ class PadesChecker:
         self, before: bytes, after: bytes, field_name: str, fingerprints: tuple[str, ...]
     ) -> SignatureFacts:
         """Verify and return the one signature that ``after`` adds to ``before``; see the port."""
-        trusted = self._trust.now()
+        trusted = self._trust.load_snapshot()
         try:
             file, signature = find_added_signature(before, after, field_name)
-            evidence = file.evidence(signature, trusted)
+            evidence = file.verify_signature(signature, trusted)
         except DomainError:
             raise
         except Exception as error:
             # A crafted file can make the parser raise anything. It is then not the prepared file.
             _log.info("a file offered as signed cannot be read: %s", type(error).__name__)
             raise DocumentAltered() from None
-        _require_intact(evidence)
+        _require_intact_signature(evidence)
         # Bytes after the last signature are not displayed, but they are not part of the paper.
-        if not file.is_whole():
+        if not file.is_fully_signed():
             raise DocumentAltered()
-        if fingerprint_of(evidence.certificate) not in fingerprints:
-            raise WrongCertificate(subject=name_of(evidence.certificate.subject))
+        if compute_fingerprint(evidence.certificate) not in fingerprints:
+            raise WrongCertificate(subject=get_common_name(evidence.certificate.subject))
         now = self._clock()
-        _require_good(evidence, trusted, evidence.signed_at or now)
+        _require_trusted_signer(evidence, trusted, evidence.signed_at or now)
         if not evidence.stamped:
-            _require_good(evidence, trusted, now)
+            _require_trusted_signer(evidence, trusted, now)
         # Never accept a file that the public verification would reject.
         found = self.examine(after)
         if not found.whole or any(one.fault == DocumentAltered.code for one in found.signatures):
             raise DocumentAltered()
         found.check_signatures()
-        return _facts(evidence, fault="")
+        return _build_signature_facts(evidence, error_code="")
 
     def examine(self, pdf: bytes) -> Examination:
         """Report the verification results of every signature; see the port."""
@@ -79,10 +79,10 @@ class PadesChecker:
         try:
             file = SignedFile(pdf, PdfFileReader(BytesIO(pdf)))
             signatures = file.signatures
-            if len(signatures) > MOST_SIGNATURES:
+            if len(signatures) > MAX_SIGNATURES:
                 return Examination(sha256, readable=False)
             found = tuple(self._examine_signature(file, one) for one in signatures)
-            whole, proof = file.is_whole(), read_proof_field(file.reader) if found else ""
+            whole, proof = file.is_fully_signed(), read_log_proof_field(file.reader) if found else ""
             return Examination(sha256, True, found, whole, proof)
         except Exception as error:
             # The input is untrusted, so a broken file is a result, not an error.
@@ -90,20 +90,23 @@ class PadesChecker:
             return Examination(sha256, readable=_is_unsigned_pdf(pdf))
 
     def _examine_signature(self, file: SignedFile, signature: EmbeddedPdfSignature) -> SignatureFacts:
-        trusted = self._trust.now()
+        trusted = self._trust.load_snapshot()
         try:
-            evidence = file.evidence(signature, trusted)
+            evidence = file.verify_signature(signature, trusted)
         except (PdfError, ValueError, TypeError, KeyError):
-            return _unreadable(signature.field_name)
+            return _build_unreadable_facts(signature.field_name)
         error_code = distrust = _find_trust_error(evidence, trusted)
         try:
-            _require_intact(evidence)
+            _require_intact_signature(evidence)
         except DomainError as error:
             error_code = error.code
-        return replace(_facts(evidence, distrust, fault=error_code), sha256=file.hash_through(signature))
+        return replace(
+            _build_signature_facts(evidence, distrust, error_code=error_code),
+            sha256=file.hash_up_to_signature(signature),
+        )
 
 
-def _require_intact(evidence: SignatureEvidence) -> None:
+def _require_intact_signature(evidence: SignatureEvidence) -> None:
     """Raise unless the signature is valid and covers this file. Trust is not checked."""
     if evidence.weak_digest:
         raise WeakDigest(algorithm=evidence.weak_digest)
@@ -116,41 +119,38 @@ def _find_trust_error(evidence: SignatureEvidence, trusted: TrustSnapshot) -> st
     if evidence.signed_at is None:
         return DocumentAltered.code
     try:
-        _require_good(evidence, trusted, evidence.signed_at)
+        _require_trusted_signer(evidence, trusted, evidence.signed_at)
     except DomainError as error:
         return error.code
     return ""
 
 
-def _require_good(evidence: SignatureEvidence, trusted: TrustSnapshot, at: datetime) -> None:
+def _require_trusted_signer(evidence: SignatureEvidence, trusted: TrustSnapshot, at: datetime) -> None:
     require_valid_certificate(evidence.certificate, trusted, at, evidence.others, evidence.crls)
 
 
-def _facts(evidence: SignatureEvidence, distrust: str = "", *, fault: str) -> SignatureFacts:
+def _build_signature_facts(evidence: SignatureEvidence, trust_error: str = "", *, error_code: str) -> SignatureFacts:
     return SignatureFacts(
         field=evidence.field,
-        subject=name_of(evidence.certificate.subject),
-        fingerprint=fingerprint_of(evidence.certificate),
+        subject=get_common_name(evidence.certificate.subject),
+        fingerprint=compute_fingerprint(evidence.certificate),
         intact=evidence.intact,
         valid=evidence.valid and not evidence.weak_digest,
-        trusted=not distrust,
+        trusted=not trust_error,
         covers_file=evidence.covers_file,
         signed_at=evidence.signed_at,
         time_attested=evidence.stamped,
         level=evidence.level,
-        fault=fault,
+        fault=error_code,
     )
 
 
 def _is_unsigned_pdf(pdf: bytes) -> bool:
-    """Return whether a PDF viewer can open the file and it has no signature.
-
-    Scanners write files that the strict parser for signatures rejects.
-    """
-    return b"/ByteRange" not in pdf and can_open(pdf)
+    """Return whether a viewer can open the file and finds no signature; the strict parser rejects some scans."""
+    return b"/ByteRange" not in pdf and can_open_pdf(pdf)
 
 
-def _unreadable(field: str) -> SignatureFacts:
+def _build_unreadable_facts(field: str) -> SignatureFacts:
     """Return the results for a signature that is too broken to identify its signer."""
     return SignatureFacts(
         field,

@@ -9,11 +9,10 @@ from asn1crypto import cms
 from asn1crypto.parser import peek
 from pyhanko.sign.validation import EmbeddedPdfSignature
 
-NULL = b"\x05\x00"
-"""The DER encoding of NULL (ITU-T X.690, 8.8)."""
+DER_NULL = b"\x05\x00"
 
 
-def gap_holds_only_signature(pdf: bytes, signature: EmbeddedPdfSignature) -> bool:
+def is_byte_range_gap_clean(pdf: bytes, signature: EmbeddedPdfSignature) -> bool:
     """Return whether the gap in the byte range contains only the signature."""
     try:
         start, before, after, rest = (int(number) for number in signature.byte_range)
@@ -23,15 +22,15 @@ def gap_holds_only_signature(pdf: bytes, signature: EmbeddedPdfSignature) -> boo
         return False
     return (
         _signer_id_matches_exactly(signature)
-        and _algorithms_are_plain(signature.signer_info)
-        and _is_exact_hex(pdf[before:after], signature.pkcs7_content)
+        and _has_no_algorithm_parameters(signature.signer_info)
+        and _is_exact_hex_of_signature(pdf[before:after], signature.pkcs7_content)
     )
 
 
-def _algorithms_are_plain(signer: cms.SignerInfo) -> bool:
+def _has_no_algorithm_parameters(signer: cms.SignerInfo) -> bool:
     """Return whether each algorithm has absent or NULL parameters. RSA-PSS may have any."""
     return all(
-        signer[which]["parameters"].dump() in (b"", NULL) or signer[which]["algorithm"].native == "rsassa_pss"
+        signer[which]["parameters"].dump() in (b"", DER_NULL) or signer[which]["algorithm"].native == "rsassa_pss"
         for which in ("digest_algorithm", "signature_algorithm")
     )
 
@@ -45,19 +44,19 @@ def _signer_id_matches_exactly(signature: EmbeddedPdfSignature) -> bool:
     signer = signature.signer_info
     if signer["sid"].name != "issuer_and_serial_number":
         return bool(signer["version"].native == "v3")
-    named: bytes = signer["sid"].chosen["issuer"].dump()
-    return bool(signer["version"].native == "v1" and named == signature.signer_cert.issuer.dump())
+    issuer_bytes: bytes = signer["sid"].chosen["issuer"].dump()
+    return bool(signer["version"].native == "v1" and issuer_bytes == signature.signer_cert.issuer.dump())
 
 
-def _is_exact_hex(gap: bytes, contents: bytes) -> bool:
+def _is_exact_hex_of_signature(gap: bytes, contents: bytes) -> bool:
     inside = gap[1:-1]
     if gap[:1] != b"<" or gap[-1:] != b">" or inside not in (inside.lower(), inside.upper()):
         return False
     # Compare as text, because ``fromhex`` would ignore whitespace.
-    return inside.lower() == contents.hex().encode() and _is_filled_up_with_zeros(contents)
+    return inside.lower() == contents.hex().encode() and _is_zero_padded(contents)
 
 
-def _is_filled_up_with_zeros(contents: bytes) -> bool:
+def _is_zero_padded(contents: bytes) -> bool:
     try:
         return not any(contents[peek(contents) :])
     except ValueError:

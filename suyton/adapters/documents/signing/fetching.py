@@ -21,15 +21,21 @@ from pyhanko_certvalidator.path import ValidationPath
 from pyhanko_certvalidator.policy_decl import FRESHNESS_FALLBACK_VALIDITY_DEFAULT
 from pyhanko_certvalidator.revinfo.validate_ocsp import verify_ocsp_response
 
-from suyton.adapters.documents.signing.certificates import find_paths, fingerprint_of, load_certificates
-from suyton.adapters.documents.signing.revocation_lists import read_list
-from suyton.adapters.documents.signing.trust import SignatureVerifier, TrustFolder, TrustSnapshot, name_of, split_ders
+from suyton.adapters.documents.signing.certificates import build_trusted_paths, compute_fingerprint, load_certificates
+from suyton.adapters.documents.signing.revocation_lists import parse_crl_cached
+from suyton.adapters.documents.signing.trust import (
+    SignatureVerifier,
+    TrustFolder,
+    TrustSnapshot,
+    get_common_name,
+    split_der_objects,
+)
 from suyton.domain.decision.revocation import FetchFailure, RevocationSource, SourceKind
 from suyton.domain.errors import CertificateUntrusted
 from suyton.ports.documents import RevocationStore
 
 TIMEOUT_SECONDS = {SourceKind.CRL: 30.0, SourceKind.OCSP: 10.0}
-"""For the whole answer, however slowly it arrives."""
+"""The time limit for the whole response, however slowly it arrives."""
 MAX_BYTES = {SourceKind.CRL: 20 * 2**20, SourceKind.OCSP: 2**16}
 MAX_PARALLEL = 8
 
@@ -42,8 +48,8 @@ class _FetchFailed(Exception):
 
 
 @dataclass(frozen=True)
-class _Target:
-    """A source, with the certificate that names it."""
+class _FetchTarget:
+    """A CRL or OCSP source, with the certificate that contains its URL."""
 
     source: RevocationSource
     certificate: x509.Certificate
@@ -58,91 +64,91 @@ class RevocationFetcher:
         self._trust = trust
         self._store = store
 
-    async def refresh(self, files: Iterable[bytes], *, everything: bool = False) -> None:
+    async def refresh_sources(self, files: Iterable[bytes], *, everything: bool = False) -> None:
         """Fetch revocation data for the entered authorities and the certificates in ``files``.
 
         Only sources that are due are fetched, unless ``everything`` is set. A failure is stored
         with its source, not raised.
         """
-        trusted = await asyncio.to_thread(self._trust.now)
+        trusted = await asyncio.to_thread(self._trust.load_snapshot)
         now = datetime.now(UTC)
         chains = [*([one] for one in trusted.intermediates), *map(load_certificates, files)]
-        targets: dict[str, _Target] = {}
+        targets: dict[str, _FetchTarget] = {}
         for certificate, *others in chains:
             with suppress(CertificateUntrusted, ValueError, TypeError):
-                paths = await find_paths(certificate, trusted, now, others)
-                targets |= {one.source.id: one for one in _list_targets(paths[0])}
-        known = {one.id: one for one in await asyncio.to_thread(self._store.sources)}
+                paths = await build_trusted_paths(certificate, trusted, now, others)
+                targets |= {one.source.id: one for one in _list_fetch_targets(paths[0])}
+        known = {one.id: one for one in await asyncio.to_thread(self._store.list_sources)}
         slots = asyncio.Semaphore(MAX_PARALLEL)
 
-        async def refresh_if_due(target: _Target) -> None:
+        async def refresh_if_due(target: _FetchTarget) -> None:
             source = known.get(target.source.id, target.source)
-            if everything or source.is_due(now):
+            if everything or source.is_refresh_due(now):
                 async with slots:
-                    await self._refresh_one(replace(target, source=source), trusted)
+                    await self._refresh_source(replace(target, source=source), trusted)
 
         await asyncio.gather(*map(refresh_if_due, targets.values()))
 
-    async def _refresh_one(self, target: _Target, trusted: TrustSnapshot) -> None:
+    async def _refresh_source(self, target: _FetchTarget, trusted: TrustSnapshot) -> None:
         try:
-            verified, content = await _fetch(target, trusted)
+            verified, content = await _fetch_and_verify(target, trusted)
         except _FetchFailed as error:
             _log.warning("revocations.failed %s %s", target.source.address, error.failure)
             failed = replace(
                 target.source, tried_at=datetime.now(UTC), failure=error.failure, http_status=error.http_status
             )
-            await asyncio.to_thread(self._store.save_failure, failed)
+            await asyncio.to_thread(self._store.save_fetch_failure, failed)
         else:
-            await asyncio.to_thread(self._store.save_answer, verified, content)
+            await asyncio.to_thread(self._store.save_fetched_content, verified, content)
 
 
-def _list_targets(path: ValidationPath) -> Iterator[_Target]:
+def _list_fetch_targets(path: ValidationPath) -> Iterator[_FetchTarget]:
     issuer, *chain = path.iter_certs(include_root=True)
     for certificate in chain:
-        for source in _list_sources(certificate, issuer):
+        for source in _list_revocation_sources(certificate, issuer):
             if source.address.lower().startswith(("http://", "https://")):
-                yield _Target(source, certificate, issuer, path)
+                yield _FetchTarget(source, certificate, issuer, path)
         issuer = certificate
 
 
-def _list_sources(certificate: x509.Certificate, issuer: x509.Certificate) -> Iterator[RevocationSource]:
-    authority, fingerprint = name_of(issuer.subject), fingerprint_of(certificate)
+def _list_revocation_sources(certificate: x509.Certificate, issuer: x509.Certificate) -> Iterator[RevocationSource]:
+    authority, fingerprint = get_common_name(issuer.subject), compute_fingerprint(certificate)
     for point in (*certificate.crl_distribution_points, *certificate.delta_crl_distribution_points):
         for name in point["distribution_point"].chosen:
             if name.name == "uniform_resource_identifier":
-                id_ = _make_id(SourceKind.CRL, name.native, fingerprint_of(issuer))
+                id_ = _make_source_id(SourceKind.CRL, name.native, compute_fingerprint(issuer))
                 yield RevocationSource(id_, SourceKind.CRL, name.native, authority)
-    for address in certificate.ocsp_urls:
-        id_, subject = _make_id(SourceKind.OCSP, address, fingerprint), name_of(certificate.subject)
-        yield RevocationSource(id_, SourceKind.OCSP, address, authority, subject, fingerprint)
+    for url in certificate.ocsp_urls:
+        id_, subject = _make_source_id(SourceKind.OCSP, url, fingerprint), get_common_name(certificate.subject)
+        yield RevocationSource(id_, SourceKind.OCSP, url, authority, subject, fingerprint)
 
 
-def _make_id(*parts: str) -> str:
+def _make_source_id(*parts: str) -> str:
     return sha256(" ".join(parts).encode()).hexdigest()
 
 
-async def _fetch(target: _Target, trusted: TrustSnapshot) -> tuple[RevocationSource, bytes]:
-    """Return the source with its new, verified answer, and the answer as DER."""
-    before = target.source
+async def _fetch_and_verify(target: _FetchTarget, trusted: TrustSnapshot) -> tuple[RevocationSource, bytes]:
+    """Return the updated source and its verified CRL or OCSP response as DER."""
+    previous = target.source
     try:
-        if before.kind is SourceKind.CRL:
-            content = split_ders(await _download(before))[0]
-            found = await asyncio.to_thread(_verify_list, target, content)
+        if previous.kind is SourceKind.CRL:
+            content = split_der_objects(await _download_revocation_data(previous))[0]
+            verified = await asyncio.to_thread(_verify_crl, target, content)
         else:
             authority = target.path.find_issuing_authority(target.certificate)
             request = format_ocsp_request(target.certificate, authority, certid_hash_algo="sha1", request_nonces=False)
-            content = await _download(before, request.dump())
-            found = await _verify_answer(target, content, trusted)
+            content = await _download_revocation_data(previous, request.dump())
+            verified = await _verify_ocsp_answer(target, content, trusted)
     except (ValueError, TypeError, LookupError):
         raise _FetchFailed(FetchFailure.UNREADABLE) from None
-    if before.issued_at and found.issued_at and found.issued_at < before.issued_at:
+    if previous.issued_at and verified.issued_at and verified.issued_at < previous.issued_at:
         raise _FetchFailed(FetchFailure.OUTDATED)  # an old answer must not undo a revocation
     now, digest = datetime.now(UTC), sha256(content).hexdigest()
-    done = replace(found, tried_at=now, succeeded_at=now, failure=None, http_status=None)
+    done = replace(verified, tried_at=now, succeeded_at=now, failure=None, http_status=None)
     return replace(done, sha256=digest), content
 
 
-async def _download(source: RevocationSource, ocsp_request: bytes | None = None) -> bytes:
+async def _download_revocation_data(source: RevocationSource, ocsp_request: bytes | None = None) -> bytes:
     """Download from the source's own URL, without following redirects or decompressing."""
     method, headers = "GET", {"Accept-Encoding": "identity"}
     if ocsp_request is not None:
@@ -152,11 +158,11 @@ async def _download(source: RevocationSource, ocsp_request: bytes | None = None)
         async with (
             asyncio.timeout(TIMEOUT_SECONDS[source.kind]),
             httpx.AsyncClient(timeout=None) as client,  # noqa: S113 (the line above limits it)
-            client.stream(method, source.address, headers=headers, content=ocsp_request) as answer,
+            client.stream(method, source.address, headers=headers, content=ocsp_request) as response,
         ):
-            if answer.status_code != httpx.codes.OK:
-                raise _FetchFailed(FetchFailure.HTTP_STATUS, answer.status_code)
-            async for chunk in answer.aiter_raw():
+            if response.status_code != httpx.codes.OK:
+                raise _FetchFailed(FetchFailure.HTTP_STATUS, response.status_code)
+            async for chunk in response.aiter_raw():
                 content += chunk
                 if len(content) > MAX_BYTES[source.kind]:
                     raise _FetchFailed(FetchFailure.TOO_LARGE)
@@ -167,19 +173,21 @@ async def _download(source: RevocationSource, ocsp_request: bytes | None = None)
     return bytes(content)
 
 
-def _verify_list(target: _Target, content: bytes) -> RevocationSource:
-    found = read_list(content)
-    whole, key = found.load(), target.issuer.public_key
+def _verify_crl(target: _FetchTarget, content: bytes) -> RevocationSource:
+    parsed = parse_crl_cached(content)
+    full_crl, key = parsed.load_full_crl(), target.issuer.public_key
     try:
-        SignatureVerifier().validate_signature(whole.signature, found.signed_bytes, key, whole["signature_algorithm"])
+        SignatureVerifier().validate_signature(
+            full_crl.signature, parsed.signed_bytes, key, full_crl["signature_algorithm"]
+        )
     except InvalidSignature:
         raise _FetchFailed(FetchFailure.NOT_SIGNED) from None
-    valid_to = _require_current(found.this_update, found.next_update)
-    return replace(target.source, issued_at=found.this_update, valid_to=valid_to)
+    valid_to = _require_not_outdated(parsed.this_update, parsed.next_update)
+    return replace(target.source, issued_at=parsed.this_update, valid_to=valid_to)
 
 
-async def _verify_answer(target: _Target, content: bytes, trusted: TrustSnapshot) -> RevocationSource:
-    """Verify now: a responder's certificate is short-lived, and may be newer than a signature."""
+async def _verify_ocsp_answer(target: _FetchTarget, content: bytes, trusted: TrustSnapshot) -> RevocationSource:
+    """Verify an OCSP response as of now: its responder's short-lived certificate may postdate a signature."""
     response = ocsp.OCSPResponse.load(content, strict=True)
     if response["response_status"].native != "successful":
         raise _FetchFailed(FetchFailure.NO_STATUS)
@@ -189,14 +197,14 @@ async def _verify_answer(target: _Target, content: bytes, trusted: TrustSnapshot
     if status.name == "unknown":
         raise _FetchFailed(FetchFailure.NO_STATUS)
     issued_at = answer["this_update"].native
-    valid_to = _require_current(issued_at, answer["next_update"].native)
+    valid_to = _require_not_outdated(issued_at, answer["next_update"].native)
     # pyHanko recognizes the authority by serial number and signature, without comparing keys.
     issuer = target.issuer
     if any(one.issuer_serial == issuer.issuer_serial and one.sha256 != issuer.sha256 for one in basic["certs"] or ()):
         raise _FetchFailed(FetchFailure.NOT_SIGNED)
     revoked_at = None
     try:
-        context = trusted.ocsp_context(datetime.now(UTC), issuer, response)
+        context = trusted.build_ocsp_context(datetime.now(UTC), issuer, response)
         await verify_ocsp_response(target.certificate, target.path, context)
     except RevokedError as error:
         revoked_at = error.revocation_dt
@@ -205,7 +213,7 @@ async def _verify_answer(target: _Target, content: bytes, trusted: TrustSnapshot
     return replace(target.source, issued_at=issued_at, valid_to=valid_to, revoked_at=revoked_at)
 
 
-def _require_current(this_update: datetime, next_update: datetime | None) -> datetime:
+def _require_not_outdated(this_update: datetime, next_update: datetime | None) -> datetime:
     valid_to = next_update or this_update + FRESHNESS_FALLBACK_VALIDITY_DEFAULT
     if valid_to < datetime.now(UTC):
         raise _FetchFailed(FetchFailure.OUTDATED)

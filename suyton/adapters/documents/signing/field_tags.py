@@ -1,8 +1,4 @@
-"""Adds form fields to a PDF's structure tree, for screen readers (ISO 14289-1, 7.18.4).
-
-The paper is rendered as a tagged PDF. A field added later needs its own ``Form`` structure element
-(ISO 32000-1, 14.7.4).
-"""
+"""Tags added form fields as ``Form`` for screen readers (ISO 14289-1, 7.18.4; ISO 32000-1, 14.7.4)."""
 
 from pyhanko.pdf_utils.generic import (
     ArrayObject,
@@ -21,8 +17,8 @@ def tag_form_field(revision: Revision, field: IndirectObject) -> None:
     if "/StructTreeRoot" not in revision.root:
         return
     tags = revision.root["/StructTreeRoot"]
-    whole = tags["/K"]
-    document = whole.raw_get(0) if isinstance(whole, ArrayObject) else tags.raw_get("/K")
+    children = tags["/K"]
+    document = children.raw_get(0) if isinstance(children, ArrayObject) else tags.raw_get("/K")
     widget = field.get_object()
     element = DictionaryObject(
         {
@@ -35,14 +31,14 @@ def tag_form_field(revision: Revision, field: IndirectObject) -> None:
         }
     )
     reference = revision.add_object(element)
-    below = document.get_object()
-    below["/K"].append(reference)
-    revision.update_container(below["/K"])
+    document_element = document.get_object()
+    document_element["/K"].append(reference)
+    revision.update_container(document_element["/K"])
     widget[NameObject("/StructParent")] = _add_to_parent_tree(revision, tags, reference)
 
 
 def _add_to_parent_tree(revision: Revision, tags: DictionaryObject, element: IndirectObject) -> NumberObject:
-    """Add the element to the parent tree (a number tree, 7.9.7) and return its key."""
+    """Add the element to the PDF's parent tree (ISO 32000-1, 7.9.7); return its key."""
     number = NumberObject(int(tags["/ParentTreeNextKey"]))
     tree = tags["/ParentTree"]
     if "/Nums" in tree:

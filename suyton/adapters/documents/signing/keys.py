@@ -30,11 +30,11 @@ from pyhanko.sign.pkcs11 import PKCS11Signer
 from pyhanko_certvalidator.registry import SimpleCertificateStore
 from pyhanko_certvalidator.util import get_pyca_cryptography_hash
 
-from suyton.adapters.documents.laid_files import no_mirrored_folder
+from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
 from suyton.domain.errors import KeyMissing, TokenAbsent, WrongSecret
-from suyton.domain.units.own_papers import signature_picture_path
+from suyton.domain.units.document_settings import signature_picture_path
 
-_WRONG_PIN = (
+_WRONG_PIN_ERRORS = (
     exceptions.PinIncorrect,
     exceptions.PinInvalid,
     exceptions.PinLenRange,
@@ -43,11 +43,8 @@ _WRONG_PIN = (
     exceptions.UserPinNotInitialized,
 )
 
-_modules: dict[str, threading.Lock] = defaultdict(threading.Lock)
-"""One lock per module.
-
-A PKCS#11 login applies to the whole process, so a concurrent second session would accept any PIN.
-"""
+_module_locks: dict[str, threading.Lock] = defaultdict(threading.Lock)
+"""One lock per PKCS#11 module: a login is process-wide, so a concurrent session would accept any PIN."""
 
 
 @dataclass(frozen=True)
@@ -62,15 +59,10 @@ class TokenKey:
 
 @contextmanager
 def open_token_key(location: TokenKey, holder: str, pin: str) -> Iterator[Signer]:
-    """Open a session with the token and yield a signer for the key.
-
-    Raises:
-        WrongSecret: the PIN is wrong or locked.
-        TokenAbsent: the module, token or key is unavailable, now or while signing.
-    """
-    with _modules[location.module]:
+    """Yield a signer. Raise WrongSecret for a wrong or locked PIN, TokenAbsent if module, token or key is lost."""
+    with _module_locks[location.module]:
         try:
-            with _token(location).open(user_pin=pin) as session:
+            with _get_pkcs11_token(location).open(user_pin=pin) as session:
                 signer = PKCS11Signer(
                     session,
                     cert_label=location.certificate,
@@ -82,14 +74,13 @@ def open_token_key(location: TokenKey, holder: str, pin: str) -> Iterator[Signer
                 # Load the key and certificate now, to distinguish an empty token from a bad file.
                 _ = signer.signing_cert
                 yield signer
-        except _WRONG_PIN:
+        except _WRONG_PIN_ERRORS:
             raise WrongSecret(holder=holder) from None
         except exceptions.PKCS11Error:
             raise TokenAbsent(token=location.token) from None
 
 
-def _token(location: TokenKey) -> pkcs11.Token:
-    """Find the token in the current slots. Raises TokenAbsent."""
+def _get_pkcs11_token(location: TokenKey) -> pkcs11.Token:
     try:
         library = pkcs11.lib(location.module)
         # A module may cache its slots. Reinitialize it to find a token plugged in later.
@@ -99,51 +90,50 @@ def _token(location: TokenKey) -> pkcs11.Token:
         raise TokenAbsent(token=location.token) from None
 
 
-_HOLDER = re.compile(r"[\w][\w:.-]*")
+_HOLDER_PATTERN = re.compile(r"[\w][\w:.-]*")
 
 
 class KeyRing:
     """Looks up signing keys and signature images by holder.
 
-    Without a folder there are no keys, and users sign externally and upload the result. Uploaded
-    images, in the folder that ``laid`` returns, take precedence over those in ``folder``.
+    Without a folder there are no keys, and users sign externally and upload the result. Uploaded images take precedence
+    over those in ``folder``.
     """
 
-    def __init__(self, folder: Path | None, laid: Callable[[], Path | None] = no_mirrored_folder) -> None:
+    def __init__(self, folder: Path | None, laid: Callable[[], Path | None] = find_no_mirrored_folder) -> None:
         self._folder = folder
         self._laid = laid
 
     @contextmanager
-    def open(self, holder: str, secret: str) -> Iterator[Signer]:
-        """Unlock the holder's key for the duration of the ``with`` block.
-
-        Raises KeyMissing, WrongSecret, TokenAbsent.
-        """
+    def unlock_key(self, holder: str, secret: str) -> Iterator[Signer]:
+        """Unlock the holder's key for the ``with`` block. Raises KeyMissing, WrongSecret, TokenAbsent."""
         location = self._locate_key(holder)
         if isinstance(location, TokenKey):
             with open_token_key(location, holder, secret) as key:
                 yield key
             return
         try:
-            held = load_pkcs12_key(location.read_bytes(), secret)
+            loaded_key = load_pkcs12_key(location.read_bytes(), secret)
         except OSError:
             raise KeyMissing(holder=holder) from None
         except ValueError:
             raise WrongSecret(holder=holder) from None
-        yield held
+        yield loaded_key
 
-    def picture(self, holder: str) -> Path | None:
-        """Return the path of the holder's signature or seal image, if there is one."""
+    def find_signature_image(self, holder: str) -> Path | None:
         uploads_dir = self._laid()
-        paths = (uploads_dir and uploads_dir / signature_picture_path(holder), self._file(holder, "png"))
+        paths = (uploads_dir and uploads_dir / signature_picture_path(holder), self._build_holder_path(holder, "png"))
         return next((one for one in paths if one and one.is_file()), None)
 
-    def has(self, holder: str) -> bool:
+    def has_key(self, holder: str) -> bool:
         """Return whether a key is configured for the holder, without trying to open it."""
-        return any((path := self._file(holder, ending)) is not None and path.is_file() for ending in ("p12", "toml"))
+        return any(
+            (path := self._build_holder_path(holder, ending)) is not None and path.is_file()
+            for ending in ("p12", "toml")
+        )
 
     def _locate_key(self, holder: str) -> Path | TokenKey:
-        config_file, file = self._file(holder, "toml"), self._file(holder, "p12")
+        config_file, file = self._build_holder_path(holder, "toml"), self._build_holder_path(holder, "p12")
         if config_file is None or file is None:
             raise KeyMissing(holder=holder)
         if not config_file.is_file():
@@ -157,16 +147,16 @@ class KeyRing:
         except (KeyError, tomllib.TOMLDecodeError):
             raise KeyMissing(holder=holder) from None
 
-    def _file(self, holder: str, ending: str) -> Path | None:
-        if self._folder is None or not _HOLDER.fullmatch(holder):
+    def _build_holder_path(self, holder: str, extension: str) -> Path | None:
+        if self._folder is None or not _HOLDER_PATTERN.fullmatch(holder):
             return None
-        return self._folder / f"{holder.replace(':', '_')}.{ending}"
+        return self._folder / f"{holder.replace(':', '_')}.{extension}"
 
 
 Key = EllipticCurvePrivateKey | RSAPrivateKey
 
 
-class HeldKey(Signer):
+class InMemorySigner(Signer):
     """Signs with a loaded key. pyHanko's ``SimpleSigner`` loads an RSA key twice per signature."""
 
     def __init__(self, key: Key, certificate: x509.Certificate, chain: Iterable[x509.Certificate]) -> None:
@@ -182,14 +172,10 @@ class HeldKey(Signer):
         return self._key.sign(data, ECDSA(digest))
 
 
-def load_pkcs12_key(content: bytes, password: str) -> HeldKey:
-    """Load the key from a PKCS#12 file.
-
-    Raises:
-        ValueError: the password is wrong, or the file has no RSA or elliptic-curve key.
-    """
+def load_pkcs12_key(content: bytes, password: str) -> InMemorySigner:
+    """Load the key; raise ValueError if the password is wrong or the file has no RSA or elliptic-curve key."""
     key, certificate, others = pkcs12.load_key_and_certificates(content, password.encode())
     if certificate is None or not isinstance(key, EllipticCurvePrivateKey | RSAPrivateKey):
         raise ValueError("no key with its certificate")
     own, *chain = (x509.Certificate.load(one.public_bytes(Encoding.DER)) for one in (certificate, *others))
-    return HeldKey(key, own, chain)
+    return InMemorySigner(key, own, chain)

@@ -18,8 +18,8 @@ from pyhanko.pdf_utils.generic import (
 from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.fields import FieldMDPAction, FieldMDPSpec, SigFieldSpec, append_signature_field, enumerate_sig_fields
 
-from suyton.adapters.documents.rendering import Place, Rendered
-from suyton.adapters.documents.signing.appearance import Appearances, Size, import_appearance
+from suyton.adapters.documents.rendering import FieldPosition, RenderedPdf
+from suyton.adapters.documents.signing.appearance import AppearanceRenderer, Size, import_appearance
 from suyton.adapters.documents.signing.field_tags import tag_form_field
 from suyton.adapters.documents.signing.revision import Revision
 from suyton.ports.documents import ANNEX_DATE, ANNEX_NUMBER, DATE, NUMBER, PROOF, SEAL, SIGNATURE
@@ -30,10 +30,10 @@ HAS_SIGNATURES, APPEND_ONLY = 1, 2
 
 PRINTED, READ_ONLY = 4, 1
 """The annotation flag that PDF/A requires, and the field flag that prevents typing."""
-MANY_LINES = 1 << 12
+MULTILINE = 1 << 12
 """The multiline flag of a text field (ISO 32000-1, 12.7.4.3)."""
 
-FILLED_IN = (NUMBER, DATE, ANNEX_NUMBER, ANNEX_DATE, PROOF)
+FILLABLE_FIELDS = (NUMBER, DATE, ANNEX_NUMBER, ANNEX_DATE, PROOF)
 """The fields that get their value between signature and seal."""
 
 FIELD_LABELS = {
@@ -46,18 +46,17 @@ FIELD_LABELS = {
 }
 """Field labels for screen readers, as Decree 30, Annex I names these parts of a paper."""
 
-LOCKS: dict[str, FieldMDPSpec | None] = {SIGNATURE: None, SEAL: FieldMDPSpec(FieldMDPAction.ALL)}
+SIGNATURE_FIELD_LOCKS: dict[str, FieldMDPSpec | None] = {SIGNATURE: None, SEAL: FieldMDPSpec(FieldMDPAction.ALL)}
 """The prepared signature fields, and what a signature in each of them locks."""
 
 
 class NumberFields:
     """Adds empty form fields to a paper, and fills in its number and date when it is issued."""
 
-    def __init__(self, appearances: Appearances) -> None:
+    def __init__(self, appearances: AppearanceRenderer) -> None:
         self._appearances = appearances
 
-    def lay(self, paper: Rendered) -> bytes:
-        """Return the PDF with empty text fields and signature fields added."""
+    def add_empty_fields(self, paper: RenderedPdf) -> bytes:
         revision = Revision(paper.pdf)
         form = DictionaryObject({NameObject("/Fields"): ArrayObject()})
         form[NameObject("/DA")] = TextStringObject("/TiRo 13 Tf 0 g")
@@ -65,15 +64,15 @@ class NumberFields:
         form[NameObject("/SigFlags")] = NumberObject(HAS_SIGNATURES | APPEND_ONLY)
         revision.root[NameObject("/AcroForm")] = revision.add_object(form)
         revision.update_root()
-        for name, place in paper.places.items():
-            if name in LOCKS:
-                _add_signature_field(revision, name, place)
+        for name, position in paper.places.items():
+            if name in SIGNATURE_FIELD_LOCKS:
+                _add_signature_field(revision, name, position)
             else:
-                self._add_text_field(revision, name, place)
+                self._add_text_field(revision, name, position)
         _add_proof_field(revision)
-        return revision.written()
+        return revision.serialize_pdf()
 
-    def fill(self, signed: bytes, number: str, dated: str, proof: str = "") -> bytes:
+    def fill_number_and_date(self, signed: bytes, number: str, dated: str, proof: str = "") -> bytes:
         """Fill in the number, date and proof in a new revision that keeps signatures valid.
 
         ``number`` is like ``2051/QĐ-UBND``, and ``dated`` like ``Bắc Kạn, ngày 05 tháng 01 năm
@@ -93,10 +92,10 @@ class NumberFields:
                 if "/Rect" in field:
                     self._set_appearance(revision, field, text)
                 revision.mark_update(reference)
-        return revision.written()
+        return revision.serialize_pdf()
 
-    def _add_text_field(self, revision: Revision, name: str, place: Place) -> None:
-        page, _ = revision.find_page_for_modification(place.page - 1)
+    def _add_text_field(self, revision: Revision, name: str, position: FieldPosition) -> None:
+        page, _ = revision.find_page_for_modification(position.page - 1)
         field = DictionaryObject(
             {
                 NameObject("/FT"): NameObject("/Tx"),
@@ -108,7 +107,9 @@ class NumberFields:
                 NameObject("/Subtype"): NameObject("/Widget"),
                 NameObject("/F"): NumberObject(PRINTED),
                 NameObject("/P"): page,
-                NameObject("/Rect"): ArrayObject(FloatObject(f"{side:.3f}") for side in box_of(revision, place)),
+                NameObject("/Rect"): ArrayObject(
+                    FloatObject(f"{side:.3f}") for side in convert_to_pdf_rect(revision, position)
+                ),
             }
         )
         reference = revision.add_object(field)
@@ -119,8 +120,8 @@ class NumberFields:
 
     def _set_appearance(self, revision: Revision, field: DictionaryObject, text: str) -> None:
         is_number = str(field["/T"]) == NUMBER
-        appearance = self._appearances.line(
-            text, size_of(field), italic=not is_number, side="left" if is_number else "center"
+        appearance = self._appearances.render_text_line(
+            text, measure_field_mm(field), italic=not is_number, side="left" if is_number else "center"
         )
         field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): import_appearance(revision, appearance)})
 
@@ -131,13 +132,13 @@ def _add_proof_field(revision: Revision) -> None:
         {
             NameObject("/FT"): NameObject("/Tx"),
             NameObject("/T"): TextStringObject(PROOF),
-            NameObject("/Ff"): NumberObject(READ_ONLY | MANY_LINES),
+            NameObject("/Ff"): NumberObject(READ_ONLY | MULTILINE),
         }
     )
     revision.root["/AcroForm"]["/Fields"].append(revision.add_object(field))
 
 
-def read_proof_field(reader: PdfFileReader) -> str:
+def read_log_proof_field(reader: PdfFileReader) -> str:
     """Return the transparency log proof stored in the PDF's form, or "" if there is none."""
     for reference in reader.root["/AcroForm"]["/Fields"]:
         field = reference.get_object()
@@ -146,12 +147,12 @@ def read_proof_field(reader: PdfFileReader) -> str:
     return ""
 
 
-def _add_signature_field(revision: Revision, name: str, place: Place) -> None:
+def _add_signature_field(revision: Revision, name: str, position: FieldPosition) -> None:
     spec = SigFieldSpec(
         name,
-        on_page=place.page - 1,
-        box=box_of(revision, place),  # type: ignore[arg-type]  # fractions of a point are allowed
-        field_mdp_spec=LOCKS[name],
+        on_page=position.page - 1,
+        box=convert_to_pdf_rect(revision, position),  # type: ignore[arg-type]  # fractions of a point are allowed
+        field_mdp_spec=SIGNATURE_FIELD_LOCKS[name],
         readable_field_name=FIELD_LABELS[name],
     )
     append_signature_field(revision, spec)
@@ -160,25 +161,24 @@ def _add_signature_field(revision: Revision, name: str, place: Place) -> None:
     tag_form_field(revision, reference)
 
 
-def box_of(revision: Revision, place: Place) -> tuple[float, float, float, float]:
+def convert_to_pdf_rect(revision: Revision, position: FieldPosition) -> tuple[float, float, float, float]:
     """Convert a position to PDF coordinates: points from the page's left and bottom edge."""
-    page, _ = revision.find_page_for_modification(place.page - 1)
-    left_edge, _, _, top_edge = (float(side) for side in _media_box(page))
-    left = left_edge + place.left * POINTS_PER_MM
-    top = top_edge - place.top * POINTS_PER_MM
-    return (left, top - place.height * POINTS_PER_MM, left + place.width * POINTS_PER_MM, top)
+    page, _ = revision.find_page_for_modification(position.page - 1)
+    left_edge, _, _, top_edge = (float(side) for side in _get_page_media_box(page))
+    left = left_edge + position.left * POINTS_PER_MM
+    top = top_edge - position.top * POINTS_PER_MM
+    return (left, top - position.height * POINTS_PER_MM, left + position.width * POINTS_PER_MM, top)
 
 
-def _media_box(page: IndirectObject) -> ArrayObject:
-    found = page.get_object()
-    while "/MediaBox" not in found:
-        found = found["/Parent"]
-    box = found["/MediaBox"]
+def _get_page_media_box(page: IndirectObject) -> ArrayObject:
+    node = page.get_object()
+    while "/MediaBox" not in node:
+        node = node["/Parent"]
+    box = node["/MediaBox"]
     assert isinstance(box, ArrayObject)  # noqa: S101 (ISO 32000-1, 7.7.3.3)
     return box
 
 
-def size_of(field: DictionaryObject) -> Size:
-    """Return a field's width and height in millimetres."""
+def measure_field_mm(field: DictionaryObject) -> Size:
     left, bottom, right, top = (float(side) for side in field["/Rect"])
     return round((right - left) / POINTS_PER_MM, 2), round((top - bottom) / POINTS_PER_MM, 2)

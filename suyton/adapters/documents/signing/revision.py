@@ -25,10 +25,9 @@ class Revision(IncrementalPdfFileWriter):
         self._document_id = ArrayObject([first, changed])
 
     def _update_meta(self) -> None:
-        """Leave the metadata as it is."""
+        """Do nothing, so that pyHanko leaves the metadata unchanged."""
 
-    def written(self) -> bytes:
-        """Return the whole file, including this revision."""
+    def serialize_pdf(self) -> bytes:
         out = BytesIO()
         self.write(out)
         return out.getvalue()

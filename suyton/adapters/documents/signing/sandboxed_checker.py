@@ -9,14 +9,14 @@ from typing import Any
 from asn1crypto.core import Asn1Value
 from pydantic import TypeAdapter
 
-from suyton.adapters.documents.laid_files import no_mirrored_folder
-from suyton.adapters.documents.sandbox import SECONDS, SandboxedProcess
+from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
+from suyton.adapters.documents.sandbox import TIMEOUT_SECONDS, SandboxedProcess
 from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot
 from suyton.domain.decision.signing import Examination
 from suyton.domain.errors import FileTooHard
 from suyton.ports.documents import RevocationStore
 
-EXAMINATION = TypeAdapter(Examination)
+EXAMINATION_ADAPTER = TypeAdapter(Examination)
 
 
 class _DerPickler(pickle.Pickler):
@@ -30,32 +30,28 @@ class SandboxedExaminer:
     def __init__(
         self,
         trust: Path | None,
-        laid: Callable[[], Path | None] = no_mirrored_folder,
+        laid: Callable[[], Path | None] = find_no_mirrored_folder,
         fetched: RevocationStore | None = None,
         *,
-        seconds: int = SECONDS,
+        seconds: int = TIMEOUT_SECONDS,
     ) -> None:
-        """Take ``trust``, ``laid`` and ``fetched`` as :class:`TrustFolder` does."""
         self._trust = TrustFolder(trust, laid, fetched)
         self._pickled: tuple[TrustSnapshot, bytes] | None = None
         self._confined = SandboxedProcess(seconds=seconds)
 
-    def examine(self, file: Path) -> Examination:
-        """Run :meth:`SignatureChecker.examine` in the subprocess.
-
-        Raises FileTooHard or CheckerBusy, as :meth:`SandboxedProcess.run` does.
-        """
+    def examine_signatures(self, file: Path) -> Examination:
+        """Verify a PDF's signatures in the subprocess. Raises FileTooHard or CheckerBusy."""
         module = "suyton.adapters.documents.signing.check_process"
-        found = self._confined.run(module, str(file), given=self._pickle_trust())
+        output = self._confined.run_module(module, str(file), given=self._pickle_trust_snapshot())
         try:
-            return EXAMINATION.validate_json(found)
+            return EXAMINATION_ADAPTER.validate_json(output)
         except ValueError as error:
             raise FileTooHard() from error
 
-    def _pickle_trust(self) -> bytes:
-        """Serialize the parsed lists, so that the process need not parse them again."""
+    def _pickle_trust_snapshot(self) -> bytes:
+        """Serialize the parsed trust store, so that the subprocess need not parse it again."""
         try:
-            trusted = self._trust.now()
+            trusted = self._trust.load_snapshot()
         except (ValueError, OSError):
             trusted = TrustSnapshot()  # the service status names the unreadable file
         if self._pickled is None or self._pickled[0] is not trusted:

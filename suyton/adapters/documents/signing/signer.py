@@ -21,23 +21,23 @@ from pyhanko.sign.timestamps import TimeStamper
 from pyhanko.sign.timestamps.common_utils import TimestampRequestError
 from pyhanko.stamp import NoOpStampStyle
 
-from suyton.adapters.documents.signing.appearance import Appearances, import_appearance
+from suyton.adapters.documents.signing.appearance import AppearanceRenderer, import_appearance
 from suyton.adapters.documents.signing.certificates import (
-    describe_certificate,
     require_valid_certificate,
+    to_domain_certificate,
     verify_raw_signature,
 )
 from suyton.adapters.documents.signing.keys import KeyRing
-from suyton.adapters.documents.signing.number_fields import size_of
+from suyton.adapters.documents.signing.number_fields import measure_field_mm
 from suyton.adapters.documents.signing.revision import Revision
 from suyton.adapters.documents.signing.revocation import require_unrevoked
-from suyton.adapters.documents.signing.trust import TrustFolder, name_of
+from suyton.adapters.documents.signing.trust import TrustFolder, get_common_name
 from suyton.domain.decision.certificates import Certificate
 from suyton.domain.errors import DocumentAltered, KeyMissing, TimeStampAbsent
 from suyton.ports.documents import SEAL, SigningWish
 
 
-class Level(StrEnum):
+class PadesLevel(StrEnum):
     """The PAdES baseline level (ETSI EN 319 142-1, 6)."""
 
     BASIC = "b-b"
@@ -51,7 +51,7 @@ class Level(StrEnum):
 
 # Validation data goes into the signed revision, so that the signature covers the whole file.
 # Per-signature entries (VRI) could only be added after it.
-_PROOFS = DSSContentSettings(include_vri=False, placement=SigDSSPlacementPreference.TOGETHER_WITH_SIGNATURE)
+_DSS_SETTINGS = DSSContentSettings(include_vri=False, placement=SigDSSPlacementPreference.TOGETHER_WITH_SIGNATURE)
 
 
 class PadesSigner:
@@ -61,19 +61,19 @@ class PadesSigner:
         self,
         keys: KeyRing,
         trust: TrustFolder,
-        appearances: Appearances,
+        appearances: AppearanceRenderer,
         *,
-        level: Level = Level.BASIC,
+        level: PadesLevel = PadesLevel.BASIC,
         time_stamper: TimeStamper | None = None,
     ) -> None:
         """Raise ValueError if the level needs a time-stamp authority and none is given."""
-        if level is not Level.BASIC and time_stamper is None:
+        if level is not PadesLevel.BASIC and time_stamper is None:
             raise ValueError(f"signatures of level {level} need a time-stamp authority")
         self._keys = keys
         self._trust = trust
         self._appearances = appearances
         self._level = level
-        self._time_stamper = time_stamper if level is not Level.BASIC else None
+        self._time_stamper = time_stamper if level is not PadesLevel.BASIC else None
         self._reserved_bytes: dict[bytes, int] = {}
         """Caches the bytes to reserve for a signature, with a margin, by certificate hash."""
 
@@ -87,18 +87,18 @@ class PadesSigner:
             PictureDamaged, PictureTooLarge: the holder's image cannot be rendered.
             TimeStampAbsent: the time-stamp authority is unavailable.
         """
-        with self._keys.open(holder, secret) as key:
-            self._require_good(key, at)
-            if picture := self._keys.picture(holder):
+        with self._keys.unlock_key(holder, secret) as key:
+            self._require_valid_key_certificate(key, at)
+            if picture := self._keys.find_signature_image(holder):
                 self._appearances.check_picture(picture)
             trial = secrets.token_bytes(32)
             signature = asyncio.run(key.async_sign_raw(trial, "sha256"))
-            if not verify_raw_signature(_certificate_of(key), trial, signature):
+            if not verify_raw_signature(_get_key_certificate(key), trial, signature):
                 raise KeyMissing(holder=holder)
             if self._time_stamper is not None:
                 with _convert_time_stamp_errors(self._time_stamper):
                     asyncio.run(self._time_stamper.async_timestamp(bytes(32), "sha256"))
-            return describe_certificate(_certificate_of(key))
+            return to_domain_certificate(_get_key_certificate(key))
 
     def sign(self, pdf: bytes, wish: SigningWish, secret: str) -> bytes:
         """Return the PDF with one more signature; see the port.
@@ -107,14 +107,14 @@ class PadesSigner:
             DocumentAltered: the file has no such empty field.
             TimeStampAbsent: the time-stamp authority is unavailable.
         """
-        with self._keys.open(wish.holder, secret) as key:
-            self._require_good(key, wish.at)
-            revision = self._add_appearance(pdf, wish, name_of(_certificate_of(key).subject))
+        with self._keys.unlock_key(wish.holder, secret) as key:
+            self._require_valid_key_certificate(key, wish.at)
+            revision = self._add_appearance(pdf, wish, get_common_name(_get_key_certificate(key).subject))
             with _convert_time_stamp_errors(self._time_stamper):
                 return asyncio.run(self._sign_revision(revision, wish, key))
 
-    def _require_good(self, key: Key, at: datetime) -> None:
-        require_valid_certificate(_certificate_of(key), self._trust.now(), at, key.cert_registry)
+    def _require_valid_key_certificate(self, key: Key, at: datetime) -> None:
+        require_valid_certificate(_get_key_certificate(key), self._trust.load_snapshot(), at, key.cert_registry)
 
     def _add_appearance(self, pdf: bytes, wish: SigningWish, name: str) -> Revision:
         """Start the revision to be signed, with the signature's appearance in its field."""
@@ -126,21 +126,23 @@ class PadesSigner:
             raise DocumentAltered() from None
         field = reference.get_object()
         is_seal = wish.field_name == SEAL
-        render = self._appearances.seal if is_seal else self._appearances.signature
-        appearance = render(self._keys.picture(wish.holder), name, wish.at, size_of(field))
+        render = self._appearances.render_seal if is_seal else self._appearances.render_signature
+        appearance = render(self._keys.find_signature_image(wish.holder), name, wish.at, measure_field_mm(field))
         field[NameObject("/AP")] = DictionaryObject({NameObject("/N"): import_appearance(revision, appearance)})
         revision.mark_update(reference)
         return revision
 
     async def _sign_revision(self, revision: Revision, wish: SigningWish, key: Key) -> bytes:
         """Sign as ``PdfSigner.sign_pdf`` does, but with the given signing time."""
-        signer = PdfSigner(self._metadata(wish, key), key, timestamper=self._time_stamper, stamp_style=NoOpStampStyle())
+        signer = PdfSigner(
+            self._build_signature_metadata(wish, key), key, timestamper=self._time_stamper, stamp_style=NoOpStampStyle()
+        )
         session = signer.init_signing_session(revision, existing_fields_only=True)
         session.system_time = wish.at
         validation = await session.perform_presign_validation(revision)
         for path in (validation and validation.ts_validation_paths) or ():
-            await require_unrevoked(path, self._trust.now(), wish.at)
-        certificate = _certificate_of(key).sha256
+            await require_unrevoked(path, self._trust.load_snapshot(), wish.at)
+        certificate = _get_key_certificate(key).sha256
         if certificate not in self._reserved_bytes:  # estimated with a throwaway signature
             size = await session.estimate_signature_container_size(validation)
             self._reserved_bytes[certificate] = size
@@ -151,8 +153,8 @@ class PadesSigner:
         await done.post_signature_processing(out)
         return out.getvalue()
 
-    def _metadata(self, wish: SigningWish, key: Key) -> PdfSignatureMetadata:
-        is_long_term = self._level in (Level.LONG_TERM, Level.ARCHIVE)
+    def _build_signature_metadata(self, wish: SigningWish, key: Key) -> PdfSignatureMetadata:
+        is_long_term = self._level in (PadesLevel.LONG_TERM, PadesLevel.ARCHIVE)
         return PdfSignatureMetadata(
             field_name=wish.field_name,
             md_algorithm="sha256",
@@ -160,23 +162,24 @@ class PadesSigner:
             subfilter=SigSeedSubFilter.PADES,
             app_build_props=BuildProps("Suy Tôn"),
             embed_validation_info=is_long_term,
-            use_pades_lta=self._level is Level.ARCHIVE,
+            use_pades_lta=self._level is PadesLevel.ARCHIVE,
             validation_context=(
-                self._trust.now().embedding_context(wish.at, key.cert_registry) if is_long_term else None
+                self._trust.load_snapshot().build_embedding_context(wish.at, key.cert_registry)
+                if is_long_term
+                else None
             ),
             signer_key_usage=set(),  # already checked; either of two usages will do
-            dss_settings=_PROOFS,
+            dss_settings=_DSS_SETTINGS,
         )
 
 
-def _certificate_of(key: Key) -> x509.Certificate:
+def _get_key_certificate(key: Key) -> x509.Certificate:
     """Return the key's certificate, which keys from the key ring always have."""
     return key.signing_cert
 
 
 @contextmanager
 def _convert_time_stamp_errors(time_stamper: TimeStamper | None) -> Iterator[None]:
-    """Convert a failed time-stamp request to TimeStampAbsent."""
     try:
         yield
     except TimestampRequestError:

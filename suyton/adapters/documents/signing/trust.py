@@ -27,29 +27,25 @@ from pyhanko_certvalidator.sig_validate import (
     SignatureValidationContext,
 )
 
-from suyton.adapters.documents.laid_files import no_mirrored_folder
-from suyton.adapters.documents.signing.revocation_lists import RevocationList, read_list
-from suyton.domain.decision.revocation import LIST_INTERVAL, RevocationSource, SourceKind
+from suyton.adapters.documents.mirrored_files import find_no_mirrored_folder
+from suyton.adapters.documents.signing.revocation_lists import RevocationList, parse_crl_cached
+from suyton.domain.decision.revocation import CRL_REFRESH_INTERVAL, RevocationSource, SourceKind
 from suyton.domain.errors import AuthorityUnreadable
 from suyton.ports.documents import RevocationStore
 
 Kind = TypeVar("Kind")
 
-NOTICE = timedelta(days=7)
-"""How long before a revocation list expires to warn that a new one is needed."""
+CRL_EXPIRY_WARNING = timedelta(days=7)
 
 ROOTS, INTERMEDIATES, CRLS = "roots", "intermediates", "crls"
 
 # Revocation is checked after path validation, in ``revocation``. A list issued after a signature
 # also applies to that signature.
-_POLICY = CertRevTrustPolicy(NO_REVOCATION, retroactive_revinfo=True)
+_REVOCATION_POLICY = CertRevTrustPolicy(NO_REVOCATION, retroactive_revinfo=True)
 
 
 class _Sha1InChainsOnly(AlgorithmUsagePolicy):
-    """Allows SHA-1 in an authority's signature, but not as the digest of a document.
-
-    The government's first authority signs with SHA-1 and is valid until 2030.
-    """
+    """Allows SHA-1 for authorities, not documents: the government's first authority uses it until 2030."""
 
     _DIGESTS = DisallowWeakAlgorithmsPolicy()
     _SIGNATURES = DisallowWeakAlgorithmsPolicy({"md2", "md5"})
@@ -65,14 +61,14 @@ class _Sha1InChainsOnly(AlgorithmUsagePolicy):
         return self._SIGNATURES.signature_algorithm_allowed(algo, moment, public_key)
 
 
-ALGORITHMS = _Sha1InChainsOnly()
+ALGORITHM_POLICY = _Sha1InChainsOnly()
 
 
 class SignatureVerifier(DefaultSignatureValidator):
-    """Verifies an authority's signature. pyHanko alone would accept MD5 on a list or an answer."""
+    """Verifies an authority's signature. pyHanko alone would accept MD5 on CRL or OCSP."""
 
     def __init__(self, originals: Mapping[bytes, RevocationList] | None = None) -> None:
-        """``originals`` maps the content of each excerpt to the list that was really signed."""
+        """Take ``originals``, which maps the content of each CRL excerpt to the list that was really signed."""
         self._originals = originals or {}
 
     def validate_signature(
@@ -83,7 +79,7 @@ class SignatureVerifier(DefaultSignatureValidator):
         signature_algorithm: algos.SignedDigestAlgorithm,
         context: SignatureValidationContext = DEFAULT_VALIDATION_CONTEXT,
     ) -> None:
-        if not ALGORITHMS.signature_algorithm_allowed(signature_algorithm, None, public_key_info):
+        if not ALGORITHM_POLICY.signature_algorithm_allowed(signature_algorithm, None, public_key_info):
             raise InvalidSignature
         if original := self._originals.get(signed_data):
             signed_data = original.signed_bytes
@@ -106,7 +102,7 @@ class Authority:
     fetched_at: datetime | None = None
     """When its list was last fetched. While that works, nobody has to upload the next one."""
 
-    def lapses_by(self, at: datetime) -> bool:
+    def needs_attention_at(self, at: datetime) -> bool:
         """Return whether its chain or list is missing, or the list expires soon after ``at``.
 
         A short-lived list counts as expiring from the middle of its validity. A list that is being
@@ -118,88 +114,85 @@ class Authority:
             return True
         if self.revocations_to is None:
             return False
-        if self.fetched_at and at - self.fetched_at < 2 * LIST_INTERVAL:
+        if self.fetched_at and at - self.fetched_at < 2 * CRL_REFRESH_INTERVAL:
             return self.revocations_to <= at
-        notice = min(NOTICE, (self.revocations_to - self.revocations_from) / 2)
+        notice = min(CRL_EXPIRY_WARNING, (self.revocations_to - self.revocations_from) / 2)
         return self.revocations_to - notice <= at
 
 
 @dataclass(frozen=True)
 class TrustSnapshot:
-    """A snapshot of the trust store."""
-
     roots: tuple[x509.Certificate, ...] = ()
     intermediates: tuple[x509.Certificate, ...] = ()
     crls: tuple[RevocationList, ...] = ()
     answers: tuple[RevocationSource, ...] = ()
-    """The verified OCSP answers."""
+    """The verified OCSP responses."""
     responses: tuple[bytes, ...] = ()
-    """The same answers as DER, for long-term signatures to embed."""
+    """The same responses as DER, for long-term signatures to embed."""
 
-    def context(self, at: datetime, others: Iterable[x509.Certificate] = ()) -> ValidationContext:
-        """Build the context for a path to a root, as of ``at`` (RFC 5280, 6).
+    def build_path_context(self, at: datetime, others: Iterable[x509.Certificate] = ()) -> ValidationContext:
+        """Build the context for path validation at ``at`` (RFC 5280, 6). It does not check revocation."""
+        return self._build_validation_context(at, others)
 
-        It does not check revocation: pass the path to ``revocation.require_unrevoked``.
-        """
-        return self._build_context(at, others)
+    def build_embedding_context(self, at: datetime, others: Iterable[x509.Certificate]) -> ValidationContext:
+        """Build a context with the CRLs and OCSP responses that long-term signatures embed."""
+        crls = [one.load_full_crl() for one in self.crls]
+        return self._build_validation_context(at, others, crls=crls, ocsps=self.responses)
 
-    def embedding_context(self, at: datetime, others: Iterable[x509.Certificate]) -> ValidationContext:
-        """Build a :meth:`context` with the lists and answers that a long-term signature embeds."""
-        crls = [one.load() for one in self.crls]
-        return self._build_context(at, others, crls=crls, ocsps=self.responses)
-
-    def revocation_context(
+    def build_crl_context(
         self,
         at: datetime,
         others: Iterable[x509.Certificate],
         lists: Sequence[RevocationList],
         chain: Sequence[x509.Certificate],
     ) -> ValidationContext:
-        """Build a :meth:`context` with what ``lists`` say about the certificates in ``chain``."""
+        """Build a context with the entries of ``lists`` for the certificates in ``chain``."""
         # pyHanko verifies each signature only once, so a forged list must not borrow a real one's.
         # The earlier list wins, and entered lists come before those in a signed file.
-        distinct = {one.load().signature: one for one in reversed(lists)}
-        excerpts = [(one.excerpt(chain), one) for one in distinct.values()]
+        distinct = {one.load_full_crl().signature: one for one in reversed(lists)}
+        excerpts = [(one.build_excerpt(chain), one) for one in distinct.values()]
         originals = {part["tbs_cert_list"].dump(): whole for part, whole in excerpts}
-        return self._build_context(
+        return self._build_validation_context(
             at, [*others, *chain], crls=[part for part, _ in excerpts], signature_validator=SignatureVerifier(originals)
         )
 
-    def ocsp_context(self, at: datetime, issuer: x509.Certificate, response: ocsp.OCSPResponse) -> ValidationContext:
-        """Build a :meth:`context` in which one OCSP answer is verified."""
+    def build_ocsp_context(
+        self, at: datetime, issuer: x509.Certificate, response: ocsp.OCSPResponse
+    ) -> ValidationContext:
         verifier = SignatureVerifier()
-        return self._build_context(at, [issuer], ocsps=[response], signature_validator=verifier)
+        return self._build_validation_context(at, [issuer], ocsps=[response], signature_validator=verifier)
 
-    def _build_context(self, at: datetime, others: Iterable[x509.Certificate], **more: Any) -> ValidationContext:
+    def _build_validation_context(
+        self, at: datetime, others: Iterable[x509.Certificate], **options: Any
+    ) -> ValidationContext:
         return ValidationContext(
             trust_roots=list(self.roots),
             other_certs=[*self.intermediates, *others],
             moment=at,
             best_signature_time=at,
             allow_fetching=False,
-            revinfo_policy=_POLICY,
-            algorithm_usage_policy=ALGORITHMS,
-            **more,
+            revinfo_policy=_REVOCATION_POLICY,
+            algorithm_usage_policy=ALGORITHM_POLICY,
+            **options,
         )
 
-    def answers_about(self, certificate: x509.Certificate) -> list[RevocationSource]:
+    def list_ocsp_answers(self, certificate: x509.Certificate) -> list[RevocationSource]:
         return [one for one in self.answers if one.fingerprint == certificate.sha256.hex()]
 
-    def authorities(self) -> Iterator["Authority"]:
-        """Yield each authority with the expiry of its certificate and its revocation data."""
+    def iter_authorities(self) -> Iterator["Authority"]:
         by_age = sorted(self.crls, key=lambda one: one.this_update)
         lists = {one.issuer.human_friendly: (one.this_update, one.next_update) for one in by_age}
         for one in (*self.roots, *self.intermediates):
             since, until = lists.get(one.subject.human_friendly, (None, None))
-            lacking, ocsp_to = self.find_missing_root(one), self._find_ocsp_end(one.subject)
-            yield Authority(name_of(one.subject), one.not_valid_after, since, until, lacking, ocsp_to)
+            missing_issuer, ocsp_to = self.find_missing_issuer(one), self._find_next_ocsp_expiry(one.subject)
+            yield Authority(get_common_name(one.subject), one.not_valid_after, since, until, missing_issuer, ocsp_to)
 
-    def _find_ocsp_end(self, authority: x509.Name) -> datetime | None:
-        now, name = datetime.now(UTC), name_of(authority)
+    def _find_next_ocsp_expiry(self, authority: x509.Name) -> datetime | None:
+        now, name = datetime.now(UTC), get_common_name(authority)
         ends = (one.valid_to for one in self.answers if one.authority == name)
         return min((end for end in ends if end and end > now), default=None)
 
-    def find_missing_root(self, authority: x509.Certificate) -> str:
+    def find_missing_issuer(self, authority: x509.Certificate) -> str:
         """Return the name of the first missing issuer, or "" if the chain reaches a root."""
         known = {one.subject.human_friendly: one for one in self.intermediates}
         roots, seen = {one.subject.human_friendly for one in self.roots}, set[str]()
@@ -208,18 +201,18 @@ class TrustSnapshot:
             seen.add(name)
             authority = known[name]
             name = authority.issuer.human_friendly
-        return "" if name in roots else name_of(authority.issuer)
+        return "" if name in roots else get_common_name(authority.issuer)
 
-    def revocations_end(self) -> dict[str, datetime]:
+    def list_revocation_expiries(self) -> dict[str, datetime]:
         """Return when each authority's revocation data expires, by the authority's name."""
         ends: dict[str, datetime] = {}
         for one in self.crls:
             name = one.issuer.human_friendly
-            for until in filter(None, (one.next_update, self._find_ocsp_end(one.issuer))):
+            for until in filter(None, (one.next_update, self._find_next_ocsp_expiry(one.issuer))):
                 ends[name] = max(until, ends.get(name, until))
         return ends
 
-    def authorities_end(self) -> dict[str, datetime]:
+    def list_authority_expiries(self) -> dict[str, datetime]:
         """Return when each authority's certificate expires, by the authority's name."""
         ends: dict[str, datetime] = {}
         for one in (*self.roots, *self.intermediates):
@@ -238,13 +231,10 @@ class AuthorityFile:
     valid_to: datetime | None
 
 
-def describe_authority(content: bytes, file: str) -> AuthorityFile:
-    """Identify a PEM or DER file as an authority's certificate or revocation list.
-
-    Raises AuthorityUnreadable if it is neither.
-    """
+def describe_authority_file(content: bytes, file: str) -> AuthorityFile:
+    """Identify a PEM or DER file as an authority's certificate or CRL; else raise AuthorityUnreadable."""
     try:
-        der = split_ders(content)[0]
+        der = split_der_objects(content)[0]
         try:
             certificate = x509.Certificate.load(der, strict=True)
             fingerprint, name, until = (certificate.sha256.hex(), certificate.subject, certificate.not_valid_after)
@@ -253,16 +243,16 @@ def describe_authority(content: bytes, file: str) -> AuthorityFile:
             if not certificate.ca:
                 raise AuthorityUnreadable(file=file)
         except ValueError:
-            listed = read_list(der)
-            name, since, until = listed.issuer, listed.this_update, listed.next_update
+            parsed_crl = parse_crl_cached(der)
+            name, since, until = parsed_crl.issuer, parsed_crl.this_update, parsed_crl.next_update
             issuer_hash = sha256(name.dump()).hexdigest()[:16]
             path = f"{CRLS}/{issuer_hash}.{since:%Y%m%d%H%M%S}.crl"
     except (ValueError, TypeError, IndexError) as error:
         raise AuthorityUnreadable(file=file) from error
-    return AuthorityFile(path, name_of(name), until)
+    return AuthorityFile(path, get_common_name(name), until)
 
 
-def name_of(name: x509.Name) -> str:
+def get_common_name(name: x509.Name) -> str:
     """Return the common name of a subject or issuer, or else the full name."""
     common = name.native.get("common_name")
     return common if isinstance(common, str) else str(name.human_friendly)
@@ -271,14 +261,14 @@ def name_of(name: x509.Name) -> str:
 class TrustFolder:
     """Loads and caches the trust store from the subfolders ``roots``, ``intermediates``, ``crls``.
 
-    Files are PEM or DER. They are read from ``folder`` and from the folder of uploads that ``laid``
-    returns; without either, nobody is trusted. ``fetched`` adds fetched revocation data.
+    Files are PEM or DER. They are read from ``folder`` and from the folder of uploads; without either, nobody is
+    trusted. Fetched revocation data is added.
     """
 
     def __init__(
         self,
         folder: Path | None,
-        laid: Callable[[], Path | None] = no_mirrored_folder,
+        laid: Callable[[], Path | None] = find_no_mirrored_folder,
         fetched: RevocationStore | None = None,
     ) -> None:
         self._folder = folder
@@ -287,52 +277,47 @@ class TrustFolder:
         self._last: tuple[object, TrustSnapshot] = None, TrustSnapshot()
         """The cache key (the state of the files and sources) and the cached snapshot."""
 
-    def folders(self) -> tuple[Path, ...]:
-        """List the configured folder and the folder of uploads, where there are any."""
+    def list_folders(self) -> tuple[Path, ...]:
         return tuple(filter(None, (self._folder, self._laid())))
 
-    def now(self) -> TrustSnapshot:
-        """Return the current snapshot, reloading it if a file or source has changed.
-
-        Raises:
-            ValueError: a file cannot be parsed; the message names it.
-        """
-        folders = self.folders()
-        sources = [one for one in self._fetched.sources() if one.sha256] if self._fetched else []
+    def load_snapshot(self) -> TrustSnapshot:
+        """Return the snapshot, reloaded if a file or source changed; raise ValueError for an invalid file."""
+        folders = self.list_folders()
+        sources = [one for one in self._fetched.list_sources() if one.sha256] if self._fetched else []
         state = tuple(_stat_files(folders)), tuple(one.sha256 for one in sources)
         known, trusted = self._last
         if state != known:
             answers = tuple(one for one in sources if one.kind is SourceKind.OCSP)
-            lists = self._load(one for one in sources if one.kind is SourceKind.CRL)
+            lists = self._load_fetched_contents(one for one in sources if one.kind is SourceKind.CRL)
             trusted = TrustSnapshot(
-                tuple(_read_part(folders, ROOTS, _parse_certificate)),
-                tuple(_read_part(folders, INTERMEDIATES, _parse_certificate)),
-                (*_read_part(folders, CRLS, read_list), *map(read_list, lists)),
+                tuple(_parse_subfolder(folders, ROOTS, _parse_certificate)),
+                tuple(_parse_subfolder(folders, INTERMEDIATES, _parse_certificate)),
+                (*_parse_subfolder(folders, CRLS, parse_crl_cached), *map(parse_crl_cached, lists)),
                 answers,
-                self._load(answers),
+                self._load_fetched_contents(answers),
             )
             self._last = state, trusted
         return trusted
 
     def list_authorities(self) -> tuple[Authority, ...]:
         """List the authorities, each with the last successful fetch of its list."""
-        sources = self._fetched.sources() if self._fetched else ()
+        sources = self._fetched.list_sources() if self._fetched else ()
         fetches = sorted(
             (one.succeeded_at, one.authority) for one in sources if one.kind is SourceKind.CRL and one.succeeded_at
         )
         last = {name: at for at, name in fetches}
-        return tuple(replace(one, fetched_at=last.get(one.name)) for one in self.now().authorities())
+        return tuple(replace(one, fetched_at=last.get(one.name)) for one in self.load_snapshot().iter_authorities())
 
-    def _load(self, sources: Iterable[RevocationSource]) -> tuple[bytes, ...]:
-        return tuple(self._fetched.content(one.id) for one in sources) if self._fetched else ()
+    def _load_fetched_contents(self, sources: Iterable[RevocationSource]) -> tuple[bytes, ...]:
+        return tuple(self._fetched.read_source_content(one.id) for one in sources) if self._fetched else ()
 
 
-def _read_part(folders: Iterable[Path], part: str, parse: Callable[[bytes], Kind]) -> Iterator[Kind]:
-    for path in _files(folders, part):
+def _parse_subfolder(folders: Iterable[Path], subfolder: str, parse: Callable[[bytes], Kind]) -> Iterator[Kind]:
+    for path in _list_subfolder_files(folders, subfolder):
         try:
-            yield from map(parse, split_ders(path.read_bytes()))
+            yield from map(parse, split_der_objects(path.read_bytes()))
         except (ValueError, TypeError) as error:
-            kind = "CertificateList" if part == CRLS else "Certificate"
+            kind = "CertificateList" if subfolder == CRLS else "Certificate"
             raise ValueError(f"{path} is no {kind}: {error}") from error
 
 
@@ -342,21 +327,21 @@ def _parse_certificate(der: bytes) -> x509.Certificate:
     return found
 
 
-def _files(folders: Iterable[Path], part: str) -> Iterator[Path]:
+def _list_subfolder_files(folders: Iterable[Path], subfolder: str) -> Iterator[Path]:
     for folder in folders:
-        if (folder / part).is_dir():
-            files = (one for one in (folder / part).iterdir() if one.is_file())
+        if (folder / subfolder).is_dir():
+            files = (one for one in (folder / subfolder).iterdir() if one.is_file())
             yield from sorted(one for one in files if not one.name.startswith("."))
 
 
 def _stat_files(folders: Iterable[Path]) -> Iterator[tuple[str, int, int]]:
-    for part in (ROOTS, INTERMEDIATES, CRLS):
-        for path in _files(folders, part):
+    for subfolder in (ROOTS, INTERMEDIATES, CRLS):
+        for path in _list_subfolder_files(folders, subfolder):
             stat = path.stat()
             yield str(path), stat.st_mtime_ns, stat.st_size
 
 
-def split_ders(content: bytes) -> list[bytes]:
+def split_der_objects(content: bytes) -> list[bytes]:
     """Return the DER objects in a PEM or DER file."""
     if not pem.detect(content):
         return [content]

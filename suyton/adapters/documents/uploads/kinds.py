@@ -1,6 +1,6 @@
 """Detects a file's type from its content alone, ignoring its name and declared media type.
 
-The result is a kind in :data:`suyton.domain.documents.ALLOWED`, or another key, such as
+The result is a kind in :data:`suyton.domain.documents.ALLOWED_FILE_TYPES`, or another key, such as
 ``executable`` or ``html``, that the wording translates under ``file_kind``.
 """
 
@@ -13,11 +13,11 @@ from typing import BinaryIO
 
 _HEAD_BYTES = 1024
 
-_PDF = b"%PDF-"
-"""Some portals write a few bytes before it, and every reader looks for it within the first 1,024."""
+_PDF_MAGIC = b"%PDF-"
+"""Some portals write a few bytes before this; readers search the first 1,024."""
 
-_SIGNATURES: tuple[tuple[bytes, str], ...] = (
-    (_PDF, "pdf"),
+_MAGIC_NUMBERS: tuple[tuple[bytes, str], ...] = (
+    (_PDF_MAGIC, "pdf"),
     (b"{\\rtf", "rtf"),
     (b"\x89PNG\r\n\x1a\n", "png"),
     (b"\xff\xd8\xff", "jpg"),
@@ -40,9 +40,8 @@ _SIGNATURES: tuple[tuple[bytes, str], ...] = (
     (b"MM\x00*", "picture"),
     (b"RIFF", "picture"),
 )
-"""Magic numbers, each with its kind of file."""
 
-_HEIC = frozenset({b"ftypheic", b"ftypheix", b"ftypmif1", b"ftypheim", b"ftyphevc"})
+_HEIC_MAGIC = frozenset({b"ftypheic", b"ftypheix", b"ftypmif1", b"ftypheim", b"ftyphevc"})
 """The magic numbers of HEIC photos, at offset 4."""
 
 _AMBIGUOUS_MAGIC = (b"MZ", b"BM", b"BZh", b"RIFF", b"GIF8")
@@ -53,7 +52,7 @@ _MARKUP = re.compile(
     rb"|\A<(style|title|table|div|a|img|meta|p|br|h1)[\s>/]|\A<!--",
     re.IGNORECASE,
 )
-"""Matches what a browser would display as a page (based on WHATWG MIME sniffing)."""
+"""Matches content that a browser would display as a page (based on WHATWG MIME sniffing)."""
 
 _BEFORE_TEXT = b"\xef\xbb\xbf\xff\xfe \t\r\n"
 """Byte order marks and whitespace."""
@@ -66,17 +65,17 @@ def detect_file_kind(content: BinaryIO) -> str:
     if not head:
         return "empty"
     if head.startswith(b"PK\x03\x04"):
-        return kind_of_package(content)
-    if head.startswith(OLE):
-        return kind_of_compound(content)
-    if head[4:12] in _HEIC:
+        return detect_zip_kind(content)
+    if head.startswith(OLE_MAGIC):
+        return detect_ole_kind(content)
+    if head[4:12] in _HEIC_MAGIC:
         return "heic"
-    found = next((kind for first, kind in _SIGNATURES if head.startswith(first)), "")
+    found = next((kind for first, kind in _MAGIC_NUMBERS if head.startswith(first)), "")
     if found and not head.startswith(_AMBIGUOUS_MAGIC):
         return found
     if _is_text(content, head):
-        return _kind_of_text(head)
-    return found or ("pdf" if _PDF in head else "unknown")
+        return _detect_text_kind(head)
+    return found or ("pdf" if _PDF_MAGIC in head else "unknown")
 
 
 def may_be_unreadable_pdf(content: BinaryIO) -> bool:
@@ -93,22 +92,22 @@ def may_be_unreadable_pdf(content: BinaryIO) -> bool:
     return False
 
 
-def _kind_of_text(head: bytes) -> str:
+def _detect_text_kind(head: bytes) -> str:
     start = head.replace(b"\x00", b"").lstrip(_BEFORE_TEXT)
-    if start.startswith(_PDF):
+    if start.startswith(_PDF_MAGIC):
         return "pdf"
     if marked := _MARKUP.search(start):
         return "svg" if b"<svg" in marked.group().lower() else "html"
     return "xml" if start.startswith(b"<?xml") else "txt"
 
 
-_END = b"PK\x05\x06"
-_END_BYTES = 22
+_ZIP_END_MAGIC = b"PK\x05\x06"
+_ZIP_END_BYTES = 22
 _COMMENT_BYTES = 0xFFFF
-_DIRECTORY_BYTES = 1024 * 1024
+_MAX_DIRECTORY_BYTES = 1024 * 1024
 """Size limit of a ZIP's central directory (about 10,000 entries), to bound memory use."""
 _TYPES_BYTES = 1024 * 1024
-"""How much of ``[Content_Types].xml`` is read, whatever its uncompressed size."""
+"""The read limit for ``[Content_Types].xml``, whatever its uncompressed size."""
 
 _OOXML = re.compile(rb"(wordprocessing|spreadsheet)ml\.(?:document|sheet|template)\.main\+xml")
 """Matches the main part's content type. Its name varies: Word Online uses ``document2.xml``."""
@@ -117,23 +116,23 @@ _EMPTY_LIBRARIES = ("/script-lb.xml", "/script-lc.xml", "/dialog-lb.xml", "/dial
 """The files that LibreOffice writes for an empty macro library."""
 
 
-def kind_of_package(content: BinaryIO) -> str:
+def detect_zip_kind(content: BinaryIO) -> str:
     """Classify a ZIP as docx, xlsx, odt, ods, ``macros`` (can run code) or ``archive``."""
-    if not _is_small(content):
+    if not _is_zip_directory_small(content):
         return "archive"
     try:
         with zipfile.ZipFile(content) as package:
             names = package.namelist()
             if names and names[0] == "mimetype":
-                return _opendocument(package, names)
+                return _detect_opendocument_kind(package, names)
             if "[Content_Types].xml" in names:
-                return _ooxml(package, names)
+                return _detect_ooxml_kind(package, names)
     except (zipfile.BadZipFile, OSError, ValueError, EOFError, RuntimeError):
         return "archive"
     return "archive"
 
 
-def _ooxml(package: zipfile.ZipFile, names: list[str]) -> str:
+def _detect_ooxml_kind(package: zipfile.ZipFile, names: list[str]) -> str:
     with package.open("[Content_Types].xml") as types:
         content_types = types.read(_TYPES_BYTES).lower()
     lower = [name.lower() for name in names]
@@ -148,7 +147,7 @@ def _ooxml(package: zipfile.ZipFile, names: list[str]) -> str:
     return "archive" if main is None else "docx" if main[1] == b"wordprocessing" else "xlsx"
 
 
-def _opendocument(package: zipfile.ZipFile, names: list[str]) -> str:
+def _detect_opendocument_kind(package: zipfile.ZipFile, names: list[str]) -> str:
     with package.open("mimetype") as mimetype:
         media_type = mimetype.read(100).decode("ascii", "replace").strip()
     runs_code = any(
@@ -157,51 +156,47 @@ def _opendocument(package: zipfile.ZipFile, names: list[str]) -> str:
     return "macros" if runs_code else _ODF.get(media_type, "archive")
 
 
-def _is_small(content: BinaryIO) -> bool:
+def _is_zip_directory_small(content: BinaryIO) -> bool:
     """Return whether the ZIP's central directory is within the limit. ZIP64 never is."""
     size = content.seek(0, 2)
-    content.seek(max(0, size - _END_BYTES - _COMMENT_BYTES))
+    content.seek(max(0, size - _ZIP_END_BYTES - _COMMENT_BYTES))
     tail = content.read()
-    offset = len(tail) - _END_BYTES
-    if not (tail[offset : offset + 4] == _END and tail.endswith(b"\0\0")):
-        offset = tail.rfind(_END)
-    if offset < 0 or len(tail) - offset < _END_BYTES:
+    offset = len(tail) - _ZIP_END_BYTES
+    if not (tail[offset : offset + 4] == _ZIP_END_MAGIC and tail.endswith(b"\0\0")):
+        offset = tail.rfind(_ZIP_END_MAGIC)
+    if offset < 0 or len(tail) - offset < _ZIP_END_BYTES:
         return False
     (length,) = struct.unpack_from("<L", tail, offset + 12)
     zip64 = tail[max(0, offset - 20) : offset].startswith(b"PK\x06\x07")
     content.seek(0)
-    return not zip64 and length <= _DIRECTORY_BYTES
+    return not zip64 and length <= _MAX_DIRECTORY_BYTES
 
 
-OLE = bytes.fromhex("d0cf11e0a1b11ae1")
+OLE_MAGIC = bytes.fromhex("d0cf11e0a1b11ae1")
 
 _ENTRY_BYTES = 128
-_IN_HEADER = 109
+_FAT_SECTORS_IN_HEADER = 109
 """Sectors of the allocation table that the header itself lists."""
-_DIRECTORY_SECTORS = 4096
+_MAX_DIRECTORY_SECTORS = 4096
 """Limit on directory sectors read: 16,000 entries, far more than a document has."""
-_LAST = 0xFFFFFFFA
-"""Valid sector numbers are below this."""
+_SECTOR_NUMBER_LIMIT = 0xFFFFFFFA
 
-_KINDS = {"encryptedpackage": "encrypted", "worddocument": "doc", "workbook": "xls", "book": "xls"}
-_MACROS = frozenset({"macros", "_vba_project_cur", "vba", "_vba_project"})
+_KIND_BY_OLE_STREAM = {"encryptedpackage": "encrypted", "worddocument": "doc", "workbook": "xls", "book": "xls"}
+_MACRO_STREAMS = frozenset({"macros", "_vba_project_cur", "vba", "_vba_project"})
 
 
-def kind_of_compound(content: BinaryIO) -> str:
-    """Classify an OLE file as doc, xls, ``macros``, ``encrypted`` or ``unknown``.
-
-    ``encrypted`` is a password-protected file in a newer Office format (MS-OFFCRYPTO 1.4.1).
-    """
+def detect_ole_kind(content: BinaryIO) -> str:
+    """Classify as doc, xls, macros, unknown, or encrypted (password-protected OOXML; MS-OFFCRYPTO 1.4.1)."""
     try:
-        names = frozenset(_Compound(content).names())
+        names = frozenset(_OleReader(content).iter_entry_names())
     except (struct.error, ValueError, OverflowError):
         return "unknown"
-    if names & _MACROS:
+    if names & _MACRO_STREAMS:
         return "macros"
-    return next((kind for name, kind in _KINDS.items() if name in names), "unknown")
+    return next((kind for name, kind in _KIND_BY_OLE_STREAM.items() if name in names), "unknown")
 
 
-class _Compound:
+class _OleReader:
     """A minimal reader for the directory of an OLE compound file (MS-CFB 2.2, 2.3, 2.6)."""
 
     def __init__(self, content: BinaryIO) -> None:
@@ -214,63 +209,62 @@ class _Compound:
         self._sector_bytes = 1 << shift
         (self._first,) = struct.unpack_from("<L", header, 48)
         (self._more_table,) = struct.unpack_from("<L", header, 68)
-        self._table = list(struct.unpack_from(f"<{_IN_HEADER}L", header, 76))
+        self._table = list(struct.unpack_from(f"<{_FAT_SECTORS_IN_HEADER}L", header, 76))
 
-    def names(self) -> Iterator[str]:
+    def iter_entry_names(self) -> Iterator[str]:
         """Yield the names of the streams and storages, in lower case."""
         sector = self._first
-        for _ in range(_DIRECTORY_SECTORS):
-            if sector >= _LAST:
+        for _ in range(_MAX_DIRECTORY_SECTORS):
+            if sector >= _SECTOR_NUMBER_LIMIT:
                 return
-            directory = self._sector(sector)
+            directory = self._read_sector(sector)
             for offset in range(0, len(directory), _ENTRY_BYTES):
                 (length,) = struct.unpack_from("<H", directory, offset + 64)
                 name = directory[offset : offset + max(0, min(length, 64) - 2)]
                 yield name.decode("utf-16-le", "replace").lower()
-            sector = self._after(sector)
+            sector = self._find_next_sector(sector)
         raise ValueError("a directory without end")
 
-    def _after(self, sector: int) -> int:
-        """Return the next sector in the chain."""
-        each = self._sector_bytes // 4
-        number = sector // each
+    def _find_next_sector(self, sector: int) -> int:
+        entries_per_sector = self._sector_bytes // 4
+        number = sector // entries_per_sector
         while number >= len(self._table):
-            self._read_more_of_the_table()
+            self._extend_allocation_table()
         following: int
-        (following,) = struct.unpack_from("<L", self._sector(self._table[number]), sector % each * 4)
+        (following,) = struct.unpack_from("<L", self._read_sector(self._table[number]), sector % entries_per_sector * 4)
         return following
 
-    def _read_more_of_the_table(self) -> None:
-        if self._more_table >= _LAST:
+    def _extend_allocation_table(self) -> None:
+        if self._more_table >= _SECTOR_NUMBER_LIMIT:
             raise ValueError("a sector past the table")
-        *listed, self._more_table = struct.unpack(f"<{self._sector_bytes // 4}L", self._sector(self._more_table))
+        *listed, self._more_table = struct.unpack(f"<{self._sector_bytes // 4}L", self._read_sector(self._more_table))
         self._table += listed
         if len(self._table) > 1_000_000:
             raise ValueError("a table without end")
 
-    def _sector(self, number: int) -> bytes:
+    def _read_sector(self, number: int) -> bytes:
         self._content.seek((number + 1) * self._sector_bytes)
         return self._content.read(self._sector_bytes)
 
 
 CHUNK_BYTES = 256 * 1024
 
-_CONTROLS = re.compile("[\x00-\x08\x0b\x0e-\x1f\x7f]")
+_CONTROL_CHARS = re.compile("[\x00-\x08\x0b\x0e-\x1f\x7f]")
 """Control characters that do not occur in text. Tabs, line and page breaks are allowed."""
 
 
 def _is_text(content: BinaryIO, head: bytes) -> bool:
     """Return whether the file is UTF-8, UTF-16 with a BOM or cp1258, without control codes."""
-    marked = head.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    return any(_reads_as(content, one) for one in (("utf-16",) if marked else ("utf-8", "cp1258")))
+    has_bom = head.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    return any(_is_text_in_encoding(content, one) for one in (("utf-16",) if has_bom else ("utf-8", "cp1258")))
 
 
-def _reads_as(content: BinaryIO, encoding: str) -> bool:
+def _is_text_in_encoding(content: BinaryIO, encoding: str) -> bool:
     content.seek(0)
     decoder = codecs.getincrementaldecoder(encoding)()
     try:
         while chunk := content.read(CHUNK_BYTES):
-            if _CONTROLS.search(decoder.decode(chunk)):
+            if _CONTROL_CHARS.search(decoder.decode(chunk)):
                 return False
         decoder.decode(b"", final=True)
     except UnicodeDecodeError:

@@ -6,16 +6,13 @@ from io import BytesIO
 from PIL import Image, ImageOps
 
 A4_INCHES = 8.27
-LONGEST_SIDE = 2400
-"""In pixels: enough to read a photographed page."""
+MAX_SIDE_PIXELS = 2400
+"""Large enough to read a photographed page."""
 
 
 def photos_to_pdf(photos: Iterable[bytes]) -> bytes:
-    """Make a PDF with one upright page per PNG or JPEG, without the camera's metadata.
-
-    The same photos give the same bytes.
-    """
-    first, *rest = map(_read_photo, photos)
+    """Make a deterministic PDF with one upright page per PNG or JPEG, without the camera's metadata."""
+    first, *rest = map(_load_upright_photo, photos)
     pdf = BytesIO()
     first.save(
         pdf,
@@ -29,11 +26,11 @@ def photos_to_pdf(photos: Iterable[bytes]) -> bytes:
     return pdf.getvalue()
 
 
-def _read_photo(photo: bytes) -> Image.Image:
+def _load_upright_photo(photo: bytes) -> Image.Image:
     Image.MAX_IMAGE_PIXELS = None  # phones take 200 million; the process has its own memory limit
-    with Image.open(BytesIO(photo), formats=("PNG", "JPEG")) as found:
-        found.thumbnail((LONGEST_SIDE, LONGEST_SIDE), reducing_gap=1)  # decodes a JPEG smaller
-        upright = ImageOps.exif_transpose(found).convert("RGBA")
+    with Image.open(BytesIO(photo), formats=("PNG", "JPEG")) as image:
+        image.thumbnail((MAX_SIDE_PIXELS, MAX_SIDE_PIXELS), reducing_gap=1)  # decodes a JPEG smaller
+        upright = ImageOps.exif_transpose(image).convert("RGBA")
     page = Image.new("RGB", upright.size, "white")
     page.paste(upright, mask=upright)
     return page

@@ -12,7 +12,7 @@ from suyton.adapters.documents.page_pictures import extract_page_texts, render_p
 from suyton.adapters.documents.sandbox import apply_resource_limits
 from suyton.adapters.documents.uploads.photos import photos_to_pdf
 
-PAGES_AT_MOST = 40
+MAX_PAGES = 40
 """Pages previewed per file. To see more, the user opens the file."""
 
 
@@ -24,7 +24,7 @@ def main() -> None:
     if page:
         output = render_page_png(pdf, page) or b""
     else:
-        output = json.dumps([astuple(one) for one in extract_page_texts(pdf, PAGES_AT_MOST)]).encode()
+        output = json.dumps([astuple(one) for one in extract_page_texts(pdf, MAX_PAGES)]).encode()
     sys.stdout.buffer.write(output)
 
 

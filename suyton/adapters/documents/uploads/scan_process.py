@@ -12,31 +12,32 @@ import zxingcpp
 from pypdfium2.raw import FPDF_PAGEOBJ_IMAGE
 
 from suyton.adapters.documents.sandbox import apply_resource_limits
-from suyton.adapters.documents.uploads.photos import LONGEST_SIDE, photos_to_pdf
+from suyton.adapters.documents.uploads.photos import MAX_SIDE_PIXELS, photos_to_pdf
 
 PAGES_INSPECTED = 3
 
 
 def main() -> None:
-    """Run the command that the arguments name."""
     command, *sizes = apply_resource_limits()
     files = sys.stdin.buffer
     try:
         if command == "convert":
-            answer = photos_to_pdf(files.read(int(size)) for size in sizes)
+            output = photos_to_pdf(files.read(int(size)) for size in sizes)
         else:
-            answer = _inspect(files.read())
+            output = _inspect_scanned_pdf(files.read())
     except (OSError, SyntaxError, ValueError, pypdfium2.PdfiumError):  # Pillow raises the first 3
-        answer = b""
-    sys.stdout.buffer.write(answer)
+        output = b""
+    sys.stdout.buffer.write(output)
 
 
-def _inspect(pdf: bytes) -> bytes:
+def _inspect_scanned_pdf(pdf: bytes) -> bytes:
     with pypdfium2.PdfDocument(pdf) as document:
         if not len(document):
             return b""
         pages = [document[index] for index in range(min(len(document), PAGES_INSPECTED))]
-        pictures = (page.render(scale=LONGEST_SIDE / max(page.get_size()), grayscale=True).to_pil() for page in pages)
+        pictures = (
+            page.render(scale=MAX_SIDE_PIXELS / max(page.get_size()), grayscale=True).to_pil() for page in pages
+        )
         found = {
             "text": " ".join(page.get_textpage().get_text_range() for page in pages),
             "has_image": any(True for page in document for _ in page.get_objects([FPDF_PAGEOBJ_IMAGE])),

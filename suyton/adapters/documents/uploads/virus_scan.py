@@ -1,8 +1,4 @@
-"""A client for the ClamAV virus scanner's daemon (clamd(8), INSTREAM).
-
-The protocol is a series of length-prefixed chunks and a one-line reply. It is implemented here
-because its client libraries have had no release for years.
-"""
+"""A ClamAV client (clamd(8), INSTREAM), written here as the client libraries have had no release for years."""
 
 import logging
 import socket
@@ -13,43 +9,36 @@ from typing import BinaryIO, Protocol
 from suyton.domain.errors import FileInfected, ScannerAway
 
 CHUNK_BYTES = 256 * 1024
-PATIENCE_SECONDS = 60
+TIMEOUT_SECONDS = 60
 """Timeout per socket operation. The reply comes only after the whole file is scanned."""
-_ANSWER_BYTES = 4096
+_MAX_REPLY_BYTES = 4096
 
 _LENGTH = struct.Struct("!L")
 _CLEAN, _FOUND = "OK", "FOUND"
 _NOT_FULLY_SCANNED = "stream: Heuristics.Limits.Exceeded"
-"""What ``AlertExceedsMax`` reports for a file that was not fully scanned (clamd.conf(5))."""
+"""The reply under ``AlertExceedsMax`` for a file that was not fully scanned (clamd.conf(5))."""
 
 log = logging.getLogger("suyton.uploads")
 
 
-class Scanner(Protocol):
-    """A virus scanner."""
-
-    def check(self, content: BinaryIO, name: str) -> None:
-        """Raise unless the file is clean.
-
-        Raises:
-            FileInfected: names what was found.
-            ScannerAway: the scan did not complete.
-        """
+class VirusScanner(Protocol):
+    def check_virus_free(self, content: BinaryIO, name: str) -> None:
+        """Raise FileInfected if a virus is found, or ScannerAway if the scan fails."""
         ...
 
 
 class ClamdScanner:
     """Scans with clamd at ``host:port`` or ``unix:/path``. Any reply but OK rejects the file."""
 
-    def __init__(self, address: str, patience: float = PATIENCE_SECONDS) -> None:
+    def __init__(self, address: str, timeout: float = TIMEOUT_SECONDS) -> None:
         self._address = address
-        self._timeout = patience
+        self._timeout = timeout
 
-    def check(self, content: BinaryIO, name: str) -> None:
+    def check_virus_free(self, content: BinaryIO, name: str) -> None:
         content.seek(0)
         try:
             with self._connect() as connection:
-                answer = _ask_scanner(connection, content)
+                answer = _stream_to_scanner(connection, content)
         except OSError as error:
             log.warning("scanner.unavailable %s", type(error).__name__)
             raise ScannerAway() from error
@@ -77,17 +66,17 @@ class ClamdScanner:
         return socket.create_connection((host.strip("[]"), int(port)), self._timeout)
 
 
-def _ask_scanner(connection: socket.socket, content: BinaryIO) -> str:
+def _stream_to_scanner(connection: socket.socket, content: BinaryIO) -> str:
     """Send the file and return the reply. clamd may reply and close before all is sent."""
     with suppress(BrokenPipeError, ConnectionResetError):
         connection.sendall(b"zINSTREAM\0")
         while chunk := content.read(CHUNK_BYTES):
             connection.sendall(_LENGTH.pack(len(chunk)) + chunk)
         connection.sendall(_LENGTH.pack(0))
-    answer = b""
-    while not answer.endswith(b"\0") and len(answer) < _ANSWER_BYTES:
-        received = connection.recv(_ANSWER_BYTES)
+    reply = b""
+    while not reply.endswith(b"\0") and len(reply) < _MAX_REPLY_BYTES:
+        received = connection.recv(_MAX_REPLY_BYTES)
         if not received:
             break
-        answer += received
-    return answer.rstrip(b"\0\n").decode("utf-8", "replace")
+        reply += received
+    return reply.rstrip(b"\0\n").decode("utf-8", "replace")

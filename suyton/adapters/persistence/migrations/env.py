@@ -1,4 +1,4 @@
-"""Run by Alembic with the connection that ``suyton.adapters.persistence.migrating`` hands over."""
+"""The Alembic environment, which gets its connection from ``suyton.adapters.persistence.migrating``."""
 
 from alembic import context
 

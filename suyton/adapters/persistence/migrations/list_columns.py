@@ -1,12 +1,9 @@
-"""Migration helpers that add columns for lists of nominations.
-
-The row classes define each column's type, and whether it has a daily history.
-"""
+"""Migration helpers that add nomination list columns, whose type and history the row classes define."""
 
 import sqlalchemy as sa
 from alembic import op
 
-from suyton.adapters.persistence.tables.cases import NominationHistoryRow, NominationRow, StandingOfNomination
+from suyton.adapters.persistence.tables.cases import NominationHistoryRow, NominationListColumns, NominationRow
 
 NOW, STOOD = NominationRow.__tablename__, NominationHistoryRow.__tablename__
 
@@ -18,24 +15,24 @@ def add_list_column(name: str, default: str | sa.ColumnElement[bool] | None = No
     column needs none.
     """
     described = NominationRow.__table__.columns[name]
-    is_kept_daily = name in StandingOfNomination.__annotations__
-    for table in (NOW, STOOD) if is_kept_daily else (NOW,):
+    has_history = name in NominationListColumns.__annotations__
+    for table in (NOW, STOOD) if has_history else (NOW,):
         column = sa.Column(name, described.type, nullable=described.nullable, server_default=default)
         op.add_column(table, column)
     op.execute(f"UPDATE {NOW} SET drawn_revision = -1")
-    if is_kept_daily:
-        write_standing_trigger()
+    if has_history:
+        create_history_trigger()
 
 
-def write_standing_trigger() -> None:
-    """Create the trigger that copies :class:`StandingOfNomination` into the daily history.
+def create_history_trigger() -> None:
+    """Create the trigger that copies :class:`NominationListColumns` into the daily history.
 
     It copies the columns that the schema has so far. It runs with each audit entry, in the act's
     transaction, whichever version of the service writes. An entry dated before its predecessor
     counts from the predecessor's day. A case whose history was not backfilled yet is skipped.
     """
     existing = {column["name"] for column in sa.inspect(op.get_bind()).get_columns(STOOD)}
-    copied = [name for name in StandingOfNomination.__annotations__ if name in existing]
+    copied = [name for name in NominationListColumns.__annotations__ if name in existing]
     standing = ("NEW.stage_to" if name == "stage" else name for name in copied)
     is_sqlite = op.get_bind().dialect.name == "sqlite"
     subject = "substr(NEW.chain, 12)"

@@ -22,11 +22,8 @@ class ChainRow(Base):
     hash: Mapped[str]
 
 
-FOR_ANOTHER = "on_behalf_of NOT IN ('', scope_id, account_id)"
-"""The condition for acts on behalf of anyone but the actor or their own unit or body.
-
-A partial index needs exactly this text, so it is defined once.
-"""
+ON_BEHALF_OF_ANOTHER = "on_behalf_of NOT IN ('', scope_id, account_id)"
+"""Matches acts for anyone but the actor or their unit or body. A partial index needs exactly this text."""
 
 
 class EntryRow(Base):
@@ -49,7 +46,7 @@ class EntryRow(Base):
         Index(None, "role", "at"),
         Index(None, "stage_to", "at"),
         Index(None, "tag", "at"),
-        Index("ix_audit_entries_for_another", "at", **partial_index_where(FOR_ANOTHER)),
+        Index("ix_audit_entries_for_another", "at", **partial_index_where(ON_BEHALF_OF_ANOTHER)),
     )
 
     id: Mapped[int] = mapped_column(BIG_ID, primary_key=True)
@@ -97,7 +94,7 @@ class RestoreRow(Base):
     place: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
     """The last position in the restored database."""
     skipped: Mapped[int] = mapped_column(BIG_ID)
-    """The offset added to every later position, so that no public one means two entries."""
+    """The offset added to every later position, so that no public position refers to two entries."""
 
 
 class TileRow(Base):
@@ -107,7 +104,7 @@ class TileRow(Base):
 
     level: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
     number: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
-    """From 0, among the tiles of its level."""
+    """The tile's index within its level, from 0."""
     hash: Mapped[bytes]
 
 
@@ -121,13 +118,11 @@ class CheckpointRow(Base):
     size: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
     at: Mapped[datetime]
     key: Mapped[str]
-    """The public key that it is signed with."""
+    """The public key that verifies the checkpoint's signature."""
     note: Mapped[str]
 
 
 class VerificationRow(Base):
-    """The result of one verification of the whole audit log."""
-
     __tablename__ = "verifications"
 
     id: Mapped[str] = mapped_column(primary_key=True)
@@ -143,15 +138,13 @@ class VerificationRow(Base):
 
 
 class BackupRow(Base):
-    """The time of a completed ``suyton backup``."""
-
     __tablename__ = "backups"
 
     taken_at: Mapped[datetime] = mapped_column(primary_key=True)
 
 
 class MarkRow(Base):
-    """A chain's head at a verification. Like audit entries, marks are append-only."""
+    """The head of an audit chain as recorded by a verification. Append-only, like audit entries."""
 
     __tablename__ = "audit_marks"
     __table_args__ = (UniqueConstraint("chain", "length"),)

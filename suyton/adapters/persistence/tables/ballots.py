@@ -19,10 +19,9 @@ class BallotRow(StateRow):
     stage: Mapped[BallotStage] = mapped_column(EnumText(BallotStage))
     tally: Mapped[Tally | None] = mapped_column(Structured(Tally))
     public_key: Mapped[str]
-    """In hexadecimal. Papers are encrypted to it; the private key is stored outside the database.
-    """
+    """The hex key that encrypts ballot papers. The private key is not in the database."""
     paper_bytes: Mapped[int]
-    """The length of every paper before encryption."""
+    """The length of every ballot paper before encryption."""
     state: Mapped[Ballot] = deferred_json_column(Ballot)
     """The ballot with the rules that it was opened under, which later rule packs do not change.
 

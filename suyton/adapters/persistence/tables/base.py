@@ -40,14 +40,14 @@ class UtcDateTime(TypeDecorator[datetime]):
             return None
         if value.tzinfo is None:
             raise ValueError("a stored datetime needs a time zone")
-        moment = value.astimezone(UTC)
-        return moment.isoformat(timespec="microseconds") if dialect.name == "sqlite" else moment
+        in_utc = value.astimezone(UTC)
+        return in_utc.isoformat(timespec="microseconds") if dialect.name == "sqlite" else in_utc
 
     def process_result_value(self, value: object, dialect: Dialect) -> datetime | None:
         if value is None:
             return None
-        moment = value if isinstance(value, datetime) else datetime.fromisoformat(str(value))
-        return moment.astimezone(UTC)
+        parsed = value if isinstance(value, datetime) else datetime.fromisoformat(str(value))
+        return parsed.astimezone(UTC)
 
 
 class EnumText(TypeDecorator[EnumT], Generic[EnumT]):
@@ -77,13 +77,12 @@ class DeadlineDateTime(UtcDateTime):
         return super().process_bind_param(value or self.never, dialect)
 
     def process_result_value(self, value: object, dialect: Dialect) -> datetime | None:
-        moment = super().process_result_value(value, dialect)
-        return None if moment == self.never else moment
+        deadline = super().process_result_value(value, dialect)
+        return None if deadline == self.never else deadline
 
 
 @cache
-def type_adapter_for(kind: Any) -> TypeAdapter[Any]:
-    """Return the Pydantic adapter for a type. Cached, since building one is expensive."""
+def get_type_adapter(kind: Any) -> TypeAdapter[Any]:
     return TypeAdapter(kind)
 
 
@@ -106,17 +105,16 @@ class Structured(TypeDecorator[Any]):
         return dialect.type_descriptor(json(none_as_null=True))
 
     def process_bind_param(self, value: Any, dialect: Dialect) -> Any:
-        return None if value is None else type_adapter_for(self.kind).dump_python(value, mode="json")
+        return None if value is None else get_type_adapter(self.kind).dump_python(value, mode="json")
 
     def process_result_value(self, value: Any, dialect: Dialect) -> Any:
-        return None if value is None else type_adapter_for(self.kind).validate_python(value)
+        return None if value is None else get_type_adapter(self.kind).validate_python(value)
 
     def coerce_compared_value(self, op: Any, value: Any) -> Any:
         return self.impl_instance
 
 
 def partial_index_where(condition: str) -> dict[str, Any]:
-    """Build the option that limits an index to some rows, on either database."""
     return dict.fromkeys(("sqlite_where", "postgresql_where"), text(condition))
 
 
@@ -153,7 +151,7 @@ class StateRow(Base):
     id: Mapped[str] = mapped_column(primary_key=True)
 
     @validates("state")
-    def draw(self, _name: str, state: Any) -> Any:
+    def derive_columns_from_state(self, _name: str, state: Any) -> Any:
         for column in self.__mapper__.columns.keys():  # noqa: SIM118 (it is no dict)
             if hasattr(state, column):
                 setattr(self, column, getattr(state, column))
@@ -161,5 +159,4 @@ class StateRow(Base):
 
 
 def deferred_json_column(kind: type) -> Any:
-    """Declare a JSON state column. It may be large, so it is loaded only when needed."""
     return mapped_column(Structured(kind), deferred=True)

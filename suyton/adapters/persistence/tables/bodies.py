@@ -10,8 +10,8 @@ from suyton.domain.authority import PaperAssignment, Role
 from suyton.domain.exemplar.exemplar import Exemplar, ExemplarStage
 from suyton.domain.movement.movement import Movement
 from suyton.domain.rules.terms import UnitKind
+from suyton.domain.units.document_settings import OwnPapers
 from suyton.domain.units.organisation import Seat
-from suyton.domain.units.own_papers import OwnPapers
 
 
 class ProvinceRow(Base):
@@ -28,8 +28,6 @@ class ProvinceRow(Base):
 
 
 class OwnPapersRow(Base):
-    """A province's own settings for its documents."""
-
     __tablename__ = "own_papers"
 
     province_id: Mapped[str] = mapped_column(primary_key=True)
@@ -37,13 +35,11 @@ class OwnPapersRow(Base):
 
 
 class HandoverRow(Base):
-    """A handover of dossiers to the historical archive, with its receipt."""
-
     __tablename__ = "handovers"
 
     province_id: Mapped[str] = mapped_column(primary_key=True)
     key: Mapped[str] = mapped_column(primary_key=True)
-    """The idempotency key of the act that recorded it."""
+    """The idempotency key of the act that recorded the handover."""
     year: Mapped[int]
     receipt: Mapped[str]
     received_on: Mapped[date]
@@ -76,7 +72,7 @@ class BlocYearRow(Base):
     leader_unit_id: Mapped[str]
     deputy_unit_id: Mapped[str]
     member_unit_ids: Mapped[tuple[str, ...]] = mapped_column(Structured(tuple[str, ...]))
-    """In the order of the founding decision."""
+    """The member units, in the order of the decision that created the bloc."""
 
 
 class BlocMemberRow(Base):
@@ -112,13 +108,11 @@ class AccountRow(Base):
     closes_at: Mapped[datetime | None]
     """When the account closes automatically, if its user's departure is planned."""
 
-    def is_open(self, at: datetime) -> bool:
-        """Return whether the account may sign in at ``at``."""
+    def is_active_at(self, at: datetime) -> bool:
         return self.active and (self.closes_at is None or at < self.closes_at)
 
     @classmethod
-    def open_at(cls, at: datetime | BindParameter[datetime]) -> ColumnElement[bool]:
-        """Build ``is_open`` as a SQL condition."""
+    def build_active_filter(cls, at: datetime | BindParameter[datetime]) -> ColumnElement[bool]:
         return and_(cls.active, or_(cls.closes_at.is_(None), cls.closes_at > at))
 
 
@@ -163,8 +157,6 @@ class PasskeyRow(Base):
 
 
 class LinkedIdentityRow(Base):
-    """Links an identity at a single sign-on provider to an account."""
-
     __tablename__ = "provider_ties"
 
     provider: Mapped[str] = mapped_column(primary_key=True)
@@ -203,8 +195,6 @@ class AssignmentRow(Base):
 
 
 class MovementRow(StateRow):
-    """A thematic movement, with what each unit registered."""
-
     __tablename__ = "movements"
 
     province_id: Mapped[str]
@@ -212,8 +202,6 @@ class MovementRow(StateRow):
 
 
 class ExemplarRow(StateRow):
-    """An exemplary model, with the units that apply it."""
-
     __tablename__ = "exemplars"
 
     province_id: Mapped[str]

@@ -24,7 +24,7 @@ from suyton.domain.decision.prints import PrintContent
 from suyton.domain.names import fold_for_search
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
-from suyton.domain.nomination.tasks import awaited_tasks
+from suyton.domain.nomination.tasks import list_open_tasks
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreTable, SheetKind, SheetLine
 from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
@@ -32,39 +32,29 @@ from suyton.domain.sitting.state import Sitting
 
 
 class CaseRow(StateRow):
-    """What all four kinds of case have in common."""
-
     __abstract__ = True
 
     revision: Mapped[int]
     drawn_revision: Mapped[int]
-    """The revision that the columns were derived from.
-
-    A version that knows fewer columns leaves it stale, and the next migration run derives them
-    again.
-    """
+    """The revision the columns were derived from; the next migration fixes what an older release left stale."""
     is_closed: Mapped[bool]
     search_text: Mapped[str]
-    """The searchable words, each after a space, without case and diacritics.
-
-    They are folded in Python, since the databases fold differently.
-    """
+    """Words, each after a space; case and diacritics are folded in Python, since databases fold differently."""
     state: Mapped[Any] = deferred_json_column(object)
 
     @validates("state")
-    def draw(self, _name: str, state: Any) -> Any:
-        super().draw(_name, state)
+    def derive_columns_from_state(self, _name: str, state: Any) -> Any:
+        super().derive_columns_from_state(_name, state)
         self.drawn_revision = state.revision
-        self.search_text = fold_for_search(" ".join(("", *self.said(state))))
+        self.search_text = fold_for_search(" ".join(("", *self.list_searchable_texts(state))))
         return state
 
     @abstractmethod
-    def said(self, state: Any) -> tuple[str, ...]:
-        """Return the texts that a search finds the case by."""
+    def list_searchable_texts(self, state: Any) -> tuple[str, ...]: ...
 
 
-class StandingOfNomination:
-    """The list columns of a nomination that have a daily history."""
+class NominationListColumns:
+    """The columns of the nomination list, whose values are also stored for each past day."""
 
     round_id: Mapped[str]
     bloc_id: Mapped[str]
@@ -77,7 +67,7 @@ class StandingOfNomination:
     stage: Mapped[NominationStage] = mapped_column(EnumText(NominationStage))
     stage_since: Mapped[datetime]
     due_at: Mapped[datetime | None] = mapped_column(DeadlineDateTime(), nullable=False)
-    """The earliest deadline of its tasks."""
+    """The earliest deadline of the nomination's tasks."""
     proposed_at: Mapped[datetime]
     decided_at: Mapped[datetime | None]
     is_closed: Mapped[bool]
@@ -88,7 +78,7 @@ class StandingOfNomination:
     outcome: Mapped[str]
 
 
-class NominationRow(StandingOfNomination, CaseRow):
+class NominationRow(NominationListColumns, CaseRow):
     __tablename__ = "nominations"
     __table_args__ = (
         Index(None, "year", "id"),
@@ -111,28 +101,27 @@ class NominationRow(StandingOfNomination, CaseRow):
     honoured_name: Mapped[str]
     title: Mapped[str]
     sort_name: Mapped[str]
-    """The alphabetical sort key of the honoured name."""
     pack_id: Mapped[str]
     pack_sha256: Mapped[str]
     reason: Mapped[str]
     state: Mapped[Nomination] = deferred_json_column(Nomination)
 
     @validates("state")
-    def draw(self, _name: str, state: Nomination) -> Nomination:
-        super().draw(_name, state)
-        limits = [task.until for task in awaited_tasks(state) if task.until is not None]
-        self.due_at = min(limits, default=None)
+    def derive_columns_from_state(self, _name: str, state: Nomination) -> Nomination:
+        super().derive_columns_from_state(_name, state)
+        deadlines = [task.until for task in list_open_tasks(state) if task.until is not None]
+        self.due_at = min(deadlines, default=None)
         self.proposed_at = state.proposed_at or state.stage_since
         is_person = state.subject_kind is SubjectKind.INDIVIDUAL
         self.sort_name = vietnamese_sort_key(state.honoured_name, is_person=is_person)
         return state
 
-    def said(self, state: Nomination) -> tuple[str, ...]:
+    def list_searchable_texts(self, state: Nomination) -> tuple[str, ...]:
         names = (state.unit_name, state.subject_name)
         return (*names, state.id, state.summary, state.decision_number)
 
 
-class NominationHistoryRow(StandingOfNomination, Base):
+class NominationHistoryRow(NominationListColumns, Base):
     """A nomination's list columns at the end of each day in the range [``since``, ``until``).
 
     A trigger writes it with each audit entry (``migrations/list_columns.py``).
@@ -158,10 +147,7 @@ class NominationHistoryRow(StandingOfNomination, Base):
 
 
 class CaseSnapshotRow(Base):
-    """A snapshot of a round, sitting, decision or movement at the end of a day with an act.
-
-    A trigger writes it with each audit entry (migration 0025).
-    """
+    """A round, sitting, decision or movement at the end of a day; a trigger writes it (migration 0025)."""
 
     __tablename__ = "cases_stood"
 
@@ -181,11 +167,7 @@ class StateBeforeRow(Base):
 
 
 class NominationCountRow(Base):
-    """The precomputed number of nominations in each category.
-
-    Triggers maintain it (migration 0002): counting ten years of cases for every list would take
-    longer than the rest of the page.
-    """
+    """Nomination counts by category, maintained by triggers (migration 0002), since counting is too slow."""
 
     __tablename__ = "nomination_counts"
 
@@ -210,7 +192,7 @@ class RoundRow(CaseRow):
     pack_sha256: Mapped[str]
     state: Mapped[BlocRound] = deferred_json_column(BlocRound)
 
-    def said(self, state: BlocRound) -> tuple[str, ...]:
+    def list_searchable_texts(self, state: BlocRound) -> tuple[str, ...]:
         return (state.bloc_name, str(state.year), state.id)
 
 
@@ -222,10 +204,10 @@ class SittingRow(CaseRow):
     province_id: Mapped[str]
     meets_at: Mapped[datetime]
     convened_at: Mapped[datetime]
-    """When it was first recorded; it never changes, so lists can be paged by it."""
+    """When the sitting was first recorded; it never changes, so lists can be paged by it."""
     state: Mapped[Sitting] = deferred_json_column(Sitting)
 
-    def said(self, state: Sitting) -> tuple[str, ...]:
+    def list_searchable_texts(self, state: Sitting) -> tuple[str, ...]:
         day = state.meets_at.astimezone(HANOI)
         return (state.council_name, f"{day:%d/%m/%Y}", state.id)
 
@@ -250,7 +232,7 @@ class DecisionRow(CaseRow):
     code: Mapped[str]
     published_at: Mapped[datetime | None]
     drafted_at: Mapped[datetime]
-    """When it was first recorded; it never changes, so lists can be paged by it."""
+    """When the decision was first recorded; it never changes, so lists can be paged by it."""
     kind: Mapped[DecisionKind] = mapped_column(EnumText(DecisionKind))
     honoured_name: Mapped[str]
     names: Mapped[int]
@@ -261,7 +243,7 @@ class DecisionRow(CaseRow):
     total_vnd: Mapped[int] = mapped_column(BigInteger)
     state: Mapped[Decision] = deferred_json_column(Decision)
 
-    def said(self, state: Decision) -> tuple[str, ...]:
+    def list_searchable_texts(self, state: Decision) -> tuple[str, ...]:
         return (state.number, state.title, state.id)
 
 
@@ -273,9 +255,9 @@ class ReservationRow(Base):
 
     nomination_id: Mapped[str] = mapped_column(primary_key=True)
     noun: Mapped[str] = mapped_column(primary_key=True)
-    """``sitting`` or ``decision``: what kind of list it is on."""
+    """The type of case that reserved the nomination: ``sitting`` or ``decision``."""
     holder: Mapped[str]
-    """The chain of the sitting or decision."""
+    """The audit chain of the sitting or decision that reserved the nomination."""
 
 
 class DecisionNumberRow(Base):
@@ -292,10 +274,7 @@ class DecisionNumberRow(Base):
 
 
 class NumberGivenRow(Base):
-    """A number and its holder, both unique.
-
-    The holder is a decision or, in the golden book, a decision and a nomination.
-    """
+    """A number given to a decision, or a golden-book number, whose ``decision_id`` also holds the nomination."""
 
     __tablename__ = "numbers_given"
 
@@ -307,8 +286,6 @@ class NumberGivenRow(Base):
 
 
 class DecisionFileRow(Base):
-    """The SHA-256 hash of a decision's file, and the stage that the file belongs to."""
-
     __tablename__ = "decision_files"
 
     sha256: Mapped[str] = mapped_column(primary_key=True)
@@ -317,7 +294,7 @@ class DecisionFileRow(Base):
 
 
 class DecisionPrintRow(Base):
-    """What one version of a draft said when it was printed for signing by hand."""
+    """The content of one version of a draft decision, as printed for signing by hand."""
 
     __tablename__ = "decision_prints"
 

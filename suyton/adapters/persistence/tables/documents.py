@@ -8,13 +8,10 @@ from sqlalchemy.orm import Mapped, mapped_column
 from suyton.adapters.persistence.tables.base import Base, Structured
 from suyton.domain.documents import DocumentReference
 
-Typed = tuple[tuple[str, str], ...]
-"""Names and texts of a form's fields, in its order."""
+FormFieldValues = tuple[tuple[str, str], ...]
 
 
 class UploadRow(Base):
-    """A file that an account uploaded, with the name that it had then."""
-
     __tablename__ = "documents_handed_in"
     __table_args__ = (Index(None, "account_id", "at"),)
 
@@ -36,14 +33,12 @@ class DocumentUseRow(Base):
 
 
 class FormDraftRow(Base):
-    """What an account has typed into one form of one page, and the files it chose there."""
-
     __tablename__ = "form_drafts"
 
     account_id: Mapped[str] = mapped_column(primary_key=True)
     place: Mapped[str] = mapped_column(primary_key=True)
     act: Mapped[str] = mapped_column(primary_key=True)
     title: Mapped[str]
-    typed: Mapped[Typed] = mapped_column(Structured(Typed))
+    typed: Mapped[FormFieldValues] = mapped_column(Structured(FormFieldValues))
     papers: Mapped[tuple[DocumentReference, ...]] = mapped_column(Structured(tuple[DocumentReference, ...]))
     saved_at: Mapped[datetime] = mapped_column(index=True)

@@ -6,16 +6,14 @@ from sqlalchemy import Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.adapters.persistence.tables.base import BIG_ID, Base, EnumText, StateRow, Structured, deferred_json_column
-from suyton.domain.letters import Rhythm
-from suyton.domain.many import ManyActs
+from suyton.domain.bulk_acts import BulkAct
+from suyton.domain.email_preferences import EmailFrequency
 
-LONG_AGO = "2026-01-01T00:00:00.000000+00:00"
+DEFAULT_CHOSEN_AT = "2026-01-01T00:00:00.000000+00:00"
 """The default ``chosen_at`` of e-mail preferences that are older than that column."""
 
 
 class BookmarkRow(Base):
-    """A user's named bookmark."""
-
     __tablename__ = "kept_links"
     __table_args__ = (UniqueConstraint("account_id", "address"),)
 
@@ -26,8 +24,6 @@ class BookmarkRow(Base):
 
 
 class NoticesSeenRow(Base):
-    """When somebody last looked at their notices."""
-
     __tablename__ = "notices_seen"
 
     account_id: Mapped[str] = mapped_column(primary_key=True)
@@ -35,17 +31,15 @@ class NoticesSeenRow(Base):
 
 
 class EmailPreferenceRow(Base):
-    """A user's e-mail address and preferences."""
-
     __tablename__ = "mail_wishes"
 
     account_id: Mapped[str] = mapped_column(primary_key=True)
     address: Mapped[str]
     language: Mapped[str]
-    waiting: Mapped[Rhythm] = mapped_column(EnumText(Rhythm), server_default="morning")
-    due: Mapped[Rhythm] = mapped_column(EnumText(Rhythm), server_default="morning")
-    news: Mapped[Rhythm] = mapped_column(EnumText(Rhythm), server_default="morning")
-    chosen_at: Mapped[datetime] = mapped_column(server_default=LONG_AGO)
+    waiting: Mapped[EmailFrequency] = mapped_column(EnumText(EmailFrequency), server_default="morning")
+    due: Mapped[EmailFrequency] = mapped_column(EnumText(EmailFrequency), server_default="morning")
+    news: Mapped[EmailFrequency] = mapped_column(EnumText(EmailFrequency), server_default="morning")
+    chosen_at: Mapped[datetime] = mapped_column(server_default=DEFAULT_CHOSEN_AT)
 
 
 class SentEmailRow(Base):
@@ -59,12 +53,12 @@ class SentEmailRow(Base):
     subject: Mapped[str]
     text: Mapped[str]
     refusal: Mapped[str]
-    rhythm: Mapped[Rhythm] = mapped_column(EnumText(Rhythm), server_default="morning")
+    rhythm: Mapped[EmailFrequency] = mapped_column(EnumText(EmailFrequency), server_default="morning")
     reported: Mapped[tuple[str, ...] | None] = mapped_column(Structured(tuple[str, ...]))
 
 
 class RecordReaderRow(Base):
-    """A day on which a user outside a unit read a disciplinary measure on it or its people."""
+    """A day on which a user read a disciplinary measure of another unit or its people."""
 
     __tablename__ = "record_readers"
 
@@ -73,11 +67,9 @@ class RecordReaderRow(Base):
     day: Mapped[date] = mapped_column(primary_key=True)
 
 
-class ManyActsRow(StateRow):
-    """A bulk act on many cases, with the result for each."""
-
+class BulkActRow(StateRow):
     __tablename__ = "many_acts"
     __table_args__ = (Index(None, "account_id"),)
 
     account_id: Mapped[str]
-    state: Mapped[ManyActs] = deferred_json_column(ManyActs)
+    state: Mapped[BulkAct] = deferred_json_column(BulkAct)

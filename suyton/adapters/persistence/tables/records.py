@@ -1,4 +1,4 @@
-"""Tables for the records of persons, households and collectives, and what cases use up."""
+"""Tables for the records of persons, households and collectives, and claimed achievements."""
 
 from datetime import datetime
 
@@ -6,13 +6,13 @@ from sqlalchemy import Index
 from sqlalchemy.orm import Mapped, mapped_column
 
 from suyton.adapters.persistence.tables.base import Base, EnumText, Json
-from suyton.domain.record.keeping import FactStanding
+from suyton.domain.record.fact_acts import FactStanding
 from suyton.domain.record.record import FactKind
 from suyton.domain.rules.terms import SubjectKind
 
 
 class SubjectRow(Base):
-    """The owner of a record. A unit is added with its first fact, a person with a nomination."""
+    """A subject with a record. A unit's row is added with its first fact, a person's with a nomination."""
 
     __tablename__ = "subjects"
     __table_args__ = (Index(None, "unit_id"),)
@@ -26,8 +26,6 @@ class SubjectRow(Base):
 
 
 class FactRow(Base):
-    """One fact. The columns serve queries; the details are in ``content``."""
-
     __tablename__ = "facts"
     __table_args__ = (Index(None, "subject_id", "year"),)
 
@@ -36,7 +34,7 @@ class FactRow(Base):
     kind: Mapped[FactKind] = mapped_column(EnumText(FactKind))
     year: Mapped[int]
     content: Mapped[Json]
-    """The fact's own dataclass, by ``kind``."""
+    """The details, as JSON of the dataclass that belongs to ``kind``."""
     standing: Mapped[FactStanding] = mapped_column(EnumText(FactStanding))
     declared_by: Mapped[str]
     declared_at: Mapped[datetime]
@@ -55,7 +53,7 @@ class ClosedYearRow(Base):
     closed_by: Mapped[str]
 
 
-class UseRow(Base):
+class ClaimedAchievementRow(Base):
     """An achievement or initiative that a live case has claimed.
 
     The primary key limits it to one case. If several may share it, ``what`` also holds its key, and

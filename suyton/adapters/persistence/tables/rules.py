@@ -39,8 +39,6 @@ class CarriedRulesRow(Base):
 
 
 class RuleEditionRow(Base):
-    """A rule pack in readable form, provision by provision."""
-
     __tablename__ = "rule_editions"
 
     id: Mapped[str] = mapped_column(primary_key=True)

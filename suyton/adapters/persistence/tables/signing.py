@@ -28,7 +28,7 @@ class CertificateRow(Base):
 
 
 class CertificateFileRow(Base):
-    """A bound certificate as PEM, followed by the authorities that came in the same file."""
+    """A bound certificate as PEM, followed by the CA certificates that came in the same file."""
 
     __tablename__ = "certificate_files"
 

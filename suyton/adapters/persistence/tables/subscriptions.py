@@ -24,20 +24,20 @@ class SubscriptionRow(StateRow):
     """The receiver has asked that nothing be sent before this time."""
 
 
-class UnsentRow(Base):
+class UnsentEventRow(Base):
     """An undelivered event: it failed, or is queued behind another of the same case."""
 
     __tablename__ = "unsent_events"
 
     subscription_id: Mapped[str] = mapped_column(ForeignKey("subscriptions.id"), primary_key=True)
     place: Mapped[int] = mapped_column(BIG_ID, primary_key=True, autoincrement=False)
-    """0 for the challenge that checks whether the receiver has the key."""
+    """The audit log position; 0 for the challenge that checks the receiver's key."""
     tag: Mapped[str]
     at: Mapped[datetime]
     chain: Mapped[str]
     tries: Mapped[int]
     due_at: Mapped[datetime | None]
-    """When it is retried; NULL once all attempts have failed."""
+    """The time of the next retry; NULL once all attempts have failed."""
     answer: Mapped[str]
     """The result of the last attempt: an HTTP status, or a word for why there was none."""
 

@@ -1,38 +1,38 @@
-"""One desk for the tests that only read; a fresh one for those that change keys or trust."""
+"""A shared signing kit for read-only tests, and a fresh one for tests that change keys or trust."""
 
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
-from tests.adapters.documents.signing.desk import ON_TOKEN, Desk
+from tests.adapters.documents.signing.kit import ON_TOKEN, SigningKit
 from tests.support.softhsm import SoftTokens
 
 
 @pytest.fixture(scope="session")
-def desk(tmp_path_factory: pytest.TempPathFactory) -> Desk:
-    return Desk(tmp_path_factory.mktemp("desk"))
+def kit(tmp_path_factory: pytest.TempPathFactory) -> SigningKit:
+    return SigningKit(tmp_path_factory.mktemp("desk"))
 
 
 @pytest.fixture
-def own_desk(tmp_path: Path) -> Desk:
-    return Desk(tmp_path)
+def own_kit(tmp_path: Path) -> SigningKit:
+    return SigningKit(tmp_path)
 
 
 @pytest.fixture(scope="session")
-def tokens(tokens: SoftTokens, desk: Desk) -> SoftTokens:
-    """With a token of each kind of key."""
+def tokens(tokens: SoftTokens, kit: SigningKit) -> SoftTokens:
+    """Add a token for each kind of key."""
     for kind in ("p256", "rsa"):
         tokens.plug_in(kind)
-        tokens.put(kind, desk.authority.issue(f"Người giữ {kind}", kind))
+        tokens.put(kind, kit.authority.issue(f"Người giữ {kind}", kind))
     return tokens
 
 
 @pytest.fixture
-def on_token(desk: Desk, tokens: SoftTokens, request: pytest.FixtureRequest) -> Iterator[str]:
-    """The holder of the key on a token of that kind; the desk forgets it afterwards."""
-    told = desk.folder / "keys" / f"{ON_TOKEN}.toml"
+def on_token(kit: SigningKit, tokens: SoftTokens, request: pytest.FixtureRequest) -> Iterator[str]:
+    """Yield the holder of a key on a token of the requested kind, then remove its key file."""
+    key_file = kit.folder / "keys" / f"{ON_TOKEN}.toml"
     lines = (f'module = "{tokens.module}"', f'token = "{request.param}"', 'key = "key"')
-    told.write_text("\n".join(lines), encoding="utf-8")
+    key_file.write_text("\n".join(lines), encoding="utf-8")
     yield ON_TOKEN
-    told.unlink()
+    key_file.unlink()

@@ -1,4 +1,4 @@
-"""What is seen on the page: the signature's picture in its place, the seal over its left third."""
+"""The signature image appears in its field, and the seal covers its left third."""
 
 from collections.abc import Callable
 from io import BytesIO
@@ -8,13 +8,13 @@ import pytest
 from PIL import Image
 from pypdf import PdfReader
 
-from suyton.adapters.documents.rendering import Place
+from suyton.adapters.documents.rendering import FieldPosition
 from suyton.adapters.documents.signing.number_fields import ANNEX_NUMBER
-from suyton.demo.keys import demonstration_seal, demonstration_signature
+from suyton.demo.keys import render_demo_seal_png, render_demo_signature_png
 from suyton.ports.documents import SEAL, SIGNATURE
-from tests.adapters.documents.samples import draw
-from tests.adapters.documents.signing.desk import APPEARANCES, Desk, drawn
-from tests.papers.samples import long_grant, said
+from tests.adapters.documents.samples import render_paper
+from tests.adapters.documents.signing.kit import APPEARANCES, SigningKit, render_decision
+from tests.papers.samples import long_grant, paper_content
 
 DOTS_PER_MM = 6
 FRINGES = 0.001
@@ -22,22 +22,22 @@ FRINGES = 0.001
 
 
 @pytest.fixture
-def with_pictures(own_desk: Desk) -> Desk:
-    keys = own_desk.folder / "keys"
-    (keys / "chu-tich.png").write_bytes(demonstration_signature())
-    (keys / "seal_bac-kan.png").write_bytes(demonstration_seal())
-    return own_desk
+def with_pictures(own_kit: SigningKit) -> SigningKit:
+    keys = own_kit.folder / "keys"
+    (keys / "chu-tich.png").write_bytes(render_demo_signature_png())
+    (keys / "seal_bac-kan.png").write_bytes(render_demo_seal_png())
+    return own_kit
 
 
-def seen(pdf: bytes, place: Place) -> Image.Image:
-    """What a reader shows in that place of the page."""
+def render_area(pdf: bytes, place: FieldPosition) -> Image.Image:
+    """Render this area of the page as a PDF viewer would."""
     document = pypdfium2.PdfDocument(pdf)
     document.init_forms()
     page = document[place.page - 1].render(scale=DOTS_PER_MM * 25.4 / 72, may_draw_forms=True)
     left, top = place.left * DOTS_PER_MM, place.top * DOTS_PER_MM
     right, bottom = left + place.width * DOTS_PER_MM, top + place.height * DOTS_PER_MM
-    shown: Image.Image = page.to_pil().convert("RGB")
-    return shown.crop((int(left), int(top), int(right), int(bottom)))
+    page_image: Image.Image = page.to_pil().convert("RGB")
+    return page_image.crop((int(left), int(top), int(right), int(bottom)))
 
 
 def pixels(picture: Image.Image) -> list[tuple[int, int, int]]:
@@ -60,13 +60,13 @@ def share(picture: Image.Image, colour: Callable[[tuple[int, int, int]], bool]) 
 
 
 def test_the_signature_is_blue_and_the_seal_is_red_over_its_left_third(with_pictures):
-    places = drawn().places
-    assert share(seen(with_pictures.paper, places[SIGNATURE]), is_blue) == 0
-    signed = seen(with_pictures.signed, places[SIGNATURE])
+    places = render_decision().places
+    assert share(render_area(with_pictures.paper, places[SIGNATURE]), is_blue) == 0
+    signed = render_area(with_pictures.signed, places[SIGNATURE])
     assert share(signed, is_blue) > 0.01
     assert share(signed, is_red) < FRINGES
 
-    sealed = seen(with_pictures.sealed, places[SIGNATURE])
+    sealed = render_area(with_pictures.sealed, places[SIGNATURE])
     third = sealed.width // 3
     left = sealed.crop((0, 0, third, sealed.height))
     right = sealed.crop((third + 2, 0, sealed.width, sealed.height))
@@ -75,19 +75,19 @@ def test_the_signature_is_blue_and_the_seal_is_red_over_its_left_third(with_pict
     assert share(right, is_blue) > 0.01
 
 
-def test_the_seal_is_drawn_in_its_real_size(with_pictures):
-    place = drawn().places[SEAL]
+def test_the_seal_is_rendered_at_its_real_size(with_pictures):
+    place = render_decision().places[SEAL]
     assert (place.width, place.height) == (36, 36)
-    shown = seen(with_pictures.sealed, place)
+    image = render_area(with_pictures.sealed, place)
     reds = [
-        (number % shown.width, number // shown.width) for number, pixel in enumerate(pixels(shown)) if is_red(pixel)
+        (number % image.width, number // image.width) for number, pixel in enumerate(pixels(image)) if is_red(pixel)
     ]
     across = max(x for x, _ in reds) - min(x for x, _ in reds)
     assert across / DOTS_PER_MM == pytest.approx(36 * 0.98, abs=0.7)
 
 
-def test_without_pictures_name_and_hanoi_time_are_written(desk):
-    text = written(desk.sealed)
+def test_without_pictures_name_and_hanoi_time_are_written(kit):
+    text = written(kit.sealed)
     assert "Nông Văn A" in text
     assert "09:30 05/01/2024" in text
     assert "tỉnh Bắc Kạn" in text
@@ -100,8 +100,8 @@ def test_the_picture_of_a_signature_stands_alone(with_pictures):
 
 @pytest.mark.parametrize("number", ["09/QĐ-UBND", "1000/QĐ-UBND", "3127/QĐ-UBND", "113127/QĐ-UBND"])
 def test_a_number_never_breaks(number):
-    annex = draw(said(long_grant(12))).places[ANNEX_NUMBER]
-    line = APPEARANCES.line(number, (annex.width, annex.height), italic=True, side="center")
+    annex = render_paper(paper_content(long_grant(12))).places[ANNEX_NUMBER]
+    line = APPEARANCES.render_text_line(number, (annex.width, annex.height), italic=True, side="center")
     (page,) = pypdfium2.PdfDocument(line)
     assert page.get_textpage().get_text_range() == number
 
@@ -119,7 +119,7 @@ def written(pdf: bytes) -> str:
 
 
 def test_demonstration_pictures_are_transparent_and_always_the_same():
-    for make, size in ((demonstration_signature, (600, 264)), (demonstration_seal, (432, 432))):
+    for make, size in ((render_demo_signature_png, (600, 264)), (render_demo_seal_png, (432, 432))):
         picture = Image.open(BytesIO(make()))
         assert (picture.mode, picture.size) == ("RGBA", size)
         assert picture.getpixel((0, 0)) == (255, 255, 255, 0)
@@ -127,7 +127,7 @@ def test_demonstration_pictures_are_transparent_and_always_the_same():
         assert Image.open(BytesIO(make())).tobytes() == picture.tobytes()
 
 
-def test_faces_are_embedded_for_every_drawing(with_pictures):
+def test_fonts_are_embedded_for_every_appearance(with_pictures):
     assert fonts_not_embedded(with_pictures.sealed) == set()
 
 
@@ -135,8 +135,8 @@ def fonts_not_embedded(pdf: bytes) -> set[str]:
     lacking: set[str] = set()
     for thing in PdfReader(BytesIO(pdf)).pages:
         for widget in thing.get("/Annots", ()):
-            drawing = widget.get_object().get("/AP", {}).get("/N")
-            fonts = drawing["/Resources"].get("/Font", {}) if drawing else {}
+            appearance = widget.get_object().get("/AP", {}).get("/N")
+            fonts = appearance["/Resources"].get("/Font", {}) if appearance else {}
             for font in fonts.values():
                 below = font.get_object()["/DescendantFonts"][0].get_object()
                 if "/FontFile2" not in below["/FontDescriptor"]:

@@ -1,4 +1,4 @@
-"""Papers are what they claim, PDF/A-2a and PDF/UA-1, whatever is added to them: veraPDF looks."""
+"""veraPDF confirms that papers stay PDF/A-2a and PDF/UA-1, whatever is added to them."""
 
 import subprocess
 from pathlib import Path
@@ -12,15 +12,15 @@ BEFORE = ("council_minutes", "submission_letter", "achievement_report")
 
 
 @needs_verapdf
-def test_every_paper_may_go_to_the_archive(desk, tmp_path):
-    """In one run, since veraPDF takes long to start."""
+def test_every_paper_may_go_to_the_archive(kit, tmp_path):
+    """All papers are checked in one run, because veraPDF starts slowly."""
     papers = {name: sample_pdf(name) for name in (*LOOKED_AT, *BEFORE)}
-    stages = {"laid": desk.paper, "signed": desk.signed}
-    papers |= stages | {"numbered": desk.numbered, "sealed": desk.sealed}
+    stages = {"laid": kit.paper, "signed": kit.signed}
+    papers |= stages | {"numbered": kit.numbered, "sealed": kit.sealed}
     for name, pdf in papers.items():
         (tmp_path / f"{name}.pdf").write_bytes(pdf)
     done = subprocess.run(
         [verapdf(), "--format", "text", *map(str, tmp_path.iterdir())], capture_output=True, check=False, text=True
     )
-    said = {(Path(path).stem, claim): word for word, path, claim in map(str.split, done.stdout.splitlines())}
-    assert said == {(name, claim): "PASS" for name in papers for claim in ("2a", "ua1")}
+    results = {(Path(path).stem, claim): word for word, path, claim in map(str.split, done.stdout.splitlines())}
+    assert results == {(name, claim): "PASS" for name in papers for claim in ("2a", "ua1")}

@@ -9,21 +9,21 @@ from suyton.adapters.documents.signing.certificates import require_valid_certifi
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.errors import CertificateUntrusted
 from suyton.wording import LANGUAGES, Wording
-from tests.adapters.documents.signing.desk import AT, CHAIRMAN, SECRET, refused
-from tests.support.pki import VALID_FROM, VALID_TO, Authority, altered, government_chain, lay_trust
+from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET, refused
+from tests.support.pki import VALID_FROM, VALID_TO, Authority, altered, government_chain, write_trust
 
 YESTERDAY = AT - timedelta(days=1)
 
 
 def check(issued, folder, crls=()):
-    require_valid_certificate(x509.Certificate.load(issued.der), TrustFolder(folder).now(), AT, crls=crls)
+    require_valid_certificate(x509.Certificate.load(issued.der), TrustFolder(folder).load_snapshot(), AT, crls=crls)
 
 
 def find_cause(issued, folder, crls=()):
     with pytest.raises(CertificateUntrusted) as refusal:
         check(issued, folder, crls)
     facts = refusal.value.facts
-    assert all(Wording.load().has(one, f"distrust.{facts['cause']}") for one in LANGUAGES)
+    assert all(Wording.load().has_message(one, f"distrust.{facts['cause']}") for one in LANGUAGES)
     return facts["cause"], facts["authority"]
 
 
@@ -35,7 +35,7 @@ def root():
 @pytest.fixture
 def authority(root, tmp_path):
     below = root.below("CA")
-    lay_trust(tmp_path, root, below)
+    write_trust(tmp_path, root, below)
     return below
 
 
@@ -43,7 +43,7 @@ def test_an_entered_authority_is_trusted_although_its_chain_and_lists_use_sha1(t
     root, authority = government_chain()
     signer, dismissed = authority.issue("Nông Văn A", "rsa"), authority.issue("Hà Văn B", "rsa")
     authority.revoke(dismissed, VALID_FROM)
-    lay_trust(tmp_path, root, authority)
+    write_trust(tmp_path, root, authority)
     assert x509.Certificate.load(signer.der).hash_algo == "sha1"
     check(signer, tmp_path)
     assert refused(lambda: check(dismissed, tmp_path)) == "certificate_revoked"
@@ -51,14 +51,14 @@ def test_an_entered_authority_is_trusted_although_its_chain_and_lists_use_sha1(t
 
 def test_md5_is_refused_even_from_an_entered_authority(tmp_path):
     root = Authority.root("CA cũ", "md5")
-    lay_trust(tmp_path, root)
+    write_trust(tmp_path, root)
     assert find_cause(root.issue("A"), tmp_path) == ("weak_algorithm", "CA cũ")
     root.digest = "sha1"
     assert find_cause(root.issue("A"), tmp_path) == ("list_invalid", "CA cũ")
 
 
 def test_sha1_is_not_allowed_as_the_digest_of_a_document():
-    policy = TrustFolder(None).now().context(AT).algorithm_policy
+    policy = TrustFolder(None).load_snapshot().build_path_context(AT).algorithm_policy
     assert not policy.digest_algorithm_allowed(algos.DigestAlgorithm({"algorithm": "sha1"}), AT)
 
 
@@ -86,7 +86,7 @@ def test_an_altered_certificate_is_named(authority, tmp_path):
 
 def test_an_expired_authority_is_named(root, tmp_path):
     expired = Authority(root.issue("CA", valid_to=YESTERDAY, is_ca=True))
-    lay_trust(tmp_path, root, expired)
+    write_trust(tmp_path, root, expired)
     assert find_cause(expired.issue("A"), tmp_path) == ("authority_expired", "CA")
 
 
@@ -96,7 +96,7 @@ def test_a_certificate_that_is_not_for_signing_is_named(authority, tmp_path):
 
 def test_a_signer_cannot_act_as_an_authority(root, tmp_path):
     signer = Authority(root.issue("Người ký"))
-    lay_trust(tmp_path, root, signer)
+    write_trust(tmp_path, root, signer)
     assert find_cause(signer.issue("A"), tmp_path) == ("path_invalid", "Người ký")
 
 
@@ -128,12 +128,12 @@ def test_a_list_in_a_signed_file_cannot_borrow_the_signature_of_an_expired_one(a
 
 def test_a_revoked_authority_takes_its_certificates_with_it(root, authority, tmp_path):
     root.revoke(authority.own, YESTERDAY)
-    lay_trust(tmp_path, root, authority)
+    write_trust(tmp_path, root, authority)
     assert refused(lambda: check(authority.issue("A"), tmp_path)) == "certificate_revoked"
 
 
-def test_signing_names_the_cause(own_desk):
-    (own_desk.folder / "trust" / "crls" / "1.crl").unlink()
+def test_signing_names_the_cause(own_kit):
+    (own_kit.folder / "trust" / "crls" / "1.crl").unlink()
     with pytest.raises(CertificateUntrusted) as refusal:
-        own_desk.signer.ready(CHAIRMAN, SECRET, AT)
+        own_kit.signer.ready(CHAIRMAN, SECRET, AT)
     assert refusal.value.facts["cause"] == "list_missing"

@@ -1,8 +1,8 @@
-"""A byte changed anywhere in a signed file is found: by the examination, or by the file's SHA-256.
+"""A byte changed anywhere in a signed file is detected, by validation or by the file's SHA-256.
 
-The examination finds every change of what is signed, of the signature, of its signer's certificate
-and of what fills up its place. What it cannot find carries no meaning for it: the outer head of the
-CMS object and certificates beside the signer's. Those change the SHA-256, which the register keeps.
+Validation detects every change to the signed content, the signature, the signer's certificate and the padding. It
+ignores the outer header of the CMS object and certificates other than the signer's. Changing those changes the SHA-256,
+which the database stores.
 """
 
 import logging
@@ -17,7 +17,7 @@ from cryptography.hazmat.primitives.serialization import Encoding
 
 from suyton.adapters.documents.signing import checker
 from suyton.domain.decision.signing import Examination
-from tests.adapters.documents.signing.desk import Desk
+from tests.adapters.documents.signing.kit import SigningKit
 
 SEED = 20240105
 STRUCTURE = re.compile(
@@ -28,7 +28,7 @@ STRUCTURE = re.compile(
 
 @pytest.fixture(autouse=True)
 def quiet() -> Iterator[None]:
-    """pyHanko tells at length what it finds in broken files."""
+    """Silence pyHanko, which logs at length about broken files."""
     logging.disable(logging.CRITICAL)
     yield
     logging.disable(logging.NOTSET)
@@ -48,45 +48,45 @@ def changed(pdf: bytes, position: int, chance: random.Random) -> bytes:
     return pdf[:position] + bytes([byte]) + pdf[position + 1 :]
 
 
-def goes_unnoticed(desk: Desk, good: Examination, altered: bytes) -> bool:
+def goes_unnoticed(desk: SigningKit, good: Examination, altered: bytes) -> bool:
     found = desk.checker.examine(altered)
     assert found.sha256 != good.sha256
-    return without_sums(found) == without_sums(good)
+    return without_hashes(found) == without_hashes(good)
 
 
-def without_sums(examined: Examination) -> Examination:
-    """What it says of the signatures, whichever file they stand in."""
+def without_hashes(examined: Examination) -> Examination:
+    """Return the findings on the signatures, without what identifies the file."""
     signatures = tuple(replace(one, sha256="") for one in examined.signatures)
     return replace(examined, sha256="", signatures=signatures)
 
 
-def test_a_byte_changed_outside_the_signature_is_always_found(desk):
-    pdf, chance = desk.signed, random.Random(SEED)
+def test_a_byte_changed_outside_the_signature_is_always_found(kit):
+    pdf, chance = kit.signed, random.Random(SEED)
     start, end = contents_of(pdf)
     marks = [place for match in STRUCTURE.finditer(pdf) for place in range(*match.span())]
     positions = chance.sample(range(len(pdf)), 250) + chance.sample(marks, 150)
     outside = [position for position in positions if not start <= position < end]
     assert len(outside) > 350
-    good = desk.checker.examine(pdf)
-    assert [at for at in outside if goes_unnoticed(desk, good, changed(pdf, at, chance))] == []
+    good = kit.checker.examine(pdf)
+    assert [at for at in outside if goes_unnoticed(kit, good, changed(pdf, at, chance))] == []
 
 
-def test_within_the_signature_only_what_means_nothing_to_it_goes_unnoticed(desk):
-    pdf, chance = desk.signed, random.Random(SEED)
+def test_within_the_signature_only_what_means_nothing_to_it_goes_unnoticed(kit):
+    pdf, chance = kit.signed, random.Random(SEED)
     start, end = contents_of(pdf)
     contents = bytes.fromhex(pdf[start:end].decode())
     positions = chance.sample(range(start, end), 300)
-    good = desk.checker.examine(pdf)
+    good = kit.checker.examine(pdf)
     unnoticed = {
-        (position - start) // 2 for position in positions if goes_unnoticed(desk, good, changed(pdf, position, chance))
+        (position - start) // 2 for position in positions if goes_unnoticed(kit, good, changed(pdf, position, chance))
     }
-    assert unnoticed <= meaningless(desk, contents)
+    assert unnoticed <= meaningless(kit, contents)
     # The authorities' certificates take up about a third of the place.
     assert len(unnoticed) < 120
 
 
-def meaningless(desk: Desk, contents: bytes) -> set[int]:
-    """The bytes of the authorities' certificates, and of what stands before the first of all."""
+def meaningless(desk: SigningKit, contents: bytes) -> set[int]:
+    """Locate the authorities' certificates and the bytes before the first certificate."""
     others = [one.public_bytes(Encoding.DER) for one in desk.chairman.chain]
     places = [contents.index(der) for der in others]
     own = contents.index(desk.chairman.der)
@@ -96,49 +96,49 @@ def meaningless(desk: Desk, contents: bytes) -> set[int]:
     return free
 
 
-def test_what_fills_up_the_place_of_the_signature_is_zeros(desk):
-    pdf = desk.signed
+def test_what_fills_up_the_place_of_the_signature_is_zeros(kit):
+    pdf = kit.signed
     start, end = contents_of(pdf)
     length = peek(bytes.fromhex(pdf[start:end].decode()))
     for position in (start + 2 * length, (start + 2 * length + end) // 2, end - 1):
-        (facts,) = desk.checker.examine(pdf[:position] + b"1" + pdf[position + 1 :]).signatures
+        (facts,) = kit.checker.examine(pdf[:position] + b"1" + pdf[position + 1 :]).signatures
         assert not facts.intact
 
 
-def test_a_letter_in_another_case_is_found(desk):
-    pdf = desk.signed
+def test_a_change_of_letter_case_is_detected(kit):
+    pdf = kit.signed
     start, end = contents_of(pdf)
     position = next(at for at in range(start, end) if pdf[at : at + 1] in b"ABCDEF")
     altered = pdf[:position] + pdf[position : position + 1].lower() + pdf[position + 1 :]
-    (facts,) = desk.checker.examine(altered).signatures
+    (facts,) = kit.checker.examine(altered).signatures
     assert not facts.intact
 
 
-def test_all_of_it_in_the_other_case_is_the_same_signature_in_another_file(desk):
-    pdf = desk.signed
+def test_all_of_it_in_the_other_case_is_the_same_signature_in_another_file(kit):
+    pdf = kit.signed
     start, end = contents_of(pdf)
     altered = pdf[:start] + pdf[start:end].lower() + pdf[end:]
-    assert goes_unnoticed(desk, desk.checker.examine(pdf), altered)
+    assert goes_unnoticed(kit, kit.checker.examine(pdf), altered)
 
 
 @pytest.mark.parametrize("end", [0, 1, 100, 5000, -1, -2000, -6000])
-def test_a_file_cut_short_is_never_good(desk, end):
-    found = desk.checker.examine(desk.signed[:end])
+def test_a_file_cut_short_is_never_good(kit, end):
+    found = kit.checker.examine(kit.signed[:end])
     assert not any(one.fault == "" and found.whole for one in found.signatures)
 
 
 @pytest.mark.parametrize("foreign", [b"", b"%PDF-1.7", b"PK\x03\x04", b"\x00" * 5000, b"%PDF-1.7\n" + b"<<" * 5000])
-def test_what_is_no_pdf_is_a_finding(desk, foreign):
-    found = desk.checker.examine(foreign)
+def test_what_is_no_pdf_is_a_finding(kit, foreign):
+    found = kit.checker.examine(foreign)
     assert (found.readable, found.signatures, found.whole) == (False, (), False)
 
 
-def test_a_pdf_without_a_signature_is_readable_and_holds_none(desk):
-    found = desk.checker.examine(desk.paper)
+def test_a_pdf_without_a_signature_is_readable_and_holds_none(kit):
+    found = kit.checker.examine(kit.paper)
     assert (found.readable, found.signatures, found.whole) == (True, (), False)
 
 
-def test_a_file_with_more_signatures_than_any_paper_is_not_worked_through(desk, monkeypatch):
-    monkeypatch.setattr(checker, "MOST_SIGNATURES", 1)
-    assert desk.checker.examine(desk.signed).readable
-    assert not desk.checker.examine(desk.sealed).readable
+def test_a_file_with_more_signatures_than_any_paper_is_not_worked_through(kit, monkeypatch):
+    monkeypatch.setattr(checker, "MAX_SIGNATURES", 1)
+    assert kit.checker.examine(kit.signed).readable
+    assert not kit.checker.examine(kit.sealed).readable

@@ -14,14 +14,14 @@ from suyton.adapters.documents.signing.certificates import require_valid_certifi
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.fetching import RevocationFetcher
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
-from suyton.adapters.documents.signing.signer import Level
+from suyton.adapters.documents.signing.signer import PadesLevel
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.domain.errors import DomainError
 from suyton.ports.documents import SIGNATURE, SigningWish
-from tests.adapters.documents.signing.desk import AT, CHAIRMAN, SECRET
+from tests.adapters.documents.signing.kit import AT, CHAIRMAN, SECRET
 from tests.adapters.documents.signing.test_levels import signer_of
 from tests.support.online_authority import online_authority
-from tests.support.pki import VALID_FROM, Authority, Issued, altered, government_chain, lay_trust
+from tests.support.pki import VALID_FROM, Authority, Issued, altered, government_chain, write_trust
 from tests.support.time_stamps import time_stamps
 
 HOUR = timedelta(hours=1)
@@ -31,7 +31,7 @@ class Service:
     """Trusts these authorities, and has none of their lists."""
 
     def __init__(self, folder, database, *authorities):
-        self.folder, self.store = lay_trust(folder, *authorities), database.revocations
+        self.folder, self.store = write_trust(folder, *authorities), database.revocations
         for file in (folder / "crls").iterdir():
             file.unlink()
         self.trust = TrustFolder(folder, fetched=self.store)
@@ -39,13 +39,13 @@ class Service:
     def fetch(self, *issued, everything=True):
         """Return the failure of each kind of source."""
         fetcher = RevocationFetcher(self.trust, self.store)
-        asyncio.run(fetcher.refresh([one.pem for one in issued], everything=everything))
-        return {one.kind: one.failure for one in self.store.sources()}
+        asyncio.run(fetcher.refresh_sources([one.pem for one in issued], everything=everything))
+        return {one.kind: one.failure for one in self.store.list_sources()}
 
     def judge(self, issued, at=None):
         try:
             certificate = x509.Certificate.load(issued.der)
-            require_valid_certificate(certificate, self.trust.now(), at or datetime.now(UTC))
+            require_valid_certificate(certificate, self.trust.load_snapshot(), at or datetime.now(UTC))
         except DomainError as error:
             return error.facts.get("cause", error.code)
         return "good"
@@ -74,7 +74,9 @@ def test_one_working_source_is_enough(online, database, tmp_path, issued, broken
     assert service.judge(issued) == "list_missing"
     assert service.fetch(issued) == {broken: "http_status", working: None}
     assert service.judge(issued) == "good"
-    assert not any(one.lapses_by(datetime.now(UTC)) for one in service.trust.now().authorities())
+    assert not any(
+        one.needs_attention_at(datetime.now(UTC)) for one in service.trust.load_snapshot().iter_authorities()
+    )
 
     online.authority.revoke(issued, AT)
     service.fetch(issued)
@@ -83,7 +85,7 @@ def test_one_working_source_is_enough(online, database, tmp_path, issued, broken
 
 
 @pytest.mark.parametrize("broken", ["/crl", "/ocsp"])
-def test_each_level_of_a_sha1_chain_is_asked_about(sqlite_database, tmp_path, broken):
+def test_each_level_of_a_sha1_chain_is_checked_for_revocation(sqlite_database, tmp_path, broken):
     with online_authority(government_chain()[0]) as root:
         below = Authority(root.issue("CA", kind="rsa", is_ca=True), digest="sha1")
         with online_authority(below) as online:
@@ -108,12 +110,12 @@ def test_a_new_responder_speaks_for_an_old_signature(online, service, issued):
 def test_an_uploaded_list_revokes_despite_a_good_answer(online, service, issued):
     service.fetch(issued)
     online.authority.revoke(issued, VALID_FROM)
-    lay_trust(service.folder, online.authority)
+    write_trust(service.folder, online.authority)
     assert service.judge(issued) == "certificate_revoked"
 
 
 def test_a_revocation_outlasts_its_answer_and_an_older_list(online, service, issued):
-    lay_trust(service.folder, online.authority)
+    write_trust(service.folder, online.authority)
     online.replies["/crl"] = 404, b""
     online.authority.revoke(issued, VALID_FROM)
     service.fetch(issued)
@@ -127,7 +129,7 @@ def test_while_the_server_is_down_the_last_answer_counts_until_it_expires(sqlite
         online.replies["/crl"] = 404, b""
         service.fetch(issued)
     assert service.fetch(issued) == {"crl": "unreachable", "ocsp": "unreachable"}
-    assert [bool(one.succeeded_at) for one in service.store.sources()] == [False, True]
+    assert [bool(one.succeeded_at) for one in service.store.list_sources()] == [False, True]
     assert service.judge(issued) == "good"
     assert service.judge(issued, datetime.now(UTC) + 2 * HOUR) == "list_missing"
 
@@ -183,15 +185,15 @@ def test_an_older_answer_does_not_undo_a_revocation(online, service, issued):
     assert service.judge(issued) == "certificate_revoked"
 
 
-def test_a_source_is_asked_again_only_when_it_is_due(online, service, issued):
+def test_a_source_is_fetched_again_only_when_it_is_due(online, service, issued):
     service.fetch(issued, online.issue("Hà Văn B"), everything=False)
     service.fetch(issued, everything=False)
     assert sorted(online.asked) == ["/crl", "/ocsp", "/ocsp"]
-    listed, answer, _ = service.store.sources()
+    listed, answer, _ = service.store.list_sources()
     soon = datetime.now(UTC) + timedelta(minutes=11)
-    assert (listed.is_due(soon), answer.is_due(soon)) == (False, True)
-    assert listed.is_due(soon + HOUR)
-    assert replace(listed, failure="timeout").is_due(soon)
+    assert (listed.is_refresh_due(soon), answer.is_refresh_due(soon)) == (False, True)
+    assert listed.is_refresh_due(soon + HOUR)
+    assert replace(listed, failure="timeout").is_refresh_due(soon)
 
 
 def test_nobody_is_asked_to_upload_a_list_that_is_being_fetched(online, service, issued):
@@ -200,36 +202,36 @@ def test_nobody_is_asked_to_upload_a_list_that_is_being_fetched(online, service,
     online.replies |= {"/crl": (200, daily), "/ocsp": (404, b"")}
     service.fetch(issued)
     (authority,) = service.trust.list_authorities()
-    assert (authority.lapses_by(now), authority.lapses_by(now + 3 * HOUR)) == (False, True)
+    assert (authority.needs_attention_at(now), authority.needs_attention_at(now + 3 * HOUR)) == (False, True)
 
 
-def test_addresses_in_a_certificate_of_no_entered_authority_are_never_contacted(service):
+def test_urls_in_a_certificate_of_an_unknown_authority_are_never_contacted(service):
     with online_authority() as namesake:
         assert service.fetch(namesake.issue("Người lạ")) == {}
     assert namesake.asked == []
 
 
-def test_a_paper_is_signed_and_checked_by_stored_answers_alone(own_desk, sqlite_database, tmp_path):
-    with online_authority(own_desk.authority) as online:
+def test_a_paper_is_signed_and_checked_by_stored_answers_alone(own_kit, sqlite_database, tmp_path):
+    with online_authority(own_kit.authority) as online:
         online.replies["/crl"] = 404, b""
         online.delegate()
         issued = online.issue("Nông Văn A")
         stamping = online.issue("TSA", kind="rsa", stamps_time=True)
-        own_desk.keep_key(CHAIRMAN, issued)
-        service = Service(tmp_path / "entered", sqlite_database, own_desk.root, own_desk.authority)
-        own_desk.trust = service.trust
+        own_kit.save_key(CHAIRMAN, issued)
+        service = Service(tmp_path / "entered", sqlite_database, own_kit.root, own_kit.authority)
+        own_kit.trust = service.trust
         service.fetch(issued, stamping)
         online.asked.clear()
 
         with time_stamps(stamping, AT) as stamps:
-            signer = signer_of(own_desk, stamps, Level.LONG_TERM)
-            signed = signer.sign(own_desk.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
+            signer = signer_of(own_kit, stamps, PadesLevel.LONG_TERM)
+            signed = signer.sign(own_kit.paper, SigningWish(CHAIRMAN, SIGNATURE, AT), SECRET)
         assert PdfFileReader(BytesIO(signed)).root["/DSS"]["/OCSPs"]
         checker = PadesChecker(service.trust)
-        checker.check_added(own_desk.paper, signed, SIGNATURE, (issued.fingerprint,))
+        checker.check_added(own_kit.paper, signed, SIGNATURE, (issued.fingerprint,))
         (tmp_path / "signed.pdf").write_bytes(signed)
-        for store, fault in ((service.store, ""), (None, "certificate_untrusted")):
+        for store, error in ((service.store, ""), (None, "certificate_untrusted")):
             examiner = SandboxedExaminer(service.folder, fetched=store)
-            (facts,) = examiner.examine(tmp_path / "signed.pdf").signatures
-            assert (facts.fault, facts.time_attested) == (fault, not fault)
+            (facts,) = examiner.examine_signatures(tmp_path / "signed.pdf").signatures
+            assert (facts.fault, facts.time_attested) == (error, not error)
         assert online.asked == []

@@ -1,35 +1,35 @@
-"""Authorities and lists that were handed in on a page count at once, on every machine."""
+"""Uploaded authorities and revocation lists take effect at once, on every machine."""
 
 from io import BytesIO
 
 from suyton.adapters.documents.decision_papers import DecisionRenderer
-from suyton.adapters.documents.laid_files import MirroredFiles
+from suyton.adapters.documents.mirrored_files import MirroredFiles
 from suyton.adapters.documents.offices import IssuingOffices
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.signer import PadesSigner
-from suyton.adapters.documents.signing.trust import TrustFolder, describe_authority
+from suyton.adapters.documents.signing.trust import TrustFolder, describe_authority_file
 from suyton.adapters.documents.store import FolderStore
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.documents import DocumentReference
 from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
 from tests.adapters.documents.samples import RENDERER
-from tests.adapters.documents.signing.desk import APPEARANCES, AT, CHAIRMAN, FIELDS, OFFICE, SECRET, refused
+from tests.adapters.documents.signing.kit import APPEARANCES, AT, CHAIRMAN, FIELDS, OFFICE, SECRET, refused
 
 
-def test_a_test_page_is_signed_once_its_authority_is_handed_in(desk, tmp_path):
+def test_a_test_page_is_signed_once_its_authority_is_handed_in(kit, tmp_path):
     store, named = FolderStore(tmp_path / "documents", 5), dict[str, DocumentReference]()
-    trust = TrustFolder(None, MirroredFiles(store, lambda: named).folder)
-    signer, checker = PadesSigner(desk.keys, trust, APPEARANCES), PadesChecker(trust)
+    trust = TrustFolder(None, MirroredFiles(store, lambda: named).sync_folder)
+    signer, checker = PadesSigner(kit.keys, trust, APPEARANCES), PadesChecker(trust)
     papers = DecisionRenderer(RENDERER, FIELDS, IssuingOffices(None), "https://thidua.example.vn")
     assert refused(lambda: signer.ready(CHAIRMAN, SECRET, AT)) == "certificate_untrusted"
 
-    own = desk.authority.own.der, desk.authority.crl()
-    for number, content in enumerate((*own, desk.root.own.der)):
-        lacking = {one.name: one.certified_by for one in trust.now().authorities()}
+    own = kit.authority.own.der, kit.authority.crl()
+    for number, content in enumerate((*own, kit.root.own.der)):
+        lacking = {one.name: one.certified_by for one in trust.load_snapshot().iter_authorities()}
         assert lacking == ({"CA thử nghiệm": "CA gốc thử nghiệm"} if number else {})
-        place = describe_authority(content, "x").place
+        place = describe_authority_file(content, "x").place
         named[place] = store.put(BytesIO(content), "application/octet-stream", "x", "authority")
-    for holder, issued, field in ((CHAIRMAN, desk.chairman, SIGNATURE), (OFFICE, desk.office, SEAL)):
+    for holder, issued, field in ((CHAIRMAN, kit.chairman, SIGNATURE), (OFFICE, kit.office, SEAL)):
         page = papers.lay_test(BoundCertificate(holder, "bac-kan", issued.described, AT))
         signed = signer.sign(page, SigningWish(holder, field, AT), SECRET)
         checker.check_added(page, signed, field, (issued.fingerprint,))

@@ -7,13 +7,13 @@ from io import BytesIO
 
 from pypdf import PdfReader
 
-from suyton.adapters.documents.rendering import Place
+from suyton.adapters.documents.rendering import FieldPosition
 from suyton.ports.documents import SEAL, SIGNATURE
-from tests.adapters.documents.signing.desk import CHAIRMAN, DATED, FIELDS, NUMBER_GIVEN, OFFICE, drawn, refused
+from tests.adapters.documents.signing.kit import CHAIRMAN, DATED, FIELDS, NUMBER_GIVEN, OFFICE, refused, render_decision
 
 
-def test_a_paper_is_laid_with_all_that_follows_and_says_nothing_in_it(desk):
-    fields = PdfReader(BytesIO(desk.paper)).get_fields() or {}
+def test_a_paper_is_prepared_with_all_later_fields_empty(kit):
+    fields = PdfReader(BytesIO(kit.paper)).get_fields() or {}
     assert {name: field.get("/FT") for name, field in fields.items()} == {
         "Number": "/Tx",
         "Date": "/Tx",
@@ -24,8 +24,8 @@ def test_a_paper_is_laid_with_all_that_follows_and_says_nothing_in_it(desk):
     assert not any(field.get("/V") for field in fields.values())
 
 
-def test_every_field_has_a_drawing_and_is_printed_as_the_archive_asks(desk):
-    reader = PdfReader(BytesIO(desk.paper))
+def test_every_field_has_an_appearance_and_is_printed_as_the_archive_requires(kit):
+    reader = PdfReader(BytesIO(kit.paper))
     widgets = [widget.get_object() for page in reader.pages for widget in page.get("/Annots", ())]
     fields = [widget for widget in widgets if widget["/Subtype"] == "/Widget"]
     assert len(fields) == 4
@@ -34,67 +34,67 @@ def test_every_field_has_a_drawing_and_is_printed_as_the_archive_asks(desk):
     assert "/NeedAppearances" not in form
 
 
-def test_every_field_is_tied_into_the_tags_for_screen_readers(desk):
-    reader = PdfReader(BytesIO(desk.sealed))
+def test_every_field_is_tied_into_the_tags_for_screen_readers(kit):
+    reader = PdfReader(BytesIO(kit.sealed))
     tags = reader.trailer["/Root"]["/StructTreeRoot"]  # type: ignore[index]
     numbers = tags["/ParentTree"]["/Nums"]
     filed = dict(zip(numbers[0::2], numbers[1::2], strict=True))
-    told = tags["/K"][0].get_object()["/K"]
+    children = tags["/K"][0].get_object()["/K"]
     for page in reader.pages:
         assert str(page["/Tabs"]) == "/S"
         for reference in page.get("/Annots", ()):
             field = reference.get_object()
             element = filed[field["/StructParent"]]
-            assert element in list(told)
+            assert element in list(children)
             assert element.get_object()["/S"] == "/Form"
             assert element.get_object()["/Alt"] == field["/TU"]
             assert element.get_object()["/K"].raw_get("/Obj") == reference
     assert tags["/ParentTreeNextKey"] == max(filed) + 1
 
 
-def test_the_same_input_gives_the_same_bytes(desk):
-    assert FIELDS.lay(drawn()) == desk.paper
-    assert FIELDS.fill(desk.signed, NUMBER_GIVEN, DATED) == desk.numbered
+def test_the_same_input_gives_the_same_bytes(kit):
+    assert FIELDS.add_empty_fields(render_decision()) == kit.paper
+    assert FIELDS.fill_number_and_date(kit.signed, NUMBER_GIVEN, DATED) == kit.numbered
 
 
-def test_each_step_leaves_every_byte_before_it_as_it_was(desk):
-    steps = [desk.paper, desk.signed, desk.numbered, desk.sealed]
+def test_each_step_leaves_every_byte_before_it_as_it_was(kit):
+    steps = [kit.paper, kit.signed, kit.numbered, kit.sealed]
     assert all(after.startswith(before) and len(after) > len(before) for before, after in itertools.pairwise(steps))
 
 
-def test_number_and_date_are_read_on_the_page(desk):
-    assert NUMBER_GIVEN not in _text(desk.signed)
-    text = _text(desk.sealed)
+def test_number_and_date_are_read_on_the_page(kit):
+    assert NUMBER_GIVEN not in _text(kit.signed)
+    text = _text(kit.sealed)
     assert NUMBER_GIVEN in text
     assert DATED in text
 
 
-def test_the_proof_of_the_log_is_filled_in_with_the_number_and_lies_on_no_page(desk):
+def test_the_proof_of_the_log_is_filled_in_with_the_number_and_lies_on_no_page(kit):
     proof = "c2sp.org/tlog-proof@v1\nindex 0\n\nthidua.example.vn/log\n1\n\n— thidua.example.vn/log x\n"
-    sealed = desk.signed_by(OFFICE, FIELDS.fill(desk.signed, NUMBER_GIVEN, DATED, proof))
-    found = desk.checker.examine(sealed)
+    sealed = kit.signed_by(OFFICE, FIELDS.fill_number_and_date(kit.signed, NUMBER_GIVEN, DATED, proof))
+    found = kit.checker.examine(sealed)
     assert found.proof == proof
     assert found.whole
     assert [one.fault for one in found.signatures] == ["", ""]
-    assert found.signatures[0].sha256 == sha256(desk.signed).hexdigest()
+    assert found.signatures[0].sha256 == sha256(kit.signed).hexdigest()
     assert (PdfReader(BytesIO(sealed)).get_fields() or {})["Proof"]["/V"] == proof
-    assert _text(sealed) == _text(desk.sealed)
+    assert _text(sealed) == _text(kit.sealed)
 
 
-def test_number_and_day_are_filled_in_at_the_head_of_an_annex_too(desk):
-    with_annex = drawn()
-    second = {"AnnexNumber": Place(1, 30, 230, 31, 6), "AnnexDate": Place(1, 70, 230, 53, 6)}
-    paper = FIELDS.lay(replace(with_annex, places={**with_annex.places, **second}))
-    numbered = FIELDS.fill(desk.signed_by(CHAIRMAN, paper), NUMBER_GIVEN, DATED)
+def test_number_and_day_are_filled_in_at_the_head_of_an_annex_too(kit):
+    with_annex = render_decision()
+    second = {"AnnexNumber": FieldPosition(1, 30, 230, 31, 6), "AnnexDate": FieldPosition(1, 70, 230, 53, 6)}
+    paper = FIELDS.add_empty_fields(replace(with_annex, places={**with_annex.places, **second}))
+    numbered = FIELDS.fill_number_and_date(kit.signed_by(CHAIRMAN, paper), NUMBER_GIVEN, DATED)
     fields = PdfReader(BytesIO(numbered)).get_fields() or {}
     assert fields["AnnexNumber"]["/V"] == NUMBER_GIVEN
     assert fields["AnnexDate"]["/V"] == "ngày 05 tháng 01 năm 2024"
-    found = desk.checker.examine(desk.signed_by(OFFICE, numbered))
+    found = kit.checker.examine(kit.signed_by(OFFICE, numbered))
     assert [one.fault for one in found.signatures] == ["", ""]
 
 
-def test_both_signatures_stand_and_the_seal_covers_the_whole_file(desk):
-    found = desk.checker.examine(desk.sealed)
+def test_both_signatures_stand_and_the_seal_covers_the_whole_file(kit):
+    found = kit.checker.examine(kit.sealed)
     assert found.whole
     assert [one.field for one in found.signatures] == [SIGNATURE, SEAL]
     assert [one.subject for one in found.signatures] == ["Nông Văn A", "Ủy ban nhân dân tỉnh Bắc Kạn"]
@@ -103,36 +103,36 @@ def test_both_signatures_stand_and_the_seal_covers_the_whole_file(desk):
     assert all(one.level == "B-B" and not one.time_attested for one in found.signatures)
 
 
-def test_between_number_and_seal_the_signature_stands_and_the_file_is_not_whole(desk):
-    found = desk.checker.examine(desk.numbered)
+def test_between_number_and_seal_the_signature_stands_and_the_file_is_not_whole(kit):
+    found = kit.checker.examine(kit.numbered)
     assert [one.fault for one in found.signatures] == [""]
     assert not found.whole
 
 
-def test_a_number_filled_in_again_after_the_seal_is_found(desk):
-    person, seal = desk.checker.examine(FIELDS.fill(desk.sealed, "9999/QĐ-UBND", DATED)).signatures
+def test_a_number_filled_in_again_after_the_seal_is_found(kit):
+    person, seal = kit.checker.examine(FIELDS.fill_number_and_date(kit.sealed, "9999/QĐ-UBND", DATED)).signatures
     assert seal.intact
     assert not seal.covers_file
     assert seal.fault == "document_altered"
     assert person.intact
 
 
-def test_a_field_is_signed_once(desk):
-    assert refused(lambda: desk.signed_by(CHAIRMAN, desk.signed)) == "document_altered"
+def test_a_field_is_signed_once(kit):
+    assert refused(lambda: kit.signed_by(CHAIRMAN, kit.signed)) == "document_altered"
 
 
-def test_what_is_no_prepared_paper_is_not_signed(desk):
-    assert refused(lambda: desk.signed_by(CHAIRMAN, b"no PDF")) == "document_altered"
-    assert refused(lambda: desk.signed_by(CHAIRMAN, drawn().pdf)) == "document_altered"
+def test_what_is_no_prepared_paper_is_not_signed(kit):
+    assert refused(lambda: kit.signed_by(CHAIRMAN, b"no PDF")) == "document_altered"
+    assert refused(lambda: kit.signed_by(CHAIRMAN, render_decision().pdf)) == "document_altered"
 
 
 def _text(pdf: bytes) -> str:
-    """The page's text with that of its fields' drawings."""
+    """Return the page's text, including that of its fields' appearances."""
     reader = PdfReader(BytesIO(pdf))
     found = []
     for page in reader.pages:
         found.append(page.extract_text())
         for widget in page.get("/Annots", ()):
-            drawing = widget.get_object()["/AP"]["/N"]
-            found.append(page.extract_xform_text(drawing))
+            appearance = widget.get_object()["/AP"]["/N"]
+            found.append(page.extract_xform_text(appearance))
     return "\n".join(found)

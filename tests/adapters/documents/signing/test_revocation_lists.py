@@ -1,4 +1,4 @@
-"""A revocation list is parsed once, however often it is asked and by whichever process."""
+"""A revocation list is parsed once, however often and by whichever process it is used."""
 
 import os
 
@@ -14,27 +14,27 @@ from tests.support.pki import VALID_FROM
 @pytest.fixture
 def parsed(monkeypatch):
     """The number of entries in each list that this process parses."""
-    sizes, parse = [], revocation_lists._parse
+    sizes, parse = [], revocation_lists._parse_crl
 
     def counting(der):
         found = parse(der)
         sizes.append(len(found.entries))
         return found
 
-    monkeypatch.setattr(revocation_lists, "_parse", counting)
+    monkeypatch.setattr(revocation_lists, "_parse_crl", counting)
     return sizes
 
 
 @pytest.fixture
-def signed(own_desk, parsed):
+def signed(own_kit, parsed):
     """A signed paper whose certificate is the last of 2,001 on the list."""
-    pdf = own_desk.signed
-    own_desk.authority.revoked |= dict.fromkeys(range(1, 2001), VALID_FROM)
-    own_desk.revoke(own_desk.chairman, VALID_FROM)
+    pdf = own_kit.signed
+    own_kit.authority.revoked |= dict.fromkeys(range(1, 2001), VALID_FROM)
+    own_kit.revoke(own_kit.chairman, VALID_FROM)
     return pdf
 
 
-def test_checks_neither_parse_nor_walk_a_list_again(own_desk, signed, parsed, monkeypatch):
+def test_checks_neither_parse_nor_walk_a_list_again(own_kit, signed, parsed, monkeypatch):
     walked, find = [], validate_crl.find_cert_in_list
 
     def counting(certificate, issuer, listed, authority):
@@ -43,23 +43,23 @@ def test_checks_neither_parse_nor_walk_a_list_again(own_desk, signed, parsed, mo
 
     monkeypatch.setattr(validate_crl, "find_cert_in_list", counting)
     for number in range(3):
-        (facts,) = own_desk.checker.examine(signed).signatures
+        (facts,) = own_kit.checker.examine(signed).signatures
         assert facts.fault == "certificate_revoked"
-        (own_desk.folder / "trust" / "crls" / f"root{number}.crl").write_bytes(own_desk.root.crl())
-    TrustFolder(own_desk.folder / "trust").now()
+        (own_kit.folder / "trust" / "crls" / f"root{number}.crl").write_bytes(own_kit.root.crl())
+    TrustFolder(own_kit.folder / "trust").load_snapshot()
     assert (parsed.count(2001), max(walked)) == (1, 1)
 
 
-def test_the_confined_process_is_given_the_parsed_list(own_desk, signed, parsed, tmp_path):
-    file, folder = tmp_path / "signed.pdf", own_desk.folder / "trust"
+def test_the_sandboxed_process_is_given_the_parsed_list(own_kit, signed, parsed, tmp_path):
+    file, folder = tmp_path / "signed.pdf", own_kit.folder / "trust"
     file.write_bytes(signed)
     examiner = SandboxedExaminer(folder)
-    assert examiner.examine(file).signatures[0].fault == "certificate_revoked"
+    assert examiner.examine_signatures(file).signatures[0].fault == "certificate_revoked"
 
     # The same size and time hide this from the parent. A child that read it would fail.
     listed = folder / "crls" / "1.crl"
     before = listed.stat()
     listed.write_bytes(bytes(before.st_size))
     os.utime(listed, ns=(before.st_atime_ns, before.st_mtime_ns))
-    assert examiner.examine(file).signatures[0].fault == "certificate_revoked"
+    assert examiner.examine_signatures(file).signatures[0].fault == "certificate_revoked"
     assert parsed.count(2001) == 1

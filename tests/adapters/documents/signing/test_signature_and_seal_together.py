@@ -9,12 +9,12 @@ from pyhanko.pdf_utils.generic import DictionaryObject, NameObject
 from pyhanko.pdf_utils.reader import PdfFileReader
 from pyhanko.sign.fields import MDPPerm, SigFieldSpec, append_signature_field
 
-from suyton.adapters.documents.rendering import Place
-from suyton.adapters.documents.signing.number_fields import box_of
+from suyton.adapters.documents.rendering import FieldPosition
+from suyton.adapters.documents.signing.number_fields import convert_to_pdf_rect
 from suyton.adapters.documents.signing.revision import Revision
 from suyton.domain.errors import EarlierSignatureInvalid
 from suyton.ports.documents import DATE, SEAL, SIGNATURE, SigningWish
-from tests.adapters.documents.signing.desk import (
+from tests.adapters.documents.signing.kit import (
     AT,
     CHAIRMAN,
     DATED,
@@ -22,9 +22,9 @@ from tests.adapters.documents.signing.desk import (
     NUMBER_GIVEN,
     OFFICE,
     SECRET,
-    drawn,
-    lay_as_released,
+    add_fields_as_released,
     refused,
+    render_decision,
 )
 from tests.adapters.documents.signing.test_only_a_signature_is_added import (
     FREE,
@@ -33,12 +33,12 @@ from tests.adapters.documents.signing.test_only_a_signature_is_added import (
     with_a_note,
 )
 
-PLACES = drawn().places
-OVER_THE_TEXT = Place(1, 30, 150, 150, 40)
+PLACES = render_decision().places
+OVER_THE_TEXT = FieldPosition(1, 30, 150, 150, 40)
 
 
 def number(signed):
-    return FIELDS.fill(signed, NUMBER_GIVEN, DATED)
+    return FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED)
 
 
 def check_seal(desk, numbered, sealed):
@@ -46,76 +46,76 @@ def check_seal(desk, numbered, sealed):
     return desk.checker.check_added(numbered, sealed, SEAL, keys)
 
 
-def faults(desk, pdf):
+def signature_errors(desk, pdf):
     return [one.fault for one in desk.checker.examine(pdf).signatures]
 
 
 @pytest.mark.parametrize("place", [FREE, PLACES[SEAL]], ids=["elsewhere", "on the prepared place"])
-def test_a_seal_in_its_own_box_follows_a_signature_in_the_prepared_field(desk, place):
-    sealed = signed_in_a_box(desk, desk.numbered, place)
-    assert check_seal(desk, desk.numbered, sealed).field == "Signature1"
-    assert faults(desk, sealed) == ["", ""]
+def test_a_seal_in_its_own_box_follows_a_signature_in_the_prepared_field(kit, place):
+    sealed = signed_in_a_box(kit, kit.numbered, place)
+    assert check_seal(kit, kit.numbered, sealed).field == "Signature1"
+    assert signature_errors(kit, sealed) == ["", ""]
 
 
-def test_a_seal_that_reaches_the_words_beside_its_place_is_refused(desk):
+def test_a_seal_that_reaches_the_words_beside_its_place_is_refused(kit):
     place = replace(PLACES[SEAL], left=PLACES[SEAL].left - 2)
-    sealed = signed_in_a_box(desk, desk.numbered, place)
-    assert refused(lambda: check_seal(desk, desk.numbered, sealed)) == "signature_covers"
+    sealed = signed_in_a_box(kit, kit.numbered, place)
+    assert refused(lambda: check_seal(kit, kit.numbered, sealed)) == "signature_covers"
 
 
-def test_a_box_where_the_date_will_stand_is_refused(desk):
+def test_a_box_where_the_date_will_stand_is_refused(kit):
     date = PLACES[DATE]
-    signed = signed_in_a_box(desk, desk.paper, replace(date, left=date.left + 20, top=date.top + 2, width=20, height=4))
-    assert refused(lambda: desk.check(signed)) == "signature_covers"
+    signed = signed_in_a_box(kit, kit.paper, replace(date, left=date.left + 20, top=date.top + 2, width=20, height=4))
+    assert refused(lambda: kit.check(signed)) == "signature_covers"
 
 
-def test_a_second_box_that_nobody_signed_may_not_lie_on_the_text_either(desk):
-    revision = Revision(desk.numbered)
-    box = box_of(revision, OVER_THE_TEXT)
+def test_a_second_box_that_nobody_signed_may_not_lie_on_the_text_either(kit):
+    revision = Revision(kit.numbered)
+    box = convert_to_pdf_rect(revision, OVER_THE_TEXT)
     append_signature_field(revision, SigFieldSpec("Cover", 0, box))  # type: ignore[arg-type]
-    sealed = desk.signed_by(OFFICE, revision.written())
-    assert refused(lambda: check_seal(desk, desk.numbered, sealed)) == "signature_covers"
+    sealed = kit.signed_by(OFFICE, revision.serialize_pdf())
+    assert refused(lambda: check_seal(kit, kit.numbered, sealed)) == "signature_covers"
 
 
-def test_a_page_may_list_its_annotations_by_reference(desk):
-    revision = Revision(desk.paper)
+def test_a_page_may_list_its_annotations_by_reference(kit):
+    revision = Revision(kit.paper)
     page, _ = revision.find_page_for_modification(0)
-    append_signature_field(revision, SigFieldSpec("Signature1", 0, box_of(revision, FREE)))  # type: ignore[arg-type]
+    append_signature_field(revision, SigFieldSpec("Signature1", 0, convert_to_pdf_rect(revision, FREE)))  # type: ignore[arg-type]
     page.get_object()["/Annots"] = revision.add_object(page.get_object()["/Annots"])
     revision.mark_update(page)
-    signed = desk.signer.sign(revision.written(), SigningWish(CHAIRMAN, "Signature1", AT), SECRET)
-    assert desk.check(signed).field == "Signature1"
+    signed = kit.signer.sign(revision.serialize_pdf(), SigningWish(CHAIRMAN, "Signature1", AT), SECRET)
+    assert kit.check(signed).field == "Signature1"
 
 
 @pytest.mark.parametrize("level", [MDPPerm.FILL_FORMS, MDPPerm.ANNOTATE])
 @pytest.mark.parametrize("field", [SIGNATURE, "Signature1"])
-def test_a_certified_paper_is_numbered_and_sealed(desk, field, level):
-    signed = signed_outside(desk, desk.paper, field, certify=level)
-    assert desk.check(signed).field == field
+def test_a_certified_paper_is_numbered_and_sealed(kit, field, level):
+    signed = signed_outside(kit, kit.paper, field, certify=level)
+    assert kit.check(signed).field == field
     numbered = number(signed)
-    for sealed in desk.signed_by(OFFICE, numbered), signed_in_a_box(desk, numbered, FREE, "Dau"):
-        check_seal(desk, numbered, sealed)
-        assert faults(desk, sealed) == ["", ""]
+    for sealed in kit.signed_by(OFFICE, numbered), signed_in_a_box(kit, numbered, FREE, "Dau"):
+        check_seal(kit, numbered, sealed)
+        assert signature_errors(kit, sealed) == ["", ""]
 
 
-def test_a_note_is_a_change_even_where_the_certification_allows_notes(desk):
-    signed = signed_outside(desk, desk.paper, SIGNATURE, certify=MDPPerm.ANNOTATE)
-    assert faults(desk, with_a_note(signed)) == ["document_altered"]
+def test_a_note_is_a_change_even_where_the_certification_allows_notes(kit):
+    signed = signed_outside(kit, kit.paper, SIGNATURE, certify=MDPPerm.ANNOTATE)
+    assert signature_errors(kit, with_a_note(signed)) == ["document_altered"]
 
 
-def test_nothing_may_follow_a_certification_at_level_1(desk):
-    signed = signed_outside(desk, desk.paper, SIGNATURE, certify=MDPPerm.NO_CHANGES)
-    assert faults(desk, signed) == [""]
-    assert faults(desk, number(signed)) == ["document_altered"]
+def test_nothing_may_follow_a_certification_at_level_1(kit):
+    signed = signed_outside(kit, kit.paper, SIGNATURE, certify=MDPPerm.NO_CHANGES)
+    assert signature_errors(kit, signed) == [""]
+    assert signature_errors(kit, number(signed)) == ["document_altered"]
 
 
 @pytest.mark.parametrize("certify", [None, MDPPerm.FILL_FORMS])
-def test_no_other_permission_comes_in_with_a_signature(desk, certify):
-    revision = Revision(desk.paper)
+def test_no_other_permission_comes_in_with_a_signature(kit, certify):
+    revision = Revision(kit.paper)
     revision.root["/Perms"] = DictionaryObject({NameObject("/UR3"): DictionaryObject()})
     revision.update_root()
-    signed = signed_outside(desk, revision.written(), SIGNATURE, certify=certify)
-    assert refused(lambda: desk.check(signed)) == "document_altered"
+    signed = signed_outside(kit, revision.serialize_pdf(), SIGNATURE, certify=certify)
+    assert refused(lambda: kit.check(signed)) == "document_altered"
 
 
 def with_a_freed_object(pdf, number):
@@ -127,43 +127,43 @@ def with_a_freed_object(pdf, number):
     return pdf + f"{table}startxref\n{len(pdf)}\n%%EOF\n".encode()
 
 
-def test_an_unused_object_number_may_be_freed_but_no_object(desk):
-    reader = PdfFileReader(BytesIO(desk.numbered))
+def test_an_unused_object_number_may_be_freed_but_no_object(kit):
+    reader = PdfFileReader(BytesIO(kit.numbered))
     unused = reader.trailer["/Size"]
-    assert faults(desk, with_a_freed_object(desk.numbered, unused)) == [""]
+    assert signature_errors(kit, with_a_freed_object(kit.numbered, unused)) == [""]
     page, _ = reader.find_page_for_modification(0)
     text = page.get_object().raw_get("/Contents").idnum
     for used in text, unused - 1:
-        assert faults(desk, with_a_freed_object(desk.numbered, used)) == ["document_altered"]
+        assert signature_errors(kit, with_a_freed_object(kit.numbered, used)) == ["document_altered"]
 
 
-def test_a_document_hashed_with_sha1_is_refused_for_that_and_not_called_altered(desk):
-    signed = signed_outside(desk, desk.paper, SIGNATURE, digest="sha1")
-    assert refused(lambda: desk.check(signed)) == "weak_digest"
-    (found,) = desk.checker.examine(signed).signatures
+def test_a_document_hashed_with_sha1_is_refused_for_that_and_not_called_altered(kit):
+    signed = signed_outside(kit, kit.paper, SIGNATURE, digest="sha1")
+    assert refused(lambda: kit.check(signed)) == "weak_digest"
+    (found,) = kit.checker.examine(signed).signatures
     assert (found.fault, found.valid) == ("weak_digest", False)
     assert (found.intact, found.trusted, found.covers_file) == (True, True, True)
 
 
-def test_no_seal_is_accepted_over_a_signature_that_is_no_longer_valid(own_desk):
-    sealed = own_desk.sealed
-    own_desk.revoke(own_desk.chairman, AT + timedelta(days=1))
-    check_seal(own_desk, own_desk.numbered, sealed)
+def test_no_seal_is_accepted_over_a_signature_that_is_no_longer_valid(own_kit):
+    sealed = own_kit.sealed
+    own_kit.revoke(own_kit.chairman, AT + timedelta(days=1))
+    check_seal(own_kit, own_kit.numbered, sealed)
 
-    own_desk.revoke(own_desk.chairman, AT - timedelta(days=1))
+    own_kit.revoke(own_kit.chairman, AT - timedelta(days=1))
     with pytest.raises(EarlierSignatureInvalid) as refusal:
-        check_seal(own_desk, own_desk.numbered, sealed)
+        check_seal(own_kit, own_kit.numbered, sealed)
     assert refusal.value.facts == {"subject": "Nông Văn A", "cause": "certificate_revoked"}
 
 
-def test_a_paper_with_the_lock_of_the_released_version_is_sealed_in_the_prepared_field(desk):
-    paper = lay_as_released()
-    signed = desk.signed_by(CHAIRMAN, paper)
-    desk.checker.check_added(paper, signed, SIGNATURE, (desk.chairman.fingerprint,))
+def test_a_paper_with_the_lock_of_the_released_version_is_sealed_in_the_prepared_field(kit):
+    paper = add_fields_as_released()
+    signed = kit.signed_by(CHAIRMAN, paper)
+    kit.checker.check_added(paper, signed, SIGNATURE, (kit.chairman.fingerprint,))
     numbered = number(signed)
 
-    in_a_box = signed_in_a_box(desk, numbered, FREE)
-    assert refused(lambda: check_seal(desk, numbered, in_a_box)) == "seal_field_required"
-    for sealed in desk.signed_by(OFFICE, numbered), signed_outside(desk, numbered, SEAL):
-        check_seal(desk, numbered, sealed)
-        assert faults(desk, sealed) == ["", ""]
+    in_a_box = signed_in_a_box(kit, numbered, FREE)
+    assert refused(lambda: check_seal(kit, numbered, in_a_box)) == "seal_field_required"
+    for sealed in kit.signed_by(OFFICE, numbered), signed_outside(kit, numbered, SEAL):
+        check_seal(kit, numbered, sealed)
+        assert signature_errors(kit, sealed) == ["", ""]

@@ -7,20 +7,20 @@ from functools import cache
 import pytest
 
 from suyton.ports.documents import SEAL, SIGNATURE
-from tests.adapters.documents.signing.desk import (
+from tests.adapters.documents.signing.kit import (
     CHAIRMAN,
     DATED,
     FIELDS,
     NUMBER_GIVEN,
     OFFICE,
-    Desk,
-    lay_as_released,
+    SigningKit,
+    add_fields_as_released,
     refused,
 )
 from tests.adapters.documents.signing.test_other_readers import GOOD, pdfsig
 from tests.support.itext import IText, OwnBox
 from tests.support.not_run import needs_itext, needs_pdfsig
-from tests.support.pki import government_chain, lay_trust
+from tests.support.pki import government_chain, write_trust
 
 pytestmark = needs_itext
 
@@ -39,18 +39,18 @@ FREE = {SIGNATURE: OwnBox(2, 330, 400, 480, 470), SEAL: OwnBox(2, 200, 380, 300,
 
 @dataclass
 class Office:
-    desk: Desk
+    desk: SigningKit
     itext: IText
 
     def __post_init__(self):
         root, authority = government_chain()
-        lay_trust(self.desk.folder / "trust", self.desk.root, self.desk.authority, root, authority)
+        write_trust(self.desk.folder / "trust", self.desk.root, self.desk.authority, root, authority)
         self.keys = {
             SIGNATURE: authority.issue("Nông Văn A", "rsa"),
             SEAL: authority.issue("Ủy ban nhân dân tỉnh Bắc Kạn", "rsa"),
         }
-        self.desk.keep_key(CHAIRMAN, self.keys[SIGNATURE])
-        self.desk.keep_key(OFFICE, self.keys[SEAL])
+        self.desk.save_key(CHAIRMAN, self.keys[SIGNATURE])
+        self.desk.save_key(OFFICE, self.keys[SEAL])
         self.numbered = cache(self._sign_and_number)
 
     def sign(self, pdf, field, way, **options):
@@ -68,7 +68,7 @@ class Office:
 
     def _sign_and_number(self, paper, way, certify=0):
         signed = self.hand_in(paper, SIGNATURE, way, certify=certify)
-        return FIELDS.fill(signed, NUMBER_GIVEN, DATED)
+        return FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED)
 
     def assert_valid(self, sealed):
         found = self.desk.checker.examine(sealed)
@@ -80,7 +80,7 @@ class Office:
 
 @pytest.fixture(scope="module")
 def office(itext, tmp_path_factory):
-    return Office(Desk(tmp_path_factory.mktemp("itext")), itext)
+    return Office(SigningKit(tmp_path_factory.mktemp("itext")), itext)
 
 
 @pytest.mark.parametrize("seal", WAYS)
@@ -100,7 +100,7 @@ def test_poppler_agrees_on_the_usual_way(office, tmp_path):
 def test_cades_is_accepted_too(office, digest):
     options = {"standard": "CADES", "digest": digest}
     signed = office.hand_in(office.desk.paper, SIGNATURE, ON_PLACE, certify=2, **options)
-    numbered = FIELDS.fill(signed, NUMBER_GIVEN, DATED)
+    numbered = FIELDS.fill_number_and_date(signed, NUMBER_GIVEN, DATED)
     office.assert_valid(office.hand_in(numbered, SEAL, ON_PLACE, **options))
 
 
@@ -138,7 +138,7 @@ def test_a_box_on_the_text_is_refused(office):
 @pytest.mark.parametrize("seal", WAYS)
 @pytest.mark.parametrize(("signature", "certify"), [(KEY, 0), (FIELD, 2), (ON_PLACE, 2)])
 def test_a_paper_of_the_released_version_goes_on(office, signature, certify, seal):
-    numbered = office.numbered(lay_as_released(), signature, certify)
+    numbered = office.numbered(add_fields_as_released(), signature, certify)
     if signature in {KEY, FIELD} and seal not in {KEY, FIELD}:
         assert refused(lambda: office.hand_in(numbered, SEAL, seal)) == "seal_field_required"
     else:

@@ -1,1 +1,1 @@
-"""Files that people hand in."""
+"""Tests of uploaded files."""

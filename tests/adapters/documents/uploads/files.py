@@ -1,6 +1,6 @@
-"""Small files of every kind that people may hand in, and of kinds that they may not.
+"""Small files of every allowed upload type, and of forbidden types.
 
-Those in ``kept_uploads`` were written by LibreOffice; the others are made here.
+Those in ``kept_uploads`` were written by LibreOffice; the others are generated here.
 """
 
 import io
@@ -12,12 +12,12 @@ from openpyxl import Workbook
 
 from tests.support.plain_papers import pdf
 
-KEPT = Path(__file__).parents[1] / "kept_uploads"
+SAMPLES_DIR = Path(__file__).parents[1] / "kept_uploads"
 TEXT = "Báo cáo thành tích năm 2023\r\n"
 
 
-def kept(ending: str) -> bytes:
-    return (KEPT / f"bao-cao.{ending}").read_bytes()
+def read_sample(ending: str) -> bytes:
+    return (SAMPLES_DIR / f"bao-cao.{ending}").read_bytes()
 
 
 def workbook() -> bytes:
@@ -58,14 +58,14 @@ def renamed_inside(compound: bytes, old: str, new: str) -> bytes:
 WELL = {
     "txt": TEXT.encode(),
     "csv": "mã;điểm\nI.1;5\n".encode(),
-    "rtf": kept("rtf"),
-    "doc": kept("doc"),
-    "docx": kept("docx"),
-    "odt": kept("odt"),
+    "rtf": read_sample("rtf"),
+    "doc": read_sample("doc"),
+    "docx": read_sample("docx"),
+    "odt": read_sample("odt"),
     "pdf": pdf(),
-    "xls": renamed_inside(kept("doc"), "WordDocument", "Workbook"),
+    "xls": renamed_inside(read_sample("doc"), "WordDocument", "Workbook"),
     "xlsx": workbook(),
-    "ods": changed(kept("odt"), mimetype=b"application/vnd.oasis.opendocument.spreadsheet"),
+    "ods": changed(read_sample("odt"), mimetype=b"application/vnd.oasis.opendocument.spreadsheet"),
     "png": b"\x89PNG\r\n\x1a\n\x00\x00\x00\x0dIHDR",
     "jpg": b"\xff\xd8\xff\xe0\x00\x10JFIF",
 }
@@ -81,15 +81,15 @@ ILL = {
     "xml": b'<?xml version="1.0"?><a/>',
     "picture": b"GIF89a\x01\x00\x01\x00\x00",
     "archive": packed({"a.txt": b"x"}),
-    "encrypted": renamed_inside(kept("doc"), "WordDocument", "EncryptedPackage"),
+    "encrypted": renamed_inside(read_sample("doc"), "WordDocument", "EncryptedPackage"),
     "unknown": b"\x00\x01\x02\x03",
 }
 """One file of each kind that nobody may hand in, by what it is taken for."""
 
 MACROS = {
-    "docm": changed(kept("docx"), word__vbaProject_bin=b"x").replace(b"_bin", b".bin"),
+    "docm": changed(read_sample("docx"), word__vbaProject_bin=b"x").replace(b"_bin", b".bin"),
     "xlsm": changed(workbook(), xl__macrosheets__sheet1=b"<x/>"),
-    "odt": changed(kept("odt"), Basic__Standard__Module1=b"Sub Main"),
-    "doc": renamed_inside(kept("doc"), "WordDocument", "Macros"),
+    "odt": changed(read_sample("odt"), Basic__Standard__Module1=b"Sub Main"),
+    "doc": renamed_inside(read_sample("doc"), "WordDocument", "Macros"),
 }
 """Documents that can run code."""

@@ -1,4 +1,4 @@
-"""What a file is, told by its bytes: by ours, by LibreOffice's, and by those who mean harm."""
+"""File types are detected from content: generated files, LibreOffice's, and malicious ones."""
 
 import io
 import random
@@ -7,60 +7,60 @@ import zipfile
 
 import pytest
 
-from suyton.adapters.documents.uploads.kinds import OLE, detect_file_kind, kind_of_package
+from suyton.adapters.documents.uploads.kinds import OLE_MAGIC, detect_file_kind, detect_zip_kind
 from suyton.wording import LANGUAGES, Wording
-from tests.adapters.documents.uploads.files import ILL, MACROS, TEXT, WELL, changed, kept, packed, unpacked
+from tests.adapters.documents.uploads.files import ILL, MACROS, TEXT, WELL, changed, packed, read_sample, unpacked
 
 
-def told(content: bytes) -> str:
+def detect_kind(content: bytes) -> str:
     return detect_file_kind(io.BytesIO(content))
 
 
 @pytest.mark.parametrize("ending", WELL)
-def test_a_file_of_every_allowed_kind_is_told_by_its_content(ending):
-    assert told(WELL[ending]) == ("txt" if ending == "csv" else ending)
+def test_a_file_of_every_allowed_kind_is_detected_by_its_content(ending):
+    assert detect_kind(WELL[ending]) == ("txt" if ending == "csv" else ending)
 
 
 @pytest.mark.parametrize("kind", ILL)
-def test_what_nobody_may_hand_in_is_told_too(kind):
-    assert told(ILL[kind]) == kind
+def test_forbidden_kinds_are_detected_too(kind):
+    assert detect_kind(ILL[kind]) == kind
 
 
 @pytest.mark.parametrize("ending", MACROS)
-def test_a_document_that_can_run_code_is_told(ending):
-    assert told(MACROS[ending]) == "macros"
+def test_a_document_that_can_run_code_is_detected(ending):
+    assert detect_kind(MACROS[ending]) == "macros"
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
 def test_text_is_text_in_every_encoding_of_an_office(encoding):
-    assert told(TEXT.encode(encoding)) == "txt"
+    assert detect_kind(TEXT.encode(encoding)) == "txt"
 
 
 def test_text_of_the_old_vietnamese_code_page_is_text():
-    assert told("Đ ă â ê ô ơ ư".encode("cp1258")) == "txt"
+    assert detect_kind("Đ ă â ê ô ơ ư".encode("cp1258")) == "txt"
 
 
 @pytest.mark.parametrize("first", ["MZ là hai chữ", "BM", "RIFF", "a < b"])
-def test_text_may_begin_with_letters_that_mean_something_elsewhere(first):
-    assert told(first.encode()) == "txt"
+def test_text_may_begin_with_characters_that_mean_something_elsewhere(first):
+    assert detect_kind(first.encode()) == "txt"
 
 
 @pytest.mark.parametrize("place", [10, 300_000])
 def test_a_nul_anywhere_makes_it_no_text(place):
-    assert told(b"a" * place + b"\x00" + b"a") == "unknown"
+    assert detect_kind(b"a" * place + b"\x00" + b"a") == "unknown"
 
 
-def test_a_letter_cut_in_two_between_chunks_is_still_text():
-    assert told(b"a" * (256 * 1024 - 1) + "ộ".encode()) == "txt"
+def test_a_character_cut_in_two_between_chunks_is_still_text():
+    assert detect_kind(b"a" * (256 * 1024 - 1) + "ộ".encode()) == "txt"
 
 
 def test_a_page_hidden_in_utf_16_is_a_page():
-    assert told("<html><script>".encode("utf-16")) == "html"
+    assert detect_kind("<html><script>".encode("utf-16")) == "html"
 
 
-def test_a_word_document_that_only_calls_itself_macro_free_is_told():
+def test_a_word_document_that_only_calls_itself_macro_free_is_detected():
     types = b'<Types><Override ContentType="application/vnd.ms-word.document.macroEnabled"/></Types>'
-    assert told(changed(kept("docx"), **{"[Content_Types].xml": types})) == "macros"
+    assert detect_kind(changed(read_sample("docx"), **{"[Content_Types].xml": types})) == "macros"
 
 
 def test_a_document_of_word_online_is_one():
@@ -70,23 +70,23 @@ def test_a_document_of_word_online_is_one():
             name.replace(part, f"{part}2"): content.replace(part.encode(), f"{part}2".encode())
             for name, content in unpacked(WELL[ending]).items()
         }
-        assert told(packed(moved)) == ending
+        assert detect_kind(packed(moved)) == ending
 
 
 @pytest.mark.parametrize("before", [b"\r\n", b"\xef\xbb\xbf", b"u\xabZ\x8a{\x9a\x9f\xa9\x00"])
 def test_a_pdf_may_have_something_before_it(before):
-    assert told(before + WELL["pdf"]) == "pdf"
+    assert detect_kind(before + WELL["pdf"]) == "pdf"
 
 
 def test_an_empty_library_of_macros_is_none():
     empty = {"Basic__script-lc.xml": b"<x/>", "Basic__Standard__script-lb.xml": b"<x/>"}
-    assert told(changed(kept("odt"), **empty)) == "odt"
+    assert detect_kind(changed(read_sample("odt"), **empty)) == "odt"
 
 
 def test_a_package_of_another_program_is_an_archive():
-    assert told(packed({"[Content_Types].xml": b"", "ppt/presentation.xml": b""})) == "archive"
-    assert told(packed({"mimetype": b"application/epub+zip"})) == "archive"
-    assert told(WELL["xlsx"][:-30]) == "archive"
+    assert detect_kind(packed({"[Content_Types].xml": b"", "ppt/presentation.xml": b""})) == "archive"
+    assert detect_kind(packed({"mimetype": b"application/epub+zip"})) == "archive"
+    assert detect_kind(WELL["xlsx"][:-30]) == "archive"
 
 
 def test_a_package_with_endless_contents_is_not_read(monkeypatch):
@@ -96,16 +96,16 @@ def test_a_package_with_endless_contents_is_not_read(monkeypatch):
         raise AssertionError("its table of contents was read")
 
     monkeypatch.setattr(zipfile, "ZipFile", opened)
-    assert kind_of_package(io.BytesIO(many)) == "archive"
+    assert detect_zip_kind(io.BytesIO(many)) == "archive"
 
 
 def test_a_compound_file_with_a_circle_in_its_directory_ends():
-    whole = bytearray(kept("doc"))
+    whole = bytearray(read_sample("doc"))
     first = int.from_bytes(whole[48:52], "little")
     table = int.from_bytes(whole[76:80], "little")
     place = (table + 1) * 512 + first * 4
     whole[place : place + 4] = first.to_bytes(4, "little")
-    assert told(bytes(whole)) == "unknown"
+    assert detect_kind(bytes(whole)) == "unknown"
 
 
 @pytest.mark.parametrize("first", [0, 0x7FFF_FFFF])
@@ -113,23 +113,23 @@ def test_a_compound_file_whose_table_leads_back_to_itself_ends(first):
     """1.5 kB that claim to hold 2 TB. The package olefile does not end on it."""
     sectors, listed = 0xFFFF_FFFF, 127
     sizes = (0, 0, sectors, first, 0, 4096, 0xFFFF_FFFE, 0, 1, sectors // listed)
-    head = OLE + bytes(16) + struct.pack("<6H10L", 62, 3, 0xFFFE, 9, 6, 0, *sizes)
+    head = OLE_MAGIC + bytes(16) + struct.pack("<6H10L", 62, 3, 0xFFFE, 9, 6, 0, *sizes)
     circle = struct.pack("<128L", *[0] * listed, 1)
-    assert told(head + bytes(109 * 4) + bytes(512) + circle) == "unknown"
+    assert detect_kind(head + bytes(109 * 4) + bytes(512) + circle) == "unknown"
 
 
 @pytest.mark.parametrize("ending", ["doc", "docx", "odt"])
-def test_damaged_office_files_are_told_without_a_fault(ending):
+def test_damaged_office_files_are_detected_without_an_exception(ending):
     chance = random.Random(7)
     for _ in range(150):
         whole = bytearray(WELL[ending][: chance.randrange(9, len(WELL[ending]))])
         for _ in range(8):
             whole[chance.randrange(8, len(whole))] = chance.randrange(256)
-        assert told(bytes(whole))
+        assert detect_kind(bytes(whole))
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_every_kind_has_a_word(language):
     wording = Wording.load()
     for kind in (*WELL, *ILL, "macros", "damaged"):
-        assert wording.has(language, f"file_kind.{kind}"), kind
+        assert wording.has_message(language, f"file_kind.{kind}"), kind

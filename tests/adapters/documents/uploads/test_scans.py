@@ -7,7 +7,7 @@ import pytest
 import segno
 from PIL import Image
 
-from suyton.adapters.documents.uploads.scans import Scans
+from suyton.adapters.documents.uploads.scans import ScanReader
 from suyton.domain.errors import NotAScan, ScanInParts
 from tests.support.plain_papers import HeldFiles, pdf
 
@@ -22,12 +22,12 @@ def read(*contents):
     """Return the scan of these files, which all claim to be PDFs, and its bytes."""
     store = HeldFiles()
     files = [store.put(BytesIO(one), "application/pdf", "trang.jpg", "scan") for one in contents]
-    scan = Scans(store).read(files)
+    scan = ScanReader(store).read_scan(files)
     with store.open(scan.document.sha256) as content:
         return scan, content.read()
 
 
-def test_a_pdf_is_kept_as_it_is():
+def test_a_pdf_is_stored_as_it_is():
     scan, content = read(pdf("scan"))
     assert content == pdf("scan")
     assert not scan.has_image
@@ -45,7 +45,7 @@ def test_photos_become_the_upright_pages_of_one_pdf_without_the_cameras_notes():
     assert b"Date" not in content, "the same photos must give the same bytes on any day"
 
 
-def test_a_transparent_photo_is_laid_on_white():
+def test_a_transparent_photo_gets_a_white_background():
     _, content = read(photo("PNG", colour=(0, 0, 0, 0), mode="RGBA"))
     page = pypdfium2.PdfDocument(content)[0].render(grayscale=True).to_pil()
     assert page.getpixel((100, 100)) == 255

@@ -1,4 +1,4 @@
-"""The way of an upload into the store: nothing is kept of what is refused."""
+"""How an upload reaches the store. Nothing of a refused upload is stored."""
 
 import io
 from pathlib import Path
@@ -8,7 +8,7 @@ from pypdf import PdfWriter
 
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.documents.uploads.intake import Uploads
-from suyton.domain.documents import ALLOWED, MEDIA_TYPES, UploadRule
+from suyton.domain.documents import ALLOWED_FILE_TYPES, MEDIA_TYPES, UploadRule
 from suyton.domain.errors import FileKindRefused, FileMisnamed
 from tests.adapters.documents.uploads.files import ILL, MACROS, WELL
 
@@ -26,25 +26,25 @@ def uploads(folder: Path) -> Uploads:
 
 
 @pytest.mark.parametrize("ending", WELL)
-def test_a_file_is_kept_whole_under_its_plain_name_and_real_type(uploads, ending, folder):
-    kept = uploads.take(io.BytesIO(WELL[ending]), f"Đề nghị.{ending.upper()}", "other")
-    assert (kept.name, kept.media_type) == (f"De-nghi.{ending}", MEDIA_TYPES[ending])
-    assert (folder / kept.sha256[:2] / kept.sha256).read_bytes() == WELL[ending]
+def test_a_file_is_stored_whole_under_its_plain_name_and_real_type(uploads, ending, folder):
+    stored = uploads.validate_and_store(io.BytesIO(WELL[ending]), f"Đề nghị.{ending.upper()}", "other")
+    assert (stored.name, stored.media_type) == (f"De-nghi.{ending}", MEDIA_TYPES[ending])
+    assert (folder / stored.sha256[:2] / stored.sha256).read_bytes() == WELL[ending]
 
 
 @pytest.mark.parametrize("kind", ILL)
 def test_what_is_not_allowed_is_refused_for_what_it_is(uploads, kind, folder):
     with pytest.raises(FileKindRefused) as refusal:
-        uploads.take(io.BytesIO(ILL[kind]), "bao-cao.pdf", "other")
+        uploads.validate_and_store(io.BytesIO(ILL[kind]), "bao-cao.pdf", "other")
     assert refusal.value.facts["found"] == kind
-    assert refusal.value.facts["allowed"] == ", ".join(ALLOWED)
+    assert refusal.value.facts["allowed"] == ", ".join(ALLOWED_FILE_TYPES)
     assert not folder.exists()
 
 
 @pytest.mark.parametrize("ending", MACROS)
 def test_macros_are_refused_under_any_name(uploads, ending):
     with pytest.raises(FileKindRefused):
-        uploads.take(io.BytesIO(MACROS[ending]), f"a.{ending.replace('m', 'x')}", "other")
+        uploads.validate_and_store(io.BytesIO(MACROS[ending]), f"a.{ending.replace('m', 'x')}", "other")
 
 
 def locked(user: str, owner: str) -> bytes:
@@ -63,34 +63,34 @@ def locked(user: str, owner: str) -> bytes:
 )
 def test_a_pdf_that_nobody_could_read_is_refused(uploads, content, found, folder):
     with pytest.raises(FileKindRefused) as refusal:
-        uploads.take(io.BytesIO(content), "bao-cao.pdf", "other")
+        uploads.validate_and_store(io.BytesIO(content), "bao-cao.pdf", "other")
     assert refusal.value.facts["found"] == found
     assert not folder.exists()
 
 
 def test_a_pdf_that_only_forbids_printing_is_taken(uploads):
-    assert uploads.take(io.BytesIO(locked("", "khác")), "a.pdf", "other").name == "a.pdf"
+    assert uploads.validate_and_store(io.BytesIO(locked("", "khác")), "a.pdf", "other").name == "a.pdf"
 
 
 def test_a_name_that_says_another_kind_is_refused(uploads, folder):
     with pytest.raises(FileMisnamed) as refusal:
-        uploads.take(io.BytesIO(WELL["png"]), "bao-cao.pdf", "other")
+        uploads.validate_and_store(io.BytesIO(WELL["png"]), "bao-cao.pdf", "other")
     assert refusal.value.facts == {"name": "bao-cao.pdf", "said": "pdf", "found": "png"}
     assert not folder.exists()
 
 
 def test_a_name_without_an_ending_gets_the_one_of_its_content(uploads):
-    assert uploads.take(io.BytesIO(WELL["pdf"]), "Báo cáo", "other").name == "Bao-cao.pdf"
+    assert uploads.validate_and_store(io.BytesIO(WELL["pdf"]), "Báo cáo", "other").name == "Bao-cao.pdf"
     for ending in (".jpeg", ".jfif", ""):
-        assert uploads.take(io.BytesIO(WELL["jpg"]), f"ảnh{ending}", "other").name == "anh.jpg"
-    taken = uploads.take(io.BytesIO(WELL["pdf"]), "Tờ trình số 15.2026", "other")
+        assert uploads.validate_and_store(io.BytesIO(WELL["jpg"]), f"ảnh{ending}", "other").name == "anh.jpg"
+    taken = uploads.validate_and_store(io.BytesIO(WELL["pdf"]), "Tờ trình số 15.2026", "other")
     assert taken.name == "To-trinh-so-15-2026.pdf"
 
 
 def test_a_province_may_allow_less(folder):
     strict = Uploads(FolderStore(folder, 1), UploadRule(("pdf",), 20))
     with pytest.raises(FileKindRefused) as refusal:
-        strict.take(io.BytesIO(WELL["csv"]), "a.csv", "other")
+        strict.validate_and_store(io.BytesIO(WELL["csv"]), "a.csv", "other")
     assert refusal.value.facts == {"name": "a.csv", "found": "csv", "allowed": "pdf"}
-    kept = strict.take(io.BytesIO(WELL["pdf"]), "a" * 90 + ".pdf", "other")
-    assert len(kept.name) == 20
+    stored = strict.validate_and_store(io.BytesIO(WELL["pdf"]), "a" * 90 + ".pdf", "other")
+    assert len(stored.name) == 20

@@ -1,4 +1,4 @@
-"""A virus scanner before the store, played by a small daemon that speaks clamd's protocol."""
+"""Uploads are scanned for viruses before storage, here by a small fake clamd."""
 
 import io
 import os
@@ -70,23 +70,23 @@ def clamd(kind: type[_Clamd] = _Clamd) -> Iterator[str]:
         yield f"127.0.0.1:{server.server_address[1]}"
 
 
-def take(folder: Path, address: str, content: bytes) -> str:
-    """Hand in a file past the scanner at this address; its sum."""
+def upload(folder: Path, address: str, content: bytes) -> str:
+    """Upload a file through the scanner at this address, and return its hash."""
     uploads = Uploads(FolderStore(folder, 5), UploadRule(), ClamdScanner(address, 0.3))
-    return uploads.take(io.BytesIO(content), "a.txt", "other").sha256
+    return uploads.validate_and_store(io.BytesIO(content), "a.txt", "other").sha256
 
 
-def test_a_clean_file_is_kept_whole(tmp_path):
+def test_a_clean_file_is_stored_whole(tmp_path):
     with clamd() as address:
-        sum_ = take(tmp_path, address, b"clean " * 100_000)
-    with FolderStore(tmp_path, 5).open(sum_) as kept:
-        assert kept.read() == b"clean " * 100_000
+        sha256 = upload(tmp_path, address, b"clean " * 100_000)
+    with FolderStore(tmp_path, 5).open(sha256) as stored:
+        assert stored.read() == b"clean " * 100_000
 
 
 @pytest.mark.parametrize("before", [0, 600_000])
 def test_an_infected_file_is_refused_by_the_name_of_what_it_has(tmp_path, before):
     with clamd() as address, pytest.raises(FileInfected) as refusal:
-        take(tmp_path / "kept", address, b"a" * before + EICAR)
+        upload(tmp_path / "kept", address, b"a" * before + EICAR)
     assert refusal.value.facts == {"name": "a.txt", "found": "Eicar-Test-Signature"}
     assert not (tmp_path / "kept").exists()
 
@@ -94,29 +94,29 @@ def test_an_infected_file_is_refused_by_the_name_of_what_it_has(tmp_path, before
 @pytest.mark.parametrize("kind", [_Silent, _Torn, _Limited])
 def test_a_scanner_that_gives_no_whole_answer_lets_nothing_in(tmp_path, kind):
     with clamd(kind) as address, pytest.raises(ScannerAway):
-        take(tmp_path / "kept", address, b"clean")
+        upload(tmp_path / "kept", address, b"clean")
     assert not (tmp_path / "kept").exists()
 
 
 def test_a_file_longer_than_the_scanner_takes_is_not_let_in_unseen(tmp_path):
     with clamd() as address, pytest.raises(ScannerAway):
-        take(tmp_path / "kept", address, b"a" * (4 * STREAM_MAX_BYTES))
+        upload(tmp_path / "kept", address, b"a" * (4 * STREAM_MAX_BYTES))
     assert not (tmp_path / "kept").exists()
 
 
-def test_a_scanner_that_is_away_lets_nothing_in(tmp_path):
+def test_an_unavailable_scanner_lets_nothing_in(tmp_path):
     with clamd() as address:
         pass
     for nobody in (address, f"unix:{tmp_path / 'nobody'}"):
         with pytest.raises(ScannerAway):
-            take(tmp_path / "kept", nobody, b"clean")
+            upload(tmp_path / "kept", nobody, b"clean")
     assert not (tmp_path / "kept").exists()
 
 
-def test_a_scanner_on_a_socket_of_this_machine_is_asked_too(tmp_path):
+def test_a_scanner_on_a_local_socket_works_too(tmp_path):
     # A socket's path may be no longer than 107 bytes, which a test's own folder can be.
     with tempfile.TemporaryDirectory(prefix="clamd-") as short:
         path = os.path.join(short, "s")
         server = socketserver.ThreadingUnixStreamServer(path, _Clamd)
         with answering(server), pytest.raises(FileInfected):
-            take(tmp_path, f"unix:{path}", EICAR)
+            upload(tmp_path, f"unix:{path}", EICAR)

@@ -58,7 +58,7 @@ Table = Mapping[str, Any]
 
 @dataclass(frozen=True)
 class Row:
-    """One ground of one award in one pack, with what is asked on every ground as well."""
+    """One ground of one award in one pack, with the conditions common to all grounds."""
 
     pack_id: str
     award_id: str
@@ -100,15 +100,15 @@ def overlays() -> tuple[tuple[str, str, Table], ...]:
 
 
 @cache
-def book(pack_id: str, overlay: str = "") -> Rulebook:
+def get_rulebook(pack_id: str, overlay: str = "") -> Rulebook:
     """The rulebook of a pack, as a case would carry it."""
-    return _books(overlay)[pack_id]
+    return _load_rulebooks(overlay)[pack_id]
 
 
 @cache
-def _books(overlay: str) -> dict[str, Rulebook]:
+def _load_rulebooks(overlay: str) -> dict[str, Rulebook]:
     packs = RulePacks.load(overlay=overlay)
-    return {pack.id: one for pack, one in zip(packs.sources(), packs.packs(), strict=True)}
+    return {pack.id: one for pack, one in zip(packs.list_source_packs(), packs.packs(), strict=True)}
 
 
 def rows() -> Iterator[Row]:
@@ -153,14 +153,14 @@ def words(text: str) -> Words:
 
 
 def changed(facts: Iterable[str], row: str) -> Words:
-    """The facts with what a row says is otherwise."""
-    kept = list(facts)
+    """Return the facts with a row's changes applied."""
+    remaining = list(facts)
     for word in words(row):
         if word.startswith("-"):
-            kept.remove(word[1:])
+            remaining.remove(word[1:])
             continue
-        kept = [one for one in kept if _about(one) != _about(word)] + [word]
-    return tuple(kept)
+        remaining = [one for one in remaining if _about(one) != _about(word)] + [word]
+    return tuple(remaining)
 
 
 def _about(word: str) -> str:

@@ -1,8 +1,8 @@
-"""On which facts each award is given, in every pack: for, against, and not yet to be told."""
+"""The facts on which each award is given, in every pack: for, against, and still undecided."""
 
 from dataclasses import replace
 
-from suyton.domain.record.eligibility import judge
+from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Verdict
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import CommendationKind, Condition, SubjectKind
@@ -12,9 +12,9 @@ from tests.adapters.rules.tables.table import (
     Row,
     Words,
     awards,
-    book,
     changed,
     claim_of,
+    get_rulebook,
     record_of,
     rows,
 )
@@ -37,7 +37,7 @@ def _judged(
 ) -> Verdict:
     claim = claim_of(row, kind or row.kinds[0], facts, naming_ground=naming_ground)
     record = record_of(subject or row.subjects[0], facts, known)
-    return judge(record, claim, book(row.pack_id))
+    return judge_eligibility(record, claim, get_rulebook(row.pack_id))
 
 
 @every_row
@@ -93,23 +93,23 @@ def test_every_award_of_every_pack_has_a_table():
     assert len(named) == len(awards())
     packs = {pack_id for pack_id, _ in named}
     assert packs == {"2017-10", "2024-01", "2025-07", "2026-10"}
-    assert named == {(pack_id, one.id) for pack_id in packs for one in book(pack_id).awards}
+    assert named == {(pack_id, one.id) for pack_id in packs for one in get_rulebook(pack_id).awards}
 
 
 def test_every_ground_has_a_row_for_and_a_row_against():
     written = {(row.pack_id, row.award_id, row.ground_id) for row in ROWS if row.facts and row.against}
-    asked = set()
+    covered = set()
     for pack_id, award_id, _ in awards():
-        grounds = book(pack_id).award(award_id).grounds
-        asked |= {(pack_id, award_id, ground.id) for ground in grounds}
+        grounds = get_rulebook(pack_id).award(award_id).grounds
+        covered |= {(pack_id, award_id, ground.id) for ground in grounds}
         if not grounds:
-            asked.add((pack_id, award_id, REQUIRES))
-    assert written == asked
+            covered.add((pack_id, award_id, REQUIRES))
+    assert written == covered
 
 
 @every_row
 def test_no_condition_of_a_ground_could_be_dropped_from_a_pack_unseen(row):
-    grounds = {one.id: one for one in book(row.pack_id).award(row.award_id).grounds}
+    grounds = {one.id: one for one in get_rulebook(row.pack_id).award(row.award_id).grounds}
     if row.ground_id in grounds:
         for condition in grounds[row.ground_id].conditions:
             assert _missed(row, condition.id), condition.id
@@ -118,18 +118,18 @@ def test_no_condition_of_a_ground_could_be_dropped_from_a_pack_unseen(row):
 def test_no_requirement_of_an_award_could_be_dropped_from_a_pack_unseen():
     for pack_id, award_id, _ in awards():
         its_rows = [row for row in ROWS if (row.pack_id, row.award_id) == (pack_id, award_id)]
-        for condition in book(pack_id).award(award_id).requirements:
+        for condition in get_rulebook(pack_id).award(award_id).requirements:
             assert any(_missed(row, condition.id) for row in its_rows), (award_id, condition.id)
 
 
 def _missed(row: Row, condition_id: str) -> bool:
     """Whether some facts that stand against the ground would do without this condition."""
-    rulebook = book(row.pack_id)
+    rulebook = get_rulebook(row.pack_id)
     award = _without(rulebook.award(row.award_id), row.ground_id, condition_id)
     lacking = [tuple(one for one in row.facts if one != fact) for fact in row.facts]
     lacking += [changed(row.facts, other) for other in row.against]
     return any(
-        judge(
+        judge_eligibility(
             record_of(row.subjects[0], facts),
             claim_of(row, row.kinds[0], facts, naming_ground=True),
             replace(rulebook, awards=(award,)),

@@ -10,18 +10,24 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from suyton.adapters.rules import RulePacks
-from suyton.domain.authority import PROCESS, Role
+from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.ballot.ballot import LineResult, Tally
 from suyton.domain.errors import CaseHeld, DomainError
 from suyton.domain.nomination.incidents import Hold, HoldCause
-from suyton.domain.nomination.nomination import STOPPED_BY_HOLD, Nomination, step
-from suyton.domain.nomination.procedure import CLOSED, ENTRY, PROCEDURE, NominationAct, NominationStage
+from suyton.domain.nomination.nomination import ACTS_BLOCKED_BY_HOLD, Nomination, apply_nomination_act
+from suyton.domain.nomination.procedure import (
+    CLOSED_STAGES,
+    ENTRY_STAGE_BY_STATION,
+    PROCEDURE,
+    NominationAct,
+    NominationStage,
+)
 from suyton.domain.procedure import Act
-from suyton.domain.record.eligibility import judge
+from suyton.domain.record.eligibility import judge_eligibility
 from suyton.domain.record.record import Answer, Honour, Rating, RatingLevel, RecordedHold
 from suyton.domain.rules.rulebook import AwardRule, BallotRule
-from suyton.domain.rules.terms import END_OF, Measure, Ratio, Station, SubjectKind
-from tests.adapters.rules.tables.table import YEAR, awards, book, claim_of, record_of, rows
+from suyton.domain.rules.terms import LAST_STATION_BY_AUTHORITY, Measure, Ratio, Station, SubjectKind
+from tests.adapters.rules.tables.table import YEAR, awards, claim_of, get_rulebook, record_of, rows
 from tests.domain.cases import FLAG, NOW, ballot, candidate, nomination, someone, tally_of
 from tests.support.rows import each_of
 
@@ -54,10 +60,10 @@ BALLOT_RULES = {
 
 
 def _least(share: Ratio, total: int) -> int:
-    """By trying: the least number of voters that is this share of them all."""
-    wanted = Fraction(share.numerator, share.denominator)
+    """Find by brute force the smallest number of voters that reaches this share."""
+    fraction = Fraction(share.numerator, share.denominator)
     enough = gt if share.more_than else ge
-    return next(votes for votes in range(total + 1) if enough(Fraction(votes, total), wanted))
+    return next(votes for votes in range(total + 1) if enough(Fraction(votes, total), fraction))
 
 
 def _counted(rule: BallotRule, total: int, yes: int, no: int) -> Tally:
@@ -93,12 +99,12 @@ FORWARD = (
 """What moves a case on where nothing befalls it; the last act depends on the route's end."""
 
 ACTORS = {role: someone(role) for role in (Role.UNIT_OFFICER, Role.STANDING_OFFICER)}
-ACTORS[Role.PROCESS] = PROCESS
+ACTORS[Role.PROCESS] = SYSTEM_ACTOR
 
 
 def _done(case: Nomination, what: NominationAct) -> Nomination:
     (who,) = {role for row in PROCEDURE.transitions if row.act is what for role in row.roles}
-    return step(case, what, Act(f"k{case.revision}", ACTORS[who], NOW, "a reason")).state
+    return apply_nomination_act(case, what, Act(f"k{case.revision}", ACTORS[who], NOW, "a reason")).state
 
 
 def _allowed(case: Nomination, what: NominationAct) -> bool:
@@ -116,7 +122,7 @@ def _walk(stations: tuple[Station, ...]) -> Iterator[Nomination]:
     """A case at every stage of its route, to the end."""
     case = replace(nomination(), route=stations)
     yield case
-    while case.stage not in CLOSED:
+    while case.stage not in CLOSED_STAGES:
         assert case.revision < 20, "it goes round in circles"
         case = _onward(case)
         yield case
@@ -126,8 +132,8 @@ def _walk(stations: tuple[Station, ...]) -> Iterator[Nomination]:
 def test_every_route_ends_where_its_award_is_decided(award, stations):
     seen = [case.stage for case in _walk(stations)]
     assert len(set(seen)) == len(seen)
-    assert {ENTRY[station] for station in stations} <= set(seen)
-    upward = END_OF[award.decided_by] is Station.FORWARDING
+    assert {ENTRY_STAGE_BY_STATION[station] for station in stations} <= set(seen)
+    upward = LAST_STATION_BY_AUTHORITY[award.decided_by] is Station.FORWARDING
     assert seen[-1] is (S.FORWARDED if upward else S.AWARDED)
 
 
@@ -136,7 +142,7 @@ def test_a_hold_stops_every_act_that_it_must_at_every_stage_of_every_route(award
     stopped = set()
     for case in _walk(stations):
         held = replace(case, holds=(Hold("h1", HoldCause.INSPECTION, NOW, "a matter"),))
-        for what in STOPPED_BY_HOLD:
+        for what in ACTS_BLOCKED_BY_HOLD:
             with pytest.raises(CaseHeld if _allowed(held, what) else DomainError):
                 _done(held, what)
             stopped |= {what} if _allowed(held, what) else set()
@@ -146,7 +152,7 @@ def test_a_hold_stops_every_act_that_it_must_at_every_stage_of_every_route(award
 
 @each_of({str(row): (row,) for row in rows()})
 def test_a_hold_on_record_blocks_whatever_suffices(row):
-    general = {rule.id.value for rule in book(row.pack_id).general}
+    general = {rule.id.value for rule in get_rulebook(row.pack_id).general}
     if "hold" not in general:
         assert row.pack_id == "2017-10"  # the notes give the rule for the decrees of 2023 and 2025
         return
@@ -154,8 +160,8 @@ def test_a_hold_on_record_blocks_whatever_suffices(row):
     claim = claim_of(row, row.kinds[0], row.facts, naming_ground=True)
     day = claim.on or NOW.date().replace(year=YEAR, month=12, day=31)
     held = replace(record, holds=(RecordedHold("complaint", day),))
-    assert judge(record, claim, book(row.pack_id)).answer is Answer.ELIGIBLE
-    assert judge(held, claim, book(row.pack_id)).answer is Answer.NOT_ELIGIBLE
+    assert judge_eligibility(record, claim, get_rulebook(row.pack_id)).answer is Answer.ELIGIBLE
+    assert judge_eligibility(held, claim, get_rulebook(row.pack_id)).answer is Answer.NOT_ELIGIBLE
 
 
 ROWS_OF = {
@@ -179,23 +185,23 @@ def test_another_qualifying_year_never_makes_a_claim_worse(pack_id, award_id, da
     claim = claim_of(row, data.draw(st.sampled_from(row.kinds)), facts, naming_ground=data.draw(st.booleans()))
     record = record_of(subject, facts, known)
     year = data.draw(st.integers(YEAR - 6, YEAR))
-    rulebook = book(pack_id)
-    before = RANK[judge(record, claim, rulebook).answer]
+    rulebook = get_rulebook(pack_id)
+    before = RANK[judge_eligibility(record, claim, rulebook).answer]
     rated = replace(record, ratings=(*record.ratings, Rating(year, RatingLevel.EXCELLENT)))
-    assert RANK[judge(rated, claim, rulebook).answer] >= before
+    assert RANK[judge_eligibility(rated, claim, rulebook).answer] >= before
     for honour in _honours(rulebook.award(award_id)):
         more = replace(record, honours=(*record.honours, Honour(honour, year)))
         if rulebook.rewards_year(award_id, claim.kind) and honour == award_id:
             if year == claim.year:
-                assert judge(more, claim, rulebook).answer is Answer.NOT_ELIGIBLE
+                assert judge_eligibility(more, claim, rulebook).answer is Answer.NOT_ELIGIBLE
             continue
-        assert RANK[judge(more, claim, rulebook).answer] >= before, honour
+        assert RANK[judge_eligibility(more, claim, rulebook).answer] >= before, honour
 
 
 def _honours(award: AwardRule) -> set[str]:
-    """What the award builds on, and what it is itself."""
+    """Return the honours that the award builds on, and the award itself."""
     conditions = [*award.requirements, *(one for ground in award.grounds for one in ground.conditions)]
-    asked = {
+    required = {
         what for one in conditions if one.measure in {Measure.HONOUR, Measure.RATING_OR_HONOUR} for what in one.any_of
     }
-    return {award.id, *asked} - {level.value for level in RatingLevel}
+    return {award.id, *required} - {level.value for level in RatingLevel}

@@ -5,7 +5,7 @@ from decimal import Decimal
 
 from suyton.domain.rules.rulebook import AwardRule, BallotRule, CandidateRule
 from suyton.domain.rules.terms import PaperForm, Route, TieRule
-from tests.adapters.rules.tables.table import SINCE_2024, YEAR, Table, awards, book, overlays, rows, words
+from tests.adapters.rules.tables.table import SINCE_2024, YEAR, Table, awards, get_rulebook, overlays, rows, words
 from tests.support.rows import each_of
 
 ELECTORATES = (10, 15, 17)
@@ -21,12 +21,12 @@ def _name(route: Route) -> str:
     return f"{route.kind}{'_within' * route.within}"
 
 
-def _in_pack(said: object, pack_id: str) -> object:
-    return said[pack_id] if isinstance(said, dict) else said
+def _in_pack(terms: object, pack_id: str) -> object:
+    return terms[pack_id] if isinstance(terms, dict) else terms
 
 
 def _award(pack_id: str, award_id: str, overlay: str = "") -> AwardRule:
-    return book(pack_id, overlay).award(award_id)
+    return get_rulebook(pack_id, overlay).award(award_id)
 
 
 @of_every_award
@@ -70,7 +70,7 @@ def _agree(rule: BallotRule, table: Table) -> None:
 
 @of_every_award
 def test_it_comes_with_this_amount_of_money(pack_id, award_id, table):
-    rulebook = book(pack_id)
+    rulebook = get_rulebook(pack_id)
     prizes = {prize.subject.value: prize.multiple for prize in _award(pack_id, award_id).prizes}
     assert set(prizes) == set(table["prizes"])
     if prizes:

@@ -8,7 +8,7 @@ from typing import Any
 import sqlalchemy as sa
 from alembic import op
 
-from suyton.adapters.persistence.migrations.list_columns import write_standing_trigger
+from suyton.adapters.persistence.migrations.list_columns import create_history_trigger
 
 revision = "0021"
 down_revision = "0020"
@@ -54,4 +54,4 @@ def upgrade() -> None:
         )
         # Else the planner takes what was over on a day for little too.
         op.execute(f"CREATE STATISTICS {TABLE}_over (mcv) ON stage, is_closed, until FROM {TABLE}")
-    write_standing_trigger()
+    create_history_trigger()

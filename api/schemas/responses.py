@@ -1,0 +1,420 @@
+"""Response models that combine domain records, and bodies for units and signing batches."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import Annotated, Generic, TypeVar
+
+from pydantic import BaseModel, Field, SecretStr
+
+from api.schemas.fields import Day, Id, Line, Name, RequestBody, Text, build_example_config, build_from_attributes
+from api.services.queries.explanations import DeadlineSources
+from suyton.adapters.persistence.register_queries import BallotView
+from suyton.adapters.persistence.transactions import Page
+from suyton.adapters.webhooks import list_public_keys
+from suyton.domain.authority import Role
+from suyton.domain.ballot.ballot import AwardBallotRule, BallotStage, Candidate, Tally, Turnout
+from suyton.domain.ballot.published import Arithmetic, Revealing, assess_ballot_secrecy, explain_tally_arithmetic
+from suyton.domain.decision.issue import calculate_prize
+from suyton.domain.decision.signing import BatchAct, BatchStanding, ItemStanding, SigningBatch
+from suyton.domain.decision.signing_mode import SigningMode
+from suyton.domain.errors import PrizeUncertain
+from suyton.domain.rules.edition import Edition, Stated
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.rules.terms import SubjectKind, UnitKind
+from suyton.domain.subscription import Subscription, SubscriptionStage
+from suyton.domain.task import Task
+from suyton.domain.units.document_settings import OwnOffice
+from suyton.domain.units.organisation import Bloc, BlocYear, UnitEnding, UnitHistories, UnitName
+
+T = TypeVar("T")
+
+
+class Listed(BaseModel, Generic[T]):
+    """One page of a list; ``next_cursor`` is empty on the last one."""
+
+    items: list[T]
+    next_cursor: str = ""
+
+    @classmethod
+    def from_page(cls, page: Page[T]) -> "Listed[T]":
+        return cls(items=list(page.items), next_cursor=page.next_cursor)
+
+
+@dataclass(frozen=True)
+class OfficeShown:
+    """The office details printed on papers ``today``, and the province's ``own`` settings."""
+
+    today: OwnOffice
+    own: OwnOffice
+
+
+@dataclass(frozen=True)
+class SigningShown:
+    """How a province signs its decisions."""
+
+    signing_mode: SigningMode
+    chosen_at: datetime | None
+    """Null while the province has not chosen; it then signs both ways."""
+    has_own_key: bool
+    """Whether the service holds the caller's signing key, so that a `secret` can open it."""
+
+
+@dataclass(frozen=True)
+class DossierShown:
+    """A dossier that has not yet been handed over to the historical archive."""
+
+    chain: str
+    title: str
+    since: date
+    until: date
+    lacks: list[str]
+    """The required kinds of paper that it lacks."""
+
+
+@dataclass(frozen=True)
+class BlocShown:
+    """A bloc with its years, newest first."""
+
+    id: str
+    name: str
+    province_id: str
+    years: tuple[BlocYear, ...]
+
+    @classmethod
+    def from_bloc(cls, bloc: Bloc, years: tuple[BlocYear, ...]) -> "BlocShown":
+        newest_first = tuple(sorted(years, key=lambda one: -one.year))
+        return cls(bloc.id, bloc.name, bloc.province_id, newest_first)
+
+
+@dataclass(frozen=True)
+class AwardsShown:
+    """The awards of a year, with the rule pack that applies and why."""
+
+    year: int
+    pack_id: str
+    pack_sha256: str
+    chosen_because: str
+    awards: tuple[AwardRule, ...]
+
+
+@dataclass(frozen=True)
+class BallotShown:
+    """A ballot: its turnout, and its result once counted. It never shows a voter's choice."""
+
+    id: str
+    owner: str
+    title: str
+    stage: BallotStage
+    slate: tuple[Candidate, ...]
+    rules: tuple[AwardBallotRule, ...]
+    voter_role: Role
+    electorate: int
+    opens_at: datetime
+    closes_at: datetime
+    secret: bool
+    turnout: Turnout
+    tally: Tally | None
+    arithmetic: Arithmetic | None
+    revealing: Revealing
+    """How much the count can reveal with so few voters, and whether secrecy is promised."""
+
+    @classmethod
+    def from_ballot_view(cls, view: BallotView) -> "BallotShown":
+        ballot = view.ballot
+        return build_from_attributes(
+            cls,
+            ballot,
+            stage=view.stage,
+            turnout=view.turnout,
+            tally=view.tally,
+            arithmetic=explain_tally_arithmetic(ballot, view.tally) if view.tally else None,
+            revealing=assess_ballot_secrecy(len(ballot.roll), [line.rule for line in ballot.rules]),
+        )
+
+
+@dataclass(frozen=True)
+class TaskShown(Task):
+    """A task. ``because`` is the clause behind its deadline, or empty if that was set by hand."""
+
+    because: str = ""
+    confirmed: bool = False
+    late: bool = False
+    awaits: tuple[str, ...] = ()
+    """Units whose opinion is needed before the task can be done."""
+
+    @classmethod
+    def from_tasks(
+        cls, tasks: Mapping[Task, tuple[str, ...]], deadline_sources: DeadlineSources, now: datetime
+    ) -> list["TaskShown"]:
+        """Build the responses; `tasks` maps each task to the units that it waits for."""
+        return [
+            cls(
+                **vars(task),
+                because=source.source if source else "",
+                confirmed=bool(source and source.confirmed),
+                late=task.until is not None and task.until < now,
+                awaits=tasks[task],
+            )
+            for task, source in deadline_sources.find_clauses_for_tasks(tasks).items()
+        ]
+
+
+@dataclass(frozen=True)
+class TroubleShown:
+    """A failed health check, with a message that says whom it affects."""
+
+    code: str
+    said: str
+
+
+@dataclass(frozen=True)
+class Health:
+    """The service's status: ``ok``, or ``degraded`` with a list of failed health checks."""
+
+    status: str
+    register: str = "ok"
+    engine: str = "ok"
+    troubles: tuple[TroubleShown, ...] = ()
+
+
+@dataclass(frozen=True)
+class EditionShown:
+    """A rule pack's summary. ``unconfirmed`` counts the ``provisions`` nobody has checked."""
+
+    id: str
+    title: str
+    valid_from: date
+    valid_to: date | None
+    because: str
+    sha256: str
+    based_on: str
+    award_ids: tuple[str, ...]
+    provisions: int
+    unconfirmed: int
+
+    @classmethod
+    def from_edition(cls, edition: Edition) -> "EditionShown":
+        return build_from_attributes(cls, edition, provisions=len(edition.provisions))
+
+
+@dataclass(frozen=True)
+class Money:
+    """A prize in VND at a day's base wage; null without a wage, or with several multiples."""
+
+    subject: SubjectKind
+    multiple: str
+    amount_vnd: int | None
+    on: date
+
+
+@dataclass(frozen=True)
+class AwardShown:
+    """An award in one rule pack: its rule, and each provision with its source."""
+
+    edition: str
+    award: AwardRule
+    provisions: tuple[Stated, ...]
+    prizes: tuple[Money, ...]
+
+    @classmethod
+    def from_edition(cls, edition: Edition, rulebook: Rulebook, award_id: str, on: date) -> "AwardShown":
+        """Build the response for one award; raise Unknown if the edition has no such award."""
+        provisions = edition.list_award_provisions(award_id)
+        rule = rulebook.award(award_id)
+        prizes = tuple(
+            Money(one.subject, str(one.multiple), _calculate_prize_or_none(rule, one.subject, rulebook, on), on)
+            for one in rule.prizes
+        )
+        return cls(edition.id, rule, provisions, prizes)
+
+
+def _calculate_prize_or_none(rule: AwardRule, subject: SubjectKind, rulebook: Rulebook, on: date) -> int | None:
+    try:
+        return calculate_prize(rule, subject, rulebook, on) or None
+    except PrizeUncertain:
+        return None
+
+
+class BatchWanted(RequestBody):
+    """The decisions in processing order, and the password or PIN of the signing key."""
+
+    act: BatchAct
+    decision_ids: Annotated[list[Id], Field(min_length=1, max_length=1000)]
+    secret: SecretStr
+    publish: Annotated[bool, Field(description="Whether what is issued is put on the public list.")] = False
+
+    model_config = build_example_config(act="issue", decision_ids=["d-1", "d-2"], secret="…", publish=True)  # noqa: S106 (an example)
+
+
+@dataclass(frozen=True)
+class ItemShown:
+    """A decision in a batch. ``error`` is its refusal code, and ``facts`` the message's values."""
+
+    decision_id: str
+    standing: ItemStanding
+    error: str
+    facts: Mapping[str, str]
+
+
+@dataclass(frozen=True)
+class BatchShown:
+    """A signing batch and its progress."""
+
+    id: str
+    act: BatchAct
+    publish: bool
+    standing: BatchStanding
+    begun_at: datetime
+    ended_at: datetime | None
+    items: tuple[ItemShown, ...]
+
+    @classmethod
+    def from_batch(cls, batch: SigningBatch, at: datetime) -> "BatchShown":
+        items = tuple(build_from_attributes(ItemShown, one) for one in batch.items)
+        return build_from_attributes(cls, batch, standing=batch.get_status_at(at), items=items)
+
+
+class NewName(RequestBody):
+    """A unit's new name, its first day, and the number of the decision that gives it."""
+
+    name: Text
+    short_name: Text = ""
+    valid_from: Day
+    decision_number: Text
+
+    model_config = build_example_config(
+        name="Sở Dân tộc và Tôn giáo", short_name="Sở DT&TG", valid_from="2025-03-01", decision_number="12/NQ-HĐND"
+    )
+
+
+class Spelling(RequestBody):
+    """The unit's present name as it should have been typed."""
+
+    name: Name
+    short_name: Line = ""
+
+    model_config = build_example_config(name="Sở Y tế", short_name="SYT")
+
+
+class Merger(RequestBody):
+    """A unit's merger. ``ended_on`` is the first day on which it no longer exists."""
+
+    successor_id: Id
+    ended_on: Day
+    decision_number: Text
+
+    model_config = build_example_config(
+        successor_id="so-y-te", ended_on="2025-07-01", decision_number="1683/NQ-UBTVQH15"
+    )
+
+
+class Dissolution(RequestBody):
+    """A unit's dissolution. ``ended_on`` is the first day on which it no longer exists."""
+
+    ended_on: Day
+    decision_number: Text
+
+    model_config = build_example_config(ended_on="2025-07-01", decision_number="9/QĐ-UBND")
+
+
+class NewUnit(RequestBody):
+    """A new unit, with the number of the decision that founded it."""
+
+    name: Name
+    short_name: Text = ""
+    decision_number: Text
+    kind: UnitKind | None = None
+
+    model_config = build_example_config(
+        name="Sở Dân tộc và Tôn giáo", short_name="Sở DT&TG", decision_number="12/NQ-HĐND"
+    )
+
+
+class KindOfUnit(RequestBody):
+    """A unit's kind."""
+
+    kind: UnitKind
+
+    model_config = build_example_config(kind="department")
+
+
+class NewBloc(RequestBody):
+    """A new bloc."""
+
+    name: Name
+
+    model_config = build_example_config(name="Khối thi đua các xã, phường")
+
+
+class Leaders(RequestBody):
+    """Two different members of the bloc in that year; without ``member_unit_ids`` its members are
+    those of the year before."""
+
+    leader_unit_id: Id
+    deputy_unit_id: Id
+    member_unit_ids: tuple[Id, ...] = ()
+
+    model_config = build_example_config(leader_unit_id="so-khoa-hoc", deputy_unit_id="so-lao-dong")
+
+
+@dataclass(frozen=True)
+class UnitNow:
+    """A unit under its current name."""
+
+    id: str
+    name: str
+    short_name: str
+    active: bool
+    kind: UnitKind | None
+    """Null until it is set."""
+
+    @classmethod
+    def from_unit_histories(cls, units: UnitHistories, unit_id: str, today: date) -> "UnitNow":
+        unit = units.get_history(unit_id)
+        name, short_name = unit.name_on(today), unit.short_name_on(today)
+        return cls(unit_id, name, short_name, unit.is_active_on(today), unit.kind)
+
+
+@dataclass(frozen=True)
+class UnitShown:
+    """A unit over time: today's name, the name it began with, later ones, and its end if any."""
+
+    id: str
+    name: str
+    short_name: str
+    active: bool
+    founding_name: str
+    names: tuple[UnitName, ...]
+    ending: UnitEnding | None
+    carried_on_by: str
+    """The unit's current successor: itself while active, empty if there is none."""
+    kind: UnitKind | None
+    """Null until it is set."""
+
+    @classmethod
+    def from_unit_histories(cls, units: UnitHistories, unit_id: str, today: date) -> "UnitShown":
+        current = vars(UnitNow.from_unit_histories(units, unit_id, today))
+        return build_from_attributes(
+            cls, units.get_history(unit_id), **current, carried_on_by=units.resolve_active_unit_id(unit_id, today)
+        )
+
+
+@dataclass(frozen=True)
+class SubscriptionShown:
+    """A webhook subscription, without its private keys."""
+
+    id: str
+    """The receiver's endpoint id, for Standard Webhooks."""
+    name: str
+    address: str
+    stage: SubscriptionStage
+    stage_since: datetime
+    keys: tuple[str, ...]
+    """The public keys that verify messages now, newest first."""
+    types: tuple[str, ...]
+    """The subscribed event types; empty means all."""
+
+    @classmethod
+    def from_subscription(cls, subscription: Subscription, at: datetime) -> "SubscriptionShown":
+        return build_from_attributes(cls, subscription, keys=list_public_keys(subscription, at))

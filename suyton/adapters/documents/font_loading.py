@@ -1,0 +1,25 @@
+"""Selects the fonts for papers.
+
+Decree 30/2020/NĐ-CP requires Times New Roman, which may not be redistributed. It is used if
+installed; otherwise the bundled Liberation Serif, which has the same metrics (SIL Open Font
+License, ``fonts/LICENSE.txt``). An installed Liberation Serif is ignored on purpose: releases
+before 2 lack Vietnamese glyphs, and Debian 12 still installs one of those.
+"""
+
+from collections.abc import Sequence
+from pathlib import Path
+
+import typst
+
+TIMES = "Times New Roman"
+BUNDLED_FONTS_DIR = Path(__file__).with_name("fonts")
+
+
+def load_fonts(extra_dirs: Sequence[Path] = (), *, system_fonts: bool = True) -> typst.Fonts:
+    """Load the bundled fonts, those in ``extra_dirs``, and Times New Roman if installed."""
+    dirs = [BUNDLED_FONTS_DIR, *extra_dirs]
+    if system_fonts:
+        installed = typst.Fonts(include_embedded_fonts=False).fonts()
+        times = (Path(one.path) for one in installed if one.family == TIMES and one.path)
+        dirs += sorted({path.parent for path in times})
+    return typst.Fonts(include_system_fonts=False, font_paths=dirs)

@@ -1,0 +1,56 @@
+"""Mirrors uploaded service-wide files, such as CRLs, to a local folder laid out like the operator's own."""
+
+import shutil
+import threading
+from collections.abc import Callable, Mapping
+from pathlib import Path
+from tempfile import mkdtemp
+from weakref import finalize
+
+from suyton.domain.documents import DocumentReference
+from suyton.ports import DocumentStore
+
+ListServiceFiles = Callable[[], Mapping[str, DocumentReference]]
+"""Queries the database for the current files, by relative path such as ``crls/3f2a.crl``."""
+
+
+class MirroredFiles:
+    """A process's temporary mirror of the files listed in the database, which is queried on every use."""
+
+    def __init__(self, store: DocumentStore, named: ListServiceFiles) -> None:
+        self._store = store
+        self._named = named
+        self._copied: dict[str, DocumentReference] = {}
+        self._lock = threading.Lock()
+        self._home: Path | None = None
+
+    def sync_folder(self) -> Path | None:
+        """Sync and return the folder; None if no file is listed yet. Raises the document store's errors."""
+        listed = self._named()
+        if not listed and self._home is None:
+            return None
+        with self._lock:
+            if self._home is None:
+                self._home = Path(mkdtemp(prefix="suyton-files-"))
+                finalize(self, shutil.rmtree, self._home, ignore_errors=True)
+            mirror_dir = self._home
+            for path in self._copied.keys() - listed.keys():
+                (mirror_dir / path).unlink(missing_ok=True)
+                del self._copied[path]
+            for path, file in listed.items():
+                if self._copied.get(path) != file:
+                    self._copy_file(file, mirror_dir / path)
+                    self._copied[path] = file
+        return mirror_dir
+
+    def _copy_file(self, file: DocumentReference, path: Path) -> None:
+        path.parent.mkdir(exist_ok=True)
+        # Replace atomically, so that a concurrent reader never sees a partial file.
+        temporary = path.with_name(f".{path.name}")
+        with self._store.open(file.sha256) as content, temporary.open("wb") as target:
+            shutil.copyfileobj(content, target)
+        temporary.replace(path)
+
+
+def find_no_mirrored_folder() -> None:
+    """Return None. This is the default lookup when there is no database."""

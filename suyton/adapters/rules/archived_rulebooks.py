@@ -1,0 +1,112 @@
+"""Serves each province's current rules, and archives the editions that its cases use."""
+
+from collections.abc import Iterable
+from dataclasses import replace
+from datetime import UTC, date, datetime
+from functools import lru_cache
+from time import monotonic
+
+from suyton.adapters.rules.rule_packs import RulePacks
+from suyton.domain.errors import RulesMissing
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.rules.edition import Edition
+from suyton.domain.rules.own import OwnRules
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.ports import RulebookArchive
+from suyton.process import CannotStart
+
+CACHE_MAX_AGE_SECONDS = 5
+"""How stale the cache of a province's rules may be when reading, not opening, a case."""
+PACK_CACHE_SIZE, RULEBOOK_CACHE_SIZE = 8, 64
+"""The sizes of the in-memory LRU caches."""
+
+
+def archive_rulebooks(loaded: RulePacks, archive: RulebookArchive) -> "ArchivedRulebooks":
+    """Archive the loaded rulebooks; raise CannotStart if one has changed since cases were opened under it."""
+    in_use = archive.list_rulebooks_in_use()
+    for rulebook in loaded.packs():
+        check_edition_unchanged(rulebook, in_use)
+    archive.save_rulebooks(loaded.packs(), datetime.now(UTC), loaded.list_editions())
+    return ArchivedRulebooks(loaded, archive)
+
+
+def check_edition_unchanged(rulebook: Rulebook, in_use: Iterable[tuple[str, str]]) -> None:
+    hashes = {sha256 for edition, sha256 in in_use if edition == rulebook.pack_id}
+    if others := sorted(hashes - {rulebook.pack_sha256}):
+        raise CannotStart(
+            f"Rule pack {rulebook.pack_id} was changed while cases are judged by it: they were opened "
+            f"under sha256 {', '.join(others)}, and its files now give {rulebook.pack_sha256}. Put the "
+            "files (or SUYTON_PROVINCE_OVERLAY) back as they were, or raise `version` in the pack's "
+            "pack.toml (in the overlay's file if that was changed), so that new cases follow the "
+            "new text under a new name."
+        )
+
+
+class ArchivedRulebooks:
+    """Implements the ``Rulebooks`` port over the loaded packs and the database.
+
+    Opening a case always queries the database for the newest edition, so a change applies in every
+    process as soon as it is recorded. Reading a case uses a short-lived cache.
+    """
+
+    def __init__(self, loaded: RulePacks, archive: RulebookArchive) -> None:
+        self._loaded = loaded
+        self._archive = archive
+        self._apply_own_rules_cached = lru_cache(PACK_CACHE_SIZE)(self._apply_and_archive_own_rules)
+        self._archived = lru_cache(RULEBOOK_CACHE_SIZE)(self._get_archived_rulebook)
+        self._recent_packs: dict[str, tuple[float, RulePacks]] = {}
+
+    def in_force(self, province_id: str) -> RulePacks:
+        own = self._archive.get_province_rules(province_id)
+        packs = self._apply_own_rules_cached(own) if own.edition else self._loaded
+        self._recent_packs[province_id] = monotonic(), packs
+        return packs
+
+    def proposed(self, province_id: str, own: OwnRules, on: date) -> RulePacks:
+        return self._loaded.apply_province_rules(own).require_no_new_rejections(self.in_force(province_id), on)
+
+    def of(self, nomination: Nomination | BlocRound) -> Rulebook:
+        """Return the rulebook of the case's edition and hash, loaded or archived.
+
+        Working days, base wages and prize rounding depend on the date, not on the case. They come
+        from the newest pack, so that a decision after a wage rise grants the new amount.
+        """
+        cached_at, packs = self._recent_packs.get(nomination.province_id, (-CACHE_MAX_AGE_SECONDS, self._loaded))
+        if monotonic() - cached_at > CACHE_MAX_AGE_SECONDS:
+            packs = self.in_force(nomination.province_id)
+        newest = packs.packs()[-1]
+        judging = (nomination.pack_id, nomination.pack_sha256)
+        loaded = {(one.pack_id, one.pack_sha256): one for one in (*self.packs(), *packs.packs())}
+        rulebook = loaded.get(judging) or self._archived(*judging)
+        return replace(
+            rulebook,
+            chosen_because=nomination.pack_reason,
+            days_off=newest.days_off,
+            days_worked=newest.days_worked,
+            base_wages=newest.base_wages,
+            prize_rounding=newest.prize_rounding,
+        )
+
+    def read(self, province_id: str, edition_id: str) -> tuple[Edition, Rulebook]:
+        packs = self.in_force(province_id)
+        for source in (packs, self._loaded):
+            if edition_id in {one.id for one in source.list_editions()}:
+                return source.read(province_id, edition_id)
+        found = self._archive.find_edition(edition_id)
+        if found and (rulebook := self._archive.find_rulebook(found.id, found.sha256)):
+            return found, rulebook
+        return packs.read(province_id, edition_id)
+
+    def packs(self) -> tuple[Rulebook, ...]:
+        return self._loaded.packs()
+
+    def _apply_and_archive_own_rules(self, own: OwnRules) -> RulePacks:
+        packs = self._loaded.apply_province_rules(own)
+        self._archive.save_rulebooks(packs.packs(), datetime.now(UTC), packs.list_editions())
+        return packs
+
+    def _get_archived_rulebook(self, edition: str, sha256: str) -> Rulebook:
+        if found := self._archive.find_rulebook(edition, sha256):
+            return found
+        raise RulesMissing(date=edition)

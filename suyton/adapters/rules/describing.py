@@ -1,0 +1,139 @@
+"""Describes provisions as a wording code with parameters, for pages, the JSON API and ``suyton rules``."""
+
+from suyton.adapters.rules.fingerprint import hash_text, serialize_pack
+from suyton.adapters.rules.pack import Pack
+from suyton.adapters.rules.provision import Provision
+from suyton.adapters.rules.tables import CALENDAR_DAY_LIMITS
+from suyton.domain.record.record import RatingLevel
+from suyton.domain.rules.edition import Edition, Origin, Stated
+from suyton.domain.rules.terms import BaseWage, Condition, CutOff, GeneralRule, Ground, Measure, Prize, Route
+
+Facts = dict[str, str]
+ORDER_CLASSES = ("first", "second", "third")
+"""The classes of a state order, as the parameters of its prize name them."""
+
+
+def describe_edition(pack: Pack) -> Edition:
+    its_own, text = list_uninherited_provisions(pack), serialize_pack(pack)
+    return Edition(
+        id=pack.edition_id,
+        title=pack.title,
+        valid_from=pack.valid_from,
+        because=pack.because,
+        sha256=hash_text(text),
+        based_on=pack.based_on,
+        award_ids=tuple(award.id for award in pack.awards),
+        provisions=tuple(
+            describe_provision(path, found, its_own=path in its_own) for path, found in pack.provisions.items()
+        ),
+        text=text,
+    )
+
+
+def describe_provision(path: str, provision: Provision, *, its_own: bool = True) -> Stated:
+    value = provision.value
+    code, facts = _describe_value(path, value)
+    return Stated(
+        path=path,
+        code=code,
+        facts=tuple(facts.items()),
+        papers=_list_required_papers(value),
+        source=provision.citation.source,
+        confirmed=provision.citation.confirmed,
+        phrase=provision.phrase,
+        note=provision.note,
+        its_own=its_own,
+        name_vi=value.name_vi if isinstance(value, Ground) else "",
+        name_en=value.name_en if isinstance(value, Ground) else "",
+        origin=provision.origin,
+    )
+
+
+def list_uninherited_provisions(pack: Pack) -> dict[str, Provision]:
+    return {
+        path: found
+        for path, found in pack.provisions.items()
+        if found.origin is not Origin.STATE or found.file.partition("/")[0] == pack.id
+    }
+
+
+def list_award_routes(pack: Pack, award_id: str) -> tuple[tuple[str, tuple[str, ...]], ...]:
+    prefix = f"award.{award_id}.route."
+    return tuple(
+        (path.removeprefix(prefix), found.value.stations)
+        for path, found in pack.provisions.items()
+        if path.startswith(prefix) and isinstance(found.value, Route)
+    )
+
+
+def _describe_value(path: str, value: object) -> tuple[str, Facts]:
+    match value:
+        case Route():
+            return "route", {"stations": ", ".join(value.stations)}
+        case Condition():
+            return f"condition.{value.measure}", _describe_condition(value)
+        case Ground():
+            return "ground", {"kinds": ", ".join(value.kinds), "subjects": ", ".join(value.subjects)}
+        case Prize(by_class=classes) if classes:
+            every = dict(zip(ORDER_CLASSES, map(str, classes), strict=True))
+            return "prize_by_class", {"multiple": str(value.multiple)} | every
+        case Prize():
+            return "prize", {"multiple": str(value.multiple)}
+        case BaseWage():
+            return "base_wage", {"vnd": str(value.vnd), "since": value.valid_from.isoformat()}
+        case GeneralRule(except_between=awards) if awards:
+            return "general_except_between", {"awards": ", ".join(awards)}
+        case GeneralRule():
+            return "general_in_part", {"months": str(value.months_left)}
+        case CutOff():
+            code = "cut_off_later" if value.years_later else "cut_off"
+            day = {"day": f"{value.day:02}/{value.month:02}"}
+            return code, day | ({"years": str(value.years_later)} if value.years_later else {})
+    return _describe_simple_value(path, value)
+
+
+def _describe_simple_value(path: str, value: object) -> tuple[str, Facts]:
+    head, key = path.partition(".")[0], path.rpartition(".")[2]
+    if head == "general":
+        between = {"awards": ", ".join(value)} if isinstance(value, tuple) else {}
+        return ("general_between" if between else "general"), between
+    if head == "limit":
+        code = "days" if key in CALENDAR_DAY_LIMITS else "working_days"
+        return ("score" if key == "score_maximum" else code), {"value": str(value)}
+    if value is None:
+        return "unlimited", {}
+    if key == "caps_yes":
+        return ("caps_yes" if value else "caps_not"), {}
+    if isinstance(value, bool):
+        return ("secret" if value else "open"), {}
+    return key, {"value": ", ".join(value) if isinstance(value, tuple) else str(value)}
+
+
+def _list_required_papers(value: object) -> tuple[str, ...]:
+    match value:
+        case Route():
+            return value.dossier
+        case Condition() | Ground():
+            return value.evidence
+    return ()
+
+
+def _describe_condition(condition: Condition) -> Facts:
+    accepted, years, count = ", ".join(condition.any_of), str(condition.years), str(condition.count)
+    match condition.measure:
+        case Measure.RATING | Measure.HONOUR:
+            return {"accepted": accepted, "years": years}
+        case Measure.RATING_OR_HONOUR:
+            levels = [one for one in condition.any_of if one in set(RatingLevel)]
+            awards = [one for one in condition.any_of if one not in levels]
+            return {"levels": ", ".join(levels), "awards": ", ".join(awards), "years": years}
+        case Measure.INITIATIVE | Measure.MEMBER_HONOUR:
+            return {"accepted": accepted, "count": count}
+        case Measure.SHARE:
+            return {"accepted": accepted, "at_least": str(condition.at_least)}
+        case Measure.NO_DISCIPLINE | Measure.ATTESTED:
+            return {"accepted": accepted}
+        case Measure.LEADS_BLOC:
+            return {}
+        case Measure.MOVEMENT_YEARS:
+            return {"count": count}

@@ -1,0 +1,64 @@
+"""Bulk acts: one act on many cases, applied to each separately with its own result."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta
+
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import DomainError
+
+BULK_HEARTBEAT_TIMEOUT = timedelta(seconds=60)
+"""A bulk act without a heartbeat for this long is considered abandoned."""
+
+
+@dataclass(frozen=True)
+class BulkActResult:
+    """The result for one case: success, unless ``error`` and ``facts`` describe a refusal."""
+
+    error: str = ""
+    facts: Mapping[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class BulkAct:
+    id: str
+    account_id: str
+    act: str
+    case_ids: tuple[str, ...]
+    back: str
+    """The URL of the list that the cases were chosen from."""
+    beat_at: datetime
+    """The time of the last heartbeat."""
+    results: Mapping[str, BulkActResult] = field(default_factory=dict)
+    ended_at: datetime | None = None
+    names: Mapping[str, str] = field(default_factory=dict)
+    """Display names by case id, for cases that this act itself creates."""
+    papers: tuple[DocumentReference, ...] = ()
+    """Files uploaded for all of the cases."""
+
+    @property
+    def done_case_ids(self) -> tuple[str, ...]:
+        return tuple(one for one, result in self.results.items() if not result.error)
+
+    @property
+    def refused_case_ids(self) -> tuple[str, ...]:
+        return tuple(one for one, result in self.results.items() if result.error)
+
+    @property
+    def pending_case_ids(self) -> tuple[str, ...]:
+        return tuple(one for one in self.case_ids if one not in self.results)
+
+    def is_running(self, at: datetime) -> bool:
+        return self.ended_at is None and at - self.beat_at <= BULK_HEARTBEAT_TIMEOUT
+
+    def is_same_request_as(self, other: "BulkAct") -> bool:
+        # If the act creates its cases, the ids may differ on resubmission, so compare the files.
+        first, second = ((one.act, one.papers or one.case_ids) for one in (self, other))
+        return first == second
+
+    def with_case_result(self, case_id: str, refusal: DomainError | None, at: datetime) -> "BulkAct":
+        result = BulkActResult(refusal.code, refusal.facts) if refusal else BulkActResult()
+        return replace(self, beat_at=at, results={**self.results, case_id: result})
+
+    def mark_ended(self, at: datetime) -> "BulkAct":
+        return replace(self, beat_at=at, ended_at=at)

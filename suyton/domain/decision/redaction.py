@@ -1,0 +1,30 @@
+"""Redact an issued decision for accounts outside the province's central offices.
+
+They see what the paper says. Who was struck from the draft and why, and why an entry was corrected
+or annulled, are internal.
+"""
+
+from dataclasses import replace
+
+from suyton.domain.audit import SealedEntry
+from suyton.domain.decision.decision import RENUMBERED, Decision
+from suyton.domain.decision.signatures import SIGNATURE_TAGS
+
+_TAGS_WITH_PUBLIC_FACTS = frozenset({*SIGNATURE_TAGS, RENUMBERED, "clerk:decision:numbered", "clerk:decision:issued"})
+"""Tags of audit entries whose facts are on the paper. The facts of other entries are hidden."""
+
+
+def redact_decision(decision: Decision) -> Decision:
+    """Return the decision without struck names, annulments and internal reasons."""
+    return replace(decision, recipients=decision.standing, reason="", annulment_request=None, annulled_entries=())
+
+
+def redact_decision_entry(hashed: SealedEntry) -> SealedEntry:
+    """Reduce an audit entry of a decision to what was done, when and by whom."""
+    entry = replace(hashed.entry, reason="", attachments=())
+    if entry.tag not in _TAGS_WITH_PUBLIC_FACTS:
+        # The key of an entry that strikes a name contains the nomination's id.
+        entry = replace(entry, facts={}, key="")
+    if entry == hashed.entry:
+        return hashed
+    return replace(hashed, entry=replace(entry, salt=""), is_outline=True)

@@ -1,0 +1,69 @@
+"""Redact a case and its audit entries for users who may not read all of it.
+
+The bodies above the bloc write about a unit's record: the verdict on it, a disciplinary measure, an
+agency's doubts. The bloc's other units and consulted agencies see only the case's progress and what
+was said in the bloc. The unit itself sees more, but not the cause of a hold.
+"""
+
+from collections.abc import Collection
+from dataclasses import replace
+
+from suyton.domain.audit import SealedEntry
+from suyton.domain.nomination.disclosure import ReadBy, reset_fields
+from suyton.domain.nomination.incidents import HoldCause, Outcome
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.record.record import RecordedHold
+
+_S = NominationStage
+_BLOC_STAGES = {_S.IN_BLOC, _S.IN_BALLOT, _S.ACCLAIMED, _S.NOT_ACCLAIMED, _S.WITHDRAWN}
+_HOLD_OUTCOMES = {Outcome.HELD, Outcome.HOLD_CLEARED, Outcome.HOLD_CONFIRMED}
+_UNREDACTED_TAG_PREFIXES = ("unit:nomination:", "bloc:nomination:")
+"""Prefixes of the audit tags that the unit and its bloc write."""
+
+
+def redact_for_other_units(case: Nomination, agency_ids: Collection[str] = ()) -> Nomination:
+    """Redact what the bodies above the bloc wrote, except these agencies' consultations."""
+    is_reason_visible = (case.returned_from or case.stage) in _BLOC_STAGES and case.outcome not in _HOLD_OUTCOMES
+    return reset_fields(
+        case,
+        lambda field: field.read_by is not ReadBy.EVERYBODY,
+        consultations=tuple(one for one in case.consultations if one.agency_id in agency_ids),
+        **({"reason": case.reason, "outcome": case.outcome} if is_reason_visible else {}),
+    )
+
+
+def redact_for_own_unit(case: Nomination) -> Nomination:
+    """Redact a case for its own unit: hide internal notes, objections and the causes of holds.
+
+    In a small unit, these would soon reveal who reported it.
+    """
+    return reset_fields(
+        case,
+        lambda field: field.read_by is ReadBy.NOBODY,
+        holds=tuple(replace(one, cause=HoldCause.UNSAID, note="") for one in case.holds),
+        publication=case.publication and replace(case.publication, objections=()),
+    )
+
+
+def redact_hold_for_unit(hold: RecordedHold) -> RecordedHold:
+    """Hide from the unit that a hold on its record was caused by a complaint."""
+    if hold.cause != HoldCause.COMPLAINT:
+        return hold
+    return replace(hold, cause=HoldCause.UNSAID.value)
+
+
+def redact_nomination_entry(hashed: SealedEntry) -> SealedEntry:
+    """Reduce an audit entry to what was done, when and by whom, unless the unit or its bloc wrote it."""
+    if hashed.entry.tag.startswith(_UNREDACTED_TAG_PREFIXES):
+        return hashed
+    entry = replace(hashed.entry, reason="", facts={}, attachments=(), salt="")
+    return replace(hashed, entry=entry, is_outline=True)
+
+
+def redact_entry_for_unit(hashed: SealedEntry) -> SealedEntry:
+    """Redact an audit entry for the case's own unit: hide the cause of a hold."""
+    facts = {name: value for name, value in hashed.entry.facts.items() if name != "cause"}
+    if len(facts) == len(hashed.entry.facts):
+        return hashed
+    return replace(hashed, entry=replace(hashed.entry, facts=facts, salt=""), is_outline=True)

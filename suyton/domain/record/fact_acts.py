@@ -1,0 +1,310 @@
+"""The acts on a record: declare, confirm or strike a fact, close a year, record an honour.
+
+A unit declares facts about itself and its people. The standing body, which is responsible for the
+appraisal, confirms or strikes them (Law 06/2022/QH15 Art. 83.1, 84). There is no Temporal workflow:
+each act is applied at once, as one entry in the audit chain ``subject:<id>``.
+"""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime
+from enum import StrEnum
+
+from suyton.domain.authority import Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.documents import DocumentReference
+from suyton.domain.procedure import Act, Permit, Procedure, Scopes, Step, build_audit_entry, define_transition
+from suyton.domain.record.record import (
+    Attestation,
+    Discipline,
+    Fact,
+    FactKind,
+    Honour,
+    Initiative,
+    MemberHonours,
+    Rating,
+    RecordedHold,
+    Share,
+    SubjectRecord,
+    check_fact_content,
+    check_year_in_range,
+    get_fact_kind,
+    get_fact_year,
+)
+from suyton.domain.rules.terms import SubjectKind
+from suyton.domain.task import Task
+
+
+class FactStanding(StrEnum):
+    """A fact's status. Only confirmed and decided facts count for eligibility."""
+
+    NEW = "new"
+    DECLARED = "declared"
+    CONFIRMED = "confirmed"
+    STRUCK = "struck"
+    DECIDED = "decided"
+    """An honour, written by the decision that granted it."""
+    ANNULLED = "annulled"
+    """An honour whose decision was cancelled. It stays on record but does not count."""
+
+
+class FactAct(StrEnum):
+    DECLARE = "declare_fact"
+    CONFIRM = "confirm_fact"
+    STRIKE = "strike_fact"
+    GRANT = "grant_honour"
+    ANNUL = "annul_honour"
+    AMEND = "amend_honour"
+    RETRACT = "retract_honour"
+
+
+class YearStanding(StrEnum):
+    OPEN = "year_open"
+    CLOSED = "year_closed"
+
+
+class YearAct(StrEnum):
+    CLOSE = "close_year"
+
+
+_S = FactStanding
+_A = FactAct
+_OFFICERS = (Role.UNIT_OFFICER, Role.STANDING_OFFICER)
+_STANDING = (Role.STANDING_OFFICER,)
+_PROCESS = (Role.PROCESS,)
+
+# fmt: off
+PROCEDURE: Procedure[FactAct, FactStanding] = Procedure(
+    "fact",
+    (
+        define_transition(_A.DECLARE, {_S.NEW}, _S.DECLARED, _OFFICERS, "unit:fact:declared"),
+        define_transition(_A.CONFIRM, {_S.DECLARED}, _S.CONFIRMED, _STANDING, "standing:fact:confirmed"),
+        define_transition(_A.STRIKE, {_S.DECLARED, _S.CONFIRMED}, _S.STRUCK, _STANDING, "standing:fact:struck", True),
+        define_transition(_A.GRANT, {_S.NEW}, _S.DECIDED, _PROCESS, "decision:honour:granted"),
+        define_transition(_A.ANNUL, {_S.DECIDED}, _S.ANNULLED, _PROCESS, "decision:honour:annulled"),
+        define_transition(_A.AMEND, {_S.DECIDED, _S.ANNULLED}, None, _PROCESS, "decision:honour:amended"),
+        define_transition(_A.RETRACT, {_S.DECIDED}, _S.STRUCK, _PROCESS, "decision:honour:retracted"),
+    ),
+)
+YEAR_PROCEDURE: Procedure[YearAct, YearStanding] = Procedure(
+    "fact_year",
+    (define_transition(YearAct.CLOSE, {YearStanding.OPEN}, YearStanding.CLOSED, _STANDING, "standing:year:closed"),),
+)
+# fmt: on
+
+VALID_HONOUR_STATUSES = frozenset({_S.CONFIRMED, _S.DECIDED})
+JUDGED_FACT_STATUSES = VALID_HONOUR_STATUSES | {_S.ANNULLED}
+"""Statuses of the facts that the eligibility rules receive."""
+
+
+@dataclass(frozen=True)
+class Subject:
+    """The person, household or unit that a record is about. A unit's subject id is its unit id."""
+
+    id: str
+    kind: SubjectKind
+    name: str
+    unit_id: str
+    standing_body_id: str
+    earlier_id: str = ""
+    """The same person's record at their previous unit. Its facts count here too."""
+
+    @property
+    def chain(self) -> str:
+        return f"subject:{self.id}"
+
+
+@dataclass(frozen=True)
+class RecordedFact:
+    """One fact about a subject, with who declared and confirmed it."""
+
+    id: str
+    subject_id: str
+    content: Fact
+    standing: FactStanding
+    declared_by: str
+    """The declaring account's id; ``process`` for an honour that a decision wrote."""
+    confirmed_by: str = ""
+    evidence: str = ""
+    """SHA-256 (hex) of the paper that proves it, or empty."""
+    source: str = ""
+    """The external system that supplied the fact, and its id there; empty if a user declared it."""
+
+    @property
+    def kind(self) -> FactKind:
+        return get_fact_kind(self.content)
+
+    @property
+    def year(self) -> int:
+        return get_fact_year(self.content)
+
+
+@dataclass(frozen=True)
+class ClosedYear:
+    """A year whose facts are complete: a missing fact is taken to be false."""
+
+    subject_id: str
+    year: int
+    closed_by: str
+
+
+def build_role_scopes(subject: Subject) -> Scopes:
+    return {Role.UNIT_OFFICER: subject.unit_id, Role.STANDING_OFFICER: subject.standing_body_id}
+
+
+def declare_fact(
+    subject: Subject, fact_id: str, content: Fact, evidence: DocumentReference | None, act: Act, source: str = ""
+) -> Step[RecordedFact]:
+    """Declare a fact for the unit or the standing body, as a user or an API client.
+
+    Raises:
+        NotAuthorised: the actor acts neither for the subject's unit nor for the standing body.
+        FactInvalid: the content is invalid, or only a decision may state it.
+    """
+    permission = _require_permission(subject, FactAct.DECLARE, FactStanding.NEW, act)
+    check_fact_content(content, act.at.astimezone(HANOI).date())
+    papers = (evidence,) if evidence else ()
+    fact = RecordedFact(
+        fact_id,
+        subject.id,
+        content,
+        FactStanding.DECLARED,
+        act.actor.account_id,
+        evidence=evidence.sha256 if evidence else "",
+        source=source,
+    )
+    return _build_fact_step(subject, FactStanding.NEW, fact, permission, replace(act, attachments=papers))
+
+
+def confirm_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[RecordedFact]:
+    """Confirm a declared fact, so that it counts.
+
+    The standing body may confirm what it declared itself: nobody else is responsible for the
+    record.
+
+    Raises:
+        NotAuthorised: the actor does not act for the standing body.
+        WrongStage: the fact is not awaiting confirmation.
+    """
+    permission = _require_permission(subject, FactAct.CONFIRM, fact.standing, act)
+    after = replace(fact, standing=FactStanding.CONFIRMED, confirmed_by=act.actor.account_id)
+    return _build_fact_step(subject, fact.standing, after, permission, act)
+
+
+def strike_fact(subject: Subject, fact: RecordedFact, act: Act) -> Step[RecordedFact]:
+    """Strike a fact from the record. Only a decision can remove an honour that one granted.
+
+    Raises:
+        NotAuthorised: the actor does not act for the standing body.
+        WrongStage: the fact is already struck, or a decision wrote it.
+        ReasonMissing: no reason was given.
+    """
+    permission = _require_permission(subject, FactAct.STRIKE, fact.standing, act)
+    after = replace(fact, standing=FactStanding.STRUCK)
+    return _build_fact_step(subject, fact.standing, after, permission, act)
+
+
+def grant_honour(subject: Subject, fact_id: str, honour: Honour, act: Act) -> Step[RecordedFact]:
+    permission = _require_permission(subject, FactAct.GRANT, FactStanding.NEW, act)
+    fact = RecordedFact(fact_id, subject.id, honour, FactStanding.DECIDED, act.actor.account_id)
+    return _build_fact_step(subject, FactStanding.NEW, fact, permission, act)
+
+
+def annul_honour(subject: Subject, fact: RecordedFact, honour: Honour, act: Act) -> Step[RecordedFact]:
+    """Mark an honour on the record as cancelled by a later decision."""
+    permission = _require_permission(subject, FactAct.ANNUL, fact.standing, act)
+    after = replace(fact, standing=FactStanding.ANNULLED, content=replace(honour, cancelled=True))
+    return _build_fact_step(subject, fact.standing, after, permission, act)
+
+
+def amend_honour(subject: Subject, fact: RecordedFact, honour: Honour, act: Act) -> Step[RecordedFact]:
+    """Update an honour with the corrected number and date of its decision."""
+    permission = _require_permission(subject, FactAct.AMEND, fact.standing, act)
+    return _build_fact_step(subject, fact.standing, replace(fact, content=honour), permission, act)
+
+
+def retract_honour(subject: Subject, fact: RecordedFact, act: Act) -> Step[RecordedFact]:
+    """Strike an honour whose decision was entered by mistake, as opposed to cancelled by another decision."""
+    permission = _require_permission(subject, FactAct.RETRACT, fact.standing, act)
+    after = replace(fact, standing=FactStanding.STRUCK)
+    return _build_fact_step(subject, fact.standing, after, permission, act)
+
+
+def close_record_year(subject: Subject, year: int, status: YearStanding, act: Act) -> Step[ClosedYear]:
+    """Close a year: the standing body declares its facts complete.
+
+    Raises:
+        NotAuthorised: the actor does not act for the standing body.
+        WrongStage: the year is already closed.
+        FactInvalid: the year has not begun, or is before 1948.
+    """
+    permission = YEAR_PROCEDURE.permit(YearAct.CLOSE, status, act.actor, build_role_scopes(subject), act.at, act.reason)
+    check_year_in_range(year, act.at.astimezone(HANOI).date())
+    facts = {"year": str(year)}
+    entry = build_audit_entry(permission, act, subject.chain, status, YearStanding.CLOSED, facts)
+    return Step(ClosedYear(subject.id, year, act.actor.account_id), entry)
+
+
+def list_open_tasks(subject: Subject, since: datetime | None) -> tuple[Task, ...]:
+    """List the standing body's task to review declared facts, pending ``since``; none if that is None."""
+    if since is None:
+        return ()
+    act, role = FactAct.CONFIRM.value, Role.STANDING_OFFICER
+    return (Task(subject.chain, act, role, subject.standing_body_id, since, title=subject.name),)
+
+
+def _require_permission(
+    subject: Subject, fact_act: FactAct, status: FactStanding, act: Act
+) -> Permit[FactAct, FactStanding]:
+    return PROCEDURE.permit(fact_act, status, act.actor, build_role_scopes(subject), act.at, act.reason)
+
+
+def _build_fact_step(
+    subject: Subject,
+    status_before: FactStanding,
+    fact: RecordedFact,
+    permission: Permit[FactAct, FactStanding],
+    act: Act,
+) -> Step[RecordedFact]:
+    facts = {"fact": fact.id, "fact_kind": fact.kind.value, "year": str(fact.year)}
+    facts |= {"source": fact.source} if fact.source else {}
+    entry = build_audit_entry(permission, act, subject.chain, status_before, fact.standing, facts)
+    return Step(fact, entry)
+
+
+_RECORD_FIELD_BY_FACT_TYPE: dict[type[Fact], str] = {
+    Rating: "ratings",
+    Honour: "honours",
+    Initiative: "initiatives",
+    Discipline: "disciplines",
+    RecordedHold: "holds",
+    Attestation: "attestations",
+    Share: "shares",
+    MemberHonours: "member_honours",
+}
+
+
+def build_subject_record(
+    subject: Subject, facts: Iterable[RecordedFact], known_years: Iterable[int], used_by: Mapping[str, str]
+) -> SubjectRecord:
+    """Build a subject's record from its confirmed facts and decided or annulled honours.
+
+    ``used_by`` maps an initiative to the nomination that uses it.
+    """
+    found: dict[str, tuple[Fact, ...]] = dict.fromkeys(_RECORD_FIELD_BY_FACT_TYPE.values(), ())
+    for fact in facts:
+        if fact.standing in JUDGED_FACT_STATUSES:
+            content = _with_evidence_or_usage(fact, used_by)
+            field_name = _RECORD_FIELD_BY_FACT_TYPE[type(content)]
+            found[field_name] = (*found[field_name], content)
+    empty = SubjectRecord(subject.id, subject.kind, subject.name, subject.unit_id)
+    return replace(empty, known_years=frozenset(known_years), **found)  # type: ignore[arg-type]
+
+
+def _with_evidence_or_usage(fact: RecordedFact, used_by: Mapping[str, str]) -> Fact:
+    content = fact.content
+    if isinstance(content, Rating | Attestation):
+        return replace(content, evidence=fact.evidence)
+    if isinstance(content, Initiative):
+        return replace(content, used_for=used_by.get(content.id, ""))
+    return content

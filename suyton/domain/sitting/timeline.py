@@ -1,0 +1,60 @@
+"""Events of a sitting that are in its audit log but not in its state."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+
+from suyton.domain.audit import Entry
+from suyton.domain.sitting.state import PROCEDURE, Sitting, SittingAct
+
+_ACTS_BY_TAG = {row.tag: row.act for row in PROCEDURE.transitions}
+
+
+@dataclass(frozen=True)
+class PresenceChange:
+    """The people who were recorded as present or absent after the sitting opened."""
+
+    at: datetime
+    came: str
+    left: str
+
+
+@dataclass(frozen=True)
+class SittingTimeline:
+    opened_at: datetime | None = None
+    opened_by: str = ""
+    """The account that recorded who was present."""
+    presence_changes: tuple[PresenceChange, ...] = ()
+    added: Mapping[str, datetime] = field(default_factory=dict)
+    """When each nomination was put on the agenda after the sitting was convened."""
+
+    def get_start_time(self, sitting: Sitting) -> datetime:
+        """Return the convened time, or the opening if earlier: attendance may be entered after the meeting."""
+        return min(sitting.meets_at, self.opened_at or sitting.meets_at)
+
+
+def read_sitting_timeline(entries: Iterable[Entry]) -> SittingTimeline:
+    """Read a sitting's audit entries, oldest first. An act that was undone leaves no trace."""
+    timeline = before = SittingTimeline()
+    for entry in entries:
+        act = _ACTS_BY_TAG.get(entry.tag)
+        timeline, before = (
+            before if act is SittingAct.TAKE_BACK else _apply_entry_to_timeline(timeline, entry),
+            timeline,
+        )
+    return timeline
+
+
+def _apply_entry_to_timeline(timeline: SittingTimeline, entry: Entry) -> SittingTimeline:
+    match _ACTS_BY_TAG.get(entry.tag):
+        case SittingAct.RECORD_PRESENCE:
+            return SittingTimeline(entry.at, entry.account_id, added=timeline.added)
+        case SittingAct.CORRECT_PRESENCE:
+            came, left = entry.facts.get("came", ""), entry.facts.get("left", "")
+            change = PresenceChange(entry.at, came, left)
+            return replace(timeline, presence_changes=(*timeline.presence_changes, change))
+        case SittingAct.ADD_ITEMS:
+            # The fact reads "4: <nomination id>, 5: <nomination id>".
+            ids = (one.partition(": ")[2] for one in entry.facts.get("added", "").split(", "))
+            return replace(timeline, added={**timeline.added, **dict.fromkeys(ids, entry.at)})
+    return timeline

@@ -1,0 +1,133 @@
+"""One vote per member and item: who has had a ballot paper, and who is asked in writing.
+
+If a council votes item by item, attendance differs between items. A member who leaves is asked in
+writing about the items on which their seat cast no paper. A member who comes late is asked about
+the items that were closed before.
+"""
+
+from dataclasses import replace
+
+from suyton.domain.ballot.ballot import Candidate, Turnout, Voter
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import Unreturned
+from suyton.domain.sitting.items import list_remaining_items, list_voters_off_roll
+from suyton.domain.sitting.state import ItemVote, Opinion, Sitting
+from suyton.domain.units.organisation import Seat
+
+
+def list_seat_voter_ids(sitting: Sitting, member_id: str) -> tuple[str, ...]:
+    """List the accounts that can vote for a member's seat: the member and their stand-in."""
+    return member_id, *(one.account_id for one in sitting.stand_ins if one.member_id == member_id)
+
+
+def list_item_voters(sitting: Sitting, vote: ItemVote) -> tuple[Voter, ...]:
+    if vote.off_roll is None:
+        return sitting.roll
+    return tuple(one for one in sitting.possible_voters if one.id not in vote.off_roll)
+
+
+def freeze_closed_vote_rolls(sitting: Sitting) -> Sitting:
+    """Store the current roll on closed votes that lack one, before the attendance changes."""
+    off_roll = list_voters_off_roll(sitting)
+    votes = (
+        replace(vote, off_roll=off_roll) if vote.is_closed and vote.off_roll is None else vote
+        for vote in sitting.item_votes
+    )
+    return replace(sitting, item_votes=tuple(votes))
+
+
+def record_turnout(sitting: Sitting, turnout: Turnout) -> Sitting:
+    """Record who on an item's roll had cast no paper when its box closed."""
+    not_cast = tuple(one.id for one in turnout.awaited)
+    votes = (
+        replace(vote, not_cast=not_cast) if vote.ballot_id == turnout.ballot_id else vote for vote in sitting.item_votes
+    )
+    return replace(sitting, item_votes=tuple(votes))
+
+
+def list_closed_votes(sitting: Sitting) -> tuple[ItemVote, ...]:
+    """List the closed votes on single items. A second ballot starts afresh, so it has none."""
+    if sitting.second is not None:
+        return ()
+    return tuple(vote for vote in sitting.item_votes if vote.is_closed)
+
+
+def _list_seat_voters_on_roll(sitting: Sitting, vote: ItemVote, seat: Seat) -> set[str]:
+    off_roll = list_voters_off_roll(sitting) if vote.off_roll is None else vote.off_roll
+    return set(list_seat_voter_ids(sitting, seat.account_id)).difference(off_roll)
+
+
+def _list_items_voted_by_seat(sitting: Sitting, seat: Seat) -> set[str]:
+    return {
+        vote.nomination_id
+        for vote in list_closed_votes(sitting)
+        if _list_seat_voters_on_roll(sitting, vote, seat).difference(vote.not_cast)
+    }
+
+
+def list_member_opinions(sitting: Sitting, member_id: str) -> tuple[Opinion, ...]:
+    """List a member's opinions; there are several if they missed further items after answering."""
+    return tuple(one for one in sitting.opinions if one.account_id == member_id)
+
+
+def list_unanswered_items(sitting: Sitting, seat: Seat) -> tuple[Candidate, ...]:
+    """List the items on which a member may still answer in writing."""
+    remaining_items = list_remaining_items(sitting)
+    if seat in sitting.absent:
+        missed = {item.nomination_id for item in remaining_items} - _list_items_voted_by_seat(sitting, seat)
+    elif sitting.asks_absent_only:
+        return ()
+    else:
+        closed = list_closed_votes(sitting)
+        missed = {vote.nomination_id for vote in closed if not _list_seat_voters_on_roll(sitting, vote, seat)}
+    missed.difference_update(*(one.choices for one in list_member_opinions(sitting, seat.account_id)))
+    return tuple(item for item in remaining_items if item.nomination_id in missed)
+
+
+def list_seats_owing_opinion(sitting: Sitting) -> tuple[Seat, ...]:
+    if sitting.asks_absent_only or not list_closed_votes(sitting):
+        answered = {opinion.account_id for opinion in sitting.opinions}
+        return tuple(seat for seat in sitting.absent if seat.account_id not in answered)
+    return tuple(seat for seat in sitting.voting if list_unanswered_items(sitting, seat))
+
+
+def list_seats_asked_in_writing(sitting: Sitting) -> tuple[Seat, ...]:
+    account_ids = {one.account_id for one in list_seats_owing_opinion(sitting)}
+    account_ids |= {one.account_id for one in sitting.opinions}
+    return tuple(seat for seat in sitting.voting if seat.account_id in account_ids)
+
+
+def list_seats_with_paper_opinion(sitting: Sitting) -> tuple[Seat, ...]:
+    entered = {one.account_id for one in sitting.opinions if one.paper is not None}
+    return tuple(seat for seat in sitting.voting if seat.account_id in entered)
+
+
+def remove_paper_opinions(sitting: Sitting, *seats: Seat) -> Sitting:
+    """Remove the opinions that the office entered from paper. Online ones stay."""
+    members = {seat.account_id for seat in seats}
+    remaining = (one for one in sitting.opinions if one.paper is None or one.account_id not in members)
+    return replace(sitting, opinions=tuple(remaining))
+
+
+def list_accounts_with_opinion(sitting: Sitting, nomination_id: str = "") -> tuple[str, ...]:
+    """List the accounts whose seat answered one item, or the whole list, in writing."""
+    return tuple(
+        account_id
+        for opinion in sitting.opinions
+        if not nomination_id or nomination_id in opinion.choices
+        for account_id in list_seat_voter_ids(sitting, opinion.account_id)
+    )
+
+
+def count_electorate(sitting: Sitting, rulebook: Rulebook) -> int:
+    """Return the number of members on which the count is based.
+
+    This is the voting membership. Some rule packs exclude absent members who neither voted nor
+    answered on any item. Source: Decree 98/2023 Art. 30.7 (on the total membership).
+    """
+    if rulebook.unreturned_opinions is not Unreturned.LEFT_OUT:
+        return sitting.members
+    return sitting.members - sum(
+        not list_member_opinions(sitting, seat.account_id) and not _list_items_voted_by_seat(sitting, seat)
+        for seat in sitting.absent
+    )

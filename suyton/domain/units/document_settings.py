@@ -1,0 +1,101 @@
+"""A province's own document settings: letterhead, legal bases, templates, signing.
+
+A setting left empty uses the default and follows changes to it, such as a replaced law, a renamed
+body or the operator's configuration file.
+"""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, fields, replace
+from datetime import date
+from decimal import Decimal
+from typing import Any
+
+from suyton.domain.decision.signing_mode import SigningPolicy
+from suyton.domain.documents import DocumentReference
+
+
+@dataclass(frozen=True)
+class OwnBasis:
+    """A legal basis that the province's decisions cite besides the laws, such as its own
+    regulation.
+    """
+
+    text: str
+    """The citation, starting with ``Căn cứ``."""
+    valid_from: date
+    valid_to: date | None = None
+    """The first day on which it is no longer cited."""
+    source: str = ""
+    """The source of its title and dates."""
+
+
+@dataclass(frozen=True)
+class OwnOffice:
+    """The letterhead and footer of a province's documents. An empty field uses the default."""
+
+    place_name: str = ""
+    """The place printed before the date, such as ``Bắc Kạn``."""
+    committee_name: str = ""
+    committee_lines: tuple[str, ...] = ()
+    committee_symbol: str = ""
+    """The symbol printed after the number, such as ``UBND`` in ``QĐ-UBND``."""
+    standing_name: str = ""
+    standing_lines: tuple[str, ...] = ()
+    standing_parent: tuple[str, ...] = ()
+    """The standing body's parent organisation."""
+    standing_symbol: str = ""
+    standing_head: str = ""
+    standing_head_name: str = ""
+    standing_address: str = ""
+    standing_division: str = ""
+    """The standing body's drafting division, such as ``TĐKT`` in ``Lưu: VT, TĐKT``."""
+    council_lines: tuple[str, ...] = ()
+    council_symbol: str = ""
+    carried_out_by: tuple[str, ...] = ()
+    copies_to: tuple[str, ...] = ()
+    left_out: tuple[str, ...] = ()
+    """The default legal bases to omit, by their text."""
+    bases: tuple[OwnBasis, ...] = ()
+
+    def find_changed_fields(self, before: "OwnOffice") -> Mapping[str, Any]:
+        values = {one.name: getattr(self, one.name) for one in fields(OwnOffice)}
+        return {name: value for name, value in values.items() if value != getattr(before, name)}
+
+    def extract_overrides(self, defaults: "OwnOffice", displayed: "OwnOffice", stored: "OwnOffice") -> "OwnOffice":
+        """Reduce a submitted form to the province's own overrides.
+
+        A field unchanged from ``displayed`` keeps its ``stored`` value. A field changed to its default is left empty.
+        """
+        typed = self.find_changed_fields(displayed)
+        is_default = {name: value == getattr(defaults, name) for name, value in typed.items()}
+        return replace(stored, **{name: type(value)() if is_default[name] else value for name, value in typed.items()})
+
+
+def signature_picture_path(holder: str) -> str:
+    return f"pictures/{holder.replace(':', '_')}.png"
+
+
+@dataclass(frozen=True)
+class PrintShift:
+    """The offset of the text on preprinted certificates, in millimetres."""
+
+    right: Decimal = Decimal(0)
+    down: Decimal = Decimal(0)
+
+
+@dataclass(frozen=True)
+class OwnPapers:
+    """All document settings of a province."""
+
+    office: OwnOffice = OwnOffice()
+    templates: Mapping[str, DocumentReference] = field(default_factory=dict)
+    """The province's own Word templates, by kind of draft."""
+    is_register_shared: bool = False
+    """Whether other papers share the number series, so that the records clerk enters each number by hand."""
+    files: Mapping[str, DocumentReference] = field(default_factory=dict)
+    """Certificate authorities, revocation lists and signature images, by their path on every machine."""
+    shifts: Mapping[str, PrintShift] = field(default_factory=dict)
+    """Print offsets by award; the key "" applies to all other awards."""
+    fetches_revocations: bool = False
+    """Whether the service fetches revocation lists and OCSP answers from the authorities."""
+    signing: SigningPolicy = field(default_factory=SigningPolicy)

@@ -1,0 +1,606 @@
+"""A province's own settings and bodies, managed by its administrators.
+
+The holder of the first invitation link of an empty database creates the province and becomes its administrator. Council
+membership follows from the assigned offices, and the council's posts from its founding decision. The province's own
+rules apply to cases opened afterwards.
+"""
+
+from abc import abstractmethod
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, fields, replace
+from datetime import date, datetime
+from decimal import Decimal
+from enum import StrEnum
+from typing import Annotated
+
+from suyton.domain import errors
+from suyton.domain.authority import Actor, Appointment, Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.decision.decision import format_decision_number
+from suyton.domain.decision.signing_mode import SigningMode
+from suyton.domain.documents import MEDIA_TYPES, DraftPaper
+from suyton.domain.endpoint import EXAMPLE_FILE, Endpoint
+from suyton.domain.names import slugify_name
+from suyton.domain.procedure import Act, Change, Procedure, Scopes, define_transition, drop_empty_values
+from suyton.domain.request import File, LookedUp, Reason, Remark, Request, find_requests
+from suyton.domain.rules.own import OwnDay, OwnRule, OwnRules, move_wage_date_to_path
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import Citation
+from suyton.domain.units.document_settings import OwnBasis, OwnOffice, OwnPapers, PrintShift, signature_picture_path
+from suyton.domain.units.organisation import POSTS, Council, Province, Seat
+
+
+class CentreStage(StrEnum):
+    NEW = "new"
+    STANDING = "standing"
+
+
+class CentreAct(StrEnum):
+    FOUND = "found_province"
+    SEAT = "seat_council"
+    ENTER_OFFICE = "enter_office"
+    USE_TEMPLATE = "use_template"
+    DROP_TEMPLATE = "drop_template"
+    CONTINUE_NUMBERS = "continue_numbers"
+    SHARE_REGISTER = "share_register"
+    CHOOSE_SIGNING = "choose_signing_mode"
+    SET_RULE = "set_rule"
+    TAKE_BACK_RULE = "take_back_rule"
+    SET_DAY = "set_day"
+    TAKE_BACK_DAY = "take_back_day"
+    DEMAND_KEYS = "demand_keys"
+    ENTER_AUTHORITY = "enter_authority"
+    FETCH_REVOCATIONS = "fetch_revocations"
+    USE_PICTURE = "use_picture"
+    DROP_FILE = "drop_file"
+    SHIFT_PRINT = "shift_print"
+    HAND_OVER = "hand_over"
+
+
+_S = CentreStage
+_A = CentreAct
+_ADMINISTRATOR = (Role.ADMINISTRATOR,)
+_NUMBERING_ROLES = (Role.RECORDS_CLERK, Role.ADMINISTRATOR)
+SIGNING_MODE_CHOSEN = "administrator:signing_mode:chosen"
+
+# fmt: off
+PROCEDURE: Procedure[CentreAct, CentreStage] = Procedure(
+    "province",
+    (
+        define_transition(_A.FOUND, {_S.NEW}, _S.STANDING, _ADMINISTRATOR, "administrator:province:founded"),
+        define_transition(_A.SEAT, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:council:seated"),
+        define_transition(_A.ENTER_OFFICE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:office:entered"),
+        define_transition(_A.USE_TEMPLATE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:template:used"),
+        define_transition(_A.DROP_TEMPLATE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:template:dropped"),
+        define_transition(_A.CONTINUE_NUMBERS, {_S.STANDING}, None, _NUMBERING_ROLES, "province:numbers:continued", True),
+        define_transition(_A.SHARE_REGISTER, {_S.STANDING}, None, _NUMBERING_ROLES, "province:register:shared"),
+        define_transition(_A.CHOOSE_SIGNING, {_S.STANDING}, None, _ADMINISTRATOR, SIGNING_MODE_CHOSEN),
+        define_transition(_A.SET_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:set"),
+        define_transition(_A.TAKE_BACK_RULE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:rule:taken_back"),
+        define_transition(_A.SET_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:set"),
+        define_transition(_A.TAKE_BACK_DAY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:day:taken_back"),
+        define_transition(_A.DEMAND_KEYS, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:keys:demanded"),
+        define_transition(_A.ENTER_AUTHORITY, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:authority:entered"),
+        define_transition(_A.FETCH_REVOCATIONS, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:revocations:set"),
+        define_transition(_A.USE_PICTURE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:picture:used"),
+        define_transition(_A.DROP_FILE, {_S.STANDING}, None, _ADMINISTRATOR, "administrator:file:dropped", True),
+        define_transition(_A.SHIFT_PRINT, {_S.STANDING}, None, _NUMBERING_ROLES, "province:print:shifted"),
+        define_transition(_A.HAND_OVER, {_S.STANDING}, None, (Role.RECORDS_CLERK,), "clerk:archive:received"),
+    ),
+    binds=True,
+)
+# fmt: on
+
+
+MAX_PRINT_SHIFT_MM = 50
+"""The largest print offset. A printer that is off by more has the wrong sheet."""
+
+
+REQUIRED_ROLES = (Role.STANDING_OFFICER, Role.COUNCIL_SECRETARY, Role.COUNCIL_MEMBER, Role.CHAIRMAN, Role.RECORDS_CLERK)
+"""The roles that must be filled for a case to finish, besides an officer for each unit."""
+
+
+PASSKEY_ROLES = (
+    Role.CHAIRMAN,
+    Role.VICE_CHAIRMAN,
+    Role.RECORDS_CLERK,
+    Role.ADMINISTRATOR,
+    Role.STANDING_OFFICER,
+    Role.COUNCIL_SECRETARY,
+    Role.COUNCIL_MEMBER,
+    Role.AUDITOR,
+)
+"""The roles for which a province may require a passkey besides the password."""
+
+
+@dataclass(frozen=True)
+class Handover:
+    """A handover of dossiers to the historical archive, with its receipt."""
+
+    year: int
+    """The year in which the cases ended."""
+    receipt: str
+    received_on: date
+    dossiers: tuple[str, ...]
+    """The audit chains of the dossiers."""
+
+
+@dataclass(frozen=True)
+class Centre:
+    """A province with its council, document settings and own rules."""
+
+    province: Province
+    council: Council
+    stage: CentreStage
+    stage_since: datetime
+    revision: int = 0
+    papers: OwnPapers | None = None
+    """The document settings; None until any is set."""
+    rules: OwnRules = field(default_factory=OwnRules)
+    handover: Handover | None = None
+    """The handover that the current act recorded, if any."""
+
+    @property
+    def chain(self) -> str:
+        return f"province:{self.province.id}"
+
+
+def build_role_scopes(province_id: str) -> Scopes:
+    return dict.fromkeys(_NUMBERING_ROLES, province_id)
+
+
+class OnCentre(Request[Centre]):
+    """Base class of the acts on a province's settings, mostly done by an administrator."""
+
+    procedure = PROCEDURE
+
+    def get_role_scopes(self, case: Centre) -> Scopes:
+        return build_role_scopes(case.province.id)
+
+
+class FoundProvince(OnCentre):
+    """Create the province, with the first invitation link of an empty database.
+
+    The link's holder becomes its administrator, named `keeper_name`. There is only one province,
+    unless it merges with another.
+    """
+
+    name: str
+    standing_body_name: str
+    council_name: str
+    keeper_name: str
+    endpoint = Endpoint("", "Begin a province")
+    example = {"name": "Tỉnh Bắc Kạn", "standing_body_name": "Sở Nội vụ",
+               "council_name": "Hội đồng Thi đua - Khen thưởng tỉnh Bắc Kạn",
+               "keeper_name": "Đinh Quang Minh"}  # fmt: skip
+
+    def build_initial_state(self, at: datetime) -> Centre:
+        id_ = slugify_name(self.name)
+        province = Province(id_, self.name, f"{id_}-thuong-truc", self.standing_body_name, f"{id_}-hoi-dong")
+        council = Council(province.council_id, self.council_name, id_, "", ())
+        return Centre(province, council, CentreStage.NEW, at)
+
+    def build_first_administrator(self, case: Centre, at: datetime) -> Actor:
+        appointment = Appointment(Role.ADMINISTRATOR, case.province.id, at)
+        return replace(self.actor, name=self.keeper_name, appointments=(appointment,))
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        return Change(case, {"new_name": self.name})
+
+
+class SeatCouncil(OnCentre):
+    """Set the council's posts, as in the decision that appoints its members."""
+
+    founding_decision: str
+    chair: str
+    vice_chairs: tuple[str, ...] = ()
+    committee: tuple[str, ...] = ()
+    """The members who also sit on its standing committee."""
+    endpoint = Endpoint("/council", "Assign the posts of the council")
+    example = {"founding_decision": "12/QĐ-UBND", "chair": "chu-tich",
+               "vice_chairs": ["uy-vien-02"], "committee": ["chu-tich", "uy-vien-02"]}  # fmt: skip
+    refusals = "not_a_council_member"
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        members = {seat.account_id for seat in case.council.seats}
+        if not {self.chair, *self.vice_chairs, *self.committee} <= members:
+            raise errors.NotACouncilMember()
+        seated = map(self._assign_post, case.council.seats)
+        seats = tuple(sorted(seated, key=lambda seat: POSTS.index(seat.post)))
+        council = replace(case.council, founding_decision=self.founding_decision, seats=seats)
+        facts = {
+            "decision_number": self.founding_decision,
+            "chair": self.chair,
+            "vice_chairs": ", ".join(self.vice_chairs),
+            "committee": ", ".join(self.committee),
+        }
+        return Change(replace(case, council=council), drop_empty_values(facts))
+
+    def _assign_post(self, seat: Seat) -> Seat:
+        id_ = seat.account_id
+        vice = "vice_chair" if id_ in self.vice_chairs else "member"
+        post = "chair" if id_ == self.chair else vice
+        return replace(seat, post=post, on_committee=id_ in self.committee)
+
+
+class EnterOffice(OwnOffice, OnCentre):
+    """Set the letterhead and footer of the province's documents."""
+
+    endpoint = Endpoint("/office", "Change what is printed on documents")
+    example = {"standing_name": "Ban Thi đua - Khen thưởng", "standing_parent": ["SỞ NỘI VỤ"],
+               "bases": [{"text": "Căn cứ Quyết định số 31/2024/QĐ-UBND ngày 05 tháng 8 năm 2024",
+               "valid_from": "2024-08-20", "source": "Công báo tỉnh"}]}  # fmt: skip
+    refusals = "symbol_faulty period_reversed bases_missing template_failed"
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        before = case.papers or OwnPapers()
+        office = OwnOffice(**{one.name: getattr(self, one.name) for one in fields(OwnOffice)})
+        changed = office.find_changed_fields(before.office)
+        facts = {name: format_office_field(value) for name, value in changed.items()}
+        return Change(replace(case, papers=replace(before, office=office)), facts)
+
+
+def format_office_field(value: object) -> str:
+    """Format a changed document setting as one line. A dash means reset to the default."""
+    values = value if isinstance(value, tuple) else (value,)
+    return "; ".join(one.text if isinstance(one, OwnBasis) else str(one) for one in values) or "–"
+
+
+class UseTemplate(OnCentre):
+    """Upload the province's own Word template for a kind of draft."""
+
+    draft: DraftPaper
+    template: File
+    endpoint = Endpoint("/templates", "Use a provincial Word template")
+    example = {"draft": "submission_letter", "template": EXAMPLE_FILE}
+    refusals = "template_failed file_too_hard dossier_incomplete"
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        if self.template is None:
+            raise errors.DossierIncomplete(missing="draft_template")
+        before = case.papers or OwnPapers()
+        templates = {**before.templates, self.draft.value: self.template}
+        papers = replace(before, templates=templates)
+        return Change(replace(case, papers=papers), {"draft": self.draft.value})
+
+
+class DropTemplate(OnCentre):
+    """Go back to the built-in Word template for a kind of draft."""
+
+    draft: DraftPaper
+    endpoint = Endpoint("/templates/end", "Use the common Word template again")
+    example = {"draft": "submission_letter"}
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        before = case.papers or OwnPapers()
+        templates = {name: one for name, one in before.templates.items() if name != self.draft}
+        papers = replace(before, templates=templates)
+        return Change(replace(case, papers=papers), {"draft": self.draft.value})
+
+
+class ContinueNumbers(OnCentre):
+    """Set the next number of a series, to continue this year's numbering from the paper register."""
+
+    symbol: str
+    """The suffix after the number, such as ``QĐ-UBND``."""
+    number: int
+    """The next number to assign; 0 is treated as 1."""
+    reason: Reason
+    endpoint = Endpoint("/numbers", "Set the next number of a series")
+    example = {"symbol": "QĐ-UBND", "number": 948, "reason": "Sổ văn bản đi đã đến số 947."}
+    refusals = "number_taken"
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        return Change(case, {"next_number": format_decision_number(self.number or 1, self.symbol)})
+
+
+class ShareRegister(OnCentre):
+    """Set whether decisions share their number series with other papers."""
+
+    is_shared: bool
+    endpoint = Endpoint("/register", "Say whether other documents share the register")
+    example = {"is_shared": True}
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        papers = replace(case.papers or OwnPapers(), is_register_shared=self.is_shared)
+        facts = {"is_shared": "yes" if self.is_shared else "no"}
+        return Change(replace(case, papers=papers), facts)
+
+
+class ChooseSigningMode(OnCentre):
+    """Set whether the province signs its decisions digitally, on paper, or both ways.
+
+    A decision that is already signed can still be sealed, and a draft that may already be printed can still be entered.
+    """
+
+    signing_mode: SigningMode
+    endpoint = Endpoint("/signing", "Choose how decisions are signed")
+    example = {"signing_mode": "paper"}
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        before = case.papers or OwnPapers()
+        papers = replace(before, signing=before.signing.with_mode(self.signing_mode, act.at))
+        return Change(replace(case, papers=papers), {"signing_mode": self.signing_mode.value})
+
+
+class DemandKeys(OnCentre):
+    """Replace the set of roles that need a passkey besides the password to sign, issue or assign roles."""
+
+    keyed_roles: tuple[str, ...] = ()
+    endpoint = Endpoint("/keys", "Choose the roles that need a passkey")
+    example = {"keyed_roles": ["chairman", "vice_chairman", "records_clerk", "administrator"]}
+    refusals = "office_unknown key_first"
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        roles = tuple(one for one in PASSKEY_ROLES if one in self.keyed_roles)
+        if unknown := set(self.keyed_roles) - set(roles):
+            raise errors.OfficeUnknown(office=", ".join(sorted(unknown)))
+        province = replace(case.province, keyed_roles=roles)
+        return Change(replace(case, province=province), {"keyed_roles": ", ".join(roles)})
+
+
+class EnterAuthority(OnCentre):
+    """Upload a trusted certificate authority, or its certificate revocation list (CRL).
+
+    Signatures with the authority's certificates are accepted while its CRL is valid. A newer CRL
+    replaces the previous one.
+    """
+
+    file: File
+    place: Annotated[str, LookedUp] = ""
+    """The file's path on every machine. A CRL's is under ``crls/``, with its issuer and date."""
+    issuer: Annotated[str, LookedUp] = ""
+    valid_to: Annotated[str, LookedUp] = ""
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        if self.file is None:
+            raise errors.DossierIncomplete(missing="authority")
+        before = case.papers or OwnPapers()
+        issuer_prefix = f"{self.place.partition('.')[0]}."
+        earlier = {one for one in before.files if one.startswith(issuer_prefix)}
+        if any(one > self.place for one in earlier):
+            raise errors.RevocationsOlder(issuer=self.issuer)
+        other_files = {path: one for path, one in before.files.items() if path not in earlier}
+        papers = replace(before, files={**other_files, self.place: self.file})
+        facts = {"issuer": self.issuer, "valid_to": self.valid_to}
+        return Change(replace(case, papers=papers), drop_empty_values(facts))
+
+
+class FetchRevocations(OnCentre):
+    """Turn on or off the fetching of revocation lists and OCSP answers from the URLs in the
+    uploaded certificates.
+
+    Uploaded lists count either way. Turning it on again fetches at once.
+    """
+
+    is_fetching: bool
+    endpoint = Endpoint("/revocation-fetching", "Turn the fetching of revocation data on or off")
+    example = {"is_fetching": True}
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        papers = replace(case.papers or OwnPapers(), fetches_revocations=self.is_fetching)
+        facts = {"is_fetching": "yes" if self.is_fetching else "no"}
+        return Change(replace(case, papers=papers), facts)
+
+
+class UsePicture(OnCentre):
+    """Upload the transparent PNG image shown in a person's signatures, or in the seal."""
+
+    holder: str
+    """An account, or ``seal:`` and the province."""
+    picture: File
+    endpoint = Endpoint("/pictures", "Choose the picture of a signature or the seal")
+    example = {"holder": "pho-chu-tich", "picture": EXAMPLE_FILE | {"media_type": "image/png"}}
+    refusals = "dossier_incomplete file_kind_refused picture_damaged picture_too_large unknown"
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        if self.picture is None:
+            raise errors.DossierIncomplete(missing="signature_picture")
+        if self.picture.media_type != "image/png":
+            found = next((one for one, media_type in MEDIA_TYPES.items() if media_type == self.picture.media_type), "")
+            raise errors.FileKindRefused(name=self.picture.name, found=found, allowed="png")
+        before = case.papers or OwnPapers()
+        files = {**before.files, signature_picture_path(self.holder): self.picture}
+        return Change(replace(case, papers=replace(before, files=files)), {"holder": self.holder})
+
+
+class DropFile(OnCentre):
+    """Remove an uploaded certificate authority, revocation list or signature image."""
+
+    place: str
+    reason: Reason
+    endpoint = Endpoint("/files/end", "Stop using an authority, its list or a picture")
+    example = {"place": "pictures/pho-chu-tich.png", "reason": "Thay ảnh mới"}
+    refusals = "unknown"
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        before = case.papers or OwnPapers()
+        if self.place not in before.files:
+            raise errors.Unknown(noun="document", id=self.place)
+        other_files = {path: one for path, one in before.files.items() if path != self.place}
+        name = before.files[self.place].name or self.place
+        return Change(replace(case, papers=replace(before, files=other_files)), {"file": name})
+
+
+class ShiftPrint(OnCentre):
+    """Set the print offset, in millimetres, for an award's preprinted certificates.
+
+    Without `award_id` it applies to every award that has no offset of its own.
+    """
+
+    shift_right: Decimal
+    shift_down: Decimal
+    award_id: str = ""
+    endpoint = Endpoint("/print", "Move texts on printed certificates")
+    example = {"shift_right": "1.5", "shift_down": "-2",
+               "award_id": "provincial_certificate_of_merit"}  # fmt: skip
+    refusals = "award_unknown print_too_far"
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        if max(abs(self.shift_right), abs(self.shift_down)) > MAX_PRINT_SHIFT_MM:
+            raise errors.PrintTooFar(most=MAX_PRINT_SHIFT_MM)
+        if self.award_id:
+            rulebook.award(self.award_id)
+        before = case.papers or OwnPapers()
+        offset = PrintShift(self.shift_right, self.shift_down)
+        papers = replace(before, shifts={**before.shifts, self.award_id: offset})
+        facts = {"award_id": self.award_id, "shift_right": str(self.shift_right), "shift_down": str(self.shift_down)}
+        return Change(replace(case, papers=papers), drop_empty_values(facts))
+
+
+class HandOver(OnCentre):
+    """Record that the historical archive has taken a year's permanently retained dossiers."""
+
+    year: int
+    receipt: str
+    received_on: date
+    not_taken: tuple[str, ...] = ()
+    """Codes of the dossiers that the archive returned; they are handed over later."""
+    awaiting: Annotated[tuple[str, ...], LookedUp] = ()
+    """The audit chains of all dossiers that were due for handover."""
+    endpoint = Endpoint("/handovers", "Record what the historical archive received")
+    example = {"year": 2025, "receipt": "15/BB-LTLS", "received_on": "2026-12-24", "not_taken": []}
+    refusals = "nothing_to_hand_over day_ahead"
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        codes = {one.partition(":")[2]: one for one in self.awaiting}
+        if unknown := [one for one in self.not_taken if one not in codes]:
+            raise errors.Unknown(noun="dossier", id=unknown[0])
+        taken = tuple(chain for code, chain in codes.items() if code not in self.not_taken)
+        if not taken:
+            raise errors.NothingToHandOver(year=self.year)
+        if self.received_on > act.at.astimezone(HANOI).date():
+            raise errors.DayAhead(day=f"{self.received_on:%d/%m/%Y}")
+        facts = {
+            "archived_year": str(self.year),
+            "receipt": self.receipt,
+            "received_on": self.received_on.isoformat(),
+            "dossiers": str(len(taken)),
+        }
+        handover = Handover(self.year, self.receipt, self.received_on, taken)
+        return Change(replace(case, handover=handover), facts)
+
+
+def is_passkey_required(actor: Actor, provinces: Iterable[Province], at: datetime) -> bool:
+    return any(
+        set(one.central_scope_ids).intersection(actor.scopes(role, at)) for one in provinces for role in one.keyed_roles
+    )
+
+
+# --- what the province sets for itself -----------------------------------------------------------
+
+
+class OnOwnRules(OnCentre):
+    """An act that makes a new edition of the province's own rules. Running cases keep theirs."""
+
+    editions: Annotated[tuple[str, str], LookedUp] = field(default=("", ""), kw_only=True)
+    """The editions for new cases before and after this act."""
+
+    @abstractmethod
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]: ...
+
+    def apply_change(self, case: Centre, act: Act, rulebook: Rulebook) -> Change[Centre]:
+        change = self.change_rules(case.rules)
+        facts = {**change.facts, "edition_before": self.editions[0], "edition": self.editions[1]}
+        return Change(replace(case, rules=change.state), drop_empty_values(facts))
+
+
+def _build_source_facts(source: str, *, is_checked: bool) -> dict[str, str]:
+    return {"source": source, "checked": "confirmed" if is_checked else "unconfirmed"}
+
+
+class SetRule(OnOwnRules):
+    """Set a rule of the province's own, for one award or for all, citing its legal source.
+
+    `rule` is the provision's path in a rule pack, without the award. `value` is one text, the
+    stations of a route, or empty for no limit.
+    """
+
+    rule: str
+    value: tuple[str, ...]
+    source: str
+    is_checked: bool
+    """Whether somebody checked the rule against its source."""
+    award_id: str = ""
+    remark: Remark = ""
+    endpoint = Endpoint("/rules", "Set a provincial rule")
+    example = {"rule": "council_ballot.quorum", "value": ["3/4"],
+               "source": "Quyết định 12/2026/QĐ-UBND Điều 5", "is_checked": True, "award_id": "",
+               "remark": ""}  # fmt: skip
+    refusals = "rule_value_wrong rule_below_law rule_unfounded award_unknown already_so"
+
+    @property
+    def own(self) -> OwnRule:
+        citation = Citation(self.source, self.is_checked)
+        rule, value = move_wage_date_to_path(self.rule, self.value)
+        return OwnRule(rule, self.award_id, value, citation, self.remark)
+
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+        facts = {"own_rule": self.rule, "award": self.award_id, "own_value": ", ".join(self.value)}
+        return Change(
+            own_rules.with_override(self.own), facts | _build_source_facts(self.source, is_checked=self.is_checked)
+        )
+
+
+class TakeBackRule(OnOwnRules):
+    """Remove a rule of the province's own, so that the common rule applies again."""
+
+    rule: str
+    award_id: str = ""
+    remark: Remark = ""
+    endpoint = Endpoint("/rules/end", "Use the common rule again")
+    example = {"rule": "council_ballot.quorum", "award_id": "",
+               "remark": "Quy chế mới không còn quy định"}  # fmt: skip
+    refusals = "rule_unfounded"
+
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+        after = own_rules.without_override(own_rules.get_rule(self.rule, self.award_id))
+        return Change(after, {"own_rule": self.rule, "award": self.award_id})
+
+
+class SetDay(OnOwnRules):
+    """Make a day a working day, or a day off, in this province only."""
+
+    day: date
+    is_worked: bool
+    occasion: str
+    source: str
+    is_checked: bool
+    endpoint = Endpoint("/days", "Set a provincial day off or working day")
+    example = {"day": "2026-06-12", "is_worked": False, "occasion": "Ngày thành lập tỉnh",
+               "source": "Quyết định 40/QĐ-UBND", "is_checked": True}  # fmt: skip
+    refusals = "already_so"
+
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+        citation = Citation(self.source, self.is_checked)
+        after = own_rules.with_override(OwnDay(self.day, self.is_worked, self.occasion, citation))
+        kind = "day_worked" if self.is_worked else "day_off"
+        facts = {kind: self.day.isoformat(), "occasion": self.occasion}
+        return Change(after, facts | _build_source_facts(self.source, is_checked=self.is_checked))
+
+
+class TakeBackDay(OnOwnRules):
+    """Remove the province's own setting for a day, so that the common calendar applies again."""
+
+    day: date
+    remark: Remark = ""
+    endpoint = Endpoint("/days/end", "Withdraw a provincial day off or working day")
+    example = {"day": "2026-06-12", "remark": ""}
+
+    def change_rules(self, own_rules: OwnRules) -> Change[OwnRules]:
+        return Change(
+            own_rules.without_override(own_rules.get_day_override(self.day)), {"day_taken_back": self.day.isoformat()}
+        )
+
+
+REQUESTS = find_requests(globals(), OnCentre, exclude=FoundProvince)
+"""The acts on an existing province."""
+OWN_RULE_REQUESTS = tuple(one for one in REQUESTS if issubclass(one, OnOwnRules))
+
+
+def sync_council_members(council: Council, members: Mapping[str, str]) -> Council:
+    """Sync the council with ``members`` (names by account id): drop leavers, add joiners as plain members."""
+    known = [replace(seat, name=members[seat.account_id]) for seat in council.seats if seat.account_id in members]
+    seated_ids = {seat.account_id for seat in known}
+    joined = [Seat(id_, name, "member") for id_, name in members.items() if id_ not in seated_ids]
+    return replace(council, seats=(*known, *joined))

@@ -1,0 +1,336 @@
+"""Protocols for the database of cases, the audit log, the document store and the rules."""
+
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date, datetime
+from typing import BinaryIO, Protocol
+
+from suyton.domain.audit import Receipt, Verification
+from suyton.domain.authority import Actor, Assignment, Role
+from suyton.domain.decision.decision import Decision, Recipient
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import DomainError
+from suyton.domain.nomination.appraisal import Evidence, EvidenceQuestion
+from suyton.domain.nomination.nomination import Nomination
+from suyton.domain.procedure import Step
+from suyton.domain.record.fact_acts import ClosedYear, RecordedFact, Subject
+from suyton.domain.record.record import Fact, SubjectRecord
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.score_table import ScoreSheet
+from suyton.domain.rules.edition import Edition
+from suyton.domain.rules.own import OwnRule, OwnRules
+from suyton.domain.rules.rulebook import Rulebook
+from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.sitting.state import Sitting
+from suyton.transparency.proofs import Proof
+
+
+@dataclass(frozen=True)
+class RecordedDecision:
+    """A receipt with the stored decision, whose number the database assigns."""
+
+    receipt: Receipt
+    decision: Decision
+
+
+@dataclass(frozen=True)
+class Placing:
+    """How many of a draft decision's nominations have joined it, and which ended first."""
+
+    placed: int
+    awaited: int
+    ended: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Notice:
+    """A notification for the holders of `role` at `scope_id`, or for one account.
+
+    `code` names a message in `suyton/wording`, which `facts` fill in. It is stored once per `key`.
+    """
+
+    key: str
+    role: Role
+    scope_id: str
+    subject: str
+    code: str
+    at: datetime
+    account_id: str = ""
+    facts: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def told(self) -> Mapping[str, str]:
+        """The facts for the message, with a State order's name in place of the award's."""
+        order = self.facts.get("order")
+        return {"granting": "given", **self.facts, **({"award": order} if order else {})}
+
+
+class CaseRegister(Protocol):
+    """Stores and loads cases.
+
+    Each write is one transaction with the change, its audit entry, tasks and notices. Repeating a
+    step (same chain and key) changes nothing and returns the same receipt. A step whose revision
+    does not follow the stored one raises `StaleRevision`.
+    """
+
+    def record_nomination(self, step: Step[Nomination], notices: Sequence[Notice] = ()) -> Receipt: ...
+
+    def record_round(
+        self, step: Step[BlocRound], sheets: Sequence[ScoreSheet] = (), notices: Sequence[Notice] = ()
+    ) -> Receipt:
+        """Record a round's step, storing its score sheets and score table versions by their SHA-256."""
+        ...
+
+    def record_sitting(self, step: Step[Sitting], notices: Sequence[Notice] = ()) -> Receipt:
+        """Record a sitting's step; raise `NominationNotReady` if another open sitting has reserved an item."""
+        ...
+
+    def record_decision(self, step: Step[Decision], notices: Sequence[Notice] = ()) -> RecordedDecision:
+        """Record a decision's step.
+
+        Drafting claims the recipients. The act NUMBER assigns a number that is unique in its year.
+        Signing rechecks the assignment and the recipients' names in the same transaction, and
+        raises `NoLiveAssignment` or `DocumentNotPrepared`.
+        """
+        ...
+
+    def tell(self, *notices: Notice) -> None: ...
+
+    def nomination(self, nomination_id: str) -> Nomination | None: ...
+
+    def nomination_before(self, nomination: Nomination) -> Nomination | None:
+        """Return the nomination as it was before its last act, or None if that act cannot be undone."""
+        ...
+
+    def sitting_before(self, sitting: Sitting) -> Sitting | None:
+        """Return the sitting as it was before its last act, or None if that act cannot be undone."""
+        ...
+
+    def round_before(self, round_: BlocRound) -> BlocRound | None:
+        """Return the round as it was before its last act, or None if that act cannot be undone."""
+        ...
+
+    def nominations_of_round(self, round_id: str) -> tuple[Nomination, ...]: ...
+
+    def list_nominated(self, round_id: str) -> tuple[str, ...]:
+        """List the ids of a round's nominations."""
+        ...
+
+    def find_placing(self, decision_id: str) -> Placing: ...
+
+    def nominations_named(self, nomination_ids: Sequence[str]) -> tuple[Nomination, ...]:
+        """Return nominations in the order of the ids; raise `Unknown` if one does not exist."""
+        ...
+
+    def round(self, round_id: str) -> BlocRound | None: ...
+
+    def sitting(self, sitting_id: str) -> Sitting | None: ...
+
+    def decision(self, decision_id: str) -> Decision | None: ...
+
+    def documents_of(self, chain: str) -> tuple[str, ...]:
+        """List the SHA-256 hashes of a destroyed dossier's files that nothing else refers to."""
+        ...
+
+    def recipients_on(self, decision: Decision, at: datetime) -> tuple[Recipient, ...]:
+        """List a decision's recipients under the names that they have on that day in Hanoi."""
+        ...
+
+    def assignment_for(self, signer_id: str, province_id: str, at: datetime) -> Assignment | None: ...
+
+    def assignment_on(self, decision: Decision, day: date) -> Assignment | None:
+        """Find the delegation that let the signer sign at any time of that day in Vietnam."""
+        ...
+
+
+class Verifications(Protocol):
+    def verify(self, key: str, documents: "DocumentStore | None" = None, before: str = "") -> Verification:
+        """Verify every audit chain, which may take hours; the same key returns the stored result.
+
+        With `documents`, every referenced file is read too, and the leftover files of destroyed
+        dossiers are deleted. `before` is the audit log's hash from the last run, stored outside the
+        database.
+        """
+        ...
+
+
+class Log(Protocol):
+    """The transparency log, which includes every audit entry."""
+
+    def proof(self, chain: str, sha256: str) -> Proof | None:
+        """Prove the audit entry that records this file hash; None without a transparency log."""
+        ...
+
+
+class DocumentStore(Protocol):
+    """Stores immutable files by their SHA-256 hash."""
+
+    def put(self, content: BinaryIO, media_type: str, name: str, kind: str) -> DocumentReference:
+        """Store a stream durably; idempotent. Raise `FileTooLarge` above the size limit."""
+        ...
+
+    def open(self, sha256: str) -> BinaryIO:
+        """Open a stored file for reading; raise `DocumentMissing` or `DocumentDamaged`."""
+        ...
+
+    def has(self, sha256: str) -> bool: ...
+
+    def remove(self, sha256: str) -> None:
+        """Delete a document whose retention period has ended; idempotent."""
+        ...
+
+
+class RulebookArchive(Protocol):
+    """Stores the provinces' own rules and every rulebook that a case was opened under."""
+
+    def get_province_rules(self, province_id: str) -> OwnRules:
+        """Return the newest edition, or an empty one if the province has none."""
+        ...
+
+    def save_rulebooks(self, rulebooks: Iterable[Rulebook], at: datetime, editions: Iterable[Edition] = ()) -> None:
+        """Store the rulebooks and editions, leaving those that are already stored unchanged."""
+        ...
+
+    def find_rulebook(self, edition: str, sha256: str) -> Rulebook | None: ...
+
+    def save_rules_by_hash(self, sha256: str, content: str) -> None:
+        """Store the JSON of rules that Temporal histories refer to by hash; idempotent."""
+        ...
+
+    def find_rules_by_hash(self, sha256: str) -> str | None: ...
+
+    def find_edition(self, edition_id: str) -> Edition | None: ...
+
+    def list_rulebooks_in_use(self) -> frozenset[tuple[str, str]]:
+        """Return the edition and hash of every rulebook used by a stored nomination or round."""
+        ...
+
+
+class RulesInForce(Protocol):
+    """The rule packs that apply to one province now, and the choice among them."""
+
+    def list_rejected_rules(self, on: date) -> Mapping[OwnRule, DomainError]:
+        """Return the province's own rules that a pack in force on or after that day disallows."""
+        ...
+
+    def list_open_award_years(self, on: date) -> tuple[int, ...]: ...
+
+    def select_rulebook_for_year(self, year: int) -> Rulebook:
+        """Return the rulebook in force when that year's awards are decided, or raise RulesMissing."""
+        ...
+
+    def select_rulebook_for_case(self, kind: CommendationKind, year: int, received_on: date) -> Rulebook:
+        """Return the rulebook for a nomination outside a bloc, by year or receipt date, or raise RulesMissing."""
+        ...
+
+    def packs(self) -> tuple[Rulebook, ...]:
+        """Return one rulebook for each rule pack, oldest first."""
+        ...
+
+    def list_editions(self) -> tuple[Edition, ...]: ...
+
+
+class Rulebooks(Protocol):
+    """The current and former rules of every province."""
+
+    def in_force(self, province_id: str) -> RulesInForce:
+        """Return the rules that hold for a case that the province opens now."""
+        ...
+
+    def proposed(self, province_id: str, own: OwnRules, on: date) -> RulesInForce:
+        """Return the rules as they would be with ``own``; raise DomainError if it is invalid."""
+        ...
+
+    def of(self, nomination: Nomination | BlocRound) -> Rulebook:
+        """Return the rulebook that the case was opened under; raise RulesMissing."""
+        ...
+
+    def read(self, province_id: str, edition_id: str) -> tuple[Edition, Rulebook]:
+        """Return a current or former edition and its rulebook, or raise `Unknown`."""
+        ...
+
+    def packs(self) -> tuple[Rulebook, ...]:
+        """Return one rulebook for each rule pack, oldest first. All provinces have the same awards."""
+        ...
+
+
+@dataclass(frozen=True)
+class SubjectFile:
+    """All stored facts of a subject, whatever their status, latest year first."""
+
+    subject: Subject
+    facts: tuple[RecordedFact, ...]
+    closed_years: tuple[ClosedYear, ...]
+
+
+class SubjectRecords(Protocol):
+    """Stores facts about subjects; each act is one transaction with its audit entry.
+
+    Repeating an act (same subject and key) changes nothing and returns the same receipt. A unit is
+    always a subject; a person or household becomes one with its first nomination. A missing subject
+    raises `Unknown`.
+    """
+
+    def subject(self, subject_id: str) -> Subject: ...
+
+    def subjects_of(self, unit_id: str) -> tuple[Subject, ...]:
+        """List the unit itself, then its people and households by name."""
+        ...
+
+    def check_name(self, draft: Nomination) -> None:
+        """Raise NameNotOnRecord if a proposal names the record of somebody else in its unit."""
+
+    def current_names(self, cases: Collection[Nomination]) -> dict[str, str]:
+        """Find the names that a decision prints in place of those proposed, by nomination id."""
+
+    def file(self, subject_id: str) -> SubjectFile: ...
+
+    def record(self, subject_id: str, until: datetime | None = None) -> SubjectRecord:
+        """Return a subject's confirmed facts and decided honours, leaving out anything recorded after `until`."""
+        ...
+
+    def records(self, unit_ids: Collection[str], *, with_people: bool) -> tuple[SubjectRecord, ...]:
+        """Return the existing records of these units, and optionally of their people."""
+        ...
+
+    def evidence(self, question: EvidenceQuestion) -> Evidence:
+        """Return the recorded evidence for a question; empty for a subject without a record."""
+        ...
+
+    def declare(
+        self,
+        subject_id: str,
+        fact_id: str,
+        content: Fact,
+        evidence: DocumentReference | None,
+        actor: Actor,
+        key: str,
+        at: datetime,
+        source: str = "",
+    ) -> Receipt:
+        """Record an unconfirmed fact. Raise Unknown, NotAuthorised, FactInvalid or IdempotencyKeyReused."""
+        ...
+
+    def confirm(self, subject_id: str, fact_id: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        """Confirm a declared fact. Raise Unknown, NotAuthorised or WrongStage."""
+        ...
+
+    def strike(self, subject_id: str, fact_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        """Strike out a fact. Raise Unknown, NotAuthorised, WrongStage or ReasonMissing."""
+        ...
+
+    def carry(self, subject_id: str, unit_id: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        """Make a person's record count at the unit to which they moved.
+
+        The audit entry goes on the chain of their record at that unit. Raises Unknown,
+        NotAuthorised, RecordStays, WrongStage.
+        """
+        ...
+
+    def part(self, subject_id: str, reason: str, actor: Actor, key: str, at: datetime) -> Receipt:
+        """Undo a transfer; raise Unknown, NotAuthorised, WrongStage or ReasonMissing."""
+        ...
+
+    def close_year(self, subject_id: str, year: int, actor: Actor, key: str, at: datetime) -> Receipt:
+        """Mark a year's record as complete. Raise Unknown, NotAuthorised, WrongStage, FactInvalid."""
+        ...

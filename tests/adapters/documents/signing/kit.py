@@ -1,0 +1,108 @@
+"""A signing kit for tests: a certificate authority, two keys, and a paper at each stage."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from functools import cached_property
+from pathlib import Path
+from unittest.mock import patch
+
+import pytest
+from pyhanko.sign.fields import FieldMDPAction, FieldMDPSpec
+
+from suyton.adapters.documents.rendering import RenderedPdf, TypstRenderer
+from suyton.adapters.documents.signing.appearance import AppearanceRenderer
+from suyton.adapters.documents.signing.checker import PadesChecker
+from suyton.adapters.documents.signing.keys import KeyRing
+from suyton.adapters.documents.signing.number_fields import FILLABLE_FIELDS, SIGNATURE_FIELD_LOCKS, NumberFields
+from suyton.adapters.documents.signing.signer import PadesSigner
+from suyton.adapters.documents.signing.trust import TrustFolder
+from suyton.domain.decision.signing import SignatureFacts
+from suyton.domain.documents import DocumentKind
+from suyton.domain.errors import DomainError
+from suyton.ports.documents import SEAL, SIGNATURE, SigningWish
+from tests.papers.samples import GRANT, paper_content
+from tests.support.pki import Authority, Issued, write_keys, write_trust
+
+CHAIRMAN, OFFICE, SECRET = "chu-tich", "seal:bac-kan", "mật khẩu 2024"
+ON_TOKEN = "pho-chu-tich"
+AT = datetime(2024, 1, 5, 2, 30, tzinfo=UTC)
+NUMBER_GIVEN = "2051/QĐ-UBND"
+DATED = "Bắc Kạn, ngày 05 tháng 01 năm 2024"
+
+APPEARANCES = AppearanceRenderer(system_fonts=False)
+FIELDS = NumberFields(APPEARANCES)
+
+
+def render_decision() -> RenderedPdf:
+    return TypstRenderer(system_fonts=False).render(DocumentKind.DECISION, paper_content(GRANT), AT)
+
+
+def add_fields_as_released() -> bytes:
+    """Add the fields as version 1.0 did: the signature field locks all that it does not name."""
+    lock = FieldMDPSpec(FieldMDPAction.EXCLUDE, [*FILLABLE_FIELDS, SEAL])
+    with patch.dict(SIGNATURE_FIELD_LOCKS, {SIGNATURE: lock}):
+        return FIELDS.add_empty_fields(render_decision())
+
+
+def refused(act: Callable[[], object]) -> str:
+    """The code with which the act is refused."""
+    with pytest.raises(DomainError) as refusal:
+        act()
+    return refusal.value.code
+
+
+@dataclass
+class SigningKit:
+    """``keys`` and ``trust`` are subfolders of ``folder``; certificates chain to ``root``."""
+
+    folder: Path
+
+    def __post_init__(self) -> None:
+        self.root = Authority.root("CA gốc thử nghiệm")
+        self.authority = self.root.below("CA thử nghiệm")
+        self.chairman = self.authority.issue("Nông Văn A")
+        self.office = self.authority.issue("Ủy ban nhân dân tỉnh Bắc Kạn", "rsa")
+        self.trust = TrustFolder(write_trust(self.folder / "trust", self.root, self.authority))
+        self.save_key(CHAIRMAN, self.chairman)
+        self.save_key(OFFICE, self.office)
+        self.keys = KeyRing(self.folder / "keys")
+        self.signer = PadesSigner(self.keys, self.trust, APPEARANCES)
+        self.checker = PadesChecker(self.trust)
+
+    def save_key(self, holder: str, issued: Issued) -> None:
+        write_keys(self.folder / "keys", {holder: issued}, SECRET)
+
+    def signed_by(self, holder: str, pdf: bytes, at: datetime = AT) -> bytes:
+        field = SEAL if holder == OFFICE else SIGNATURE
+        return self.signer.sign(pdf, SigningWish(holder, field, at), SECRET)
+
+    def signed_by_wish(self, holder: str, pdf: bytes, secret: str) -> bytes:
+        """By any holder in the person's place."""
+        return self.signer.sign(pdf, SigningWish(holder, SIGNATURE, AT), secret)
+
+    def check(self, after: bytes, by: Issued | None = None) -> SignatureFacts:
+        """As for the person's signature on the prepared paper."""
+        fingerprint = (by or self.chairman).fingerprint
+        return self.checker.check_added(self.paper, after, SIGNATURE, (fingerprint,))
+
+    def revoke(self, issued: Issued, at: datetime) -> None:
+        """The authority's new list is in the folder."""
+        self.authority.revoke(issued, at)
+        write_trust(self.folder / "trust", self.root, self.authority)
+
+    @cached_property
+    def paper(self) -> bytes:
+        return FIELDS.add_empty_fields(render_decision())
+
+    @cached_property
+    def signed(self) -> bytes:
+        return self.signed_by(CHAIRMAN, self.paper)
+
+    @cached_property
+    def numbered(self) -> bytes:
+        return FIELDS.fill_number_and_date(self.signed, NUMBER_GIVEN, DATED)
+
+    @cached_property
+    def sealed(self) -> bytes:
+        return self.signed_by(OFFICE, self.numbered)

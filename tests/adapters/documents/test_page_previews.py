@@ -1,0 +1,86 @@
+"""Uploads are previewed as images that the service renders itself."""
+
+import io
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+from PIL import Image
+
+from suyton.adapters.documents.sandbox import MAX_CONCURRENT, MAX_WAITING, SandboxedProcess
+from suyton.adapters.documents.store import FolderStore
+from suyton.adapters.documents.uploads.previews import PagePreviews
+from suyton.domain.errors import CheckerBusy, FileTooHard
+
+SHEET = (620, 877)
+
+
+@pytest.fixture
+def store(tmp_path: Path) -> FolderStore:
+    return FolderStore(tmp_path, 5)
+
+
+def scanned(form: str, pages: int = 1) -> bytes:
+    """Sheets as a scanner gives them, each of another grey."""
+    sheets = [Image.new("RGB", SHEET, (200 + number,) * 3) for number in range(pages)]
+    file = io.BytesIO()
+    more = {"save_all": True, "append_images": sheets[1:]} if form == "PDF" else {}
+    sheets[0].save(file, form, **more)
+    return file.getvalue()
+
+
+def store_pdf(store: FolderStore, content: bytes) -> str:
+    return store.put(io.BytesIO(content), "application/pdf", "x.pdf", "other").sha256
+
+
+@pytest.mark.parametrize(("form", "pages"), [("PDF", 2), ("PNG", 1), ("JPEG", 1)])
+def test_a_scan_is_seen_page_by_page(store, form, pages):
+    previews, sha256 = PagePreviews(store), store_pdf(store, scanned(form, pages))
+    assert len(previews.words(sha256)) == pages
+    for page in range(1, pages + 1):
+        seen = Image.open(io.BytesIO(previews.picture(sha256, page)))
+        assert seen.format == "PNG"
+        assert abs(seen.height / seen.width - SHEET[1] / SHEET[0]) < 0.01
+    assert previews.picture(sha256, pages + 1) == b""
+
+
+def test_what_is_no_page_at_all_is_given_up(store):
+    with pytest.raises(FileTooHard):
+        PagePreviews(store).words(store_pdf(store, b"%PDF-1.7\nnothing"))
+
+
+def test_a_file_that_takes_all_its_time_is_not_tried_again_for_each_page(store, monkeypatch):
+    tried = []
+
+    def hard(_: SandboxedProcess, module: str, page: str, *, given: bytes) -> bytes:
+        tried.append(page)
+        raise FileTooHard()
+
+    monkeypatch.setattr(SandboxedProcess, "run_module", hard)
+    previews, sha256 = PagePreviews(store), store_pdf(store, scanned("PDF"))
+    for page in range(1, 5):
+        with pytest.raises(FileTooHard):
+            previews.picture(sha256, page)
+    assert tried == ["1"]
+    assert previews.picture(sha256, 10**9) == b""
+
+
+def test_few_wait_for_a_hard_file_and_the_rest_of_the_service_goes_on(monkeypatch):
+    over, begun = threading.Event(), threading.Semaphore(0)
+
+    def hard(_: SandboxedProcess, module: str, *, given: bytes) -> bytes:
+        begun.release()
+        assert over.wait(10)
+        return b""
+
+    monkeypatch.setattr(SandboxedProcess, "_run_in_free_slot", hard)
+    sandbox = SandboxedProcess()
+    with ThreadPoolExecutor(MAX_CONCURRENT + MAX_WAITING) as readers:
+        for _ in range(MAX_CONCURRENT + MAX_WAITING):
+            readers.submit(sandbox.run_module, "any")
+            begun.acquire()
+        with pytest.raises(CheckerBusy):
+            sandbox.run_module("any")
+        over.set()
+    assert sandbox.run_module("any") == b""

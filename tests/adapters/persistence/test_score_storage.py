@@ -1,0 +1,101 @@
+"""Score tables and filled sheets are stored by their SHA-256, apart from the round's state."""
+
+from dataclasses import replace
+from decimal import Decimal
+
+import pytest
+from sqlalchemy import delete, select, update
+
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.cases import ScoreSheetRow, ScoreTableRow
+from suyton.domain.authority import Role
+from suyton.domain.round.bloc_round import BlocRound
+from suyton.domain.round.score_table import FinalSheet, ScoreTable
+from suyton.domain.round.sheets import AdoptSheets, ScoredStep, SubmitSelfSheet
+from tests.adapters.persistence import samples
+from tests.adapters.persistence.samples import LEADER, NOW, done
+from tests.domain.cases import rulebook
+from tests.factories.sheets import TABLE, lines, own
+from tests.support.acting import act_of, adopting
+from tests.support.people import person
+
+OFFICER = person("u0", (Role.UNIT_OFFICER, "u0"))
+
+
+def adopted(database: Database, before: BlocRound, table: ScoreTable, key: str) -> BlocRound:
+    step = done(before, adopting(LEADER, table, "Sửa"), key)
+    database.register.record_round(step)
+    return step.state
+
+
+def with_table(database: Database) -> BlocRound:
+    opened = samples.opened_round()
+    database.register.record_round(opened)
+    return adopted(database, opened.state, TABLE, "table")
+
+
+def self_scored(round_: BlocRound, place: int = 0, key: str = "self") -> ScoredStep:
+    """The unit fills its sheet as the one at this place does."""
+    sheet = SubmitSelfSheet(OFFICER, "u0", 1, lines(own(place)))
+    return sheet.validate_and_apply(round_, act_of(sheet, NOW, key), rulebook())
+
+
+def test_a_round_is_stored_with_its_table_and_the_names_of_its_sheets(database):
+    round_ = with_table(database)
+    filled = self_scored(round_)
+    first = database.register.record_round(filled, filled.sheets)
+    assert database.register.record_round(filled, filled.sheets) == first
+    assert database.records.get_round(round_.id) == filled.state
+    (sheet,) = filled.sheets
+    assert database.records.get_score_sheets_by_hash(filled.state) == {sheet.sha256: sheet}
+    (entry,) = [one.entry for one in database.records.list_chain_entries(round_.chain) if one.entry.key == "self"]
+    assert entry.facts["sheet_sha256"] == sheet.sha256
+    assert database.records.get_round(round_.id).table == replace(TABLE, version=1)
+
+
+def test_a_sheet_that_was_replaced_stays_and_no_longer_stands(database):
+    round_ = with_table(database)
+    for place in (0, 1):
+        step = self_scored(round_, place, f"self{place}")
+        database.register.record_round(step, step.sheets)
+        round_ = step.state
+    with database.engine.connect() as connection:
+        stored = connection.execute(select(ScoreSheetRow.sha256)).all()
+    assert len(stored) == 2
+    assert list(database.records.get_score_sheets_by_hash(round_)) == [step.sheets[0].sha256]
+
+
+def test_every_version_of_the_table_is_stored(database):
+    round_ = with_table(database)
+    round_ = adopted(database, round_, replace(TABLE, bonus_maximum=Decimal(3)), "again")
+    with database.engine.connect() as connection:
+        rows = connection.execute(select(ScoreTableRow.version, ScoreTableRow.sha256, ScoreTableRow.content)).all()
+    assert [(row.version, row.content.sha256) for row in rows] == [(row.version, row.sha256) for row in rows]
+    assert len(rows) == 2
+    assert rows[-1].content == round_.table
+
+
+def test_sheets_adopted_by_the_conference_are_stored_for_every_unit(database):
+    round_ = with_table(database)
+    step = self_scored(round_)
+    database.register.record_round(step, step.sheets)
+    final = AdoptSheets(LEADER, 1, (FinalSheet("u0"),))
+    step = final.validate_and_apply(step.state, act_of(final, samples.later(days=11), "adopt"), rulebook())
+    database.register.record_round(step, step.sheets)
+    stored = database.records.get_round(round_.id)
+    assert stored == step.state
+    assert len(database.records.get_score_sheets_by_hash(stored)) == 2
+
+
+@pytest.mark.parametrize("spoil", ["altered", "gone"])
+def test_a_sheet_altered_or_removed_in_the_database_breaks_the_chain_that_names_it(database, spoil):
+    round_ = with_table(database)
+    step = self_scored(round_)
+    database.register.record_round(step, step.sheets)
+    assert list(database.records.find_broken_audit_links()) == []
+    raised = (replace(step.sheets[0].lines[0], points=Decimal(60)), *step.sheets[0].lines[1:])
+    change = update(ScoreSheetRow).values(lines=raised) if spoil == "altered" else delete(ScoreSheetRow)
+    with database.engine.begin() as connection:
+        connection.execute(change)
+    (broken,) = database.records.find_broken_audit_links()
+    assert (broken.chain, broken.sequence) == (round_.chain, 3)

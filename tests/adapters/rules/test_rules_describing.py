@@ -1,0 +1,69 @@
+"""Every provision of every pack can be described, and packs are compared by their content."""
+
+from dataclasses import replace
+
+import pytest
+
+from suyton.adapters.rules import RulePacks
+from suyton.domain.errors import Unknown
+from suyton.domain.rules.edition import Stated, get_edition, list_edition_differences
+from suyton.wording import LANGUAGES, Wording
+from tests.fixtures.province import rule_packs
+
+PACKS = rule_packs()
+EDITIONS = PACKS.list_editions()
+ELSEWHERE = RulePacks.load(overlay="son-ha").list_editions()
+"""Those of the province that overrides what can be overridden."""
+OLD, NEW = EDITIONS[0], EDITIONS[1]
+WORDING = Wording.load()
+CALLED_OTHERWISE = {"route", "prize", "ground", "requirement", "base_wage"}
+"""Groups whose rows are named by kind, subject or ground, not by the last word of their path."""
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+@pytest.mark.parametrize("edition", [*EDITIONS, *ELSEWHERE], ids=lambda one: one.id)
+def test_each_provision_is_described_with_its_own_facts_and_has_a_name(edition, language):
+    for one in edition.provisions:
+        assert "{" not in WORDING.say(language, f"provision.{one.code}", **dict(one.facts)), one
+        if one.provision_topic not in CALLED_OTHERWISE and not one.path.startswith("money."):
+            assert WORDING.has_message(language, f"rule_name.{one.key}"), one.path
+
+
+@pytest.mark.parametrize("edition", EDITIONS, ids=lambda one: one.id)
+def test_an_edition_is_the_one_that_judges_cases(edition):
+    rulebook = next(one for one in PACKS.packs() if one.pack_id == edition.id)
+    assert rulebook.pack_sha256 == edition.sha256
+    assert tuple(award.id for award in rulebook.awards) == edition.award_ids
+
+
+@pytest.mark.parametrize("edition", EDITIONS, ids=lambda one: one.id)
+def test_an_award_is_shown_with_what_holds_by_default_and_nothing_twice(edition):
+    for award_id in edition.award_ids:
+        found = [one.path_without_prefix for one in edition.list_award_provisions(award_id)]
+        assert len(found) == len(set(found))
+        assert {"decided_by", "dossier", "council_ballot.threshold", "bloc_ballot.quorum"} <= set(found)
+
+
+def test_an_edition_or_award_that_is_not_there_is_unknown():
+    with pytest.raises(Unknown):
+        get_edition(EDITIONS, "1999-01")
+    with pytest.raises(Unknown):
+        OLD.list_award_provisions("none")
+
+
+def test_packs_differ_by_content_and_not_by_source():
+    borrowed = tuple(replace(one, its_own=False, note="moved") for one in OLD.provisions)
+    assert list_edition_differences(OLD, replace(OLD, provisions=borrowed)) == ()
+    first = OLD.provisions[0]
+    other = replace(first, facts=(("value", "99"),))
+    changed = replace(OLD, provisions=(other, *OLD.provisions[1:]))
+    (found,) = list_edition_differences(OLD, changed)
+    assert (found.path, found.before, found.after) == (first.path, first, other)
+
+
+def test_what_only_one_pack_says_stands_alone_in_the_comparison():
+    fewer = replace(OLD, provisions=OLD.provisions[1:])
+    (gone,) = list_edition_differences(OLD, fewer)
+    (come,) = list_edition_differences(fewer, OLD)
+    assert (gone.after, come.before) == (None, None)
+    assert isinstance(gone.before, Stated)

@@ -1,0 +1,162 @@
+"""Binding acts require a recent passkey check from users who have a passkey, on pages and in the API."""
+
+from collections.abc import Mapping
+from datetime import UTC, datetime, timedelta
+from types import SimpleNamespace
+
+import httpx
+import pytest
+import webauthn
+from sqlalchemy import text
+
+from suyton.adapters.persistence.database import Database
+from suyton.domain.authority import Appointment, Role
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.request import get_request_name
+from suyton.domain.round.sheets import SHEET_REQUESTS
+from tests.adapters.persistence import samples
+from tests.api.callers import API, ApiClient, Json, code, fresh_key, sign_in_client
+from tests.factories.act_samples import list_acts
+from tests.fixtures.province import PASSWORD
+
+KEEPER = {"login": "quan-tri", "password": PASSWORD}
+NEW = {"login": "sap-den", "name": "Người Sắp Đến", "office": "chairman/bac-kan", "begins_on": "2026-01-01"}
+HELD = {Role.CHAIRMAN: "bac-kan", Role.RECORDS_CLERK: "bac-kan", Role.STANDING_OFFICER: "so-noi-vu"}
+
+
+class Visitor:
+    """A browser in which an administrator once passed a passkey check, and an API client."""
+
+    def __init__(self, client: httpx.AsyncClient, database: Database, csrf: str) -> None:
+        self.client = client
+        self._database = database
+        self._csrf = csrf
+
+    def age_passkey_check(self, ago: timedelta) -> None:
+        statement = text("UPDATE sessions SET proved_at = :at")
+        with self._database.engine.begin() as connection:
+            connection.execute(statement, {"at": datetime.now(UTC) - ago})
+
+    async def act(self, path: str, body: Json) -> httpx.Response:
+        headers = {"Idempotency-Key": fresh_key(), "X-CSRF-Token": self._csrf}
+        return await self.client.post(API + path, json=body, headers=headers)
+
+    async def send(self, path: str, fields: Mapping[str, object]) -> httpx.Response:
+        sent = {name: typed(value) for name, value in fields.items()}
+        own = {"csrf": self._csrf, "key": fresh_key(), "act": path.rpartition("/")[2]}
+        return await self.client.post(path, data={**sent, **own})
+
+
+def typed(value: object) -> str:
+    """What a form sends for this."""
+    if isinstance(value, bool):
+        return "yes" if value else "no"
+    return "\n".join(map(str, value)) if isinstance(value, list | tuple) else str(value or "")
+
+
+@pytest.fixture
+async def visitor(without_temporal: httpx.AsyncClient, sqlite_database: Database) -> Visitor:
+    for role, scope in HELD.items():
+        held = Appointment(role, scope, samples.LONG_AGO)
+        sqlite_database.accounts.add_appointment(KEEPER["login"], held)
+    item = samples.store(sqlite_database, NominationStage.AWAITING_DECISION)
+    sqlite_database.register.record_decision(samples.drafted((item,)))
+    opened = await without_temporal.post(f"{API}/session", json=KEEPER)
+    now = datetime.now(UTC)
+    with sqlite_database.engine.begin() as connection:
+        connection.execute(
+            text(
+                "INSERT INTO passkeys (id, account_id, name, public_key, sign_count, created_at)"
+                " VALUES ('k', 'quan-tri', 'k', x'00', 0, :now)"
+            ),
+            {"now": now},
+        )
+    return Visitor(without_temporal, sqlite_database, opened.json()["csrf"])
+
+
+PLACES = {
+    "account": ("/people/van-thu", "/people/van-thu"),
+    "province": ("/provinces/bac-kan", "/provinces/bac-kan/office"),
+    "subscription": ("/subscriptions/s-1", "/subscriptions/s-1"),
+    "decision": ("/decisions/d-1", "/decisions/d-1"),
+    "nomination": ("/nominations/n-1", "/nominations/n-1"),
+    "round": ("/rounds/r-1", "/rounds/r-1"),
+    "sitting": ("/sittings/s-1", "/sittings/s-1"),
+    "movement": ("/movements/m-1", "/movements/m-1"),
+}
+"""Where each noun's acts are sent: by programs, and from pages."""
+
+
+def page_of(request: type) -> str:
+    name = get_request_name(request)
+    if name in {"set_rule", "take_back_rule", "set_day", "take_back_day"}:
+        return f"/rules/acts/{name}"
+    if name in {"use_picture", "drop_file", "fetch_revocations"}:
+        return f"/provinces/bac-kan/authorities/acts/{name}"
+    if name == "shift_print":
+        return f"/provinces/bac-kan/print/acts/{name}"
+    case_type = request.procedure.noun
+    here = PLACES[case_type][0] if name in {"seat_council", "demand_keys"} else PLACES[case_type][1]
+    return f"{here}/acts/{name}"
+
+
+def asks_for_key(answer: httpx.Response) -> bool:
+    if answer.status_code == 303:
+        return answer.headers["location"].startswith("/prove")
+    return "application/problem" in answer.headers["content-type"] and code(answer) == (403, "key_needed")
+
+
+@pytest.mark.parametrize("noun", PLACES)
+async def test_an_act_asks_for_the_passkey_on_its_page_as_it_does_by_the_api(visitor, noun):
+    acts = [one for one in list_acts(noun) if one not in SHEET_REQUESTS]
+    binds = acts[0].procedure.binds
+    for ago, is_required, some in ((31, binds, acts), (1, False, acts[:1])):
+        visitor.age_passkey_check(timedelta(minutes=ago))
+        for one in some:
+            by_api = await visitor.act(PLACES[noun][0] + one.endpoint.path, dict(one.example))
+            by_hand = await visitor.send(page_of(one), one.example)
+            answers = asks_for_key(by_api), asks_for_key(by_hand)
+            assert answers == (is_required, is_required), (get_request_name(one), by_api.text)
+
+
+async def test_a_link_to_choose_a_password_is_shown_to_who_may_act_alone(visitor):
+    visitor.age_passkey_check(timedelta(0))
+    assert (await visitor.act("/people", NEW)).status_code == 201
+    url = f"{API}/people/{NEW['login']}/link"
+    link = (await visitor.client.get(url)).json()["address"]
+    pages = ("/people?only=waiting", f"/people/{NEW['login']}")
+    assert all([link in (await visitor.client.get(page)).text for page in pages])
+    visitor.age_passkey_check(timedelta(minutes=31))
+    assert code(await visitor.client.get(url)) == (403, "key_needed")
+    for page in pages:
+        page_html = (await visitor.client.get(page)).text
+        assert "/join/" not in page_html
+        assert "/prove?next=" in page_html
+
+
+async def test_a_token_that_only_reads_gets_no_link(without_temporal):
+    body = KEEPER | {"name": "bảng", "reads_only": True}
+    answer = await without_temporal.post(f"{API}/tokens", json=body)
+    reader = ApiClient(without_temporal, answer.json()["token"])
+    keeper = await sign_in_client(without_temporal, KEEPER["login"])
+    await keeper.act("/people", NEW)
+    path = f"/people/{NEW['login']}/link"
+    assert (await keeper.ask(path)).status_code == 200
+    assert code(await reader.ask(path)) == (403, "token_reads_only")
+
+
+async def test_the_first_key_asks_for_the_password_and_ends_what_it_alone_had_opened(
+    without_temporal, sqlite_database, monkeypatch
+):
+    before = await sign_in_client(without_temporal, KEEPER["login"])
+    opened = await without_temporal.post(f"{API}/session", json=KEEPER)
+    made = SimpleNamespace(credential_id=b"1", credential_public_key=b"", sign_count=0)
+    monkeypatch.setattr(webauthn, "verify_registration_response", lambda **_: made)
+    typed = {"csrf": opened.json()["csrf"], "name": "Điện thoại", "credential": "{}"}
+    for secret, status in (("", 422), ("đoán", 422), (PASSWORD, 303)):
+        await without_temporal.get("/account/keys/new")
+        answer = await without_temporal.post("/account/keys", data=typed | {"secret": secret})
+        assert answer.status_code == status, answer.text
+    assert sqlite_database.passkeys.has_passkey(KEEPER["login"])
+    assert code(await before.ask("/me")) == (401, "not_signed_in")
+    assert (await without_temporal.get(f"{API}/me")).status_code == 200

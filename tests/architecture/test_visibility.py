@@ -1,0 +1,17 @@
+"""Pages and routes read decisions with the reader's visibility, which hides internal data."""
+
+import ast
+
+from tests.architecture.source import sources
+
+UNFILTERED_FOR = {"api/pages/decisions/papers.py": "the public list", "api/routes/papers.py": "the public list"}
+
+
+def test_no_page_or_route_reads_a_decision_without_a_visibility():
+    calls = [
+        (source, node)
+        for source in sources("api/pages", "api/routes")
+        for node in source.walk()
+        if isinstance(node, ast.Call) and ast.unparse(node.func).endswith((".get_decision", ".list_decision_changes"))
+    ]
+    assert {source.path for source, node in calls if len(node.args) < 2} == set(UNFILTERED_FOR)

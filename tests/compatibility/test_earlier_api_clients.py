@@ -1,0 +1,103 @@
+"""A client that was written against version 1.0 of the API keeps working.
+
+``openapi-1.json.xz`` is that version's OpenAPI document, without examples and descriptions. Never regenerate it.
+"""
+
+import json
+import lzma
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import httpx
+
+from suyton.adapters.persistence.database import Database
+from tests.api.callers import API
+from tests.fixtures.service import NO_SERVER, application, settings_for
+from workflows.connection import connect
+
+Json = dict[str, Any]
+KEPT = Path(__file__).with_name("openapi-1.json.xz")
+
+
+async def test_what_it_sends_is_taken_and_what_it_reads_is_there(tmp_path):
+    earlier = json.loads(lzma.decompress(KEPT.read_bytes()))
+    settings = settings_for(tmp_path)
+    with Database.connect(settings.database_url) as database:
+        app = application(settings, database, await connect(NO_SERVER, lazy=True))
+        async with httpx.AsyncClient(transport=httpx.ASGITransport(app)) as client:
+            today = (await client.get(f"http://api.test{API}/openapi.json")).json()
+    assert list(Comparison(earlier, today).breaks()) == []
+
+
+class Comparison:
+    """What a client of the earlier version would miss."""
+
+    def __init__(self, before: Json, now: Json) -> None:
+        self._before, self._now = before, now
+        self._seen: set[tuple[str, str, bool]] = set()
+
+    def breaks(self) -> Iterator[str]:
+        for path, methods in self._before["paths"].items():
+            for method, before in methods.items():
+                now, name = self._now["paths"].get(path, {}).get(method), f"{method} {path}"
+                if now is None:
+                    yield f"{name} is gone"
+                    continue
+                yield from self._compare_parameters(before, now, name)
+                yield from self._contents(before.get("requestBody", {}), now.get("requestBody", {}), name, sent=True)
+                for status, answer in before["responses"].items():
+                    if status.startswith("2"):
+                        later = now["responses"].get(status, {})
+                        yield from self._contents(answer, later, f"{name} {status}", sent=False)
+
+    def _compare_parameters(self, before: Json, now: Json, name: str) -> Iterator[str]:
+        known = {one["name"]: one for one in before.get("parameters", ())}
+        today = {one["name"]: one for one in now.get("parameters", ())}
+        yield from (f"{name}: {one} is asked no more" for one in known.keys() - today.keys())
+        for one, spec in today.items():
+            if one == "Idempotency-Key":  # always needed, if not always said to be
+                continue
+            if spec["required"] and not known.get(one, {"required": False})["required"]:
+                yield f"{name}: {one} is required"
+
+    def _contents(self, before: Json, now: Json, name: str, *, sent: bool) -> Iterator[str]:
+        for kind, content in before.get("content", {}).items():
+            if kind not in now.get("content", {}):
+                yield f"{name}: {kind} is gone"
+            elif "schema" in content:
+                later = now["content"][kind].get("schema", {})
+                yield from self._schemas(content["schema"], later, name, sent=sent)
+
+    def _schemas(self, before: Json, now: Json, name: str, *, sent: bool) -> Iterator[str]:
+        pair = (before.get("$ref", name), now.get("$ref", name), sent)
+        if pair in self._seen:
+            return
+        self._seen.add(pair)
+        before, now = _resolved(before, self._before), _resolved(now, self._now)
+        needed, today = set(before.get("required", ())), set(now.get("required", ()))
+        if sent:
+            yield from (f"{name}.{one} is required" for one in today - needed)
+        else:
+            yield from (f"{name}.{one} may be left out" for one in needed - today)
+        if "enum" in before and "enum" in now and sent:
+            yield from (f"{name}: {one} is refused" for one in {*before["enum"]} - {*now["enum"]})
+        later = now.get("properties", {})
+        for one, schema in before.get("properties", {}).items():
+            if one in later:
+                yield from self._schemas(schema, later[one], f"{name}.{one}", sent=sent)
+            elif "additionalProperties" not in now:
+                yield f"{name}.{one} is gone"
+        if "items" in before and "items" in now:
+            yield from self._schemas(before["items"], now["items"], f"{name}[]", sent=sent)
+
+
+def _resolved(schema: Json, document: Json) -> Json:
+    """The schema that is meant; of several the one that is no null."""
+    while True:
+        if "$ref" in schema:
+            schema = document["components"]["schemas"][schema["$ref"].rpartition("/")[2]]
+        elif "properties" not in schema and "anyOf" in schema:
+            schema = next(one for one in schema["anyOf"] if one.get("type") != "null")
+        else:
+            return schema

@@ -1,0 +1,75 @@
+"""Every type that has a procedure: its acts, its stages, and a sample of each role's scopes."""
+
+from enum import StrEnum
+from typing import Any, NamedTuple
+
+from suyton.domain import subscription
+from suyton.domain.authority import Role
+from suyton.domain.decision import assignment, certificates, decision
+from suyton.domain.decision.assignment import AssignmentAct, AssignmentStage
+from suyton.domain.decision.certificates import CertificateAct, CertificateStage
+from suyton.domain.decision.decision import DecisionAct, DecisionStage
+from suyton.domain.exemplar import exemplar
+from suyton.domain.exemplar.exemplar import ExemplarAct, ExemplarStage
+from suyton.domain.movement import movement
+from suyton.domain.movement.movement import MovementAct, MovementStage
+from suyton.domain.nomination import nomination
+from suyton.domain.nomination import procedure as nomination_procedure
+from suyton.domain.nomination.procedure import NominationAct, NominationStage
+from suyton.domain.person import PROCEDURE as OF_PEOPLE
+from suyton.domain.person import PersonAct, PersonStage
+from suyton.domain.procedure import Procedure, Scopes
+from suyton.domain.record import fact_acts as fact_keeping
+from suyton.domain.record import linking
+from suyton.domain.record.fact_acts import FactAct, FactStanding, YearAct, YearStanding
+from suyton.domain.record.linking import RecordAct, RecordStanding
+from suyton.domain.round import bloc_round
+from suyton.domain.round.bloc_round import RoundAct, RoundStage
+from suyton.domain.sitting.state import PROCEDURE, SittingAct, SittingStage, build_role_scopes
+from suyton.domain.subscription import SubscriptionAct, SubscriptionStage
+from suyton.domain.units import blocs, province_settings
+from suyton.domain.units import changes as unit_changes
+from suyton.domain.units.blocs import BlocAct, BlocYearStage
+from suyton.domain.units.changes import UnitAct, UnitStage
+from suyton.domain.units.province_settings import CentreAct, CentreStage
+from tests.domain import cases
+from tests.domain.cases import SCOPE_OF, UNIT
+
+
+class CaseType(NamedTuple):
+    procedure: Procedure[Any, Any]
+    acts: type[StrEnum]
+    stages: type[StrEnum]
+    scopes: Scopes
+
+
+AT_NOMINATION = nomination.build_role_scopes(cases.nomination(), cases.AGENCY)
+AT_ROUND = bloc_round.build_role_scopes(cases.bloc_round(), UNIT)
+AT_DECISION = decision.build_role_scopes(cases.decision())
+AT_ASSIGNMENT = assignment.build_role_scopes(cases.assignment(), "so-noi-vu")
+AT_CERTIFICATE = certificates.build_role_scopes(cases.bound_certificate())
+AT_RECORD = fact_keeping.build_role_scopes(cases.subject())
+ADMINISTRATION = {Role.ADMINISTRATOR: cases.PROVINCE}
+KEEPERS = unit_changes.build_role_scopes(cases.BODY, cases.PROVINCE)
+BODY_AND_UNIT = {Role.STANDING_OFFICER: cases.BODY, Role.UNIT_OFFICER: UNIT}
+
+CASE_TYPES = {
+    "nomination": CaseType(nomination_procedure.PROCEDURE, NominationAct, NominationStage, AT_NOMINATION),
+    "round": CaseType(bloc_round.PROCEDURE, RoundAct, RoundStage, AT_ROUND),
+    "sitting": CaseType(PROCEDURE, SittingAct, SittingStage, build_role_scopes(cases.sitting())),
+    "decision": CaseType(decision.PROCEDURE, DecisionAct, DecisionStage, AT_DECISION),
+    "assignment": CaseType(assignment.PROCEDURE, AssignmentAct, AssignmentStage, AT_ASSIGNMENT),
+    "certificate": CaseType(certificates.PROCEDURE, CertificateAct, CertificateStage, AT_CERTIFICATE),
+    "subscription": CaseType(subscription.PROCEDURE, SubscriptionAct, SubscriptionStage, ADMINISTRATION),
+    "province": CaseType(
+        province_settings.PROCEDURE, CentreAct, CentreStage, province_settings.build_role_scopes(cases.PROVINCE)
+    ),
+    "account": CaseType(OF_PEOPLE, PersonAct, PersonStage, SCOPE_OF),
+    "fact": CaseType(fact_keeping.PROCEDURE, FactAct, FactStanding, AT_RECORD),
+    "fact_year": CaseType(fact_keeping.YEAR_PROCEDURE, YearAct, YearStanding, AT_RECORD),
+    "record": CaseType(linking.PROCEDURE, RecordAct, RecordStanding, AT_RECORD),
+    "unit": CaseType(unit_changes.PROCEDURE, UnitAct, UnitStage, KEEPERS),
+    "bloc": CaseType(blocs.PROCEDURE, BlocAct, BlocYearStage, KEEPERS),
+    "exemplar": CaseType(exemplar.PROCEDURE, ExemplarAct, ExemplarStage, BODY_AND_UNIT),
+    "movement": CaseType(movement.PROCEDURE, MovementAct, MovementStage, BODY_AND_UNIT),
+}

@@ -1,0 +1,144 @@
+"""Every form of a page, with its input and the request that it must produce."""
+
+from datetime import UTC, date, datetime
+from decimal import Decimal
+from typing import Any
+
+from suyton.domain.authority import Actor
+from suyton.domain.decision.requests import Number, Prepare, Reassign, SendBack, WordMerit
+from suyton.domain.movement.movement import JoinMovement, ReviewMovement
+from suyton.domain.nomination.incidents import CancellationGround, HoldCause, RefusalGround
+from suyton.domain.nomination.requests import Complain, Consult, OpenHold, PassAppraisal, Refuse, ReturnForSupplement
+from suyton.domain.openings import Cancellation, Convening, Correction
+from suyton.domain.request import Request
+from suyton.domain.round import requests as of_round
+from suyton.domain.round.requests import AssignChecks, CrossCheckScore, ExtendBallot, ExtendScoring, SubmitSelfScore
+from suyton.domain.round.score_table import Check, Criterion, CriterionKind, FinalSheet, SheetLine
+from suyton.domain.round.sheets import AdoptScoreTable, AdoptSheets, CrossCheckSheet, SubmitSelfSheet
+from suyton.domain.rules.terms import Station, VoteBy
+from suyton.domain.sitting import requests as of_sitting
+from suyton.domain.sitting.requests import (
+    CloseItem,
+    ExtendSitting,
+    OpenItem,
+    RecordDiffering,
+    RecordStandIn,
+    SetAsideItem,
+)
+from suyton.domain.sitting.state import Aside, Guest
+from tests.factories.populated import BY_TABLE, LEADER_OF_TIED
+
+ROUND = "2024.vhxh"
+FLAG = f"{ROUND}.ban-dan-toc.provincial_emulation_flag"
+AWARDED = "2023.vhxh.ban-dan-toc.provincial_emulation_flag"
+APPRAISED = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
+MOVEMENT = "/movements/chuyen-doi-so-2026-2030"
+SOON, SOON_UTC = "2030-01-05T17:00", datetime(2030, 1, 5, 10, 0, tzinfo=UTC)
+"""A moment as it is typed in Vietnam, and as it is meant."""
+ME = Actor("", "")
+"""Whoever has signed in."""
+
+Asked = tuple[str, str, dict[str, Any], Request[Any]]
+"""Login, the case's page, what is typed into the form of the request's name, and the request."""
+
+# fmt: off
+FORMS: list[Asked] = [
+    ("ban-dan-toc", f"/rounds/{ROUND}", {"unit_id": "ban-dan-toc", "score": "95"},
+     SubmitSelfScore(ME, "ban-dan-toc", Decimal(95))),
+    ("pho-khoi", f"/rounds/{ROUND}",
+     {"unit_id": "so-y-te", "by_unit_id": "so-khoa-hoc", "score": "9", "reason": "Khác"},
+     CrossCheckScore(ME, "so-y-te", "so-khoa-hoc", Decimal(9), "Khác")),
+    ("pho-khoi", f"/rounds/{ROUND}", {"until": SOON, "reason": "Chậm"}, ExtendScoring(ME, SOON_UTC, "Chậm")),
+    ("so-tai-chinh", "/rounds/2024.kinh-te", {"until": SOON, "reason": "Chậm"}, ExtendBallot(ME, SOON_UTC, "Chậm")),
+    ("so-tai-chinh", "/rounds/2025.kinh-te",
+     {"award_ids": ["provincial_emulation_flag"], "targets": "100% đúng hạn"},
+     of_round.Register(ME, "so-tai-chinh", ("provincial_emulation_flag",), "100% đúng hạn")),
+    ("so-tai-chinh", MOVEMENT,
+     {"award_ids": ["provincial_certificate_of_merit"], "targets": "Không còn hồ sơ giấy"},
+     JoinMovement(ME, "so-tai-chinh", ("provincial_certificate_of_merit",), "Không còn hồ sơ giấy")),
+    ("so-noi-vu", MOVEMENT, {"findings": "Ba mươi đơn vị đạt", "honours": [], "exemplary": []},
+     ReviewMovement(ME, "Ba mươi đơn vị đạt")),
+    (LEADER_OF_TIED, "/rounds/2024.noi-chinh", {"nomination_ids": ["a"], "reason": "Nổi trội hơn"},
+     of_round.BreakTie(ME, ("a",), "Nổi trội hơn")),
+
+    ("van-phong", f"/rounds/{BY_TABLE}/score-table",
+     {f"{name}:{row}": "" for name in ("code", "name", "maximum") for row in range(5)}
+     | {"pasted": "A\tI\tChuyên môn\t100\n\nT | T | Thưởng | 2,5 | Điểm thưởng | x", "decimals": "1",
+      "bonus_maximum": "2,5", "reason": "Sửa"},
+     AdoptScoreTable(ME, (
+         Criterion("A", "Chuyên môn", "I", Decimal(100)),
+         Criterion("T", "Thưởng", "T", Decimal("2.5"), CriterionKind.BONUS, evidence=True),
+     ), 1, Decimal("2.5"), "Sửa")),
+    ("van-phong", f"/rounds/{BY_TABLE}/sheets/van-phong",
+     {"points:I.1": "0", "points:I.2": "18,5", "reason:I.2": "Đủ", "points:II.1": "20", "remark": "Gửi khối"},
+     SubmitSelfSheet(ME, "van-phong", 1,
+                     (SheetLine("I.1", Decimal(0)), SheetLine("I.2", Decimal("18.5"), "Đủ"), SheetLine("II.1", Decimal(20))),
+                     "Gửi khối")),
+    ("so-tu-phap", f"/rounds/{BY_TABLE}/sheets/thanh-tra",
+     {"points:I.1": "57", "reason:I.1": "Chậm", "points:T.1": "1", "points:P.1": ""},
+     CrossCheckSheet(ME, "thanh-tra", "so-tu-phap", 1,
+                     (SheetLine("I.1", Decimal(57), "Chậm"), SheetLine("I.2", Decimal(20)),
+                      SheetLine("II.1", Decimal(20)), SheetLine("T.1", Decimal(1))))),
+    ("van-phong", f"/rounds/{BY_TABLE}/checks",
+     {"checker:thanh-tra": "so-tu-phap", "checker:so-tu-phap": "", "checker:van-phong": ""},
+     AssignChecks(ME, (Check("thanh-tra", "so-tu-phap"),))),
+    ("van-phong", f"/rounds/{BY_TABLE}/scores",
+     {"pick:so-tu-phap:I.2": "other", "points:so-tu-phap:I.2": "19", "reason:so-tu-phap:I.2": "Hội nghị trừ"},
+     AdoptSheets(ME, 1, (
+         FinalSheet("thanh-tra"),
+         FinalSheet("so-tu-phap", (SheetLine("I.2", Decimal(19), "Hội nghị trừ"),))))),
+
+    ("pho-khoi", f"/nominations/{FLAG}", {"reason": "Thiếu", "to_bring": ["submission_letter"]},
+     ReturnForSupplement(ME, "Thiếu", to_bring=("submission_letter",))),
+    ("so-noi-vu", f"/nominations/{FLAG}", {"cause": "inspection", "reason": "Thanh tra"},
+     OpenHold(ME, HoldCause.INSPECTION, "Thanh tra")),
+    ("so-noi-vu", f"/nominations/{APPRAISED}", {"reason": "Không đủ", "ground": "standards"},
+     Refuse(ME, "Không đủ", RefusalGround.STANDARDS)),
+    ("so-noi-vu", f"/nominations/{APPRAISED}", {"agency_id": "so-y-te", "question": "Thuế?"},
+     Consult(ME, "so-y-te", "Thuế?")),
+    ("so-noi-vu", f"/nominations/{APPRAISED}", {"remark": "Đạt"}, PassAppraisal(ME, "Đạt")),
+    ("ban-dan-toc", f"/nominations/{AWARDED}", {"reason": "Sai tên"}, Complain(ME, "Sai tên")),
+
+    ("thu-ky", "/sittings/s-1", {"until": SOON, "reason": "Chậm"}, ExtendSitting(ME, SOON_UTC, "Chậm")),
+    ("thu-ky", "/sittings/s-1",
+     {"nomination_id": "a", "way": "held", "cause": "press", "reason": "Có phản ánh"},
+     SetAsideItem(ME, "a", Aside.HELD, "Có phản ánh", HoldCause.PRESS)),
+    ("uy-vien-01", "/sittings/s-1", {"text": "Chưa đủ thành tích"}, RecordDiffering(ME, "Chưa đủ thành tích")),
+    ("uy-vien-01", "/sittings/s-2", {"nomination_ids": ["a"], "reason": "Nổi trội hơn"},
+     of_sitting.BreakTie(ME, ("a",), "Nổi trội hơn")),
+    ("thu-ky", "/sittings/s-3",
+     {"member_id": "uy-vien-15", "account_id": "pho-so-y-te", "number": "12/GUQ", "dated_on": "2024-01-12"},
+     RecordStandIn(ME, "uy-vien-15", "pho-so-y-te", "12/GUQ", date(2024, 1, 12))),
+    ("thu-ky", "/sittings/s-4", {"nomination_id": "a"}, OpenItem(ME, "a")),
+    ("thu-ky", "/sittings/s-5", {}, CloseItem(ME, "s-5.i1")),
+
+    ("pho-chu-tich", "/decisions/d-1", {}, Prepare(ME)),
+    ("pho-chu-tich", "/decisions/d-1", {"reason": "Sai tên"}, SendBack(ME, "Sai tên")),
+    ("chu-tich", "/decisions/d-1", {"reason": "Sai tên"}, SendBack(ME, "Sai tên")),
+    ("so-noi-vu", "/decisions/d-1", {"signer_id": "chu-tich", "reason": "Đi công tác"},
+     Reassign(ME, "chu-tich", "Đi công tác")),
+    ("so-noi-vu", "/decisions/d-1/citations", {"merit": "Đã cứu người"},
+     WordMerit(ME, "Đã cứu người", ("2023.vhxh.so-giao-duc.provincial_certificate_of_merit",))),
+    ("van-thu", "/decisions/d-8", {}, Number(ME)),
+    ("van-thu", "/decisions/d-8", {"number": "2051", "golden_number": "340"}, Number(ME, 2051, 340)),
+]
+
+OTHERS: list[tuple[str, str, str, dict[str, Any], tuple[Any, ...]]] = [
+    ("thu-ky", "/sittings/new", "convene",
+     {"council_id": "hoi-dong-tdkt", "meets_at": SOON, "nomination_id": ["a", "b"], "body": "standing_committee",
+      "guests": "Bà Khách, Báo tỉnh\n\nÔng Mời", "vote_by": "item_by_item"},
+     ("open_case", Convening(
+         "hoi-dong-tdkt", SOON_UTC, ("a", "b"), Station.STANDING_COMMITTEE,
+         (Guest("Bà Khách", "Báo tỉnh"), Guest("Ông Mời")), VoteBy.ITEM_BY_ITEM))),
+    ("pho-chu-tich", "/decisions/d-1", "sign", {"secret": " 12 34 "}, ("sign_decision", "d-1", " 12 34 ")),
+    ("van-thu", "/decisions/d-8", "issue", {"secret": "1234", "publish": "yes"}, ("seal_and_issue_decision", "d-8", "1234", True)),
+    ("so-noi-vu", "/decisions/d-0/corrections", "correct_decision",
+     {"title": "Sửa\r\nđổi", f"name:{AWARDED}": "Tên mới", "signer_id": "chu-tich", "reason": "In sai"},
+     ("open_case", Correction("Sửa đổi", "chu-tich", "d-0", "In sai", {AWARDED: "Tên mới"}))),
+    ("so-noi-vu", "/decisions/d-0", "cancel_decision",
+     {"title": "Hủy bỏ", "nomination_id": [AWARDED], "ground": "forged_evidence", "signer_id": "chu-tich",
+      "reason": "Kết luận 12"},
+     ("open_case", Cancellation("Hủy bỏ", "chu-tich", "d-0", "Kết luận 12", (AWARDED,), CancellationGround.FORGED_EVIDENCE))),
+]
+"""Acts with a method of their own: the form's name, and what that method is given."""
+# fmt: on

@@ -1,0 +1,58 @@
+"""A fake ``Acts`` that records the requests that forms make."""
+
+from collections.abc import Awaitable, Callable
+from dataclasses import replace
+from datetime import UTC, datetime
+from typing import Any, Self
+
+from fastapi import FastAPI
+
+from api.pages import routers as page_routers
+from api.services.background.tasks import BulkActRunner
+from suyton.domain.audit import Receipt
+from suyton.domain.authority import Actor
+from suyton.domain.errors import DomainError
+from suyton.domain.request import Request
+
+AT = datetime(2030, 1, 5, 10, 0, tzinfo=UTC)
+SERVICES = {"openings", "signing", "enricher", "accounts", "assignments", "certificates"}
+SERVICES |= {"exemplars", "movements", "province", "subscriptions", "units", "votes"}
+
+
+class RecordedActs:
+    """A fake ``Acts`` that records each request, and answers or refuses it."""
+
+    def __init__(self) -> None:
+        self.keys: list[str] = []
+        self.last: tuple[Any, ...] = ()
+        """The case and the request of the last act; of one with a method of its own, that
+        method's name, the account and what else was given."""
+        self.refusal: DomainError | None = None
+
+    async def do(self, case_id: str, key: str, request: Request[Any]) -> Receipt:
+        return self._record(key, case_id, request)
+
+    def __getattr__(self, name: str) -> Self | Callable[..., Awaitable[Receipt]]:
+        if name in SERVICES:
+            return self
+
+        async def asked(actor: Actor, key: str, *given: Any) -> Receipt:
+            return self._record(key, name, actor.account_id, *given)
+
+        return asked
+
+    def _record(self, key: str, *args: Any) -> Receipt:
+        self.keys.append(key)
+        self.last = args
+        if self.refusal is not None:
+            raise self.refusal
+        return Receipt("round:2024.vhxh", 9, key, "bloc:round:opened", AT, "x", "ab" * 32)
+
+
+def with_recorded_acts(app: FastAPI, recorded: RecordedActs) -> FastAPI:
+    """Serve the application's pages, with their acts going only to ``recorded``."""
+    other, container = FastAPI(), app.state.container
+    other.router.routes.extend(page_routers.ROUTES)
+    page_routers.install(other)
+    other.state.container = replace(container, acts=recorded, many_acts=BulkActRunner(container.database.personal))
+    return other

@@ -1,0 +1,322 @@
+"""Nobody learns of what they may not read: not by its name, a count, a suggestion or a refusal."""
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from enum import StrEnum
+from pathlib import Path
+from typing import Any
+
+import httpx
+import pytest
+from fastapi import FastAPI
+from fastapi.routing import APIRoute
+
+from api import routes
+from api.pages import routers as page_routers
+from api.web.routing import API_PREFIX
+from suyton.demo import province
+from suyton.domain.nomination import nomination
+from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
+from suyton.domain.nomination.procedure import NominationAct
+from suyton.domain.nomination.requests import CloseHold, OpenHold
+from suyton.domain.procedure import Change
+from suyton.domain.request import get_request_name
+from tests.factories.act_samples import PATH_VALUES, list_acts
+from tests.factories.blanks import MERIT
+from tests.factories.populated import MODEL
+from tests.factories.registrar import MINUTES, Registrar
+from tests.fixtures.province import PASSWORD
+from tests.pages.page_reading import csrf_of, read_page
+from tests.pages.signing_in import sign_in
+
+STRANGER = "so-xay-dung"
+"""Officer of a unit that shares its bloc with none of those below."""
+NEIGHBOUR = "cb-moi-viec"
+"""Holds every role there is, in another province."""
+CASE = "2024.noi-chinh.so-tu-phap.provincial_certificate_of_merit"
+NO_CASE = "2024.noi-chinh.so-tu-phap.provincial_emulation_flag"
+PAIRS = {
+    "nomination": (CASE, NO_CASE),
+    "round": ("2024.noi-chinh", "2024.noi-nao"),
+    "ballot": ("2024.noi-chinh.b1", "2024.noi-chinh.b7"),
+    "sitting": ("s-1", "s-77"),
+    "decision": ("d-1", "d-77"),
+    "subject": ("ban-dan-toc", "ban-nao"),
+    "account": ("van-thu", "khong-ai"),
+}
+"""Of each kind one that is there and out of sight, and one that never was."""
+THERE, MISSING = (
+    {f"{noun}_id": ids[place] for noun, ids in PAIRS.items()}
+    | {"sha256": (MINUTES.sha256, "0" * 64)[place], "owner": f"round:{PAIRS['round'][place]}"}
+    for place in (0, 1)
+)
+"""What an address may name that not everyone may read."""
+KNOWN = {
+    **{name: value for name, value in PATH_VALUES.items() if name not in THERE},
+    "bloc_id": "noi-chinh",
+    "movement_id": "chuyen-doi-so-2026-2030",
+    "exemplar_id": MODEL,
+    "council_id": "hoi-dong-tdkt",
+    "award_id": "provincial_certificate_of_merit",
+    "edition": "2024-01",
+    "rule": "council_ballot.quorum",
+    "a": "2024-01",
+    "b": "2025-07",
+    "year": "2024",
+    "code": "7K3M-9QXT-24N1",
+    "kind": "csv",
+    "act": "check",
+    "version": "1",
+    "province_id": "bac-kan",
+    "provider_id": "vneid",
+    "what": "units",
+    "group": "propose",
+    "fingerprint": "0" * 64,  # stands in every paper that the certificate has signed
+    "fact_id": "1",
+}
+"""What everyone who has signed in may know of, or what tells nothing."""
+OWN = {"batch_id", "many_id", "link_id", "token_id", "key_id", "assignment_id", "subscription_id"}
+"""What belongs to one person, who alone has an address of it, to the Chairman or an administrator."""
+SECRETS = (CASE, "2024.vhxh.ban-dan-toc", "Thiếu xác nhận thuế")
+"""Cases that are not decided, and why one was sent back."""
+ACTS = {
+    {"account": "people"}.get(noun, f"{noun}s"): get_request_name(list_acts(noun)[0])
+    for noun in ("nomination", "round", "movement", "account", "sitting", "decision")
+}
+
+
+DRAFT = {"award_id": MERIT, "title": "Quyết định", "signer_id": "chu-tich"}
+PROPOSAL = {"award_id": MERIT, "dossier": []}
+RATED = {"kind": "rating", "content": {"year": 2022, "level": "excellent"}}
+
+
+def every_route(method: str) -> list[APIRoute]:
+    """All that the application answers to. Who listens for events is not answered soon."""
+    every = (*page_routers.ROUTES, *routes.ROUTES)
+    return [one for one in every if method in one.methods and one.path != "/events"]
+
+
+def build_url(route: APIRoute, named: Mapping[str, str]) -> str | None:
+    """Build the route's URL with these ids, or None for what belongs to one person alone.
+
+    A new kind of URL parameter must be added above.
+    """
+    path, query = route.dependant.path_params, route.dependant.query_params
+    required = [one for one in query if one.field_info.is_required()]
+    given = {}
+    for one in (*path, *required):
+        kind: Any = one.field_info.annotation
+        if one.alias in OWN:
+            return None
+        if isinstance(kind, type) and issubclass(kind, StrEnum):
+            given[one.alias] = next(iter(kind)).value
+        elif one.alias == "name":
+            given["name"] = ACTS.get(route.path.removeprefix(API_PREFIX).split("/")[1], "site.css")
+        else:
+            given[one.alias] = {**KNOWN, **named}[one.alias]
+    asks = "&".join(f"{one.alias}={given[one.alias]}" for one in required)
+    return route.path.format(**given) + (f"?{asks}" if asks else "")
+
+
+def pairs(method: str) -> Iterator[tuple[APIRoute, str, str]]:
+    """Pair each route's URL for something hidden with its URL for something nonexistent."""
+    for route in every_route(method):
+        there, missing = (build_url(route, named) for named in (THERE, MISSING))
+        if there and missing:
+            yield route, there, missing
+
+
+def normalize_response(answer: httpx.Response, requested: str) -> tuple[int, str]:
+    """Return a response's content without its form keys, the echoed request, and other matches of those words."""
+    content = re.sub("[0-9a-f]{32}", "", answer.text) + answer.headers.get("location", "")
+    if answer.status_code == 404:
+        content = re.sub(r"\s*<section>.*</section>", "", content, flags=re.DOTALL)
+    named = {one for ids in (THERE, MISSING) for one in ids.values() if one in requested}
+    for one in sorted(named, key=len, reverse=True):
+        content = content.replace(one, "…")
+    return answer.status_code, content
+
+
+@pytest.fixture(scope="module")
+def neighbours(populated: Registrar) -> None:
+    """Add another province to the same database."""
+    province.load_province_file(populated.database, path=Path(__file__).with_name("cao_bang.toml"))
+
+
+@pytest.mark.usefixtures("neighbours")
+@pytest.mark.parametrize("login", [STRANGER, NEIGHBOUR])
+async def test_no_url_shows_what_is_hidden(visitor, login):
+    await sign_in(visitor, login)
+    leaks = []
+    for _, one, none in pairs("GET"):
+        there = normalize_response(await visitor.get(one), one)
+        if one != none and there != normalize_response(await visitor.get(none), none):
+            leaks.append(f"{one} answers otherwise than {none}")
+        leaks += [f"{one} says “{secret}”" for secret in SECRETS if secret in there[1]]
+    assert not leaks, "\n".join(leaks)
+
+
+@pytest.mark.usefixtures("neighbours")
+@pytest.mark.parametrize("login", [STRANGER, NEIGHBOUR])
+async def test_no_act_reveals_whether_something_hidden_exists(visitor, app, login):
+    session = {"login": login, "password": PASSWORD}
+    csrf = (await visitor.post(f"{API_PREFIX}/session", json=session)).json()["csrf"]
+    headers = {"X-CSRF-Token": csrf, "Idempotency-Key": "k"}
+    typed = {"csrf": csrf, "key": "k", "act": "x"}
+    leaks = []
+    for route, one, none in pairs("POST"):
+        if one == none:
+            continue
+        sent = {"json": example(app, route.path)} if one.startswith(API_PREFIX) else {"data": typed}
+        there, missing = [
+            normalize_response(await visitor.post(where, headers=headers, **sent), where) for where in (one, none)
+        ]
+        # Who may not read a case is told so before its workflow is waited for.
+        if there != missing or there[0] == 503:
+            leaks.append(f"{one} answers {there[0]}, and {missing[0]} where nothing is")
+    assert not leaks, "\n".join(leaks)
+
+
+def make_cloud_event(type_: str, **data: object) -> dict[str, object]:
+    return {"specversion": "1.0", "source": "/may", "id": "1", "type": type_, "data": data}
+
+
+@pytest.mark.parametrize(
+    ("path", "noun", "body"),
+    [
+        ("/decisions", "nomination", lambda id_: DRAFT | {"nomination_ids": [id_]}),
+        ("/nominations", "round", lambda id_: PROPOSAL | {"round_id": id_}),
+        (
+            "/inbox",
+            "nomination",
+            lambda id_: make_cloud_event("standing:hold:opened", nomination_id=id_, cause="inspection", reason="x"),
+        ),
+        ("/inbox", "subject", lambda id_: make_cloud_event("unit:fact:declared", subject_id=id_, **RATED)),
+    ],
+)
+async def test_no_request_body_reveals_whether_something_hidden_exists(visitor, path, noun, body):
+    session = {"login": STRANGER, "password": PASSWORD}
+    csrf = (await visitor.post(f"{API_PREFIX}/session", json=session)).json()["csrf"]
+    headers = {"X-CSRF-Token": csrf, "Idempotency-Key": "k"}
+    there, missing = [
+        normalize_response(await visitor.post(API_PREFIX + path, json=body(one), headers=headers), one)
+        for one in PAIRS[noun]
+    ]
+    assert there == missing
+    assert there[0] == 404, there
+
+
+def example(app: FastAPI, path: str) -> Any:
+    """The body by which the description of the API explains an act."""
+    described = app.openapi()
+    body = described["paths"][path]["post"].get("requestBody", {"content": {}})["content"]
+    if "application/json" not in body:
+        return None
+    name = body["application/json"]["schema"]["$ref"].rpartition("/")[2]
+    return described["components"]["schemas"][name]["examples"][0]
+
+
+@pytest.mark.parametrize("noun", PAIRS)
+async def test_what_is_hidden_is_followed_by_nobody(visitor, noun):
+    await sign_in(visitor, STRANGER)
+    for url_pattern in (f"/events?case={noun}:{{}}", "/many?act=draft&nomination_id={}"):
+        there, missing = [
+            normalize_response(await visitor.get(url_pattern.format(one)), url_pattern.format(one))
+            for one in PAIRS[noun]
+        ]
+        assert there == missing, url_pattern
+
+
+async def test_a_unit_reads_its_bloc_in_the_years_in_which_it_belongs_to_it(visitor, populated):
+    year = populated.database.records.get_bloc_year("vhxh", 2024)
+    rest = tuple(one for one in year.member_unit_ids if one != "so-y-te")
+    populated.database.organisation.save_bloc_year(replace(year, member_unit_ids=rest))
+    await sign_in(visitor, "so-y-te")
+    for url_pattern in ("/rounds/{}", "/rounds/{}/scores", f"{API_PREFIX}/rounds/{{}}"):
+        found = [(await visitor.get(url_pattern.format(f"{one}.vhxh"))).status_code for one in (2023, 2024)]
+        assert found == [200, 404], url_pattern
+    for url_pattern in (f"{API_PREFIX}/nominations?limit=200", f"{API_PREFIX}/history?limit=200", "/nominations"):
+        listed = (await visitor.get(url_pattern)).text
+        assert ("2023.vhxh.ban-dan-toc" in listed, "2024.vhxh" in listed) == (True, False), url_pattern
+
+
+HELD = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
+OF_THE_RECORD = ("Xem xét kỷ luật", "Không kỷ luật", "Kết quả xét theo hồ sơ", '"verdict"')
+"""Why the case was held and went on, and what the rules said of the record."""
+NOTED = "Đơn tố cáo của ông Y"
+"""What the office notes of the hold for itself."""
+
+
+async def test_what_is_on_a_units_record_is_not_disclosed_to_its_bloc(visitor, populated):
+    body = populated.actor("so-noi-vu")
+    case = populated.database.records.get_nomination(HELD)
+    opening = OpenHold(body, HoldCause.DISCIPLINE, "Xem xét kỷ luật", NOTED)
+    case = populated.done(case, opening)
+    named = {"nomination_id": HELD, "round_id": "2023.vhxh", "unit_id": "so-van-hoa"}
+    urls = [build_url(one, THERE | named) for one in every_route("GET")]
+    urls += [
+        f"{one}?{which}"
+        for one in ("/history", "/history.csv", f"{API_PREFIX}/history", f"{API_PREFIX}/nominations")
+        for which in (f"chain=nomination:{HELD}", "unit_id=so-van-hoa")
+    ]
+
+    async def told(login: str) -> set[str]:
+        await sign_in(visitor, login)
+        answers = [(await visitor.get(one)).text for one in urls if one]
+        return {one for one in (*OF_THE_RECORD, NOTED) for content in answers if one in content}
+
+    assert await told("so-y-te") == set()
+    closing = CloseHold(body, case.holds[0].id, HoldConclusion.NO_FAULT, "Không kỷ luật")
+    act, noted = populated.act(body), {"verdict": "cannot_tell", "open_questions": "discipline"}
+    populated.record_and_reload(
+        nomination.apply_nomination_act(
+            populated.done(case, closing),
+            NominationAct.PASS_APPRAISAL,
+            act,
+            apply_effects=lambda passed: Change(passed, noted),
+        )
+    )
+    assert await told("so-y-te") == set()
+    assert await told("so-van-hoa") == {*OF_THE_RECORD}
+    assert await told("so-noi-vu") == {*OF_THE_RECORD, NOTED}
+
+
+async def test_the_history_names_no_hidden_case(visitor):
+    await sign_in(visitor, STRANGER)
+    for case_type, ids in PAIRS.items():
+        texts = {one: (await visitor.get(f"/history?chain={case_type}:{one}")).text for one in ids}
+        there, missing = [read_page(text).text.replace(one, "") for one, text in texts.items()]
+        # These are called by the bloc or the unit whose they are.
+        assert case_type in {"round", "ballot", "subject"} or there == missing, case_type
+
+
+async def test_a_list_is_not_narrowed_by_the_award_of_a_draft(visitor):
+    """Of the certificates of merit there is a draft alone, of the flags an issued decision."""
+    merit = "award_id=provincial_certificate_of_merit"
+    await sign_in(visitor, STRANGER)
+    listed = (await visitor.get("/decisions")).text
+    assert "award_id=provincial_emulation_flag" in listed
+    assert merit not in listed
+    await sign_in(visitor, "so-noi-vu")
+    assert merit in (await visitor.get("/decisions")).text
+
+
+@pytest.mark.parametrize("address", ["/proposals", "/rounds/2024.kinh-te/proposal"])
+async def test_the_form_of_a_proposal_reveals_nothing_of_another_units_record(visitor, address):
+    """The form's response depends on the record: discipline, inspections, people's names."""
+    await sign_in(visitor, STRANGER)
+    csrf = await csrf_of(visitor)
+    typed = {"csrf": csrf, "act": "propose", "key": "k", "review": "look", "year": "2024"}
+    typed["award_id"] = "provincial_certificate_of_merit"
+    own = await visitor.post(address, data={**typed, "unit_id": STRANGER})
+    assert (own.status_code, "kỷ luật" in own.text) == (200, True)
+    others = await visitor.post(address, data={**typed, "unit_id": "ban-dan-toc"})
+    assert (others.status_code, "kỷ luật" in others.text) == (404, False)
+
+
+async def test_a_bulk_act_covers_only_visible_cases(clerk):
+    await sign_in(clerk, STRANGER)
+    csrf = await csrf_of(clerk)
+    typed = {"csrf": csrf, "act": "pass_appraisal", "key": "k", "nomination_id": CASE}
+    assert (await clerk.post("/many", data=typed)).status_code == 422

@@ -1,0 +1,99 @@
+"""What JavaScript adds: keyboard shortcuts, and notices of changes while a page is open."""
+
+from collections.abc import AsyncIterator
+
+import pytest
+from fastapi import FastAPI
+from playwright.async_api import Browser, Page, expect
+
+from suyton.domain.nomination.procedure import NominationAct
+from tests.fixtures.browser import served, window
+from tests.pages.page_reading import read_page, send
+from tests.pages.signing_in import enter, open_as, sign_in
+from tests.support.in_process import build_app
+from tests.support.not_run import needs_chromium
+
+CASE = "2023.vhxh.so-van-hoa.provincial_certificate_of_merit"
+"""It is being appraised."""
+
+
+@pytest.fixture
+async def app(there, tmp_path):
+    return await build_app(there.database, tmp_path)
+
+
+@pytest.fixture
+async def page(browser: Browser, app: FastAPI) -> AsyncIterator[Page]:
+    """A window with script, in which the standing body has signed in."""
+    async with served(app) as site, window(browser, site, script=True) as opened:
+        await enter(opened, "so-noi-vu")
+        yield opened
+
+
+@needs_chromium
+async def test_a_page_says_that_its_case_changed_and_keeps_what_was_typed(page, there):
+    await page.goto(f"/nominations/{CASE}")
+    reason = page.locator("#return_for_supplement [name=reason]")
+    form = page.locator("details.act", has=reason)
+    await form.locator("summary").first.click()
+    await reason.fill("Thiếu biên bản")
+
+    case = there.database.records.get_nomination(CASE)
+    there.moved(case, NominationAct.PASS_APPRAISAL, there.act(there.actor("so-noi-vu")))
+    alert = page.locator("live-case").get_by_role("alert")
+    await alert.wait_for()
+    assert "Thẩm định đạt" in await alert.inner_text()
+
+    await alert.get_by_role("link", name="Xem lại").click()
+    await page.get_by_text("Chờ Hội đồng").first.wait_for()
+    assert await reason.input_value() == "Thiếu biên bản"
+
+
+@needs_chromium
+async def test_new_work_is_counted_in_the_menu_of_an_open_page(page, there):
+    case = there.database.records.get_nomination(CASE)
+    returned = there.moved(case, NominationAct.RETURN, there.act(there.actor("so-noi-vu"), "Thiếu biên bản"))
+    await page.goto("/rules")
+    waiting = page.locator("#menu").get_by_role("link", name="Việc của tôi")
+    before = await waiting.inner_text()
+    there.moved(returned, NominationAct.RESUBMIT, there.act(there.actor("so-van-hoa")))
+    await expect(waiting).not_to_have_text(before)
+
+
+@needs_chromium
+async def test_the_keys_that_are_listed_do_what_they_say(page):
+    await page.keyboard.press("?")
+    keys = page.get_by_role("dialog", name="Phím tắt")
+    await keys.wait_for()
+    await page.keyboard.press("Escape")
+    await page.keyboard.press("/")
+    await page.keyboard.type("jx?")
+    assert await page.locator(":focus").input_value() == "jx?", "keys are letters to whoever types"
+    assert not await keys.is_visible()
+    await page.goto("/units")
+    rows = page.locator("main tbody th a")
+    for key, place in (("j", 0), ("j", 1), ("j", 2), ("k", 1)):
+        await page.keyboard.press(key)
+        await expect(rows.nth(place)).to_be_focused()
+
+
+async def test_nobody_is_notified_of_a_hidden_case(visitor):
+    assert (await visitor.get("/events")).status_code == 303
+    await sign_in(visitor, "so-cong-thuong")
+    for hidden in ("nomination:2023.vhxh.ban-dan-toc.provincial_emulation_flag", "sitting:s-1"):
+        answer = await visitor.get("/events", params={"case": f"{hidden}@1"})
+        assert answer.status_code == 404, hidden
+
+
+async def test_without_script_the_form_says_first_what_happened_meanwhile(there, clerk, recorded):
+    page = await open_as(clerk, "so-noi-vu", f"/nominations/{CASE}")
+    case = there.database.records.get_nomination(CASE)
+    there.moved(case, NominationAct.PASS_APPRAISAL, there.act(there.actor("so-noi-vu")))
+    typed = {"reason": "Thiếu biên bản"}
+    answer = await send(clerk, page.form("return_for_supplement"), typed)
+    assert (answer.status_code, recorded.keys) == (422, [])
+    page = read_page(answer.text)
+    assert "Thẩm định đạt" in page.text
+    assert "Thiếu biên bản" in page.text
+    answer = await send(clerk, page.form("return_for_supplement"), typed)
+    assert (answer.status_code, bool(recorded.keys)) == (303, True)

@@ -1,0 +1,114 @@
+"""Sample content for each paper that follows from a decision, for rendering tests."""
+
+from dataclasses import replace
+from functools import partial
+
+from suyton.adapters.rules.yearly_tables import load_yearly_tables
+from suyton.domain.audit import Entry
+from suyton.domain.ballot.ballot import LineResult
+from suyton.domain.documents import DocumentKind as Kind
+from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
+from suyton.domain.sitting.minutes import LineMinutes
+from suyton.domain.yearly_table import HonourCategory
+from suyton.papers.case_history import build_case_history_paper
+from suyton.papers.certificate import build_certificate_pages
+from suyton.papers.flag_order import build_flag_order_sheet
+from suyton.papers.money_table import build_prize_money_table
+from suyton.papers.notices import build_award_notice, build_non_award_notice
+from suyton.papers.phrases import Content
+from suyton.papers.yearly_table import build_yearly_table_paper
+from suyton.wording import Wording
+from tests.factories.blanks import blank_nomination
+from tests.papers.samples import (
+    ADDRESS,
+    AT,
+    CANCEL,
+    CERTIFICATE_RULE,
+    CORRECT,
+    FLAG,
+    FLAG_RULE,
+    FORWARD,
+    GRANT,
+    ISSUED,
+    OFFICE,
+    ON,
+    RULES,
+    long_grant,
+    mixed_grant,
+    paper_content,
+)
+
+NOT_AWARDED = replace(
+    blank_nomination("2023.vhxh", "so-y-te", FLAG.award_id, AT, id="n-9", pack_id="2024-01"),
+    unit_name="Sở Y tế",
+    stage=NominationStage.REFUSED,
+    reason="Số phiếu chưa đạt tỷ lệ theo quy định.",
+)
+COUNT = LineMinutes(
+    nomination_id="n-9",
+    name="Sở Y tế",
+    award_id=FLAG.award_id,
+    issued=15,
+    returned=15,
+    not_returned=0,
+    valid=15,
+    invalid=0,
+    opinions=0,
+    yes=9,
+    no=6,
+    abstain=0,
+    silent=0,
+    needed=12,
+    of=15,
+    hundredths=6000,
+    result=LineResult.BELOW_THRESHOLD,
+)
+HONOURS = {
+    HonourCategory(CERTIFICATE_RULE.id, CommendationKind.MERIT, SubjectKind.COLLECTIVE, None): 112,
+    HonourCategory(CERTIFICATE_RULE.id, CommendationKind.SUDDEN, SubjectKind.INDIVIDUAL, Occupation.WORKER): 45,
+    HonourCategory(FLAG_RULE.id, CommendationKind.MERIT, SubjectKind.ENTERPRISE, None): 9,
+}
+CERTIFICATES = build_certificate_pages(ISSUED, OFFICE, RULES, ON, verification_url=ADDRESS)
+
+HISTORY = build_case_history_paper(
+    "Ban Dân tộc",
+    [
+        (place, who, Entry("nomination:1", "k", tag, AT, "", who, role, "", "", "", reason))
+        for place, tag, who, role, reason in (
+            (12, "unit:nomination:proposed", "Chuyên viên Ban Dân tộc", "unit_officer", ""),
+            (40, "standing:nomination:returned", "Sở Nội vụ", "standing_officer", "Thiếu chữ ký"),
+        )
+    ],
+    OFFICE,
+    partial(Wording.load().get_label, "vi"),
+)
+
+
+DRAWN: dict[str, tuple[Kind, Content]] = {
+    "decision": (Kind.DECISION, paper_content(GRANT)),
+    "decision_with_list": (Kind.DECISION, paper_content(long_grant(45))),
+    "decision_with_mixed_list": (Kind.DECISION, paper_content(mixed_grant(12))),
+    "submission_to_government": (Kind.SUBMISSION_TO_GOVERNMENT, paper_content(FORWARD)),
+    "correction_decision": (Kind.CORRECTION_DECISION, paper_content(CORRECT)),
+    "cancellation_decision": (Kind.CANCELLATION_DECISION, paper_content(CANCEL)),
+    "certificate": (Kind.CERTIFICATE, CERTIFICATES),
+    "certificate_overprint": (Kind.CERTIFICATE_OVERPRINT, CERTIFICATES),
+    "flag_order_sheet": (Kind.FLAG_ORDER_SHEET, build_flag_order_sheet(FLAG, OFFICE, RULES, ON)),
+    "case_history": (Kind.CASE_HISTORY, HISTORY),
+    "money_table": (Kind.MONEY_TABLE, build_prize_money_table(ISSUED, OFFICE, RULES, ON, ON)),
+    "yearly_table": (
+        Kind.YEARLY_TABLE,
+        build_yearly_table_paper(load_yearly_tables()["0603"], HONOURS, 2023, OFFICE, ON),
+    ),
+    "notice_of_award": (
+        Kind.NOTICE_OF_AWARD,
+        build_award_notice(ISSUED, ISSUED.recipients[1], OFFICE, CERTIFICATE_RULE, ON),
+    ),
+    "notice_of_non_award": (
+        Kind.NOTICE_OF_NON_AWARD,
+        build_non_award_notice(NOT_AWARDED, OFFICE, FLAG_RULE, "Hội đồng chưa đủ số phiếu tán thành", COUNT),
+    ),
+    "signing_test": (Kind.SIGNING_TEST, {"title": "Trang thử ký số", "name": "Vi Thị Hoài An"}),
+}
+"""By the name of its picture."""

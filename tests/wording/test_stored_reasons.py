@@ -1,0 +1,74 @@
+"""What the service wrote into cases is read in the reader's language, however old the case."""
+
+from datetime import date
+
+import pytest
+
+from suyton.domain.ballot.ballot import LineResult
+from suyton.domain.nomination import incidents
+from suyton.domain.rules import choice
+from suyton.wording import LANGUAGES, Wording
+
+WORDING = Wording.load()
+
+
+FACTS = {
+    "year": 2023,
+    "pack": "2024-01.4",
+    "day": date(2024, 1, 1),
+    "because": "Luật có hiệu lực.",
+    "yes": 9,
+    "needed": 12,
+    "electorate": 15,
+    "cast": 9,
+    "quorum": 12,
+    "reason": "Bão lớn",
+}
+
+
+@pytest.mark.parametrize(
+    ("code", "text"), [*incidents.STORED_REASONS.items(), *choice.STORED_REASONS.items()], ids=lambda one: one[:20]
+)
+def test_every_text_that_a_case_stores_exists_in_both_languages(code, text):
+    written = text.format(**FACTS)
+    for language in LANGUAGES:
+        begun = WORDING.sentences[language][f"retold.{code}"].partition("{")[0]
+        translated = WORDING.translate_stored_reason(language, written)
+        assert translated.startswith(begun)
+        assert "{" not in translated
+
+
+@pytest.mark.parametrize("module", [incidents, choice])
+def test_no_text_that_a_case_stores_is_forgotten(module):
+    public = {name: one for name, one in vars(module).items() if name[0].isalpha()}
+    written = {name for name, one in public.items() if isinstance(one, str)}
+    assert written
+    assert {public[name] for name in written} <= set(module.STORED_REASONS.values())
+
+
+def test_each_way_a_count_ends_without_the_award_has_its_text():
+    assert set(LineResult) - {LineResult.CARRIED} <= set(incidents.STORED_REASONS)
+
+
+@pytest.mark.parametrize(
+    ("written", "english"),
+    [
+        (
+            "Không đủ phiếu: 9 phiếu đồng ý, cần 12 trên tổng số 15.",
+            "Not enough votes: 9 of 15 in favour, at least 12 needed.",
+        ),
+        (
+            "Thành tích năm 2023 được xét và quyết định sau khi năm kết thúc, nên áp dụng gói quy "
+            "tắc 2024-01.4+baa6438c đang có hiệu lực ngày 01/01/2024. Luật 06/2022/QH15 và Nghị "
+            "định 98/2023/NĐ-CP có hiệu lực từ ngày 01/01/2024.",
+            "Achievements of 2023 are judged after the year ends, so the rules in force on "
+            "1 Jan 2024 apply: Law 06/2022/QH15 and Decree 98/2023/NĐ-CP.",
+        ),
+        ("Hoãn phiên họp: không đủ số thành viên dự họp", "Sitting postponed: too few members attended"),
+        ("Hoãn phiên họp: Trùng kỳ họp HĐND", "Sitting postponed: Trùng kỳ họp HĐND"),
+        ("Đơn vị xin rút.", "Đơn vị xin rút."),
+    ],
+)
+def test_a_text_of_1_0_is_read_in_english(written, english):
+    assert WORDING.translate_stored_reason("en", written) == english
+    assert WORDING.say("en", "notice.nomination_not_acclaimed", reason=written).endswith(english)

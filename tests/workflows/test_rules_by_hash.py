@@ -1,0 +1,103 @@
+"""A case refers to its rules by their hash, and follows them in whichever process it runs."""
+
+from dataclasses import replace
+
+import pytest
+from sqlalchemy import delete, func, select, update
+from temporalio.client import Client
+from temporalio.converter import DataConverter
+from temporalio.testing import WorkflowEnvironment
+from temporalio.worker import Replayer, UnsandboxedWorkflowRunner
+
+from api.schemas.examples import NOMINATION
+from suyton.adapters.payloads.cipher import PayloadUnreadable
+from suyton.adapters.payloads.codec import with_payload_encryption
+from suyton.adapters.payloads.converter import DATA_CONVERTER
+from suyton.adapters.payloads.keys import PayloadKeys
+from suyton.adapters.payloads.rules_by_hash import with_rules_by_hash
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.tables.rules import CarriedRulesRow
+from suyton.domain.nomination.procedure import NominationStage
+from tests.fixtures.offices import at_work, close, office_of, office_on
+from tests.fixtures.province import rule_packs
+from tests.support.case_driver import UNITS
+from worker import WORKFLOWS
+from workflows.messages import NominationCase
+
+ENCRYPTING = with_payload_encryption(DATA_CONVERTER, PayloadKeys({"k1": b"1" * 32}))
+CASE = NominationCase(NOMINATION, rule_packs().select_rulebook_for_year(2023).only([NOMINATION.award_id]))
+
+
+def speaking(server: WorkflowEnvironment, converter: DataConverter) -> WorkflowEnvironment:
+    config = server.client.config() | {"data_converter": converter}
+    return WorkflowEnvironment.from_client(Client(**config))
+
+
+def count_stored_rules(database: Database) -> int:
+    with database.engine.connect() as connection:
+        return connection.scalar(select(func.count()).select_from(CarriedRulesRow))
+
+
+@pytest.mark.parametrize("under", [DATA_CONVERTER, ENCRYPTING], ids=["plain", "encrypted"])
+async def test_cases_store_their_rules_in_the_database_once_and_share_them_in_memory(database, under):
+    cases = [CASE, replace(CASE, woken=True)]
+    whole = await under.encode(cases)
+    named = await with_rules_by_hash(under, database.rulebooks).encode(cases)
+    assert len(named[0].data) < len(whole[0].data) / 4
+    assert count_stored_rules(database) == 1
+    another_process = with_rules_by_hash(under, database.rulebooks)
+    one, other = await another_process.decode(named, [NominationCase] * 2)
+    assert [one, other] == cases
+    assert one.rulebook is other.rulebook
+
+
+async def test_what_only_looks_like_rules_travels_as_it_is(sqlite_database):
+    typed = [{"facts": {"rulebook": {}}}, [{"rulebook": {}}], '"rulebook":{']
+    named = await with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks).encode(typed)
+    assert named == await DATA_CONVERTER.encode(typed)
+
+
+@pytest.mark.parametrize("loss", [delete(CarriedRulesRow), update(CarriedRulesRow).values(content="{}")])
+async def test_no_case_goes_on_by_rules_that_were_lost_or_changed(sqlite_database, loss):
+    named = await with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks).encode([CASE])
+    with sqlite_database.engine.begin() as connection:
+        connection.execute(loss)
+    with pytest.raises(PayloadUnreadable, match="suyton repair --by-register"):
+        await with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks).decode(named)
+
+
+async def test_a_restored_database_is_given_the_rules_again(sqlite_database):
+    converter = with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks)
+    await converter.encode([CASE])
+    with sqlite_database.engine.begin() as connection:
+        connection.execute(delete(CarriedRulesRow))
+    await converter.encode([CASE])
+    assert count_stored_rules(sqlite_database) == 1
+
+
+async def test_a_history_that_names_its_rules_replays_in_another_process(dev_server, sqlite_database):
+    naming = with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks)
+    async with office_on(speaking(dev_server, naming), sqlite_database) as office:
+        nomination = await office.bring_one("in_appraisal")
+        handle = office.client.get_workflow_handle(f"nomination:{nomination}")
+        history = await handle.fetch_history()
+    serialized = b"".join(event.SerializeToString() for event in history.events)
+    assert b"score_maximum" not in serialized
+    assert UNITS[2].encode() not in serialized  # nor the lines of the bloc's other units
+    await Replayer(
+        workflows=WORKFLOWS,
+        workflow_runner=UnsandboxedWorkflowRunner(),
+        data_converter=with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks),
+    ).replay_workflow(history)
+
+
+async def test_a_case_that_began_with_its_rules_inside_goes_on(dev_server, sqlite_database):
+    before = office_of(dev_server, sqlite_database)
+    async with at_work(before):
+        nomination = await before.bring_one("in_appraisal")
+    naming = speaking(dev_server, with_rules_by_hash(DATA_CONVERTER, sqlite_database.rulebooks))
+    after = replace(before, client=naming.client)
+    async with at_work(after):
+        await after.appraise(nomination)
+        await close(after)
+    assert after.stage(nomination) == NominationStage.AWAITING_COUNCIL
