@@ -1,13 +1,8 @@
 """Cells, rows and sheets as every file format's reader returns them."""
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 from decimal import Decimal
-
-SHEETS_READ = 40
-ROWS_READ = 5_000
-"""The limit on non-empty rows, across all worksheets."""
-COLUMNS_READ = 40
 
 
 class FileUnusable(Exception):
@@ -30,6 +25,8 @@ class Cell:
     number: Decimal | None = None
     fault: str = ""
     """A wording key under ``cell_fault`` if the cell has an error or an uncomputed formula."""
+    is_struck: bool = False
+    """Whether all of its text is struck through."""
 
 
 Row = dict[int, Cell]
@@ -46,21 +43,26 @@ class WorksheetPage:
     title: str
     rows: dict[int, Row]
     merged: tuple[Merged, ...] = ()
+    is_hidden: bool = False
+    hidden_rows: frozenset[int] = frozenset()
+    """The numbers of those ``rows`` that are hidden, collapsed or filtered out."""
+
+    def is_struck(self, number: int) -> bool:
+        """Return whether a row is struck through: most of its cells, or most of its text."""
+        cells = self.rows[number].values()
+        struck = [cell for cell in cells if cell.is_struck]
+        length = sum(len(cell.text) for cell in cells)
+        return 2 * len(struck) > len(cells) or 2 * sum(len(cell.text) for cell in struck) > length
 
 
-@dataclass(frozen=True)
-class FoundSheet:
-    """A format reader's output: a worksheet's cells by row and column, and its merged ranges."""
-
-    title: str
-    cells: Iterable[tuple[int, int, "SeenCell"]]
-    merged: Iterable[Merged] = ()
-
-
-@dataclass(frozen=True)
+@dataclass(frozen=True, slots=True)
 class SeenCell:
     """A cell's displayed text, numeric value and error."""
 
     text: str
     number: Decimal | None = None
     fault: str = ""
+
+    @property
+    def is_blank(self) -> bool:
+        return not (self.fault or self.text.strip())

@@ -1,14 +1,21 @@
 """Formats a cell's stored value as a spreadsheet displays it: dates, percentages, numbers."""
 
+import math
 import re
-from datetime import date, datetime, time
+from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
+from functools import lru_cache
 
 from suyton.adapters.spreadsheets.cells import SeenCell
 
 GENERAL = "General"
-_LITERAL = re.compile(r'"[^"]*"|\\.|\[[^\]]*\]')
-"""The literal parts of a number format: quoted text, colours and locales."""
+_FORMAT_LENGTH = 255
+"""Excel's own limit on a number format."""
+_LITERAL = re.compile(r'"[^"]*"|[\\_*].|\[(?![hms]+\])[^\]]*\]')
+"""The literal parts of a number format: quoted text, padding, colours and locales."""
+_DATE_CODE = re.compile("[dmyhs]")
+_FICTITIOUS_LEAP_DAY = 60
+"""The serial number of 29/02/1900, which Excel counts although it did not exist."""
 
 
 def read_value(value: object, number_format: str = GENERAL) -> SeenCell:
@@ -16,34 +23,52 @@ def read_value(value: object, number_format: str = GENERAL) -> SeenCell:
     if isinstance(value, bool):
         return SeenCell(str(value).upper())
     if isinstance(value, int | float):
-        return _read_number(value, _LITERAL.sub("", number_format).partition(";")[0])
+        return _format_number(value, _extract_codes(number_format))
     if isinstance(value, date | time):
-        return SeenCell(_read_day(value, _LITERAL.sub("", number_format).lower()))
+        return SeenCell(_format_date(value, _extract_codes(number_format)))
     return SeenCell("" if value is None else str(value))
 
 
-def _read_number(value: float, number_format: str) -> SeenCell:
+def read_serial_number(value: float, number_format: str, counts_from_1904: bool) -> SeenCell:
+    """Return an Excel number as it is displayed: with a date format, it counts days."""
+    if not _DATE_CODE.search(_extract_codes(number_format)):
+        return read_value(value, number_format)
+    epoch = datetime(1899, 12, 31 if value < _FICTITIOUS_LEAP_DAY else 30, tzinfo=UTC)
+    try:
+        elapsed = timedelta(seconds=round(value * 86_400))
+        moment = (datetime(1904, 1, 1, tzinfo=UTC) if counts_from_1904 else epoch) + elapsed
+    except (OverflowError, ValueError):
+        return SeenCell("#VALUE!", fault="error")
+    return read_value(moment.time() if 0 <= value < 1 else moment, number_format)
+
+
+@lru_cache(maxsize=256)
+def _extract_codes(number_format: str) -> str:
+    """Return the format for positive numbers, in lower case and without its literal parts."""
+    return _LITERAL.sub("", number_format[:_FORMAT_LENGTH].lower()).partition(";")[0]
+
+
+def _format_number(value: float, codes: str) -> SeenCell:
     """Format a number to the 15 digits a spreadsheet shows: 17.3, not 17.299999999999997."""
+    if not math.isfinite(value):
+        return SeenCell("#NUM!", fault="error")
     number = Decimal(f"{value:.15g}")
-    if "%" in number_format:
-        return SeenCell(f"{_write_plainly(number * 100)}%", number)
-    if number_format and not number_format.strip("0") and number == int(number):
-        return SeenCell(
-            f"{int(number):0{len(number_format)}}", number
-        )  # a phone number's leading zero
-    return SeenCell(_write_plainly(number), number)
+    if "%" in codes:
+        return SeenCell(f"{_format_decimal(number * 100)}%", number)
+    if codes and not codes.strip("0") and number == int(number):
+        return SeenCell(f"{int(number):0{len(codes)}}", number)  # a phone number's leading zero
+    return SeenCell(_format_decimal(number), number)
 
 
-def _write_plainly(number: Decimal) -> str:
+def _format_decimal(number: Decimal) -> str:
     """Format with a decimal comma, and without an exponent or trailing zeros."""
-    text = f"{number.normalize():f}"
-    return text.replace(".", ",")
+    return f"{number.normalize():f}".replace(".", ",")
 
 
-def _read_day(value: date | time, number_format: str) -> str:
+def _format_date(value: date | time, codes: str) -> str:
     if isinstance(value, time):
         return f"{value:%H:%M}"
-    if "y" in number_format and "d" not in number_format:
-        return f"{value:%m/%Y}" if "m" in number_format else f"{value:%Y}"
+    if "y" in codes and "d" not in codes:
+        return f"{value:%m/%Y}" if "m" in codes else f"{value:%Y}"
     has_hour = isinstance(value, datetime) and value.time() != time()
     return f"{value:%d/%m/%Y %H:%M}" if has_hour else f"{value:%d/%m/%Y}"

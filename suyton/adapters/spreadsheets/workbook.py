@@ -3,23 +3,13 @@
 In every format, a cell is read as the text that a user sees in it.
 """
 
-from collections.abc import Iterator
-from io import BytesIO
 from typing import BinaryIO
-from zipfile import ZipFile
 
-from openpyxl.utils import get_column_letter
+from suyton.adapters.spreadsheets.builder import WorkbookBuilder, place
+from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
+from suyton.adapters.spreadsheets.formats.archive import Archive
 
-from suyton.adapters.spreadsheets.cells import (
-    COLUMNS_READ,
-    ROWS_READ,
-    SHEETS_READ,
-    Cell,
-    FileUnusable,
-    FoundSheet,
-    Row,
-    WorksheetPage,
-)
+__all__ = ["BYTES_AT_MOST", "TABLE_ENDINGS", "place", "read_worksheets"]
 
 TABLE_ENDINGS = ".xlsx,.xlsm,.xls,.ods,.csv"
 BYTES_AT_MOST = 5 * 1024 * 1024
@@ -37,7 +27,9 @@ def read_worksheets(content: BinaryIO) -> tuple[WorksheetPage, ...]:
     if len(data) > BYTES_AT_MOST:
         raise FileUnusable("too_large", most=f"{BYTES_AT_MOST // 1024**2} MB")
     try:
-        return tuple(_build_pages(_open_sheets(data)))
+        book = WorkbookBuilder()
+        _read_format(data, book)
+        return book.build()
     except FileUnusable:
         raise
     except Exception:
@@ -48,49 +40,21 @@ def read_worksheets(content: BinaryIO) -> tuple[WorksheetPage, ...]:
 _OLE, _ZIP = b"\xd0\xcf\x11\xe0", b"PK\x03\x04"
 
 
-def _open_sheets(data: bytes) -> Iterator[FoundSheet]:
+def _read_format(data: bytes, book: WorkbookBuilder) -> None:
     # Imported late: each format has its own library, and most files use the same format.
     if data.startswith(_OLE):
         from suyton.adapters.spreadsheets.formats.xls import read_xls
 
-        return read_xls(data)
-    if not data.startswith(_ZIP):
+        read_xls(data, book)
+    elif not data.startswith(_ZIP):
         from suyton.adapters.spreadsheets.formats.separated import read_separated
 
-        return read_separated(data)
-    with ZipFile(BytesIO(data)) as packed:
-        is_opendocument = "content.xml" in packed.namelist()
-    if is_opendocument:
+        read_separated(data, book)
+    elif "content.xml" in (archive := Archive(data)):
         from suyton.adapters.spreadsheets.formats.ods import read_ods
 
-        return read_ods(data)
-    from suyton.adapters.spreadsheets.formats.xlsx import read_xlsx
+        read_ods(archive, book)
+    else:
+        from suyton.adapters.spreadsheets.formats.xlsx import read_xlsx
 
-    return read_xlsx(data)
-
-
-def _build_pages(sheets: Iterator[FoundSheet]) -> Iterator[WorksheetPage]:
-    """Collect non-empty cells, ignoring extra columns and rejecting too many sheets or rows."""
-    read = 0
-    for count, sheet in enumerate(sheets, start=1):
-        if count > SHEETS_READ:
-            raise FileUnusable("too_many_sheets", most=str(SHEETS_READ))
-        rows: dict[int, Row] = {}
-        for number, column, found in sheet.cells:
-            if column > COLUMNS_READ or not (found.text.strip() or found.fault):
-                continue
-            if number not in rows:
-                rows[number] = {}
-                read += 1
-                if read > ROWS_READ:
-                    raise FileUnusable("too_many_rows", most=str(ROWS_READ))
-            where = place(sheet.title, column, number)
-            rows[number][column] = Cell(where, found.text, found.number, found.fault)
-        if rows:
-            yield WorksheetPage(sheet.title, rows, tuple(sheet.merged))
-
-
-def place(title: str, column: int, row: int) -> str:
-    """Format a cell reference, such as ``Sheet!C5``."""
-    cell = f"{get_column_letter(column)}{row}"
-    return f"{title}!{cell}" if title else cell
+        read_xlsx(archive, book)

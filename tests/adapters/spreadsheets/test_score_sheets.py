@@ -13,8 +13,9 @@ from hypothesis import strategies as st
 from openpyxl import Workbook, load_workbook
 
 from suyton.adapters.spreadsheets import sheet_reading, sheet_writing
-from suyton.adapters.spreadsheets.cells import ROWS_READ, FileUnusable
-from suyton.adapters.spreadsheets.formats.xlsx import UNPACKED_AT_MOST
+from suyton.adapters.spreadsheets.builder import MAX_ROWS
+from suyton.adapters.spreadsheets.cells import FileUnusable
+from suyton.adapters.spreadsheets.formats.archive import MAX_UNPACKED_BYTES
 from suyton.adapters.spreadsheets.sheet_writing import SheetToFill
 from suyton.adapters.spreadsheets.workbook import BYTES_AT_MOST, read_worksheets
 from suyton.domain.documents import DocumentReference
@@ -212,7 +213,7 @@ def test_a_file_that_is_too_long_is_refused():
 
 
 def test_a_small_file_that_unpacks_to_a_huge_one_is_refused_unread():
-    bomb = packed(unpacked(file_of(sheet())) | {"xl/bomb.xml": b"0" * (UNPACKED_AT_MOST + 1)})
+    bomb = packed(unpacked(file_of(sheet())) | {"xl/bomb.xml": b"0" * (MAX_UNPACKED_BYTES + 1)})
     assert len(bomb) < BYTES_AT_MOST
     assert faults(bomb) == [("", "unpacks_too_large")]
 
@@ -221,7 +222,7 @@ def test_rows_past_the_last_that_is_read_are_never_left_out_in_silence():
     """Several programs write no dimension, which ECMA-376 leaves free."""
     book, out = Workbook(write_only=True), BytesIO()
     rows = book.create_sheet("Đơn vị")
-    for number in range(ROWS_READ + 1):
+    for number in range(MAX_ROWS + 1):
         rows.append([f"Đơn vị {number}"])
     book.save(out)
     assert b"<dimension" not in unpacked(out.getvalue())["xl/worksheets/sheet1.xml"]

@@ -1,1 +1,1 @@
-"""One reader per spreadsheet format. All of them yield ``FoundSheet`` objects."""
+"""One reader per file format. Each passes the cells that it finds to a ``WorkbookBuilder``."""

@@ -1,90 +1,162 @@
 """Reads OpenDocument spreadsheets, which store each cell's displayed text with its value."""
 
-import zipfile
+import re
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import datetime
-from decimal import Decimal
-from io import BytesIO
 from xml.etree.ElementTree import Element
 
-from defusedxml import ElementTree
-
-from suyton.adapters.spreadsheets.cells import (
-    COLUMNS_READ,
-    ROWS_READ,
-    FileUnusable,
-    FoundSheet,
-    Merged,
-    SeenCell,
-)
-from suyton.adapters.spreadsheets.formats.xlsx import UNPACKED_AT_MOST
+from suyton.adapters.spreadsheets.builder import MAX_CELL_LENGTH, WorkbookBuilder
+from suyton.adapters.spreadsheets.cells import FileUnusable, SeenCell
+from suyton.adapters.spreadsheets.formats.archive import Archive
+from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
 from suyton.adapters.spreadsheets.seen_values import read_value
 
-_OFFICE, _TABLE, _TEXT = (
-    f"{{urn:oasis:names:tc:opendocument:xmlns:{one}:1.0}}" for one in ("office", "table", "text")
+_OFFICE, _STYLE, _TABLE, _TEXT = (
+    f"{{urn:oasis:names:tc:opendocument:xmlns:{name}:1.0}}"
+    for name in ("office", "style", "table", "text")
 )
+_WHITESPACE = {f"{_TEXT}s": " ", f"{_TEXT}tab": "\t", f"{_TEXT}line-break": "\n"}
+_MONTH_OR_YEAR = re.compile(r"(\d\d?/)?\d{4}")
+_LAST_COLUMN = 16_384
+_INHERITED_LEVELS = 10
+"""How many parent styles are followed, since a damaged file may have a cycle."""
 
 
-def read_ods(data: bytes) -> Iterator[FoundSheet]:
-    """Yield each worksheet. Raises FileUnusable if the uncompressed content is too large."""
-    with zipfile.ZipFile(BytesIO(data)) as packed:
-        if packed.getinfo("content.xml").file_size > UNPACKED_AT_MOST:
-            raise FileUnusable("unpacks_too_large", most=f"{UNPACKED_AT_MOST // 1024**2} MB")
-        content = ElementTree.fromstring(packed.read("content.xml"))
-    for table in content.iter(f"{_TABLE}table"):
-        cells = list(_list_cells(table))
-        merged = [one for _, _, _, one in cells if one]
-        yield FoundSheet(
-            table.get(f"{_TABLE}name", ""),
-            [(row, at, found) for row, at, found, _ in cells],
-            merged,
-        )
+def read_ods(archive: Archive, book: WorkbookBuilder) -> None:
+    """Read each worksheet. Raises FileUnusable if the file is encrypted."""
+    if archive.parse("META-INF/manifest.xml").find(".//{*}encryption-data") is not None:
+        raise FileUnusable("encrypted")
+    reader = _ContentReader(book)
+    for style in archive.parse("styles.xml").iter(f"{_STYLE}style"):
+        reader.add_style(style)
+    for event, element in archive.stream("content.xml", "start", "end"):
+        if event == "start":
+            if element.tag == f"{_TABLE}table":
+                reader.start_table(element)
+        elif element.tag == f"{_TABLE}table-row":
+            reader.read_row(element)
+            element.clear()
+        elif element.tag == f"{_TABLE}table-column":
+            reader.add_columns(element)
+        elif element.tag == f"{_STYLE}style":
+            reader.add_style(element)
 
 
-def _list_cells(table: Element) -> Iterator[tuple[int, int, SeenCell, Merged | None]]:
-    number = 1
-    for row in table.iter(f"{_TABLE}table-row"):
-        repeated = int(row.get(f"{_TABLE}number-rows-repeated", 1))
-        filled = list(_list_row(row))
+class _ContentReader:
+    def __init__(self, book: WorkbookBuilder) -> None:
+        self._book = book
+        self._styles: dict[str, dict[str, str]] = {}
+        self._column_styles: list[str] = []
+        self._next_row = 1
+
+    def add_style(self, style: Element) -> None:
+        properties = {name: value for part in (style, *style) for name, value in part.items()}
+        self._styles[style.get(f"{_STYLE}name", "")] = properties
+
+    def start_table(self, table: Element) -> None:
+        display = self._get_property(table.get(f"{_TABLE}style-name"), f"{_TABLE}display")
+        self._book.start_sheet(table.get(f"{_TABLE}name", ""), is_hidden=display == "false")
+        self._column_styles, self._next_row = [], 1
+
+    def add_columns(self, columns: Element) -> None:
+        count = _get_count(columns, f"{_TABLE}number-columns-repeated")
+        style = columns.get(f"{_TABLE}default-cell-style-name", "")
+        self._column_styles += [style] * min(count, _LAST_COLUMN - len(self._column_styles))
+
+    def read_row(self, row: Element) -> None:
+        first = self._next_row
+        self._next_row += _get_count(row, f"{_TABLE}number-rows-repeated")
+        cells = list(self._list_filled_cells(row))
         # The million empty rows below a table are stored as one repeated row.
-        for again in range(min(repeated, ROWS_READ + 1) if filled else 0):
-            for column, cell in filled:
-                yield number + again, column, _read_cell(cell), _find_merged(cell, number, column)
-        number += repeated
+        for number in range(first, self._next_row) if cells else ():
+            for columns, cell, seen, is_struck in cells:
+                down = _get_count(cell, f"{_TABLE}number-rows-spanned")
+                across = _get_count(cell, f"{_TABLE}number-columns-spanned")
+                for column in columns:
+                    self._book.add_cell(number, column, seen, is_struck=is_struck)
+                    if down * across > 1:
+                        self._book.merge((number, column, number + down - 1, column + across - 1))
+            if row.get(f"{_TABLE}visibility", "visible") != "visible":
+                self._book.hide_row(number)
+
+    def _list_filled_cells(self, row: Element) -> Iterator[tuple[range, Element, SeenCell, bool]]:
+        """Yield a cell's columns, its element, what it shows, and whether it is struck through."""
+        columns = range(1, 1)
+        for cell in row:
+            count = _get_count(cell, f"{_TABLE}number-columns-repeated")
+            columns = range(columns.stop, columns.stop + count)
+            if cell.tag != f"{_TABLE}table-cell" or (seen := _read_cell(cell)).is_blank:
+                continue
+            style = (
+                cell.get(f"{_TABLE}style-name")
+                or row.get(f"{_TABLE}default-cell-style-name")
+                or "".join(self._column_styles[columns.start - 1 : columns.start])
+            )
+            if font := self._get_property(style, f"{_STYLE}font-name"):
+                seen = replace(seen, text=decode_legacy_font(seen.text, font))
+            yield columns, cell, seen, self._is_struck(cell, style)
+
+    def _is_struck(self, cell: Element, style: str) -> bool:
+        struck_text = "".join(
+            "".join(span.itertext())
+            for span in cell.iter(f"{_TEXT}span")
+            if self._has_strike(span.get(f"{_TEXT}style-name"))
+        )
+        is_all = bool(struck_text) and struck_text.strip() == "".join(cell.itertext()).strip()
+        return is_all or self._has_strike(style)
+
+    def _has_strike(self, style: str | None) -> bool:
+        return self._get_property(style, f"{_STYLE}text-line-through-style") not in ("", "none")
+
+    def _get_property(self, style: str | None, name: str) -> str:
+        for _ in range(_INHERITED_LEVELS):
+            if style not in self._styles:
+                break
+            if name in (properties := self._styles[style]):
+                return properties[name]
+            style = properties.get(f"{_STYLE}parent-style-name")
+        return ""
 
 
-def _list_row(row: Element) -> Iterator[tuple[int, Element]]:
-    column = 1
-    for cell in row:
-        repeated = int(cell.get(f"{_TABLE}number-columns-repeated", 1))
-        if len(cell) and cell.tag == f"{_TABLE}table-cell":
-            for again in range(min(repeated, COLUMNS_READ)):
-                yield column + again, cell
-        column += repeated
-
-
-def _find_merged(cell: Element, row: int, column: int) -> Merged | None:
-    down = int(cell.get(f"{_TABLE}number-rows-spanned", 1))
-    right = int(cell.get(f"{_TABLE}number-columns-spanned", 1))
-    return (row, column, row + down - 1, column + right - 1) if down * right > 1 else None
+def _get_count(element: Element, attribute: str) -> int:
+    return max(1, int(element.get(attribute, 1)))
 
 
 def _read_cell(cell: Element) -> SeenCell:
-    text = "\n".join(map(_read_text, cell.findall(f"{_TEXT}p")))
-    if text.startswith("#") and cell.get(f"{_TABLE}formula"):
+    text = _read_paragraphs(cell) if len(cell) else ""
+    kind, formula = cell.get(f"{_OFFICE}value-type"), cell.get(f"{_TABLE}formula")
+    if formula and text.startswith(("#", "Err:")):
         return SeenCell(text, fault="error")
-    match cell.get(f"{_OFFICE}value-type"):
-        case "float" if not (text.isdecimal() and text.startswith("0")):
+    if formula and not kind and not len(cell):
+        return SeenCell(formula, fault="formula")
+    match kind:
+        case "float" | "currency" if not (text.isdecimal() and text.startswith("0")):
             return read_value(float(cell.get(f"{_OFFICE}value", "0")))
-        case "date":
+        case "date" if not _MONTH_OR_YEAR.fullmatch(text):
             return read_value(datetime.fromisoformat(cell.get(f"{_OFFICE}date-value", "")))
         case "percentage":
-            return SeenCell(text, Decimal(cell.get(f"{_OFFICE}value", "0")))
+            return read_value(float(cell.get(f"{_OFFICE}value", "0")), "0%")
+        case "string" | "boolean" if not text:
+            return SeenCell(cell.get(f"{_OFFICE}{kind}-value", ""))
     return SeenCell(text)
 
 
-def _read_text(part: Element) -> str:
-    """Return a paragraph's text, expanding the elements for spaces, tabs and line breaks."""
-    whitespace = {f"{_TEXT}s": " ", f"{_TEXT}tab": "\t", f"{_TEXT}line-break": "\n"}
-    prefix = whitespace.get(part.tag, "") * int(part.get(f"{_TEXT}c", 1))
-    return prefix + (part.text or "") + "".join(_read_text(one) + (one.tail or "") for one in part)
+def _read_paragraphs(cell: Element) -> str:
+    """Return a cell's text. Stop expanding whitespace once the text is too long to be accepted."""
+    text = ""
+    for index, paragraph in enumerate(cell.findall(f"{_TEXT}p")):
+        text += "\n" if index else ""
+        for piece, count in _list_pieces(paragraph):
+            text += piece * min(count, max(1, MAX_CELL_LENGTH + 1 - len(text)))
+    return text
+
+
+def _list_pieces(element: Element) -> Iterator[tuple[str, int]]:
+    """Yield the pieces of an element's text, each with how often it is repeated."""
+    if element.tag in _WHITESPACE:
+        yield _WHITESPACE[element.tag], _get_count(element, f"{_TEXT}c")
+    yield element.text or "", 1
+    for child in element:
+        yield from _list_pieces(child)
+        yield child.tail or "", 1

@@ -1,37 +1,54 @@
 """Reads workbooks of Excel 97 to 2003."""
 
-from collections.abc import Iterator
 from typing import Any
 
 import xlrd
 from xlrd.biffh import XLRDError, error_text_from_code
 from xlrd.book import Book
+from xlrd.formatting import Font
 from xlrd.sheet import Cell
 
-from suyton.adapters.spreadsheets.cells import FileUnusable, FoundSheet, SeenCell
+from suyton.adapters.spreadsheets.builder import WorkbookBuilder
+from suyton.adapters.spreadsheets.cells import FileUnusable, SeenCell
 from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
 from suyton.adapters.spreadsheets.seen_values import read_value
 
 
-def read_xls(data: bytes) -> Iterator[FoundSheet]:
-    """Yield each worksheet. Raises FileUnusable if the file is encrypted or invalid."""
+def read_xls(data: bytes, book: WorkbookBuilder) -> None:
+    """Read each worksheet. Raises FileUnusable if the file is encrypted."""
     try:
-        book = xlrd.open_workbook(file_contents=data, formatting_info=True, logfile=_Silent())
-    except XLRDError as error:
-        is_encrypted = "encrypted" in str(error) or "EncryptedPackage".encode("utf-16-le") in data
-        raise FileUnusable("encrypted" if is_encrypted else "no_workbook") from error
-    for sheet in book.sheets():
-        merged = ((top + 1, left + 1, low, right) for top, low, left, right in sheet.merged_cells)
-        cells = (
-            (row + 1, column + 1, _read_cell(book, sheet.cell(row, column)))
-            for row in range(sheet.nrows)
-            for column in range(sheet.row_len(row))
+        source = xlrd.open_workbook(
+            file_contents=data,
+            formatting_info=True,
+            logfile=_Silent(),
+            on_demand=True,
+            ragged_rows=True,
+            ignore_workbook_corruption=True,
         )
-        yield FoundSheet(sheet.name, cells, merged)
+    except XLRDError as error:
+        if "encrypted" in str(error) or "EncryptedPackage".encode("utf-16-le") in data:
+            raise FileUnusable("encrypted") from error
+        raise
+    for index in range(source.nsheets):
+        sheet = source.sheet_by_index(index)
+        book.start_sheet(sheet.name, is_hidden=bool(sheet.visibility))
+        for row in range(sheet.nrows):
+            for column, cell in enumerate(sheet.row(row), start=1):
+                if cell.value != "":
+                    is_struck = bool(_get_font(source, cell).struck_out)
+                    book.add_cell(row + 1, column, _read_cell(source, cell), is_struck=is_struck)
+            if (info := sheet.rowinfo_map.get(row)) and info.hidden:
+                book.hide_row(row + 1)
+        for top, bottom, left, right in sheet.merged_cells:
+            book.merge((top + 1, left + 1, bottom, right))
 
 
-def _read_cell(book: Book, cell: Cell) -> SeenCell:
-    shape = book.xf_list[cell.xf_index or 0]
+def _get_font(source: Book, cell: Cell) -> Font:
+    return source.font_list[source.xf_list[cell.xf_index or 0].font_index]
+
+
+def _read_cell(source: Book, cell: Cell) -> SeenCell:
+    style = source.xf_list[cell.xf_index or 0]
     value: Any = cell.value
     match cell.ctype:
         case xlrd.XL_CELL_ERROR:
@@ -39,12 +56,12 @@ def _read_cell(book: Book, cell: Cell) -> SeenCell:
         case xlrd.XL_CELL_BOOLEAN:
             return read_value(bool(value))
         case xlrd.XL_CELL_DATE:
-            value = xlrd.xldate_as_datetime(value, book.datemode)
+            value = xlrd.xldate_as_datetime(value, source.datemode)
         case xlrd.XL_CELL_NUMBER:
             pass
         case _:
-            return SeenCell(decode_legacy_font(str(value), book.font_list[shape.font_index].name))
-    return read_value(value, book.format_map[shape.format_key].format_str)
+            return SeenCell(decode_legacy_font(str(value), _get_font(source, cell).name))
+    return read_value(value, source.format_map[style.format_key].format_str)
 
 
 class _Silent:

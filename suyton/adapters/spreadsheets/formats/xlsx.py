@@ -1,99 +1,208 @@
-"""Reads Excel 2007+ workbooks, including Strict OOXML and those with macros (never run)."""
+"""Reads Excel 2007+ workbooks, including Strict OOXML and those with macros (never run).
 
+openpyxl refuses workbooks for faults in parts that we do not need, and has to read a sheet twice to
+tell a formula without a result. calamine does not report hidden rows, fonts or number formats.
+"""
+
+import posixpath
 import re
-import zipfile
 from collections.abc import Iterator
-from io import BytesIO
-from typing import Any, cast
+from dataclasses import dataclass
+from datetime import datetime
+from xml.etree.ElementTree import Element
 
-from openpyxl import load_workbook
-from openpyxl.utils import range_boundaries
-from openpyxl.utils.escape import unescape
-from openpyxl.worksheet._read_only import ReadOnlyWorksheet
-from openpyxl.worksheet.worksheet import Worksheet
-
-from suyton.adapters.spreadsheets.cells import (
-    COLUMNS_READ,
-    FileUnusable,
-    FoundSheet,
-    Merged,
-    SeenCell,
-)
+from suyton.adapters.spreadsheets.builder import WorkbookBuilder
+from suyton.adapters.spreadsheets.cells import SeenCell
+from suyton.adapters.spreadsheets.formats.archive import Archive
 from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
-from suyton.adapters.spreadsheets.seen_values import read_value
+from suyton.adapters.spreadsheets.seen_values import GENERAL, read_serial_number, read_value
 
-UNPACKED_AT_MOST = 32 * 1024 * 1024
-"""Limit on the uncompressed size without images. zipfile enforces each part's declared size."""
-PARTS_AT_MOST = 400
-LAST_ROW = 1_048_576
+_TRUE = ("1", "true")
+_REFERENCE = re.compile(r"\$?([A-Za-z]{1,3})\$?(\d{1,7})")
+_ESCAPE = re.compile(r"_x((?![dD][89a-fA-F])[0-9a-fA-F]{4})_")
+"""A character such as ``_x000D_``, except half of a surrogate pair."""
+_BUILT_IN_FORMATS = {
+    "1": "0",
+    "9": "0%",
+    "10": "0.00%",
+    "17": "mm-yy",
+    **dict.fromkeys(("14", "15", "16", "22"), "dd-mm-yy"),
+    **dict.fromkeys(("18", "19", "20", "21", "45", "46", "47"), "h:mm"),
+}
+"""The number formats that a file uses without defining them, as far as they change our reading."""
 
-_STRICT = b"http://purl.oclc.org/ooxml/"
-_USUAL = (
-    (_STRICT + b"spreadsheetml/main", b"http://schemas.openxmlformats.org/spreadsheetml/2006/main"),
-    (_STRICT + b"officeDocument/", b"http://schemas.openxmlformats.org/officeDocument/2006/"),
-)
-_MERGED = re.compile(rb"<(?:\w+:)?mergeCell\s+ref=\"([A-Z]+[0-9]+:[A-Z]+[0-9]+)\"")
+
+@dataclass(frozen=True)
+class _Style:
+    font: str = ""
+    is_struck: bool = False
+    number_format: str = GENERAL
 
 
-def read_xlsx(data: bytes) -> Iterator[FoundSheet]:
-    """Yield each worksheet. Raises FileUnusable if the uncompressed content is too large."""
-    data = _lighten(data)
-    workbook = load_workbook(BytesIO(data), read_only=True, keep_links=False)
-    computed = load_workbook(BytesIO(data), read_only=True, keep_links=False, data_only=True)
-    for sheet, values in zip(workbook.worksheets, computed.worksheets, strict=True):
-        page = cast(ReadOnlyWorksheet, sheet)
-        yield FoundSheet(
-            sheet.title, _list_cells(page, cast(ReadOnlyWorksheet, values)), _find_merged(page)
+@dataclass(frozen=True)
+class _Text:
+    text: str
+    is_struck: bool | None = None
+    """None if the text has no formatting of its own, so that the cell's style decides."""
+
+
+_DEFAULT_STYLE = _Style()
+
+
+def read_xlsx(archive: Archive, book: WorkbookBuilder) -> None:
+    """Read each worksheet, with the stored results of its formulas."""
+    parts = {kind: path for _, kind, path in _list_relationships(archive, "")}
+    main = parts.get("officeDocument", "xl/workbook.xml")
+    workbook = archive.parse(main)
+    related = list(_list_relationships(archive, main))
+    parts = {kind: path for _, kind, path in related}
+    worksheets = {key: path for key, kind, path in related if kind == "worksheet"}
+    if not worksheets:
+        raise ValueError("no worksheets")
+    reader = _SheetReader(
+        archive,
+        book,
+        list(_list_shared_texts(archive, parts.get("sharedStrings", "xl/sharedStrings.xml"))),
+        _read_styles(archive.parse(parts.get("styles", "xl/styles.xml"))),
+        any(element.get("date1904") in _TRUE for element in workbook),
+    )
+    for sheet in workbook.iterfind("{*}sheets/{*}sheet"):
+        key = next((value for name, value in sheet.items() if name.endswith("}id")), "")
+        if key in worksheets:  # otherwise a chart or a macro
+            is_hidden = sheet.get("state", "visible") != "visible"
+            book.start_sheet(sheet.get("name", ""), is_hidden=is_hidden)
+            reader.read_sheet(worksheets[key])
+
+
+def _list_relationships(archive: Archive, part: str) -> Iterator[tuple[str, str, str]]:
+    """Yield the id, type and path of each part that ``part`` refers to."""
+    folder, name = posixpath.split(part)
+    for link in archive.parse(posixpath.join(folder, "_rels", f"{name}.rels")):
+        path = posixpath.join(folder, link.get("Target", "").replace("\\", "/"))
+        yield link.get("Id", ""), posixpath.basename(link.get("Type", "")), posixpath.normpath(path)
+
+
+def _read_styles(root: Element) -> dict[str, _Style]:
+    """Return the cell styles by their index. What a style refers to may be missing."""
+    formats = _BUILT_IN_FORMATS | {
+        element.get("numFmtId", ""): element.get("formatCode", GENERAL)
+        for element in root.iterfind("{*}numFmts/{*}numFmt")
+    }
+    fonts = {
+        str(index): (_get_value(font, "name", ""), _has_strike(font))
+        for index, font in enumerate(root.iterfind("{*}fonts//{*}font"))
+    }
+    return {
+        str(index): _Style(
+            *fonts.get(style.get("fontId", "0"), ("", False)),
+            formats.get(style.get("numFmtId", "0"), GENERAL),
         )
+        for index, style in enumerate(root.iterfind("{*}cellXfs//{*}xf"))
+    }
 
 
-def _lighten(data: bytes) -> bytes:
-    """Repack the workbook without images, converting Strict OOXML namespaces to the usual."""
-    with zipfile.ZipFile(BytesIO(data)) as packed:
-        parts = [one for one in packed.infolist() if "/media/" not in one.filename]
-        if len(parts) > PARTS_AT_MOST or sum(one.file_size for one in parts) > UNPACKED_AT_MOST:
-            raise FileUnusable("unpacks_too_large", most=f"{UNPACKED_AT_MOST // 1024**2} MB")
-        out = BytesIO()
-        with zipfile.ZipFile(out, "w") as light:
-            for one in parts:
-                part = packed.read(one)
-                if _STRICT in part:
-                    for strict, usual in _USUAL:
-                        part = part.replace(strict, usual)
-                light.writestr(one.filename, part)
-    return out.getvalue()
+def _get_value(font: Element, name: str, default: str) -> str:
+    """Return a font's property. One that is present without a value is true."""
+    element = font.find(f"{{*}}{name}")
+    return default if element is None else element.get("val", "true")
 
 
-def _list_cells(
-    page: ReadOnlyWorksheet, computed: ReadOnlyWorksheet
-) -> Iterator[tuple[int, int, SeenCell]]:
-    """Yield the non-empty cells, using each formula's cached result."""
-    values = _list_rows(computed)
-    for number, row in enumerate(_list_rows(page), start=1):
-        results = next(values)
-        for column, cell in enumerate(row, start=1):
-            if cell.value is not None:
-                yield number, column, _read_cell(cell, results[column - 1])
+def _has_strike(font: Element) -> bool:
+    return _get_value(font, "strike", "false") in _TRUE
 
 
-def _list_rows(page: ReadOnlyWorksheet) -> Iterator[tuple[Any, ...]]:
-    # The declared dimensions may be missing or wrong.
-    page.reset_dimensions()
-    return cast(Worksheet, page).iter_rows(min_row=1, max_row=LAST_ROW, max_col=COLUMNS_READ)
+def _list_shared_texts(archive: Archive, part: str) -> Iterator[_Text]:
+    if part in archive:
+        for _, element in archive.stream(part, "end"):
+            if element.tag.endswith("}si"):
+                yield _read_text(element, element.tag.removesuffix("si"))
+                element.clear()
 
 
-def _read_cell(cell: Any, result: Any) -> SeenCell:
-    if result.value is None:
-        return SeenCell(str(cell.value), fault="formula")
-    if result.data_type == "e":
-        return SeenCell(str(result.value), fault="error")
-    if isinstance(result.value, str):
-        return SeenCell(decode_legacy_font(unescape(result.value), result.font.name or ""))
-    return read_value(result.value, result.number_format)
+def _read_text(item: Element, namespace: str) -> _Text:
+    """Read a plain text, or one that consists of runs with their own fonts."""
+    text = item.findtext(f"{namespace}t", "")
+    struck = set()
+    for run in item.findall(f"{namespace}r"):
+        words, font = run.findtext(f"{namespace}t", ""), run.find(f"{namespace}rPr")
+        text += words
+        if words.strip():
+            struck.add(None if font is None else _has_strike(font))
+    if "_x" in text:
+        text = _ESCAPE.sub(lambda match: chr(int(match[1], 16)), text)
+    return _Text(text, False if False in struck else True if struck == {True} else None)
 
 
-def _find_merged(page: ReadOnlyWorksheet) -> Iterator[Merged]:
-    with cast(Any, page)._get_source() as part:  # read-only openpyxl does not expose merged cells
-        for found in _MERGED.finditer(part.read()):
-            left, top, right, bottom = cast(Merged, range_boundaries(found[1].decode()))
-            yield top, left, bottom, right
+def _parse_reference(reference: str) -> tuple[int, int]:
+    """Return the row and column of a reference such as ``C5``."""
+    match = _REFERENCE.fullmatch(reference)
+    if match is None:
+        raise ValueError("no cell reference")
+    column = 0
+    for letter in match[1].upper():
+        column = column * 26 + ord(letter) - ord("A") + 1
+    return int(match[2]), column
+
+
+@dataclass(frozen=True)
+class _SheetReader:
+    archive: Archive
+    book: WorkbookBuilder
+    shared_texts: list[_Text]
+    styles: dict[str, _Style]
+    counts_from_1904: bool
+
+    def read_sheet(self, part: str) -> None:
+        number = 0
+        for _, element in self.archive.stream(part, "end"):
+            if element.tag.endswith("}row"):
+                number = int(float(element.get("r", number + 1)))
+                self._read_row(element, number)
+                element.clear()
+            elif element.tag.endswith("}mergeCell") and ":" in element.get("ref", ""):
+                first, _, last = element.attrib["ref"].partition(":")
+                self.book.merge((*_parse_reference(first), *_parse_reference(last)))
+
+    def _read_row(self, row: Element, number: int) -> None:
+        namespace = row.tag.removesuffix("row")
+        reference, offset = "", 0
+        for cell in row.findall(f"{namespace}c"):
+            # A cell without a reference follows the previous one.
+            reference, offset = (cell.attrib["r"], 0) if cell.get("r") else (reference, offset + 1)
+            if len(cell):
+                column = offset + (_parse_reference(reference)[1] if reference else 0)
+                seen, is_struck = self._read_cell(cell, namespace)
+                self.book.add_cell(number, column, seen, is_struck=is_struck)
+        if row.get("hidden") in _TRUE:
+            self.book.hide_row(number)
+
+    def _read_cell(self, cell: Element, namespace: str) -> tuple[SeenCell, bool]:
+        """Return what a cell shows, and whether it is struck through."""
+        style = self.styles.get(cell.get("s", "0"), _DEFAULT_STYLE)
+        kind, value = cell.get("t", "n"), cell.findtext(f"{namespace}v")
+        if (inline := cell.find(f"{namespace}is")) is not None:
+            text = _read_text(inline, namespace)
+        elif kind == "s" and value:
+            text = self.shared_texts[int(value)]
+        elif kind in ("str", "inlineStr") and value is not None:  # a formula's result may be ""
+            text = _Text(value)
+        elif value:
+            return self._read_value(kind, value, style.number_format), style.is_struck
+        elif (formula := cell.findtext(f"{namespace}f")) is not None:
+            return SeenCell(f"={formula}", fault="formula"), style.is_struck
+        else:
+            text = _Text("")
+        is_struck = style.is_struck if text.is_struck is None else text.is_struck
+        return SeenCell(decode_legacy_font(text.text, style.font)), is_struck
+
+    def _read_value(self, kind: str, value: str, number_format: str) -> SeenCell:
+        if kind == "e":
+            return SeenCell(value, fault="error")
+        if kind == "b":
+            return read_value(value in _TRUE)
+        try:
+            if kind == "d":
+                return read_value(datetime.fromisoformat(value), number_format)
+            return read_serial_number(float(value), number_format, self.counts_from_1904)
+        except ValueError:
+            return SeenCell(value)

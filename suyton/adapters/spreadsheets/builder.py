@@ -1,0 +1,115 @@
+"""Collects the cells that a format's reader finds, and checks the size limits as they arrive."""
+
+from dataclasses import dataclass, field
+
+from suyton.adapters.spreadsheets.cells import (
+    Cell,
+    FileUnusable,
+    Merged,
+    Row,
+    SeenCell,
+    WorksheetPage,
+)
+
+MAX_SHEETS = 40
+MAX_ROWS = 5_000
+"""Non-empty rows, across all worksheets."""
+MAX_COLUMNS = 100
+"""Non-empty columns of one worksheet."""
+MAX_CELLS = 100_000
+"""Non-empty cells, across all worksheets. A merged cell counts once in each row that it spans."""
+MAX_CELL_LENGTH = 10_000
+MAX_CHARACTERS = 5_000_000
+"""The text of all cells. A small file can use one long text in many cells."""
+_TITLE_LENGTH = 100
+"""Longer titles are cut, because every cell's reference repeats the title."""
+
+
+@dataclass
+class _Sheet:
+    title: str
+    is_hidden: bool
+    rows: dict[int, Row] = field(default_factory=dict)
+    columns: set[int] = field(default_factory=set)
+    merged: list[Merged] = field(default_factory=list)
+    hidden_rows: set[int] = field(default_factory=set)
+
+
+class WorkbookBuilder:
+    """Builds the worksheets of one file. Every method raises FileUnusable beyond a limit."""
+
+    def __init__(self) -> None:
+        self._sheets: list[_Sheet] = []
+        self._rows = self._cells = self._characters = 0
+
+    def start_sheet(self, title: str, *, is_hidden: bool = False) -> None:
+        """Begin the worksheet to which the other methods add."""
+        self._sheets.append(_Sheet(title[:_TITLE_LENGTH], is_hidden))
+        _check_limit(len(self._sheets), MAX_SHEETS, "too_many_sheets")
+
+    def add_cell(self, row: int, column: int, seen: SeenCell, *, is_struck: bool = False) -> None:
+        """Add a cell, unless it is blank."""
+        if seen.is_blank:
+            return
+        sheet = self._sheets[-1]
+        reference = place(sheet.title, column, row)
+        if len(seen.text) > MAX_CELL_LENGTH:
+            raise FileUnusable("cell_too_long", cell=reference, most=str(MAX_CELL_LENGTH))
+        if row not in sheet.rows:
+            sheet.rows[row] = {}
+            self._rows += 1
+            _check_limit(self._rows, MAX_ROWS, "too_many_rows")
+        if column not in sheet.columns:
+            sheet.columns.add(column)
+            _check_limit(len(sheet.columns), MAX_COLUMNS, "too_many_columns")
+        self._count(1, seen.text)
+        sheet.rows[row][column] = Cell(reference, seen.text, seen.number, seen.fault, is_struck)
+
+    def hide_row(self, row: int) -> None:
+        """Mark a row as hidden, after its cells were added."""
+        if row in self._sheets[-1].rows:
+            self._sheets[-1].hidden_rows.add(row)
+
+    def merge(self, area: Merged) -> None:
+        """Record a merged range, after its first cell was added. An empty range is ignored."""
+        top, left, bottom, right = area
+        sheet = self._sheets[-1]
+        if left in sheet.rows.get(top, {}) and bottom >= top and right >= left:
+            sheet.merged.append(area)
+
+    def build(self) -> tuple[WorksheetPage, ...]:
+        """Return the worksheets that are not empty."""
+        return tuple(self._build_page(sheet) for sheet in self._sheets if sheet.rows)
+
+    def _build_page(self, sheet: _Sheet) -> WorksheetPage:
+        last_row, last_column = max(sheet.rows), max(sheet.columns)
+        merged = []
+        for top, left, bottom, right in sheet.merged:
+            # Cut to just beyond the filled area, so that callers can walk through a range.
+            area = (top, left, min(bottom, last_row + 1), min(right, last_column + 1))
+            self._count(area[2] - top, sheet.rows[top][left].text)
+            merged.append(area)
+        rows = {number: dict(sorted(row.items())) for number, row in sorted(sheet.rows.items())}
+        return WorksheetPage(
+            sheet.title, rows, tuple(merged), sheet.is_hidden, frozenset(sheet.hidden_rows)
+        )
+
+    def _count(self, cells: int, text: str) -> None:
+        self._cells += cells
+        self._characters += cells * len(text)
+        _check_limit(self._cells, MAX_CELLS, "too_many_cells")
+        _check_limit(self._characters, MAX_CHARACTERS, "too_much_text")
+
+
+def _check_limit(count: int, limit: int, code: str) -> None:
+    if count > limit:
+        raise FileUnusable(code, most=str(limit))
+
+
+def place(title: str, column: int, row: int) -> str:
+    """Format a cell reference, such as ``Sheet!C5``."""
+    letters = ""
+    while column > 0:
+        column, letter = divmod(column - 1, 26)
+        letters = chr(ord("A") + letter) + letters
+    return f"{title}!{letters}{row}" if title else f"{letters}{row}"

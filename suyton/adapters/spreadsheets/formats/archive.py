@@ -1,0 +1,52 @@
+"""Opens the zipped XML that XLSX, ODS and DOCX files consist of."""
+
+from collections.abc import Iterator
+from io import BytesIO
+from typing import Literal
+from xml.etree import ElementTree
+from xml.etree.ElementTree import Element
+from zipfile import ZipFile
+
+from suyton.adapters.spreadsheets.cells import FileUnusable
+
+MAX_UNPACKED_BYTES = 32 * 1024 * 1024
+"""The uncompressed size without pictures. zipfile enforces each part's declared size."""
+
+
+class Archive:
+    """The parts of a file. As in Excel, the case and the slashes of their names do not matter."""
+
+    def __init__(self, data: bytes) -> None:
+        self._zip = ZipFile(BytesIO(data))
+        self._parts = {_normalize(part.filename): part for part in self._zip.infolist()}
+        size = sum(part.file_size for name, part in self._parts.items() if "media/" not in name)
+        if size > MAX_UNPACKED_BYTES:
+            raise FileUnusable("unpacks_too_large", most=f"{MAX_UNPACKED_BYTES // 1024**2} MB")
+
+    def __contains__(self, name: str) -> bool:
+        return _normalize(name) in self._parts
+
+    def read(self, name: str) -> bytes:
+        with self._zip.open(self._parts[_normalize(name)]) as part:
+            return part.read(MAX_UNPACKED_BYTES)
+
+    def parse(self, name: str) -> Element:
+        """Parse a part whole. A missing part is an empty element."""
+        if name not in self:
+            return Element("missing")
+        return ElementTree.parse(self._open_xml(name)).getroot()  # noqa: S314 (has no entities)
+
+    def stream(self, name: str, *events: Literal["start", "end"]) -> Iterator[tuple[str, Element]]:
+        """Yield these events of each element while parsing a part."""
+        return ElementTree.iterparse(self._open_xml(name), events)  # noqa: S314 (has no entities)
+
+    def _open_xml(self, name: str) -> BytesIO:
+        # defusedxml does the same, but with a parser that is several times slower.
+        xml = self.read(name)
+        if b"<!ENTITY" in xml.replace(b"\0", b""):  # without the zeros of UTF-16
+            raise FileUnusable("no_workbook")
+        return BytesIO(xml)
+
+
+def _normalize(name: str) -> str:
+    return name.replace("\\", "/").lstrip("/").lower()
