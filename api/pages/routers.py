@@ -20,7 +20,7 @@ from api.pages.movements import exemplar_work, exemplars, movements
 from api.pages.nominations import (
     nomination_list,
     nominations,
-    proposal_import,
+    proposal_upload,
     proposals,
     prospects,
     subject_records,
@@ -58,7 +58,7 @@ ROUTERS = (
     sheets.files_router,
     sheets.router,
     rules.router,
-    proposal_import.router,
+    proposal_upload.router,
     proposals.router,
     prospects.router,
     honours.router,

@@ -26,6 +26,7 @@ from api.services.background.tasks import (
     TurnoutRelay,
 )
 from api.services.files import FileAccess, PublicChecks, take_in
+from api.services.imports.context import ImportContext
 from api.services.openid_providers import Provider, read_providers
 from api.services.papers.sources import PaperSources
 from api.services.periodic_task import PeriodicTask
@@ -48,6 +49,7 @@ from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.portal.interface import Access
+from suyton.domain.authority import Actor
 from suyton.domain.documents import DocumentReference
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import Ground
@@ -203,6 +205,22 @@ class Container:
         upload_log = self.database.handed_in
         return await run_in_threadpool(
             take_in, self.uploads, upload_log, file, kind, account_id, at
+        )
+
+    def build_import_context(
+        self, actor: Actor, now: datetime, language: Language
+    ) -> ImportContext:
+        return ImportContext(
+            actor=actor,
+            now=now,
+            language=language,
+            database=self.database,
+            rulebooks=self.rulebooks,
+            wording=self.wording,
+            acts=self.acts,
+            many_acts=self.many_acts,
+            file_access=self.file_access,
+            check_name=self.papers.renderer.check_name,
         )
 
     def close_streams(self) -> None:

@@ -110,11 +110,11 @@ async def test_every_fault_is_named_by_its_cell_and_nobody_is_proposed(clerk, to
         page["C11"] = None
         page["A8"] = NAMES[3]
         page["D9"] = "=1+1"
-        page["E10"] = "a" * 30_000
+        page["A10"] = "a" * 2_000
 
     await sign_in(clerk, UNIT)
     shown = await looked_at(clerk, await filled(clerk, wrong), "submission_letter")
-    for cell in ("D5", "E6", "C11", "A8", "D9", "E10"):
+    for cell in ("D5", "E6", "C11", "A8", "D9", "A10"):
         assert re.search(rf"!{cell}[:;]", shown.text), cell
     again = await clerk.post("/proposals/list", data=shown.form("propose").fields)
     assert "Chưa gửi gì" in again.text

@@ -16,7 +16,7 @@ from api.pages.accounts.sign_in import complete_sign_in, is_cross_site_form
 from api.pages.base.act_forms import Offer, Offers, build_form, build_forms, do_act, read_act
 from api.pages.base.context import AnyContext, PageContext, SignedIn
 from api.pages.base.form_handling import form_route, handle_submitted_form
-from api.pages.base.formatting import Options, sort_options_by_name
+from api.pages.base.formatting import Options
 from api.pages.base.forms import (
     AnyReceipt,
     FieldError,
@@ -59,7 +59,6 @@ from suyton.domain.person import (
     PersonStage,
     Relieve,
     midnight,
-    offices,
     parse_office,
 )
 from suyton.domain.request import name_of
@@ -130,17 +129,10 @@ def _build_person_row(person: Person, at: datetime) -> PersonRow:
     return PersonRow(person, held, min(ends, default=None))
 
 
-def list_offices(ctx: PageContext) -> list[Office]:
-    """List the offices that can be assigned in the user's province, units sorted by name."""
-    province = ctx.names.provinces[ctx.find_staffed_province()]
-    units = sort_options_by_name(
-        ctx.names.to_choose(ctx.container.records.list_administered_units(province.id))
-    )
-    return list(offices(province, (one for one, _ in units if ctx.names.is_active(one))))
-
-
 def _offer_offices(ctx: PageContext) -> Offer:
-    given = [(str(one), ctx.office(one)) for one in list_offices(ctx)]
+    given = [
+        (str(one), ctx.office(one)) for one in ctx.names.list_offices(ctx.find_staffed_province())
+    ]
     return Offer({"office": given}, hidden=["replaces"])
 
 

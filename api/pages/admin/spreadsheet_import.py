@@ -6,19 +6,12 @@ only what is new.
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import UTC, datetime
 
 from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.admin.people_import import (
-    list_empty_offices,
-    list_people_columns,
-    plan_people_import,
-)
-from api.pages.admin.unit_import import list_known_units, list_unit_columns, plan_units_import
-from api.pages.base.bulk_acts import REFRESH_SECONDS, derive_bulk_act_id
+from api.pages.base.bulk_acts import REFRESH_SECONDS
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form, store_files
 from api.pages.base.forms import (
@@ -29,15 +22,22 @@ from api.pages.base.forms import (
     FormError,
     Review,
 )
-from api.pages.base.import_steps import (
+from api.services.imports.context import ImportContext
+from api.services.imports.import_steps import (
     AmbiguousName,
     ListOutcome,
-    ListStep,
     describe_import_steps,
     describe_skipped_rows,
+    find_invalid_texts,
     group_cell_errors,
+    run_import_steps,
 )
-from api.pages.nominations.proposal_import import check_text
+from api.services.imports.people_import import (
+    list_empty_offices,
+    list_people_columns,
+    plan_people_import,
+)
+from api.services.imports.unit_import import list_known_units, list_unit_columns, plan_units_import
 from api.services.papers.sources import as_file
 from api.web.files import MEDIA_TYPE
 from api.web.middleware.body_limit import takes_files
@@ -46,7 +46,6 @@ from suyton.adapters.spreadsheets import choice_lists
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
-from suyton.domain import person
 from suyton.domain.authority import Role
 from suyton.domain.documents import DocumentReference
 from suyton.domain.many import ManyActs
@@ -55,17 +54,14 @@ from suyton.wording import LANGUAGES
 
 router = page_router("/lists")
 
-MAX_FOREGROUND_IMPORT = 100
-"""An import with more new items than this runs in the background."""
-
 
 @dataclass(frozen=True)
 class ImportKind:
     """A kind of import: its columns, the template's prefilled rows and its planning function."""
 
     columns: Callable[..., list[Column]]
-    known: Callable[[PageContext], Iterable[Mapping[str, str]]]
-    plan: Callable[[PageContext, Sequence[ListEntry], Form], ListOutcome]
+    known: Callable[[ImportContext], Iterable[Mapping[str, str]]]
+    plan: Callable[[ImportContext, Sequence[ListEntry], Mapping[str, str]], ListOutcome]
     keepers: tuple[Role, ...]
     """The roles that may run the import."""
     then: str
@@ -97,8 +93,8 @@ def download_list_template(what: str, ctx: SignedIn) -> Response:
     written = choice_lists.write(
         (ctx.say("list.title"), ctx.say("list.choices")),
         ctx.term("entry_list_how", what),
-        listing.columns(ctx, ctx.language),
-        listing.known(ctx),
+        listing.columns(ctx.importer, ctx.language),
+        listing.known(ctx.importer),
     )
     return as_file(written, MEDIA_TYPE, f"{what}.xlsx")
 
@@ -133,19 +129,19 @@ async def enter_list(what: str, ctx: SignedIn) -> Response:
             raise FormError("file_missing", f"{PAPER_FIELD}{what}_list")
         try:
             with ctx.container.file_access.opened(ctx.actor, papers[0].sha256, ctx.now) as content:
-                filled = choice_lists.read_list(content, listing.columns(ctx, *LANGUAGES))
+                filled = choice_lists.read_list(content, listing.columns(ctx.importer, *LANGUAGES))
         except FileUnusable as error:
             outcome.faults.append(CellError("", f"cell_fault.{error.code}", error.facts))
         else:
             outcome.faults += _check_cells(filled)
             if not outcome.faults:
-                outcome = listing.plan(ctx, filled.rows, form)
+                outcome = listing.plan(ctx.importer, filled.rows, form.starting("alike:"))
             # Ask about similar names first: the answers may resolve what looks like an error.
             hashes = [step.content_hash for step in outcome.steps]
             is_unseen = form.asks_for_review or not form.confirms(hashes)
             if outcome.doubts or (is_unseen and not outcome.faults):
                 summary = (
-                    *describe_import_steps(ctx, outcome),
+                    *describe_import_steps(ctx.importer, outcome),
                     *describe_skipped_rows(ctx, filled.passed),
                 )
                 raise ConfirmationNeeded(Review(summary, "province/list_review.html", hashes))
@@ -155,7 +151,9 @@ async def enter_list(what: str, ctx: SignedIn) -> Response:
     async def submit(form: Form) -> AnyReceipt | ManyActs | None:
         papers = await store_files(ctx, form)
         await run_in_threadpool(plan, papers, form)
-        return await _run_import_steps(ctx, what, form.key, outcome.steps, papers)
+        return await run_import_steps(
+            ctx.importer, what, form.key, outcome.steps, papers, _next_page(ctx, what)
+        )
 
     def then(done: object) -> str:
         return f"/lists/{what}/{done.id}" if isinstance(done, ManyActs) else _next_page(ctx, what)
@@ -172,34 +170,6 @@ def _next_page(ctx: PageContext, what: str) -> str:
     """Return the URL to go to after an import; after units, an administrator continues setup."""
     admin_scopes = ctx.actor.scopes(Role.ADMINISTRATOR, ctx.now)
     return "/tasks" if what == "units" and admin_scopes else IMPORT_KINDS[what].then
-
-
-async def _run_import_steps(
-    ctx: PageContext,
-    what: str,
-    key: str,
-    steps: Sequence[ListStep],
-    papers: tuple[DocumentReference, ...],
-) -> AnyReceipt | ManyActs | None:
-    """Run the import steps in order, in the background if there are many."""
-    if sum(len(step.whom) for step in steps) <= MAX_FOREGROUND_IMPORT:
-        receipts = [await step.take(key) for step in steps]
-        return receipts[-1] if receipts else None
-    if what == "people":  # a background task cannot ask for the passkey
-        person.PROCEDURE.check_proved(ctx.actor)
-    names = {str(nth): step.whom[0] for nth, step in enumerate(steps)}
-    many = ManyActs(
-        id=derive_bulk_act_id(ctx, key),
-        account_id=ctx.actor.account_id,
-        act=f"enter_{what}",
-        case_ids=tuple(names),
-        back=_next_page(ctx, what),
-        beat_at=datetime.now(UTC),
-        names=names,
-        papers=papers,
-    )
-    await ctx.container.many_acts.begin(many, lambda nth, _: steps[int(nth)].take(key), at_once=1)
-    return many
 
 
 @router.get("/{what}/{many_id}")
@@ -223,8 +193,4 @@ def _check_cells(filled: FilledList) -> Iterable[CellError]:
     """Yield an error for each cell that is unreadable or fails text validation."""
     for row in filled.rows:
         yield from row.faults
-        for column, text in row.values.items():
-            try:
-                check_text(column, text)
-            except FormError as error:
-                yield row.fault(column, f"fault.{error.code}", **error.facts)
+        yield from find_invalid_texts(row)

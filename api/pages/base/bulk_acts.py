@@ -6,7 +6,6 @@ from datetime import UTC, datetime
 from functools import partial
 from typing import Any
 from urllib.parse import urlencode
-from uuid import NAMESPACE_URL, uuid5
 
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
@@ -26,6 +25,7 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route, store_files
 from api.pages.base.forms import Form, FormError, local_path, parse_count
 from api.pages.base.grouping import group_by
+from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.queries.explanations import judge_for_reader
 from api.services.visibility import may_read_nomination
 from api.web.middleware.body_limit import takes_files
@@ -70,11 +70,6 @@ def bulk_act_url(act: str, back: str, ids: Sequence[str], **more: str) -> str:
     """Return the URL of the review of a bulk act; `more` prefills its form."""
     params = {"act": act, "back": back, **more, "nomination_id": ids}
     return f"/many?{urlencode(params, doseq=True)}"
-
-
-def derive_bulk_act_id(ctx: PageContext, key: str) -> str:
-    """Derive a bulk act's id from the form's idempotency key, so that resubmitting is harmless."""
-    return uuid5(NAMESPACE_URL, update_id(ctx.actor.account_id, key)).hex
 
 
 @router.get("")
@@ -274,7 +269,7 @@ async def begin_many_acts(ctx: SignedIn, form: Form) -> ManyActs:
     if not ids:
         raise FormError("no_case_ticked")
     many = ManyActs(
-        id=derive_bulk_act_id(ctx, form.key),
+        id=derive_bulk_act_id(ctx.actor.account_id, form.key),
         account_id=ctx.actor.account_id,
         act=form.act,
         case_ids=ids,

@@ -34,6 +34,8 @@ from api.pages.base.forms import (
 )
 from api.pages.base.menu import REFERENCE_MENU, CountedBookmark, MenuItem, build_work_menu
 from api.pages.base.nomination_filter import parse_past_day, read_filter
+from api.services.imports.context import ImportContext
+from api.services.queries.display_names import Names
 from api.services.queries.explanations import DeadlineSources
 from api.services.visibility import (
     check_visible,
@@ -49,7 +51,7 @@ from api.web.auth.identity import identify_browser, language_of
 from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import Container, container_of
 from api.web.exemplars import find_exemplar
-from api.web.templating import Names, case_address, case_at
+from api.web.templating import case_address, case_at
 from suyton.adapters.persistence.form_drafts import FormDraft
 from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
 from suyton.adapters.persistence.personal import Bookmark, Sidebar
@@ -128,6 +130,11 @@ class PageContext(Words):
     def register_year(self) -> int:
         """The year under which today's papers are numbered and filed."""
         return self.today.year
+
+    @cached_property
+    def importer(self) -> ImportContext:
+        """The context in which the user imports a list."""
+        return self.container.build_import_context(self.actor, self.now, self.language)
 
     @property
     def is_signed_in(self) -> bool:

@@ -9,13 +9,13 @@ from functools import cached_property, partial
 
 from api.pages.base.forms import PAPER_FIELD, FieldError, FormError
 from api.services.queries.case_names import replace_ids_with_names
+from api.services.queries.display_names import Names
 from api.services.queries.finding_text import (
     format_entry_actor,
     format_needed_change,
     format_refusal_facts,
 )
 from api.web.container import Container
-from api.web.templating import Names
 from suyton.adapters.persistence.register_queries import DecisionLine
 from suyton.domain.alphabet import vietnamese_sort_key
 from suyton.domain.audit import (

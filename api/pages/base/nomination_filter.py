@@ -9,7 +9,7 @@ from starlette.datastructures import QueryParams
 
 from api.pages.base.forms import find_choice, parse_year
 from api.schemas.fields import MAX_SEARCH_LENGTH, MOST_NAMES
-from api.web.templating import Names
+from api.services.queries.display_names import Names
 from suyton.adapters.persistence.nomination_queries import (
     CaseListRow,
     CaseOrder,

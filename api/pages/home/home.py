@@ -20,10 +20,11 @@ from api.pages.base.grouping import group_by
 from api.pages.base.nomination_filter import STATIONS, STATIONS_HERE, parse_sort_order
 from api.pages.decisions.signing_options import find_signing_options, print_url
 from api.pages.nominations.nomination_list import ROWS, list_bulk_acts
-from api.pages.rounds.rounds import may_propose, own_units, rulebook_of
+from api.pages.rounds.rounds import own_units, rulebook_of
 from api.pages.sittings import convening
 from api.services.papers.of_decisions import with_expected_prizes
 from api.services.queries.explanations import judge_for_reader
+from api.services.queries.open_awards import may_propose
 from api.services.visibility import check_visible, may_read, may_read_nomination
 from api.web.routing import page_router
 from suyton.adapters.persistence.nomination_queries import (

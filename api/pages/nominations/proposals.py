@@ -3,7 +3,6 @@
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from itertools import product
 from typing import Any
 from urllib.parse import urlencode
 
@@ -22,23 +21,31 @@ from api.pages.base.forms import (
     FormErrors,
     Refusal,
     Review,
-    check_capitals,
-    find_choice,
     parse_year,
     read_all,
     read_posted_form,
 )
 from api.pages.base.reviews import check_reviewed
-from api.pages.rounds.rounds import may_propose
 from api.services.acts.openings import choose_nomination_rulebook, draft_nomination
 from api.services.acts.printable_text import check_printable
-from api.services.acts.proposal_defaults import whom
 from api.services.papers.of_nominations import NominationPaper, render_unsent_paper
 from api.services.papers.sources import Ending, Reader
 from api.services.queries.explanations import (
     EligibilityShown,
     build_eligibility_response,
     judge_for_reader,
+)
+from api.services.queries.open_awards import (
+    AwardOpening,
+    list_award_openings,
+    list_unit_awards,
+    may_propose,
+)
+from api.services.typed_proposals import (
+    fill_candidature,
+    lacks_occupation,
+    lacks_state_order,
+    suggest_spelling,
 )
 from api.services.visibility import check_visible, may_read
 from api.web.middleware.body_limit import takes_files
@@ -54,12 +61,10 @@ from suyton.domain.nomination.candidature import (
     Candidature,
     check_dated,
     resolve_candidature_route,
-    with_achievement,
 )
 from suyton.domain.nomination.nomination import check_dossier, nomination_id
 from suyton.domain.nomination.particulars import (
     Honorific,
-    Particulars,
     asks_for_order,
 )
 from suyton.domain.nomination.requests import Propose
@@ -75,7 +80,6 @@ from suyton.domain.rules.terms import (
     Station,
     SubjectKind,
 )
-from suyton.domain.units.kinds import is_for
 from suyton.domain.units.organisation import Province
 
 router = page_router()
@@ -87,15 +91,8 @@ Drafts = Sequence[tuple[str, str]]
 # --- open awards ---
 
 
-@dataclass(frozen=True)
-class OpenAwards:
-    """Awards for which a unit may put somebody forward now: in its bloc's round, or all year."""
-
-    unit_id: str
-    year: int
-    kind: CommendationKind
-    awards: tuple[AwardRule, ...]
-    round: BlocRound | None = None
+class OpenAwards(AwardOpening):
+    """An opening with links to its proposal forms."""
 
     def address(self, award_id: str) -> str:
         """Return the URL of the proposal form for one of the awards."""
@@ -114,40 +111,15 @@ def proposal_form_url(round_: BlocRound | None, wanted: Candidature) -> str:
 
 def openings(ctx: PageContext) -> list[OpenAwards]:
     """List the awards that the user's units may propose today, bloc rounds first."""
-    held = ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)
-    units = sorted(filter(ctx.names.is_active, held))
-    rounds = ctx.container.records.rounds_under_way(ctx.visibility.round_ids)
-    return [
-        *(opening for unit in units for one in rounds for opening in _in_round(ctx, one, unit)),
-        *(opening for unit in units for opening in _all_year(ctx, unit)),
-    ]
-
-
-def _in_round(ctx: PageContext, round_: BlocRound, unit: str) -> Iterator[OpenAwards]:
-    if may_propose(round_, unit):
-        rulebook = ctx.container.rulebooks.of(round_)
-        awards = _awards(ctx, unit, rulebook, CommendationKind.MERIT, True)
-        yield OpenAwards(unit, round_.year, CommendationKind.MERIT, awards, round_)
-
-
-def _all_year(ctx: PageContext, unit: str) -> Iterator[OpenAwards]:
-    rules = ctx.container.rulebooks.in_force(ctx.container.records.province_of(unit).id)
-    for year, kind in product(rules.years_worked_on(ctx.today), CommendationKind):
-        if awards := _awards(ctx, unit, rules.for_case(kind, year, ctx.today), kind, False):
-            yield OpenAwards(unit, year, kind, awards)
-
-
-def _awards(
-    ctx: PageContext, unit_id: str, rulebook: Rulebook, kind: CommendationKind, in_bloc: bool
-) -> tuple[AwardRule, ...]:
-    """List the unit's awards of this kind whose route starts in a bloc, or outside one."""
-    unit_kind = ctx.names.histories.of(unit_id).kind
-    return tuple(
-        rule
-        for rule in rulebook.awards
-        if is_for(rule, unit_kind)
-        and any((way[0] is Station.BLOC) is in_bloc for way in rule.ways(kind).values())
+    found = list_award_openings(
+        ctx.container.records,
+        ctx.container.rulebooks,
+        ctx.names,
+        ctx.visibility,
+        ctx.actor,
+        ctx.now,
     )
+    return [OpenAwards(**vars(opening)) for opening in found]
 
 
 # --- the form of one award -----------------------------------------------------------------------
@@ -326,7 +298,12 @@ def _render_proposal_form(
             wanted.unit_id,
             wanted.year,
             wanted.kind,
-            _awards(ctx, wanted.unit_id, requirements.rulebook, wanted.kind, round_ is not None),
+            list_unit_awards(
+                ctx.names.histories.of(wanted.unit_id).kind,
+                requirements.rulebook,
+                wanted.kind,
+                in_bloc=round_ is not None,
+            ),
             round_,
         ),
     )
@@ -479,7 +456,7 @@ def _check_papers(
 
 def check_order(wanted: Candidature, rule: AwardRule) -> None:
     """Raise FormError if the award needs the name of a state order and none is given."""
-    if asks_for_order(rule) and not wanted.particulars.state_order:
+    if lacks_state_order(wanted, rule):
         raise FormError("missing", "state_order")
 
 
@@ -558,15 +535,13 @@ def _check_named(
 
 def check_subject_capitals(wanted: Candidature, form: Form) -> None:
     """Raise FormError for a name in capitals, unless a record supplies its spelling."""
-    typed = " ".join(form.text("subject_name").split())
-    if typed and strip_namesake_suffix(wanted.subject_name) == strip_namesake_suffix(typed):
-        is_person = wanted.subject_kind in NEVER_THE_UNIT
-        check_capitals(typed, "subject_name", is_person=is_person)
+    if better := suggest_spelling(wanted, form.text("subject_name")):
+        raise FormError("in_capitals", "subject_name", better=better)
 
 
 def check_occupation(wanted: Candidature) -> None:
     """Raise FormError if an individual has no occupation: the yearly statistics need it."""
-    if wanted.subject_kind is SubjectKind.INDIVIDUAL and wanted.occupation is None:
+    if lacks_occupation(wanted):
         raise FormError("missing", "occupation")
 
 
@@ -581,45 +556,13 @@ def read_candidature(
         Unknown: the user may not read the unit's record, which the form would reveal.
     """
     check_visible(may_read(ctx.visibility, unit_id), "unit", unit_id)
-    kind = find_choice(CommendationKind, typed.text("kind")) or CommendationKind.MERIT
-    subject_kind = find_choice(SubjectKind, typed.text("subject_kind")) or SubjectKind.COLLECTIVE
-    name = typed.text("subject_name")
-    if name and (mark := typed.text("namesake")):
-        name = f"{name} ({mark})"
-    subject_id, subject_name = whom(ctx.container.database, unit_id, ctx.names.unit(unit_id), name)
-    candidature = Candidature(
+    base = Candidature(
         unit_id=unit_id,
         award_id=award_id,
         year=round_.year if round_ else parse_year(typed.text("year")),
         round_id=round_.id if round_ else "",
-        kind=kind,
-        subject_kind=subject_kind,
-        subject_id=subject_id,
-        subject_name=subject_name,
-        occupation=find_choice(Occupation, typed.text("occupation")),
-        particulars=_particulars_of(typed, subject_kind, subject_name),
-        ground_id=typed.text("ground_id"),
-        achievement_name=typed.text("achievement"),
         initiatives=typed.many("initiatives"),
     )
-    is_deed = bool(candidature.achievement_name)
-    return with_achievement(
-        candidature, ctx.container.records.achievements_of(unit_id) if is_deed else ()
-    )
-
-
-def _particulars_of(typed: Form, kind: SubjectKind, name: str) -> Particulars:
-    """Read the particulars (address, honorific, post…) that apply to this kind of subject."""
-    order = typed.text("state_order")
-    if not name:
-        return Particulars(state_order=order)
-    particulars = Particulars(address=typed.text("address"), state_order=order)
-    if kind is not SubjectKind.INDIVIDUAL:
-        return particulars
-    return replace(
-        particulars,
-        honorific=find_choice(Honorific, typed.text("honorific")),
-        post=typed.text("post"),
-        nationality=typed.text("nationality"),
-        is_posthumous=typed.text("is_posthumous") == "yes",
+    return fill_candidature(
+        ctx.container.database, base, ctx.names.unit(unit_id), typed.starting("")
     )

@@ -8,12 +8,13 @@ from api.pages.base.act_forms import read_opening
 from api.pages.base.context import AnyDay, PageContext, SignedIn
 from api.pages.base.form_handling import form_route, store_files
 from api.pages.base.forms import AnyReceipt, Form, parse_year
+from api.services.queries.planned_year import find_year_to_plan
 from api.services.visibility import may_read, may_read_round
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from suyton.domain.authority import Role, bloc_year_scope
 from suyton.domain.openings import YearWithPlan, YearWithScores
-from suyton.domain.round.bloc_round import PROCEDURE, RoundAct, RoundStage, round_id
+from suyton.domain.round.bloc_round import PROCEDURE, RoundAct, RoundStage
 from suyton.domain.units.blocs import PROCEDURE as ROTATION
 from suyton.domain.units.blocs import BlocYearStage, plan_bloc_year, rotation_order
 from suyton.domain.units.changes import own_scopes, scopes
@@ -82,10 +83,7 @@ def show_bloc(bloc_id: str, ctx: SignedIn) -> Response:
 
 
 def year_to_plan(ctx: PageContext) -> int:
-    """Return the first working year in which no bloc has a round, or else the last one."""
-    ids = (round_id(bloc, year) for bloc in ctx.names.blocs for year in ctx.years)
-    begun = {one.year for one in ctx.container.records.rounds_by_id(ids).values()}
-    return next((one for one in ctx.years if one not in begun), ctx.years[-1])
+    return find_year_to_plan(ctx.container.records, ctx.names.blocs, ctx.years)
 
 
 def _list_years_to_appoint(

@@ -33,6 +33,7 @@ from api.pages.rounds.ballots import (
 )
 from api.services.papers.of_meetings import RoundPaper, round_papers
 from api.services.queries.explanations import find_rulebook
+from api.services.queries.open_awards import may_propose
 from api.web.routing import page_router
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.adapters.persistence.transactions import read_all
@@ -43,7 +44,6 @@ from suyton.domain.ballot.ballot import Ballot, Meeting, PaperPart, Tally
 from suyton.domain.ballot.ballot import parts as paper_parts
 from suyton.domain.ballot.published import Revealing
 from suyton.domain.ballot.ties import is_due
-from suyton.domain.errors import DomainError
 from suyton.domain.nomination import incidents
 from suyton.domain.nomination.explanation import vote_rules
 from suyton.domain.nomination.limits import ExplanationLine
@@ -58,7 +58,6 @@ from suyton.domain.round.bloc_round import (
     BlocRound,
     RoundAct,
     RoundStage,
-    check_may_propose,
     scopes,
 )
 from suyton.domain.round.plan import list_target_awards
@@ -83,15 +82,6 @@ def own_units(ctx: PageContext, round_: BlocRound) -> tuple[str, ...]:
     """List the member units of which the user is an officer."""
     held = ctx.acting_person.scopes(Role.UNIT_OFFICER, ctx.now)
     return tuple(line.unit_id for line in round_.scores if line.unit_id in held)
-
-
-def may_propose(round_: BlocRound, unit_id: str) -> bool:
-    """Return whether the round still accepts a nomination from this unit."""
-    try:
-        check_may_propose(round_, unit_id)
-    except DomainError:
-        return False
-    return True
 
 
 def open_acts(ctx: PageContext, round_: BlocRound, unit_id: str = "") -> tuple[RoundAct, ...]:

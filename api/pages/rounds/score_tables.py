@@ -22,8 +22,8 @@ from api.pages.base.forms import (
     parse_criterion_points,
     parse_score,
 )
-from api.pages.base.import_steps import describe_skipped_rows
 from api.pages.rounds import rounds
+from api.services.imports.import_steps import describe_skipped_rows
 from api.services.visibility import may_read_round
 from api.web.middleware.body_limit import MOST_FIELDS, takes_files
 from api.web.routing import page_router

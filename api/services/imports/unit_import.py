@@ -5,17 +5,15 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from api.pages.base.context import PageContext
-from api.pages.base.formatting import sort_options_by_name
-from api.pages.base.forms import Form
-from api.pages.base.import_steps import (
+from api.services.imports.context import ImportContext
+from api.services.imports.import_steps import (
     ImportNameMatcher,
     ListOutcome,
     ListStep,
     find_capitals,
     find_unprintable,
 )
-from api.pages.rounds.blocs import year_to_plan
+from api.services.queries.planned_year import find_year_to_plan
 from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.names import KnownNames
@@ -34,9 +32,9 @@ FOUNDED_AT_ONCE = 200
 """The number of units created per transaction, limited because other writers wait for it."""
 
 
-def list_unit_columns(ctx: PageContext, *languages: Language) -> list[Column]:
+def list_unit_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
     """List the columns of the spreadsheet of units."""
-    say = ctx.container.wording.say
+    say = ctx.wording.say
     places = {
         say(language, f"page.bloc_page.{place}"): place
         for language in languages
@@ -52,12 +50,12 @@ def list_unit_columns(ctx: PageContext, *languages: Language) -> list[Column]:
     ]
 
 
-def list_known_units(ctx: PageContext) -> Iterator[dict[str, str]]:
+def list_known_units(ctx: ImportContext) -> Iterator[dict[str, str]]:
     """Yield a template row for each active unit, with its bloc in the year being planned."""
-    now = year_to_plan(ctx)
-    year = [one for one in ctx.container.database.units.bloc_years() if one.year == now]
-    for unit_id, name in sort_options_by_name(ctx.names.to_choose(_own_units(ctx))):
-        unit = ctx.names.histories.of(unit_id)
+    now = find_year_to_plan(ctx.database.records, ctx.names.blocs, ctx.years)
+    year = [one for one in ctx.database.units.bloc_years() if one.year == now]
+    for unit_id in ctx.names.list_active_units(ctx.province_id):
+        unit, name = ctx.names.histories.of(unit_id), ctx.names.unit(unit_id)
         row = {"name": name, "short_name": unit.short_name_on(ctx.today)}
         if kind := unit.kind or guess_kind(name):
             row["kind"] = ctx.term("unit_kind", kind)
@@ -67,26 +65,27 @@ def list_known_units(ctx: PageContext) -> Iterator[dict[str, str]]:
                 places = {bloc.leader_unit_id: LEADER, bloc.deputy_unit_id: DEPUTY}
                 if place := places.get(unit_id):
                     row["place"] = ctx.say(f"page.bloc_page.{place}")
-        if ctx.names.is_active(unit_id):
-            yield row
+        yield row
 
 
-def _own_units(ctx: PageContext) -> dict[str, UnitHistory]:
+def _own_units(ctx: ImportContext) -> dict[str, UnitHistory]:
     """Return only this province's units, since another province may use the same names."""
-    kept = ctx.container.records.list_administered_units(ctx.province_id)
+    kept = ctx.database.records.list_administered_units(ctx.province_id)
     return {one: ctx.names.histories.of(one) for one in kept}
 
 
-def plan_units_import(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
+def plan_units_import(
+    ctx: ImportContext, rows: Sequence[ListEntry], answers: Mapping[str, str]
+) -> ListOutcome:
     """Plan the import: new units, then new blocs, then each bloc's members."""
     outcome = ListOutcome()
-    own, bloc_ids = _own_units(ctx), ctx.container.records.list_administered_blocs(ctx.province_id)
+    own, bloc_ids = _own_units(ctx), ctx.database.records.list_administered_blocs(ctx.province_id)
     named = {one: (*it.every_name, it.short_name_on(ctx.today)) for one, it in own.items()}
     units = ImportNameMatcher(
-        named, ctx.names.histories.by_id, ctx.province_id, form, outcome.doubts
+        named, ctx.names.histories.by_id, ctx.province_id, answers, outcome.doubts
     )
     named = {one: (ctx.names.blocs[one].name,) for one in bloc_ids}
-    blocs = ImportNameMatcher(named, ctx.names.blocs, ctx.province_id, form, outcome.doubts)
+    blocs = ImportNameMatcher(named, ctx.names.blocs, ctx.province_id, answers, outcome.doubts)
 
     listed = [(units.find_code(row.values["name"]), row) for row in rows]
     outcome.faults += _check_units(ctx, listed)
@@ -103,18 +102,18 @@ def plan_units_import(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -
             row = next(iter(joined.values()))
             outcome.faults += find_capitals(row, "bloc")
             outcome.faults += find_unprintable(ctx, row, "bloc")
-            found = partial(ctx.container.acts.found_bloc, ctx.actor, name=row.values["bloc"])
+            found = partial(ctx.acts.found_bloc, ctx.actor, name=row.values["bloc"])
             outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
-    known = set(map(_sort_members, ctx.container.database.units.bloc_years()))
+    known = set(map(_sort_members, ctx.database.units.bloc_years()))
     years = [_plan_year(ctx, bloc_id, joined, known) for bloc_id, joined in members.items()]
     outcome.faults += [one for one in years if isinstance(one, CellError)]
     outcome.steps += [one for one in years if isinstance(one, ListStep)]
     return outcome
 
 
-def _enter_units(ctx: PageContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[ListStep]:
+def _enter_units(ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[ListStep]:
     """Yield the steps that create new units and update the kind of existing ones."""
-    acts, new = ctx.container.acts, []
+    acts, new = ctx.acts, []
     for unit_id, row in listed:
         known, name = ctx.names.histories.by_id.get(unit_id), row.values["name"]
         kind = UnitKind(row.values["kind"]) if row.values["kind"] else None
@@ -130,7 +129,7 @@ def _enter_units(ctx: PageContext, listed: Sequence[tuple[str, ListEntry]]) -> I
 
 
 def _plan_year(
-    ctx: PageContext, bloc_id: str, joined: Mapping[str, ListEntry], known: set[BlocYear]
+    ctx: ImportContext, bloc_id: str, joined: Mapping[str, ListEntry], known: set[BlocYear]
 ) -> ListStep | CellError | None:
     """Plan a bloc's members and leaders for the year; return None if they are unchanged."""
     row = next(iter(joined.values()))
@@ -140,11 +139,17 @@ def _plan_year(
     )
     if len(leaders) != 1 or len(deputies) != 1:
         return row.fault("bloc", "cell_fault.leaders")
-    year = BlocYear(bloc_id, year_to_plan(ctx), leaders[0], deputies[0], tuple(joined))
+    year = BlocYear(
+        bloc_id,
+        find_year_to_plan(ctx.database.records, ctx.names.blocs, ctx.years),
+        leaders[0],
+        deputies[0],
+        tuple(joined),
+    )
     if _sort_members(year) in known:
         return None
     wanted = {"leaders": (leaders[0], deputies[0]), "members": tuple(joined)}
-    rotate = partial(ctx.container.acts.rotate_bloc, ctx.actor, bloc_id=bloc_id, year=year.year)
+    rotate = partial(ctx.acts.rotate_bloc, ctx.actor, bloc_id=bloc_id, year=year.year)
     named = row.values["bloc"]
     before = (one for one in known if (one.bloc_id, one.year) == (bloc_id, year.year))
     if left := [
@@ -159,7 +164,9 @@ def _sort_members(year: BlocYear) -> BlocYear:
     return replace(year, member_unit_ids=tuple(sorted(year.member_unit_ids)))
 
 
-def _check_units(ctx: PageContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[CellError]:
+def _check_units(
+    ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]]
+) -> Iterator[CellError]:
     """Yield errors for missing or invalid names, duplicate units and taken short names."""
     names = KnownNames(
         {

@@ -2,17 +2,21 @@
 
 from collections.abc import Container, Coroutine, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
+from datetime import UTC, datetime
 from functools import partial
-from typing import Any
+from typing import Any, Protocol
 
-from api.pages.base.context import PageContext
-from api.pages.base.forms import Form
-from api.pages.base.grouping import group_by
+from api.services.bulk_act_id import derive_bulk_act_id
+from api.services.imports.context import ImportContext
+from api.services.text_limits import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
 from suyton.adapters.spreadsheets.choice_lists import ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import SkippedRow
+from suyton.domain import person
 from suyton.domain.audit import Receipt, sum_of
+from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import NameHasLineBreak, SignUnprintable
+from suyton.domain.many import ManyActs
 from suyton.domain.names import KnownNames, fix_all_caps
 
 
@@ -75,20 +79,20 @@ class ImportNameMatcher:
         known: Mapping[str, Iterable[str]],
         taken: Container[str],
         province_id: str,
-        form: Form,
+        answers: Mapping[str, str],
         doubts: list[AmbiguousName],
     ) -> None:
         self._known = KnownNames(known)
         self._names = {code: next(iter(names)) for code, names in known.items()}
         self._taken, self._province_id = taken, province_id
-        self._form, self._doubts = form, doubts
+        self._answers, self._doubts = answers, doubts
 
     def find_code(self, name: str) -> str:
         """Return the existing or a new code for a name, and remember it for later rows."""
         alike = "" if self._known.find(name) else self._known.find_alike(name)
         if alike in self._names:  # stored already, not just in an earlier row
             doubt = AmbiguousName(name, alike, self._names[alike])
-            answer = self._form.text(doubt.field)
+            answer = self._answers.get(name)
             if answer == alike:
                 self._known.add(alike, name)
             elif answer != NEW and doubt not in self._doubts:
@@ -96,6 +100,16 @@ class ImportNameMatcher:
         code = self._known.find_code(name, self._taken, self._province_id)
         self._known.add(code, name)
         return code
+
+
+def find_invalid_texts(row: ListEntry) -> Iterator[CellError]:
+    """Yield an error for each value that is too long or has control characters."""
+    for column, text in row.values.items():
+        most = MAX_TEXT_LENGTH if column == "summary" else MAX_LINE_LENGTH
+        if len(text) > most:
+            yield row.fault(column, "fault.text_too_long", most=str(most))
+        elif UNPRINTABLE.search(text):
+            yield row.fault(column, "fault.text_unprintable")
 
 
 def find_capitals(row: ListEntry, column: str, *, is_person: bool = False) -> Iterator[CellError]:
@@ -106,19 +120,58 @@ def find_capitals(row: ListEntry, column: str, *, is_person: bool = False) -> It
         yield row.fault(column, "fault.in_capitals", better=better)
 
 
-def find_unprintable(ctx: PageContext, row: ListEntry, *columns: str) -> Iterator[CellError]:
+def find_unprintable(ctx: ImportContext, row: ListEntry, *columns: str) -> Iterator[CellError]:
     """Yield an error for each name in a row that cannot be printed on a paper."""
     for column in columns:
         try:
-            ctx.container.papers.renderer.check_name(row.values[column])
+            ctx.check_name(row.values[column])
         except (SignUnprintable, NameHasLineBreak) as refusal:
             yield row.fault(column, f"error.{refusal.code}", **refusal.facts)
+
+
+MAX_FOREGROUND_IMPORT = 100
+"""An import with more new items than this runs in the background."""
+
+
+async def run_import_steps(
+    ctx: ImportContext,
+    what: str,
+    key: str,
+    steps: Sequence[ListStep],
+    papers: tuple[DocumentReference, ...],
+    next_page: str,
+) -> Receipt | ManyActs | None:
+    """Run the import steps in order, in the background if there are many."""
+    if sum(len(step.whom) for step in steps) <= MAX_FOREGROUND_IMPORT:
+        receipts = [await step.take(key) for step in steps]
+        return receipts[-1] if receipts else None
+    if what == "people":  # a background task cannot ask for the passkey
+        person.PROCEDURE.check_proved(ctx.actor)
+    names = {str(nth): step.whom[0] for nth, step in enumerate(steps)}
+    many = ManyActs(
+        id=derive_bulk_act_id(ctx.actor.account_id, key),
+        account_id=ctx.actor.account_id,
+        act=f"enter_{what}",
+        case_ids=tuple(names),
+        back=next_page,
+        beat_at=datetime.now(UTC),
+        names=names,
+        papers=papers,
+    )
+    await ctx.many_acts.begin(many, lambda nth, _: steps[int(nth)].take(key), at_once=1)
+    return many
 
 
 MAX_NAMES_SHOWN = 12
 
 
-def describe_import_steps(ctx: PageContext, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
+class Translator(Protocol):
+    """A context that formats messages in the user's language."""
+
+    def say(self, key: str, /, **facts: object) -> str: ...
+
+
+def describe_import_steps(ctx: ImportContext, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
     """Yield the preview rows: each kind of step with its count and names."""
     by_kind: dict[str, list[str]] = {}
     doubtful = {one.name for one in outcome.doubts}
@@ -132,10 +185,11 @@ def describe_import_steps(ctx: PageContext, outcome: ListOutcome) -> Iterator[tu
 
 
 def describe_skipped_rows(
-    ctx: PageContext, passed: Sequence[SkippedRow]
+    ctx: Translator, passed: Sequence[SkippedRow]
 ) -> Iterator[tuple[str, str]]:
     """Yield preview rows for the skipped spreadsheet rows, grouped by reason."""
-    for why, alike in group_by(passed, lambda one: one.why).items():
+    for why in dict.fromkeys(one.why for one in passed):
+        alike = (one for one in passed if one.why == why)
         rows = [f"{one.place} “{one.text[:MAX_ROW_CHARS_SHOWN]}”" for one in alike]
         yield ctx.say(f"passed_as.{why}", count=len(rows)), _shorten(ctx, rows, MAX_NAMES_SHOWN)
 
@@ -143,13 +197,13 @@ def describe_skipped_rows(
 MAX_ROW_CHARS_SHOWN = 60
 
 
-def _shorten(ctx: PageContext, named: Sequence[str], most: int) -> str:
+def _shorten(ctx: Translator, named: Sequence[str], most: int) -> str:
     shown = "; ".join(named[:most])
     more = len(named) - most
     return ctx.say("page.entry_list.more", names=shown, count=more) if more > 0 else shown
 
 
-def group_cell_errors(ctx: PageContext, faults: Iterable[CellError]) -> list[str]:
+def group_cell_errors(ctx: Translator, faults: Iterable[CellError]) -> list[str]:
     """Format each distinct error once, with the cells in which it occurs."""
     places: dict[str, list[str]] = {}
     for one in faults:

@@ -1,34 +1,26 @@
 """Bulk proposals from a spreadsheet, with papers shared by all its rows.
 
-Each row is parsed and validated as the form of a single proposal. Nothing is submitted until all
+Each row is validated like a single proposal. Nothing is submitted until all
 rows are valid; then each becomes a case of its own.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import suppress
 from dataclasses import dataclass, fields, replace
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 from itertools import chain
 from urllib.parse import urlencode
 
-from starlette.concurrency import run_in_threadpool
-from starlette.datastructures import FormData
-from starlette.responses import RedirectResponse, Response
-
-from api.pages.base.bulk_acts import derive_bulk_act_id
-from api.pages.base.context import PageContext, SignedIn
-from api.pages.base.form_handling import handle_submitted_form, store_files
-from api.pages.base.forms import ConfirmationNeeded, Form, FormError, Refusal, read_posted_form
-from api.pages.base.grouping import group_by
-from api.pages.base.import_steps import describe_skipped_rows, group_cell_errors
-from api.pages.nominations import proposals
-from api.schemas.fields import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
-from api.services.papers.sources import as_file
+from api.services.imports.context import ImportContext
+from api.services.imports.import_steps import find_invalid_texts
 from api.services.queries.explanations import judge_for_reader
 from api.services.queries.finding_text import format_finding, format_refusal_facts
-from api.web.files import MEDIA_TYPE
-from api.web.middleware.body_limit import takes_files
-from api.web.routing import page_router
+from api.services.queries.open_awards import AwardOpening, list_award_openings
+from api.services.typed_proposals import (
+    fill_candidature,
+    lacks_occupation,
+    lacks_state_order,
+    suggest_spelling,
+)
 from suyton.adapters.spreadsheets import choice_lists
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
@@ -36,9 +28,9 @@ from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import SkippedRow
 from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import AlreadyProposed, DomainError, Unknown
+from suyton.domain.errors import AlreadyProposed, DomainError
 from suyton.domain.many import ManyActs
-from suyton.domain.names import canonicalize_name
+from suyton.domain.names import canonicalize_name, has_visible_text
 from suyton.domain.nomination.appraisal import decisive_findings
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.particulars import (
@@ -55,8 +47,6 @@ from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
 from suyton.domain.short_forms import guess_occupation
 from suyton.wording import LANGUAGES, Language
 
-router = page_router("/proposals/list")
-
 ACT = "propose"
 LIST = "proposal_list"
 """The paper kind of the uploaded spreadsheet, which is not added to any dossier."""
@@ -71,35 +61,38 @@ class BulkProposalOffer:
     unit_id: str
     year: int
     kind: CommendationKind
-    openings: tuple[proposals.OpenAwards, ...]
+    openings: tuple[AwardOpening, ...]
 
     @property
     def address(self) -> str:
         """The URL of the upload page."""
-        return f"{router.prefix}?{self.asked}"
+        return f"/proposals/list?{self.query}"
 
     @property
-    def asked(self) -> str:
+    def query(self) -> str:
         return urlencode({"unit_id": self.unit_id, "year": self.year, "kind": self.kind.value})
 
     @property
     def awards(self) -> Mapping[str, AwardRule]:
         return {rule.id: rule for one in self.openings for rule in one.awards}
 
-    def opening(self, award_id: str) -> proposals.OpenAwards:
+    def opening(self, award_id: str) -> AwardOpening:
         """Return the opening that includes this award."""
         return next(one for one in self.openings if award_id in {rule.id for rule in one.awards})
 
 
-def list_offers(ctx: PageContext) -> tuple[BulkProposalOffer, ...]:
+def list_offers(ctx: ImportContext) -> tuple[BulkProposalOffer, ...]:
     """List the bulk proposals that the user may submit today."""
-    found = group_by(proposals.openings(ctx), lambda one: (one.unit_id, one.year, one.kind))
-    return tuple(BulkProposalOffer(*key, every) for key, every in found.items())
+    openings = list_award_openings(
+        ctx.database.records, ctx.rulebooks, ctx.names, ctx.visibility, ctx.actor, ctx.now
+    )
+    grouped: dict[tuple[str, int, CommendationKind], list[AwardOpening]] = {}
+    for opening in openings:
+        grouped.setdefault((opening.unit_id, opening.year, opening.kind), []).append(opening)
+    return tuple(BulkProposalOffer(*key, tuple(alike)) for key, alike in grouped.items())
 
 
-def _find_bulk_offer(
-    ctx: PageContext, unit_id: str, year: str, kind: str
-) -> BulkProposalOffer | None:
+def find_offer(ctx: ImportContext, unit_id: str, year: str, kind: str) -> BulkProposalOffer | None:
     """Return the first offer that matches the arguments; an empty one matches any."""
     fit = (
         one
@@ -139,13 +132,15 @@ POSTS = (
 """Alternative column headings that offices use in their own lists."""
 
 
-def _columns(ctx: PageContext, offer: BulkProposalOffer, *languages: Language) -> list[Column]:
+def list_proposal_columns(
+    ctx: ImportContext, offer: BulkProposalOffer, *languages: Language
+) -> list[Column]:
     """List the columns, named like the form's fields, with choices in these languages."""
     rules = offer.awards.values()
 
     def choices(vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
         every = list(dict.fromkeys(codes))
-        say = ctx.container.wording.term
+        say = ctx.wording.term
         return {say(language, vocabulary, one): one for language in languages for one in every}
 
     grounds = {
@@ -197,7 +192,7 @@ def _columns(ctx: PageContext, offer: BulkProposalOffer, *languages: Language) -
 
 
 def _particulars(
-    ctx: PageContext,
+    ctx: ImportContext,
     rules: Iterable[AwardRule],
     choices: Callable[[str, Iterable[str]], Mapping[str, str]],
 ) -> list[Column]:
@@ -215,7 +210,7 @@ def _particulars(
     return [
         Column(
             one.name,
-            ctx.field(ACT, one.name),
+            ctx.say(f"field.{one.name}"),
             24,
             offered.get(one.name, {}),
             also_headed=("Giới tính",) if one.name == "honorific" else (),
@@ -226,31 +221,15 @@ def _particulars(
     ]
 
 
-@router.get(".xlsx")
-def download_proposal_template(
-    ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = ""
-) -> Response:
-    """Download the spreadsheet, prefilled with the unit's subjects that have a record."""
-    offer = _find_bulk_offer(ctx, unit_id, year, kind)
-    if offer is None:
-        return RedirectResponse("/proposals", 303)
-    columns = _columns(ctx, offer, ctx.language)
-    people = ctx.container.database.subject_records.subjects_of(offer.unit_id)
-    titles = (ctx.say("list.title"), ctx.say("list.choices"))
-    written = choice_lists.write(
-        titles,
-        ctx.say("list.hint", unit=ctx.names.unit(offer.unit_id)),
-        columns,
-        [_fill_known_row(ctx, one) for one in people if one.id != offer.unit_id],
-    )
-    return as_file(
-        written, MEDIA_TYPE, f"danh-sach-de-nghi-{offer.year}-{offer.unit_id}-{offer.kind}.xlsx"
-    )
+def list_known_subjects(ctx: ImportContext, offer: BulkProposalOffer) -> list[dict[str, str]]:
+    """List a template row for each of the unit's subjects that has a record."""
+    subjects = ctx.database.subject_records.subjects_of(offer.unit_id)
+    return [_fill_known_row(ctx, one) for one in subjects if one.id != offer.unit_id]
 
 
-def _fill_known_row(ctx: PageContext, one: Subject) -> dict[str, str]:
+def _fill_known_row(ctx: ImportContext, one: Subject) -> dict[str, str]:
     """Build a template row from a subject's record."""
-    initiatives = ctx.container.database.subject_records.record(one.id).initiatives
+    initiatives = ctx.database.subject_records.record(one.id).initiatives
     return {
         "subject_name": one.name,
         "subject_kind": ctx.term("subject_kind", one.kind),
@@ -259,6 +238,15 @@ def _fill_known_row(ctx: PageContext, one: Subject) -> dict[str, str]:
 
 
 # --- parsing and validation ---
+
+
+@dataclass(frozen=True)
+class SharedAchievement:
+    """The achievement and its period, which all proposals of a list share."""
+
+    name: str = ""
+    first_day: date | None = None
+    last_day: date | None = None
 
 
 @dataclass(frozen=True)
@@ -305,7 +293,10 @@ class ParsedProposalList:
 
 
 def read_list(
-    ctx: PageContext, offer: BulkProposalOffer, form: Form, papers: tuple[DocumentReference, ...]
+    ctx: ImportContext,
+    offer: BulkProposalOffer,
+    shared: SharedAchievement,
+    papers: tuple[DocumentReference, ...],
 ) -> ParsedProposalList:
     """Parse and validate the spreadsheet among ``papers``, without submitting anything."""
     needed = [rule.papers(offer.kind) for rule in offer.awards.values()]
@@ -315,23 +306,18 @@ def read_list(
         return ParsedProposalList(of_all)
 
     try:
-        rows, blank, passed = _read_proposing_rows(ctx, offer, form, sheet)
+        rows, blank, passed = _read_proposing_rows(ctx, offer, shared, sheet)
     except FileUnusable as error:
         file_error = CellError("", f"cell_fault.{error.code}", error.facts)
         return ParsedProposalList(of_all, faults=(file_error,))
     listed: dict[str, ListedProposal] = {}
     faults: list[CellError] = []
     for row in rows:
-        if row.faults:
-            faults += row.faults
-            continue
-        try:
-            one = _read_row(ctx, offer, form, row)
-            if one.wanted.nomination_id in listed:
-                raise FormError("listed_twice", "subject_name")
-            listed[one.wanted.nomination_id] = one
-        except (FormError, DomainError) as error:
-            faults += _to_cell_errors(ctx, row, error)
+        found = row.faults or list(find_invalid_texts(row)) or _read_row(ctx, offer, shared, row)
+        if isinstance(found, list):
+            faults += found
+        elif listed.setdefault(found.wanted.nomination_id, found) is not found:
+            faults.append(row.fault("subject_name", "fault.listed_twice"))
     required = (
         offer.awards[one.wanted.award_id].papers(offer.kind, one.wanted.ground_id)
         for one in listed.values()
@@ -343,16 +329,19 @@ def read_list(
 
 
 def _read_proposing_rows(
-    ctx: PageContext, offer: BulkProposalOffer, form: Form, sheet: DocumentReference
+    ctx: ImportContext,
+    offer: BulkProposalOffer,
+    shared: SharedAchievement,
+    sheet: DocumentReference,
 ) -> tuple[list[ListEntry], int, tuple[SkippedRow, ...]]:
     """Return the rows that propose someone, the number that do not, and the skipped rows.
 
     Raises FileUnusable.
     """
-    if offer.kind is CommendationKind.SUDDEN and not form.text("achievement"):
+    if offer.kind is CommendationKind.SUDDEN and not shared.name:
         raise FileUnusable("deed_missing")
-    with ctx.container.file_access.opened(ctx.actor, sheet.sha256, ctx.now) as content:
-        filled = choice_lists.read_list(content, _columns(ctx, offer, *LANGUAGES))
+    with ctx.file_access.opened(ctx.actor, sheet.sha256, ctx.now) as content:
+        filled = choice_lists.read_list(content, list_proposal_columns(ctx, offer, *LANGUAGES))
     proposing = [
         row for row in filled.rows if row.faults or row.values["award_id"] or row.values["summary"]
     ]
@@ -364,62 +353,75 @@ def _read_proposing_rows(
 
 
 def _read_row(
-    ctx: PageContext, offer: BulkProposalOffer, form: Form, row: ListEntry
-) -> ListedProposal:
-    """Parse a row as the form of one proposal. Raises FormError or DomainError."""
-    values = dict(row.values)
-    for column, text in values.items():
-        check_text(column, text)
-    rule = offer.awards.get(values["award_id"])
-    if rule is None:
-        raise FormError("missing", "award_id")
-    values["subject_kind"] = values["subject_kind"] or _default_subject_kind(rule)
-    values["ground_id"] = _find_ground_id(rule, values["subject_kind"], values.get("ground_id", ""))
-    initiatives = values.pop("initiatives", "")
-    opening = offer.opening(rule.id)
-    values["year"] = str(opening.year)
-    filled = Form(FormData([*(one for one in form.typed if one[0] not in values), *values.items()]))
-    summary = filled.needed("subject_name") and filled.needed("summary")
-    candidature = proposals.read_candidature(ctx, filled, opening.round, offer.unit_id, rule.id)
-    proposals.check_subject_capitals(candidature, filled)
-    proposals.check_occupation(candidature)
-    proposals.check_order(candidature, rule)
-    candidature = replace(
+    ctx: ImportContext, offer: BulkProposalOffer, shared: SharedAchievement, row: ListEntry
+) -> ListedProposal | list[CellError]:
+    """Read a row as one proposal, or return its errors."""
+    needed = ("award_id", "subject_name", "summary")
+    if empty := [column for column in needed if not has_visible_text(row.values[column])]:
+        return [row.fault(column, "fault.missing") for column in empty]
+    try:
+        candidature = _build_candidature(ctx, offer, shared, row)
+        errors = list(_check_candidature(offer.awards[candidature.award_id], candidature, row))
+        initiatives = _find_initiative_ids(ctx, candidature, row.values.get("initiatives", ""))
+        if unknown := [name for name, id_ in initiatives.items() if not id_]:
+            errors.append(row.fault("initiatives", "fault.initiative_unknown", given=unknown[0]))
+        candidature = replace(candidature, initiatives=tuple(initiatives.values()))
+        return errors or _judge_row(ctx, candidature, row.values["summary"])
+    except DomainError as error:
+        column = next((one for one in error.concerns if one in row.places), "subject_name")
+        facts = format_refusal_facts(ctx.wording, ctx.language, error.facts)
+        return [row.fault(column, f"error.{error.code}", **facts)]
+
+
+def _build_candidature(
+    ctx: ImportContext, offer: BulkProposalOffer, shared: SharedAchievement, row: ListEntry
+) -> Candidature:
+    rule = offer.awards[row.values["award_id"]]
+    subject_kind = row.values["subject_kind"] or _default_subject_kind(rule)
+    typed = {
+        **row.values,
+        "subject_kind": subject_kind,
+        "ground_id": _find_ground_id(rule, subject_kind, row.values.get("ground_id", "")),
+        "achievement": shared.name,
+    }
+    base = Candidature(offer.unit_id, rule.id, offer.year, kind=offer.kind)
+    candidature = fill_candidature(ctx.database, base, ctx.names.unit(offer.unit_id), typed)
+    round_ = offer.opening(rule.id).round
+    return replace(
         candidature,
-        achieved_from=filled.optional_day("achieved_from"),
-        achieved_to=filled.optional_day("achieved_to"),
-        initiatives=_resolve_initiatives(ctx, candidature, initiatives),
+        round_id=round_.id if round_ else "",
+        achieved_from=shared.first_day,
+        achieved_to=shared.last_day,
     )
-    return _judge_row(ctx, candidature, summary)
 
 
-def _judge_row(ctx: PageContext, candidature: Candidature, summary: str) -> ListedProposal:
+def _check_candidature(
+    rule: AwardRule, candidature: Candidature, row: ListEntry
+) -> Iterator[CellError]:
+    """Yield the errors that the form of a single proposal would report."""
+    if (ground := row.values.get("ground_id")) and not candidature.ground_id:
+        yield row.fault("ground_id", "fault.ground_of_another", given=ground)
+    if better := suggest_spelling(candidature, row.values["subject_name"]):
+        yield row.fault("subject_name", "fault.in_capitals", better=better)
+    if lacks_occupation(candidature):
+        yield row.fault("occupation", "fault.missing")
+    if lacks_state_order(candidature, rule):
+        yield row.fault("state_order", "fault.missing")
+
+
+def _judge_row(ctx: ImportContext, candidature: Candidature, summary: str) -> ListedProposal:
     """Evaluate a row's eligibility. Raises the DomainError that proposing it would."""
     try:
-        case = ctx.container.acts.openings.build_nomination_case(
-            Propose(ctx.actor, summary), candidature
-        )
+        case = ctx.acts.openings.build_nomination_case(Propose(ctx.actor, summary), candidature)
     except AlreadyProposed:
         return ListedProposal(candidature, summary)
-    records = ctx.container.database.subject_records
+    records = ctx.database.subject_records
     verdict = judge_for_reader(
         records, case.nomination, case.rulebook, ctx.now, ctx.visibility
     ).verdict
     why = () if verdict.answer is Answer.ELIGIBLE else decisive_findings(verdict, verdict.answer)
-    findings = (
-        format_finding(ctx.container.wording, ctx.language, one.code, dict(one.facts))
-        for one in why
-    )
+    findings = (format_finding(ctx.wording, ctx.language, one.code, dict(one.facts)) for one in why)
     return ListedProposal(candidature, summary, verdict.answer, tuple(findings))
-
-
-def check_text(column: str, text: str) -> None:
-    """Raise FormError if the text is too long or has unprintable characters."""
-    most = MAX_TEXT_LENGTH if column == "summary" else MAX_LINE_LENGTH
-    if len(text) > most:
-        raise FormError("text_too_long", column, most=str(most))
-    if UNPRINTABLE.search(text):
-        raise FormError("text_unprintable", column)
 
 
 def _default_subject_kind(rule: AwardRule) -> str:
@@ -429,120 +431,25 @@ def _default_subject_kind(rule: AwardRule) -> str:
 
 
 def _find_ground_id(rule: AwardRule, subject: str, name: str) -> str:
-    """Return the id of the award's ground with this name, or raise FormError.
-
-    Without a name the id is empty, and the rules pick the closest ground.
-    """
-    if not name:
-        return ""
+    """Return the id of the award's ground with this name, or "" if there is none."""
     fit = (one.id for one in rule.grounds if one.name_vi == name and subject in one.subjects)
-    if found := next(fit, ""):
-        return found
-    raise FormError("ground_of_another", "ground_id", given=name)
+    return next(fit, "")
 
 
-def _resolve_initiatives(ctx: PageContext, candidature: Candidature, text: str) -> tuple[str, ...]:
-    """Resolve initiative names, one per line, to the ids in the subject's record."""
+def _find_initiative_ids(ctx: ImportContext, candidature: Candidature, text: str) -> dict[str, str]:
+    """Map initiative names, one per line, to their ids in the subject's record, or to ""."""
     if not text:
-        return ()
-    records = ctx.container.database.subject_records
+        return {}
+    records = ctx.database.subject_records
     honoured = candidature.subject_id or candidature.unit_id
     known = honoured in {one.id for one in records.subjects_of(candidature.unit_id)}
     on_record = records.record(honoured).initiatives if known else ()
     by_name = {canonicalize_name(one.name): one.id for one in on_record}
-    names = [one for one in text.splitlines() if canonicalize_name(one) not in by_name]
-    if names:
-        raise FormError("initiative_unknown", "initiatives", given=names[0])
-    return tuple(by_name[canonicalize_name(one)] for one in text.splitlines())
+    return {name: by_name.get(canonicalize_name(name), "") for name in text.splitlines()}
 
 
-def _to_cell_errors(
-    ctx: PageContext, row: ListEntry, error: FormError | DomainError
-) -> Iterator[CellError]:
-    """Convert an error into cell errors, placed at the name if it concerns no single cell."""
-    if isinstance(error, FormError):
-        for one in error.faults:
-            at = one.field if one.field in row.places else "subject_name"
-            yield row.fault(at, f"fault.{one.code}", **one.facts)
-        return
-    at = next((one for one in error.concerns if one in row.places), "subject_name")
-    facts = format_refusal_facts(ctx.container.wording, ctx.language, error.facts)
-    yield row.fault(at, f"error.{error.code}", **facts)
-
-
-# --- the upload page ---
-
-
-@router.get("")
-def show_proposal_upload(
-    ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = "", again: str = ""
-) -> Response:
-    """Show the upload page; ``again`` reuses the files of an earlier bulk proposal."""
-    offer = _find_bulk_offer(ctx, unit_id, year, kind)
-    if offer is None:
-        return RedirectResponse("/proposals", 303)
-    ctx.place = offer.address
-    ctx.refusal = ctx.begun()
-    if again:
-        papers = ctx.container.database.personal.find_many_acts(ctx.actor.account_id, again).papers
-        ctx.refusal = Refusal("", Form(FormData({"act": ACT})), 200, papers=papers)
-    return _render_upload_page(ctx, offer)
-
-
-def _render_upload_page(
-    ctx: PageContext, offer: BulkProposalOffer, read: ParsedProposalList | None = None
-) -> Response:
-    if read is None:
-        read = read_list(ctx, offer, ctx.sent, ctx.refusal.papers if ctx.refusal else ())
-    return ctx.page(
-        "nomination/proposal_list.html",
-        offer=offer,
-        others=[one for one in list_offers(ctx) if one.unit_id == offer.unit_id],
-        read=read,
-        faults=group_cell_errors(ctx, read.faults),
-        passed=[*describe_skipped_rows(ctx, read.passed)],
-    )
-
-
-@router.post("")
-@takes_files
-async def send_proposal_list(ctx: SignedIn) -> Response:
-    """Preview the uploaded list, and on confirmation submit all its proposals."""
-    typed = await read_posted_form(ctx.request)
-    params = (typed.text(one) for one in ("unit_id", "year", "kind"))
-    offer = await run_in_threadpool(_find_bulk_offer, ctx, *params)
-    if offer is None:
-        return RedirectResponse("/proposals", 303)
-    ctx.place = offer.address
-    ctx.about = ctx.say("page.proposal_list.title")
-    personal = ctx.container.database.personal
-    read: ParsedProposalList | None = None
-
-    async def doing(form: Form) -> ManyActs:
-        nonlocal read
-        papers = await store_files(ctx, form)
-        many_id = derive_bulk_act_id(ctx, form.key)
-        with suppress(Unknown):  # on a resubmission the proposals already exist
-            many = await run_in_threadpool(personal.find_many_acts, ctx.actor.account_id, many_id)
-            if many.papers == papers:
-                return many
-        read = await run_in_threadpool(read_list, ctx, offer, form, papers)
-        if form.asks_for_review or read.faults or read.lacking or not read.new:
-            raise ConfirmationNeeded
-        if not form.confirms(one.content_hash for one in read.new):
-            raise FormError("plan_changed")
-        return await _begin_many(ctx, offer, many_id, read, papers)
-
-    return await handle_submitted_form(
-        ctx,
-        doing,
-        then=lambda many: f"/many/{many.id}",
-        again=lambda: _render_upload_page(ctx, offer, read),
-    )
-
-
-async def _begin_many(
-    ctx: PageContext,
+async def start_proposals(
+    ctx: ImportContext,
     offer: BulkProposalOffer,
     many_id: str,
     read: ParsedProposalList,
@@ -567,8 +474,8 @@ async def _begin_many(
 
     async def propose(case_id: str, key: str) -> Receipt:
         one = new[case_id]
-        openings = ctx.container.acts.openings
+        openings = ctx.acts.openings
         return await openings.propose(ctx.actor, key, one.wanted, one.summary, dossier)
 
-    await ctx.container.many_acts.begin(many, propose)
+    await ctx.many_acts.begin(many, propose)
     return many

@@ -1,14 +1,12 @@
 """Import of people and their offices from a spreadsheet."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import partial
 
-from api.pages.accounts.accounts import list_offices
-from api.pages.base.context import PageContext
-from api.pages.base.forms import Form
-from api.pages.base.import_steps import ListOutcome, ListStep, find_capitals, find_unprintable
-from api.pages.nominations.proposal_import import NAMES
+from api.services.imports.context import ImportContext
+from api.services.imports.import_steps import ListOutcome, ListStep, find_capitals, find_unprintable
+from api.services.imports.proposal_import import NAMES
 from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.authority import Role
@@ -21,12 +19,12 @@ SEATS = 9
 """The number of template rows for a council without members. Rows left empty are skipped."""
 
 
-def list_people_columns(ctx: PageContext, *languages: Language) -> list[Column]:
+def list_people_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
     """List the columns of the spreadsheet of people."""
     given = {
         _name_office(ctx, one, language): str(one)
         for language in languages
-        for one in list_offices(ctx)
+        for one in ctx.names.list_offices(ctx.find_staffed_province())
     }
     return [
         Column("name", ctx.say("page.people.name"), 36, is_needed=True, also_headed=NAMES),
@@ -35,16 +33,16 @@ def list_people_columns(ctx: PageContext, *languages: Language) -> list[Column]:
     ]
 
 
-def _name_office(ctx: PageContext, office: Office, language: Language) -> str:
-    role = ctx.container.wording.term(language, "role", office.role)
+def _name_office(ctx: ImportContext, office: Office, language: Language) -> str:
+    role = ctx.wording.term(language, "role", office.role)
     return f"{role}, {ctx.names.scope(office.role, office.scope_id)}"
 
 
-def list_empty_offices(ctx: PageContext) -> Iterator[dict[str, str]]:
+def list_empty_offices(ctx: ImportContext) -> Iterator[dict[str, str]]:
     """Yield template rows for each required office that nobody holds."""
-    people = ctx.container.database.people.every(ctx.find_staffed_province())
+    people = ctx.database.people.every(ctx.find_staffed_province())
     held = {Office(one.role, one.scope_id) for person in people for one in person.held(ctx.now)}
-    for one in list_offices(ctx):
+    for one in ctx.names.list_offices(ctx.find_staffed_province()):
         if one.role in {*NEEDED, Role.UNIT_OFFICER} and one not in held:
             for _ in range(SEATS if one.role is Role.COUNCIL_MEMBER else 1):
                 yield {"office": _name_office(ctx, one, ctx.language)}
@@ -55,14 +53,17 @@ def _make_login(name: str) -> str:
     return slugify_name(name).replace("-", ".")
 
 
-def plan_people_import(ctx: PageContext, rows: Sequence[ListEntry], form: Form) -> ListOutcome:
+def plan_people_import(
+    ctx: ImportContext, rows: Sequence[ListEntry], answers: Mapping[str, str]
+) -> ListOutcome:
     """Plan the import: admit new people from today, and appoint existing ones to the office."""
-    outcome, acts = ListOutcome(), ctx.container.acts
-    known = {
-        one.login: one for one in ctx.container.database.people.every(ctx.find_staffed_province())
-    }
+    outcome, acts = ListOutcome(), ctx.acts
+    known = {one.login: one for one in ctx.database.people.every(ctx.find_staffed_province())}
     owners = {login: one.name for login, one in known.items()}
-    roles = {str(one): _name_office(ctx, one, ctx.language) for one in list_offices(ctx)}
+    roles = {
+        str(one): _name_office(ctx, one, ctx.language)
+        for one in ctx.names.list_offices(ctx.find_staffed_province())
+    }
     for row in rows:
         name, login, office = (row.values[one] for one in ("name", "login", "office"))
         login = login.lower()

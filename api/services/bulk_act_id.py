@@ -1,0 +1,10 @@
+"""Derives the ids of bulk acts."""
+
+from uuid import NAMESPACE_URL, uuid5
+
+from workflows.base.ids import update_id
+
+
+def derive_bulk_act_id(account_id: str, key: str) -> str:
+    """Derive a bulk act's id from its idempotency key, so that resubmitting is harmless."""
+    return uuid5(NAMESPACE_URL, update_id(account_id, key)).hex

@@ -1,0 +1,1 @@
+"""Imports of units, people and proposals from spreadsheets, for the pages and the API."""

@@ -1,0 +1,67 @@
+"""The user and the dependencies of one import."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from datetime import date, datetime
+from functools import cached_property
+
+from api.services.acts.dispatcher import Acts
+from api.services.background.tasks import ManyActsRunner
+from api.services.files import FileAccess
+from api.services.queries.display_names import Names
+from api.services.visibility import province_for, staffed_province, visibility_of
+from suyton.adapters.persistence.database import Database
+from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.domain.authority import Actor
+from suyton.domain.calendar import HANOI
+from suyton.ports import Rulebooks
+from suyton.wording import Language, Wording
+
+
+@dataclass
+class ImportContext:
+    """Who imports a list, when and in which language, and the services that the import needs."""
+
+    actor: Actor
+    now: datetime
+    language: Language
+    database: Database
+    rulebooks: Rulebooks
+    wording: Wording
+    acts: Acts
+    many_acts: ManyActsRunner
+    file_access: FileAccess
+    check_name: Callable[[str], None]
+    """Raises SignUnprintable or NameHasLineBreak for a name that papers cannot print."""
+
+    @property
+    def today(self) -> date:
+        return self.now.astimezone(HANOI).date()
+
+    @cached_property
+    def names(self) -> Names:
+        return Names(self.database.records, self.database.accounts, self.today)
+
+    @cached_property
+    def visibility(self) -> Visibility:
+        return visibility_of(self.database.records, self.actor, self.now)
+
+    @cached_property
+    def province_id(self) -> str:
+        """The province whose rules apply to the user."""
+        return province_for(self.database.records, self.actor, self.now)
+
+    @cached_property
+    def years(self) -> tuple[int, ...]:
+        """The province's working years."""
+        return self.rulebooks.in_force(self.province_id).years_worked_on(self.today)
+
+    def find_staffed_province(self) -> str:
+        """Return the province in whose central offices the user works, or raise Unknown."""
+        return staffed_province(self.names.provinces.values(), self.actor, self.now)
+
+    def say(self, key: str, /, **facts: object) -> str:
+        return self.wording.say(self.language, key, **facts)
+
+    def term(self, vocabulary: str, code: object) -> str:
+        return self.wording.term(self.language, vocabulary, str(code))

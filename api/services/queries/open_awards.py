@@ -1,0 +1,76 @@
+"""Lists the awards that a user's units may propose today."""
+
+from dataclasses import dataclass
+from datetime import datetime
+from itertools import product
+
+from api.services.queries.display_names import Names
+from suyton.adapters.persistence.nomination_queries import Visibility
+from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.domain.authority import Actor, Role
+from suyton.domain.calendar import HANOI
+from suyton.domain.errors import DomainError
+from suyton.domain.round.bloc_round import BlocRound, check_may_propose
+from suyton.domain.rules.rulebook import AwardRule, Rulebook
+from suyton.domain.rules.terms import CommendationKind, Station, UnitKind
+from suyton.domain.units.kinds import is_for
+from suyton.ports import Rulebooks
+
+
+@dataclass(frozen=True)
+class AwardOpening:
+    """Awards for which a unit may put somebody forward now: in its bloc's round, or all year."""
+
+    unit_id: str
+    year: int
+    kind: CommendationKind
+    awards: tuple[AwardRule, ...]
+    round: BlocRound | None = None
+
+
+def may_propose(round_: BlocRound, unit_id: str) -> bool:
+    """Return whether the round still accepts a nomination from this unit."""
+    try:
+        check_may_propose(round_, unit_id)
+    except DomainError:
+        return False
+    return True
+
+
+def list_award_openings(
+    records: RegisterQueries,
+    rulebooks: Rulebooks,
+    names: Names,
+    visibility: Visibility,
+    actor: Actor,
+    now: datetime,
+) -> list[AwardOpening]:
+    """List the awards that the actor's units may propose today, bloc rounds first."""
+    units = sorted(filter(names.is_active, actor.scopes(Role.UNIT_OFFICER, now)))
+    today, merit = now.astimezone(HANOI).date(), CommendationKind.MERIT
+    openings = []
+    for unit, round_ in product(units, records.rounds_under_way(visibility.round_ids)):
+        if may_propose(round_, unit):
+            unit_kind = names.histories.of(unit).kind
+            awards = list_unit_awards(unit_kind, rulebooks.of(round_), merit, in_bloc=True)
+            openings.append(AwardOpening(unit, round_.year, merit, awards, round_))
+    for unit in units:
+        rules = rulebooks.in_force(records.province_of(unit).id)
+        unit_kind = names.histories.of(unit).kind
+        for year, kind in product(rules.years_worked_on(today), CommendationKind):
+            rulebook = rules.for_case(kind, year, today)
+            if awards := list_unit_awards(unit_kind, rulebook, kind, in_bloc=False):
+                openings.append(AwardOpening(unit, year, kind, awards))
+    return openings
+
+
+def list_unit_awards(
+    unit_kind: UnitKind | None, rulebook: Rulebook, kind: CommendationKind, *, in_bloc: bool
+) -> tuple[AwardRule, ...]:
+    """List a unit's awards of this kind whose route starts in a bloc, or outside one."""
+    return tuple(
+        rule
+        for rule in rulebook.awards
+        if is_for(rule, unit_kind)
+        and any((way[0] is Station.BLOC) is in_bloc for way in rule.ways(kind).values())
+    )

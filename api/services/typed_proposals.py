@@ -1,0 +1,83 @@
+"""Builds and checks a candidature from typed fields: a page's form, or a row of a list."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from enum import StrEnum
+from typing import TypeVar
+
+from api.services.acts.proposal_defaults import whom
+from suyton.adapters.persistence.database import Database
+from suyton.domain.names import fix_all_caps, strip_namesake_suffix
+from suyton.domain.nomination.candidature import Candidature, with_achievement
+from suyton.domain.nomination.particulars import Honorific, Particulars, asks_for_order
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.terms import NEVER_THE_UNIT, CommendationKind, Occupation, SubjectKind
+
+EnumT = TypeVar("EnumT", bound=StrEnum)
+
+
+def fill_candidature(
+    database: Database, base: Candidature, unit_name: str, fields: Mapping[str, str]
+) -> Candidature:
+    """Add the typed fields, which may be incomplete, to a candidature.
+
+    Unrecognised choices fall back to their defaults.
+    """
+    kind = _find_member(CommendationKind, fields.get("kind")) or base.kind
+    subject_kind = _find_member(SubjectKind, fields.get("subject_kind")) or base.subject_kind
+    name = fields.get("subject_name", "")
+    if name and (mark := fields.get("namesake")):
+        name = f"{name} ({mark})"
+    subject_id, subject_name = whom(database, base.unit_id, unit_name, name)
+    candidature = replace(
+        base,
+        kind=kind,
+        subject_kind=subject_kind,
+        subject_id=subject_id,
+        subject_name=subject_name,
+        occupation=_find_member(Occupation, fields.get("occupation")),
+        particulars=_read_particulars(fields, subject_kind, subject_name),
+        ground_id=fields.get("ground_id", ""),
+        achievement_name=fields.get("achievement", ""),
+    )
+    known = database.records.achievements_of(base.unit_id) if candidature.achievement_name else ()
+    return with_achievement(candidature, known)
+
+
+def _find_member(members: Iterable[EnumT], text: str | None) -> EnumT | None:
+    return next((member for member in members if member == text), None)
+
+
+def _read_particulars(fields: Mapping[str, str], kind: SubjectKind, name: str) -> Particulars:
+    """Read the particulars (address, honorific, post…) that apply to this kind of subject."""
+    order = fields.get("state_order", "")
+    if not name:
+        return Particulars(state_order=order)
+    particulars = Particulars(address=fields.get("address", ""), state_order=order)
+    if kind is not SubjectKind.INDIVIDUAL:
+        return particulars
+    return replace(
+        particulars,
+        honorific=_find_member(Honorific, fields.get("honorific")),
+        post=fields.get("post", ""),
+        nationality=fields.get("nationality", ""),
+        is_posthumous=fields.get("is_posthumous") == "yes",
+    )
+
+
+def suggest_spelling(candidature: Candidature, typed_name: str) -> str:
+    """Return the usual spelling of a name typed in capitals, unless a record supplies one."""
+    typed = " ".join(typed_name.split())
+    if strip_namesake_suffix(candidature.subject_name) != strip_namesake_suffix(typed):
+        return ""
+    better = fix_all_caps(typed, is_person=candidature.subject_kind in NEVER_THE_UNIT)
+    return "" if better == typed else better
+
+
+def lacks_occupation(candidature: Candidature) -> bool:
+    """Return whether an individual has no occupation, which the yearly statistics need."""
+    return candidature.subject_kind is SubjectKind.INDIVIDUAL and candidature.occupation is None
+
+
+def lacks_state_order(candidature: Candidature, rule: AwardRule) -> bool:
+    return asks_for_order(rule) and not candidature.particulars.state_order
