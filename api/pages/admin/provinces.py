@@ -20,7 +20,7 @@ from api.pages.base.forms import AnyReceipt, Form
 from api.pages.rounds.blocs import year_to_plan
 from api.services.visibility import check_centre, check_visible
 from api.web.routing import page_router
-from suyton.adapters.persistence.register_queries import HistoryFilter
+from suyton.adapters.persistence.audit_queries import HistoryFilter
 from suyton.domain.authority import Role
 from suyton.domain.decision.certificates import BoundCertificate
 from suyton.domain.decision.decision import format_number
@@ -62,7 +62,7 @@ def render_province_creation(ctx: PageContext) -> Response:
 async def found_first_province(ctx: SignedIn, form: Form) -> AnyReceipt:
     """Create the first province, with the user as its administrator."""
     wanted = read_act(form, FoundProvince, ctx.actor)
-    return await ctx.container.acts.found_province(ctx.actor, form.key, wanted)
+    return await ctx.container.acts.province.create_province(ctx.actor, form.key, wanted)
 
 
 # --- the setup checklist ---

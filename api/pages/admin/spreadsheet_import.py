@@ -38,8 +38,7 @@ from api.services.imports.people_import import (
     plan_people_import,
 )
 from api.services.imports.unit_import import list_known_units, list_unit_columns, plan_units_import
-from api.services.papers.sources import as_file
-from api.web.files import MEDIA_TYPE
+from api.web.files import MEDIA_TYPE, as_file
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from suyton.adapters.spreadsheets import choice_lists

@@ -23,8 +23,7 @@ from api.services.imports.proposal_import import (
     read_list,
     start_proposals,
 )
-from api.services.papers.sources import as_file
-from api.web.files import MEDIA_TYPE
+from api.web.files import MEDIA_TYPE, as_file
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
 from suyton.adapters.spreadsheets import choice_lists
