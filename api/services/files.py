@@ -20,7 +20,6 @@ from api.services.visibility import (
     may_read_decision,
     visibility_of,
 )
-from suyton.adapters.documents.sandbox import AT_ONCE
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.adapters.documents.uploads.intake import Uploads
 from suyton.adapters.documents.uploads.scans import Scan, Scans
@@ -30,6 +29,7 @@ from suyton.adapters.persistence.documents import UploadRecords
 from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.adapters.persistence.register_queries import RegisterQueries
 from suyton.adapters.persistence.transactions import read_all
+from suyton.adapters.sandbox import AT_ONCE
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.authority import Actor, Role
 from suyton.domain.decision.decision import Decision

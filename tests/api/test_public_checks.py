@@ -4,8 +4,8 @@ import asyncio
 import threading
 from pathlib import Path
 
-from suyton.adapters.documents.sandbox import AT_ONCE
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
+from suyton.adapters.sandbox import AT_ONCE
 from suyton.domain.decision.signing import Examination
 from tests.api.callers import API, code
 from tests.api.test_sign_in import someone_at

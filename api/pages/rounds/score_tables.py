@@ -222,7 +222,8 @@ async def adopt_typed_table(round_id: str, ctx: SignedIn, form: Form) -> AnyRece
     if form.text("paper:criteria_list"):  # this button submits only the file's name
         raise FormError("table_unread")
     kinds = _kinds(ctx)
-    criteria = tuple(read_criterion(row, kinds) for row in read_rows(ctx, form).rows)
+    read = await run_in_threadpool(read_rows, ctx, form)
+    criteria = tuple(read_criterion(row, kinds) for row in read.rows)
     check_codes(criteria)
     bonus = parse_score(form.text("bonus_maximum") or "0")
     request = AdoptScoreTable(

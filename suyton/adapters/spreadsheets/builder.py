@@ -14,7 +14,7 @@ from suyton.adapters.spreadsheets.cells import (
 MAX_SHEETS = 40
 MAX_ROWS = 5_000
 """Non-empty rows, across all worksheets."""
-MAX_COLUMNS = 100
+MAX_COLUMNS = 256
 """Non-empty columns of one worksheet."""
 MAX_CELLS = 100_000
 """Non-empty cells, across all worksheets. A merged cell counts once in each row that it spans."""
@@ -38,7 +38,8 @@ class _Sheet:
 class WorkbookBuilder:
     """Builds the worksheets of one file. Every method raises FileUnusable beyond a limit."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, lacks_formatting: bool = False) -> None:
+        self._lacks_formatting = lacks_formatting
         self._sheets: list[_Sheet] = []
         self._rows = self._cells = self._characters = 0
 
@@ -91,7 +92,12 @@ class WorkbookBuilder:
             merged.append(area)
         rows = {number: dict(sorted(row.items())) for number, row in sorted(sheet.rows.items())}
         return WorksheetPage(
-            sheet.title, rows, tuple(merged), sheet.is_hidden, frozenset(sheet.hidden_rows)
+            sheet.title,
+            rows,
+            tuple(merged),
+            sheet.is_hidden,
+            frozenset(sheet.hidden_rows),
+            self._lacks_formatting,
         )
 
     def _count(self, cells: int, text: str) -> None:

@@ -46,6 +46,8 @@ class WorksheetPage:
     is_hidden: bool = False
     hidden_rows: frozenset[int] = frozenset()
     """The numbers of those ``rows`` that are hidden, collapsed or filtered out."""
+    lacks_formatting: bool = False
+    """Whether only values could be read, so that hidden and struck-through rows are not marked."""
 
     def is_struck(self, number: int) -> bool:
         """Return whether a row is struck through: most of its cells, or most of its text."""

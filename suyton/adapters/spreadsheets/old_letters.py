@@ -2,16 +2,21 @@
 
 import re
 import unicodedata
+from collections import Counter
+from dataclasses import replace
+from functools import lru_cache
+
+from suyton.adapters.spreadsheets.cells import Row
 
 _TCVN3 = str.maketrans(
     "µ¸¶·¹¨»¾¼½Æ©ÇÊÈÉË®ÌÐÎÏÑªÒÕÓÔÖ×ÝØÜÞßãáâä«åèæçé¬êíëìîïóñòô\xadõøö÷ùúýûüþ¡¢§£¤¥¦",
     "àáảãạăằắẳẵặâầấẩẫậđèéẻẽẹêềếểễệìíỉĩịòóỏõọôồốổỗộơờớởỡợùúủũụưừứửữựỳýỷỹỵĂÂĐÊÔƠƯ",
 )
 """TCVN 5712:1993, used by fonts named ``.Vn…``. Those that end in H have only capitals."""
-_IS_TCVN3 = re.compile("[a-z][ÆÇÈÉÊËÌÎÏÑÒÓÔÕÖ×ØÜÝÞ]|[A-Za-z][µ¸¶·¹¨»¾¼½ª«¬]")
-"""A symbol or accented capital inside a word, which suggests TCVN3."""
 
-_GRAVE, _ACUTE, _HOOK, _TILDE, _DOT, _BREVE, _ROOF = map(chr, (768, 769, 777, 771, 803, 774, 770))
+_GRAVE, _ACUTE, _HOOK, _TILDE, _DOT, _BREVE, _CIRCUMFLEX = map(
+    chr, (768, 769, 777, 771, 803, 774, 770)
+)
 _VNI_MARKS = {
     "ø": _GRAVE,
     "ù": _ACUTE,
@@ -24,29 +29,91 @@ _VNI_MARKS = {
     "ú": _BREVE + _HOOK,
     "ü": _BREVE + _TILDE,
     "ë": _BREVE + _DOT,
-    "â": _ROOF,
-    "à": _ROOF + _GRAVE,
-    "á": _ROOF + _ACUTE,
-    "å": _ROOF + _HOOK,
-    "ã": _ROOF + _TILDE,
-    "ä": _ROOF + _DOT,
+    "â": _CIRCUMFLEX,
+    "à": _CIRCUMFLEX + _GRAVE,
+    "á": _CIRCUMFLEX + _ACUTE,
+    "å": _CIRCUMFLEX + _HOOK,
+    "ã": _CIRCUMFLEX + _TILDE,
+    "ä": _CIRCUMFLEX + _DOT,
 }
 """Characters that fonts named ``VNI-…`` display as diacritics on the preceding letter."""
 _VNI = str.maketrans("ñÑæóòÆÓÒîÎôÔöÖ", "đĐỉĩịỈĨỊỵỴơƠưƯ")
 _VNI_MARKED = re.compile(f"([aeouyôöAEOUYÔÖ])([{''.join(_VNI_MARKS)}])", re.IGNORECASE)
 
+_UNICODE_ONLY = re.compile("[ăĂđĐĩĨũŨơƠưƯẠ-ỹ\u0300-\u0323]")
+"""Vietnamese letters that no text in a legacy font contains."""
+_WORD = re.compile(r"[A-Za-z\xa1-\u024f\u0300-\u0323Ạ-ỹ]{2,}")
+_TONE = re.compile(f"[{_GRAVE}{_ACUTE}{_HOOK}{_TILDE}{_DOT}]")
+_SYLLABLE = re.compile(
+    "(ngh?|[cgknpt]h|tr|gi|qu|[bcdđghklmnprstvx])?"
+    "(([aăâeêioôơuư]|iê|yê|o[aăeo]|u[âêôy]|uyê|ươ)(ng|nh|ch|[cmnpt])?"
+    "|y|ynh|a[iouy]|â[uy]|eo|êu|i[au]|[iy]êu|o(i|a[ioy]|eo)|[ôơ]i"
+    "|u([aiơ]|ây|ôi|y[au])|ư([aiu]|ơ[iu]))"
+)
+"""The spelling of a Vietnamese syllable, without its tone."""
+
 
 def decode_legacy_font(text: str, font: str) -> str:
     """Convert text to the Unicode characters that this font displays for it."""
+    if _UNICODE_ONLY.search(text):  # pasted into a cell that kept its old font
+        return text
     if font.startswith(".Vn"):
-        read = text.translate(_TCVN3)
-        return read.upper() if font.endswith("H") else read
+        decoded = text.translate(_TCVN3)
+        return decoded.upper() if font.endswith("H") else decoded
     if font.upper().startswith("VNI"):
-        marked = _VNI_MARKED.sub(lambda one: one[1] + _VNI_MARKS[one[2].lower()], text)
+        marked = _VNI_MARKED.sub(lambda match: match[1] + _VNI_MARKS[match[2].lower()], text)
         return unicodedata.normalize("NFC", marked.translate(_VNI))
     return text
 
 
+def guess_legacy_font(text: str) -> str:
+    """Return the legacy font in which more of the text is Vietnamese than as it stands, or ""."""
+    if text.isascii() or _UNICODE_ONLY.search(text):
+        return ""
+    if all(word.isascii() or _is_syllable(word) for word in _WORD.findall(text)):
+        return ""
+    return max(("", ".Vn", "VNI"), key=lambda font: rate_spelling(decode_legacy_font(text, font)))
+
+
 def guess_legacy_encoding(text: str) -> str:
-    """Decode text that looks like TCVN3, for files that have lost the font's name."""
-    return decode_legacy_font(text, ".Vn" if len(_IS_TCVN3.findall(text)) > 1 else "")
+    """Decode a text that has lost the name of its legacy font."""
+    return decode_legacy_font(text, guess_legacy_font(text))
+
+
+def decode_legacy_rows(rows: dict[int, Row]) -> dict[int, Row]:
+    """Decode the cells of a worksheet that have lost the name of their legacy font.
+
+    Some texts make sense either way: “Hoà” is also VNI for “Hồ”. They follow the other cells, if
+    several of those are in one legacy font and none is in Unicode.
+    """
+    texts = {cell.text for row in rows.values() for cell in row.values()}
+    guesses = {text: font for text in texts if (font := guess_legacy_font(text))}
+    if not guesses:
+        return rows
+    [(usual, count)] = Counter(guesses.values()).most_common(1)
+    if count > 1 and not any(map(_UNICODE_ONLY.search, texts)):
+        for text in texts:
+            best = decode_legacy_font(text, guesses.get(text, ""))
+            if rate_spelling(decode_legacy_font(text, usual)) >= rate_spelling(best):
+                guesses[text] = usual
+    return {
+        number: {
+            column: replace(cell, text=decode_legacy_font(cell.text, guesses.get(cell.text, "")))
+            for column, cell in row.items()
+        }
+        for number, row in rows.items()
+    }
+
+
+def rate_spelling(text: str) -> int:
+    """Count the words with accents that are Vietnamese syllables."""
+    return sum(_is_syllable(word) for word in _WORD.findall(text) if not word.isascii())
+
+
+@lru_cache(maxsize=4096)
+def _is_syllable(word: str) -> bool:
+    toneless, tones = _TONE.subn("", unicodedata.normalize("NFD", word.lower()))
+    is_cased = word.isupper() or word[1:].islower()
+    return (
+        is_cased and tones < 2 and bool(_SYLLABLE.fullmatch(unicodedata.normalize("NFC", toneless)))
+    )

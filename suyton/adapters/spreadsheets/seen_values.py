@@ -31,7 +31,8 @@ def read_value(value: object, number_format: str = GENERAL) -> SeenCell:
 
 def read_serial_number(value: float, number_format: str, counts_from_1904: bool) -> SeenCell:
     """Return an Excel number as it is displayed: with a date format, it counts days."""
-    if not _DATE_CODE.search(_extract_codes(number_format)):
+    codes = _extract_codes(number_format)
+    if not _DATE_CODE.search(codes):
         return read_value(value, number_format)
     epoch = datetime(1899, 12, 31 if value < _FICTITIOUS_LEAP_DAY else 30, tzinfo=UTC)
     try:
@@ -39,6 +40,8 @@ def read_serial_number(value: float, number_format: str, counts_from_1904: bool)
         moment = (datetime(1904, 1, 1, tzinfo=UTC) if counts_from_1904 else epoch) + elapsed
     except (OverflowError, ValueError):
         return SeenCell("#VALUE!", fault="error")
+    if "[" in codes:  # a duration, such as [h]:mm
+        return SeenCell("{}:{:02}".format(*divmod(elapsed // timedelta(minutes=1), 60)))
     return read_value(moment.time() if 0 <= value < 1 else moment, number_format)
 
 

@@ -68,7 +68,7 @@ def _read_lines(content: BinaryIO, sheet: SheetToFill) -> SheetReading:
     """Collect the lines and errors. The lines are valid only if there are no errors."""
     found = SheetReading(sheet)
     try:
-        pages = read_worksheets(content)
+        pages = read_worksheets(content, guess_encoding=False)  # our own template is in Unicode
     except FileUnusable as unusable:
         found.fault("", unusable.code, **unusable.facts)
         return found

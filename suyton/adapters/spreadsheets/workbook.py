@@ -1,60 +1,52 @@
-"""Reads an untrusted spreadsheet, with size limits and without evaluating formulas.
+"""Reads an untrusted spreadsheet in a sandboxed process, without evaluating formulas.
 
 In every format, a cell is read as the text that a user sees in it.
 """
 
+from functools import lru_cache
 from typing import BinaryIO
 
-from suyton.adapters.spreadsheets.builder import WorkbookBuilder, place
+from suyton.adapters.sandbox import SandboxedProcess
+from suyton.adapters.spreadsheets.builder import place
 from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
-from suyton.adapters.spreadsheets.formats.archive import Archive
+from suyton.adapters.spreadsheets.read_process import GUESS_ENCODING, decode_result
+from suyton.domain.errors import FileTooHard
 
 __all__ = ["BYTES_AT_MOST", "TABLE_ENDINGS", "place", "read_worksheets"]
 
-TABLE_ENDINGS = ".xlsx,.xlsm,.xls,.ods,.csv"
+TABLE_ENDINGS = ".xlsx,.xlsm,.xls,.ods,.csv,.docx"
 BYTES_AT_MOST = 5 * 1024 * 1024
 """The size limit of the uploaded file."""
+MAX_CPU_SECONDS = 5
+"""A last resort: the limits in ``builder`` stop a large file sooner."""
+MAX_MEMORY_MB = 512
+_CACHED_FILES = 16
+
+_sandbox = SandboxedProcess(cpu_seconds=MAX_CPU_SECONDS, memory_mb=MAX_MEMORY_MB)
 
 
-def read_worksheets(content: BinaryIO) -> tuple[WorksheetPage, ...]:
-    """Read the file's non-empty worksheets.
+def read_worksheets(content: BinaryIO, *, guess_encoding: bool = True) -> tuple[WorksheetPage, ...]:
+    """Read the file's non-empty worksheets. This blocks, so do not call it on the event loop.
+
+    With ``guess_encoding``, text in a legacy encoding is decoded even if it has lost its font.
 
     Raises:
         FileUnusable: the file exceeds a limit, is encrypted, or is not a spreadsheet.
+        CheckerBusy: too many files are being read.
     """
     content.seek(0)
     data = content.read(BYTES_AT_MOST + 1)
     if len(data) > BYTES_AT_MOST:
         raise FileUnusable("too_large", most=f"{BYTES_AT_MOST // 1024**2} MB")
     try:
-        book = WorkbookBuilder()
-        _read_format(data, book)
-        return book.build()
-    except FileUnusable:
-        raise
-    except Exception:
-        # The parsers can raise almost any exception on a corrupt file.
-        raise FileUnusable("no_workbook") from None
+        return decode_result(_read_in_sandbox(data, guess_encoding))
+    except FileTooHard:
+        seconds, memory = str(MAX_CPU_SECONDS), f"{MAX_MEMORY_MB} MB"
+        raise FileUnusable("too_complex", seconds=seconds, memory=memory) from None
 
 
-_OLE, _ZIP = b"\xd0\xcf\x11\xe0", b"PK\x03\x04"
-
-
-def _read_format(data: bytes, book: WorkbookBuilder) -> None:
-    # Imported late: each format has its own library, and most files use the same format.
-    if data.startswith(_OLE):
-        from suyton.adapters.spreadsheets.formats.xls import read_xls
-
-        read_xls(data, book)
-    elif not data.startswith(_ZIP):
-        from suyton.adapters.spreadsheets.formats.separated import read_separated
-
-        read_separated(data, book)
-    elif "content.xml" in (archive := Archive(data)):
-        from suyton.adapters.spreadsheets.formats.ods import read_ods
-
-        read_ods(archive, book)
-    else:
-        from suyton.adapters.spreadsheets.formats.xlsx import read_xlsx
-
-        read_xlsx(archive, book)
+@lru_cache(_CACHED_FILES)
+def _read_in_sandbox(data: bytes, guess_encoding: bool) -> bytes:
+    """Return the encoded result. Cached, since each correction of a preview reads the file again."""
+    options = [GUESS_ENCODING] if guess_encoding else []
+    return _sandbox.run("suyton.adapters.spreadsheets.read_process", *options, given=data)

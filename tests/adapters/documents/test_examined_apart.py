@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from suyton.adapters.documents import sandbox
+from suyton.adapters import sandbox
 from suyton.adapters.documents.signing.sandboxed_checker import SandboxedExaminer
 from suyton.domain.errors import CheckerBusy, FileTooHard
 

@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 from PIL import Image
 
-from suyton.adapters.documents.sandbox import AT_ONCE, MOST_WAITING, SandboxedProcess
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.documents.uploads.previews import PagePreviews
+from suyton.adapters.sandbox import AT_ONCE, MOST_WAITING, SandboxedProcess
 from suyton.domain.errors import CheckerBusy, FileTooHard
 
 SHEET = (620, 877)
@@ -43,6 +43,13 @@ def test_a_scan_is_seen_page_by_page(store, form, pages):
         assert seen.format == "PNG"
         assert abs(seen.height / seen.width - SHEET[1] / SHEET[0]) < 0.01
     assert previews.picture(sha256, pages + 1) == b""
+
+
+def test_a_published_photo_is_white_where_it_was_transparent(store):
+    drawing = io.BytesIO()
+    Image.new("P", (40, 40)).save(drawing, "PNG", transparency=0)
+    photo = PagePreviews(store).photo(kept(store, drawing.getvalue()))
+    assert Image.open(io.BytesIO(photo)).convert("L").getpixel((20, 20)) > 250
 
 
 def test_what_is_no_page_at_all_is_given_up(store):

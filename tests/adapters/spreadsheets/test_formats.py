@@ -4,16 +4,22 @@ import struct
 from io import BytesIO
 from pathlib import Path
 
+import docx
+import pytest
 from openpyxl.cell.rich_text import CellRichText, TextBlock
 from openpyxl.cell.text import InlineFont
 from openpyxl.styles import Font
 
+from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.workbook import read_worksheets
 from tests.adapters.spreadsheets.file_builders import (
     build_ods,
     build_ods_row,
     build_workbook,
+    build_xlsx,
     save_workbook,
+    unzip_parts,
+    zip_parts,
 )
 
 XLS = (Path(__file__).parent / "files" / "excel-97.xls").read_bytes()
@@ -21,6 +27,15 @@ XLS = (Path(__file__).parent / "files" / "excel-97.xls").read_bytes()
 
 def read(content):
     return read_worksheets(BytesIO(content))
+
+
+def read_texts(content):
+    [page] = read(content)
+    return list_texts(page)
+
+
+def list_texts(page):
+    return [[cell.text for cell in row.values()] for row in page.rows.values()]
 
 
 def list_struck_rows(page):
@@ -82,3 +97,162 @@ def test_xls_marks_hidden_sheets_and_hidden_or_struck_rows():
     assert (plain.is_hidden, plain.hidden_rows, list_struck_rows(plain)) == (False, set(), [])
     assert marked.is_hidden
     assert sorted(marked.hidden_rows) == list_struck_rows(marked) == [1, 2, 3, 4]
+
+
+SHEET = "xl/worksheets/sheet1.xml"
+
+
+def edit_xlsx(content, part, old, new):
+    parts = unzip_parts(content)
+    assert old in parts[part]
+    return zip_parts(parts | {part: parts[part].replace(old, new)})
+
+
+def build_xlsx_row(cells):
+    row = f"<sheetData><row>{cells}</row>".encode()
+    return edit_xlsx(build_xlsx(), SHEET, b"<sheetData>", row)
+
+
+def test_a_formula_that_gives_empty_text_is_an_empty_cell():
+    formula = '<f>IF(B1="","",1)</f>'
+    content = build_xlsx_row(
+        f'<c t="str">{formula}<v></v></c><c t="str">{formula}<v>Huệ</v></c><c>{formula}<v/></c>'
+    )
+    [page] = read(content)
+    assert [(cell.place, cell.fault) for cell in page.rows[1].values()] == [
+        ("Sheet!B1", ""),
+        ("Sheet!C1", "formula"),
+    ]
+
+
+PLAIN = build_xlsx(["Huệ", 7])
+PLAIN_PARTS = unzip_parts(PLAIN)
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        zip_parts({name.replace("/", "\\"): part for name, part in PLAIN_PARTS.items()}),
+        zip_parts({name.title(): part for name, part in PLAIN_PARTS.items()}),
+        zip_parts({name: part for name, part in PLAIN_PARTS.items() if "styles" not in name}),
+        edit_xlsx(PLAIN, SHEET, b'<c r="A1"', b'<c r="A1" s="99"'),
+        edit_xlsx(PLAIN, SHEET, b'<c r="A1"', b'<c r="A1" s=""'),
+        edit_xlsx(PLAIN, "xl/styles.xml", b"</fills>", b"<fill/></fills>"),
+        edit_xlsx(PLAIN, "xl/styles.xml", b'<family val="2"', b'<family val="34"'),
+    ],
+    ids=["backslashes", "capitals", "no styles", "unlisted style", "empty style", "fill", "family"],
+)
+def test_a_workbook_with_faults_that_excel_tolerates_is_read_with_its_formatting(content):
+    [page] = read(content)
+    assert (list_texts(page), page.lacks_formatting) == ([["Huệ", "7"]], False)
+
+
+def test_a_workbook_that_xlrd_refuses_is_read_without_its_formatting():
+    cell_style, unknown_font = 0xE0, (1, 0x7F)
+    [page] = read(set_xls_flags({cell_style: unknown_font}))
+    assert list_texts(page)[1] == ["Nguyễn Thị Lan", "LĐTT", "01/07/2026"]
+    assert (page.merged, page.lacks_formatting) == (((2, 2, 4, 2),), True)
+
+
+@pytest.mark.parametrize(
+    ("text", "cell", "shown"),
+    [
+        ("Err:502", 'table:formula="of:=A1"', ("Err:502", "error")),
+        (None, 'table:formula="of:=A1"', ("of:=A1", "formula")),
+        (None, 'office:value-type="float" office:value="2.5"', ("2,5", "")),
+        (None, 'office:value-type="string" office:string-value="Huệ"', ("Huệ", "")),
+        ("03/1985", 'office:value-type="date" office:date-value="1985-03-01"', ("03/1985", "")),
+        ('a<text:s text:c="2"/>b</text:p><text:p>c', "", ("a  b\nc", "")),
+    ],
+)
+def test_an_ods_cell_is_read_as_it_is_shown(text, cell, shown):
+    [page] = read(build_ods(build_ods_row(text, cell=cell)))
+    assert (page.rows[1][1].text, page.rows[1][1].fault) == shown
+
+
+def save_document(document):
+    out = BytesIO()
+    document.save(out)
+    return out.getvalue()
+
+
+def test_each_table_of_a_word_file_is_a_worksheet():
+    document = docx.Document()
+    document.add_table(1, 1).cell(0, 0).text = "SỞ Y TẾ"
+    document.add_paragraph("DANH SÁCH")
+    table = document.add_table(4, 3)
+    table.cell(0, 0).merge(table.cell(0, 1)).text = "Họ và tên"
+    table.cell(0, 2).text = "Danh hiệu"
+    table.cell(1, 2).merge(table.cell(2, 2)).text = "LĐTT"
+    table.cell(1, 0).text = "Nông Thị"
+    table.cell(1, 0).add_paragraph("Huệ")
+    table.cell(2, 0).paragraphs[0].add_run("Ma Văn Khải").font.strike = True
+    table.cell(3, 0).paragraphs[0].add_run("Lý Văn Sùng").font.hidden = True
+    letterhead, page = read(save_document(document))
+    assert list_texts(letterhead) == [["SỞ Y TẾ"]]
+    assert list_texts(page) == [
+        ["DANH SÁCH"],
+        ["Họ và tên", "Danh hiệu"],
+        ["Nông Thị\nHuệ", "LĐTT"],
+        ["Ma Văn Khải"],
+        ["Lý Văn Sùng"],
+    ]
+    assert page.rows[2][3].place == "#2!C2"
+    assert page.merged == ((2, 1, 2, 2), (3, 3, 4, 3))
+    assert (list_struck_rows(page), page.hidden_rows) == ([4], {5})
+
+
+def test_a_word_file_without_a_table_is_refused_with_that_cause():
+    with pytest.raises(FileUnusable, match="no_table"):
+        read(save_document(docx.Document()))
+
+
+@pytest.mark.parametrize(
+    ("text", "rows"),
+    [
+        ('a,b\nc,"d;\ne;\nf;"\n', [["a", "b"], ["c", "d;\ne;\nf;"]]),
+        ("a, b;c\nd, e;1,5\n", [["a, b", "c"], ["d, e", "1,5"]]),
+        ('a\tb\nc\t"\nd\t"\n', [["a", "b"], ["c", '"'], ["d", '"']]),
+        ("Ai?,Sao?\nLan,đã nộp chưa?", [["Ai?", "Sao?"], ["Lan", "đã nộp chưa?"]]),
+    ],
+    ids=["cells of several lines", "commas in cells", "ditto marks", "questions"],
+)
+def test_separated_text_is_split_into_its_cells(text, rows):
+    assert read_texts(text.encode()) == rows
+
+
+def test_a_quotation_mark_that_would_swallow_the_rows_below_is_refused():
+    with pytest.raises(FileUnusable, match="quote_unclosed") as refusal:
+        read(b'a,b\nc,"d\ne,f\n')
+    assert refusal.value.facts == {"cell": "B2"}
+
+
+@pytest.mark.parametrize("encoding", ["cp1252", "cp1258", "ascii"])
+def test_a_csv_that_lost_its_accents_is_refused_with_that_cause(encoding):
+    with pytest.raises(FileUnusable, match="accents_lost") as refusal:
+        read("Sở Y tế,\nUBND xã Khuổi Lùng,\n".encode(encoding, "replace"))
+    assert refusal.value.facts == {"given": "S? Y t?"}
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        build_xlsx(["Nguyeãn Vaên Löûa", "Hoà", "Sôû Y teá"]),
+        build_xlsx(["NguyÔn V¨n Löa", "Hå", "Së Y tÕ"]),
+        "Nguyeãn Vaên Löûa,Hoà,Sôû Y teá".encode("cp1252"),
+        "NguyÔn V¨n Löa,Hå,Së Y tÕ".encode("cp1252"),
+    ],
+    ids=["VNI", "TCVN3", "VNI as CSV", "TCVN3 as CSV"],
+)
+def test_a_legacy_encoding_is_decoded_without_its_font(content):
+    assert read_texts(content) == [["Nguyễn Văn Lửa", "Hồ", "Sở Y tế"]]
+
+
+def test_unicode_beside_a_legacy_encoding_stays_as_it_is():
+    names = ["Họ tên", "Hoà", "Toà án", "Lò Thúy", "Y Blô Êban", "José Müller", "Café", "5 m²"]
+    assert read_texts(build_xlsx([*names, "Vaên Löûa"])) == [[*names, "Văn Lửa"]]
+
+
+def test_the_vietnamese_windows_code_page_is_not_taken_for_a_legacy_font():
+    text = "Nguyê\u0303n Văn Lư\u0309a,Đa\u0300o"
+    assert read_texts(text.encode("cp1258")) == [text.split(",")]

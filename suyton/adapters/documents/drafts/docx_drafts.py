@@ -9,7 +9,7 @@ from base64 import b64encode
 from pathlib import Path
 
 from suyton.adapters.documents.rendering import Content
-from suyton.adapters.documents.sandbox import SECONDS, SandboxedProcess
+from suyton.adapters.sandbox import SECONDS, SandboxedProcess
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import WordTemplateFaulty, WordTemplateUnfit
 

@@ -22,7 +22,7 @@ from jinja2 import StrictUndefined, TemplateSyntaxError, UndefinedError
 from jinja2.sandbox import ImmutableSandboxedEnvironment
 
 from suyton.adapters.documents.drafts.standing_alone import PAGE_NUMBER_FIELD, make_self_contained
-from suyton.adapters.documents.sandbox import apply_resource_limits
+from suyton.adapters.sandbox import apply_resource_limits
 
 MAX_EXCERPT_CHARS = 120
 

@@ -8,10 +8,10 @@ import pickle
 import sys
 from pathlib import Path
 
-from suyton.adapters.documents.sandbox import apply_resource_limits
 from suyton.adapters.documents.signing.checker import PadesChecker
 from suyton.adapters.documents.signing.sandboxed_checker import EXAMINATION
 from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot
+from suyton.adapters.sandbox import apply_resource_limits
 from suyton.process import end
 
 

@@ -10,8 +10,8 @@ from asn1crypto.core import Asn1Value
 from pydantic import TypeAdapter
 
 from suyton.adapters.documents.laid_files import no_mirrored_folder
-from suyton.adapters.documents.sandbox import SECONDS, SandboxedProcess
 from suyton.adapters.documents.signing.trust import TrustFolder, TrustSnapshot
+from suyton.adapters.sandbox import SECONDS, SandboxedProcess
 from suyton.domain.decision.signing import Examination
 from suyton.domain.errors import FileTooHard
 from suyton.ports.documents import RevocationStore

@@ -5,7 +5,7 @@ import sys
 import pypdfium2
 from pypdfium2.raw import FPDF_ERR_PASSWORD, FPDF_ERR_SECURITY
 
-from suyton.adapters.documents.sandbox import apply_resource_limits
+from suyton.adapters.sandbox import apply_resource_limits
 
 
 def main() -> None:

@@ -2,11 +2,11 @@
 
 from typing import BinaryIO
 
-from suyton.adapters.documents.sandbox import SandboxedProcess
 from suyton.adapters.documents.store import BYTES_PER_MB
 from suyton.adapters.documents.uploads.kinds import detect_file_kind, may_be_unreadable_pdf
 from suyton.adapters.documents.uploads.macros import drop_macros
 from suyton.adapters.documents.uploads.virus_scan import Scanner
+from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import (
     MEDIA_TYPES,
     UNUSED_DAYS,

@@ -11,8 +11,8 @@ from io import BytesIO
 from PIL import Image
 
 from suyton.adapters.documents.page_pictures import PREVIEW_CACHE_SIZE, PageText
-from suyton.adapters.documents.sandbox import SandboxedProcess
 from suyton.adapters.documents.uploads.preview_process import PAGES_AT_MOST
+from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import MEDIA_TYPES
 from suyton.domain.errors import FileTooHard
 from suyton.ports import DocumentStore

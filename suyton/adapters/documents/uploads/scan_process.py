@@ -11,8 +11,8 @@ import pypdfium2
 import zxingcpp
 from pypdfium2.raw import FPDF_PAGEOBJ_IMAGE
 
-from suyton.adapters.documents.sandbox import apply_resource_limits
 from suyton.adapters.documents.uploads.photos import LONGEST_SIDE, photos_to_pdf
+from suyton.adapters.sandbox import apply_resource_limits
 
 PAGES_INSPECTED = 3
 

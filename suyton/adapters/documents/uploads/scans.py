@@ -6,9 +6,9 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from io import BytesIO
 
-from suyton.adapters.documents.sandbox import SandboxedProcess
 from suyton.adapters.documents.uploads.kinds import detect_file_kind
 from suyton.adapters.documents.uploads.preview_process import PAGES_AT_MOST
+from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import MEDIA_TYPES, DocumentReference, make_safe_file_name
 from suyton.domain.errors import NotAScan, ScanInParts
 from suyton.ports import DocumentStore

@@ -1,5 +1,6 @@
 """Opens the zipped XML that XLSX, ODS and DOCX files consist of."""
 
+import posixpath
 from collections.abc import Iterator
 from io import BytesIO
 from typing import Literal
@@ -39,6 +40,19 @@ class Archive:
     def stream(self, name: str, *events: Literal["start", "end"]) -> Iterator[tuple[str, Element]]:
         """Yield these events of each element while parsing a part."""
         return ElementTree.iterparse(self._open_xml(name), events)  # noqa: S314 (has no entities)
+
+    def list_relationships(self, part: str) -> Iterator[tuple[str, str, str]]:
+        """Yield the id, type and path of each part that an Office file's ``part`` refers to."""
+        folder, name = posixpath.split(part)
+        for link in self.parse(posixpath.join(folder, "_rels", f"{name}.rels")):
+            path = posixpath.join(folder, link.get("Target", "").replace("\\", "/"))
+            kind = posixpath.basename(link.get("Type", ""))
+            yield link.get("Id", ""), kind, posixpath.normpath(path)
+
+    def find_main_part(self) -> str:
+        """Return the path of an Office file's workbook or document."""
+        paths = {kind: path for _, kind, path in self.list_relationships("")}
+        return paths.get("officeDocument", "xl/workbook.xml")
 
     def _open_xml(self, name: str) -> BytesIO:
         # defusedxml does the same, but with a parser that is several times slower.

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
 from xml.etree.ElementTree import Element
@@ -130,15 +131,16 @@ def _read_cell(cell: Element) -> SeenCell:
         return SeenCell(text, fault="error")
     if formula and not kind and not len(cell):
         return SeenCell(formula, fault="formula")
-    match kind:
-        case "float" | "currency" if not (text.isdecimal() and text.startswith("0")):
-            return read_value(float(cell.get(f"{_OFFICE}value", "0")))
-        case "date" if not _MONTH_OR_YEAR.fullmatch(text):
-            return read_value(datetime.fromisoformat(cell.get(f"{_OFFICE}date-value", "")))
-        case "percentage":
-            return read_value(float(cell.get(f"{_OFFICE}value", "0")), "0%")
-        case "string" | "boolean" if not text:
-            return SeenCell(cell.get(f"{_OFFICE}{kind}-value", ""))
+    with suppress(ValueError):  # the stored value is missing or damaged, so the text counts
+        match kind:
+            case "float" | "currency" if not (text.isdecimal() and text.startswith("0")):
+                return read_value(float(cell.get(f"{_OFFICE}value", "")))
+            case "date" if not _MONTH_OR_YEAR.fullmatch(text):
+                return read_value(datetime.fromisoformat(cell.get(f"{_OFFICE}date-value", "")))
+            case "percentage":
+                return read_value(float(cell.get(f"{_OFFICE}value", "")), "0%")
+            case "string" | "boolean" if not text:
+                return SeenCell(cell.get(f"{_OFFICE}{kind}-value", ""))
     return SeenCell(text)
 
 

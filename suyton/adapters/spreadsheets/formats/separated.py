@@ -2,39 +2,81 @@
 
 import csv
 import re
+import unicodedata
 from io import StringIO
+from itertools import compress, count
 
-from suyton.adapters.spreadsheets.builder import WorkbookBuilder
+from suyton.adapters.spreadsheets.builder import WorkbookBuilder, place
 from suyton.adapters.spreadsheets.cells import FileUnusable, SeenCell
+from suyton.adapters.spreadsheets.old_letters import guess_legacy_encoding, rate_spelling
 
-SEPARATORS = ";,\t"
-_ENCODINGS = ("utf-8-sig", "cp1258")
-"""cp1258 is the Vietnamese Windows code page. UTF-16 is detected by its BOM."""
+SEPARATORS = "\t;,"
+"""In the order of preference: the later ones are more likely to be part of a text."""
+_SAMPLE_LENGTH = 50_000
+"""How much of the text decides its encoding and separator."""
+_CONTROL_CHARACTER = re.compile("[\x00-\x08\x0e-\x1f]")
+_END = "\0"
+"""Appended as a row of its own. It ends up inside a cell if a quotation mark is not closed."""
+_QUOTED = re.compile(r'(?<![^\t;,\r\n])"(?:[^"]|"")*+"')
+_DITTO = re.compile(r'(?<=\t)"(?=[\t\r\n]|$)')
+"""A cell with only a quotation mark, which Excel does not escape in tab-separated text."""
+_LOST_LETTER = re.compile(
+    r"(?<![\w?])(?=\?*\w)(?:ngh?|[cgknpt]h|tr|[b-dghk-nq-tvxp])?[aiouy]?\?{1,3}[a-z]{0,3}(?![\w?=])",
+    re.IGNORECASE,
+)
+"""A syllable with a question mark in place of a letter: “S?”, “Nguy?n”, “??n”."""
+_NEEDS_UNICODE = re.compile("[Ạ-ỹ]")
 
 
 def read_separated(data: bytes, book: WorkbookBuilder) -> None:
-    """Read the file as one untitled worksheet. Raises FileUnusable if it is not text."""
+    """Read the file as one untitled worksheet. Raises FileUnusable if it is not intact text."""
     text = _decode(data)
-    if not text or _NO_TEXT.search(text) or text.startswith("%PDF"):
+    if not text or _CONTROL_CHARACTER.search(text) or text.startswith("%PDF"):
         raise FileUnusable("no_workbook")
-    lines = text.splitlines()
-    if lines[0].lower().startswith("sep="):  # Excel's delimiter hint
-        separator, text = lines[0][4:5], text.partition("\n")[2]
+    _check_accents(text)
+    if hint := re.match(r'(?i)"?sep=([^"\r\n])"?[^\r\n]*\r?\n?', text):  # Excel's first line
+        separator, text = hint[1], text[hint.end() :]
     else:
-        separator = max(SEPARATORS, key=lambda delimiter: sum(delimiter in line for line in lines))
+        separator = _guess_separator(text[:_SAMPLE_LENGTH])
+    if separator == "\t":
+        text = _DITTO.sub('""""', text)
     book.start_sheet("")
+    text = f"{text.rstrip()}\n{_END}"
+    csv.field_size_limit(max(len(text), csv.field_size_limit()))  # the builder limits a cell
     for number, row in enumerate(csv.reader(StringIO(text, newline=""), delimiter=separator), 1):
-        for column, value in enumerate(row, start=1):
-            book.add_cell(number, column, SeenCell(value))
-
-
-_NO_TEXT = re.compile("[\x00-\x08\x0e-\x1f]")
+        if not any(row) or row == [_END]:
+            continue
+        if row[-1].endswith(_END):
+            raise FileUnusable("quote_unclosed", cell=place("", len(row), number))
+        for column in compress(count(1), row):
+            book.add_cell(number, column, SeenCell(row[column - 1]))
 
 
 def _decode(data: bytes) -> str:
+    """Decode UTF-16 with a BOM, UTF-8, the Vietnamese Windows code page, or a legacy font's bytes."""
     if data.startswith((b"\xff\xfe", b"\xfe\xff")):
-        return data.decode("utf-16")
+        return data.decode("utf-16", "replace")
     try:
-        return data.decode(_ENCODINGS[0])
+        return data.decode("utf-8-sig")
     except UnicodeDecodeError:
-        return data.decode(_ENCODINGS[1])
+        sample = data[:_SAMPLE_LENGTH]
+    as_windows = rate_spelling(sample.decode("cp1258", "replace"))
+    if rate_spelling(guess_legacy_encoding(sample.decode("latin-1"))) > as_windows:
+        return data.decode("cp1252", "replace")  # the builder converts each cell
+    return data.decode("cp1258", "replace")
+
+
+def _check_accents(text: str) -> None:
+    """Raise FileUnusable if the text was saved in a code page that lacks Vietnamese letters."""
+    sample = text[:_SAMPLE_LENGTH]
+    lost = [] if _NEEDS_UNICODE.search(sample) else list(_LOST_LETTER.finditer(sample))
+    if len(lost) > 1:
+        start = lost[0].start()
+        example = re.split(r"[\t;,\r\n]", sample[start : start + 30])[0]
+        raise FileUnusable("accents_lost", given=unicodedata.normalize("NFC", example))
+
+
+def _guess_separator(sample: str) -> str:
+    """Return the separator that occurs in most records, outside of quoted cells."""
+    records = _QUOTED.sub("", _DITTO.sub("", sample)).splitlines()
+    return max(SEPARATORS, key=lambda separator: sum(separator in record for record in records))

@@ -16,6 +16,8 @@ from suyton.adapters.spreadsheets.seen_values import read_value
 
 def read_xls(data: bytes, book: WorkbookBuilder) -> None:
     """Read each worksheet. Raises FileUnusable if the file is encrypted."""
+    if "WordDocument".encode("utf-16-le") in data and "Workbook".encode("utf-16-le") not in data:
+        raise FileUnusable("old_word_file")
     try:
         source = xlrd.open_workbook(
             file_contents=data,

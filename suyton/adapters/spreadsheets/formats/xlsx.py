@@ -4,11 +4,10 @@ openpyxl refuses workbooks for faults in parts that we do not need, and has to r
 tell a formula without a result. calamine does not report hidden rows, fonts or number formats.
 """
 
-import posixpath
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import datetime, time
 from xml.etree.ElementTree import Element
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder
@@ -27,7 +26,8 @@ _BUILT_IN_FORMATS = {
     "10": "0.00%",
     "17": "mm-yy",
     **dict.fromkeys(("14", "15", "16", "22"), "dd-mm-yy"),
-    **dict.fromkeys(("18", "19", "20", "21", "45", "46", "47"), "h:mm"),
+    **dict.fromkeys(("18", "19", "20", "21", "45", "47"), "h:mm"),
+    "46": "[h]:mm",
 }
 """The number formats that a file uses without defining them, as far as they change our reading."""
 
@@ -51,10 +51,9 @@ _DEFAULT_STYLE = _Style()
 
 def read_xlsx(archive: Archive, book: WorkbookBuilder) -> None:
     """Read each worksheet, with the stored results of its formulas."""
-    parts = {kind: path for _, kind, path in _list_relationships(archive, "")}
-    main = parts.get("officeDocument", "xl/workbook.xml")
+    main = archive.find_main_part()
     workbook = archive.parse(main)
-    related = list(_list_relationships(archive, main))
+    related = list(archive.list_relationships(main))
     parts = {kind: path for _, kind, path in related}
     worksheets = {key: path for key, kind, path in related if kind == "worksheet"}
     if not worksheets:
@@ -72,14 +71,6 @@ def read_xlsx(archive: Archive, book: WorkbookBuilder) -> None:
             is_hidden = sheet.get("state", "visible") != "visible"
             book.start_sheet(sheet.get("name", ""), is_hidden=is_hidden)
             reader.read_sheet(worksheets[key])
-
-
-def _list_relationships(archive: Archive, part: str) -> Iterator[tuple[str, str, str]]:
-    """Yield the id, type and path of each part that ``part`` refers to."""
-    folder, name = posixpath.split(part)
-    for link in archive.parse(posixpath.join(folder, "_rels", f"{name}.rels")):
-        path = posixpath.join(folder, link.get("Target", "").replace("\\", "/"))
-        yield link.get("Id", ""), posixpath.basename(link.get("Type", "")), posixpath.normpath(path)
 
 
 def _read_styles(root: Element) -> dict[str, _Style]:
@@ -202,7 +193,8 @@ class _SheetReader:
             return read_value(value in _TRUE)
         try:
             if kind == "d":
-                return read_value(datetime.fromisoformat(value), number_format)
+                iso_type = datetime if "-" in value else time
+                return read_value(iso_type.fromisoformat(value), number_format)
             return read_serial_number(float(value), number_format, self.counts_from_1904)
         except ValueError:
             return SeenCell(value)

@@ -21,10 +21,15 @@ MOST_WAITING = 10
 
 
 class SandboxedProcess:
-    """Runs a module of this package on an untrusted file, in a sandboxed subprocess."""
+    """Runs a module of this package on an untrusted file, in a sandboxed subprocess.
 
-    def __init__(self, *, seconds: int = SECONDS) -> None:
+    ``seconds`` limits the elapsed time, and the processor time unless ``cpu_seconds`` is given.
+    """
+
+    def __init__(self, *, seconds: int = SECONDS, cpu_seconds: int = 0, memory_mb: int = 0) -> None:
         self._seconds = seconds
+        self._cpu_seconds = cpu_seconds or seconds
+        self._memory_mb = memory_mb or MEMORY_MB
         self._slots = threading.BoundedSemaphore(AT_ONCE)
         self._queue_slots = threading.BoundedSemaphore(AT_ONCE + MOST_WAITING)
 
@@ -47,7 +52,7 @@ class SandboxedProcess:
     def _run(self, module: str, *arguments: str, given: bytes) -> bytes:
         if not self._slots.acquire(timeout=self._seconds):
             raise CheckerBusy()
-        limits = str(self._seconds), str(MEMORY_MB)
+        limits = str(self._cpu_seconds), str(self._memory_mb)
         try:
             return subprocess.run(  # noqa: S603 (our own module; what it is told is ours too)
                 [sys.executable, "-m", module, *limits, *arguments],
@@ -55,7 +60,7 @@ class SandboxedProcess:
                 capture_output=True,
                 check=True,
                 timeout=self._seconds,
-                cwd=Path(__file__).parents[3],
+                cwd=Path(__file__).parents[2],
                 env={"PATH": os.environ.get("PATH", "")},
             ).stdout
         except subprocess.SubprocessError as error:

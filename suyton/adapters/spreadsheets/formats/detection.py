@@ -1,0 +1,49 @@
+"""Chooses a file's reader by its content. Run this only in the sandboxed process."""
+
+from suyton.adapters.spreadsheets.builder import WorkbookBuilder
+from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
+from suyton.adapters.spreadsheets.formats.archive import Archive
+from suyton.adapters.spreadsheets.formats.docx import read_docx
+from suyton.adapters.spreadsheets.formats.ods import read_ods
+from suyton.adapters.spreadsheets.formats.separated import read_separated
+from suyton.adapters.spreadsheets.formats.xlsx import read_xlsx
+
+_OLE, _ZIP = b"\xd0\xcf\x11\xe0", b"PK\x03\x04"
+
+
+def read_any_format(data: bytes) -> tuple[WorksheetPage, ...]:
+    """Read the file's non-empty worksheets. Raises FileUnusable or MemoryError."""
+    for read in (read_with_formatting, _read_values_only):
+        try:
+            return read(data)
+        except (FileUnusable, MemoryError, ImportError):
+            raise
+        except BaseException:  # noqa: S112 (a corrupt file can cause anything, even a Rust panic)
+            continue
+    raise FileUnusable("no_workbook")
+
+
+def read_with_formatting(data: bytes) -> tuple[WorksheetPage, ...]:
+    """Read a file with its format's own reader, which may raise anything if it is corrupt."""
+    book = WorkbookBuilder()
+    if data.startswith(_OLE):
+        from suyton.adapters.spreadsheets.formats.xls import read_xls  # slow to import
+
+        read_xls(data, book)
+    elif not data.startswith(_ZIP):
+        read_separated(data, book)
+    elif "content.xml" in (archive := Archive(data)):
+        read_ods(archive, book)
+    elif "word/" in archive.find_main_part():
+        read_docx(archive, book)
+    else:
+        read_xlsx(archive, book)
+    return book.build()
+
+
+def _read_values_only(data: bytes) -> tuple[WorksheetPage, ...]:
+    from suyton.adapters.spreadsheets.formats.fallback import read_with_calamine  # slow to import
+
+    book = WorkbookBuilder(lacks_formatting=True)
+    read_with_calamine(data, book)
+    return book.build()

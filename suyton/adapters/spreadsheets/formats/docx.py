@@ -1,0 +1,98 @@
+"""Reads the tables of a Word file. Each becomes a worksheet, with its caption in the first rows."""
+
+from collections import deque
+from collections.abc import Iterator
+from xml.etree.ElementTree import Element
+
+from suyton.adapters.spreadsheets.builder import WorkbookBuilder
+from suyton.adapters.spreadsheets.cells import FileUnusable, Merged, SeenCell
+from suyton.adapters.spreadsheets.formats.archive import Archive
+from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
+
+CAPTION_PARAGRAPHS = 3
+"""How many paragraphs above a table are read with it."""
+_CHARACTERS = {"tab": "\t", "br": "\n", "cr": "\n", "noBreakHyphen": "-"}
+_NOT_SHOWN = frozenset({"del", "moveFrom", "Fallback"})
+"""Tracked deletions, and the second copy of a text box."""
+
+
+def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
+    """Read each table, as if tracked changes were accepted. Raises FileUnusable if there is none."""
+    document = archive.parse(archive.find_main_part())
+    for element in document.iter():  # Strict OOXML has the same names in another namespace
+        element.tag = element.tag.rpartition("}")[2]
+    caption: deque[SeenCell] = deque(maxlen=CAPTION_PARAGRAPHS)
+    count = 0
+    for block in _find_outermost(document, "p", "tbl"):
+        if block.tag == "tbl":
+            count += 1
+            book.start_sheet(f"#{count}")
+            for number, line in enumerate(caption, start=1):
+                book.add_cell(number, 1, line)
+            _read_table(block, book, first_row=len(caption) + 1)
+            caption.clear()
+        elif not (line := SeenCell(_read_paragraph(block))).is_blank:
+            caption.append(line)
+    if not count:
+        raise FileUnusable("no_table")
+
+
+def _read_table(table: Element, book: WorkbookBuilder, first_row: int) -> None:
+    merged: list[Merged] = []
+    above: dict[int, int] = {}  # maps a column to the index in `merged` of its latest cell
+    for number, row in enumerate(_find_outermost(table, "tr"), start=first_row):
+        column = 1 + int(_get_value(row.find("trPr/gridBefore"), "0"))
+        for cell in _find_outermost(row, "tc"):
+            width = int(_get_value(cell.find("tcPr/gridSpan"), "1"))
+            vertical = cell.find("tcPr/vMerge")
+            if vertical is not None and _get_value(vertical, "") != "restart" and column in above:
+                top, left, _, right = merged[above[column]]
+                merged[above[column]] = (top, left, number, right)
+            else:
+                text = "\n".join(map(_read_paragraph, _find_outermost(cell, "p")))
+                is_struck = _is_all_marked(cell, "strike", "dstrike")
+                book.add_cell(number, column, SeenCell(text), is_struck=is_struck)
+                above[column] = len(merged)
+                merged.append((number, column, number, column + width - 1))
+            column += width
+        if _is_all_marked(row, "vanish"):
+            book.hide_row(number)
+    for area in merged:
+        if area[:2] != area[2:]:
+            book.merge(area)
+
+
+def _find_outermost(parent: Element, *tags: str) -> Iterator[Element]:
+    """Yield the descendants with these tags, looking through wrappers such as content controls."""
+    for child in parent:
+        if child.tag in tags:
+            yield child
+        elif child.tag not in _NOT_SHOWN:
+            yield from _find_outermost(child, *tags)
+
+
+def _read_paragraph(paragraph: Element) -> str:
+    text = "".join(
+        (part.text or "") if part.tag == "t" else _CHARACTERS.get(part.tag, "")
+        for run in _find_outermost(paragraph, "r")
+        for part in run
+    )
+    # Decoded whole, since Word may split a letter and its accent into two runs.
+    return decode_legacy_font(text, _get_value(paragraph.find("r/rPr/rFonts"), "", "ascii"))
+
+
+def _is_all_marked(parent: Element, *marks: str) -> bool:
+    """Return whether every run with text has one of these properties switched on."""
+    return all(
+        any(
+            mark.tag in marks and _get_value(mark, "on") in ("1", "true", "on")
+            for mark in run.iterfind("rPr/*")
+        )
+        for run in _find_outermost(parent, "r")
+        if run.findtext("t", "").strip()
+    )
+
+
+def _get_value(element: Element | None, default: str, attribute: str = "val") -> str:
+    values = {} if element is None else element.attrib
+    return next((values[name] for name in values if name.endswith(f"}}{attribute}")), default)

@@ -1,0 +1,24 @@
+"""Reads the values of a workbook that its format's own reader refuses, though Excel opens it."""
+
+from io import BytesIO
+
+from python_calamine import CalamineWorkbook, SheetTypeEnum, SheetVisibleEnum
+
+from suyton.adapters.spreadsheets.builder import WorkbookBuilder
+from suyton.adapters.spreadsheets.seen_values import read_value
+
+
+def read_with_calamine(data: bytes, book: WorkbookBuilder) -> None:
+    """Read each worksheet, without fonts, number formats, errors or hidden rows."""
+    source = CalamineWorkbook.from_filelike(BytesIO(data))
+    for metadata in source.sheets_metadata:
+        if metadata.typ != SheetTypeEnum.WorkSheet:
+            continue
+        book.start_sheet(metadata.name, is_hidden=metadata.visible != SheetVisibleEnum.Visible)
+        sheet = source.get_sheet_by_name(metadata.name)
+        for number, row in enumerate(sheet.to_python(skip_empty_area=False), start=1):
+            for column, value in enumerate(row, start=1):
+                if value != "":
+                    book.add_cell(number, column, read_value(value))
+        for (top, left), (bottom, right) in sheet.merged_cell_ranges or ():
+            book.merge((top + 1, left + 1, bottom + 1, right + 1))
