@@ -79,18 +79,26 @@ def detect_file_kind(content: BinaryIO) -> str:
     return found or ("pdf" if _PDF in head else "unknown")
 
 
+_PDF_PAGE = re.compile(rb"/Type\s{0,9}/Page[\s/>]")
+_PDF_WARNING = re.compile(rb"/Encrypt|/Kids\s{0,9}\[\s{0,9}\]")
+"""Encryption, or an empty list of pages."""
+_OVERLAP_BYTES = 32
+"""More than the longest match of these patterns, which may span two chunks."""
+
+
 def may_be_unreadable_pdf(content: BinaryIO) -> bool:
-    """Return whether a PDF may be truncated or encrypted, and so must be opened to check."""
+    """Return whether a PDF may be truncated, encrypted or without pages, and so must be opened."""
     content.seek(max(0, content.seek(0, 2) - _HEAD_BYTES))
     if b"%%EOF" not in content.read():
         return True
     content.seek(0)
-    before = b""
+    window, has_page = b"", False
     while chunk := content.read(CHUNK_BYTES):
-        if b"/Encrypt" in before + chunk:
+        window = window[-_OVERLAP_BYTES:] + chunk
+        if _PDF_WARNING.search(window):
             return True
-        before = chunk[-len(b"/Encrypt") :]
-    return False
+        has_page = has_page or bool(_PDF_PAGE.search(window))
+    return not has_page
 
 
 def _kind_of_text(head: bytes) -> str:

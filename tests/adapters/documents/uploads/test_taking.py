@@ -8,6 +8,7 @@ from pypdf import PdfWriter
 
 from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.documents.uploads.intake import Uploads
+from suyton.adapters.sandbox import SandboxedProcess
 from suyton.domain.documents import ALLOWED, MEDIA_TYPES, UploadRule
 from suyton.domain.errors import FileKindRefused, FileMisnamed
 from tests.adapters.documents.uploads.files import ILL, MACROS, WELL
@@ -62,14 +63,21 @@ def locked(user: str, owner: str) -> bytes:
         (b"%PDF-1.7\n", "damaged"),
         (REPORT.read_bytes()[:15_000], "damaged"),
         (locked("mật khẩu", "khác"), "encrypted"),
+        (b"%PDF-1.7\n%%EOF\n", "damaged"),
+        (WELL["pdf"].replace(b"[3 0 R]/Count 1", b"[]/Count 0"), "damaged"),
     ],
-    ids=["its head alone", "half of it", "behind a password"],
+    ids=["its head alone", "half of it", "behind a password", "empty", "no page listed"],
 )
 def test_a_pdf_that_nobody_could_read_is_refused(uploads, content, found, folder):
     with pytest.raises(FileKindRefused) as refusal:
         uploads.take(io.BytesIO(content), "bao-cao.pdf", "other")
     assert refusal.value.facts["found"] == found
     assert not folder.exists()
+
+
+def test_a_pdf_with_a_visible_page_is_taken_without_a_subprocess(uploads, monkeypatch):
+    monkeypatch.delattr(SandboxedProcess, "run")
+    assert uploads.take(io.BytesIO(REPORT.read_bytes()), "a.pdf", "other").name == "a.pdf"
 
 
 def test_a_pdf_that_only_forbids_printing_is_taken(uploads):
