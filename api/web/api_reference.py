@@ -44,7 +44,7 @@ GROUPS: Mapping[str, Sequence[str]] = {
     "learn": ("exemplars",),
     "audit": ("work-history", "nominations-case_file", "decisions-case_file", "verification"),
     "connect": ("inbox", "events", "health"),
-    "set_up": ("people", "organisation", "units", "movements", "rules", "documents"),
+    "set_up": ("people", "organisation", "units", "lists", "movements", "rules", "documents"),
 }
 """The reference's sections. An item is an operation id, or a tag for its remaining operations."""
 

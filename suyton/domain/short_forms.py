@@ -4,7 +4,6 @@ import re
 from collections.abc import Mapping
 
 from suyton.domain.names import canonicalize_name
-from suyton.domain.rules.terms import Occupation
 
 SHORT_FORMS = {
     "bk": "bằng khen",
@@ -62,25 +61,3 @@ def index_name_variants(known: Mapping[str, str]) -> dict[str, str]:
     """Map the canonical form of each ``known`` name, and of its aliases, to its code."""
     also = {other: code for code in known.values() for other in ALSO_CALLED.get(code, ())}
     return {canonicalize_award_name(words): code for words, code in (also | dict(known)).items()}
-
-
-_LEADS = re.compile(
-    r"(phó )?(trưởng|trạm trưởng|đội trưởng|hiệu trưởng|viện trưởng|chi cục trưởng|chánh văn phòng)\b"
-    r"|phó (trưởng )?(phòng|khoa|ban|trạm)\b|phó hiệu trưởng\b"
-)
-_WORKS = re.compile(
-    r"(chuyên viên|nhân viên|cán bộ|công chức|viên chức|giáo viên|giảng viên|bác sĩ|y sĩ|dược sĩ"
-    r"|điều dưỡng|hộ sinh|kỹ sư|kỹ thuật viên|kế toán|văn thư|thủ quỹ|lái xe|bảo vệ|công nhân|nông dân"
-    r"|học sinh|sinh viên|tổ trưởng|tổ phó)\b"
-)
-
-
-def guess_occupation(post: str) -> str:
-    """Guess the occupation from a job title such as ``Trưởng phòng Kế hoạch``.
-
-    Return the title unchanged if it is ambiguous: a director may head a department or a company.
-    """
-    words = re.sub(r"\bsỹ\b", "sĩ", " ".join(post.casefold().split()))
-    if _WORKS.match(words):
-        return Occupation.WORKER
-    return Occupation.OTHER_LEADER if _LEADS.match(words) else post

@@ -31,6 +31,7 @@ NOT_THERE = {
     "/exemplars/published/{exemplar_id}",
     "/exemplars/published/{exemplar_id}/papers/{sha256}",
     "/exemplars/{exemplar_id}/uptakes/{unit_id}",
+    "/list-imports/{import_id}",
     "/people/{account_id}/link",
     "/provinces/{province_id}/archive/package",
     "/signing-batches/{batch_id}",

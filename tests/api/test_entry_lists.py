@@ -82,8 +82,8 @@ async def test_a_strict_workbook_with_a_cover_and_far_borders_is_read(keeper):
     content = repacked(written(fill), lambda part: part.replace(usual, strict))
     said = (await send(keeper, content, review="first")).text
     assert "Thêm đơn vị (1)" in said
-    assert "Bỏ qua dòng tổng cộng (1)" in said
-    assert "Bỏ qua trang tính không có các cột cần thiết (1)" in said
+    assert "Bỏ qua: dòng tổng cộng" in said
+    assert "Bỏ qua: không có các cột cần thiết: “Báo cáo năm 2026”" in said
 
 
 @pytest.mark.parametrize("language", ["vi", "en"])
@@ -174,10 +174,10 @@ async def test_a_plan_that_changed_since_its_preview_is_shown_again(keeper, sqli
     assert f"Nông Thị Lan (lan.nt): {OFFICER}" in form.text
     other = table(PEOPLE, ["Nông Thị Lan", "lan.nt", "Cán bộ đơn vị, Ban Dân tộc"])
     assert (await send(keeper, other, what="people")).status_code == 303
-    again = await keeper.post(form.action, data=form.fields)
+    again = await keeper.post(form.action, data=form.untouched)
     assert (again.status_code, "đã khác lần xem trước" in again.text) == (200, True)
     assert len(sqlite_database.accounts.actor("lan.nt").appointments) == 1
     form = read_page(again.text).form("enter_people")
     for _ in range(2):
-        assert (await keeper.post(form.action, data=form.fields)).status_code == 303
+        assert (await keeper.post(form.action, data=form.untouched)).status_code == 303
     assert len(sqlite_database.accounts.actor("lan.nt").appointments) == 2

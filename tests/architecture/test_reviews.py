@@ -6,7 +6,6 @@ from tests.architecture.source import sources
 
 COMPARING = {
     "api/pages/base/reviews.py",
-    "api/pages/admin/spreadsheet_import.py",  # by the hashes of its steps, of which some may be done already
     "api/pages/decisions/paper_entries.py",  # by the hash of the print
 }
 

@@ -53,10 +53,10 @@ async def send_list(
     form = keeper.page.locator(f"form#enter_{what}")
     sent = {"name": f"{what}.xlsx", "mimeType": XLSX, "buffer": saved(book)}
     await form.locator("[type=file]").set_input_files(sent)  # type: ignore[arg-type]
-    await form.locator("button").click()
+    await form.locator("button").first.click()
     if seen:
         await keeper.sees(*seen)
-        await keeper.page.locator("form.last-look button.main").click()
+        await form.locator("button.main").click()
 
 
 def units(_: list[str]) -> list[list[str]]:

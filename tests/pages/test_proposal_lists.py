@@ -91,7 +91,7 @@ async def test_forty_people_are_proposed_with_one_set_of_papers_and_sent_twice_o
     assert "Gửi 40 đề nghị" in shown.text
     assert not told.sent
 
-    data = without_papers(shown.form("propose").fields)
+    data = without_papers(shown.form("propose").untouched)
     results = {(await clerk.post("/proposals/list", data=data)).headers["location"] for _ in "12"}
     assert sorted(told.sent) == sorted(NAMES)
     assert len(told.keys) == len(set(told.keys)) == len(NAMES)
@@ -116,7 +116,7 @@ async def test_every_fault_is_named_by_its_cell_and_nobody_is_proposed(clerk, to
     shown = await looked_at(clerk, await filled(clerk, wrong), "submission_letter")
     for cell in ("D5", "E6", "C11", "A8", "D9", "A10"):
         assert re.search(rf"!{cell}[:;]", shown.text), cell
-    again = await clerk.post("/proposals/list", data=shown.form("propose").fields)
+    again = await clerk.post("/proposals/list", data=shown.form("propose").untouched)
     assert "Chưa gửi gì" in again.text
     assert not told.sent
 
@@ -130,7 +130,7 @@ async def test_a_list_exchanged_after_its_preview_is_shown_again(clerk, told):
     papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result")
     shown = await looked_at(clerk, await filled(clerk, forty), *papers, "initiative_recognition")
     files = {"paper:proposal_list": ("danh-sach.xlsx", await filled(clerk, another), XLSX)}
-    data = without_papers(shown.form("propose").fields)
+    data = without_papers(shown.form("propose").untouched)
     answer = await clerk.post("/proposals/list", data=data, files=files)
     assert (answer.status_code, "Lý Thị Khác" in answer.text) == (422, True)
     assert not told.sent

@@ -9,25 +9,25 @@ from starlette.responses import RedirectResponse, Response
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form, store_files
 from api.pages.base.forms import ConfirmationNeeded, Form, FormError, Refusal, read_posted_form
-from api.services.bulk_act_id import derive_bulk_act_id
-from api.services.imports.import_steps import describe_skipped_rows, group_cell_errors
+from api.pages.base.list_form import format_ranges, read_list_form
+from api.services.imports.list_preview import build_preview
+from api.services.imports.list_review import ListReview, confirm_list, review_list
+from api.services.imports.proposal_columns import list_proposal_columns
 from api.services.imports.proposal_import import (
     ACT,
+    LIST,
     BulkProposalOffer,
-    ParsedProposalList,
     SharedAchievement,
     find_offer,
     list_known_subjects,
     list_offers,
-    list_proposal_columns,
-    read_list,
-    start_proposals,
+    prepare_proposal_import,
 )
 from api.web.files import MEDIA_TYPE, as_file
 from api.web.middleware.body_limit import takes_files
 from api.web.routing import page_router
-from suyton.adapters.spreadsheets import choice_lists
-from suyton.domain.errors import Unknown
+from suyton.adapters.spreadsheets.list_templates import write_template
+from suyton.domain.documents import DocumentReference
 from suyton.domain.many import ManyActs
 
 router = page_router("/proposals/list")
@@ -41,9 +41,9 @@ def download_proposal_template(
     offer = find_offer(ctx.importer, unit_id, year, kind)
     if offer is None:
         return RedirectResponse("/proposals", 303)
-    columns = list_proposal_columns(ctx.importer, offer, ctx.language)
+    columns = list_proposal_columns(ctx.importer, offer.awards.values(), offer.kind, ctx.language)
     titles = (ctx.say("list.title"), ctx.say("list.choices"))
-    written = choice_lists.write(
+    written = write_template(
         titles,
         ctx.say("list.hint", unit=ctx.names.unit(offer.unit_id)),
         columns,
@@ -70,23 +70,37 @@ def show_proposal_upload(
     return _render_upload_page(ctx, offer)
 
 
+def _review_form(
+    ctx: PageContext,
+    offer: BulkProposalOffer,
+    form: Form,
+    shared: SharedAchievement,
+    papers: tuple[DocumentReference, ...],
+) -> ListReview:
+    dossier = tuple(paper for paper in papers if paper.kind != LIST)
+    source, mapping = read_list_form(form, papers, LIST)
+    request = prepare_proposal_import(ctx.importer, offer, shared, dossier, source, mapping)
+    return review_list(ctx.importer, request)
+
+
 def _render_upload_page(
-    ctx: PageContext, offer: BulkProposalOffer, read: ParsedProposalList | None = None
+    ctx: PageContext, offer: BulkProposalOffer, review: ListReview | None = None
 ) -> Response:
-    if read is None:
-        read = read_list(
-            ctx.importer,
-            offer,
-            SharedAchievement(ctx.sent.text("achievement")),
-            ctx.refusal.papers if ctx.refusal else (),
+    if review is None:
+        shared = SharedAchievement(ctx.sent.text("achievement"))
+        with suppress(FormError):  # the form shows an unreadable date at its field
+            shared = _read_achievement(ctx.sent)
+        review = _review_form(
+            ctx, offer, ctx.sent, shared, ctx.refusal.papers if ctx.refusal else ()
         )
     return ctx.page(
         "nomination/proposal_list.html",
         offer=offer,
         others=[one for one in list_offers(ctx.importer) if one.unit_id == offer.unit_id],
-        read=read,
-        faults=group_cell_errors(ctx, read.faults),
-        passed=[*describe_skipped_rows(ctx, read.passed)],
+        list_import=review.request,
+        papers=review.plan.papers,
+        preview=build_preview(ctx.importer, review),
+        format_ranges=format_ranges,
     )
 
 
@@ -101,31 +115,26 @@ async def send_proposal_list(ctx: SignedIn) -> Response:
         return RedirectResponse("/proposals", 303)
     ctx.place = offer.address
     ctx.about = ctx.say("page.proposal_list.title")
-    personal = ctx.container.database.personal
-    read: ParsedProposalList | None = None
+    review: ListReview | None = None
 
-    async def doing(form: Form) -> ManyActs:
-        nonlocal read
-        papers = await store_files(ctx, form)
-        many_id = derive_bulk_act_id(ctx.actor.account_id, form.key)
-        with suppress(Unknown):  # on a resubmission the proposals already exist
-            many = await run_in_threadpool(personal.find_many_acts, ctx.actor.account_id, many_id)
-            if many.papers == papers:
-                return many
-        read = await run_in_threadpool(
-            read_list, ctx.importer, offer, _read_achievement(form), papers
-        )
-        if form.asks_for_review or read.faults or read.lacking or not read.new:
+    async def submit(form: Form) -> ManyActs:
+        nonlocal review
+        papers, shared = await store_files(ctx, form), _read_achievement(form)
+        review = await run_in_threadpool(_review_form, ctx, offer, form, shared, papers)
+        if form.asks_for_review or not review.is_ready:
             raise ConfirmationNeeded
-        if not form.confirms(one.content_hash for one in read.new):
+        if not form.confirms(review.plan.hashes):
             raise FormError("plan_changed")
-        return await start_proposals(ctx.importer, offer, many_id, read, papers)
+        started = await confirm_list(ctx.importer, review, form.key)
+        if not isinstance(started, ManyActs):  # all were proposed before
+            raise ConfirmationNeeded
+        return started
 
     return await handle_submitted_form(
         ctx,
-        doing,
+        submit,
         then=lambda many: f"/many/{many.id}",
-        again=lambda: _render_upload_page(ctx, offer, read),
+        again=lambda: _render_upload_page(ctx, offer, review),
     )
 
 

@@ -15,7 +15,7 @@ from suyton.adapters.persistence.nomination_queries import Visibility
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
 from suyton.ports import Rulebooks
-from suyton.wording import Language, Wording
+from suyton.wording import LANGUAGES, Language, Wording
 
 
 @dataclass
@@ -37,6 +37,11 @@ class ImportContext:
     @property
     def today(self) -> date:
         return self.now.astimezone(HANOI).date()
+
+    @property
+    def languages(self) -> list[Language]:
+        """All languages in which a list may be written, the user's first."""
+        return sorted(LANGUAGES, key=lambda language: language != self.language)
 
     @cached_property
     def names(self) -> Names:

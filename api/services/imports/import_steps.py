@@ -64,11 +64,8 @@ class AmbiguousName:
     code: str
     """The code of the existing name."""
     known: str
-
-    @property
-    def field(self) -> str:
-        """The name of the form field that holds the answer."""
-        return f"alike:{self.name}"
+    answer: str = ""
+    """`code`, `NEW`, or empty while the user has not answered."""
 
 
 @dataclass
@@ -82,6 +79,8 @@ class ListOutcome:
     faults: list[CellError] = field(default_factory=list)
 
 
+SAME_AS = "same_as"
+"""The field under which a mapping holds the answers about similar names."""
 NEW = "new"
 """The answer that means “not the same as the existing name”."""
 
@@ -106,12 +105,11 @@ class ImportNameMatcher:
         """Return the existing or a new code for a name, and remember it for later rows."""
         alike = "" if self._known.find(name) else self._known.find_alike(name)
         if alike in self._names:  # stored already, not just in an earlier row
-            doubt = AmbiguousName(name, alike, self._names[alike])
-            answer = self._answers.get(name)
+            given = self._answers.get(name, "")
+            answer = given if given in {alike, NEW} else ""
+            self._doubts.append(AmbiguousName(name, alike, self._names[alike], answer))
             if answer == alike:
                 self._known.add(alike, name)
-            elif answer != NEW and doubt not in self._doubts:
-                self._doubts.append(doubt)
         code = self._known.find_code(name, self._taken, self._province_id)
         self._known.add(code, name)
         return code
@@ -189,7 +187,7 @@ class Translator(Protocol):
 def describe_import_steps(ctx: ImportContext, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
     """Yield the preview rows: each kind of step with its count and names."""
     by_kind: dict[str, list[str]] = {}
-    doubtful = {one.name for one in outcome.doubts}
+    doubtful = {one.name for one in outcome.doubts if not one.answer}
     for step in outcome.steps:
         if sure := [name for name in step.whom if name not in doubtful]:
             by_kind.setdefault(step.what, []).extend(sure)

@@ -6,36 +6,16 @@ from functools import partial
 
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import ListOutcome, ListStep, find_capitals, find_unprintable
-from api.services.imports.proposal_import import NAMES
-from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
+from api.services.imports.people_columns import UNIT_ROLES, format_office
+from suyton.adapters.spreadsheets.choice_lists import ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.authority import Role
 from suyton.domain.names import is_same_name, slugify_name
 from suyton.domain.person import LOGIN, AdmitPerson, Appoint, Office, Person
 from suyton.domain.units.centre import NEEDED
-from suyton.wording import Language
 
 SEATS = 9
 """The number of template rows for a council without members. Rows left empty are skipped."""
-
-
-def list_people_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
-    """List the columns of the spreadsheet of people."""
-    given = {
-        _name_office(ctx, one, language): str(one)
-        for language in languages
-        for one in ctx.names.list_offices(ctx.find_staffed_province())
-    }
-    return [
-        Column("name", ctx.say("page.people.name"), 36, is_needed=True, also_headed=NAMES),
-        Column("login", ctx.say("field.login"), 24, also_headed=("Tài khoản", "Tên tài khoản")),
-        Column("office", ctx.say("field.office"), 70, given, is_needed=True),
-    ]
-
-
-def _name_office(ctx: ImportContext, office: Office, language: Language) -> str:
-    role = ctx.wording.term(language, "role", office.role)
-    return f"{role}, {ctx.names.scope(office.role, office.scope_id)}"
 
 
 def list_empty_offices(ctx: ImportContext) -> Iterator[dict[str, str]]:
@@ -45,7 +25,7 @@ def list_empty_offices(ctx: ImportContext) -> Iterator[dict[str, str]]:
     for one in ctx.names.list_offices(ctx.find_staffed_province()):
         if one.role in {*NEEDED, Role.UNIT_OFFICER} and one not in held:
             for _ in range(SEATS if one.role is Role.COUNCIL_MEMBER else 1):
-                yield {"office": _name_office(ctx, one, ctx.language)}
+                yield {"office": format_office(ctx, one)}
 
 
 def _make_login(name: str) -> str:
@@ -60,12 +40,17 @@ def plan_people_import(
     outcome, acts = ListOutcome(), ctx.acts
     known = {one.login: one for one in ctx.database.people.every(ctx.find_staffed_province())}
     owners = {login: one.name for login, one in known.items()}
-    roles = {
-        str(one): _name_office(ctx, one, ctx.language)
-        for one in ctx.names.list_offices(ctx.find_staffed_province())
-    }
+    offices = ctx.names.list_offices(ctx.find_staffed_province())
+    roles = {str(one): format_office(ctx, one) for one in offices}
+    central = {one.role.value: str(one) for one in offices if one.role not in UNIT_ROLES}
     for row in rows:
-        name, login, office = (row.values[one] for one in ("name", "login", "office"))
+        name, login, role, unit_id = (
+            row.values[one] for one in ("name", "login", "office", "unit")
+        )
+        if role in UNIT_ROLES and not unit_id:
+            outcome.faults.append(row.fault("unit", "fault.missing"))
+            continue
+        office = central.get(role) or f"{role}/{unit_id}"
         login = login.lower()
         if not name and not login:
             continue  # an office that stays empty

@@ -4,14 +4,20 @@ Each row is validated like a single proposal. Nothing is submitted until all
 rows are valid; then each becomes a case of its own.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import dataclass, fields, replace
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime
+from functools import partial
 from itertools import chain
 from urllib.parse import urlencode
 
+from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import find_invalid_texts
+from api.services.imports.list_review import ListImport, ListPlan, ListSource
+from api.services.imports.proposal_columns import build_proposal_format
 from api.services.queries.explanations import judge_for_reader
 from api.services.queries.finding_text import format_finding, format_refusal_facts
 from api.services.queries.open_awards import AwardOpening, list_award_openings
@@ -21,37 +27,27 @@ from api.services.typed_proposals import (
     lacks_state_order,
     suggest_spelling,
 )
-from suyton.adapters.spreadsheets import choice_lists
-from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
+from suyton.adapters.spreadsheets.choice_lists import ListEntry
+from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
-from suyton.adapters.spreadsheets.table_finding import SkippedRow
+from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import AlreadyProposed, DomainError
+from suyton.domain.errors import AlreadyProposed, DomainError, Unknown
 from suyton.domain.many import ManyActs
 from suyton.domain.names import canonicalize_name, has_visible_text
 from suyton.domain.nomination.appraisal import decisive_findings
 from suyton.domain.nomination.candidature import Candidature
-from suyton.domain.nomination.particulars import (
-    OF_PEOPLE,
-    Honorific,
-    Particulars,
-    asks_for_order,
-)
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.record.keeping import Subject
 from suyton.domain.record.record import Answer
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.terms import CommendationKind, Occupation, SubjectKind
-from suyton.domain.short_forms import guess_occupation
-from suyton.wording import LANGUAGES, Language
+from suyton.domain.rules.terms import CommendationKind
 
 ACT = "propose"
 LIST = "proposal_list"
 """The paper kind of the uploaded spreadsheet, which is not added to any dossier."""
-MOST = 500
-"""The maximum number of proposals in one spreadsheet."""
+MAX_PROPOSALS = 500
 
 
 @dataclass(frozen=True)
@@ -102,125 +98,6 @@ def find_offer(ctx: ImportContext, unit_id: str, year: str, kind: str) -> BulkPr
     return next(fit, None)
 
 
-# --- the spreadsheet template ---
-
-NAMES = ("Họ và tên", "Họ tên", "Tên cá nhân")
-NAMES_OF_ALL = (
-    "Tập thể, cá nhân",
-    "Tên tập thể, cá nhân",
-    "Tên tập thể/cá nhân/hộ gia đình",
-    "Họ và tên, tên tập thể",
-    "Tên tập thể",
-)
-AWARDS = (
-    "Hình thức khen thưởng",
-    "Danh hiệu thi đua/Hình thức khen thưởng",
-    "Danh hiệu, hình thức khen thưởng",
-    "Danh hiệu thi đua",
-    "Hình thức đề nghị",
-    "Danh hiệu",
-)
-DEEDS = ("Tóm tắt thành tích", "Thành tích", "Thành tích đạt được", "Nội dung thành tích")
-POSTS = (
-    "Chức vụ",
-    "Chức vụ, đơn vị công tác",
-    "Chức vụ, nơi công tác",
-    "Chức danh",
-    "Công việc",
-    "Công việc, chức vụ",
-)
-"""Alternative column headings that offices use in their own lists."""
-
-
-def list_proposal_columns(
-    ctx: ImportContext, offer: BulkProposalOffer, *languages: Language
-) -> list[Column]:
-    """List the columns, named like the form's fields, with choices in these languages."""
-    rules = offer.awards.values()
-
-    def choices(vocabulary: str, codes: Iterable[str]) -> dict[str, str]:
-        every = list(dict.fromkeys(codes))
-        say = ctx.wording.term
-        return {say(language, vocabulary, one): one for language in languages for one in every}
-
-    grounds = {
-        (one.name_vi if language == "vi" else one.name_en): one.name_vi
-        for language in languages
-        for rule in rules
-        for one in rule.grounds
-        if offer.kind in one.kinds
-    }
-    columns = [
-        Column(
-            "subject_name",
-            ctx.say("list.subject_name"),
-            30,
-            is_needed=True,
-            also_headed=(*NAMES, *NAMES_OF_ALL),
-        ),
-        Column(
-            "subject_kind",
-            ctx.say("list.subject_kind"),
-            choices=choices("subject_kind", (kind for rule in rules for kind in rule.subjects)),
-        ),
-        Column(
-            "award_id",
-            ctx.say("list.award_id"),
-            44,
-            choices("award", (rule.id for rule in rules)),
-            is_needed=True,
-            also_headed=AWARDS,
-        ),
-        Column("summary", ctx.say("list.summary"), 70, also_headed=DEEDS),
-    ]
-    if any(SubjectKind.INDIVIDUAL in rule.subjects for rule in rules):
-        occupations = choices("occupation", (one.value for one in Occupation))
-        occupation = Column(
-            "occupation",
-            ctx.say("page.proposal.occupation"),
-            30,
-            occupations,
-            also_headed=POSTS,
-            guess=guess_occupation,
-        )
-        columns.insert(2, occupation)
-    if any(rule.asks_for_initiatives(offer.kind) for rule in rules):
-        columns.append(Column("initiatives", ctx.say("list.initiatives"), 40))
-    if grounds:
-        columns.append(Column("ground_id", ctx.say("list.ground_id"), 44, grounds))
-    return columns + _particulars(ctx, rules, choices)
-
-
-def _particulars(
-    ctx: ImportContext,
-    rules: Iterable[AwardRule],
-    choices: Callable[[str, Iterable[str]], Mapping[str, str]],
-) -> list[Column]:
-    """List the columns of particulars (honorific, post…) that any of these awards uses."""
-    offered = {
-        "honorific": choices("honorific", Honorific),
-        "is_posthumous": dict.fromkeys(choices("field", ["is_posthumous"]), "yes"),
-        "state_order": {one: one for rule in rules for one in rule.orders},
-    }
-    used = {"address"}
-    if any(SubjectKind.INDIVIDUAL in rule.subjects for rule in rules):
-        used |= OF_PEOPLE
-    if any(map(asks_for_order, rules)):
-        used |= {"state_order"}
-    return [
-        Column(
-            one.name,
-            ctx.say(f"field.{one.name}"),
-            24,
-            offered.get(one.name, {}),
-            also_headed=("Giới tính",) if one.name == "honorific" else (),
-            as_in="occupation" if one.name == "post" else "",
-        )
-        for one in fields(Particulars)
-        if one.name in used
-    ]
-
-
 def list_known_subjects(ctx: ImportContext, offer: BulkProposalOffer) -> list[dict[str, str]]:
     """List a template row for each of the unit's subjects that has a record."""
     subjects = ctx.database.subject_records.subjects_of(offer.unit_id)
@@ -235,9 +112,6 @@ def _fill_known_row(ctx: ImportContext, one: Subject) -> dict[str, str]:
         "subject_kind": ctx.term("subject_kind", one.kind),
         "initiatives": "\n".join(each.name for each in initiatives if not each.used_for),
     }
-
-
-# --- parsing and validation ---
 
 
 @dataclass(frozen=True)
@@ -261,102 +135,106 @@ class ListedProposal:
     """Why it is ineligible, or why eligibility is unknown."""
 
     @property
-    def told(self) -> tuple[str, str, tuple[str, ...]]:
-        """The key by which the preview groups rows: award, eligibility and findings."""
-        return self.wanted.award_id, self.answer or "", self.findings
-
-    @property
     def content_hash(self) -> str:
         """The hash by which a confirmation names the row that its preview showed."""
         return sum_of(self.wanted, self.summary, self.answer)[:16]
 
 
-@dataclass(frozen=True)
-class ParsedProposalList:
-    """The result of parsing and validating a spreadsheet of proposals."""
-
-    papers: tuple[str, ...]
-    """The kinds of paper that the proposals require."""
-    rows: tuple[ListedProposal, ...] = ()
-    faults: tuple[CellError, ...] = ()
-    lacking: tuple[str, ...] = ()
-    """The required kinds of paper that have not been uploaded."""
-    blank: int = 0
-    """The number of rows that propose nothing, such as unused prefilled names."""
-    passed: tuple[SkippedRow, ...] = ()
-    """Rows that were skipped as not being part of the list."""
-
-    @property
-    def new(self) -> tuple[ListedProposal, ...]:
-        """The rows that were not proposed before."""
-        return tuple(one for one in self.rows if one.answer is not None)
-
-
-def read_list(
+def prepare_proposal_import(
     ctx: ImportContext,
     offer: BulkProposalOffer,
     shared: SharedAchievement,
-    papers: tuple[DocumentReference, ...],
-) -> ParsedProposalList:
-    """Parse and validate the spreadsheet among ``papers``, without submitting anything."""
-    needed = [rule.papers(offer.kind) for rule in offer.awards.values()]
-    of_all = tuple(kind for kind in needed[0] if all(kind in every for every in needed))
-    sheet = next((one for one in papers if one.kind == LIST), None)
-    if sheet is None:
-        return ParsedProposalList(of_all)
+    dossier: tuple[DocumentReference, ...],
+    source: ListSource,
+    mapping: ListMapping,
+) -> ListImport:
+    """Prepare the import of a list of proposals, each of which gets the same dossier."""
 
-    try:
-        rows, blank, passed = _read_proposing_rows(ctx, offer, shared, sheet)
-    except FileUnusable as error:
-        file_error = CellError("", f"cell_fault.{error.code}", error.facts)
-        return ParsedProposalList(of_all, faults=(file_error,))
-    listed: dict[str, ListedProposal] = {}
-    faults: list[CellError] = []
-    for row in rows:
-        found = row.faults or list(find_invalid_texts(row)) or _read_row(ctx, offer, shared, row)
-        if isinstance(found, list):
-            faults += found
-        elif listed.setdefault(found.wanted.nomination_id, found) is not found:
-            faults.append(row.fault("subject_name", "fault.listed_twice"))
-    required = (
-        offer.awards[one.wanted.award_id].papers(offer.kind, one.wanted.ground_id)
-        for one in listed.values()
-    )
-    kinds = tuple(dict.fromkeys(chain.from_iterable(required))) or of_all
-    uploaded = {one.kind for one in papers}
-    lacking = tuple(kind for kind in kinds if kind not in uploaded)
-    return ParsedProposalList(kinds, tuple(listed.values()), tuple(faults), lacking, blank, passed)
+    def plan(rows: Sequence[ListEntry]) -> ListPlan:
+        faults = _check_whole_list(offer, shared, rows) if source.is_given else []
+        listed: dict[str, ListedProposal] = {}
+        for row in () if faults else _distinguish_namesakes(rows):
+            found = row.faults or [*find_invalid_texts(row)] or _read_row(ctx, offer, shared, row)
+            if isinstance(found, list):
+                faults += found
+            elif listed.setdefault(found.wanted.nomination_id, found) is not found:
+                faults.append(row.fault("subject_name", "fault.listed_twice"))
+        new = {id_: proposal for id_, proposal in listed.items() if proposal.answer is not None}
+        papers = _list_required_papers(offer, listed.values())
+        return ListPlan(
+            start=partial(_start_proposals, ctx, offer, new, dossier, source, mapping),
+            faults=faults,
+            summary=list(_summarize(ctx, listed.values())),
+            hashes=[proposal.content_hash for proposal in new.values()],
+            papers=papers,
+            missing_papers=[kind for kind in papers if all(kind != one.kind for one in dossier)],
+        )
+
+    list_format = build_proposal_format(ctx, offer.unit_id, offer.awards, offer.kind, mapping)
+    return ListImport("proposals", offer.unit_id, source, mapping, list_format, plan)
 
 
-def _read_proposing_rows(
-    ctx: ImportContext,
-    offer: BulkProposalOffer,
-    shared: SharedAchievement,
-    sheet: DocumentReference,
-) -> tuple[list[ListEntry], int, tuple[SkippedRow, ...]]:
-    """Return the rows that propose someone, the number that do not, and the skipped rows.
-
-    Raises FileUnusable.
-    """
+def _check_whole_list(
+    offer: BulkProposalOffer, shared: SharedAchievement, rows: Sequence[ListEntry]
+) -> list[CellError]:
     if offer.kind is CommendationKind.SUDDEN and not shared.name:
-        raise FileUnusable("deed_missing")
-    with ctx.file_access.opened(ctx.actor, sheet.sha256, ctx.now) as content:
-        filled = choice_lists.read_list(content, list_proposal_columns(ctx, offer, *LANGUAGES))
-    proposing = [
-        row for row in filled.rows if row.faults or row.values["award_id"] or row.values["summary"]
-    ]
-    if not proposing:
-        raise FileUnusable("nobody")
-    if len(proposing) > MOST:
-        raise FileUnusable("too_many", most=str(MOST))
-    return proposing, len(filled.rows) - len(proposing), filled.passed
+        return [CellError("", "cell_fault.deed_missing", {})]
+    if len(rows) > MAX_PROPOSALS:
+        return [CellError("", "cell_fault.too_many", {"most": str(MAX_PROPOSALS)})]
+    return [] if rows else [CellError("", "cell_fault.nobody", {})]
+
+
+def _distinguish_namesakes(rows: Sequence[ListEntry]) -> Iterator[ListEntry]:
+    """Add the workplace to a name that occurs at several, such as “Khoa Dược” in two hospitals."""
+    workplaces: dict[str, set[str]] = {}
+    for row in rows:
+        if address := row.values["address"]:
+            name = canonicalize_name(row.values["subject_name"])
+            workplaces.setdefault(name, set()).add(canonicalize_name(address))
+    for row in rows:
+        name, address = row.values["subject_name"], row.values["address"]
+        if address and name and len(workplaces[canonicalize_name(name)]) > 1:
+            suffix = " ".join(re.sub("[()]", "", address).split())
+            yield replace(row, values={**row.values, "subject_name": f"{name} ({suffix})"})
+        else:
+            yield row
+
+
+def _list_required_papers(
+    offer: BulkProposalOffer, proposals: Iterable[ListedProposal]
+) -> tuple[str, ...]:
+    """List the kinds of paper that the proposals need; without any, those that all awards need."""
+    candidatures = (proposal.wanted for proposal in proposals)
+    required = (offer.awards[c.award_id].papers(offer.kind, c.ground_id) for c in candidatures)
+    first, *others = (rule.papers(offer.kind) for rule in offer.awards.values())
+    of_all = tuple(kind for kind in first if all(kind in papers for papers in others))
+    return tuple(dict.fromkeys(chain.from_iterable(required))) or of_all
+
+
+def _summarize(
+    ctx: ImportContext, proposals: Iterable[ListedProposal]
+) -> Iterator[tuple[str, str]]:
+    """Yield the nominees' names, grouped by award and by eligibility."""
+    groups: dict[tuple[str, str], list[str]] = {}
+    for proposal in proposals:
+        verdict = ctx.say("page.proposal_list.there")
+        if proposal.answer is not None:
+            verdict = " ".join((f"{ctx.term('answer', proposal.answer)}.", *proposal.findings))
+        award = ctx.term("award", proposal.wanted.award_id)
+        groups.setdefault((award, verdict), []).append(_get_nominee_name(ctx, proposal))
+    for (award, verdict), names in sorted(groups.items()):
+        yield f"{award} ({len(names)}): {verdict}", "; ".join(names)
+
+
+def _get_nominee_name(ctx: ImportContext, proposal: ListedProposal) -> str:
+    return proposal.wanted.subject_name or ctx.names.unit(proposal.wanted.unit_id)
 
 
 def _read_row(
     ctx: ImportContext, offer: BulkProposalOffer, shared: SharedAchievement, row: ListEntry
 ) -> ListedProposal | list[CellError]:
     """Read a row as one proposal, or return its errors."""
-    needed = ("award_id", "subject_name", "summary")
+    needed = ("award_id", "subject_name", "subject_kind", "summary")
     if empty := [column for column in needed if not has_visible_text(row.values[column])]:
         return [row.fault(column, "fault.missing") for column in empty]
     try:
@@ -377,10 +255,9 @@ def _build_candidature(
     ctx: ImportContext, offer: BulkProposalOffer, shared: SharedAchievement, row: ListEntry
 ) -> Candidature:
     rule = offer.awards[row.values["award_id"]]
-    subject_kind = row.values["subject_kind"] or _default_subject_kind(rule)
+    subject_kind = row.values["subject_kind"]
     typed = {
         **row.values,
-        "subject_kind": subject_kind,
         "ground_id": _find_ground_id(rule, subject_kind, row.values.get("ground_id", "")),
         "achievement": shared.name,
     }
@@ -424,12 +301,6 @@ def _judge_row(ctx: ImportContext, candidature: Candidature, summary: str) -> Li
     return ListedProposal(candidature, summary, verdict.answer, tuple(findings))
 
 
-def _default_subject_kind(rule: AwardRule) -> str:
-    """Return the default kind of subject: an individual, if the award allows it."""
-    person = SubjectKind.INDIVIDUAL
-    return (person if person in rule.subjects else rule.subjects[0]).value
-
-
 def _find_ground_id(rule: AwardRule, subject: str, name: str) -> str:
     """Return the id of the award's ground with this name, or "" if there is none."""
     fit = (one.id for one in rule.grounds if one.name_vi == name and subject in one.subjects)
@@ -448,34 +319,39 @@ def _find_initiative_ids(ctx: ImportContext, candidature: Candidature, text: str
     return {name: by_name.get(canonicalize_name(name), "") for name in text.splitlines()}
 
 
-async def start_proposals(
+async def _start_proposals(
     ctx: ImportContext,
     offer: BulkProposalOffer,
-    many_id: str,
-    read: ParsedProposalList,
-    papers: tuple[DocumentReference, ...],
-) -> ManyActs:
-    """Start the bulk act that submits each new proposal with the shared papers."""
-    new = {one.wanted.nomination_id: one for one in read.new}
-    dossier = tuple(one for one in papers if one.kind != LIST)
+    new: Mapping[str, ListedProposal],
+    dossier: tuple[DocumentReference, ...],
+    source: ListSource,
+    mapping: ListMapping,
+    key: str,
+) -> ManyActs | None:
+    """Start the bulk act that submits each new proposal, unless this request has started it."""
+    if source.pasted or mapping != ListMapping():  # the bulk act compares only its files
+        key += f".{sum_of(source.content_hash, repr(mapping))[:16]}"
     many = ManyActs(
-        id=many_id,
+        id=derive_bulk_act_id(ctx.actor.account_id, key),
         account_id=ctx.actor.account_id,
         act=ACT,
         case_ids=tuple(new),
         back=offer.address,
         beat_at=datetime.now(UTC),
-        names={
-            id_: one.wanted.subject_name or ctx.names.unit(offer.unit_id)
-            for id_, one in new.items()
-        },
-        papers=papers,
+        names={id_: _get_nominee_name(ctx, proposal) for id_, proposal in new.items()},
+        papers=(source.file, *dossier) if source.file and not source.pasted else dossier,
     )
+    with suppress(Unknown):
+        find = ctx.database.personal.find_many_acts
+        started = await run_in_threadpool(find, many.account_id, many.id)
+        if set(started.papers) == set(many.papers):
+            return started
+    if not new:
+        return None
 
     async def propose(case_id: str, key: str) -> Receipt:
-        one = new[case_id]
-        openings = ctx.acts.openings
-        return await openings.propose(ctx.actor, key, one.wanted, one.summary, dossier)
+        wanted, summary = new[case_id].wanted, new[case_id].summary
+        return await ctx.acts.openings.propose(ctx.actor, key, wanted, summary, dossier)
 
     await ctx.many_acts.begin(many, propose)
     return many

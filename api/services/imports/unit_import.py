@@ -13,41 +13,19 @@ from api.services.imports.import_steps import (
     find_capitals,
     find_unprintable,
 )
+from api.services.imports.unit_columns import DEPUTY, LEADER
 from api.services.queries.planned_year import find_year_to_plan
-from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry
+from suyton.adapters.spreadsheets.choice_lists import ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.names import KnownNames
 from suyton.domain.rules.terms import UnitKind
 from suyton.domain.units.kinds import guess_kind
 from suyton.domain.units.organisation import BlocYear, Unit, UnitHistory
-from suyton.wording import Language
 
-LEADER, DEPUTY = "leader", "deputy"
-UNIT_HEADINGS = ("Tên đơn vị", "Cơ quan, đơn vị", "Tên cơ quan, đơn vị", "Đơn vị, địa phương")
-PLACE_HEADINGS = ("Chức danh trong khối", "Vai trò trong khối", "Trưởng khối, phó khối")
-"""Alternative column headings that offices use in their own lists."""
 LISTED = "Danh mục đơn vị, khối thi đua"
 """What the audit log records as the founding decision of units that predate the service."""
 FOUNDED_AT_ONCE = 200
 """The number of units created per transaction, limited because other writers wait for it."""
-
-
-def list_unit_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
-    """List the columns of the spreadsheet of units."""
-    say = ctx.wording.say
-    places = {
-        say(language, f"page.bloc_page.{place}"): place
-        for language in languages
-        for place in (LEADER, DEPUTY)
-    }
-    kinds = {say(language, f"unit_kind.{one}"): one for language in languages for one in UnitKind}
-    return [
-        Column("name", ctx.say("page.unit"), 50, is_needed=True, also_headed=UNIT_HEADINGS),
-        Column("short_name", ctx.say("page.unit_page.short_name"), 20, also_headed=("Viết tắt",)),
-        Column("bloc", ctx.say("page.bloc"), 40, also_headed=("Khối", "Tên khối", "Cụm, khối")),
-        Column("place", ctx.say("page.entry_list.place"), 18, places, also_headed=PLACE_HEADINGS),
-        Column("kind", ctx.say("page.unit_page.kind"), 30, kinds, also_headed=("Loại",)),
-    ]
 
 
 def list_known_units(ctx: ImportContext) -> Iterator[dict[str, str]]:

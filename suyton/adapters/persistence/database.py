@@ -25,6 +25,7 @@ from suyton.adapters.persistence.documents import UploadRecords
 from suyton.adapters.persistence.exemplars import Exemplars
 from suyton.adapters.persistence.form_drafts import FormDrafts
 from suyton.adapters.persistence.letters import EmailStore
+from suyton.adapters.persistence.list_mappings import ListMappings
 from suyton.adapters.persistence.movements import Movements
 from suyton.adapters.persistence.paper_entries import PaperEntries
 from suyton.adapters.persistence.passkeys import Passkeys
@@ -109,6 +110,7 @@ class Database:
         self.laid_drafts: UnsignedDrafts = UnsignedDrafts(transactions)
         self.handed_in: UploadRecords = UploadRecords(transactions)
         self.form_drafts: FormDrafts = FormDrafts(transactions)
+        self.list_mappings: ListMappings = ListMappings(transactions)
         self.units: Units = Units(transactions)
         self.letters: EmailStore = EmailStore(transactions)
         self.movements: Movements = Movements(transactions)

@@ -1,32 +1,22 @@
-"""Writes import templates with drop-downs, and parses filled ones with errors by cell.
+"""Reads the rows of a list into entries, converting the texts of choices to their codes.
 
-A hidden row holds the column ids, so a template can be read in any language. In an office's own
-spreadsheet, columns are recognized by their headings.
+A text that is no choice becomes one question, however many rows have it.
 """
 
 import re
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from io import BytesIO
+from functools import cache, cached_property
 from typing import BinaryIO
 
-from openpyxl import Workbook
-from openpyxl.styles import Alignment, Font
-from openpyxl.utils import get_column_letter
-from openpyxl.worksheet.datavalidation import DataValidation
-from openpyxl.worksheet.worksheet import Worksheet
-
+from suyton.adapters.spreadsheets.headings import Clues, Heading, list_column_keys, read_tick
+from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping, SavedMapping
+from suyton.adapters.spreadsheets.row_kinds import has_row_number
 from suyton.adapters.spreadsheets.sheet_reading import CellError
-from suyton.adapters.spreadsheets.sheet_writing import fill
-from suyton.adapters.spreadsheets.table_finding import Heading, SkippedRow, TableRow, find_table
-from suyton.adapters.spreadsheets.workbook import read_worksheets
+from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
+from suyton.adapters.spreadsheets.workbook import place, read_worksheets
 from suyton.domain.names import tidy
 from suyton.domain.short_forms import canonicalize_award_name, index_name_variants
-
-NAMES, HEAD, FIRST = 2, 3, 4
-"""Row numbers: the hidden column ids, the headings, and the first data row."""
-CHOICES_REACH = 1000
-"""How many rows have drop-downs."""
 
 RENAMED = {
     "Người kiểm tra": "Cán bộ kiểm tra, giám sát",
@@ -37,7 +27,7 @@ RENAMED = {
 
 @dataclass(frozen=True)
 class Column:
-    """A column of an import list."""
+    """A field of an import list, and how to find it in an office's own table."""
 
     id: str
     heading: str
@@ -45,13 +35,57 @@ class Column:
     choices: Mapping[str, str] = field(default_factory=dict)
     """Maps the drop-down's labels to codes; empty for free text."""
     is_needed: bool = False
-    """Whether a table needs this column to be recognized as this list."""
+    """Whether every row needs a value. The first needed column is the row's name."""
     also_headed: tuple[str, ...] = ()
     """Alternative headings that offices use in their own lists."""
-    guess: Callable[[str], str] = str
-    """Guesses the code of a text that is not a choice, or returns the text unchanged."""
-    as_in: str = ""
-    """The id of the column to read instead, if a list lacks this one."""
+    guess: Callable[[str], str] | None = None
+    """Guesses the code of a text that is not a choice; returns "" if it cannot tell."""
+    clues: Clues = field(default_factory=Clues)
+    asks_if_empty: bool = False
+    """Whether the user is asked for one value for all rows that have none."""
+    derived_from: str = ""
+    """The field from which `refine` may fill this one; errors then point at that cell."""
+
+    @cached_property
+    def labels(self) -> dict[str, str]:
+        """The first label of each code."""
+        labels: dict[str, str] = {}
+        for label, code in self.choices.items():
+            labels.setdefault(code, label)
+        return labels
+
+    @cached_property
+    def _codes(self) -> dict[str, str]:
+        """The codes by normalized label, whether current or former."""
+        former = {
+            label.replace(now, then, 1): code
+            for then, now in RENAMED.items()
+            for label, code in self.choices.items()
+            if label.startswith(now)
+        }
+        return index_name_variants(former | dict(self.choices))
+
+    def find_choice(self, text: str) -> str:
+        """Return the code of which the text is a label, an alias or the code itself, or ""."""
+        return text if text in self.labels else self._codes.get(canonicalize_award_name(text), "")
+
+    def accepts(self, answer: str) -> bool:
+        return bool(answer) and (answer == IGNORED or not self.choices or answer in self.labels)
+
+
+FindCode = Callable[[str, str], str]
+"""Returns the code for a field id and a text, from the choices, answers and guesses, or ""."""
+
+
+@dataclass(frozen=True)
+class ListFormat:
+    """The columns of one kind of list, and the rules that involve several of them."""
+
+    columns: Sequence[Column]
+    refine: Callable[[dict[str, str], FindCode], None] | None = None
+    """Moves texts between the fields of an entry, and removes the fields that do not apply."""
+    is_unused: Callable[[Mapping[str, str], Collection[str]], bool] | None = None
+    """Returns whether a row was left unfilled, given its texts and the fields that have columns."""
 
 
 @dataclass(frozen=True)
@@ -64,6 +98,8 @@ class ListEntry:
     faults: list[CellError] = field(default_factory=list)
     lacking: Mapping[str, str] = field(default_factory=dict)
     """The headings of the columns that its list does not have."""
+    origin: tuple[int, int] = (0, 0)
+    """The numbers of its table and its row. A row with two awards makes two entries."""
 
     def fault(self, column: str, sentence: str, **facts: str) -> CellError:
         """Build an error for this row's cell in ``column``."""
@@ -72,120 +108,190 @@ class ListEntry:
         return CellError(self.places[column], sentence, facts)
 
 
+@dataclass
+class Question:
+    """A text that is none of its field's choices, or the lack of a value if the text is empty."""
+
+    field: str
+    text: str
+    guess: str
+    """The reader's guess, or the answer that was given for an earlier list."""
+    answer: str
+    rows: int = 0
+
+    @property
+    def value(self) -> str:
+        return self.answer or self.guess
+
+
 @dataclass(frozen=True)
 class FilledList:
-    """The parsed rows of an import list."""
+    """A list as it was read: its entries, the tables that they come from, and the questions."""
 
-    rows: tuple[ListEntry, ...]
-    passed: tuple[SkippedRow, ...]
-    """The skipped rows: totals, notes and signatures."""
+    rows: tuple[ListEntry, ...] = ()
+    tables: tuple[Table, ...] = ()
+    questions: tuple[Question, ...] = ()
 
-
-def write(
-    titles: tuple[str, str],
-    hint: str,
-    columns: Sequence[Column],
-    rows: Iterable[Mapping[str, str]] = (),
-) -> bytes:
-    """Write the XLSX template, with ``hint`` above the list.
-
-    ``titles`` names the list's worksheet and the worksheet of choices.
-    """
-    workbook = Workbook()
-    page = workbook.worksheets[0]
-    page.title = titles[0]
-    fill(page, 1, (hint,))
-    page.cell(1, 1).alignment = Alignment(wrap_text=False)
-    fill(page, NAMES, [one.id for one in columns])
-    page.row_dimensions[NAMES].hidden = True
-    fill(page, HEAD, [one.heading for one in columns])
-    for number, row in enumerate(rows, start=FIRST):
-        fill(page, number, [row.get(one.id) for one in columns])
-    choices: Worksheet = workbook.create_sheet(titles[1])
-    for at, column in enumerate(columns, start=1):
-        letter = get_column_letter(at)
-        page.cell(HEAD, at).font = Font(bold=True)
-        page.column_dimensions[letter].width = column.width
-        page.column_dimensions[letter].number_format = "@"  # text format, or 0912 becomes 912
-        choices.column_dimensions[letter].width = column.width
-        choices.cell(1, at).value = column.heading if column.choices else None
-        choices.cell(1, at).font = Font(bold=True)
-        for number, words in enumerate(column.choices, start=2):
-            choices.cell(number, at).value = words
-        if column.choices:
-            _offer(page, titles[1], letter, len(column.choices))
-    page.freeze_panes = f"B{FIRST}"
-    out = BytesIO()
-    workbook.save(out)
-    return out.getvalue()
+    def collect_corrections(self) -> SavedMapping:
+        """Collect the corrections that are not tied to this file's rows."""
+        columns = {
+            key: table.columns.get(column, IGNORED)
+            for table in self.tables
+            for column, key in list_column_keys(table.header.texts).items()
+            if table.is_read and table.columns.get(column) != table.guessed_columns.get(column)
+        }
+        answers: dict[str, dict[str, str]] = {}
+        for question in self.questions:
+            if question.text and question.answer not in {"", IGNORED}:
+                answers.setdefault(question.field, {})[question.text] = question.answer
+        return SavedMapping(columns, answers)
 
 
-def _offer(page: Worksheet, choices: str, letter: str, count: int) -> None:
-    """Add a drop-down to a column. Other values are reported when the list is parsed."""
-    quoted = choices.replace("'", "''")
-    listed = f"'{quoted}'!${letter}$2:${letter}${count + 1}"
-    offered = DataValidation(type="list", formula1=listed, allow_blank=True, showErrorMessage=True)
-    offered.add(f"{letter}{FIRST}:{letter}{CHOICES_REACH}")
-    page.add_data_validation(offered)
+def read_list(
+    content: BinaryIO,
+    list_format: ListFormat,
+    mapping: ListMapping | None = None,
+    saved: SavedMapping | None = None,
+) -> FilledList:
+    """Read a list with the user's corrections. Raises FileUnusable if it is not a spreadsheet."""
+    mapping, saved = mapping or ListMapping(), saved or SavedMapping()
+    reader = _EntryReader(list_format, mapping, saved)
+    headings = list(reader.headings.values())
+    tables = find_tables(read_worksheets(content), headings, mapping.tables, saved.columns)
+    entries = [entry for table in tables if table.is_read for entry in reader.read_table(table)]
+    return FilledList(tuple(entries), tuple(tables), tuple(reader.questions.values()))
 
 
-def read_list(content: BinaryIO, columns: Sequence[Column]) -> FilledList:
-    """Parse the non-empty rows of a list.
-
-    Raises:
-        FileUnusable: the file is not a spreadsheet, or has no table with these columns.
-    """
-    headings = [Heading(one.id, (one.heading, *one.also_headed), one.is_needed) for one in columns]
-    found = find_table(read_worksheets(content), headings)
-    known = {one.id: _known_words(one.choices) for one in columns if one.choices}
-    return FilledList(tuple(_read_entry(row, columns, known) for row in found.rows), found.passed)
+_NUMBERED = re.compile(r"^(\d{1,3}[.)/]|[-+•]) ")
+"""A number or a bullet in front of a name."""
 
 
-def _read_entry(
-    row: TableRow, columns: Sequence[Column], known: Mapping[str, Mapping[str, str]]
-) -> ListEntry:
-    # Errors about a column that the file lacks point at the row's first required cell.
-    begins = next(row.places[one.id] for one in columns if one.is_needed)
-    lacking = {one.id: one.heading for one in columns if one.id not in row.places}
-    entry = ListEntry({}, dict.fromkeys(lacking, begins) | dict(row.places), lacking=lacking)
-    values: dict[str, str] = {}
-    for column in columns:
-        cell = row.cells.get(column.id)
-        if column.id not in row.places and column.as_in in row.cells:
-            also = row.cells[column.as_in]
-            cell = (
-                None if canonicalize_award_name(plain(also.text)) in known[column.as_in] else also
-            )
-        text = plain(cell.text) if cell else ""
-        if cell and cell.fault:
-            entry.faults.append(entry.fault(column.id, f"cell_fault.{cell.fault}", given=text))
-        elif column.id in known:
-            guessed = column.guess(text)
-            code = known[column.id].get(
-                canonicalize_award_name(text), "" if guessed == text else guessed
-            )
-            if text and not code:
-                entry.faults.append(entry.fault(column.id, "cell_fault.no_choice", given=text))
-            text = code
-        elif column.is_needed:
-            text = _NUMBERED.sub("", text.replace("\n", " "))
-        values[column.id] = text
-    return replace(entry, values=values)
+class _EntryReader:
+    """Converts the taken rows of tables to entries, and collects the questions."""
 
+    def __init__(self, list_format: ListFormat, mapping: ListMapping, saved: SavedMapping) -> None:
+        self._format, self._mapping, self._saved = list_format, mapping, saved
+        self._columns = {column.id: column for column in list_format.columns}
+        self._name = next(column.id for column in list_format.columns if column.is_needed)
+        self._repeated = next((one.id for one in list_format.columns if one.clues.split), "")
+        self._look_up = cache(self._interpret)
+        self.headings = {column.id: self._build_heading(column) for column in list_format.columns}
+        self.questions: dict[tuple[str, str], Question] = {}
 
-_NUMBERED = re.compile(r"^\d{1,3}[.)] ")
-"""Numbering in front of a name, in a list without a number column."""
+    def _build_heading(self, column: Column) -> Heading:
+        def is_choice(text: str) -> bool:
+            found = self._look_up(column.id, text)
+            return (found.guess if isinstance(found, Question) else found) not in {"", IGNORED}
 
+        clues = column.clues
+        if column.choices and not clues.recognize:
+            clues = replace(clues, recognize=is_choice)
+        words = (column.heading, *column.also_headed)
+        return Heading(column.id, words, column.is_needed, clues, bool(column.choices))
 
-def _known_words(choices: Mapping[str, str]) -> dict[str, str]:
-    """Map the normalized current and former labels to their codes."""
-    earlier = {
-        words.replace(now, then, 1): code
-        for then, now in RENAMED.items()
-        for words, code in choices.items()
-        if words.startswith(now)
-    }
-    return index_name_variants(earlier | dict(choices))
+    def _interpret(self, name: str, text: str) -> str | Question:
+        """Return the value for which a text stands, or the question about it."""
+        column = self._columns[name]
+        if not (column.choices if text else column.asks_if_empty):
+            return text
+        text = " ".join(text.split())
+        if code := column.find_choice(text):
+            return code
+        guess = self._saved.answers.get(name, {}).get(text, "")
+        if not column.accepts(guess) and column.guess and text:
+            guess = column.guess(text)
+        answer = self._mapping.answers.get(name, {}).get(text, "")
+        guess, answer = (value if column.accepts(value) else "" for value in (guess, answer))
+        return Question(name, text, guess, answer)
+
+    def _find_code(self, name: str, text: str) -> str:
+        found = self._look_up(name, text)
+        return found.value if isinstance(found, Question) else found
+
+    def read_table(self, table: Table) -> Iterator[ListEntry]:
+        mapped = set(table.columns.values())
+        lacking = {name: one.heading for name, one in self._columns.items() if name not in mapped}
+        above: dict[str, str] = {}
+        for row in table.rows:
+            if not table.is_taken(row):
+                above = {}
+                continue
+            texts, repeats, blank = self._read_cells(table, row, lacking)
+            if repeats and not texts[self._name] and not has_row_number(row.cells):
+                texts = above | {
+                    name: text for name, text in texts.items() if text
+                }  # a second award
+            above = dict.fromkeys(self._columns, "") | texts
+            is_unused = self._format.is_unused and self._format.is_unused(texts, mapped)
+            if is_unused and not blank.faults:
+                row.reason = row.reason or "blank"
+                if not table.is_taken(row):
+                    continue
+            variants = [
+                ({self._repeated: text}, {self._repeated: cell}) for text, cell in repeats.items()
+            ]
+            entries = [
+                self._build_entry(above | text, replace(blank, places={**blank.places, **cell}))
+                for text, cell in variants or [({}, {})]
+            ]
+            yield from filter(None, entries)
+
+    def _read_cells(
+        self, table: Table, row: SheetRow, lacking: Mapping[str, str]
+    ) -> tuple[dict[str, str], dict[str, str], ListEntry]:
+        """Return a row's texts, the cell of each repeated value, and an entry without values."""
+        texts = dict.fromkeys(self._columns, "")
+        repeats: dict[str, str] = {}
+        places: dict[str, str] = {}
+        faults = []
+        for number, name in table.columns.items():
+            column, cell = self._columns[name], row.cells.get(number)
+            reference = place(table.sheet, number, row.number)
+            places.setdefault(name, reference)
+            text = plain(cell.text) if cell else ""
+            if cell and cell.fault:
+                faults.append(CellError(reference, f"cell_fault.{cell.fault}", {"given": text}))
+                continue
+            if column.choices:
+                text = read_tick(self.headings[name], table.header.texts.get(number, ()), text)
+            if text and column.clues.split:
+                values = [text] if column.find_choice(text) else column.clues.split(text)
+                repeats |= dict.fromkeys(values, reference)
+            if text and not (column.choices and texts[name]):
+                separator = " " if name == self._name else ", "
+                texts[name] += separator + text if texts[name] else text
+        for name, text in row.inherited.items():
+            if name in lacking or not (texts[name] or self._columns[name].is_needed):
+                texts[name] = text
+        texts[self._name] = _NUMBERED.sub("", texts[self._name])
+        # Errors about a column that the table lacks point at the row's name.
+        first = places.get(self._name) or place(table.sheet, min(row.cells), row.number)
+        origin = table.mapping.table, row.number
+        blank = ListEntry({}, dict.fromkeys(lacking, first) | places, faults, lacking, origin)
+        return texts, repeats, blank
+
+    def _build_entry(self, texts: dict[str, str], blank: ListEntry) -> ListEntry | None:
+        """Build an entry; return None if the user leaves out a value that it needs."""
+        empty = [name for name, text in texts.items() if not text]
+        if self._format.refine:
+            self._format.refine(texts, self._find_code)
+        texts[self._name] = texts[self._name].replace("\n", " ")
+        found = {name: self._look_up(name, text) for name, text in texts.items()}
+        questions = [one for one in found.values() if isinstance(one, Question)]
+        dropped = [q for q in questions if q.value == IGNORED and self._columns[q.field].is_needed]
+        derived = {name: self._columns[name].derived_from for name in empty if texts.get(name)}
+        places = {name: blank.places[other] for name, other in derived.items() if other}
+        entry = replace(blank, places={**blank.places, **places}, faults=list(blank.faults))
+        for question in dropped or questions:
+            self.questions.setdefault((question.field, question.text), question).rows += 1
+            if question.text and not question.value:
+                error = entry.fault(question.field, "cell_fault.no_choice", given=question.text)
+                entry.faults.append(error)
+        values = dict.fromkeys(self._columns, "") | {
+            name: one if isinstance(one, str) else "" if one.value == IGNORED else one.value
+            for name, one in found.items()
+        }
+        return None if dropped else replace(entry, values=values)
 
 
 def plain(text: str) -> str:

@@ -15,7 +15,8 @@ from typing import BinaryIO
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import plain
-from suyton.adapters.spreadsheets.table_finding import Heading, SkippedRow, TableRow, find_table
+from suyton.adapters.spreadsheets.headings import Heading
+from suyton.adapters.spreadsheets.table_finding import SkippedRow, TableRow, find_table
 from suyton.adapters.spreadsheets.workbook import read_worksheets
 from suyton.domain.names import fold_for_search
 from suyton.domain.round.score_table import CriterionKind

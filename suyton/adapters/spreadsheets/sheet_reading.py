@@ -12,8 +12,8 @@ from typing import BinaryIO
 
 from suyton.adapters.spreadsheets import sheet_writing as columns
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
+from suyton.adapters.spreadsheets.row_kinds import is_total
 from suyton.adapters.spreadsheets.sheet_writing import FIRST, SheetToFill, tag_of
-from suyton.adapters.spreadsheets.table_finding import is_total
 from suyton.adapters.spreadsheets.workbook import place, read_worksheets
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty

@@ -1,39 +1,297 @@
-"""Finds a table in an office's own workbook, and separates its rows from the text around it.
+"""Finds the tables in an office's own workbook, and proposes how to read each row and column.
 
-There may be a letterhead above it, and totals, notes and signatures below. Further worksheets with
-the same columns continue it. Skipped rows are reported, so nothing is dropped silently.
+There may be a letterhead above a table, and totals, notes and signatures below. Every row is
+returned, a skipped one with the reason. A `TableMapping` overrides any of the guesses.
 """
 
 import re
-import unicodedata
+from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
+from itertools import islice
+
+from openpyxl.utils import get_column_letter
 
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
-from suyton.adapters.spreadsheets.old_letters import guess_legacy_encoding
+from suyton.adapters.spreadsheets.headings import (
+    Header,
+    HeaderReader,
+    Heading,
+    get_name_heading,
+    guess_columns,
+    list_column_keys,
+)
+from suyton.adapters.spreadsheets.mapping import TableMapping
+from suyton.adapters.spreadsheets.row_kinds import (
+    Group,
+    OpenGroups,
+    RowClassifier,
+    has_row_number,
+    is_column_numbering,
+    read_group,
+    read_labels,
+)
 from suyton.adapters.spreadsheets.workbook import place
-from suyton.domain.names import fold_for_search
 
 HEADINGS_WITHIN = 30
-"""How many non-empty rows at the top of a worksheet are searched for headings."""
+"""How many non-empty rows at the top of a worksheet are searched for the first headings."""
+SAMPLED_ROWS = 200
+"""How many rows are looked at to guess what a column holds."""
+MAX_TABLES_PER_SHEET = 20
 
 
-@dataclass(frozen=True)
-class Heading:
-    """A column to find, by its id in our template's hidden row or by its heading text."""
+@dataclass(slots=True)
+class SheetRow:
+    """A non-empty row, with merged cells and ditto marks replaced by the cell above."""
 
-    id: str
-    words: tuple[str, ...]
-    is_needed: bool = False
-    """Whether a table needs this column to match."""
+    number: int
+    cells: Row
+    reason: str
+    """Why the reader would skip it, as a wording key under ``skipped_row``; "" for a data row."""
+    inherited: Mapping[str, str] = field(default_factory=dict)
+    """The values that titles and group rows give to this row, by field id."""
+
+    @property
+    def text(self) -> str:
+        return " ".join(cell.text.strip() for cell in self.cells.values())
+
+
+@dataclass
+class Table:
+    """A table with the rows around it, as the guesses and the user's mapping have it."""
+
+    sheet: str
+    mapping: TableMapping
+    header: Header
+    guessed_header_row: int
+    guessed_columns: Mapping[int, str]
+    columns: Mapping[int, str]
+    """The field id of each column that is read."""
+    rows: list[SheetRow]
+    guessed_last_row: int
+    reason: str = ""
+    """Why the reader would skip the whole table: ``sheet`` or ``hidden_sheet``."""
+
+    @property
+    def is_read(self) -> bool:
+        return not self.reason if self.mapping.is_read is None else self.mapping.is_read
+
+    def is_taken(self, row: SheetRow) -> bool:
+        return self.mapping.rows.get(row.number, not row.reason)
+
+    def has_field(self, name: str) -> bool:
+        """Return whether a column, a title or a group row gives this field."""
+        return name in self.columns.values() or any(name in row.inherited for row in self.rows)
+
+
+def find_tables(
+    pages: Iterable[WorksheetPage],
+    headings: Sequence[Heading],
+    mappings: Iterable[TableMapping] = (),
+    saved: Mapping[str, str] | None = None,
+) -> list[Table]:
+    """List the tables of all worksheets. ``saved`` gives field ids by heading, from earlier lists.
+
+    The reader proposes to read the tables that have all needed fields; failing that, those with
+    names; failing that, the longest.
+    """
+    by_number = {mapping.table: mapping for mapping in mappings}
+    tables: list[Table] = []
+    for page in pages:
+        if not _is_template_choices(page):
+            reader = _TableFinder(page, headings, saved or {})
+            for header, numbers in reader.split():
+                mapping = by_number.get(len(tables) + 1, TableMapping(len(tables) + 1))
+                tables.append(reader.read_table(header, numbers, mapping))
+    visible = [table for table in tables if not table.reason]
+    name, needed = get_name_heading(headings).id, [one.id for one in headings if one.is_needed]
+    named = [table for table in visible if name in table.header.fields.values()] or [
+        table for table in visible if name in table.guessed_columns.values()
+    ]
+    complete = [table for table in named if all(map(table.has_field, needed))]
+    longest = sorted(visible, key=lambda table: -len(table.rows))[:1]
+    chosen = {table.mapping.table for table in complete or named or longest}
+    for table in visible:
+        table.reason = "" if table.mapping.table in chosen else "sheet"
+    return tables
+
+
+def _is_template_choices(page: WorksheetPage) -> bool:
+    """Return whether this is the worksheet with our template's drop-down choices."""
+    return page.title in {"Danh mục", "Options"} and 1 not in page.rows.get(1, {})
+
+
+_DITTO = re.compile(r"[-–( ]*(nt|n/t|như trên|[\"“”〃]|''|//)[-–). ]*", re.IGNORECASE)
+
+
+class _TableFinder:
+    """Reads the tables of one worksheet, from top to bottom."""
+
+    def __init__(
+        self, page: WorksheetPage, headings: Sequence[Heading], saved: Mapping[str, str]
+    ) -> None:
+        self._page, self._headings, self._saved = page, headings, saved
+        self._name = get_name_heading(headings)
+        self._headers = HeaderReader(page, headings, saved)
+        self._filled = _fill_merged_cells(page)
+        self._repeated_headers: set[int] = set()
+        self._groups = OpenGroups()
+        self._groups.open(Group("sheet", read_labels([page.title], headings)))
+
+    def split(self) -> Iterator[tuple[Header, list[int]]]:
+        """Yield each table's header and row numbers. Different headings begin a new table."""
+        header, count = self._find_first_header(), 1
+        numbers: list[int] = []
+        for number, row in self._page.rows.items():
+            is_below = number > header.last_row and number not in self._repeated_headers
+            if is_below and self._headers.may_be_header(row):
+                other = self._headers.read(number)
+                if list_column_keys(other.texts) == list_column_keys(header.texts):
+                    self._repeated_headers.update(range(number, other.last_row + 1))
+                elif self._is_header(other, 2) and count < MAX_TABLES_PER_SHEET:
+                    yield header, numbers
+                    header, numbers, count = other, [], count + 1
+            numbers.append(number)
+        yield header, numbers
+
+    def _is_header(self, header: Header, least_known: int) -> bool:
+        return self._name.id in header.fields.values() and header.known_count >= least_known
+
+    def _find_first_header(self) -> Header:
+        top = [self._headers.read(number) for number in islice(self._page.rows, HEADINGS_WITHIN)]
+        for least_known in (2, 1):
+            if found := next((one for one in top if self._is_header(one, least_known)), None):
+                return found
+        # No heading is known. The first wide row is the header, unless it looks like data.
+        widths = {one.first_row: len(self._page.rows[one.first_row]) for one in top}
+        wide = next(one for one in top if 3 * widths[one.first_row] >= 2 * max(widths.values()))
+        row = self._page.rows[wide.first_row]
+        is_data = not wide.known_count and (
+            has_row_number(row) or any(self._name.recognizes(cell.text) for cell in row.values())
+        )
+        return Header(0, 0, {}, {}) if is_data else wide
+
+    def read_table(self, guessed: Header, numbers: Sequence[int], mapping: TableMapping) -> Table:
+        header = guessed
+        if mapping.header_row not in {None, guessed.first_row}:
+            header = self._headers.read_around(mapping.header_row or 0)
+        body = [number for number in numbers if number > header.last_row]
+        guesses = guess_columns(header, self._sample_columns(body), self._headings, self._saved)
+        used = {*header.texts, *(column for number in body for column in self._page.rows[number])}
+        ids = {heading.id for heading in self._headings}
+        chosen = (
+            (column, mapping.columns.get(get_column_letter(column), guesses.get(column, "")))
+            for column in sorted({*used, *guesses})
+        )
+        columns = {column: name for column, name in chosen if name in ids}
+        rows = [self._read_top_row(n, header) for n in numbers if n <= header.last_row]
+        rows += self._read_body(body, columns)
+        last_row = max((row.number for row in rows if not row.reason), default=header.last_row)
+        if mapping.last_row is not None:
+            _move_last_row(rows, last_row, mapping.last_row)
+        reason = "hidden_sheet" if self._page.is_hidden else ""
+        title = self._page.title
+        return Table(
+            title, mapping, header, guessed.first_row, guesses, columns, rows, last_row, reason
+        )
+
+    def _sample_columns(self, numbers: Sequence[int]) -> dict[int, list[str]]:
+        """Collect the texts of each column from the first rows, preferring numbered rows."""
+        rows = [self._page.rows[number] for number in numbers[:SAMPLED_ROWS]]
+        numbered = [
+            row
+            for position, row in enumerate(rows)
+            if has_row_number(row) and (position or not is_column_numbering(row))
+        ]
+        samples: dict[int, list[str]] = {}
+        for row in numbered or rows:
+            for column, cell in row.items():
+                if not _DITTO.fullmatch(cell.text):
+                    samples.setdefault(column, []).append(cell.text.strip())
+        return samples
+
+    def _read_top_row(self, number: int, header: Header) -> SheetRow:
+        """Read a row of the header, or a title above it."""
+        row = self._page.rows[number]
+        if number >= header.first_row:
+            return SheetRow(number, row, "heading", self._groups.values)
+        if group := read_group(row, self._headings, max(row) + 1):
+            self._groups.open(group)
+        return SheetRow(number, row, "title", self._groups.values)
+
+    def _read_body(self, numbers: Sequence[int], columns: Mapping[int, str]) -> Iterator[SheetRow]:
+        classifier = RowClassifier(self._page, self._headings, columns)
+        # A value left of the name is often written only in the first row of its group.
+        labelled = {heading.id for heading in self._headings if heading.clues.read_label}
+        carried = [c for c in columns if c < classifier.name_column and columns[c] in labelled]
+        above: Row = {}
+        reason = "heading"
+        for number in numbers:
+            own, cells = self._page.rows[number], self._filled[number]
+            group = read_group(own, self._headings, classifier.name_column)
+            if number in self._repeated_headers or (
+                reason == "heading" and is_column_numbering(own)
+            ):
+                reason = "heading"
+                classifier.start_section()
+            elif group:
+                reason = "part"
+                classifier.start_section()
+                self._groups.open(group)
+                above = {column: cell for column, cell in above.items() if column not in carried}
+            elif not (reason := classifier.classify(number, cells)):
+                cells = _copy_from_above(cells, above, carried)
+                above |= cells
+                reason = self._find_mark(number, classifier.name_column)
+            yield SheetRow(number, cells, reason, self._groups.values)
+
+    def _find_mark(self, number: int, name_column: int) -> str:
+        """Return `hidden` or `struck` if the author has taken a row off the list, else ""."""
+        if number in self._page.hidden_rows:
+            return "hidden"
+        name = self._filled[number].get(name_column)
+        return "struck" if self._page.is_struck(number) or (name and name.is_struck) else ""
+
+
+def _fill_merged_cells(page: WorksheetPage) -> dict[int, Row]:
+    """Copy each vertically merged cell into the non-empty rows that it spans."""
+    rows, numbers = dict(page.rows), list(page.rows)
+    for top, left, bottom, _ in page.merged:
+        if cell := page.rows.get(top, {}).get(left):
+            for number in numbers[bisect_right(numbers, top) : bisect_right(numbers, bottom)]:
+                if left in rows[number]:  # overlapping ranges, which only a damaged file has
+                    break
+                rows[number] = dict(sorted({left: cell, **rows[number]}.items()))
+    return rows
+
+
+def _copy_from_above(row: Row, above: Row, carried: Sequence[int]) -> Row:
+    """Replace ditto marks, and the gaps in ``carried`` columns, by the cell above."""
+    copied = [column for column, cell in row.items() if _DITTO.fullmatch(cell.text)]
+    copied += [column for column in carried if column not in row]
+    if not copied:
+        return row
+    return dict(sorted((row | {c: above[c] for c in copied if c in above}).items()))
+
+
+def _move_last_row(rows: Iterable[SheetRow], guessed: int, chosen: int) -> None:
+    """Skip the rows below the chosen last row, and take the notes by which it extends the table."""
+    for row in rows:
+        if row.number > chosen and not row.reason:
+            row.reason = "below"
+        elif guessed < row.number <= chosen and row.reason == "note":
+            row.reason = ""
+
+
+# --- tables with one column for each field, read without corrections ---
 
 
 @dataclass(frozen=True)
 class TableRow:
     cells: Mapping[str, Cell]
-    """The non-empty cells, by column id."""
+    """The non-empty cells, by field id."""
     places: Mapping[str, str]
-    """The cell reference of each column, including empty cells."""
+    """The cell reference of each field, including empty cells."""
 
 
 @dataclass(frozen=True)
@@ -43,7 +301,7 @@ class SkippedRow:
     place: str
     text: str
     why: str
-    """A wording key under ``passed_as``: ``total``, ``part``, ``note``, ``detail``, ``sheet``."""
+    """A wording key under ``passed_as``."""
 
 
 @dataclass(frozen=True)
@@ -57,170 +315,30 @@ class FoundTable:
 def find_table(
     pages: Iterable[WorksheetPage], headings: Sequence[Heading], *, with_parts: bool = False
 ) -> FoundTable:
-    """Find the table. Raises FileUnusable if no worksheet has its headings.
+    """Join the tables that have all needed headings. Raises FileUnusable if none has.
 
-    With ``with_parts``, section headings are returned as rows too.
+    With ``with_parts``, group rows are returned as rows too.
     """
+    needed = [heading for heading in headings if heading.is_needed]
+    tables = find_tables(pages, headings)
+    if not any(t.is_read and all(t.has_field(one.id) for one in needed) for t in tables):
+        raise FileUnusable("other_list", columns=", ".join(f"“{one.words[0]}”" for one in needed))
     rows: list[TableRow] = []
     passed: list[SkippedRow] = []
-    needed = [one.id for one in headings if one.is_needed]
-    is_found = False
-    for page in map(_decode_legacy_text, pages):
-        if head := _find_head(page, headings):
-            is_found = True
-            for row, skipped in _classify_rows(_fill_down(page), *head, needed):
-                if skipped is None or (with_parts and skipped.why == "part"):
-                    rows.append(row)
-                else:
-                    passed.append(skipped)
-        elif not _has_our_choices(page):
-            passed.append(_skip_row(next(iter(page.rows.values())), "sheet"))
-    if not is_found:
-        required = ", ".join(f"“{one.words[0]}”" for one in headings if one.is_needed)
-        raise FileUnusable("other_list", columns=required)
+    for table in tables:
+        if not table.is_read:
+            passed.append(_skip_row(replace(table.rows[0], reason=table.reason)))
+            continue
+        columns = {name: column for column, name in reversed(list(table.columns.items()))}
+        for row in table.rows:
+            if not row.reason or (with_parts and row.reason == "part"):
+                cells = {name: row.cells[c] for name, c in columns.items() if c in row.cells}
+                places = {name: place(table.sheet, c, row.number) for name, c in columns.items()}
+                rows.append(TableRow(cells, places))
+            elif row.reason not in {"title", "heading", "blank"}:
+                passed.append(_skip_row(row))
     return FoundTable(tuple(rows), tuple(passed))
 
 
-def _has_our_choices(page: WorksheetPage) -> bool:
-    """Return whether this is a template's worksheet of drop-down choices."""
-    return page.title in {"Danh mục", "Options"} and 1 not in page.rows.get(1, {})
-
-
-def _skip_row(row: Row, why: str) -> SkippedRow:
-    cells = list(row.values())
-    return SkippedRow(cells[0].place, " ".join(cell.text.strip() for cell in cells), why)
-
-
-def _decode_legacy_text(page: WorksheetPage) -> WorksheetPage:
-    rows = {
-        number: {
-            at: replace(cell, text=guess_legacy_encoding(cell.text)) for at, cell in row.items()
-        }
-        for number, row in page.rows.items()
-    }
-    return replace(page, rows=rows)
-
-
-# --- its headings ------------------------------------------------------------------------------------
-
-
-def _find_head(
-    page: WorksheetPage, headings: Sequence[Heading]
-) -> tuple[int, Mapping[str, int]] | None:
-    """Return the last heading row and each column's index, or None if none match."""
-    best: tuple[int, Mapping[str, int]] | None = None
-    top = list(page.rows)[:HEADINGS_WITHIN]
-    for number in top:
-        named = {cell.text.strip(): at for at, cell in page.rows[number].items()}
-        ids = {one.id: named[one.id] for one in headings if one.id in named}
-        if all(one.id in ids for one in headings if one.is_needed):
-            return (number + 1, ids)  # the row of ids is above the headings
-        # Headings may take two rows, the upper one spanning several columns.
-        for last in (number, number + 1):
-            found = _match(_join_heads(page, number, last), headings)
-            if found and (best is None or len(found) > len(best[1])):
-                best = (last, found)
-    return best
-
-
-def _join_heads(page: WorksheetPage, first: int, last: int) -> dict[int, str]:
-    """Return each column's heading, from the lowest of these rows that has one."""
-    heads: dict[int, str] = {}
-    for number in range(first, last + 1):
-        heads |= {at: cell.text for at, cell in page.rows.get(number, {}).items()}
-    return heads
-
-
-def _match(heads: Mapping[int, str], headings: Sequence[Heading]) -> dict[str, int]:
-    """Map column ids to their indexes; empty if a required heading is missing."""
-    free = {at: _fold(text) for at, text in heads.items()}
-    found: dict[str, int] = {}
-    for fits in (str.__eq__, str.startswith):
-        for one in headings:
-            known = [_fold(words) for words in one.words]
-            if fits is str.startswith:  # “Hình thức khen thưởng đề nghị”, yet not “Tên viết tắt”
-                known = [words for words in known if words.count(" ") > 1]
-            at = next((at for words in known for at in free if fits(free[at], words)), None)
-            if one.id not in found and at is not None:
-                found[one.id] = at
-                del free[at]
-    return found if all(one.id in found for one in headings if one.is_needed) else {}
-
-
-def _fold(words: str) -> str:
-    return " ".join(re.findall(r"\w+", fold_for_search(re.sub(r"\(.*?\)", " ", words))))
-
-
-# --- its rows ------------------------------------------------------------------------------------------
-
-
-def _fill_down(page: WorksheetPage) -> WorksheetPage:
-    """Copy each vertically merged cell into all the rows that it spans."""
-    rows = dict(page.rows)
-    for top, left, bottom, _ in page.merged:
-        if cell := page.rows.get(top, {}).get(left):
-            for number in range(top + 1, bottom + 1):
-                if number in rows:  # otherwise empty rows stay empty
-                    rows[number] = {left: cell, **rows[number]}
-    return replace(page, rows=rows)
-
-
-_TOTAL = re.compile(r"(tổng cộng|tổng số|tổng điểm|total)\b|(tổng|cộng)\W*(\d.*)?$")
-_BELOW = re.compile(
-    r"(ghi chu|chu thich|luu y|noi nhan|nguoi lap|lap bieu|xac nhan|tm|kt|tl|tuq|note)\b"
-    r"|.*\bngay .* thang .* nam\b"
-)
-"""Words with which notes and signatures begin."""
-_COUNTED = re.compile(r"\(?(\d{1,2}|[a-z])\)?( *=.*)?", re.IGNORECASE)
-"""A number under a heading: 1, (2), A, (5) = (3) + (4)."""
-_PART = re.compile(r"([IVX]+|[A-ZĐ])(?:[.)/-]+ *(\w.*)?)?$", re.DOTALL)
-"""The start of a section heading: “II. Khối các trường”, or “II” in the number column."""
-
-
-def _classify_rows(
-    page: WorksheetPage, last: int, columns: Mapping[str, int], needed: Sequence[str]
-) -> Iterator[tuple[TableRow, SkippedRow | None]]:
-    """Yield each row below the headings, with a SkippedRow if it is not data."""
-    across = {(top, left) for top, left, _, right in page.merged if right > left}
-    before = last
-    has_ended = False
-    for number, row in page.rows.items():
-        if number <= last:
-            continue
-        cells = {name: row[at] for name, at in columns.items() if at in row}
-        # A single cell after an empty row is no longer part of the table.
-        has_ended = len(row) == 1 and (has_ended or last < before < number - 1)
-        before = number
-        if number <= last + 2 and len(row) > 1 and _is_numbering(row):
-            continue
-        if not cells and (len(row) > 1 or next(iter(row.values())).text.strip().isdigit()):
-            continue  # notes beside the table, or a numbered row that nobody has filled in
-        at = next(iter(row))
-        why = ""
-        if is_total(row):
-            why = "total"
-        elif len(needed) == 1 or not all(name in cells for name in needed):
-            is_alone = len(row) == 1 and (has_ended or not cells or (number, at) in across)
-            begins_as = _read_beginning(row) if at <= columns[needed[0]] else ""
-            why = begins_as or ("note" if is_alone else "")
-        places = {name: place(page.title, column, number) for name, column in columns.items()}
-        yield TableRow(cells, places), _skip_row(row, why) if why else None
-
-
-def _is_numbering(row: Row) -> bool:
-    return all(_COUNTED.fullmatch(cell.text.strip()) for cell in row.values())
-
-
-def _read_beginning(row: Row) -> str:
-    """Classify a row by its first cell as ``part``, ``note``, or "" for neither."""
-    first, *others = (cell.text.strip() for cell in row.values())
-    part = _PART.match(first)
-    if part and len(others) == (0 if part[2] else 1):
-        return "part"
-    return "note" if _BELOW.match(_fold(first)) else ""
-
-
-def is_total(row: Row) -> bool:
-    """Return whether a row is labelled as a total."""
-    first = next(iter(row.values())).text.strip().casefold()
-    return bool(_TOTAL.match(unicodedata.normalize("NFC", first)))
+def _skip_row(row: SheetRow) -> SkippedRow:
+    return SkippedRow(next(iter(row.cells.values())).place, row.text, row.reason)

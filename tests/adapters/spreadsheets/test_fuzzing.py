@@ -12,7 +12,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.choice_lists import read_list
+from suyton.adapters.spreadsheets.choice_lists import ListFormat, read_list
 from suyton.adapters.spreadsheets.criteria_lists import read_criteria
 from suyton.adapters.spreadsheets.formats.detection import read_with_formatting
 from suyton.adapters.spreadsheets.old_letters import guess_legacy_encoding
@@ -137,6 +137,6 @@ WORDS = [None, "I", "A", "1", "1.1", "a)", "-", "nt", "Tổng số", "II. Điể
 def test_a_table_is_found_among_any_rows_or_refused(headings, rows, position):
     content = BytesIO(build_xlsx(*rows[:position], headings, *rows[position:]))
     with suppress(FileUnusable):
-        assert len(read_list(content, PEOPLE).rows) <= len(rows)
+        assert len(read_list(content, ListFormat(PEOPLE)).rows) <= len(rows)
     with suppress(FileUnusable):
         assert len(read_criteria(content).rows) <= len(rows)

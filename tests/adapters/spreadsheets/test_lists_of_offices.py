@@ -12,9 +12,11 @@ from openpyxl.styles import Font
 from openpyxl.worksheet.worksheet import Worksheet
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, read_list
+from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, ListFormat, read_list
+from suyton.adapters.spreadsheets.headings import Heading
 from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
-from suyton.domain.short_forms import guess_occupation
+from suyton.adapters.spreadsheets.table_finding import find_table
+from suyton.adapters.spreadsheets.workbook import read_worksheets
 
 PEOPLE = [
     Column("name", "Họ tên", is_needed=True, also_headed=("Họ và tên",)),
@@ -53,7 +55,12 @@ def table(*rows: list[object]) -> bytes:
 
 
 def read(content: bytes, columns: list[Column] = PEOPLE) -> FilledList:
-    return read_list(BytesIO(content), columns)
+    return read_list(BytesIO(content), ListFormat(columns))
+
+
+def list_skipped(filled: FilledList) -> list[str]:
+    rows = (row for table in filled.tables for row in table.rows)
+    return [row.text for row in rows if row.reason in {"part", "total", "note"}]
 
 
 def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
@@ -86,34 +93,12 @@ def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
         ("Lê Thị Hoa", "grassroots_emulation_fighter", "Hai sáng kiến", []),
         ("Ma Văn Tú", "advanced_worker", "Đỡ đẻ 12 ca", []),
     ]
-    assert [one.text for one in filled.passed] == [
+    assert list_skipped(filled) == [
         "I Khoa Ngoại",
         "II. Khoa Nội",
         "Tổng cộng: 03 người",
         "THỦ TRƯỞNG ĐƠN VỊ",
     ]
-
-
-@pytest.mark.parametrize(
-    ("post", "occupation"),
-    [
-        ("Phó Trưởng phòng Kế hoạch, Sở Y tế", "other_leader"),
-        ("Bác sỹ, Khoa Nội", "worker"),
-        ("Giám đốc", "Giám đốc"),
-    ],
-)
-def test_a_post_tells_what_somebody_does(post, occupation):
-    choices = {"Lãnh đạo khác": "other_leader", "Người trực tiếp công tác": "worker"}
-    columns = [
-        Column("name", "Họ tên", is_needed=True),
-        Column("occupation", "Nhóm chức vụ", 30, choices, False, ("Chức vụ",), guess_occupation),
-        Column("post", "Chức vụ ghi trên văn bản", as_in="occupation"),
-    ]
-    [row] = read(table(["Họ tên", "Chức vụ"], ["Lan", post]), columns).rows
-    assert row.values["post"] == post
-    assert row.values["occupation"] == ("" if row.faults else occupation)
-    [row] = read(table(["Họ tên", "Nhóm chức vụ"], ["Lan", "Lãnh đạo khác"]), columns).rows
-    assert (row.values["occupation"], row.values["post"]) == ("other_leader", "")
 
 
 def test_what_stands_below_a_list_of_units_founds_none():
@@ -135,7 +120,7 @@ def test_what_stands_below_a_list_of_units_founds_none():
         "Tổng công ty Điện lực",
         "Công an tỉnh",
     ]
-    assert len(filled.passed) == 3
+    assert len(list_skipped(filled)) == 3
 
 
 def test_a_cell_is_what_a_person_sees():
@@ -230,8 +215,9 @@ def test_a_workbook_of_excel_97_is_read_with_its_fonts_merged_cells_and_formats(
 
 
 def test_a_table_of_another_kind_is_told_which_headings_it_lacks():
+    pages = read_worksheets(BytesIO(table(["Đơn vị", "Điểm"], ["Sở Y tế", 98])))
     with pytest.raises(FileUnusable) as refused:
-        read(table(["Đơn vị", "Điểm"], ["Sở Y tế", 98]))
+        find_table(pages, [Heading(one.id, (one.heading,), one.is_needed) for one in PEOPLE])
     assert refused.value.facts == {"columns": "“Họ tên”, “Hình thức khen thưởng”"}
 
 
@@ -258,4 +244,4 @@ def test_a_name_is_one_line_and_a_number_alone_is_nobody():
         table(["TT", "Tên đơn vị"], [1, "Sở Khoa học\nvà Công nghệ"], [2], ["Hết"]), UNITS
     )
     assert [one.values["name"] for one in filled.rows] == ["Sở Khoa học và Công nghệ"]
-    assert [one.text for one in filled.passed] == ["Hết"]
+    assert list_skipped(filled) == ["Hết"]

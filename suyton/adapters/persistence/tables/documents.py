@@ -35,6 +35,19 @@ class DocumentUseRow(Base):
     chain: Mapped[str] = mapped_column(primary_key=True)
 
 
+class ListMappingRow(Base):
+    """How a unit or a province corrected the reading of one kind of list."""
+
+    __tablename__ = "list_mappings"
+
+    kind: Mapped[str] = mapped_column(primary_key=True)
+    owner_id: Mapped[str] = mapped_column(primary_key=True)
+    columns: Mapped[dict[str, str]] = mapped_column(Structured(dict[str, str]))
+    answers: Mapped[dict[str, dict[str, str]]] = mapped_column(
+        Structured(dict[str, dict[str, str]])
+    )
+
+
 class FormDraftRow(Base):
     """What an account has typed into one form of one page, and the files it chose there."""
 

@@ -1,0 +1,73 @@
+"""Reads a list's source and mapping from the form of its preview (`parts/list_preview.html`).
+
+A browser sends every control, changed or not. Only what differs from the reader's guess becomes a
+correction, so that choosing another header row gives new guesses for the columns.
+"""
+
+from collections.abc import Iterable, Sequence
+from itertools import groupby
+
+from api.pages.base.forms import PASTED, Form, parse_count
+from api.services.imports.list_review import ListSource
+from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping
+from suyton.domain.documents import DocumentReference
+
+MAX_RANGE_ROWS = 100_000
+
+
+def read_list_form(
+    form: Form, papers: Sequence[DocumentReference], paper_kind: str
+) -> tuple[ListSource, ListMapping]:
+    """Read the list and its mapping. A newly chosen file replaces pasted cells."""
+    is_uploaded = any(kind == paper_kind for kind, _ in form.uploads)
+    pasted = "" if is_uploaded else "".join(form.many(PASTED)).lstrip("\r\n").rstrip()
+    source = ListSource(next((one for one in papers if one.kind == paper_kind), None), pasted)
+    is_same_list = form.text("source") == source.content_hash
+    numbers = filter(None, map(parse_count, form.many("table") if is_same_list else ()))
+    tables = (_read_table(form, number) for number in dict.fromkeys(numbers))
+    answers: dict[str, dict[str, str]] = {}
+    for question, answer in zip(form.many("question"), form.many("answer"), strict=False):
+        name, _, text = question.partition(":")
+        if answer.strip():
+            answers.setdefault(name, {})[text] = answer.strip()
+    changed = tuple(table for table in tables if table != TableMapping(table.table))
+    return source, ListMapping(changed, answers, form.text("fix_capitals") == "yes")
+
+
+def _read_table(form: Form, number: int) -> TableMapping:
+    prefix = f"table.{number}."
+
+    def read_changed(name: str) -> int | None:
+        given = form.text(prefix + name)
+        return None if given == form.text(f"{prefix}{name}.guess") else parse_count(given)
+
+    is_read = bool(form.text(f"{prefix}is_read"))
+    guessed = _parse_ranges(form.text(f"{prefix}rows.guess"))
+    ticked = set(filter(None, map(parse_count, form.many(f"{prefix}rows"))))
+    columns = form.starting(f"{prefix}column.")
+    return TableMapping(
+        table=number,
+        is_read=None if is_read == bool(form.text(f"{prefix}is_read.guess")) else is_read,
+        header_row=read_changed("header_row"),
+        last_row=read_changed("last_row"),
+        columns={letter: name for letter, name in columns.items() if name},
+        rows={row: row in ticked for row in sorted(ticked ^ guessed)},
+    )
+
+
+def format_ranges(numbers: Iterable[int]) -> str:
+    """Write ascending numbers as `5-9 12-12`, so that a long list needs only one hidden field."""
+    runs = groupby(enumerate(numbers), lambda pair: pair[1] - pair[0])
+    members = ([number for _, number in run] for _, run in runs)
+    return " ".join(f"{run[0]}-{run[-1]}" for run in members)
+
+
+def _parse_ranges(text: str) -> set[int]:
+    numbers: set[int] = set()
+    room = MAX_RANGE_ROWS
+    for written in text.split():
+        first, _, last = written.partition("-")
+        run = range(parse_count(first) or 1, (parse_count(last) or 0) + 1)[:room]
+        room -= len(run)
+        numbers.update(run)
+    return numbers

@@ -1,0 +1,126 @@
+"""Routes that preview and import lists of proposals, people and units."""
+
+from typing import Annotated, Literal
+
+from fastapi import Depends, Request
+from starlette.concurrency import run_in_threadpool
+
+from api.schemas.list_imports import ImportProgress, ListBody
+from api.services.imports.context import ImportContext
+from api.services.imports.list_preview import (
+    ColumnPreview,
+    ListOption,
+    ListPreview,
+    PlannedChange,
+    RowPreview,
+    TablePreview,
+    build_preview,
+)
+from api.services.imports.list_review import ListImport, confirm_list, review_list
+from api.services.imports.proposal_import import (
+    SharedAchievement,
+    find_offer,
+    prepare_proposal_import,
+)
+from api.services.imports.setup_imports import prepare_setup_import
+from api.web.auth.identity import Key, SignedIn, language_of
+from api.web.container import AppContainer
+from api.web.openapi import entering, operation
+from api.web.routing import json_router
+from suyton.domain.errors import Unknown
+
+router = json_router(tags=["lists"])
+
+ListKind = Literal["units", "people", "proposals"]
+
+_READING_PROBLEMS = ("unknown", "document_missing", "store_away", "checker_busy")
+_PROGRESS = ImportProgress("4f1c0a9e", True, ["2026.so-y-te.nong-thi-hue.advanced_worker"], {}, 0)
+_PREVIEW = ListPreview(
+    tables=[
+        TablePreview(
+            table=1,
+            sheet="",
+            first_text="Tên đơn vị",
+            is_read=True,
+            reason="",
+            header_row=1,
+            guessed_header_row=1,
+            last_row=2,
+            guessed_last_row=2,
+            columns=[ColumnPreview("A", "Tên đơn vị", ["Sở Ngoại vụ"], "name", "name")],
+            rows=[
+                RowPreview(1, "Tên đơn vị", False, "heading", [], []),
+                RowPreview(2, "Sở Ngoại vụ", True, "", [{"name": "Sở Ngoại vụ"}], []),
+            ],
+        )
+    ],
+    fields=[ListOption("-", "Not read"), ListOption("name", "Unit")],
+    questions=[],
+    has_capitals=False,
+    errors=[],
+    missing_papers=[],
+    changes=[PlannedChange("Add 1 unit", "Sở Ngoại vụ")],
+    confirms=["76fbe0296e893b57"],
+    is_ready=True,
+)
+
+
+async def _build_context(
+    request: Request, caller: SignedIn, container: AppContainer
+) -> ImportContext:
+    return container.build_import_context(caller.actor, caller.at, language_of(request))
+
+
+Importer = Annotated[ImportContext, Depends(_build_context)]
+
+
+def _prepare_import(ctx: ImportContext, list_kind: ListKind, body: ListBody) -> ListImport:
+    source, mapping = body.source, body.mapping.to_mapping()
+    if list_kind != "proposals":
+        return prepare_setup_import(ctx, list_kind, source, mapping)
+    offer = find_offer(ctx, body.unit_id, str(body.year or ""), body.kind)
+    if offer is None:
+        raise Unknown(noun="list_import", id=list_kind)
+    shared = SharedAchievement(body.achievement_name, body.achieved_from, body.achieved_to)
+    return prepare_proposal_import(ctx, offer, shared, body.dossier, source, mapping)
+
+
+@router.post(
+    "/lists/{list_kind}/preview", **operation("Preview a list", _PREVIEW, *_READING_PROBLEMS)
+)
+def preview_list(list_kind: ListKind, body: ListBody, ctx: Importer) -> ListPreview:
+    """Show how each column and row is read, and what an import would do. This changes nothing.
+
+    Correct the reading with `mapping` until `is_ready` is true.
+    """
+    return build_preview(ctx, review_list(ctx, _prepare_import(ctx, list_kind, body)))
+
+
+@router.post(
+    "/lists/{list_kind}",
+    **entering(
+        "Import a list",
+        _PROGRESS,
+        *_READING_PROBLEMS,
+        "list_faulty",
+        "list_changed",
+        "dossier_incomplete",
+    ),
+)
+async def import_list(
+    list_kind: ListKind, body: ListBody, ctx: Importer, key: Key
+) -> ImportProgress:
+    """Import a list that has no errors. Corrected headings and answers are saved for the next."""
+    request = await run_in_threadpool(_prepare_import, ctx, list_kind, body)
+    review = await run_in_threadpool(review_list, ctx, request)
+    progress = ImportProgress.from_result(await confirm_list(ctx, review, key, body.confirms))
+    if not progress.id:
+        return progress
+    return await run_in_threadpool(get_import_progress, progress.id, ctx)
+
+
+@router.get("/list-imports/{import_id}", **operation("How far an import is", _PROGRESS, "unknown"))
+def get_import_progress(import_id: str, ctx: Importer) -> ImportProgress:
+    """Get the progress of one of the caller's own imports."""
+    many = ctx.database.personal.find_many_acts(ctx.actor.account_id, import_id)
+    return ImportProgress.from_result(many)

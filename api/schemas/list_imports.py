@@ -1,0 +1,112 @@
+"""The request and response bodies of list imports."""
+
+from dataclasses import dataclass
+from typing import Annotated, Self
+
+from pydantic import Field, model_validator
+
+from api.schemas.fields import (
+    Attachment,
+    Day,
+    Files,
+    Id,
+    Line,
+    Plain,
+    RequestBody,
+    Text,
+    Year,
+    example,
+)
+from api.services.imports.list_review import ImportResult, ListSource
+from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping
+from suyton.domain.many import ManyActs
+from suyton.domain.rules.terms import CommendationKind
+
+RowNumber = Annotated[int, Field(ge=0, le=10_000_000)]
+ColumnLetter = Annotated[str, Field(pattern="^[A-Z]{1,3}$")]
+
+
+class TableMappingBody(RequestBody):
+    """Corrections to one table. The reader guesses whatever is left out."""
+
+    table: int = Field(1, ge=1, description="The table's number in the preview.")
+    is_read: bool | None = None
+    header_row: RowNumber | None = Field(None, description="0 if the table has no headings.")
+    last_row: RowNumber | None = None
+    columns: dict[ColumnLetter, Id] = Field(
+        default_factory=dict, description="One of the preview's `fields` by column letter."
+    )
+    rows: dict[RowNumber, bool] = Field(
+        default_factory=dict, description="Whether a row is taken, by its number."
+    )
+
+
+class ListMappingBody(RequestBody):
+    """Corrections to how a list is read."""
+
+    tables: list[TableMappingBody] = Field(default_factory=list, max_length=1000)
+    answers: dict[Id, dict[Text, Text]] = Field(
+        default_factory=dict, description="Answers to the preview's `questions`, by field and text."
+    )
+    fix_capitals: bool = Field(False, description="Convert names in capitals to normal spelling.")
+
+    def to_mapping(self) -> ListMapping:
+        tables = tuple(TableMapping(**table.model_dump()) for table in self.tables)
+        return ListMapping(tables, self.answers, self.fix_capitals)
+
+
+class ListBody(RequestBody):
+    """A list, as a stored `file` or as `pasted` cells, and how to read it."""
+
+    model_config = example(
+        "pasted",
+        "file",
+        pasted="STT\tTên đơn vị\tThuộc\n1\tSở Ngoại vụ\tUBND tỉnh",
+        mapping={"tables": [{"table": 1, "columns": {"C": "-"}}]},
+    )
+
+    file: Attachment | None = None
+    pasted: Annotated[str, Field(max_length=200_000), Plain] = Field(
+        "", description="Cells separated by tabs, one row per line."
+    )
+    mapping: ListMappingBody = Field(default_factory=ListMappingBody)
+    confirms: list[Id] | None = Field(
+        None, description="The preview's `confirms`. If given, only what it showed is imported."
+    )
+    unit_id: Line = Field("", description="Proposals only. By default, the caller's unit.")
+    year: Year | None = Field(None, description="Proposals only. By default, the first open year.")
+    kind: CommendationKind = Field(CommendationKind.MERIT, description="Proposals only.")
+    achievement_name: Line = Field("", description="Proposals only, shared by all rows.")
+    achieved_from: Day | None = None
+    achieved_to: Day | None = None
+    dossier: Files = Field((), description="Proposals only: the papers that serve for all rows.")
+
+    @model_validator(mode="after")
+    def _check_source(self) -> Self:
+        if bool(self.file) == bool(self.pasted):
+            raise ValueError("give either pasted or file")
+        return self
+
+    @property
+    def source(self) -> ListSource:
+        return ListSource(self.file, self.pasted)
+
+
+@dataclass(frozen=True)
+class ImportProgress:
+    """How far an import is. `id` is empty if it finished within the request."""
+
+    id: str
+    is_finished: bool
+    done: list[str]
+    """The ids of the new nominations, or the numbers of the finished parts of another list."""
+    refused: dict[str, str]
+    """Problem codes by the name that they concern."""
+    left: int
+
+    @classmethod
+    def from_result(cls, result: ImportResult) -> Self:
+        if not isinstance(result, ManyActs):
+            return cls("", True, [], {}, 0)
+        refused = {result.names.get(one, one): result.results[one].error for one in result.refused}
+        return cls(result.id, bool(result.ended_at), list(result.done), refused, len(result.left))

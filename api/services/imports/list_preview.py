@@ -1,0 +1,247 @@
+"""The preview of a list, as the page shows it and the API returns it."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from openpyxl.utils import get_column_letter
+
+from api.services.imports.context import ImportContext
+from api.services.imports.import_steps import NEW, SAME_AS, group_cell_errors
+from api.services.imports.list_review import ListReview
+from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry, Question
+from suyton.adapters.spreadsheets.mapping import IGNORED
+from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
+
+SAMPLES_SHOWN = 3
+MAX_TEXT_SHOWN = 160
+MAX_OPTIONS_SHOWN = 20_000
+"""Limits the options of all questions together. Further questions follow in the next preview."""
+
+
+@dataclass(frozen=True)
+class ListOption:
+    """A value that can be chosen."""
+
+    value: str
+    label: str
+
+
+@dataclass(frozen=True)
+class ColumnPreview:
+    """A filled column. `field` is what it is read as, or `-`; `guess` is the reader's proposal."""
+
+    letter: str
+    heading: str
+    samples: list[str]
+    field: str
+    guess: str
+
+
+@dataclass(frozen=True)
+class RowPreview:
+    """A non-empty row. `reason` says why the reader proposes to skip it; it is empty for data."""
+
+    number: int
+    text: str
+    is_taken: bool
+    reason: str
+    entries: list[dict[str, str]]
+    """What was read from it, as labels by field. A row with two awards has two entries."""
+    errors: list[str]
+
+
+@dataclass(frozen=True)
+class TablePreview:
+    """A table. `reason` says why the reader proposes to skip it. Only a read one lists its rows."""
+
+    table: int
+    sheet: str
+    first_text: str
+    is_read: bool
+    reason: str
+    header_row: int
+    guessed_header_row: int
+    last_row: int
+    guessed_last_row: int
+    columns: list[ColumnPreview]
+    rows: list[RowPreview]
+
+
+@dataclass(frozen=True)
+class QuestionPreview:
+    """A text that is none of its field's choices; an empty `text` asks for a missing value.
+
+    It is open if it has neither `answer` nor `guess`. Without `options`, any text is an answer.
+    """
+
+    field: str
+    label: str
+    text: str
+    rows: int
+    guess: str
+    answer: str
+    options: list[ListOption]
+
+
+@dataclass(frozen=True)
+class PlannedChange:
+    """One kind of change that the import makes, and whom it concerns."""
+
+    label: str
+    names: str
+
+
+@dataclass(frozen=True)
+class ListPreview:
+    """How a list is read, and what importing it would do."""
+
+    tables: list[TablePreview]
+    fields: list[ListOption]
+    """What a column can be read as."""
+    questions: list[QuestionPreview]
+    has_capitals: bool
+    """Whether names are typed in capitals, which `fix_capitals` converts."""
+    errors: list[str]
+    missing_papers: list[str]
+    changes: list[PlannedChange]
+    confirms: list[str]
+    is_ready: bool
+
+
+def build_preview(ctx: ImportContext, review: ListReview) -> ListPreview:
+    plan, columns = review.plan, {one.id: one for one in review.request.list_format.columns}
+    rows = _RowDescriber(ctx, review, columns)
+    has_capitals = any(fault.sentence == "fault.in_capitals" for fault in plan.faults)
+    return ListPreview(
+        tables=[_describe_table(table, rows) for table in review.filled.tables],
+        fields=[
+            ListOption(IGNORED, ctx.say("list.not_read")),
+            *(ListOption(column.id, column.heading) for column in columns.values()),
+        ],
+        questions=[
+            *_describe_similar_names(ctx, review),
+            *_describe_questions(ctx, review.filled.questions, columns),
+        ],
+        has_capitals=has_capitals or review.request.mapping.fix_capitals,
+        errors=group_cell_errors(ctx, plan.faults),
+        missing_papers=list(plan.missing_papers),
+        changes=[PlannedChange(*change) for change in plan.summary],
+        confirms=list(plan.hashes),
+        is_ready=review.is_ready,
+    )
+
+
+def _shorten(text: str, most: int = MAX_TEXT_SHOWN) -> str:
+    line = " ".join(text.split())
+    return line if len(line) <= most else f"{line[:most]}…"
+
+
+class _RowDescriber:
+    """Shows each row with the entries that were read from it, and with their errors."""
+
+    def __init__(
+        self, ctx: ImportContext, review: ListReview, columns: Mapping[str, Column]
+    ) -> None:
+        self._columns = columns
+        self._entries: dict[tuple[int, int], list[ListEntry]] = {}
+        for entry in review.filled.rows:
+            self._entries.setdefault(entry.origin, []).append(entry)
+        self._errors: dict[str, list[str]] = {}
+        for fault in review.plan.faults:
+            message = ctx.say(fault.sentence, **fault.facts)
+            self._errors.setdefault(fault.place, []).append(message)
+
+    def describe(self, table: Table, row: SheetRow) -> RowPreview:
+        entries = self._entries.get((table.mapping.table, row.number), [])
+        cells = [cell for entry in entries for cell in entry.places.values()]
+        cells += [fault.place for entry in entries for fault in entry.faults]
+        errors = (error for cell in dict.fromkeys(cells) for error in self._errors.get(cell, ()))
+        return RowPreview(
+            number=row.number,
+            text=_shorten(row.text),
+            is_taken=table.is_taken(row),
+            reason=row.reason,
+            entries=[self._label_values(entry) for entry in entries],
+            errors=list(dict.fromkeys(errors)),
+        )
+
+    def _label_values(self, entry: ListEntry) -> dict[str, str]:
+        return {
+            name: _shorten(self._columns[name].labels.get(value, value))
+            for name, value in entry.values.items()
+            if value
+        }
+
+
+def _describe_table(table: Table, rows: _RowDescriber) -> TablePreview:
+    last_row = table.mapping.last_row
+    return TablePreview(
+        table=table.mapping.table,
+        sheet=table.sheet,
+        first_text=_shorten(table.rows[0].text),
+        is_read=table.is_read,
+        reason=table.reason,
+        header_row=table.header.first_row,
+        guessed_header_row=table.guessed_header_row,
+        last_row=table.guessed_last_row if last_row is None else last_row,
+        guessed_last_row=table.guessed_last_row,
+        columns=list(_describe_columns(table)) if table.is_read else [],
+        rows=[rows.describe(table, row) for row in table.rows if table.is_read],
+    )
+
+
+def _describe_columns(table: Table) -> Iterator[ColumnPreview]:
+    """Describe the columns that are read, or filled in any row that may be data."""
+    samples: dict[int, list[str]] = {column: [] for column in table.columns}
+    for row in table.rows:
+        if table.is_taken(row) or row.reason == "blank" or not table.columns:
+            for column, cell in row.cells.items():
+                texts = samples.setdefault(column, [])
+                if len(texts) < SAMPLES_SHOWN and (text := _shorten(cell.text, 40)) not in texts:
+                    texts.append(text)
+    for column in sorted(samples):
+        yield ColumnPreview(
+            letter=get_column_letter(column),
+            heading=_shorten(" / ".join(table.header.texts.get(column, ()))),
+            samples=samples[column],
+            field=table.columns.get(column, IGNORED),
+            guess=table.guessed_columns.get(column, IGNORED),
+        )
+
+
+def _describe_similar_names(ctx: ImportContext, review: ListReview) -> Iterator[QuestionPreview]:
+    for name in review.plan.similar_names:
+        options = [
+            ListOption(name.code, " ".join((ctx.say("page.entry_list.alike"), name.known))),
+            ListOption(NEW, ctx.say("page.entry_list.somebody_new")),
+        ]
+        label = ctx.say("list.similar_name")
+        yield QuestionPreview(SAME_AS, label, name.name, 1, "", name.answer, options)
+
+
+def _describe_questions(
+    ctx: ImportContext, questions: Sequence[Question], columns: Mapping[str, Column]
+) -> Iterator[QuestionPreview]:
+    """Describe the questions, those without a guess first."""
+    options = {name: _list_options(ctx, column) for name, column in columns.items()}
+    shown = 0
+    for question in sorted(questions, key=lambda question: bool(question.guess)):
+        shown += 0 if question.answer else len(options[question.field])
+        if shown <= MAX_OPTIONS_SHOWN or question.answer:
+            yield QuestionPreview(
+                field=question.field,
+                label=columns[question.field].heading,
+                text=question.text,
+                rows=question.rows,
+                guess=question.guess,
+                answer=question.answer,
+                options=options[question.field],
+            )
+
+
+def _list_options(ctx: ImportContext, column: Column) -> list[ListOption]:
+    if not column.choices:
+        return []
+    left_out = ctx.say("list.skip_rows") if column.is_needed else ctx.say("list.leave_empty")
+    choices = (ListOption(code, label) for code, label in column.labels.items())
+    return [*choices, ListOption(IGNORED, left_out)]

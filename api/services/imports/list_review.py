@@ -1,0 +1,158 @@
+"""Reads a list with the user's mapping, plans its import, and carries it out once confirmed."""
+
+from collections.abc import Awaitable, Callable, Collection, Sequence
+from dataclasses import dataclass, field
+from io import BytesIO
+from typing import BinaryIO
+
+from api.services.imports.context import ImportContext
+from api.services.imports.import_steps import AmbiguousName, group_cell_errors
+from suyton.adapters.spreadsheets.cells import FileUnusable
+from suyton.adapters.spreadsheets.choice_lists import FilledList, ListEntry, ListFormat, read_list
+from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping, SavedMapping
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.threads import run_in_threadpool
+from suyton.domain.audit import Receipt, sum_of
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import DossierIncomplete, ListChanged, ListFaulty
+from suyton.domain.many import ManyActs
+
+ImportResult = Receipt | ManyActs | None
+"""The last receipt, the progress of a background import, or None if nothing was new."""
+
+
+@dataclass(frozen=True)
+class ListSource:
+    """Where a list comes from: cells pasted from a spreadsheet, or else a stored file."""
+
+    file: DocumentReference | None = None
+    pasted: str = ""
+
+    @property
+    def is_given(self) -> bool:
+        return bool(self.file or self.pasted)
+
+    @property
+    def content_hash(self) -> str:
+        """Identifies the list to which row numbers and column letters refer."""
+        return sum_of(self.pasted.splitlines() or (self.file.sha256 if self.file else ""))[:16]
+
+    def open(self, ctx: ImportContext) -> BinaryIO:
+        if self.file and not self.pasted:
+            return ctx.file_access.opened(ctx.actor, self.file.sha256, ctx.now)
+        # Without a tab there is one column, and its commas belong to the names.
+        return BytesIO(f"sep=\t\n{self.pasted}".encode())
+
+
+@dataclass
+class ListPlan:
+    """What importing a list's entries would do."""
+
+    start: Callable[[str], Awaitable[ImportResult]]
+    """Carries the plan out under an idempotency key."""
+    faults: list[CellError] = field(default_factory=list)
+    summary: Sequence[tuple[str, str]] = ()
+    """Each kind of change, with those whom it concerns."""
+    hashes: Sequence[str] = ()
+    """A hash of each change, by which a confirmation names what its preview showed."""
+    similar_names: Sequence[AmbiguousName] = ()
+    papers: Sequence[str] = ()
+    """The kinds of paper that must be sent with the list."""
+    missing_papers: Sequence[str] = ()
+
+
+@dataclass(frozen=True)
+class ListImport:
+    """One list that a user is about to import."""
+
+    kind: str
+    """`units`, `people` or `proposals`."""
+    owner_id: str
+    """The unit or province for whose next list the corrections are saved."""
+    source: ListSource
+    mapping: ListMapping
+    list_format: ListFormat
+    plan: Callable[[Sequence[ListEntry]], ListPlan]
+
+
+@dataclass(frozen=True)
+class ListReview:
+    """A list as it was read, and the plan for it."""
+
+    request: ListImport
+    filled: FilledList
+    plan: ListPlan
+
+    @property
+    def has_open_names(self) -> bool:
+        """Whether the user has yet to say if a name is the same as a similar known one."""
+        return any(not name.answer for name in self.plan.similar_names)
+
+    @property
+    def is_ready(self) -> bool:
+        is_blocked = self.plan.faults or self.plan.missing_papers or self.has_open_names
+        return self.request.source.is_given and not is_blocked
+
+
+def review_list(ctx: ImportContext, request: ListImport) -> ListReview:
+    """Read and check a list without changing anything. An unusable file is a fault of the plan."""
+    if not request.source.is_given:
+        return ListReview(request, FilledList(), request.plan(()))
+    saved = SavedMapping(*ctx.database.list_mappings.find(request.kind, request.owner_id))
+    filled = FilledList()
+    try:
+        with request.source.open(ctx) as content:
+            filled = read_list(content, request.list_format, request.mapping, saved)
+        _check_mapping(request, filled)
+    except FileUnusable as error:
+        plan = request.plan(())
+        plan.faults = [CellError("", f"cell_fault.{error.code}", error.facts)]
+        return ListReview(request, filled, plan)
+    return ListReview(request, filled, request.plan(filled.rows))
+
+
+def _check_mapping(request: ListImport, filled: FilledList) -> None:
+    """Raise FileUnusable if the mapping names something unknown, or no column has the names."""
+    columns = {column.id: column for column in request.list_format.columns}
+    for table in request.mapping.tables:
+        if not 0 < table.table <= len(filled.tables):
+            raise FileUnusable("mapping_unknown", given=str(table.table))
+        if unknown := set(table.columns.values()) - {IGNORED, *columns}:
+            raise FileUnusable("mapping_unknown", given=min(unknown))
+    name = next(column for column in columns.values() if column.is_needed)
+    read = [table for table in filled.tables if table.is_read]
+    if not read:
+        raise FileUnusable("no_table_chosen")
+    if any(name.id not in table.columns.values() for table in read):
+        raise FileUnusable("name_column_missing", column=name.heading)
+
+
+async def confirm_list(
+    ctx: ImportContext, review: ListReview, key: str, confirms: Collection[str] | None = None
+) -> ImportResult:
+    """Import a reviewed list, and save its corrections for the next one.
+
+    ``confirms`` are the hashes of the preview that the user saw, if they saw one.
+
+    Raises:
+        ListFaulty: the list has errors or open questions.
+        ListChanged: the import would do something that the preview did not show.
+        DossierIncomplete: papers are missing.
+    """
+    plan, request = review.plan, review.request
+    open_names = (name.name for name in plan.similar_names if not name.answer)
+    errors = [ctx.say("cell_fault.similar_name", given=name) for name in open_names]
+    if errors := errors + group_cell_errors(ctx, plan.faults):
+        raise ListFaulty(count=str(len(errors)), first=errors[0])
+    if plan.missing_papers:
+        raise DossierIncomplete(missing=", ".join(plan.missing_papers))
+    if confirms is not None and not set(plan.hashes) <= set(confirms):
+        raise ListChanged()
+    result = await plan.start(key)
+    corrections = review.filled.collect_corrections()
+    if corrections.columns or corrections.answers:
+        save = ctx.database.list_mappings.add
+        await run_in_threadpool(
+            save, request.kind, request.owner_id, corrections.columns, corrections.answers
+        )
+    return result

@@ -1,0 +1,125 @@
+"""The columns of a list of users, and the ways in which offices write them."""
+
+import re
+from dataclasses import replace
+
+from api.services.imports.context import ImportContext
+from api.services.imports.proposal_columns import NAME_HEADINGS, NAME_PARTS
+from suyton.adapters.spreadsheets.choice_lists import Column, FindCode, ListFormat
+from suyton.adapters.spreadsheets.headings import Clues, fold_words
+from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.domain.authority import Role
+from suyton.domain.names import KnownNames, fix_all_caps
+from suyton.domain.office_phrases import guess_role, is_person_name, split_person_cell
+from suyton.domain.person import Office
+
+UNIT_ROLES = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
+"""The roles that are held at a unit. Each of the others has one scope in a province."""
+_COMMITTEE = "(ubnd|uy ban nhan dan) (tinh|thanh pho)"
+_WORKPLACES: dict[str, str] = {
+    Role.CHAIRMAN: _COMMITTEE,
+    Role.VICE_CHAIRMAN: _COMMITTEE,
+    Role.RECORDS_CLERK: _COMMITTEE,
+    Role.STANDING_OFFICER: "thi dua|tdkt",
+}
+"""Where the holders of these roles work. The clerk of a department is not the province's clerk."""
+
+
+def format_office(ctx: ImportContext, office: Office) -> str:
+    return f"{ctx.term('role', office.role)}, {ctx.names.scope(office.role, office.scope_id)}"
+
+
+def list_template_columns(ctx: ImportContext) -> list[Column]:
+    """List the template's columns, in which one drop-down gives both role and unit."""
+    name, login, role, _ = _list_columns(ctx)
+    offices = ctx.names.list_offices(ctx.find_staffed_province())
+    choices = {format_office(ctx, office): str(office) for office in offices}
+    return [name, login, replace(role, choices=choices)]
+
+
+def _list_columns(ctx: ImportContext) -> list[Column]:
+    province_id = ctx.find_staffed_province()
+    roles = dict.fromkeys(office.role for office in ctx.names.list_offices(province_id))
+    unit_ids = ctx.names.list_active_units(province_id)
+    units = {unit: (ctx.names.unit(unit), ctx.names.unit_short(unit)) for unit in unit_ids}
+    known = KnownNames(units)
+    return [
+        Column(
+            "name",
+            ctx.say("page.people.name"),
+            36,
+            is_needed=True,
+            also_headed=NAME_HEADINGS,
+            clues=Clues(pattern="ho (va )?ten", parts=NAME_PARTS, recognize=is_person_name),
+        ),
+        Column(
+            "login",
+            ctx.say("field.login"),
+            24,
+            clues=Clues(pattern="(ten )?(tai khoan|dang nhap)|user ?name"),
+        ),
+        Column(
+            "office",
+            ctx.say("field.office"),
+            70,
+            {
+                ctx.wording.term(lang, "role", role): role
+                for lang in ctx.languages
+                for role in roles
+            },
+            is_needed=True,
+            guess=lambda text: "" if "," in text else guess_role(text),
+            clues=Clues(
+                pattern="vai tro|(phan |nhom )?quyen|chuc (danh|vu) (trong )?hoi dong",
+                recognize=guess_role,
+            ),
+            asks_if_empty=True,
+        ),
+        Column(
+            "unit",
+            ctx.say("page.unit"),
+            choices={name: unit for unit, names in units.items() for name in names},
+            guess=known.find_alike,
+            derived_from="office",
+            clues=Clues(
+                pattern="(ten )?(don vi|co quan)|noi cong tac",
+                # A name in capitals is the letterhead of whoever wrote the list.
+                read_label=lambda label: "" if label.isupper() else known.find(label),
+            ),
+            asks_if_empty=True,
+        ),
+    ]
+
+
+def build_people_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
+    columns = _list_columns(ctx)
+    offices = ctx.names.list_offices(ctx.find_staffed_province())
+    scopes = {
+        one.role.value: fold_words(ctx.names.scope(one.role, one.scope_id)) for one in offices
+    }
+
+    def refine(texts: dict[str, str], find_code: FindCode) -> None:
+        name = split_person_cell(texts["name"]).name
+        texts["name"] = fix_all_caps(name, is_person=True) if mapping.fix_capitals else name
+        role_text, workplace = _split_office(columns[2], texts["office"])
+        workplace = texts["unit"] = workplace or texts["unit"]
+        role, words = find_code("office", role_text), fold_words(workplace)
+        is_elsewhere = (
+            role_text
+            and words
+            and role in _WORKPLACES
+            and not re.search(rf"{_WORKPLACES[role]}|\b{scopes[role]}$|^{scopes[role]}", words)
+        )
+        texts["office"] = f"{role_text}, {workplace}" if is_elsewhere else role_text
+        if find_code("office", texts["office"]) not in UNIT_ROLES:
+            del texts["unit"]
+
+    return ListFormat(columns, refine, lambda texts, _: not (texts["name"] or texts["login"]))
+
+
+def _split_office(roles: Column, text: str) -> tuple[str, str]:
+    """Split “Cán bộ đơn vị, Sở Y tế” into role and workplace. Either may contain commas."""
+    for separator in list(re.finditer(r", ?| [-–] ", text))[:2]:
+        if roles.find_choice(role := text[: separator.start()]):
+            return role, text[separator.end() :]
+    return text, ""

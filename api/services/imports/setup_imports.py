@@ -1,0 +1,95 @@
+"""The imports of units and of people, which set up a province. Repeating one adds only what is new."""
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+
+from api.services.imports import people_columns, people_import, unit_columns, unit_import
+from api.services.imports.context import ImportContext
+from api.services.imports.import_steps import (
+    SAME_AS,
+    ListOutcome,
+    describe_import_steps,
+    find_invalid_texts,
+    run_import_steps,
+)
+from api.services.imports.list_review import ListImport, ListPlan, ListSource
+from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry, ListFormat
+from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.domain.authority import Role
+from suyton.domain.errors import Unknown
+from suyton.domain.units.changes import UNIT_MANAGER_ROLES
+
+
+@dataclass(frozen=True)
+class SetupImport:
+    """A kind of import: its template, how its lists are read, and how they are planned."""
+
+    list_template_columns: Callable[[ImportContext], list[Column]]
+    list_template_rows: Callable[[ImportContext], Iterable[Mapping[str, str]]]
+    build_format: Callable[[ImportContext, ListMapping], ListFormat]
+    plan: Callable[[ImportContext, Sequence[ListEntry], Mapping[str, str]], ListOutcome]
+    roles: tuple[Role, ...]
+    """The roles that may run the import."""
+    next_page: str
+
+
+SETUP_IMPORTS = {
+    "units": SetupImport(
+        unit_columns.list_template_columns,
+        unit_import.list_known_units,
+        unit_columns.build_unit_format,
+        unit_import.plan_units_import,
+        UNIT_MANAGER_ROLES,
+        "/blocs",
+    ),
+    "people": SetupImport(
+        people_columns.list_template_columns,
+        people_import.list_empty_offices,
+        people_columns.build_people_format,
+        people_import.plan_people_import,
+        (Role.ADMINISTRATOR,),
+        "/people?only=waiting",
+    ),
+}
+
+
+def find_setup_import(ctx: ImportContext, kind: str) -> SetupImport:
+    """Return a kind of import, or raise Unknown if there is none or the user may not run it."""
+    found = SETUP_IMPORTS.get(kind)
+    if found is None or not any(ctx.actor.scopes(role, ctx.now) for role in found.roles):
+        raise Unknown(noun="list_import", id=kind)
+    return found
+
+
+def choose_next_page(ctx: ImportContext, kind: str) -> str:
+    """Return the URL to go to after an import; after units, an administrator continues setup."""
+    is_administrator = ctx.actor.scopes(Role.ADMINISTRATOR, ctx.now)
+    return "/tasks" if kind == "units" and is_administrator else SETUP_IMPORTS[kind].next_page
+
+
+def prepare_setup_import(
+    ctx: ImportContext, kind: str, source: ListSource, mapping: ListMapping
+) -> ListImport:
+    """Prepare the import of a list of units or people. Raises Unknown."""
+    setup = find_setup_import(ctx, kind)
+
+    def plan(rows: Sequence[ListEntry]) -> ListPlan:
+        faults = [fault for row in rows for fault in (*row.faults, *find_invalid_texts(row))]
+        outcome = ListOutcome(faults=faults)
+        if rows and not faults:
+            outcome = setup.plan(ctx, rows, mapping.answers.get(SAME_AS, {}))
+        elif source.is_given and not rows:
+            outcome.faults.append(CellError("", "cell_fault.no_rows", {}))
+        papers = (source.file,) if source.file else ()
+        next_page = choose_next_page(ctx, kind)
+        return ListPlan(
+            start=lambda key: run_import_steps(ctx, kind, key, outcome.steps, papers, next_page),
+            faults=outcome.faults,
+            summary=list(describe_import_steps(ctx, outcome)) if rows and not faults else (),
+            hashes=[step.content_hash for step in outcome.steps],
+            similar_names=outcome.doubts,
+        )
+
+    list_format = setup.build_format(ctx, mapping)
+    return ListImport(kind, ctx.province_id, source, mapping, list_format, plan)

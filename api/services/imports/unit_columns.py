@@ -1,0 +1,93 @@
+"""The columns of a list of units, and the ways in which offices write them."""
+
+import re
+from functools import partial
+
+from api.services.imports.context import ImportContext
+from suyton.adapters.spreadsheets.choice_lists import Column, FindCode, ListFormat
+from suyton.adapters.spreadsheets.headings import Clues, fold_words
+from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping
+from suyton.domain.names import fix_all_caps
+from suyton.domain.office_phrases import guess_bloc_position, is_unit_name, read_bloc_label
+from suyton.domain.rules.terms import UnitKind
+from suyton.wording import Language
+
+LEADER, DEPUTY = "leader", "deputy"
+
+
+def list_template_columns(ctx: ImportContext) -> list[Column]:
+    return _list_columns(ctx, ctx.language)
+
+
+def build_unit_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
+    return ListFormat(_list_columns(ctx, *ctx.languages), partial(_refine, mapping))
+
+
+def _list_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
+    say = ctx.wording.say
+    places = {
+        say(language, f"page.bloc_page.{place}"): place
+        for language in languages
+        for place in (LEADER, DEPUTY)
+    }
+    kinds = {
+        say(language, f"unit_kind.{kind}"): kind for language in languages for kind in UnitKind
+    }
+    return [
+        Column(
+            "name",
+            ctx.say("page.unit"),
+            50,
+            is_needed=True,
+            also_headed=("Tên đơn vị", "Cơ quan, đơn vị", "Tên cơ quan, đơn vị", "Đơn vị", "Unit"),
+            clues=Clues(
+                pattern="ten (cac )?(co quan|don vi)|(cac )?don vi (thanh vien|dia phuong|trong)",
+                fallbacks=("ten|co quan|(cac )?thanh vien( khoi)?|ten goi",),
+                recognize=is_unit_name,
+            ),
+        ),
+        Column(
+            "short_name",
+            ctx.say("page.unit_page.short_name"),
+            20,
+            clues=Clues(pattern="(ten )?(viet |goi )?tat|ten ngan"),
+        ),
+        Column(
+            "bloc",
+            ctx.say("page.bloc"),
+            40,
+            clues=Clues(
+                pattern="(thuoc |ten )?(khoi|cum)(?! (truong|pho))",
+                recognize=read_bloc_label,
+                read_label=read_bloc_label,
+            ),
+        ),
+        Column(
+            "place",
+            ctx.say("page.entry_list.place"),
+            18,
+            places,
+            also_headed=("Trưởng khối, phó khối", "Khối trưởng, khối phó"),
+            guess=lambda text: guess_bloc_position(text) or IGNORED,
+            clues=Clues(
+                pattern="(chuc danh|vai tro|nhiem vu)( trong (khoi|cum)|$)",
+                recognize=lambda text: (
+                    guess_bloc_position(text) or fold_words(text) == "thanh vien"
+                ),
+            ),
+        ),
+        Column("kind", ctx.say("page.unit_page.kind"), 30, kinds, also_headed=("Loại",)),
+    ]
+
+
+_REMARK = re.compile(r"(.+?)(?: ?\(| [-–] |[,:\n] ?)([^,:(–-]+?)\)?\.?", re.DOTALL)
+
+
+def _refine(mapping: ListMapping, texts: dict[str, str], _: FindCode) -> None:
+    """Move a position such as “(Khối trưởng)” out of the name, and convert capitals if asked to."""
+    remark = _REMARK.fullmatch(texts["name"][:300])
+    if remark and guess_bloc_position(remark[2]):
+        texts["name"], texts["place"] = remark[1], texts["place"] or remark[2]
+    texts["bloc"] = texts["bloc"].replace("\n", " ")
+    if mapping.fix_capitals:
+        texts["name"], texts["bloc"] = fix_all_caps(texts["name"]), fix_all_caps(texts["bloc"])

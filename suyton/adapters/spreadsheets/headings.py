@@ -1,0 +1,312 @@
+"""Finds a table's headings, and guesses what each column holds from them and from its cells."""
+
+import re
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import lru_cache
+
+from suyton.adapters.spreadsheets.cells import Merged, Row, WorksheetPage
+from suyton.adapters.spreadsheets.mapping import IGNORED
+from suyton.domain.names import fold_for_search
+
+MAX_HEADER_ROWS = 3
+MAX_HEADING_LENGTH = 200
+
+
+@dataclass(frozen=True)
+class Clues:
+    """How to find a field besides by its exact heading. Patterns match `fold_words` of a heading."""
+
+    pattern: str = ""
+    """Matches the beginning of other headings."""
+    parts: str = ""
+    """Matches the headings of columns that hold a part of the value, such as the given name."""
+    fallbacks: tuple[str, ...] = ()
+    """Match the headings that are used, in this order, if no other column holds the field."""
+    recognize: Callable[[str], object] | None = None
+    """Returns whether a cell's text is typical of the field."""
+    read_label: Callable[[str], str] | None = None
+    """Returns the value that a title or a group row gives to the rows below it, or ""."""
+    split: Callable[[str], Sequence[str]] | None = None
+    """Splits a cell into its values, if a row may have several. Each makes an entry of its own."""
+
+
+@dataclass(frozen=True)
+class Heading:
+    """A field to find, by its id in our template's hidden row or by its column's heading."""
+
+    id: str
+    words: tuple[str, ...]
+    is_needed: bool = False
+    """Whether every row needs this field. The first needed field is the row's name."""
+    clues: Clues = Clues()
+    has_choices: bool = False
+
+    def recognizes(self, text: str) -> bool:
+        return bool(self.clues.recognize and self.clues.recognize(text))
+
+    def read_label(self, text: str) -> str:
+        return self.clues.read_label(text) if self.clues.read_label else ""
+
+
+@dataclass(frozen=True)
+class Header:
+    """The rows of headings above a table."""
+
+    first_row: int
+    last_row: int
+    texts: Mapping[int, tuple[str, ...]]
+    """Each column's headings, from top to bottom."""
+    fields: Mapping[int, str]
+    """The field id of each column whose heading is known."""
+
+    @property
+    def known_count(self) -> int:
+        """The number of known headings, including that of a column of row numbers."""
+        numbering = any(is_number_heading(texts[0]) for texts in self.texts.values())
+        return len(set(self.fields.values())) + numbering
+
+
+@lru_cache(maxsize=4096)
+def fold_words(text: str) -> str:
+    """Reduce a text to lowercase words without accents, dropping what stands in brackets."""
+    start = text[:MAX_HEADING_LENGTH]
+    return " ".join(re.findall(r"\w+", fold_for_search(re.sub(r"\(.*?\)", " ", start))))
+
+
+def is_number_heading(text: str) -> bool:
+    return fold_words(text) in {"tt", "stt", "so tt", "so thu tu", "thu tu", "no"}
+
+
+def get_name_heading(headings: Sequence[Heading]) -> Heading:
+    return next(heading for heading in headings if heading.is_needed)
+
+
+def list_column_keys(texts: Mapping[int, tuple[str, ...]]) -> dict[int, str]:
+    """Return a key for each heading that stays the same when columns are added or moved."""
+    seen: Counter[str] = Counter()
+    keys = {}
+    for column in sorted(texts):
+        words = fold_words(" ".join(texts[column]))
+        seen[words] += 1
+        keys[column] = f"{words}#{seen[words]}"
+    return keys
+
+
+class HeaderReader:
+    """Reads rows of one worksheet as headings."""
+
+    def __init__(
+        self, page: WorksheetPage, headings: Sequence[Heading], saved: Mapping[str, str]
+    ) -> None:
+        self._rows, self._headings, self._saved = page.rows, headings, saved
+        self._name = get_name_heading(headings)
+        self._name_words = set(map(fold_words, self._name.words))
+        self._merged: dict[int, list[Merged]] = {}
+        for area in page.merged:
+            self._merged.setdefault(area[0], []).append(area)
+
+    def may_be_header(self, row: Row) -> bool:
+        """Return whether a row is worth reading as headings. This is cheap enough for every row."""
+        first = next(iter(row.values())).text
+        return not first[:1].isdigit() and (
+            is_number_heading(first)
+            or any(fold_words(cell.text) in self._name_words for cell in row.values())
+        )
+
+    def read_around(self, number: int) -> Header:
+        """Read the header to which a row belongs, whether as its upper or its lower row."""
+        above = self.read(number - 1)
+        return above if above.last_row >= number and number in self._rows else self.read(number)
+
+    def read(self, first: int) -> Header:
+        """Read the header that begins in this row."""
+        ids = {heading.id for heading in self._headings}
+        cells = self._rows.get(first, {})
+        by_id = {column: cell.text for column, cell in cells.items() if cell.text in ids}
+        if self._name.id in by_id.values():  # our template: hidden ids above the headings
+            return Header(first, first + 1, self._read_texts(first + 1, first + 1), by_id)
+        last = self._find_last_row(first)
+        texts = self._read_texts(first, last)
+        return Header(first, last, texts, self._match(texts))
+
+    def _find_last_row(self, first: int) -> int:
+        upper, lower = self._rows.get(first, {}), self._rows.get(first + 1, {})
+        if len(upper) < 2:
+            return first
+        bottom = max((area[2] for area in self._merged.get(first, ())), default=first)
+        if bottom > first:
+            return min(bottom, first + MAX_HEADER_ROWS - 1)
+        # Pasted cells and CSV have lost their merges: a spanning heading leaves a gap beside it.
+        if len(lower) < 2 or min(lower) <= min(upper) or lower.keys() <= upper.keys():
+            return first
+        fields = self._match(self._read_texts(first, first))
+        has_name = any(
+            fields.get(column) == self._name.id and not _matches(self._name.clues.parts, cell.text)
+            for column, cell in lower.items()
+        )
+        return first if has_name else first + 1
+
+    def _read_texts(self, first: int, last: int) -> dict[int, tuple[str, ...]]:
+        texts: dict[int, tuple[str, ...]] = {}
+        for number in range(first, last + 1):
+            row = self._rows.get(number, {})
+            own = {column: " ".join(cell.text.split()) for column, cell in row.items()}
+            for _, left, _, right in self._merged.get(number, ()):
+                if left in row:
+                    own |= dict.fromkeys(range(left, min(right, left + 100) + 1), own[left])
+            for column in sorted(self._rows.get(number + 1, {}) if number < last else ()):
+                if column not in own and column not in texts and column - 1 in own:
+                    own[column] = own[column - 1]
+            for column, text in own.items():
+                texts[column] = (*texts.get(column, ()), text)
+        return dict(sorted(texts.items()))
+
+    def _match(self, texts: Mapping[int, tuple[str, ...]]) -> dict[int, str]:
+        """Give each column the field that its heading fits best."""
+        ids = {IGNORED, *(heading.id for heading in self._headings)}
+        keys = list_column_keys(texts).items()
+        fields = {column: self._saved[key] for column, key in keys if self._saved.get(key) in ids}
+        ranked = sorted(
+            (rank, position, column)
+            for position, heading in enumerate(self._headings)
+            for column in texts
+            if (rank := min(_rank_heading(heading, texts[column]), default=None))
+        )
+        for _, position, column in ranked:
+            heading = self._headings[position]
+            is_continued = fields.get(column - 1) == heading.id and (
+                texts[column - 1] == texts[column]
+            )
+            is_part = _matches(heading.clues.parts, texts[column][-1])
+            if heading.id not in fields.values() or heading.clues.split or is_continued or is_part:
+                fields.setdefault(column, heading.id)
+        for pattern in self._name.clues.fallbacks:
+            if self._name.id not in fields.values():
+                found = (column for column in texts if _matches(pattern, texts[column][-1]))
+                fields |= dict.fromkeys(found, self._name.id)
+        return fields
+
+
+def _matches(pattern: str, text: str) -> bool:
+    return bool(pattern and re.fullmatch(pattern, fold_words(text)))
+
+
+def _rank_heading(heading: Heading, texts: Sequence[str]) -> Iterator[tuple[int, int, int]]:
+    """Yield a rank for each way in which a column's headings fit a field. Lower is better."""
+    known = list(map(fold_words, heading.words))
+    for height, text in enumerate(map(fold_words, reversed(texts))):
+        for position, words in enumerate(known):
+            if text == words:
+                yield height, 0, position
+            elif words.count(" ") > 1 and text.startswith(words):  # “Đơn vị” is not “Đơn vị tính”
+                yield height, 1, position
+        if _matches(heading.clues.parts, text):
+            yield height, 0, len(known)
+        if heading.clues.pattern and re.match(rf"(?:{heading.clues.pattern})\b", text):
+            yield height, 2, 0
+
+
+# --- guesses from the cells ---
+
+_TICK = re.compile(r"[x×✓✔√☑☒v+*1]|có|[\d/.-]{4,10}", re.IGNORECASE)
+"""A tick under a heading that is a value. A date of birth under “Nam” or “Nữ” is one too."""
+_NO_TICK = re.compile(r"[0☐–—-]|không", re.IGNORECASE)
+_PAST = re.compile(r"\b(da (duoc|dat|nhan|khen)|nam truoc|cac nam|gan nhat|qua trinh|lien ke)\b")
+
+
+def read_tick(heading: Heading, texts: Sequence[str], cell_text: str) -> str:
+    """Return the value of a cell in a column of choices. A tick stands for the column's heading."""
+    if _NO_TICK.fullmatch(cell_text):
+        return ""
+    if not texts or not _TICK.fullmatch(cell_text):
+        return cell_text
+    both = " ".join(texts[-2:])  # such as “Bằng khen” above “Thủ tướng”
+    is_split = heading.recognizes(both) or heading.recognizes(texts[-2:][0])
+    return both if is_split else texts[-1]
+
+
+def guess_columns(
+    header: Header,
+    samples: Mapping[int, Sequence[str]],
+    headings: Sequence[Heading],
+    saved: Mapping[str, str],
+) -> dict[int, str]:
+    """Return the field id of each column, judging by its heading and by samples of its cells."""
+    fields = dict(header.fields)
+    settled = {column for column, key in list_column_keys(header.texts).items() if key in saved}
+    samples = {column: cells for column, cells in samples.items() if column not in settled}
+    for heading in headings:
+        if heading.has_choices:
+            ticked = (
+                c for c in samples if _is_ticked(heading, header.texts.get(c, ()), samples[c])
+            )
+            fields |= dict.fromkeys(ticked, heading.id)
+        if heading.clues.split:
+            columns = [c for c in fields.keys() - settled if fields[c] == heading.id]
+            fields |= dict.fromkeys(_find_past_columns(header, columns), IGNORED)
+    name = get_name_heading(headings).id
+    _extend_name(fields, name, header, samples)
+    for heading in headings:
+        if heading.id not in fields.values():
+            column = _find_by_cells(heading, name, fields, header, samples)
+            fields |= {column: heading.id} if column else {}
+    return {column: fields[column] for column in sorted(fields) if fields[column] != IGNORED}
+
+
+def _is_ticked(heading: Heading, texts: Sequence[str], cells: Sequence[str]) -> bool:
+    """Return whether a column has a value of the field as its heading, and ticks as its cells."""
+    ticks = sum(bool(_TICK.fullmatch(cell) or _NO_TICK.fullmatch(cell)) for cell in cells)
+    names = (*texts[-2:], " ".join(texts[-2:]))
+    return 2 * ticks > len(cells) and any(
+        heading.recognizes(text) or heading.read_label(text) for text in names
+    )
+
+
+def _find_past_columns(header: Header, columns: Sequence[int]) -> Iterator[int]:
+    """Yield those columns of one field that list what was received in earlier years."""
+    words = {column: fold_words(" ".join(header.texts.get(column, ()))) for column in columns}
+    years = {
+        column: max(re.findall(r"\b20\d\d\b", words[column]), default="") for column in columns
+    }
+    proposed = {column for column in columns if "de nghi" in words[column]}
+    for column in words.keys() - proposed:
+        is_older = years[column] and (proposed or years[column] < max(years.values()))
+        if is_older or _PAST.search(words[column]):
+            yield column
+
+
+def _extend_name(
+    fields: dict[int, str], name: str, header: Header, samples: Mapping[int, Sequence[str]]
+) -> None:
+    """Add columns without a heading that continue the name, as an unmerged “Họ và tên” has."""
+    for column in sorted(samples):
+        if column not in header.texts and fields.get(column - 1) == name:
+            cells = samples[column]
+            if 2 * sum(cell.istitle() and cell.count(" ") < 4 for cell in cells) > len(cells):
+                fields[column] = name
+
+
+def _find_by_cells(
+    heading: Heading,
+    name: str,
+    fields: Mapping[int, str],
+    header: Header,
+    samples: Mapping[int, Sequence[str]],
+) -> int:
+    """Return the free column whose cells are most typical of a field, or 0 if none is."""
+    is_name_split = sum(field == name for field in fields.values()) > 1
+    shares = {}
+    for column, cells in samples.items():
+        words = fold_words(" ".join(header.texts.get(column, ())))
+        if column in fields:  # “Ông” and “Bà” may have a column under the name's heading
+            is_free = is_name_split and fields[column] == name and heading.has_choices
+        else:
+            is_free = not words or heading.has_choices or heading.id == name
+        if is_free and not _PAST.search(words):
+            shares[column] = sum(map(heading.recognizes, cells)) / len(cells)
+    # Of equal columns, the name is the first; a proposed award follows those of earlier years.
+    order = sorted(shares, reverse=heading.id != name)
+    best = max(order, key=shares.__getitem__, default=0)
+    return best if best and shares[best] >= 0.5 else 0

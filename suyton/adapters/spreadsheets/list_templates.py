@@ -1,0 +1,69 @@
+"""Writes import templates with drop-downs.
+
+A hidden row holds the column ids, so a template can be read in any language.
+"""
+
+from collections.abc import Iterable, Mapping, Sequence
+from io import BytesIO
+
+from openpyxl import Workbook
+from openpyxl.styles import Alignment, Font
+from openpyxl.utils import get_column_letter
+from openpyxl.worksheet.datavalidation import DataValidation
+from openpyxl.worksheet.worksheet import Worksheet
+
+from suyton.adapters.spreadsheets.choice_lists import Column
+from suyton.adapters.spreadsheets.sheet_writing import fill
+
+NAMES, HEAD, FIRST = 2, 3, 4
+"""Row numbers: the hidden column ids, the headings, and the first data row."""
+CHOICES_REACH = 1000
+"""How many rows have drop-downs."""
+
+
+def write_template(
+    titles: tuple[str, str],
+    hint: str,
+    columns: Sequence[Column],
+    rows: Iterable[Mapping[str, str]] = (),
+) -> bytes:
+    """Write the XLSX template, with ``hint`` above the list.
+
+    ``titles`` names the list's worksheet and the worksheet of choices.
+    """
+    workbook = Workbook()
+    page = workbook.worksheets[0]
+    page.title = titles[0]
+    fill(page, 1, (hint,))
+    page.cell(1, 1).alignment = Alignment(wrap_text=False)
+    fill(page, NAMES, [one.id for one in columns])
+    page.row_dimensions[NAMES].hidden = True
+    fill(page, HEAD, [one.heading for one in columns])
+    for number, row in enumerate(rows, start=FIRST):
+        fill(page, number, [row.get(one.id) for one in columns])
+    choices: Worksheet = workbook.create_sheet(titles[1])
+    for at, column in enumerate(columns, start=1):
+        letter = get_column_letter(at)
+        page.cell(HEAD, at).font = Font(bold=True)
+        page.column_dimensions[letter].width = column.width
+        page.column_dimensions[letter].number_format = "@"  # text format, or 0912 becomes 912
+        choices.column_dimensions[letter].width = column.width
+        choices.cell(1, at).value = column.heading if column.choices else None
+        choices.cell(1, at).font = Font(bold=True)
+        for number, words in enumerate(column.choices, start=2):
+            choices.cell(number, at).value = words
+        if column.choices:
+            _add_drop_down(page, titles[1], letter, len(column.choices))
+    page.freeze_panes = f"B{FIRST}"
+    out = BytesIO()
+    workbook.save(out)
+    return out.getvalue()
+
+
+def _add_drop_down(page: Worksheet, choices: str, letter: str, count: int) -> None:
+    """Add a drop-down to a column. Other values are reported when the list is parsed."""
+    quoted = choices.replace("'", "''")
+    listed = f"'{quoted}'!${letter}$2:${letter}${count + 1}"
+    offered = DataValidation(type="list", formula1=listed, allow_blank=True, showErrorMessage=True)
+    offered.add(f"{letter}{FIRST}:{letter}{CHOICES_REACH}")
+    page.add_data_validation(offered)

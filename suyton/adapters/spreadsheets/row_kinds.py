@@ -1,0 +1,162 @@
+"""Tells a table's data rows from its group rows, totals, notes and signatures."""
+
+import re
+import unicodedata
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from suyton.adapters.spreadsheets.cells import Row, WorksheetPage
+from suyton.adapters.spreadsheets.headings import Heading, fold_words, get_name_heading
+
+_TOTAL = re.compile(r"(tổng cộng|tổng số|tổng điểm|total)\b|(tổng|cộng)\W*(\d.*)?$")
+_COUNT_LINE = re.compile(
+    r"\W*((danh sách|ấn định)\b.*\d|danh sách( này| trên)? (có|gồm)|(gồm|có|bằng chữ)\W+\d)",
+    re.IGNORECASE | re.DOTALL,
+)
+_NOTE = re.compile(r"(ghi chu|chu thich|luu y|xac nhan|note|trong do)\b|het$")
+_SIGNATURE = re.compile(
+    r"(noi nhan|nguoi (lap|tong hop)|lap bieu|ky (va )?(ten|ghi ro)|cong hoa xa hoi|doc lap tu do)\b"
+    r"|(.{0,30} )?ngay.{1,4}thang.{1,4}nam.{0,5}$"
+)
+"""Words that occur only around a list: in its signature block, or in the next letterhead."""
+_SIGNER = re.compile(
+    r"(tm|kt|tl|tuq|xac nhan|thu truong|lanh dao|(pho |q )?(giam doc|chu tich|hieu truong)"
+    r"|chanh van phong|truong (phong|ban|khoi)|khoi truong|thu ky|ke toan|can bo)\b"
+)
+"""Titles of signers. They are also posts, so they end a list only in a row with nothing else."""
+_COLUMN_NUMBER = re.compile(r"\(?-?(\d{1,2}|[a-z])\)?( *=.*)?", re.IGNORECASE)
+"""A number under a heading: 1, (2), A, (5) = (3) + (4)."""
+_ROW_NUMBER = re.compile(r"(\d+([.,]\d+)*|[a-zđ])[.)/]?")
+_LEVELS = {"roman": "[IVX]+", "letter": "[A-ZĐ]", "number": r"\d+", "dotted": r"\d+[.,]\d+|[a-zđ]"}
+_ANY_LEVEL = "|".join(f"(?P<{level}>{pattern})" for level, pattern in _LEVELS.items())
+_GROUP_NUMBER = re.compile(rf"(?:{_ANY_LEVEL})(?: ?[.)/:–-]+ *(?P<label>[^\W\d].*)?)?", re.DOTALL)
+"""The start of a group row: “II. Khối các trường”, or “II” in a cell of its own."""
+_GROUP_SIZE = re.compile(r"\(?\d+( [^\d]{1,20})?\)?")
+
+
+def is_total(row: Row) -> bool:
+    """Return whether a row is labelled as a total."""
+    first = next(iter(row.values())).text.strip().casefold()
+    return bool(_TOTAL.match(unicodedata.normalize("NFC", first)))
+
+
+def is_column_numbering(row: Row) -> bool:
+    return len(row) > 1 and all(_COLUMN_NUMBER.fullmatch(c.text.strip()) for c in row.values())
+
+
+def has_row_number(row: Row) -> bool:
+    return bool(_ROW_NUMBER.fullmatch(next(iter(row.values())).text.strip()))
+
+
+@dataclass(frozen=True)
+class Group:
+    """A title or a group row, and the values that it gives to the rows below it."""
+
+    level: str
+    """The style of its number. A group ends at the next one of the same level."""
+    values: Mapping[str, str]
+
+
+class OpenGroups:
+    """The nested groups to which the next row belongs."""
+
+    def __init__(self) -> None:
+        self._groups: list[Group] = []
+        self.values: Mapping[str, str] = {}
+
+    def open(self, group: Group) -> None:
+        levels = [other.level for other in self._groups]
+        if group.level in levels:
+            del self._groups[levels.index(group.level) :]
+        self._groups.append(group)
+        self.values = {name: text for one in self._groups for name, text in one.values.items()}
+
+
+def read_group(row: Row, headings: Sequence[Heading], name_column: int) -> Group | None:
+    """Read a row as a group row, such as “I. Tập thể”; return None if it is not one."""
+    cells = [(column, cell.text.strip()) for column, cell in row.items()]
+    level = ""
+    if number := _GROUP_NUMBER.fullmatch(cells[0][1]):
+        level = next(level for level in _LEVELS if number[level])
+        cells[:1] = [(cells[0][0], number["label"])] if number["label"] else []
+    if not cells or cells[0][0] > name_column or (cells[0][0] < name_column and name_column in row):
+        return None
+    label, others = cells[0][1], [text for _, text in cells[1:] if not _GROUP_SIZE.fullmatch(text)]
+    is_section = level in {"roman", "letter"}
+    if others and not is_section:
+        return None
+    if values := read_labels([label], headings):
+        return Group(level or " ".join(values), read_labels(others, headings) | values)
+    return Group(level, {}) if is_section and not others else None
+
+
+def read_labels(texts: Sequence[str], headings: Sequence[Heading]) -> dict[str, str]:
+    """Return the values that titles or labels give, by field id. A later text prevails."""
+    found = ((heading.id, heading.read_label(text)) for text in texts for heading in headings)
+    return {name: value for name, value in found if value}
+
+
+class RowClassifier:
+    """Classifies the rows below a header that are not group rows, from top to bottom."""
+
+    def __init__(
+        self, page: WorksheetPage, headings: Sequence[Heading], columns: Mapping[int, str]
+    ) -> None:
+        by_id = {heading.id: heading for heading in headings}
+        self._columns = {column: by_id[name] for column, name in columns.items()}
+        self._needed = {heading.id for heading in headings if heading.is_needed}
+        self._name = get_name_heading(headings)
+        self.name_column = min((c for c in columns if columns[c] == self._name.id), default=1)
+        self._spanning = {(top, left) for top, left, _, right in page.merged if right > left}
+        self._previous_number = 0
+        self._is_numbered = self._is_signed = self._is_apart = False
+
+    def start_section(self) -> None:
+        """Note a group row or repeated headings, after which data rows may follow again."""
+        self._previous_number = 0
+        self._is_signed = self._is_apart = False
+
+    def classify(self, number: int, row: Row) -> str:
+        """Return why a row is skipped (`total`, `note` or `blank`), or "" for a data row."""
+        follows_gap = 0 < self._previous_number < number - 1
+        self._previous_number = number
+        self._is_apart = len(row) == 1 and (self._is_apart or follows_gap)
+        column, first = next(iter(row.items()))
+        filled = {self._columns[c].id for c in row if c in self._columns}
+        if is_total(row):
+            return "total"
+        if (column < self.name_column and has_row_number(row)) or self._is_complete(row, filled):
+            self._is_numbered |= column < self.name_column and has_row_number(row)
+            self._is_signed = False
+            return "" if filled else "blank"
+        if _COUNT_LINE.match(first.text):
+            return "total"
+        words = [fold_words(cell.text) for cell in row.values()]
+        stands_out = follows_gap or len(row) > 1 or first.text.isupper()
+        is_signers = stands_out and all(_SIGNER.match(text) or not text for text in words)
+        if any(map(_SIGNATURE.match, words)) or is_signers:
+            self._is_signed = True
+        if self._is_signed or (column <= self.name_column and _NOTE.match(words[0])):
+            return "note"
+        if len(row) == 1 and self._stands_alone(number, column, first.text):
+            return "note"
+        return "" if filled else "blank"
+
+    def _is_complete(self, row: Row, filled: set[str]) -> bool:
+        """Return whether a row has a name, and a plausible value in another needed field."""
+        return self._name.id in filled and any(
+            heading.recognizes(row[column].text)
+            if heading.clues.recognize
+            else row[column].text.strip()[:1].isdigit()
+            for column, heading in self._columns.items()
+            if column in row and heading.is_needed and heading is not self._name
+        )
+
+    def _stands_alone(self, number: int, column: int, text: str) -> bool:
+        """Return whether a row's only cell is a remark rather than a name without other values."""
+        if column not in self._columns or (number, column) in self._spanning:
+            return True
+        if self._columns[column] is not self._name or not self._name.clues.recognize:
+            return self._is_apart
+        is_whole_row = len(self._needed) == 1 and self._name.recognizes(text)
+        return (self._is_apart or self._is_numbered) and not is_whole_row

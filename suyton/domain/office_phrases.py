@@ -1,0 +1,279 @@
+"""Guesses what the phrases in offices' lists mean: awards, posts, roles and kinds of nominee.
+
+Each guess is shown to the user, who can correct it. A function returns "" if the words cannot tell.
+"""
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from suyton.domain.authority import Role
+from suyton.domain.names import fix_all_caps, fold_for_search
+from suyton.domain.nomination.particulars import Honorific
+from suyton.domain.rules.terms import Occupation, SubjectKind
+from suyton.domain.short_forms import SHORT_FORMS
+from suyton.domain.units.kinds import guess_kind
+
+_MAX_PHRASE_LENGTH = 300
+_ABBREVIATIONS = {
+    **{fold_for_search(short): fold_for_search(long) for short, long in SHORT_FORMS.items()},
+    "cs": "co so",
+    "ct": "chu tich",
+    "hc": "huan chuong",
+    "sy": "si",
+    "ki": "ky",
+}
+
+
+def _fold(text: str, abbreviations: Mapping[str, str] = _ABBREVIATIONS) -> str:
+    """Reduce a phrase to lowercase words without accents, with its abbreviations written out."""
+    words = re.findall(r"\w+", fold_for_search(text[:_MAX_PHRASE_LENGTH]))
+    return " ".join(abbreviations.get(word, word) for word in words)
+
+
+def _find_first(patterns: Mapping[str, str], words: str) -> str:
+    """Return the key of the first pattern that matches the beginning of the words."""
+    return next((key for key in patterns if re.match(rf"(?:{patterns[key]})\b", words)), "")
+
+
+# --- awards ---
+
+_COUNT = r"( (nam|giai doan|cho|doi voi|gom|co|da|ve|trong|\d+)\b.*)?$"
+"""What may follow an award's name without changing it."""
+_PROVINCE = (
+    r"( cua)?(( chu tich)?( uy ban nhan dan)?( cap)? (tinh|thanh pho)(?! (uy|doan)\b)"
+    r"| cap bo .*tinh| chu tich uy ban nhan dan$| uy ban nhan dan$)"
+)
+_AWARDS = {
+    "prime_minister_certificate_of_merit": r"bang khen( cua)? (thu tuong|chinh phu)",
+    "provincial_certificate_of_merit": rf"bang khen({_PROVINCE}|{_COUNT})",
+    "government_emulation_flag": r"co( thi dua)?( cua)?( thu tuong)? chinh phu",
+    "provincial_emulation_flag": rf"co thi dua( xuat sac)?({_PROVINCE}|{_COUNT})",
+    "national_emulation_fighter": r"chien si thi dua toan quoc",
+    "grassroots_emulation_fighter": r"chien si thi dua( cap)? co so",
+    "provincial_emulation_fighter": rf"chien si thi dua{_PROVINCE}",
+    "excellent_labour_collective": r"(tap the )?lao dong xuat sac",
+    "advanced_labour_collective": r"tap the lao dong tien tien",
+    "advanced_worker": r"lao dong tien tien",
+    "letter_of_praise": r"giay khen",
+    "commemorative_medal": rf"ky niem chuong({_PROVINCE}|{_COUNT})",
+    "cultural_family": r"gia dinh van hoa",
+    "cultural_village": r"(thon|to dan pho|thon to dan pho) van hoa",
+    "state_order": r"huan chuong|huy chuong",
+}
+_ANY_AWARD = re.compile(
+    r"(bang khen|giay khen|co thi dua|chien si (thi dua|tien tien)|(tap the )?lao dong (tien|xuat)"
+    r"|hu(an|y) chuong|ky niem chuong|anh hung|giai thuong|(thay thuoc|nha giao|nghe \w+) (uu|nhan)"
+    r"|don vi (quyet thang|tien tien)|(gia dinh|thon|to dan pho) van hoa)\b"
+)
+_LEAD_IN = re.compile(
+    r"((phan|muc) \w+ |(ds|danh sach|trich ngang|tong hop|cac|doi voi|ca nhan|va|duoc|de nghi|xet"
+    r"|tang|thuong|cong nhan|danh hieu( thi dua)?|hinh thuc|khen thuong|\d+"
+    r"|tap the(?! lao dong)|(chu tich )?uy ban nhan dan tinh|giam doc( so)?|thu tuong chinh phu) )*"
+)
+"""Words before an award's name: “Danh sách cá nhân đề nghị tặng danh hiệu”."""
+
+
+def _strip_lead_in(text: str) -> str:
+    return _LEAD_IN.sub("", _fold(text), count=1)
+
+
+def guess_award(text: str) -> str:
+    """Guess an award's id from a name such as “Bằng khen của Chủ tịch UBND tỉnh Bắc Kạn”."""
+    words = _strip_lead_in(text)
+    if len(_ANY_AWARD.findall(words)) > 1:
+        return ""
+    if words.startswith("bang khen") and "thu tuong" in _fold(text):
+        return "prime_minister_certificate_of_merit"
+    return _find_first(_AWARDS, words)
+
+
+def read_award_label(label: str) -> str:
+    """Return a title or group label if it names an award, known or not."""
+    return " ".join(label.split()) if _ANY_AWARD.match(_strip_lead_in(label)) else ""
+
+
+def split_awards(text: str) -> list[str]:
+    """Split a cell such as “LĐTT, Giấy khen của Sở Văn hóa, Thể thao và Du lịch” into awards."""
+    first, *rest = re.split(r"(\s*[,;+&/\n]\s*| và | - )", text)
+    awards = [first]
+    for separator, piece in zip(rest[::2], rest[1::2], strict=True):
+        if read_award_label(piece) and read_award_label(awards[-1]):
+            awards.append(piece)
+        else:
+            awards[-1] += separator + piece
+    return [re.sub(r"^\d[.)] ", "", award.strip(" -–+•;,.\n")) for award in awards]
+
+
+# --- posts ---
+
+_POST_ABBREVIATIONS = {
+    "sy": "si",
+    "ubnd": "uy ban nhan dan",
+    "hdnd": "hoi dong nhan dan",
+    "gd": "giam doc",
+    "pgd": "pho giam doc",
+    "tp": "truong phong",
+    "ptp": "pho truong phong",
+    "pct": "pho chu tich",
+    "cvp": "chanh van phong",
+    "pcvp": "pho chanh van phong",
+    "ht": "hieu truong",
+    "pht": "pho hieu truong",
+    "tk": "truong khoa",
+    "ptk": "pho truong khoa",
+    **dict.fromkeys(("cv", "cvc", "nv", "gv", "bs", "bsck", "bscki", "bsckii", "ktv"), "nhan vien"),
+}
+_DIRECTOR = r".*\b(giam doc|chu tich)"
+_OCCUPATIONS = {
+    Occupation.WORKER: r"(lai xe|thu ky|tro ly|giup viec)",
+    Occupation.PROVINCE_LEADER: r".*\b(chu tich (uy ban|hoi dong) nhan dan tinh|bi thu tinh uy)",
+    Occupation.DEPARTMENT_LEADER: (
+        r".*\b((giam doc|truong ban) (so|cong an tinh|dan toc)|chanh thanh tra tinh"
+        r"|chanh van phong (uy ban nhan dan tinh|tinh uy))"
+    ),
+    Occupation.ENTREPRENEUR: (
+        rf"{_DIRECTOR} (hdqt |hoi dong \w+ \w+ )?(cong ty|cty|doanh nghiep|hop tac xa|htx|tap doan)"
+        r"|.*\b(tong giam doc|doanh nhan|chu doanh nghiep)"
+    ),
+    Occupation.OTHER_LEADER: (
+        rf"{_DIRECTOR} (benh vien|bv\w*|trung tam|tt\w*|ban|quy|hoi|chi nhanh|.*\b(xa|phuong))"
+        r"|.*\b((truong|pho) (phong|khoa|ban|tram|bo mon|cong an)|chanh (van phong|thanh tra)"
+        r"|(hieu|vien|tram|doi|cuc|hat|chi huy|ke toan|dieu duong) truong|hieu pho"
+        r"|bi thu dang uy)"
+    ),
+}
+_WORKER = re.compile(
+    r"(chuyen vien|nhan vien|can bo|cong chuc|vien chuc|giao vien|giang vien|bac si|y si|duoc si"
+    r"|y ta|dieu duong|ho sinh|ho ly|ky su|ke toan|van thu|thu quy|thu kho|bao ve|cong nhan|tap vu"
+    r"|nong dan|hoc sinh|sinh vien|to truong|to pho|can su|chien si|nguoi lao dong|lao dong"
+    r"|(\w+ ){1,2}vien(?<!benh vien)(?<!hoc vien))\b"
+)
+
+
+def guess_occupation(post: str) -> str:
+    """Guess the occupation from a job title such as “Bác sĩ, Trưởng khoa Nội”.
+
+    “Giám đốc” alone cannot tell: a director may head a department or a company.
+    """
+    words = _fold(post, _POST_ABBREVIATIONS)
+    if found := _find_first({key.value: text for key, text in _OCCUPATIONS.items()}, words):
+        return found
+    is_worker = _WORKER.match(words) and not re.match(_DIRECTOR, words)
+    return Occupation.WORKER.value if is_worker else ""
+
+
+def is_post(text: str) -> bool:
+    return bool(guess_occupation(text) or re.match(_DIRECTOR, _fold(text, _POST_ABBREVIATIONS)))
+
+
+_ROLES = {
+    Role.COUNCIL_SECRETARY: r"(.* )?thu ky (hoi dong|hd)|thu ky$",
+    Role.COUNCIL_MEMBER: r"(thanh vien|uy vien)( hoi dong| hd|$)",
+    Role.VICE_CHAIRMAN: r"(pho chu tich|pct)( uy ban nhan dan)? (tinh|thanh pho)",
+    Role.CHAIRMAN: r"chu tich( uy ban nhan dan)? (tinh|thanh pho)",
+    Role.RECORDS_CLERK: r"van thu( tinh| uy ban nhan dan tinh|$)",
+    Role.STANDING_OFFICER: r"(can bo |chuyen vien )?(co quan )?thuong truc",
+    Role.UNIT_OFFICER: r"(can bo|chuyen vien|phu trach) (don vi|(phu trach )?thi dua)|dau moi",
+    Role.ADMINISTRATOR: r"(nguoi )?quan tri( vien| he thong|$)|admin",
+}
+
+
+def guess_role(text: str) -> str:
+    """Guess a user's role from a name such as “Ủy viên Hội đồng”."""
+    return _find_first({role.value: pattern for role, pattern in _ROLES.items()}, _fold(text))
+
+
+# --- nominees ---
+
+_COURTESY = re.compile(
+    r"(?:(ông|bà)(?: ?: ?| (?!(?:văn|thị) \S+$))|(?:đ/c|đ\.c|đồng chí)[.:]? ?)(?=\S+ \S)",
+    re.IGNORECASE,
+)
+_HONORIFICS = {"ông": Honorific.MR.value, "bà": Honorific.MS.value}
+
+
+@dataclass(frozen=True)
+class PersonCell:
+    """The parts of a cell such as “Bà Nông Thị Huệ, Chuyên viên”."""
+
+    name: str
+    honorific: str
+    post: str
+
+
+def split_person_cell(text: str) -> PersonCell:
+    """Separate a person's name from the form of address before it and the post after it."""
+    courtesy = _COURTESY.match(text)
+    honorific = _HONORIFICS.get((courtesy[1] or "").lower(), "") if courtesy else ""
+    text = text[courtesy.end() if courtesy else 0 :]
+    name, *rest = re.split(r" ?[,;\n] ?| [-–] ", text, maxsplit=1)
+    post = re.sub(r"(?i)^\W*chức vụ:? ", "", rest[0]) if rest else ""
+    if is_post(post) and " " in name:
+        return PersonCell(name, honorific, post)
+    return PersonCell(text, honorific, "")
+
+
+def is_person_name(text: str) -> bool:
+    words = split_person_cell(text.strip()).name.split()
+    return 2 <= len(words) <= 5 and all(word.isalpha() and word.istitle() for word in words)
+
+
+_SUBJECTS = {
+    SubjectKind.HOUSEHOLD: r"hộ|gia đình",
+    SubjectKind.ENTERPRISE: r"(tổng )?công ty|cty|doanh nghiệp|hợp tác xã|htx|tập đoàn",
+    SubjectKind.COLLECTIVE: (
+        r"tập thể|phòng|khoa|ban|tổ|đội|trạm|chi (cục|bộ|đoàn|hội|nhánh)|hạt|bộ phận|công đoàn|thôn"
+        r"|(cán bộ|nhân dân)(,| và)|đảng bộ|ủy ban|uỷ ban|ubnd|hđnd|quỹ|câu lạc bộ|nhà (văn|khách)"
+    ),
+}
+
+
+def guess_subject_kind(name: str) -> str:
+    """Guess from its name that a nominee is a household, an enterprise or another collective."""
+    words = " ".join(name.casefold().split())
+    if re.match(r"\S+ (văn|thị) (?!hóa|hoá|phòng|thư|nghệ|học|trấn|trường|xã)", words):
+        return ""  # a person whose family name is also a noun, such as Ban or Đoàn
+    if found := _find_first({kind.value: text for kind, text in _SUBJECTS.items()}, words):
+        return found
+    is_person = words.startswith("đoàn ") and is_person_name(name)
+    return SubjectKind.COLLECTIVE.value if guess_kind(name) and not is_person else ""
+
+
+def is_unit_name(text: str) -> bool:
+    return bool(guess_subject_kind(text))
+
+
+_KIND_LABEL = re.compile(
+    r"((phan|muc) \w+ )?((ds|danh sach|cac|doi voi|ve|khen thuong|\d+) )*(?P<kind>tap the|ca nhan|ho gia dinh)"
+    r"(?P<rest>( (\d+|gom|co|de nghi|duoc)\b.*)?)"
+)
+_LABELLED_KINDS = {"tap the": "collective", "ca nhan": "individual", "ho gia dinh": "household"}
+
+
+def read_subject_kind_label(label: str) -> str:
+    """Return the kind of nominee that a group label such as “Tập thể (03)” names."""
+    found = _KIND_LABEL.fullmatch(_fold(label))
+    return _LABELLED_KINDS[found["kind"]] if found else ""
+
+
+# --- blocs ---
+
+
+def read_bloc_label(label: str) -> str:
+    """Return the bloc's name from a group label such as “KHỐI CÁC SỞ (05 đơn vị)”."""
+    if not re.match(
+        r"(khoi|cum) (?!cong nghiep|pho\b|truong($| [^h]))|khoi truong hoc", _fold(label)
+    ):
+        return ""
+    name = re.sub(r"(?i)[ :,(–-]+(gồm |có )*\d+ (đơn vị|thành viên).*", "", " ".join(label.split()))
+    return fix_all_caps(name.rstrip(":. "))
+
+
+def guess_bloc_position(text: str) -> str:
+    """Guess `leader` or `deputy` from a remark such as “Cụm phó năm 2026”."""
+    positions = {
+        "deputy": r"(don vi )?((khoi|cum) pho|pho( truong)?( khoi| cum|$))",
+        "leader": r"(don vi )?((khoi|cum) truong|truong( khoi| cum|$))",
+    }
+    return _find_first(positions, _fold(text))

@@ -1,0 +1,330 @@
+"""Lists as offices write them are read correctly without any correction."""
+
+from io import BytesIO
+from types import SimpleNamespace
+
+import pytest
+from openpyxl.styles import Font
+
+from api.services.imports.people_columns import build_people_format
+from api.services.imports.proposal_columns import build_proposal_format
+from api.services.imports.unit_columns import build_unit_format
+from suyton.adapters.spreadsheets.choice_lists import read_list
+from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping
+from suyton.domain.authority import Role
+from suyton.domain.person import Office
+from suyton.domain.rules.terms import CommendationKind
+from suyton.wording import Wording
+from tests.adapters.spreadsheets.file_builders import build_workbook, save_workbook
+from tests.wording.test_wording import AWARDS
+
+RULES = {award.id: award for award in AWARDS}
+WORDING = Wording.load().with_terms({"vi": {f"award.{id_}": RULES[id_].name_vi for id_ in RULES}})
+NAMES = {"y-te": "Sở Y tế", "tinh": "Tỉnh Sơn Hà"}
+CONTEXT = SimpleNamespace(
+    wording=WORDING,
+    languages=["vi"],
+    say=lambda key: WORDING.say("vi", key),
+    find_staffed_province=lambda: "tinh",
+    names=SimpleNamespace(
+        unit=NAMES.get,
+        unit_short=NAMES.get,
+        scope=lambda _, scope: NAMES[scope],
+        list_active_units=lambda _: ["y-te"],
+        list_offices=lambda _: [
+            Office(Role.UNIT_OFFICER, "y-te"),
+            Office(Role.RECORDS_CLERK, "tinh"),
+            Office(Role.COUNCIL_MEMBER, "tinh"),
+        ],
+    ),
+)
+FORMATS = {
+    "proposals": lambda mapping: build_proposal_format(
+        CONTEXT, "y-te", RULES, CommendationKind.MERIT, mapping
+    ),
+    "people": lambda mapping: build_people_format(CONTEXT, mapping),
+    "units": lambda mapping: build_unit_format(CONTEXT, mapping),
+}
+WORKER, FIGHTER = "advanced_worker", "grassroots_emulation_fighter"
+MERIT = "provincial_certificate_of_merit"
+
+
+def build(text, *merged):
+    """Build a workbook from lines whose cells are separated by `|`."""
+    lines = text.strip("\n").split("\n")
+    book = build_workbook(*([cell.strip() or None for cell in line.split("|")] for line in lines))
+    for area in merged:
+        book.active.merge_cells(area)
+    return book
+
+
+def read(kind, book, mapping=None, saved=None):
+    mapping = mapping or ListMapping()
+    return read_list(BytesIO(save_workbook(book)), FORMATS[kind](mapping), mapping, saved)
+
+
+def pick(filled, fields):
+    assert [fault for row in filled.rows for fault in row.faults] == []
+    return ["|".join(row.values[name] for name in fields.split()) for row in filled.rows]
+
+
+@pytest.mark.parametrize(
+    ("headings", "cells", "merged", "honorific"),
+    [
+        ("Họ và tên|", "Nông Thị|Huệ", ["B1:C1"], ""),
+        ("Họ và tên|", "Nông Thị|Huệ", [], ""),
+        ("Họ đệm|Tên", "Nông Thị|Huệ", [], ""),
+        ("Họ và tên đệm|Tên", "Nông Thị|Huệ", [], ""),
+        ("Họ|Tên đệm|Tên", "Nông|Thị|Huệ", [], ""),
+        ("Họ và tên|", "Bà|Nông Thị Huệ", ["B1:C1"], "ms"),
+        ("Họ và tên||", "Bà|Nông Thị|Huệ", ["B1:D1"], "ms"),
+        ("|Họ và tên", "Bà|Nông Thị Huệ", [], "ms"),
+        ("Họ và tên", "Bà: Nông Thị Huệ", [], "ms"),
+        ("Họ và tên", "Đ/c Nông Thị Huệ", [], ""),
+        ("Họ và tên|Giới tính", "Nông Thị Huệ|Nữ", [], "ms"),
+        ("Họ và tên, chức vụ, đơn vị công tác", "Bà Nông Thị Huệ, Chuyên viên Phòng A", [], "ms"),
+    ],
+)
+def test_a_name_is_read_whole_and_alone(headings, cells, merged, honorific):
+    book = build(f"STT|{headings}|Hình thức khen thưởng\n1|{cells}|LĐTT", *merged)
+    assert pick(read("proposals", book), "subject_name honorific") == [f"Nông Thị Huệ|{honorific}"]
+
+
+AWARD_LISTS = {
+    "group rows": """
+        STT|Họ và tên|Chức vụ
+        I|Danh hiệu Lao động tiên tiến
+        1|Nông Thị Huệ|Chuyên viên
+        2|Ma Văn Khải|Trưởng phòng
+        II. Đề nghị tặng danh hiệu CSTĐ cơ sở (01 cá nhân)
+        1|Ma Văn Khải|Trưởng phòng""",
+    "two columns": """
+        STT|Họ và tên|Danh hiệu thi đua|Hình thức khen thưởng
+        1|Nông Thị Huệ||Lao động tiên tiến
+        2|Ma Văn Khải|LĐTT|CSTĐ cơ sở""",
+    "two in a cell": """
+        STT|Họ và tên|Đề nghị
+        1|Nông Thị Huệ|LĐTT
+        2|Ma Văn Khải|Lao động tiên tiến, Chiến sỹ thi đua cơ sở""",
+    "a second line": """
+        STT|Họ và tên|Danh hiệu
+        1|Nông Thị Huệ|LĐTT
+        2|Ma Văn Khải|nt
+        ||CSTĐCS""",
+    "ticks under two rows of headings": """
+        STT|Họ và tên|Danh hiệu thi đua||Ghi chú
+        ||LĐTT|CSTĐ cơ sở
+        1|2|3|4|5
+        1|Nông Thị Huệ|x
+        2|Ma Văn Khải|X|x""",
+    "ticks under one row": """
+        STT|Họ và tên|LĐTT|CSTĐCS
+        1|Nông Thị Huệ|x|-
+        2|Ma Văn Khải|x|x
+        |Tổng cộng|2|1""",
+    "earlier years beside": """
+        STT|Họ và tên|Danh hiệu năm 2025|Hình thức đã được khen|Danh hiệu năm 2026
+        1|Nông Thị Huệ|CSTĐCS|Bằng khen|LĐTT
+        2|Ma Văn Khải|LĐTT||LĐTT + CSTĐCS""",
+    "titles of two tables": """
+        DANH SÁCH CÁ NHÂN ĐỀ NGHỊ CÔNG NHẬN DANH HIỆU LAO ĐỘNG TIÊN TIẾN NĂM 2026
+        STT|Họ và tên
+        1|Nông Thị Huệ
+        2|Ma Văn Khải
+
+        DANH SÁCH ĐỀ NGHỊ CHIẾN SĨ THI ĐUA CƠ SỞ
+        TT|Chức vụ|Họ tên
+        1|Trưởng phòng|Ma Văn Khải""",
+    "no headings": """
+        1|Nông Thị Huệ|Chuyên viên|LĐTT
+        2|Ma Văn Khải|Trưởng phòng|LĐTT; CSTĐCS""",
+    "repeated headings and signers": """
+        SỞ Y TẾ||CỘNG HÒA XÃ HỘI CHỦ NGHĨA VIỆT NAM
+        STT|Họ và tên|Hình thức khen thưởng
+        1|Nông Thị Huệ|LĐTT
+        STT|Họ và tên|Hình thức khen thưởng
+        2|Ma Văn Khải|"
+        3|Ma Văn Khải|CSTĐCS
+        |(Danh sách gồm 03 người)
+
+        |NGƯỜI LẬP BIỂU|GIÁM ĐỐC
+
+        |Hoàng Thị Lập|Tạ Văn Ký""",
+}
+
+
+@pytest.mark.parametrize("name", AWARD_LISTS)
+def test_every_award_of_a_row_is_proposed(name):
+    assert pick(read("proposals", build(AWARD_LISTS[name])), "subject_name award_id") == [
+        f"Nông Thị Huệ|{WORKER}",
+        f"Ma Văn Khải|{WORKER}",
+        f"Ma Văn Khải|{FIGHTER}",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("text", "award"),
+    [
+        ("Giấy khen của Giám đốc Sở Văn hóa, Thể thao và Du lịch", "letter_of_praise"),
+        ("Bằng khen của Chủ tịch UBND tỉnh Bắc Kạn", MERIT),
+        ("BK Thủ tướng Chính phủ", "prime_minister_certificate_of_merit"),
+        ("Huân chương Lao động hạng ba", "state_order"),
+        ("Bằng khen của Bộ Y tế", ""),
+        ("Bằng khen của Tỉnh ủy", ""),
+    ],
+)
+def test_an_award_is_known_with_its_giver_or_asked_about(text, award):
+    [row] = read("proposals", build(f"Họ và tên|Hình thức khen thưởng\nLê Văn An|{text}")).rows
+    assert (row.values["award_id"], bool(row.faults)) == (award, not award)
+
+
+@pytest.mark.parametrize(
+    ("post", "workplace", "occupation"),
+    [
+        ("Giám đốc", "", "department_leader"),
+        ("Phó Giám đốc", "Trung tâm Y tế Ba Bể", "other_leader"),
+        ("Giám đốc", "Công ty Dược", "entrepreneur"),
+        ("Giám đốc", "Nhà máy nước", ""),
+        ("Chánh Thanh tra", "", "other_leader"),
+        ("Thanh tra viên", "", "worker"),
+        ("Q. Trưởng phòng", "", "other_leader"),
+        ("PTP", "", "other_leader"),
+        ("Chủ tịch UBND xã", "", "other_leader"),
+        ("Kế toán trưởng", "", "other_leader"),
+        ("Bác sỹ CKI, Trưởng khoa Nội", "", "other_leader"),
+        ("Bác sĩ CKII, Giám đốc Bệnh viện", "", "other_leader"),
+        ("Trưởng ban Dân tộc", "", "department_leader"),
+        ("Điều dưỡng", "Trạm Y tế xã Nam Mẫu", "worker"),
+    ],
+)
+def test_a_post_and_a_workplace_give_the_occupation(post, workplace, occupation):
+    text = f"Họ tên|Chức vụ|Đơn vị công tác|Danh hiệu\nLê Văn An|{post}|{workplace}|LĐTT"
+    [row] = read("proposals", build(text)).rows
+    found = [row.values[name] for name in ("post", "address", "occupation")]
+    assert found == [post, workplace, occupation]
+
+
+def test_groups_and_names_tell_collectives_from_people():
+    text = """
+        STT|Tên tập thể, cá nhân|Hình thức khen thưởng
+        1|Khoa Dược|LĐTT
+        2|Đoàn Văn An|LĐTT
+        I|Tập thể
+        1|Nam Mẫu|Bằng khen
+        II|Cá nhân
+        1|Nông Thị Huệ|Bằng khen"""
+    assert pick(read("proposals", build(text)), "subject_kind award_id") == [
+        "collective|advanced_labour_collective",
+        f"individual|{WORKER}",
+        f"collective|{MERIT}",
+        f"individual|{MERIT}",
+    ]
+
+
+def test_a_group_does_not_inherit_the_award_of_the_one_before():
+    text = (
+        "STT|Họ tên\nI|Bằng khen\n1|Lê Văn An\nII|Thầy thuốc ưu tú\n1|Lê Văn Ba\nIII|Khác\n1|Lê Tư"
+    )
+    assert [row.values["award_id"] for row in read("proposals", build(text)).rows] == [
+        MERIT,
+        "",
+        "",
+    ]
+
+
+def test_ditto_marks_and_merged_headings_are_read():
+    text = """
+        STT|Họ và tên|Năm sinh||Chức vụ|Hình thức khen thưởng|Tóm tắt thành tích
+        ||Nam|Nữ
+        1|Nông Thị Huệ||1985|Chuyên viên|LĐTT|Làm tốt
+        2|Ma Văn Khải|1979||nt|-nt-|\""""
+    book = build(text, "A1:A2", "B1:B2", "C1:D1", "E1:E2")
+    assert pick(read("proposals", book), "honorific post award_id summary") == [
+        f"{honorific}|Chuyên viên|{WORKER}|Làm tốt" for honorific in ("ms", "mr")
+    ]
+
+
+def test_hidden_and_struck_rows_are_skipped_until_they_are_ticked():
+    book = build("Họ tên|Danh hiệu\nLê Văn An|LĐTT\nLê Văn Ba|LĐTT\nLê Văn Tư|LĐTT")
+    book.copy_worksheet(book.active).sheet_state = "hidden"
+    book.active.row_dimensions[3].hidden = True
+    book.active["A4"].font = Font(strike=True)
+    filled = read("proposals", book)
+    assert pick(filled, "subject_name") == ["Lê Văn An"]
+    assert [row.reason for row in filled.tables[0].rows] == ["heading", "", "hidden", "struck"]
+    assert filled.tables[1].reason == "hidden_sheet"
+    tables = TableMapping(1, rows={2: False, 4: True}), TableMapping(2, is_read=True, last_row=2)
+    corrected = read("proposals", book, ListMapping(tables))
+    assert pick(corrected, "subject_name") == ["Lê Văn Tư", "Lê Văn An"]
+
+
+def test_corrected_headings_and_answers_serve_for_the_next_list():
+    text = "Bảng kê|năm 2026\nNgười|Mục xin\nLê Văn An|Loại A\nLê Văn Ba|Loại A\nLê Văn Tư|Loại B"
+    table = TableMapping(header_row=2, columns={"B": "award_id"})
+    asked = read("proposals", build(text), ListMapping((table,))).questions
+    assert [(one.text, one.rows) for one in asked if one.text] == [("Loại A", 2), ("Loại B", 1)]
+    answers = {"award_id": {"Loại A": WORKER, "Loại B": "-"}, "summary": {"": "Tốt"}}
+    filled = read("proposals", build(text), ListMapping((table,), answers))
+    assert pick(filled, "award_id summary") == [f"{WORKER}|Tốt"] * 2
+    saved = filled.collect_corrections()
+    later = read("proposals", build("Mục xin|Người\nLoại A|Hà Thị Mai"), saved=saved)
+    assert pick(later, "subject_name award_id summary") == [f"Hà Thị Mai|{WORKER}|"]
+
+
+UNIT_LISTS = {
+    "blocs in group rows": """
+        STT|Tên đơn vị|Ghi chú
+        I|KHỐI THI ĐUA PHÍA BẮC|02 đơn vị
+        1|UBND xã Nà Pán|Khối trưởng
+        2|UBND xã Pác Nghè""",
+    "a numbered bloc": """
+        TT|Đơn vị
+        1|Khối thi đua Phía bắc (02 đơn vị)
+        1.1|UBND xã Nà Pán (Khối trưởng)
+        1.2|UBND xã Pác Nghè""",
+    "ditto and a count line": """
+        STT|Tên đơn vị|Khối|Chức danh trong khối
+        1|UBND xã Nà Pán|Khối thi đua Phía bắc|Trưởng khối
+        2|UBND xã Pác Nghè|nt|Thành viên
+        |Danh sách có 02 đơn vị./.""",
+    "two rows of headings, repeated, and signers": """
+        STT|Khối|Tên đơn vị|Số người||Khối trưởng
+        |||Nam|Nữ
+        1|Khối thi đua Phía bắc|UBND xã Nà Pán|10|12|x
+        STT|Khối|Tên đơn vị|Số người||Khối trưởng
+        |||Nam|Nữ
+        2||UBND xã Pác Nghè|9|9
+
+        ||NGƯỜI LẬP BIỂU|GIÁM ĐỐC
+
+        ||Hoàng Thị Lập|Tạ Văn Ký""",
+}
+
+
+@pytest.mark.parametrize("name", UNIT_LISTS)
+def test_only_units_become_units(name):
+    assert pick(read("units", build(UNIT_LISTS[name])), "name bloc place") == [
+        "UBND xã Nà Pán|Khối thi đua Phía bắc|leader",
+        "UBND xã Pác Nghè|Khối thi đua Phía bắc|",
+    ]
+
+
+def test_a_role_and_its_unit_stand_in_one_column_or_in_two():
+    text = """
+        STT|Họ và tên||Đơn vị|Vai trò
+        1|Lèng Thị|Nhung|Sở Y tế|Cán bộ đơn vị
+        2|Sằm Văn|Quý||Cán bộ đơn vị, Sở Y tế
+        3|Ông Hà Văn|Ba|Sở Y tế|Ủy viên Hội đồng
+        4|Hà Thị|Tư||Văn thư"""
+    assert pick(read("people", build(text, "B1:C1")), "name office unit") == [
+        "Lèng Thị Nhung|unit_officer|y-te",
+        "Sằm Văn Quý|unit_officer|y-te",
+        "Hà Văn Ba|council_member|",
+        "Hà Thị Tư|records_clerk|",
+    ]
+
+
+@pytest.mark.parametrize("cells", ["Sở Y tế|Văn thư", "|Văn thư, Sở Y tế"])
+def test_the_clerk_of_a_department_is_not_made_the_clerk_of_the_province(cells):
+    filled = read("people", build(f"Họ tên|Đơn vị|Vai trò\nHà Thị Tư|{cells}"))
+    assert [(one.text, one.value) for one in filled.questions] == [("Văn thư, Sở Y tế", "")]

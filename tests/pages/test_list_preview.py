@@ -1,0 +1,105 @@
+"""A list's preview is corrected on the page or through the API, with the same result."""
+
+import pytest
+
+from tests.adapters.spreadsheets.file_builders import build_xlsx
+from tests.api.callers import API, code, program
+from tests.pages.page_reading import open_page, read_page
+from tests.pages.signing_in import sign_in
+from tests.pages.test_proposal_lists import UNIT, Proposed
+from tests.pages.told import telling
+from tests.support.in_process import visit
+from tests.support.plain_papers import pdf
+
+UNITS = "Kê\tGọi là\nSở Ngoại vụ\tNgV\nSở Du lịch\tDL\nSở GDĐT\nTổng cộng: 3"
+
+
+@pytest.fixture
+def told(app):
+    return Proposed(app)
+
+
+@pytest.fixture
+async def clerk(app, told, monkeypatch):
+    """A client of the whole application, whose proposals are noted instead of being sent."""
+    monkeypatch.setattr(app.state, "container", telling(app, told).state.container)
+    async with visit(app) as client:
+        yield client
+
+
+def list_short_names(database):
+    return {unit.name: unit.short_name for unit in database.records.units()}
+
+
+async def submit(client, form, changes, **files):
+    answer = await client.post(form.action, data=form.untouched | changes, files=files or None)
+    return answer if answer.is_redirect else read_page(answer.text).form("enter_units")
+
+
+async def test_pasted_cells_are_corrected_on_the_page_and_remembered(
+    without_engine, sqlite_database
+):
+    client = without_engine
+    await sign_in(client, "quan-tri")
+    form = (await open_page(client, "/lists/units")).form("enter_units")
+    form = await submit(client, form, {"pasted": UNITS, "review": "first"})
+    assert form.untouched["table.1.rows"] == ["2", "3", "4"]
+    assert ("NgV · DL" in form.text, form.untouched["question"]) == (True, ["same_as:Sở GDĐT"])
+    corrections = {"table.1.column.B": "short_name", "table.1.rows": ["2"], "review": "first"}
+    form = await submit(client, form, corrections)
+    before = list_short_names(sqlite_database)
+    assert (await submit(client, form, {})).status_code == 303
+    assert list_short_names(sqlite_database) == before | {"Sở Ngoại vụ": "NgV"}
+
+    # Another file drops the ticks and the pasted cells, and keeps what was learnt of the headings.
+    file = "b.xlsx", build_xlsx(["Gọi là", "Kê"], ["CT", "Sở Cầu treo"], ["TL", "Sở Thủy lợi"])
+    form = await submit(client, form, {"review": "first"}, **{"paper:units_list": file})
+    assert (await submit(client, form, {})).status_code == 303
+    assert list_short_names(sqlite_database).items() >= {("Sở Thủy lợi", "TL")}
+
+
+async def test_the_api_previews_and_imports_with_a_mapping(without_engine, sqlite_database):
+    admin = await program(without_engine, "quan-tri")
+    assert code(await admin.act("/lists/units", {"pasted": UNITS})) == (422, "list_faulty")
+    table = {"columns": {"B": "short_name"}, "last_row": 3}
+    body = {"pasted": UNITS, "mapping": {"tables": [table]}}
+    preview = (await admin.act("/lists/units/preview", body)).json()
+    rows = preview["tables"][0]["rows"]
+    assert [row["reason"] for row in rows] == ["heading", "", "", "below", "total"]
+    assert rows[1]["entries"] == [{"name": "Sở Ngoại vụ", "short_name": "NgV"}]
+    stale = await admin.act("/lists/units", body | {"confirms": ["0"]})
+    assert code(stale) == (409, "list_changed")
+    assert "Sở Du lịch" not in list_short_names(sqlite_database)
+    done = await admin.act("/lists/units", body | {"confirms": preview["confirms"]})
+    assert (done.json()["is_finished"], list_short_names(sqlite_database)["Sở Du lịch"]) == (
+        True,
+        "DL",
+    )
+
+    table["columns"] = {"B": "colour"}
+    assert "colour" in (await admin.act("/lists/units/preview", body)).json()["errors"][0]
+    assert code(await admin.act("/lists/proposals/preview", body)) == (404, "unknown")
+    officer = await program(without_engine, UNIT)
+    assert code(await officer.act("/lists/people/preview", body)) == (404, "unknown")
+
+
+async def test_answers_given_once_complete_all_proposals(clerk, told):
+    officer = await program(clerk, UNIT)
+    rows = ["HÀ VĂN BA\tĐầu bếp\tBan A", "HÀ VĂN BA\tĐầu bếp\tBan B"]
+    body = {"pasted": "\n".join(["Đề nghị tặng Giấy khen", "Họ tên\tChức vụ\tĐơn vị", *rows])}
+    preview = (await officer.act("/lists/proposals/preview", body)).json()
+    asked = {
+        (one["field"], one["text"], one["rows"]) for one in preview["questions"] if not one["guess"]
+    }
+    assert asked == {("occupation", "Đầu bếp", 2), ("summary", "", 2)}
+    answers = {"occupation": {"Đầu bếp": "worker"}, "summary": {"": "Nấu ăn ngon"}}
+    body["mapping"] = {"answers": answers, "fix_capitals": True}
+    assert code(await officer.act("/lists/proposals", body)) == (422, "dossier_incomplete")
+    files = {"file": ("a.pdf", pdf())}
+    paper = (await clerk.post(f"{API}/documents", files=files, headers=officer.headers)).json()
+    preview = (await officer.act("/lists/proposals/preview", body)).json()
+    body["dossier"] = [paper | {"kind": kind} for kind in preview["missing_papers"]]
+    first, second = [(await officer.act("/lists/proposals", body, key="once")).json() for _ in "12"]
+    assert (len(first["done"]), first, len(told.keys)) == (2, second, 2)
+    assert await officer.read(f"/list-imports/{first['id']}") == first
+    assert sorted(told.sent) == ["Hà Văn Ba (Ban A)", "Hà Văn Ba (Ban B)"]
