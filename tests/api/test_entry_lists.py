@@ -2,11 +2,19 @@
 
 import asyncio
 import re
+from datetime import UTC, date, datetime
+from functools import partial
 from io import BytesIO
 from zipfile import ZipFile
 
 import pytest
 
+from api.services.imports.import_steps import ListStep
+from suyton.adapters.persistence.accounts import Account
+from suyton.domain.authority import Actor
+from suyton.domain.errors import StoreAway
+from suyton.domain.person import Appoint, DismissPerson
+from suyton.domain.units.organisation import UnitEnding
 from tests.adapters.spreadsheets.test_lists_of_offices import table, written
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
@@ -181,3 +189,115 @@ async def test_a_plan_that_changed_since_its_preview_is_shown_again(keeper, sqli
     for _ in range(2):
         assert (await keeper.post(form.action, data=form.untouched)).status_code == 303
     assert len(sqlite_database.accounts.actor("lan.nt").appointments) == 2
+
+
+async def test_a_person_who_left_is_named_before_anybody_is_added(keeper, sqlite_database):
+    administrator = sqlite_database.accounts.actor("quan-tri")
+    leaving = DismissPerson(administrator, "Nghỉ hưu")
+    person = sqlite_database.people.person("so-van-hoa")
+    sqlite_database.people.do(person, leaving, "leaves", datetime.now(UTC), None)
+    rows = ["Dương Văn Hai", "duong.hai", OFFICER], [person.name, person.login, OFFICER]
+    answer = await send(keeper, table(PEOPLE, *rows), what="people")
+    assert "B3: tài khoản “so-van-hoa” của Hoàng Thu Giang đã đóng" in read_page(answer.text).words
+    assert "duong.hai" not in sqlite_database.people.list_taken_logins()
+
+
+async def test_a_role_for_oneself_is_refused_before_anybody_is_added(keeper, sqlite_database):
+    own_name = sqlite_database.people.person("quan-tri").name
+    rows = ["Dương Văn Hai", "duong.hai", OFFICER], [own_name, "quan-tri", OFFICER]
+    answer = await send(keeper, table(PEOPLE, *rows), what="people")
+    assert "C3: Không ai tự thay đổi tài khoản của mình" in read_page(answer.text).words
+    assert "duong.hai" not in sqlite_database.people.list_taken_logins()
+
+
+async def test_a_login_outside_the_province_is_refused_without_its_owner(keeper, sqlite_database):
+    sqlite_database.accounts.save_account(Account("noi-khac", "noi-khac", "Lý Nơi Khác"), None)
+    rows = ["Dương Văn Hai", "duong.hai", OFFICER], ["Sằm Văn Quý", "noi-khac", OFFICER]
+    answer = await send(keeper, table(PEOPLE, *rows), what="people")
+    assert "B3: Đã có người dùng tên đăng nhập “noi-khac”" in read_page(answer.text).words
+    assert "Lý Nơi Khác" not in answer.text
+    assert "duong.hai" not in sqlite_database.people.list_taken_logins()
+
+
+async def test_a_repeated_row_does_not_stop_a_list_of_people(keeper, sqlite_database):
+    twice = ["Dương Văn Hai", "duong.hai", OFFICER]
+    listed = table(PEOPLE, twice, twice, ["Dương Văn Ba", "duong.ba", OFFICER])
+    assert (await send(keeper, listed, what="people")).status_code == 303
+    assert {"duong.hai", "duong.ba"} <= sqlite_database.people.list_taken_logins()
+
+
+async def test_an_interrupted_confirmation_is_finished_by_sending_it_again(
+    keeper, sqlite_database, monkeypatch
+):
+    form = await preview(
+        keeper,
+        ["Dương Văn Hai", "duong.hai", OFFICER],
+        ["Dương Văn Ba", "duong.ba", OFFICER],
+        ["Dương Văn Hai", "duong.hai", "Cán bộ đơn vị, Ban Dân tộc"],
+    )
+    take = ListStep.take
+
+    async def fail_second(step, key):
+        if "duong.ba" in step.whom[0]:
+            raise StoreAway()
+        return await take(step, key)
+
+    with monkeypatch.context() as patch:
+        patch.setattr(ListStep, "take", fail_second)
+        assert (await keeper.post(form.action, data=form.untouched)).status_code == 503
+    assert (await keeper.post(form.action, data=form.untouched)).status_code == 303
+    held = [sqlite_database.people.person(login).offices for login in ("duong.hai", "duong.ba")]
+    assert list(map(len, held)) == [2, 1]
+
+
+def test_confirming_with_a_passkey_is_no_change_since_the_preview():
+    def hash_step(actor):
+        request = Appoint(actor, "auditor/bac-kan", date(2026, 1, 1))
+        return ListStep("office", ("Lan",), partial(print, request=request)).content_hash
+
+    assert hash_step(Actor("a", "A", is_unproved=True)) == hash_step(Actor("a", "A"))
+
+
+SCHOOLS = [
+    ["Trường A", "Khối Trường", "Khối trưởng"],
+    ["Trường B", "Khối Trường", "Khối phó"],
+    ["Trường C", "Khối Trường"],
+]
+CLINICS = [["Trạm Một", "Khối Y", "Khối trưởng"], ["Trạm Hai", "Khối Y", "Khối phó"]]
+
+
+def find_bloc_year(database, bloc_id):
+    return next(year for year in database.units.bloc_years() if year.bloc_id == bloc_id)
+
+
+async def test_one_more_unit_joins_a_known_bloc_which_keeps_the_others(keeper, sqlite_database):
+    await send(keeper, table(HEADS, *SCHOOLS))
+    for _ in range(2):
+        assert (await send(keeper, table(HEADS, ["Trường D", "Khối Trường"]))).status_code == 303
+    year = find_bloc_year(sqlite_database, "khoi-truong")
+    assert year.member_unit_ids == ("truong-a", "truong-b", "truong-c", "truong-d")
+    assert (year.leader_unit_id, year.deputy_unit_id) == ("truong-a", "truong-b")
+
+
+async def test_a_unit_of_another_bloc_is_named_before_any_unit_is_added(keeper, sqlite_database):
+    await send(keeper, table(HEADS, *SCHOOLS))
+    answer = await send(keeper, table(HEADS, *CLINICS, ["Trường C", "Khối Y"]))
+    assert "B4: Trường C thuộc khối thi đua khác" in read_page(answer.text).words
+    assert "Trạm Một" not in names_in(sqlite_database)
+
+
+async def test_a_unit_moves_between_blocs_whichever_is_listed_first(keeper, sqlite_database):
+    await send(keeper, table(HEADS, *SCHOOLS))
+    moved = table(HEADS, *CLINICS, ["Trường C", "Khối Y"], *SCHOOLS[:2])
+    assert (await send(keeper, moved)).status_code == 303
+    assert "truong-c" in find_bloc_year(sqlite_database, "khoi-y").member_unit_ids
+
+
+async def test_a_unit_that_has_ended_is_named_before_any_unit_is_added(keeper, sqlite_database):
+    await send(keeper, table(HEADS, ["Trạm Cũ"]))
+    officer = sqlite_database.accounts.actor("so-noi-vu")
+    ending = UnitEnding(ended_on=date(2020, 1, 1), successor_id="", decision_number="1/QĐ")
+    sqlite_database.units.end("tram-cu", ending, officer, "ends", datetime.now(UTC))
+    answer = await send(keeper, table(HEADS, *CLINICS, ["Trạm Cũ", "Khối Y"]))
+    assert "A4: Trạm Cũ đã giải thể" in read_page(answer.text).words
+    assert "Trạm Một" not in names_in(sqlite_database)

@@ -14,6 +14,7 @@ from openpyxl.worksheet.worksheet import Worksheet
 from suyton.domain.nomination.candidature import Candidature
 from suyton.domain.nomination.particulars import Honorific, Particulars
 from suyton.domain.nomination.requests import Propose
+from tests.adapters.spreadsheets.file_builders import build_xlsx
 from tests.pages.files import saved
 from tests.pages.page_reading import PageRead, open_page, read_page, without_papers
 from tests.pages.signing_in import sign_in
@@ -69,9 +70,11 @@ def forty(page: Worksheet) -> None:
         page.cell(row, 5).value = "Sáng kiến số hóa hồ sơ đất đai, giảm 40% thời gian"
 
 
-async def looked_at(clerk: httpx.AsyncClient, content: bytes, *papers: str) -> PageRead:
+async def looked_at(
+    clerk: httpx.AsyncClient, content: bytes, *papers: str, address: str = LIST
+) -> PageRead:
     """What the page says of a list that was sent with these papers."""
-    form = (await open_page(clerk, LIST)).form("propose")
+    form = (await open_page(clerk, address)).form("propose")
     files = {f"paper:{one}": (f"{one}.pdf", pdf(), "application/pdf") for one in papers}
     files["paper:proposal_list"] = ("danh-sach.xlsx", content, XLSX)
     data = without_papers(form.fields) | {"review": "first"}
@@ -134,3 +137,18 @@ async def test_a_list_exchanged_after_its_preview_is_shown_again(clerk, told):
     answer = await clerk.post("/proposals/list", data=data, files=files)
     assert (answer.status_code, "Lý Thị Khác" in answer.text) == (422, True)
     assert not told.sent
+
+
+async def test_each_row_takes_its_own_route_while_the_bloc_has_its_round(clerk, told):
+    await sign_in(clerk, "so-y-te")
+    award = "Bằng khen của Chủ tịch Ủy ban nhân dân tỉnh"
+    content = build_xlsx(
+        ["Họ và tên", "Đối tượng", "Chức vụ", "Hình thức khen thưởng", "Tóm tắt thành tích"],
+        ["Nông Thị Huệ", "Cá nhân", "Chuyên viên", award, "Hoàn thành xuất sắc nhiệm vụ"],
+        ["Sở Y tế", "Tập thể", None, award, "Dẫn đầu khối"],
+    )
+    papers = ("submission_letter", "achievement_report", "selection_minutes", "ballot_result")
+    shown = await looked_at(clerk, content, *papers, address=f"{LIST}&year=2024")
+    await clerk.post("/proposals/list", data=without_papers(shown.form("propose").untouched))
+    rounds = {name: sent[2].round_id for name, sent in told.sent.items()}
+    assert rounds == {"Nông Thị Huệ": "", "": "2024.vhxh"}

@@ -1,23 +1,27 @@
 """The plan of a spreadsheet import: its steps, ambiguous names and errors."""
 
 from collections.abc import Container, Coroutine, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from functools import partial
 from typing import Any, Protocol
 
 from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.imports.context import ImportContext
+from api.services.queries.finding_text import format_refusal_facts
 from api.services.text_limits import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
 from suyton.adapters.spreadsheets.choice_lists import ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import SkippedRow
 from suyton.domain import person
 from suyton.domain.audit import Receipt, sum_of
+from suyton.domain.authority import PROCESS
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import NameHasLineBreak, SignUnprintable
+from suyton.domain.errors import DomainError, NameHasLineBreak, SignUnprintable
 from suyton.domain.many import ManyActs
 from suyton.domain.names import KnownNames, fix_all_caps
+from suyton.domain.procedure import Act
+from suyton.domain.request import Request
 
 _HASHED_NAMES = {
     "person": "admit_person",
@@ -43,16 +47,18 @@ class ListStep:
     @property
     def content_hash(self) -> str:
         """The hash by which a confirmation names the step that its preview showed."""
-        return sum_of(self.what, self.whom, self._hashed_arguments)[:16]
-
-    @property
-    def _hashed_arguments(self) -> dict[str, Any]:
-        given = self.act.keywords
-        return {"wanted": given["request"]} if self.what == "person" else given
+        # Without the actor, whose state changes when they confirm with a passkey.
+        arguments = {
+            name: replace(value, actor=PROCESS) if isinstance(value, Request) else value
+            for name, value in self.act.keywords.items()
+        }
+        return sum_of(self.what, self.whom, arguments)[:16]
 
     async def take(self, key: str) -> Receipt:
         """Do the act, under an idempotency key derived from `key` and the act's content."""
-        content = sum_of(_HASHED_NAMES[self.what], self._hashed_arguments)
+        given = self.act.keywords
+        arguments = {"wanted": given["request"]} if self.what == "person" else given
+        content = sum_of(_HASHED_NAMES[self.what], arguments)
         return await self.act(key=f"{key}.{content[:16]}")
 
 
@@ -115,6 +121,23 @@ class ImportNameMatcher:
         return code
 
 
+def build_trial_act(ctx: ImportContext) -> Act:
+    """Build an act with which to try the domain's rules on a plan, without recording anything.
+
+    It counts as confirmed with a passkey, which only the confirmation of the plan needs.
+    """
+    return Act("trial", replace(ctx.actor, is_unproved=False), ctx.now)
+
+
+def build_cell_error(
+    ctx: ImportContext, row: ListEntry, column: str, refusal: DomainError
+) -> CellError:
+    """Place a refusal at the cell that it concerns, or else in ``column``."""
+    column = next((name for name in refusal.concerns if name in row.places), column)
+    facts = format_refusal_facts(ctx.wording, ctx.language, refusal.facts)
+    return row.fault(column, f"error.{refusal.code}", **facts)
+
+
 def find_invalid_texts(row: ListEntry) -> Iterator[CellError]:
     """Yield an error for each value that is too long or has control characters."""
     for column, text in row.values.items():
@@ -154,7 +177,11 @@ async def run_import_steps(
     papers: tuple[DocumentReference, ...],
     next_page: str,
 ) -> Receipt | ManyActs | None:
-    """Run the import steps in order, in the background if there are many."""
+    """Run the import steps in order, in the background if there are many.
+
+    The plan has passed the rules of every step. After an interruption, the same list is planned
+    again without the steps that were done.
+    """
     if sum(len(step.whom) for step in steps) <= MAX_FOREGROUND_IMPORT:
         receipts = [await step.take(key) for step in steps]
         return receipts[-1] if receipts else None

@@ -1,17 +1,25 @@
 """Import of people and their offices from a spreadsheet."""
 
 from collections.abc import Iterator, Mapping, Sequence
-from datetime import datetime
+from dataclasses import replace
 from functools import partial
 
 from api.services.imports.context import ImportContext
-from api.services.imports.import_steps import ListOutcome, ListStep, find_capitals, find_unprintable
+from api.services.imports.import_steps import (
+    ListOutcome,
+    ListStep,
+    build_cell_error,
+    build_trial_act,
+    find_capitals,
+    find_unprintable,
+)
 from api.services.imports.people_columns import UNIT_ROLES, format_office
 from suyton.adapters.spreadsheets.choice_lists import ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.authority import Role
+from suyton.domain.errors import DomainError, OfficeUnknown
 from suyton.domain.names import is_same_name, slugify_name
-from suyton.domain.person import LOGIN, AdmitPerson, Appoint, Office, Person
+from suyton.domain.person import LOGIN, AdmitPerson, Appoint, Office, Person, PersonStage
 from suyton.domain.units.centre import NEEDED
 
 SEATS = 9
@@ -37,59 +45,87 @@ def plan_people_import(
     ctx: ImportContext, rows: Sequence[ListEntry], answers: Mapping[str, str]
 ) -> ListOutcome:
     """Plan the import: admit new people from today, and appoint existing ones to the office."""
-    outcome, acts = ListOutcome(), ctx.acts
-    known = {one.login: one for one in ctx.database.people.every(ctx.find_staffed_province())}
-    owners = {login: one.name for login, one in known.items()}
-    offices = ctx.names.list_offices(ctx.find_staffed_province())
-    roles = {str(one): format_office(ctx, one) for one in offices}
-    central = {one.role.value: str(one) for one in offices if one.role not in UNIT_ROLES}
+    planner = _PeoplePlanner(ctx)
     for row in rows:
-        name, login, role, unit_id = (
-            row.values[one] for one in ("name", "login", "office", "unit")
-        )
-        if role in UNIT_ROLES and not unit_id:
-            outcome.faults.append(row.fault("unit", "fault.missing"))
-            continue
-        office = central.get(role) or f"{role}/{unit_id}"
-        login = login.lower()
-        if not name and not login:
-            continue  # an office that stays empty
-        is_named_after, login = not login, login or _make_login(name)
-        person = known.get(login)
-        if person and is_named_after and _holds(person, office, ctx.now):
-            outcome.known += 1
-            continue  # the same list was imported before
-        outcome.faults += _check_person(row, login, owners.get(login))
-        role = roles.get(office, office)
-        if login not in owners:
-            owners[login] = name
-            outcome.faults += find_capitals(row, "name", is_person=True)
-            outcome.faults += find_unprintable(ctx, row, "name")
-            admit = AdmitPerson(ctx.actor, login, name, office, ctx.today)
-            step = partial(acts.accounts.create_account, ctx.actor, request=admit)
-            outcome.steps.append(ListStep("person", (f"{name} ({login}): {role}",), step))
-        elif person is None or not _holds(person, office, ctx.now):
-            appoint = Appoint(ctx.actor, office, ctx.today)
-            step = partial(acts.do, login, request=appoint)
-            outcome.steps.append(ListStep("office", (f"{owners[login]} ({login}): {role}",), step))
+        if row.values["name"] or row.values["login"]:  # otherwise the office stays empty
+            planner.add_row(row)
+    return planner.outcome
+
+
+class _PeoplePlanner:
+    """Plans row by row, trying each act on the accounts as the earlier rows would leave them."""
+
+    def __init__(self, ctx: ImportContext) -> None:
+        self.outcome = ListOutcome()
+        self._ctx, self._province_id = ctx, ctx.find_staffed_province()
+        people = ctx.database.people
+        self._people = {person.login: person for person in people.every(self._province_id)}
+        self._stored = dict(self._people)
+        self._taken_logins = people.list_taken_logins()
+        self._rulebook = ctx.rulebooks.packs()[-1]
+        offices = ctx.names.list_offices(self._province_id)
+        self._office_names = {str(office): format_office(ctx, office) for office in offices}
+        self._central_offices = {
+            office.role.value: str(office) for office in offices if office.role not in UNIT_ROLES
+        }
+
+    def add_row(self, row: ListEntry) -> None:
+        name, role = row.values["name"], row.values["office"]
+        office = self._central_offices.get(role) or f"{role}/{row.values['unit']}"
+        login = row.values["login"].lower() or _make_login(name)
+        if not row.values["login"] and self._holds(self._stored.get(login), office):
+            self.outcome.known += 1  # the same list was imported before
+        elif errors := list(self._check_row(row, login)):
+            self.outcome.faults += errors
+        elif self._holds(self._people.get(login), office):
+            self.outcome.known += 1
         else:
-            outcome.known += 1
-    return outcome
+            try:
+                self.outcome.steps.append(self._plan_step(login, name, office))
+            except DomainError as refusal:
+                self.outcome.faults.append(build_cell_error(self._ctx, row, "office", refusal))
 
+    def _check_row(self, row: ListEntry, login: str) -> Iterator[CellError]:
+        """Yield errors for missing cells, and for a login or a name that cannot be used."""
+        name, owner = row.values["name"], self._people.get(login)
+        needed = ["name", "office", *(["unit"] if row.values["office"] in UNIT_ROLES else [])]
+        yield from (row.fault(field, "fault.missing") for field in needed if not row.values[field])
+        if not name:
+            return
+        if owner is None:
+            yield from find_capitals(row, "name", is_person=True)
+            yield from find_unprintable(self._ctx, row, "name")
+            if not LOGIN.fullmatch(login):
+                yield row.fault("login", "error.login_unfit", login=login)
+            elif login in self._taken_logins:  # in another province, so its owner is not named
+                yield row.fault("login", "error.login_taken", login=login)
+        elif not row.values["login"]:
+            # Without a login, a namesake cannot be told from one person with two offices.
+            yield row.fault("login", "cell_fault.namesake", login=login)
+        elif not is_same_name(owner.name, name):
+            yield row.fault("login", "cell_fault.login_of_another", login=login, owner=owner.name)
+        elif owner.stage is PersonStage.GONE:
+            yield row.fault("login", "cell_fault.account_closed", login=login, owner=owner.name)
 
-def _check_person(row: ListEntry, login: str, owner: str | None) -> Iterator[CellError]:
-    """Yield errors for missing cells, and for a login that is taken or invalid."""
-    for needed in ("name", "office"):
-        if not row.values[needed]:
-            yield row.fault(needed, "fault.missing")
-    if not row.values["login"] and owner is not None:
-        # Without a login, a namesake cannot be told from one person with two offices.
-        yield row.fault("login", "cell_fault.namesake", login=login)
-    elif owner and row.values["name"] and not is_same_name(owner, row.values["name"]):
-        yield row.fault("login", "cell_fault.login_of_another", login=login, owner=owner)
-    elif row.values["name"] and not LOGIN.fullmatch(login):
-        yield row.fault("login", "error.login_unfit", login=login)
+    def _plan_step(self, login: str, name: str, office: str) -> ListStep:
+        """Plan to admit or to appoint a person. Raises what doing so would raise."""
+        ctx = self._ctx
+        if office not in self._office_names:
+            raise OfficeUnknown(office=office)
+        request: AdmitPerson | Appoint
+        if person := self._people.get(login):
+            request = Appoint(ctx.actor, office, ctx.today)
+            what, act = "office", partial(ctx.acts.do, person.id, request=request)
+        else:
+            request = AdmitPerson(ctx.actor, login, name, office, ctx.today)
+            person = request.person(self._province_id, ctx.now)
+            what = "person"
+            act = partial(ctx.acts.accounts.create_account, ctx.actor, request=request)
+        trial = build_trial_act(ctx)
+        step = replace(request, actor=trial.actor).step(person, trial, self._rulebook)
+        self._people[login] = step.state
+        return ListStep(what, (f"{person.name} ({login}): {self._office_names[office]}",), act)
 
-
-def _holds(person: Person, office: str, at: datetime) -> bool:
-    return office in {str(Office(one.role, one.scope_id)) for one in person.held(at)}
+    def _holds(self, person: Person | None, office: str) -> bool:
+        held = person.held(self._ctx.now) if person else ()
+        return any(str(Office(one.role, one.scope_id)) == office for one in held)

@@ -15,11 +15,11 @@ from urllib.parse import urlencode
 
 from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.imports.context import ImportContext
-from api.services.imports.import_steps import find_invalid_texts
+from api.services.imports.import_steps import build_cell_error, find_invalid_texts
 from api.services.imports.list_review import ListImport, ListPlan, ListSource
 from api.services.imports.proposal_columns import build_proposal_format
 from api.services.queries.explanations import judge_for_reader
-from api.services.queries.finding_text import format_finding, format_refusal_facts
+from api.services.queries.finding_text import format_finding
 from api.services.queries.open_awards import AwardOpening, list_award_openings
 from api.services.typed_proposals import (
     fill_candidature,
@@ -37,7 +37,7 @@ from suyton.domain.errors import AlreadyProposed, DomainError, Unknown
 from suyton.domain.many import ManyActs
 from suyton.domain.names import canonicalize_name, has_visible_text
 from suyton.domain.nomination.appraisal import decisive_findings
-from suyton.domain.nomination.candidature import Candidature
+from suyton.domain.nomination.candidature import Candidature, begins_in_bloc
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.record.keeping import Subject
 from suyton.domain.record.record import Answer
@@ -72,9 +72,13 @@ class BulkProposalOffer:
     def awards(self) -> Mapping[str, AwardRule]:
         return {rule.id: rule for one in self.openings for rule in one.awards}
 
-    def opening(self, award_id: str) -> AwardOpening:
-        """Return the opening that includes this award."""
-        return next(one for one in self.openings if award_id in {rule.id for rule in one.awards})
+    def find_round_id(self, candidature: Candidature) -> str:
+        """Return the open round in which this recipient's route begins, or "" for none."""
+        for opening in self.openings:
+            rules = (rule for rule in opening.awards if rule.id == candidature.award_id)
+            if opening.round and any(begins_in_bloc(candidature, rule) for rule in rules):
+                return opening.round.id
+        return ""
 
 
 def list_offers(ctx: ImportContext) -> tuple[BulkProposalOffer, ...]:
@@ -246,9 +250,7 @@ def _read_row(
         candidature = replace(candidature, initiatives=tuple(initiatives.values()))
         return errors or _judge_row(ctx, candidature, row.values["summary"])
     except DomainError as error:
-        column = next((one for one in error.concerns if one in row.places), "subject_name")
-        facts = format_refusal_facts(ctx.wording, ctx.language, error.facts)
-        return [row.fault(column, f"error.{error.code}", **facts)]
+        return [build_cell_error(ctx, row, "subject_name", error)]
 
 
 def _build_candidature(
@@ -263,10 +265,9 @@ def _build_candidature(
     }
     base = Candidature(offer.unit_id, rule.id, offer.year, kind=offer.kind)
     candidature = fill_candidature(ctx.database, base, ctx.names.unit(offer.unit_id), typed)
-    round_ = offer.opening(rule.id).round
     return replace(
         candidature,
-        round_id=round_.id if round_ else "",
+        round_id=offer.find_round_id(candidature),
         achieved_from=shared.first_day,
         achieved_to=shared.last_day,
     )

@@ -2,14 +2,16 @@
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
 from functools import partial
 
+from api.services.imports.bloc_year_import import plan_bloc_years
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import (
     ImportNameMatcher,
     ListOutcome,
     ListStep,
+    build_cell_error,
+    build_trial_act,
     find_capitals,
     find_unprintable,
 )
@@ -17,10 +19,12 @@ from api.services.imports.unit_columns import DEPUTY, LEADER
 from api.services.queries.planned_year import find_year_to_plan
 from suyton.adapters.spreadsheets.choice_lists import ListEntry
 from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.domain.errors import DomainError
 from suyton.domain.names import KnownNames
 from suyton.domain.rules.terms import UnitKind
+from suyton.domain.units import changes
 from suyton.domain.units.kinds import guess_kind
-from suyton.domain.units.organisation import BlocYear, Unit, UnitHistory
+from suyton.domain.units.organisation import Unit, UnitHistories, UnitHistory
 
 LISTED = "Danh mục đơn vị, khối thi đua"
 """What the audit log records as the founding decision of units that predate the service."""
@@ -82,64 +86,59 @@ def plan_units_import(
             outcome.faults += find_unprintable(ctx, row, "bloc")
             found = partial(ctx.acts.units.create_bloc, ctx.actor, name=row.values["bloc"])
             outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
-    known = set(map(_sort_members, ctx.database.units.bloc_years()))
-    years = [_plan_year(ctx, bloc_id, joined, known) for bloc_id, joined in members.items()]
-    outcome.faults += [one for one in years if isinstance(one, CellError)]
-    outcome.steps += [one for one in years if isinstance(one, ListStep)]
+    histories = _try_unit_changes(ctx, listed, outcome)
+    plan_bloc_years(ctx, members, histories, outcome)
     return outcome
+
+
+def _build_unit(ctx: ImportContext, unit_id: str, row: ListEntry) -> Unit:
+    kind = UnitKind(row.values["kind"]) if row.values["kind"] else None
+    return Unit(unit_id, row.values["name"], row.values["short_name"], ctx.province_id, kind)
+
+
+def _try_unit_changes(
+    ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]], outcome: ListOutcome
+) -> UnitHistories:
+    """Add the errors that the units' steps would meet, and return the units as they would be."""
+    act, stored = build_trial_act(ctx), ctx.names.histories
+    body_id = ctx.names.provinces[ctx.province_id].standing_body_id
+    namesakes = changes.UnitNamesakes(_own_units(ctx).values(), ctx.today)
+    reported = {error.place for error in outcome.faults}
+    after = dict(stored.by_id)
+    for unit_id, row in listed:
+        unit = _build_unit(ctx, unit_id, row)
+        try:
+            if unit_id not in after:
+                after[unit_id] = UnitHistory(unit_id, unit.name)
+                namesakes.add(
+                    changes.found_unit(namesakes.of(unit), unit, LISTED, body_id, act).state
+                )
+            elif unit_id in stored.by_id:
+                if row.values["bloc"]:
+                    stored.check_active(unit_id, ctx.today)
+                if unit.kind and unit.kind is not stored.of(unit_id).kind:
+                    where = changes.scopes(body_id, ctx.province_id)
+                    changes.classify_unit(stored, unit_id, unit.kind, where, act)
+        except DomainError as refusal:
+            if reported.isdisjoint(row.places.values()):
+                outcome.faults.append(build_cell_error(ctx, row, "name", refusal))
+    return UnitHistories(after)
 
 
 def _enter_units(ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[ListStep]:
     """Yield the steps that create new units and update the kind of existing ones."""
     acts, new = ctx.acts, []
     for unit_id, row in listed:
-        known, name = ctx.names.histories.by_id.get(unit_id), row.values["name"]
-        kind = UnitKind(row.values["kind"]) if row.values["kind"] else None
+        known, unit = ctx.names.histories.by_id.get(unit_id), _build_unit(ctx, unit_id, row)
         if known is None:
-            new.append(Unit(unit_id, name, row.values["short_name"], ctx.province_id, kind))
-        elif kind and kind is not known.kind:
-            classify = partial(acts.units.set_unit_kind, ctx.actor, unit_id=unit_id, kind=kind)
-            yield ListStep("kind", (name,), classify)
+            new.append(unit)
+        elif unit.kind and unit.kind is not known.kind:
+            classify = partial(acts.units.set_unit_kind, ctx.actor, unit_id=unit_id, kind=unit.kind)
+            yield ListStep("kind", (unit.name,), classify)
     for first in range(0, len(new), FOUNDED_AT_ONCE):
         some = new[first : first + FOUNDED_AT_ONCE]
         found = partial(acts.units.create_units, ctx.actor, units=some, decision_number=LISTED)
         yield ListStep("unit", tuple(one.name for one in some), found)
-
-
-def _plan_year(
-    ctx: ImportContext, bloc_id: str, joined: Mapping[str, ListEntry], known: set[BlocYear]
-) -> ListStep | CellError | None:
-    """Plan a bloc's members and leaders for the year; return None if they are unchanged."""
-    row = next(iter(joined.values()))
-    leaders, deputies = (
-        [unit_id for unit_id, one in joined.items() if one.values["place"] == place]
-        for place in (LEADER, DEPUTY)
-    )
-    if len(leaders) != 1 or len(deputies) != 1:
-        return row.fault("bloc", "cell_fault.leaders")
-    year = BlocYear(
-        bloc_id,
-        find_year_to_plan(ctx.database.records, ctx.names.blocs, ctx.years),
-        leaders[0],
-        deputies[0],
-        tuple(joined),
-    )
-    if _sort_members(year) in known:
-        return None
-    wanted = {"leaders": (leaders[0], deputies[0]), "members": tuple(joined)}
-    rotate = partial(ctx.acts.units.plan_bloc_year, ctx.actor, bloc_id=bloc_id, year=year.year)
-    named = row.values["bloc"]
-    before = (one for one in known if (one.bloc_id, one.year) == (bloc_id, year.year))
-    if left := [
-        ctx.names.unit(id_) for one in before for id_ in one.member_unit_ids if id_ not in joined
-    ]:
-        named = ctx.say("page.entry_list.leaving", bloc=named, units="; ".join(left))
-    return ListStep("bloc_year", (named,), partial(rotate, **wanted))
-
-
-def _sort_members(year: BlocYear) -> BlocYear:
-    """Return the bloc's year with its members in one order, so that years can be compared."""
-    return replace(year, member_unit_ids=tuple(sorted(year.member_unit_ids)))
 
 
 def _check_units(

@@ -72,6 +72,11 @@ class People(Queries):
         ours = (one for one in people if one.province_id == province_id)
         return tuple(sorted(ours, key=lambda one: vietnamese_sort_key(one.name, is_person=True)))
 
+    def list_taken_logins(self) -> frozenset[str]:
+        """List what no new account may use as its login, in any province."""
+        accounts = self._list_rows(select(AccountRow.id, AccountRow.login))
+        return frozenset(name for account in accounts for name in account)
+
     def person(self, account_id: str) -> Person:
         with self._transactions.read() as session:
             return _person(session, require_account(session, account_id))
