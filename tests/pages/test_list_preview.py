@@ -3,6 +3,7 @@
 import pytest
 
 from tests.adapters.spreadsheets.file_builders import build_xlsx
+from tests.adapters.spreadsheets.test_formats import set_xls_flags
 from tests.api.callers import API, code, program
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.signing_in import sign_in
@@ -103,3 +104,11 @@ async def test_answers_given_once_complete_all_proposals(clerk, told):
     assert (len(first["done"]), first, len(told.keys)) == (2, second, 2)
     assert await officer.read(f"/list-imports/{first['id']}") == first
     assert sorted(told.sent) == ["Hà Văn Ba (Ban A)", "Hà Văn Ba (Ban B)"]
+
+
+async def test_a_file_that_was_read_without_its_formatting_says_so(without_engine):
+    await sign_in(without_engine, "quan-tri")
+    form = (await open_page(without_engine, "/lists/units")).form("enter_units")
+    file = "a.xls", set_xls_flags({0xE0: (1, 0x7F)})  # every style names an unknown font
+    form = await submit(without_engine, form, {"review": "first"}, **{"paper:units_list": file})
+    assert "chỉ đọc được giá trị" in form.text

@@ -81,7 +81,7 @@ def test_a_table_is_read_as_its_bloc_wrote_it(way):
         Criterion("II.1", "Sinh hoạt chi bộ", "Xây dựng Đảng", Decimal(40)),
         Criterion("III.1", "Có sáng kiến", "Điểm thưởng", Decimal(3), CriterionKind.BONUS),
     ]
-    assert [one.why for one in read.passed] == ["detail", "detail", "total"]
+    assert [one.why for one in read.passed] == ["detail", "detail", "part_points", "total"]
 
 
 @pytest.mark.parametrize(

@@ -30,11 +30,11 @@ from api.web.routing import page_router
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.criteria_lists import (
     CriteriaList,
+    SkippedRow,
     TypedCriterion,
     read_criteria,
     read_pasted,
 )
-from suyton.adapters.spreadsheets.table_finding import SkippedRow
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable

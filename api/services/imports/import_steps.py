@@ -11,8 +11,8 @@ from api.services.imports.context import ImportContext
 from api.services.queries.finding_text import format_refusal_facts
 from api.services.text_limits import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
 from suyton.adapters.spreadsheets.choice_lists import ListEntry
+from suyton.adapters.spreadsheets.criteria_lists import SkippedRow
 from suyton.adapters.spreadsheets.sheet_reading import CellError
-from suyton.adapters.spreadsheets.table_finding import SkippedRow
 from suyton.domain import person
 from suyton.domain.audit import Receipt, sum_of
 from suyton.domain.authority import PROCESS

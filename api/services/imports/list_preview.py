@@ -65,6 +65,8 @@ class TablePreview:
     guessed_last_row: int
     columns: list[ColumnPreview]
     rows: list[RowPreview]
+    lacks_formatting: bool = False
+    """Whether only values could be read, so that hidden and struck-through rows are taken too."""
 
 
 @dataclass(frozen=True)
@@ -187,6 +189,7 @@ def _describe_table(table: Table, rows: _RowDescriber) -> TablePreview:
         guessed_last_row=table.guessed_last_row,
         columns=list(_describe_columns(table)) if table.is_read else [],
         rows=[rows.describe(table, row) for row in table.rows if table.is_read],
+        lacks_formatting=table.lacks_formatting,
     )
 
 

@@ -4,22 +4,30 @@ A part becomes a group. A criterion is replaced by its sub-rows if their points 
 otherwise they only explain how it is scored.
 """
 
-import csv
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from dataclasses import dataclass, fields, replace
 from decimal import Decimal
-from io import BytesIO, StringIO
-from itertools import takewhile
+from io import BytesIO
 from typing import BinaryIO
 
-from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.choice_lists import plain
+from suyton.adapters.spreadsheets.builder import WorkbookBuilder, place
+from suyton.adapters.spreadsheets.cells import FileUnusable, SeenCell, WorksheetPage
 from suyton.adapters.spreadsheets.headings import Heading
-from suyton.adapters.spreadsheets.table_finding import SkippedRow, TableRow, find_table
+from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
 from suyton.adapters.spreadsheets.workbook import read_worksheets
-from suyton.domain.names import fold_for_search
+from suyton.domain.names import fold_for_search, tidy
 from suyton.domain.round.score_table import CriterionKind
+
+
+@dataclass(frozen=True)
+class SkippedRow:
+    """A part of the file that did not become a criterion."""
+
+    place: str
+    text: str
+    why: str
+    """A wording key under ``passed_as``."""
 
 
 @dataclass(frozen=True)
@@ -40,7 +48,7 @@ class TypedCriterion:
 
 @dataclass(frozen=True)
 class CriteriaList:
-    """The criteria of a table, and the skipped rows."""
+    """The criteria of a table, and the rows, columns and points that were left out."""
 
     rows: tuple[TypedCriterion, ...] = ()
     passed: tuple[SkippedRow, ...] = ()
@@ -61,14 +69,7 @@ HEADINGS = (
 
 def read_criteria(content: BinaryIO) -> CriteriaList:
     """Parse the criteria in a spreadsheet file. Raises FileUnusable."""
-    table = find_table(read_worksheets(content), HEADINGS, with_parts=True)
-    if any("group" in row.places for row in table.rows):
-        return CriteriaList(tuple(map(_read_row, table.rows)), table.passed)
-    found = list(_unfold(table.rows, TypedCriterion()))
-    return CriteriaList(
-        tuple(one for one in found if isinstance(one, TypedCriterion)),
-        (*(one for one in found if isinstance(one, SkippedRow)), *table.passed),
-    )
+    return _read_pages(read_worksheets(content))
 
 
 def read_pasted(text: str) -> CriteriaList:
@@ -77,102 +78,211 @@ def read_pasted(text: str) -> CriteriaList:
     Without headings, two columns are name and maximum; three are code, name and maximum; and more
     are the fields of :class:`TypedCriterion`.
     """
-    lines = csv.reader(StringIO(text, newline=""), delimiter="\t")
-    rows = [cells[0].split("|") if len(cells) == 1 else cells for cells in lines]
-    width = max((at for row in rows for at, cell in enumerate(row, 1) if cell.strip()), default=0)
+    pages = read_worksheets(BytesIO(f"sep=\t\n{text}".encode())) if text.strip() else ()
+    rows = [
+        dict(enumerate(row[1].text.split("|"), start=1))
+        if list(row) == [1]
+        else {column: cell.text for column, cell in row.items()}
+        for page in pages
+        for row in page.rows.values()
+    ]
+    width = max((column for row in rows for column in row if row[column].strip()), default=0)
     if not width:
         return CriteriaList()
     try:
-        return read_criteria(_as_file(rows))
+        return _read_pages(_build_pages(rows))
     except FileUnusable:
         if not 1 < width <= len(fields(TypedCriterion)):
             raise
-    code, _, name, maximum, *_ = every = [one.words[0] for one in HEADINGS]
-    usual = {2: [name, maximum], 3: [code, name, maximum]}
-    return read_criteria(_as_file([usual.get(width, every), *rows]))
+    code, _, name, maximum, *_ = every = [heading.words[0] for heading in HEADINGS]
+    usual = {2: [name, maximum], 3: [code, name, maximum]}.get(width, every)
+    return _read_pages(_build_pages([dict(enumerate(usual, start=1)), *rows]))
 
 
-def _as_file(rows: Sequence[Sequence[str]]) -> BinaryIO:
-    text = StringIO()
-    csv.writer(text).writerows(rows)
-    return BytesIO(f"sep=,\n{text.getvalue()}".encode())
+def _build_pages(rows: Sequence[dict[int, str]]) -> tuple[WorksheetPage, ...]:
+    book = WorkbookBuilder()
+    book.start_sheet("")
+    for number, row in enumerate(rows, start=1):
+        for column, text in row.items():
+            book.add_cell(number, column, SeenCell(text))
+    return book.build()
+
+
+_LEVELS = ("[A-HĐ]", "[IVX]+", r"(?:[A-Z]+\.)?\d+", r"\w+\.\d+", r"\w+(\.\d+)+", ".+", "")
+"""Numbering patterns, from the outermost level: A, II, 3, 3.1, 3.1.1, a, and none."""
+_PART_LEVELS = 2
+"""The number of outer levels that are parts."""
+
+
+@dataclass(frozen=True)
+class _Line:
+    """A row of the table: a part, a criterion, or guidance on scoring."""
+
+    typed: TypedCriterion
+    place: str
+    filled: Container[str]
+    """The fields for which it has a cell of its own."""
+    level: int
+    points: Decimal
+
+    def skip(self, why: str) -> SkippedRow:
+        return SkippedRow(self.place, f"{self.typed.name} {self.typed.maximum}".strip(), why)
+
+
+def _read_pages(pages: Sequence[WorksheetPage]) -> CriteriaList:
+    tables = find_tables(pages, HEADINGS)
+    read = [table for table in tables if table.is_read and _has_needed_columns(table)]
+    if not read:
+        needed = ", ".join(f"“{heading.words[0]}”" for heading in HEADINGS if heading.is_needed)
+        raise FileUnusable("other_list", columns=needed)
+    merged = {place(page.title, left, top) for page in pages for top, left, *_ in page.merged}
+    lines = [
+        _read_line(table, row, merged) for table in read for row in table.rows if _is_line(row)
+    ]
+    has_groups = any(table.has_field("group") for table in read)
+    found = list(_list_flat(lines) if has_groups else _flatten(lines, TypedCriterion()))
+    found += (skipped for table in tables for skipped in _list_unread(table))
+    return CriteriaList(
+        tuple(item for item in found if isinstance(item, TypedCriterion)),
+        tuple(item for item in found if isinstance(item, SkippedRow)),
+    )
+
+
+def _has_needed_columns(table: Table) -> bool:
+    known = table.header.fields.values()
+    return all(heading.id in known for heading in HEADINGS if heading.is_needed)
+
+
+_NUMBER_OF = re.compile(r"tong so (?!diem\b)[a-z]")
+"""A criterion that begins like a total: “Tổng số hồ sơ giải quyết đúng hạn”."""
+
+
+def _is_line(row: SheetRow) -> bool:
+    if row.reason == "total":
+        return bool(_NUMBER_OF.match(fold_for_search(next(iter(row.cells.values())).text.strip())))
+    return row.reason in {"", "part"}
+
+
+def _list_unread(table: Table) -> Iterator[SkippedRow]:
+    """Yield a whole table that is not read, or else its rows and columns that are not."""
+    if not (table.is_read and _has_needed_columns(table)):
+        yield _skip_row(table.rows[0], table.reason or "sheet")
+        return
+    if table.lacks_formatting:
+        yield _skip_row(table.rows[0], "formatting")
+    for row in table.rows:
+        if not _is_line(row) and row.reason not in {"title", "heading"}:
+            yield _skip_row(row, "note" if row.reason == "blank" else row.reason)
+    read = _find_columns(table).values()
+    unread = {
+        column: cell
+        for row in reversed(table.rows)
+        if _is_line(row)
+        for column, cell in row.cells.items()
+        if column not in read
+    }
+    for column, cell in sorted(unread.items()):
+        yield SkippedRow(
+            cell.place, " ".join(table.header.texts.get(column, [cell.text])), "column"
+        )
+
+
+def _skip_row(row: SheetRow, why: str) -> SkippedRow:
+    return SkippedRow(next(iter(row.cells.values())).place, row.text, why)
+
+
+def _find_columns(table: Table) -> dict[str, int]:
+    """Return the first column of each field."""
+    return {name: column for column, name in sorted(table.columns.items(), reverse=True)}
 
 
 _NUMBERED = re.compile(r"([IVX]+|[A-Za-zĐđ]|\d+(?:\.\d+)*)[.)/] +(.+)")
-_POINTS = re.compile(r"\s*(điểm|đ|points?)$", re.IGNORECASE)
+_UNIT = re.compile(r" ?(điểm|đ|points?)$", re.IGNORECASE)
 
 
-def _read_row(row: TableRow) -> TypedCriterion:
-    cells = {name: " ".join(plain(cell.text).split()) for name, cell in row.cells.items()}
-    typed = TypedCriterion(**cells)
+def _read_line(table: Table, row: SheetRow, merged: Container[str]) -> _Line:
+    columns = _find_columns(table)
+    cells = {name: row.cells[column] for name, column in columns.items() if column in row.cells}
+    merged_from_above = {
+        name
+        for name, cell in cells.items()
+        if cell.place in merged and cell.place != place(table.sheet, columns[name], row.number)
+    }
+    if "maximum" in merged_from_above:  # the points count once, for the first of their rows
+        cells = {
+            name: cells[name] for name in cells.keys() - (merged_from_above & {"code", "maximum"})
+        }
+    typed = TypedCriterion(
+        **{name: " ".join(tidy(cell.text).split()) for name, cell in cells.items()}
+    )
     if not (typed.code and typed.name) and (both := _NUMBERED.fullmatch(typed.code + typed.name)):
         typed = replace(typed, code=both[1], name=both[2])
     code = typed.code.replace(",", ".")  # a spreadsheet turns 1.1 into the number 1,1
-    code = code if "group" in row.places else code.strip(".)-+*– ")
-    return replace(typed, code=code, maximum=_POINTS.sub("", typed.maximum))
+    code = code if "group" in columns else code.strip(".)-+*– ")
+    maximum = _UNIT.sub("", typed.maximum)
+    digits = maximum.replace(",", ".")
+    return _Line(
+        replace(typed, code=code, maximum=maximum),
+        place(table.sheet, columns.get("name", 1), row.number),
+        cells.keys(),
+        next(level for level, pattern in enumerate(_LEVELS) if re.fullmatch(pattern, code)),
+        Decimal(digits if re.fullmatch(r"\d+(\.\d+)?", digits) else 0),
+    )
 
 
-_DEPTHS = ("[A-HĐ]", "[IVX]+", r"(?:[A-Z]+\.)?\d+", r"\w+\.\d+", r"\w+(\.\d+)+", ".+", "")
-"""Numbering patterns, from the outermost level: A, II, 3, 3.1, 3.1.1, a, and none."""
-_PARTS = 2
-"""The number of outer levels that are parts."""
+def _list_flat(lines: Sequence[_Line]) -> Iterator[TypedCriterion | SkippedRow]:
+    """Read a table that names each criterion's group in a column."""
+    for line in lines:
+        yield line.typed if line.typed.code or line.typed.maximum else line.skip("detail")
+
+
 _KINDS = {
-    "diem thuong": CriterionKind.BONUS,
-    "diem cong": CriterionKind.BONUS,
-    "diem tru": CriterionKind.DEDUCTION,
+    CriterionKind.BONUS: "diem (thuong|cong|khuyen khich)|(thuong|cong) diem|bonus",
+    CriterionKind.DEDUCTION: "diem (tru|phat)|tru diem|deductions?",
 }
+_BEFORE_KIND = r"((phan|muc|nhom|cac|noi dung|tieu chi)( [ivx\d]+)?\W+)*"
 
 
-def _depth(row: TableRow) -> int:
-    code = _read_row(row).code
-    return next(at for at, form in enumerate(_DEPTHS) if re.fullmatch(form, code))
+def _guess_kind(name: str) -> str:
+    """Return the kind that a name such as “Phần điểm thưởng” announces, or ""."""
+    words = fold_for_search(name)
+    fit = (kind for kind, start in _KINDS.items() if re.match(rf"{_BEFORE_KIND}({start})\b", words))
+    return next((kind.value for kind in fit), "")
 
 
-def _unfold(
-    rows: Sequence[TableRow], above: TypedCriterion
+def _flatten(
+    lines: Sequence[_Line], parent: TypedCriterion
 ) -> Iterator[TypedCriterion | SkippedRow]:
-    """Flatten the rows under ``above`` into criteria and skipped rows."""
-    for nth, (row, children) in enumerate(_branch(rows), start=1):
-        own = _read_row(row)
-        name = fold_for_search(own.name)
-        kind = next((one.value for words, one in _KINDS.items() if name.startswith(words)), "")
-        own = replace(
-            own,
-            code=".".join(filter(None, (above.code, _number_within(own.code, above) or str(nth)))),
-            group=above.group,
-            kind=own.kind if "kind" in row.cells else kind or above.kind,
+    """Flatten the lines under ``parent`` into criteria and skipped rows."""
+    for position, (line, children) in enumerate(_list_branches(lines), start=1):
+        typed = line.typed
+        own_code = typed.code.rpartition(".")[2] if parent.code else typed.code  # 3.1 under 3 is 1
+        typed = replace(
+            typed,
+            code=".".join(filter(None, (parent.code, own_code or str(position)))),
+            group=parent.group,
+            kind=typed.kind if "kind" in line.filled else _guess_kind(typed.name) or parent.kind,
         )
-        points = sum(_points(one) for one, _ in _branch(children))
-        if any(map(_points, children)) and _depth(row) < _PARTS:
-            yield from _unfold(children, replace(own, group=own.name))
-        elif points and _points(row) in {0, points}:
-            yield from _unfold(children, own)
-        elif own.maximum or "code" in row.cells:
-            yield own
-            yield from map(_pass_detail, children)
+        points = sum(child.points for child, _ in _list_branches(children))
+        if line.level < _PART_LEVELS and any(child.points for child in children):
+            if points and line.points not in {0, points}:
+                yield line.skip("part_points")
+            yield from _flatten(children, replace(typed, group=typed.name))
+        elif points and line.points in {0, points}:
+            yield from _flatten(children, typed)
+        elif typed.maximum or "code" in line.filled:
+            yield typed
+            yield from (child.skip("detail") for child in children)
         else:
-            yield from map(_pass_detail, (row, *children))
+            yield from (detail.skip("detail") for detail in (line, *children))
 
 
-def _number_within(code: str, above: TypedCriterion) -> str:
-    """Return a code relative to its parent: 3.1 under 3 is 1."""
-    return code.rpartition(".")[2] if above.code else code
-
-
-def _branch(rows: Sequence[TableRow]) -> Iterator[tuple[TableRow, Sequence[TableRow]]]:
-    """Yield each top-level row with its descendants."""
-    depths = list(map(_depth, rows))
-    at = 0
-    while at < len(rows):
-        end = at + 1 + len(list(takewhile(depths[at].__lt__, depths[at + 1 :])))
-        yield rows[at], rows[at + 1 : end]
-        at = end
-
-
-def _points(row: TableRow) -> Decimal:
-    text = _read_row(row).maximum.replace(",", ".")
-    return Decimal(text if re.fullmatch(r"\d+(\.\d+)?", text) else 0)
-
-
-def _pass_detail(row: TableRow) -> SkippedRow:
-    return SkippedRow(row.places["name"], _read_row(row).name, "detail")
+def _list_branches(lines: Sequence[_Line]) -> list[tuple[_Line, list[_Line]]]:
+    """List each outermost line with its descendants."""
+    branches: list[tuple[_Line, list[_Line]]] = []
+    for line in lines:
+        if branches and line.level > branches[-1][0].level:
+            branches[-1][1].append(line)
+        else:
+            branches.append((line, []))
+    return branches

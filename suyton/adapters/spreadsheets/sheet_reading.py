@@ -5,7 +5,7 @@ Extra rows above, columns to the left, totals, notes and signatures are ignored.
 
 import json
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from decimal import Decimal, InvalidOperation
 from typing import BinaryIO
@@ -75,7 +75,7 @@ def _read_lines(content: BinaryIO, sheet: SheetToFill) -> SheetReading:
     if not pages:
         found.fault("", "no_workbook")
         return found
-    criteria, *others = _skip_covers([_strip(page) for page in pages])
+    criteria, *others = _skip_covers(pages)
     tag = criteria.rows.get(1, {}).get(2)
     if tag is None or tag.text.strip() != tag_of(sheet):
         given, where = (tag.text, tag.place) if tag else ("", criteria.place(2, 1))
@@ -105,9 +105,13 @@ class SheetPage:
         return place(self.title, column + self.right, row + self.down)
 
 
-def _skip_covers(pages: list[SheetPage]) -> list[SheetPage]:
-    """Skip worksheets before the first tagged one. The last worksheet is the evidence."""
-    tags = (_text(page.rows.get(1, {}).get(2)) for page in pages[:-1])
+def _skip_covers(worksheets: Sequence[WorksheetPage]) -> list[SheetPage]:
+    """Skip worksheets before the first visible, tagged one. The last worksheet is the evidence."""
+    pages = list(map(_strip, worksheets))
+    tags = (
+        "" if worksheet.is_hidden else _text(page.rows.get(1, {}).get(2))
+        for worksheet, page in zip(worksheets[:-1], pages, strict=False)
+    )
     return pages[next((nth for nth, tag in enumerate(tags) if _TAG.fullmatch(tag)), 0) :]
 
 

@@ -12,7 +12,7 @@ from itertools import islice
 
 from openpyxl.utils import get_column_letter
 
-from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
+from suyton.adapters.spreadsheets.cells import Row, WorksheetPage
 from suyton.adapters.spreadsheets.headings import (
     Header,
     HeaderReader,
@@ -31,7 +31,6 @@ from suyton.adapters.spreadsheets.row_kinds import (
     read_group,
     read_labels,
 )
-from suyton.adapters.spreadsheets.workbook import place
 
 HEADINGS_WITHIN = 30
 """How many non-empty rows at the top of a worksheet are searched for the first headings."""
@@ -71,6 +70,8 @@ class Table:
     guessed_last_row: int
     reason: str = ""
     """Why the reader would skip the whole table: ``sheet`` or ``hidden_sheet``."""
+    lacks_formatting: bool = False
+    """Whether hidden and struck-through rows could not be recognized in this file."""
 
     @property
     def is_read(self) -> bool:
@@ -191,9 +192,8 @@ class _TableFinder:
             _move_last_row(rows, last_row, mapping.last_row)
         reason = "hidden_sheet" if self._page.is_hidden else ""
         title = self._page.title
-        return Table(
-            title, mapping, header, guessed.first_row, guesses, columns, rows, last_row, reason
-        )
+        table = Table(title, mapping, header, guessed.first_row, guesses, columns, rows, last_row)
+        return replace(table, reason=reason, lacks_formatting=self._page.lacks_formatting)
 
     def _sample_columns(self, numbers: Sequence[int]) -> dict[int, list[str]]:
         """Collect the texts of each column from the first rows, preferring numbered rows."""
@@ -281,64 +281,3 @@ def _move_last_row(rows: Iterable[SheetRow], guessed: int, chosen: int) -> None:
             row.reason = "below"
         elif guessed < row.number <= chosen and row.reason == "note":
             row.reason = ""
-
-
-# --- tables with one column for each field, read without corrections ---
-
-
-@dataclass(frozen=True)
-class TableRow:
-    cells: Mapping[str, Cell]
-    """The non-empty cells, by field id."""
-    places: Mapping[str, str]
-    """The cell reference of each field, including empty cells."""
-
-
-@dataclass(frozen=True)
-class SkippedRow:
-    """A non-empty row that was skipped because it is not part of the list."""
-
-    place: str
-    text: str
-    why: str
-    """A wording key under ``passed_as``."""
-
-
-@dataclass(frozen=True)
-class FoundTable:
-    """The data rows and skipped rows of all matching worksheets."""
-
-    rows: tuple[TableRow, ...]
-    passed: tuple[SkippedRow, ...]
-
-
-def find_table(
-    pages: Iterable[WorksheetPage], headings: Sequence[Heading], *, with_parts: bool = False
-) -> FoundTable:
-    """Join the tables that have all needed headings. Raises FileUnusable if none has.
-
-    With ``with_parts``, group rows are returned as rows too.
-    """
-    needed = [heading for heading in headings if heading.is_needed]
-    tables = find_tables(pages, headings)
-    if not any(t.is_read and all(t.has_field(one.id) for one in needed) for t in tables):
-        raise FileUnusable("other_list", columns=", ".join(f"“{one.words[0]}”" for one in needed))
-    rows: list[TableRow] = []
-    passed: list[SkippedRow] = []
-    for table in tables:
-        if not table.is_read:
-            passed.append(_skip_row(replace(table.rows[0], reason=table.reason)))
-            continue
-        columns = {name: column for column, name in reversed(list(table.columns.items()))}
-        for row in table.rows:
-            if not row.reason or (with_parts and row.reason == "part"):
-                cells = {name: row.cells[c] for name, c in columns.items() if c in row.cells}
-                places = {name: place(table.sheet, c, row.number) for name, c in columns.items()}
-                rows.append(TableRow(cells, places))
-            elif row.reason not in {"title", "heading", "blank"}:
-                passed.append(_skip_row(row))
-    return FoundTable(tuple(rows), tuple(passed))
-
-
-def _skip_row(row: SheetRow) -> SkippedRow:
-    return SkippedRow(next(iter(row.cells.values())).place, row.text, row.reason)

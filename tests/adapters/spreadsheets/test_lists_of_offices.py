@@ -11,12 +11,8 @@ from openpyxl import Workbook
 from openpyxl.styles import Font
 from openpyxl.worksheet.worksheet import Worksheet
 
-from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, ListFormat, read_list
-from suyton.adapters.spreadsheets.headings import Heading
 from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
-from suyton.adapters.spreadsheets.table_finding import find_table
-from suyton.adapters.spreadsheets.workbook import read_worksheets
 
 PEOPLE = [
     Column("name", "Họ tên", is_needed=True, also_headed=("Họ và tên",)),
@@ -212,13 +208,6 @@ def test_a_workbook_of_excel_97_is_read_with_its_fonts_merged_cells_and_formats(
         ("Trần Văn Bình", "advanced_worker", "98%"),
         ("Lê Thị Hoa", "advanced_worker", "17,3"),
     ]
-
-
-def test_a_table_of_another_kind_is_told_which_headings_it_lacks():
-    pages = read_worksheets(BytesIO(table(["Đơn vị", "Điểm"], ["Sở Y tế", 98])))
-    with pytest.raises(FileUnusable) as refused:
-        find_table(pages, [Heading(one.id, (one.heading,), one.is_needed) for one in PEOPLE])
-    assert refused.value.facts == {"columns": "“Họ tên”, “Hình thức khen thưởng”"}
 
 
 @pytest.mark.parametrize(

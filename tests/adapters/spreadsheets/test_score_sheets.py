@@ -255,6 +255,15 @@ def test_a_total_a_note_and_a_pasted_sum_do_no_harm():
     assert lines == (replace(sheet()[0], points=Decimal("17.3")), *sheet()[1:])
 
 
+def test_a_hidden_earlier_copy_of_the_sheet_is_passed_over():
+    def add_copy(workbook: Workbook) -> None:
+        copy = workbook.copy_worksheet(workbook.worksheets[0])
+        copy["E4"], copy.sheet_state = 1, "hidden"
+        workbook.move_sheet(copy, -2)
+
+    assert read(changed(add_copy)) == read(file_of(sheet()))
+
+
 def test_a_cover_sheet_is_passed_over():
     def add_cover(workbook: Workbook) -> None:
         cover = workbook.create_sheet("Bìa", 0)
