@@ -235,15 +235,15 @@ async def test_an_interrupted_confirmation_is_finished_by_sending_it_again(
         ["Dương Văn Ba", "duong.ba", OFFICER],
         ["Dương Văn Hai", "duong.hai", "Cán bộ đơn vị, Ban Dân tộc"],
     )
-    take = ListStep.take
+    run = ListStep.run
 
     async def fail_second(step, key):
-        if "duong.ba" in step.whom[0]:
+        if "duong.ba" in step.names[0]:
             raise StoreAway()
-        return await take(step, key)
+        return await run(step, key)
 
     with monkeypatch.context() as patch:
-        patch.setattr(ListStep, "take", fail_second)
+        patch.setattr(ListStep, "run", fail_second)
         assert (await keeper.post(form.action, data=form.untouched)).status_code == 503
     assert (await keeper.post(form.action, data=form.untouched)).status_code == 303
     held = [sqlite_database.people.person(login).offices for login in ("duong.hai", "duong.ba")]

@@ -38,9 +38,9 @@ _HASHED_NAMES = {
 class ListStep:
     """One act of an import."""
 
-    what: str
+    kind: str
     """A wording key under `list_step`, such as `unit`, `bloc` or `person`."""
-    whom: tuple[str, ...]
+    names: tuple[str, ...]
     act: partial[Coroutine[Any, Any, Receipt]]
     """The call that does the act, with every argument but the idempotency key."""
 
@@ -52,13 +52,13 @@ class ListStep:
             name: replace(value, actor=PROCESS) if isinstance(value, Request) else value
             for name, value in self.act.keywords.items()
         }
-        return sum_of(self.what, self.whom, arguments)[:16]
+        return sum_of(self.kind, self.names, arguments)[:16]
 
-    async def take(self, key: str) -> Receipt:
+    async def run(self, key: str) -> Receipt:
         """Do the act, under an idempotency key derived from `key` and the act's content."""
         given = self.act.keywords
-        arguments = {"wanted": given["request"]} if self.what == "person" else given
-        content = sum_of(_HASHED_NAMES[self.what], arguments)
+        arguments = {"wanted": given["request"]} if self.kind == "person" else given
+        content = sum_of(_HASHED_NAMES[self.kind], arguments)
         return await self.act(key=f"{key}.{content[:16]}")
 
 
@@ -171,7 +171,7 @@ MAX_FOREGROUND_IMPORT = 100
 
 async def run_import_steps(
     ctx: ImportContext,
-    what: str,
+    kind: str,
     key: str,
     steps: Sequence[ListStep],
     papers: tuple[DocumentReference, ...],
@@ -182,23 +182,23 @@ async def run_import_steps(
     The plan has passed the rules of every step. After an interruption, the same list is planned
     again without the steps that were done.
     """
-    if sum(len(step.whom) for step in steps) <= MAX_FOREGROUND_IMPORT:
-        receipts = [await step.take(key) for step in steps]
+    if sum(len(step.names) for step in steps) <= MAX_FOREGROUND_IMPORT:
+        receipts = [await step.run(key) for step in steps]
         return receipts[-1] if receipts else None
-    if what == "people":  # a background task cannot ask for the passkey
+    if kind == "people":  # a background task cannot ask for the passkey
         person.PROCEDURE.check_proved(ctx.actor)
-    names = {str(nth): step.whom[0] for nth, step in enumerate(steps)}
+    names = {str(index): step.names[0] for index, step in enumerate(steps)}
     many = ManyActs(
         id=derive_bulk_act_id(ctx.actor.account_id, key),
         account_id=ctx.actor.account_id,
-        act=f"enter_{what}",
+        act=f"enter_{kind}",
         case_ids=tuple(names),
         back=next_page,
         beat_at=datetime.now(UTC),
         names=names,
         papers=papers,
     )
-    await ctx.many_acts.begin(many, lambda nth, _: steps[int(nth)].take(key), at_once=1)
+    await ctx.many_acts.begin(many, lambda index, _: steps[int(index)].run(key), at_once=1)
     return many
 
 
@@ -216,10 +216,10 @@ def describe_import_steps(ctx: ImportContext, outcome: ListOutcome) -> Iterator[
     by_kind: dict[str, list[str]] = {}
     doubtful = {one.name for one in outcome.doubts if not one.answer}
     for step in outcome.steps:
-        if sure := [name for name in step.whom if name not in doubtful]:
-            by_kind.setdefault(step.what, []).extend(sure)
-    for what, names in by_kind.items():
-        yield ctx.say(f"list_step.{what}", count=len(names)), _shorten(ctx, names, MAX_NAMES_SHOWN)
+        if sure := [name for name in step.names if name not in doubtful]:
+            by_kind.setdefault(step.kind, []).extend(sure)
+    for kind, names in by_kind.items():
+        yield ctx.say(f"list_step.{kind}", count=len(names)), _shorten(ctx, names, MAX_NAMES_SHOWN)
     if outcome.known or not by_kind:
         yield ctx.say("list_step.known"), str(outcome.known)
 

@@ -115,16 +115,16 @@ class _PeoplePlanner:
         request: AdmitPerson | Appoint
         if person := self._people.get(login):
             request = Appoint(ctx.actor, office, ctx.today)
-            what, act = "office", partial(ctx.acts.do, person.id, request=request)
+            kind, act = "office", partial(ctx.acts.do, person.id, request=request)
         else:
             request = AdmitPerson(ctx.actor, login, name, office, ctx.today)
             person = request.person(self._province_id, ctx.now)
-            what = "person"
+            kind = "person"
             act = partial(ctx.acts.accounts.create_account, ctx.actor, request=request)
         trial = build_trial_act(ctx)
         step = replace(request, actor=trial.actor).step(person, trial, self._rulebook)
         self._people[login] = step.state
-        return ListStep(what, (f"{person.name} ({login}): {self._office_names[office]}",), act)
+        return ListStep(kind, (f"{person.name} ({login}): {self._office_names[office]}",), act)
 
     def _holds(self, person: Person | None, office: str) -> bool:
         held = person.held(self._ctx.now) if person else ()

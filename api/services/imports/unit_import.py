@@ -73,7 +73,7 @@ def plan_units_import(
     outcome.faults += _check_units(ctx, listed)
     members: dict[str, dict[str, ListEntry]] = defaultdict(dict)
     outcome.steps += _enter_units(ctx, listed)
-    outcome.known = len(rows) - sum(len(one.whom) for one in outcome.steps)
+    outcome.known = len(rows) - sum(len(one.names) for one in outcome.steps)
     for unit_id, row in listed:
         if bloc := row.values["bloc"]:
             members[blocs.find_code(bloc)][unit_id] = row

@@ -4,10 +4,10 @@ from dataclasses import dataclass, field
 
 from suyton.adapters.spreadsheets.cells import (
     Cell,
+    DisplayedValue,
     FileUnusable,
     Merged,
     Row,
-    SeenCell,
     WorksheetPage,
 )
 
@@ -48,13 +48,15 @@ class WorkbookBuilder:
         self._sheets.append(_Sheet(title[:_TITLE_LENGTH], is_hidden))
         _check_limit(len(self._sheets), MAX_SHEETS, "too_many_sheets")
 
-    def add_cell(self, row: int, column: int, seen: SeenCell, *, is_struck: bool = False) -> None:
+    def add_cell(
+        self, row: int, column: int, displayed: DisplayedValue, *, is_struck: bool = False
+    ) -> None:
         """Add a cell, unless it is blank."""
-        if seen.is_blank:
+        if displayed.is_blank:
             return
         sheet = self._sheets[-1]
         reference = place(sheet.title, column, row)
-        if len(seen.text) > MAX_CELL_LENGTH:
+        if len(displayed.text) > MAX_CELL_LENGTH:
             raise FileUnusable("cell_too_long", cell=reference, most=str(MAX_CELL_LENGTH))
         if row not in sheet.rows:
             sheet.rows[row] = {}
@@ -63,8 +65,10 @@ class WorkbookBuilder:
         if column not in sheet.columns:
             sheet.columns.add(column)
             _check_limit(len(sheet.columns), MAX_COLUMNS, "too_many_columns")
-        self._count(1, seen.text)
-        sheet.rows[row][column] = Cell(reference, seen.text, seen.number, seen.fault, is_struck)
+        self._count(1, displayed.text)
+        sheet.rows[row][column] = Cell(
+            reference, displayed.text, displayed.number, displayed.fault, is_struck
+        )
 
     def hide_row(self, row: int) -> None:
         """Mark a row as hidden, after its cells were added."""

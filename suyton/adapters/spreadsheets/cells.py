@@ -58,7 +58,7 @@ class WorksheetPage:
 
 
 @dataclass(frozen=True, slots=True)
-class SeenCell:
+class DisplayedValue:
     """A cell's displayed text, numeric value and error."""
 
     text: str

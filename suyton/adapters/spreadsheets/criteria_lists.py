@@ -12,7 +12,7 @@ from io import BytesIO
 from typing import BinaryIO
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder, place
-from suyton.adapters.spreadsheets.cells import FileUnusable, SeenCell, WorksheetPage
+from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.headings import Heading
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
 from suyton.adapters.spreadsheets.workbook import read_worksheets
@@ -104,7 +104,7 @@ def _build_pages(rows: Sequence[dict[int, str]]) -> tuple[WorksheetPage, ...]:
     book.start_sheet("")
     for number, row in enumerate(rows, start=1):
         for column, text in row.items():
-            book.add_cell(number, column, SeenCell(text))
+            book.add_cell(number, column, DisplayedValue(text))
     return book.build()
 
 

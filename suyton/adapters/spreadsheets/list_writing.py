@@ -16,8 +16,8 @@ from openpyxl.worksheet.worksheet import Worksheet
 
 from suyton.adapters.spreadsheets.sheet_writing import Value, write_cell
 
-WIDEST = 60
-MEASURED = 200
+MAX_COLUMN_WIDTH = 60
+MEASURED_ROWS = 200
 """The number of rows used to measure column widths."""
 
 
@@ -38,23 +38,23 @@ def write_workbook(
     written = Workbook(write_only=True)
     page: Worksheet = written.create_sheet(title)
     rest = iter(rows)
-    first = list(islice(rest, MEASURED))
+    first = list(islice(rest, MEASURED_ROWS))
     for number, column in enumerate(zip(headings, *first, strict=True), start=1):
         width = max(len(str(value)) for value in column)
-        page.column_dimensions[get_column_letter(number)].width = min(WIDEST, width + 3)
+        page.column_dimensions[get_column_letter(number)].width = min(MAX_COLUMN_WIDTH, width + 3)
     page.freeze_panes = "A2"
     page.print_title_rows = "1:1"
     page.page_setup.orientation = "landscape"
     page.page_setup.fitToHeight = 0  # as many pages as it takes, each as wide as the list
     page.sheet_properties.pageSetUpPr = PageSetupProperties(fitToPage=True)
-    cells = [_cell(page, heading) for heading in headings]
+    cells = [_build_cell(page, heading) for heading in headings]
     for cell in cells:
         if cell:
             cell.font = Font(bold=True)
     page.append(cells)
     last = 1
     for row in _release_gil_between(chain(first, rest)):
-        page.append([_cell(page, value) for value in row])
+        page.append([_build_cell(page, value) for value in row])
         last += 1
     page.auto_filter.ref = f"A1:{get_column_letter(len(headings))}{last}"
     written.save(out)
@@ -71,7 +71,9 @@ def write_csv(
     text = TextIOWrapper(out, "utf-8-sig", newline="", write_through=True)
     lines = csv.writer(text, delimiter=separator)
     lines.writerow(headings)
-    lines.writerows([_plain(value) for value in row] for row in _release_gil_between(rows))
+    lines.writerows(
+        [_format_csv_value(value) for value in row] for row in _release_gil_between(rows)
+    )
     text.detach()
 
 
@@ -82,7 +84,7 @@ def _release_gil_between(rows: Iterable[Sequence[Value]]) -> Iterator[Sequence[V
         time.sleep(0)
 
 
-def _cell(page: Worksheet, value: Value) -> Cell | None:
+def _build_cell(page: Worksheet, value: Value) -> Cell | None:
     if value is None or value == "":
         return None
     cell: Cell = WriteOnlyCell(page)
@@ -90,7 +92,7 @@ def _cell(page: Worksheet, value: Value) -> Cell | None:
     return cell
 
 
-def _plain(value: Value) -> str:
+def _format_csv_value(value: Value) -> str:
     """Format a value, prefixing a quote to text that a spreadsheet would run as a formula."""
     text = "" if value is None else str(value)
     is_formula = isinstance(value, str) and text.startswith(tuple("=+-@\t\r＝＋－＠"))

@@ -14,7 +14,7 @@ from typing import Any
 from suyton.adapters.sandbox import apply_resource_limits
 from suyton.adapters.spreadsheets.builder import place
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
-from suyton.adapters.spreadsheets.old_letters import decode_legacy_rows
+from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_rows
 
 GUESS_ENCODING = "--guess-encoding"
 

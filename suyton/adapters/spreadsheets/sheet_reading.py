@@ -13,7 +13,7 @@ from typing import BinaryIO
 from suyton.adapters.spreadsheets import sheet_writing as columns
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
 from suyton.adapters.spreadsheets.row_kinds import is_total
-from suyton.adapters.spreadsheets.sheet_writing import FIRST, SheetToFill, tag_of
+from suyton.adapters.spreadsheets.sheet_writing import FIRST, SheetToFill, format_tag
 from suyton.adapters.spreadsheets.workbook import place, read_worksheets
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty
@@ -45,7 +45,7 @@ class SheetReading:
     """The cell of a criterion's points, by its code."""
     faults: list[CellError] = field(default_factory=list)
 
-    def fault(self, where: str, code: str, **facts: str) -> None:
+    def add_error(self, where: str, code: str, **facts: str) -> None:
         self.faults.append(CellError(where, f"cell_fault.{code}", facts))
 
 
@@ -55,37 +55,37 @@ MAX_REPORTED_ERRORS = 100
 
 def read_sheet(content: BinaryIO, sheet: SheetToFill) -> tuple[SheetLine, ...]:
     """Parse the score sheet's lines. Raises SheetFileFaulty with the file's errors."""
-    found = _read_lines(content, sheet)
-    if found.faults:
-        reported = [asdict(error) for error in found.faults[:MAX_REPORTED_ERRORS]]
+    reading = _read_lines(content, sheet)
+    if reading.faults:
+        reported = [asdict(error) for error in reading.faults[:MAX_REPORTED_ERRORS]]
         raise SheetFileFaulty(
-            count=len(found.faults), cells=json.dumps(reported, ensure_ascii=False)
+            count=len(reading.faults), cells=json.dumps(reported, ensure_ascii=False)
         )
-    return tuple(found.lines)
+    return tuple(reading.lines)
 
 
 def _read_lines(content: BinaryIO, sheet: SheetToFill) -> SheetReading:
     """Collect the lines and errors. The lines are valid only if there are no errors."""
-    found = SheetReading(sheet)
+    reading = SheetReading(sheet)
     try:
         pages = read_worksheets(content, guess_encoding=False)  # our own template is in Unicode
     except FileUnusable as unusable:
-        found.fault("", unusable.code, **unusable.facts)
-        return found
+        reading.add_error("", unusable.code, **unusable.facts)
+        return reading
     if not pages:
-        found.fault("", "no_workbook")
-        return found
+        reading.add_error("", "no_workbook")
+        return reading
     criteria, *others = _skip_covers(pages)
     tag = criteria.rows.get(1, {}).get(2)
-    if tag is None or tag.text.strip() != tag_of(sheet):
+    if tag is None or tag.text.strip() != format_tag(sheet):
         given, where = (tag.text, tag.place) if tag else ("", criteria.place(2, 1))
-        found.fault(where, "other_sheet", given=given, wanted=tag_of(sheet))
-        return found
-    _read_criteria(criteria, found)
+        reading.add_error(where, "other_sheet", given=given, wanted=format_tag(sheet))
+        return reading
+    _read_criteria(criteria, reading)
     for page in others:
-        _read_evidence(page, found)
-    _validate_lines(criteria, found)
-    return found
+        _read_evidence(page, reading)
+    _validate_lines(criteria, reading)
+    return reading
 
 
 _TAG = re.compile(r"[\w.-]+/[\w.-]+/\d+")
@@ -107,15 +107,15 @@ class SheetPage:
 
 def _skip_covers(worksheets: Sequence[WorksheetPage]) -> list[SheetPage]:
     """Skip worksheets before the first visible, tagged one. The last worksheet is the evidence."""
-    pages = list(map(_strip, worksheets))
+    pages = list(map(_align_to_tag, worksheets))
     tags = (
-        "" if worksheet.is_hidden else _text(page.rows.get(1, {}).get(2))
+        "" if worksheet.is_hidden else _get_text(page.rows.get(1, {}).get(2))
         for worksheet, page in zip(worksheets[:-1], pages, strict=False)
     )
-    return pages[next((nth for nth, tag in enumerate(tags) if _TAG.fullmatch(tag)), 0) :]
+    return pages[next((index for index, tag in enumerate(tags) if _TAG.fullmatch(tag)), 0) :]
 
 
-def _strip(page: WorksheetPage) -> SheetPage:
+def _align_to_tag(page: WorksheetPage) -> SheetPage:
     """Find the tag, which the template has in B1, and shift the cells to match."""
     for top, row in page.rows.items():
         for left, cell in row.items():
@@ -128,52 +128,54 @@ def _strip(page: WorksheetPage) -> SheetPage:
     return SheetPage(page.title, page.rows)
 
 
-def _read_criteria(page: SheetPage, found: SheetReading) -> None:
-    codes = {one.code for one in found.sheet.table.criteria}
-    for number, row in _below_the_head(page, found):
-        code, cell = _code(row.get(columns.CODE)), row.get(columns.POINTS)
+def _read_criteria(page: SheetPage, reading: SheetReading) -> None:
+    codes = {one.code for one in reading.sheet.table.criteria}
+    for number, row in _list_data_rows(page, reading):
+        code, cell = _read_code(row.get(columns.CODE)), row.get(columns.POINTS)
         if is_total(row) or (cell is None and code not in codes):
             continue  # a group, a note, a signature
         if not code:
-            found.fault(page.place(columns.CODE, number), "code_missing")
+            reading.add_error(page.place(columns.CODE, number), "code_missing")
             continue
         where = page.place(columns.POINTS, number)
-        found.places.setdefault(code, where)
+        reading.places.setdefault(code, where)
         if cell is None:
             if columns.REASON in row:
-                found.fault(where, "points_missing")
+                reading.add_error(where, "points_missing")
             continue
-        points = _number(cell)
+        points = _parse_number(cell)
         if points is None:
-            found.fault(where, "no_number", given=cell.text)
+            reading.add_error(where, "no_number", given=cell.text)
             points = Decimal(0)
-        found.lines.append(SheetLine(code, points, _text(row.get(columns.REASON))))
+        reading.lines.append(SheetLine(code, points, _get_text(row.get(columns.REASON))))
 
 
-def _read_evidence(page: SheetPage, found: SheetReading) -> None:
+def _read_evidence(page: SheetPage, reading: SheetReading) -> None:
     papers: dict[str, list[DocumentReference]] = {}
-    for number, row in _below_the_head(page, found):
-        code, sha256 = _code(row.get(columns.CODE)), _text(row.get(columns.SHA256))
-        size = _number(row.get(columns.SIZE))
-        if code not in found.places:
-            found.fault(page.place(columns.CODE, number), "code_missing")
+    for number, row in _list_data_rows(page, reading):
+        code, sha256 = _read_code(row.get(columns.CODE)), _get_text(row.get(columns.SHA256))
+        size = _parse_number(row.get(columns.SIZE))
+        if code not in reading.places:
+            reading.add_error(page.place(columns.CODE, number), "code_missing")
         elif not _SHA256.fullmatch(sha256):
-            found.fault(page.place(columns.SHA256, number), "no_sha256", given=sha256)
+            reading.add_error(page.place(columns.SHA256, number), "no_sha256", given=sha256)
         elif size is None or size != int(size) or size < 0:
-            found.fault(page.place(columns.SIZE, number), "no_number", given=str(size or ""))
+            reading.add_error(page.place(columns.SIZE, number), "no_number", given=str(size or ""))
         else:
             paper = DocumentReference(
                 sha256,
                 int(size),
-                _text(row.get(columns.MEDIA_TYPE)),
-                _text(row.get(columns.FILE_NAME)),
-                _text(row.get(columns.PAPER_KIND)) or "evidence",
+                _get_text(row.get(columns.MEDIA_TYPE)),
+                _get_text(row.get(columns.FILE_NAME)),
+                _get_text(row.get(columns.PAPER_KIND)) or "evidence",
             )
             papers.setdefault(code, []).append(paper)
-    found.lines = [replace(line, evidence=tuple(papers.get(line.code, ()))) for line in found.lines]
+    reading.lines = [
+        replace(line, evidence=tuple(papers.get(line.code, ()))) for line in reading.lines
+    ]
 
 
-def _below_the_head(page: SheetPage, found: SheetReading) -> Iterator[tuple[int, Row]]:
+def _list_data_rows(page: SheetPage, reading: SheetReading) -> Iterator[tuple[int, Row]]:
     """Yield the data rows within the known columns, recording unreadable cells as errors."""
     for number, row in page.rows.items():
         if number < FIRST:
@@ -181,31 +183,31 @@ def _below_the_head(page: SheetPage, found: SheetReading) -> Iterator[tuple[int,
         cells = {column: cell for column, cell in row.items() if 0 < column <= LAST_COLUMN}
         for cell in cells.values():
             if cell.fault:
-                found.fault(cell.place, cell.fault, given=cell.text)
+                reading.add_error(cell.place, cell.fault, given=cell.text)
         if readable := {column: cell for column, cell in cells.items() if not cell.fault}:
             yield number, readable
 
 
-def _validate_lines(page: SheetPage, found: SheetReading) -> None:
+def _validate_lines(page: SheetPage, reading: SheetReading) -> None:
     """Validate the lines against the score table, recording errors at the points cells."""
-    known = {fault.place for fault in found.faults}
-    for refusal in score_table.faults(found.sheet.table, found.lines):
-        where = found.places.get(refusal.facts["criterion"], page.title)
+    known = {fault.place for fault in reading.faults}
+    for refusal in score_table.faults(reading.sheet.table, reading.lines):
+        where = reading.places.get(refusal.facts["criterion"], page.title)
         # An unreadable cell has already been reported.
         if where not in known:
-            found.faults.append(CellError(where, f"error.{refusal.code}", refusal.facts))
+            reading.faults.append(CellError(where, f"error.{refusal.code}", refusal.facts))
 
 
-def _text(cell: Cell | None) -> str:
+def _get_text(cell: Cell | None) -> str:
     return cell.text.strip() if cell else ""
 
 
-def _code(cell: Cell | None) -> str:
+def _read_code(cell: Cell | None) -> str:
     """Return a criterion's code, even if the spreadsheet turned “1.1” into a number."""
-    return str(cell.number) if cell and cell.number is not None else _text(cell)
+    return str(cell.number) if cell and cell.number is not None else _get_text(cell)
 
 
-def _number(cell: Cell | None) -> Decimal | None:
+def _parse_number(cell: Cell | None) -> Decimal | None:
     """Parse a numeric cell or text with a decimal comma or point; else return None."""
     if cell is None or cell.number is not None:
         return cell.number if cell else None

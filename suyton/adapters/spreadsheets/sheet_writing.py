@@ -43,7 +43,7 @@ WRAPPED = Alignment(wrap_text=True, vertical="top")
 _NOT_IN_XML = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 
 
-def tag_of(sheet: SheetToFill) -> str:
+def format_tag(sheet: SheetToFill) -> str:
     """Return the tag that identifies the file: round, unit and score table version."""
     return f"{sheet.round_id}/{sheet.unit_id}/{sheet.table.version}"
 
@@ -56,19 +56,25 @@ def write(sheet: SheetToFill, labels: Mapping[str, str]) -> bytes:
     workbook = Workbook()
     workbook.remove(workbook.worksheets[0])
     lines = {line.code: line for line in sheet.lines}
-    criteria = _page(workbook, labels["sheet"], labels, SHEET_LABELS, tag_of(sheet))
+    criteria = _add_worksheet(workbook, labels["sheet"], labels, SHEET_LABELS, format_tag(sheet))
     for number, criterion in enumerate(sheet.table.criteria, start=FIRST):
-        fill(criteria, number, _criterion(criterion, lines.get(criterion.code), labels))
-    evidence = _page(workbook, labels["evidence"], labels, EVIDENCE_LABELS, tag_of(sheet))
+        fill(criteria, number, _list_criterion_values(criterion, lines.get(criterion.code), labels))
+    evidence = _add_worksheet(
+        workbook, labels["evidence"], labels, EVIDENCE_LABELS, format_tag(sheet)
+    )
     papers = [(line.code, paper) for line in sheet.lines for paper in line.evidence]
-    for number, (code, one) in enumerate(papers, start=FIRST):
-        fill(evidence, number, (code, one.sha256, one.size, one.media_type, one.name, one.kind))
+    for number, (code, paper) in enumerate(papers, start=FIRST):
+        fill(
+            evidence,
+            number,
+            (code, paper.sha256, paper.size, paper.media_type, paper.name, paper.kind),
+        )
     out = BytesIO()
     workbook.save(out)
     return out.getvalue()
 
 
-def _page(
+def _add_worksheet(
     workbook: Workbook, title: str, labels: Mapping[str, str], headings: Sequence[str], tag: str
 ) -> Worksheet:
     page: Worksheet = workbook.create_sheet(title)
@@ -81,7 +87,7 @@ def _page(
     return page
 
 
-def _criterion(
+def _list_criterion_values(
     criterion: Criterion, line: SheetLine | None, labels: Mapping[str, str]
 ) -> tuple[str | Decimal | None, ...]:
     return (

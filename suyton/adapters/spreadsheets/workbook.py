@@ -12,10 +12,10 @@ from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.read_process import GUESS_ENCODING, decode_result
 from suyton.domain.errors import FileTooHard
 
-__all__ = ["BYTES_AT_MOST", "TABLE_ENDINGS", "place", "read_worksheets"]
+__all__ = ["MAX_FILE_BYTES", "TABLE_ENDINGS", "place", "read_worksheets"]
 
 TABLE_ENDINGS = ".xlsx,.xlsm,.xls,.ods,.csv,.docx"
-BYTES_AT_MOST = 5 * 1024 * 1024
+MAX_FILE_BYTES = 5 * 1024 * 1024
 """The size limit of the uploaded file."""
 MAX_CPU_SECONDS = 5
 """A last resort: the limits in ``builder`` stop a large file sooner."""
@@ -35,9 +35,9 @@ def read_worksheets(content: BinaryIO, *, guess_encoding: bool = True) -> tuple[
         CheckerBusy: too many files are being read.
     """
     content.seek(0)
-    data = content.read(BYTES_AT_MOST + 1)
-    if len(data) > BYTES_AT_MOST:
-        raise FileUnusable("too_large", most=f"{BYTES_AT_MOST // 1024**2} MB")
+    data = content.read(MAX_FILE_BYTES + 1)
+    if len(data) > MAX_FILE_BYTES:
+        raise FileUnusable("too_large", most=f"{MAX_FILE_BYTES // 1024**2} MB")
     try:
         return decode_result(_read_in_sandbox(data, guess_encoding))
     except FileTooHard:

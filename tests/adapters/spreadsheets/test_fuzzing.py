@@ -14,9 +14,9 @@ from hypothesis import strategies as st
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import ListFormat, read_list
 from suyton.adapters.spreadsheets.criteria_lists import read_criteria
+from suyton.adapters.spreadsheets.displayed_values import read_serial_number
 from suyton.adapters.spreadsheets.formats.detection import read_with_formatting
-from suyton.adapters.spreadsheets.old_letters import guess_legacy_encoding
-from suyton.adapters.spreadsheets.seen_values import read_serial_number
+from suyton.adapters.spreadsheets.legacy_encodings import guess_legacy_encoding
 from tests.adapters.spreadsheets.file_builders import build_ods, build_xlsx
 from tests.adapters.spreadsheets.test_formats import build_xlsx_row
 from tests.adapters.spreadsheets.test_lists_of_offices import PEOPLE

@@ -12,7 +12,7 @@ from openpyxl.styles import Font
 from openpyxl.worksheet.worksheet import Worksheet
 
 from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, ListFormat, read_list
-from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
+from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 
 PEOPLE = [
     Column("name", "Họ tên", is_needed=True, also_headed=("Họ và tên",)),

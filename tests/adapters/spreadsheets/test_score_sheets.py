@@ -17,7 +17,7 @@ from suyton.adapters.spreadsheets.builder import MAX_ROWS
 from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.formats.archive import MAX_UNPACKED_BYTES
 from suyton.adapters.spreadsheets.sheet_writing import SheetToFill
-from suyton.adapters.spreadsheets.workbook import BYTES_AT_MOST, read_worksheets
+from suyton.adapters.spreadsheets.workbook import MAX_FILE_BYTES, read_worksheets
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty
 from suyton.domain.round import score_table
@@ -209,12 +209,12 @@ def test_a_zip_that_is_no_workbook_is_refused():
 
 
 def test_a_file_that_is_too_long_is_refused():
-    assert faults(b"x" * (BYTES_AT_MOST + 1)) == [("", "too_large")]
+    assert faults(b"x" * (MAX_FILE_BYTES + 1)) == [("", "too_large")]
 
 
 def test_a_small_file_that_unpacks_to_a_huge_one_is_refused_unread():
     bomb = packed(unpacked(file_of(sheet())) | {"xl/bomb.xml": b"0" * (MAX_UNPACKED_BYTES + 1)})
-    assert len(bomb) < BYTES_AT_MOST
+    assert len(bomb) < MAX_FILE_BYTES
     assert faults(bomb) == [("", "unpacks_too_large")]
 
 

@@ -5,9 +5,9 @@ from collections.abc import Iterator
 from xml.etree.ElementTree import Element
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder
-from suyton.adapters.spreadsheets.cells import FileUnusable, Merged, SeenCell
+from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable, Merged
 from suyton.adapters.spreadsheets.formats.archive import Archive
-from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
+from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 
 CAPTION_PARAGRAPHS = 3
 """How many paragraphs above a table are read with it."""
@@ -21,7 +21,7 @@ def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
     document = archive.parse(archive.find_main_part())
     for element in document.iter():  # Strict OOXML has the same names in another namespace
         element.tag = element.tag.rpartition("}")[2]
-    caption: deque[SeenCell] = deque(maxlen=CAPTION_PARAGRAPHS)
+    caption: deque[DisplayedValue] = deque(maxlen=CAPTION_PARAGRAPHS)
     count = 0
     for block in _find_outermost(document, "p", "tbl"):
         if block.tag == "tbl":
@@ -31,7 +31,7 @@ def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
                 book.add_cell(number, 1, line)
             _read_table(block, book, first_row=len(caption) + 1)
             caption.clear()
-        elif not (line := SeenCell(_read_paragraph(block))).is_blank:
+        elif not (line := DisplayedValue(_read_paragraph(block))).is_blank:
             caption.append(line)
     if not count:
         raise FileUnusable("no_table")
@@ -51,7 +51,7 @@ def _read_table(table: Element, book: WorkbookBuilder, first_row: int) -> None:
             else:
                 text = "\n".join(map(_read_paragraph, _find_outermost(cell, "p")))
                 is_struck = _is_all_marked(cell, "strike", "dstrike")
-                book.add_cell(number, column, SeenCell(text), is_struck=is_struck)
+                book.add_cell(number, column, DisplayedValue(text), is_struck=is_struck)
                 above[column] = len(merged)
                 merged.append((number, column, number, column + width - 1))
             column += width

@@ -5,7 +5,7 @@ from io import BytesIO
 from python_calamine import CalamineWorkbook, SheetTypeEnum, SheetVisibleEnum
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder
-from suyton.adapters.spreadsheets.seen_values import read_value
+from suyton.adapters.spreadsheets.displayed_values import read_value
 
 
 def read_with_calamine(data: bytes, book: WorkbookBuilder) -> None:

@@ -8,10 +8,10 @@ from datetime import datetime
 from xml.etree.ElementTree import Element
 
 from suyton.adapters.spreadsheets.builder import MAX_CELL_LENGTH, WorkbookBuilder
-from suyton.adapters.spreadsheets.cells import FileUnusable, SeenCell
+from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable
+from suyton.adapters.spreadsheets.displayed_values import read_value
 from suyton.adapters.spreadsheets.formats.archive import Archive
-from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
-from suyton.adapters.spreadsheets.seen_values import read_value
+from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 
 _OFFICE, _STYLE, _TABLE, _TEXT = (
     f"{{urn:oasis:names:tc:opendocument:xmlns:{name}:1.0}}"
@@ -71,23 +71,25 @@ class _ContentReader:
         cells = list(self._list_filled_cells(row))
         # The million empty rows below a table are stored as one repeated row.
         for number in range(first, self._next_row) if cells else ():
-            for columns, cell, seen, is_struck in cells:
+            for columns, cell, displayed, is_struck in cells:
                 down = _get_count(cell, f"{_TABLE}number-rows-spanned")
                 across = _get_count(cell, f"{_TABLE}number-columns-spanned")
                 for column in columns:
-                    self._book.add_cell(number, column, seen, is_struck=is_struck)
+                    self._book.add_cell(number, column, displayed, is_struck=is_struck)
                     if down * across > 1:
                         self._book.merge((number, column, number + down - 1, column + across - 1))
             if row.get(f"{_TABLE}visibility", "visible") != "visible":
                 self._book.hide_row(number)
 
-    def _list_filled_cells(self, row: Element) -> Iterator[tuple[range, Element, SeenCell, bool]]:
+    def _list_filled_cells(
+        self, row: Element
+    ) -> Iterator[tuple[range, Element, DisplayedValue, bool]]:
         """Yield a cell's columns, its element, what it shows, and whether it is struck through."""
         columns = range(1, 1)
         for cell in row:
             count = _get_count(cell, f"{_TABLE}number-columns-repeated")
             columns = range(columns.stop, columns.stop + count)
-            if cell.tag != f"{_TABLE}table-cell" or (seen := _read_cell(cell)).is_blank:
+            if cell.tag != f"{_TABLE}table-cell" or (displayed := _read_cell(cell)).is_blank:
                 continue
             style = (
                 cell.get(f"{_TABLE}style-name")
@@ -95,8 +97,8 @@ class _ContentReader:
                 or "".join(self._column_styles[columns.start - 1 : columns.start])
             )
             if font := self._get_property(style, f"{_STYLE}font-name"):
-                seen = replace(seen, text=decode_legacy_font(seen.text, font))
-            yield columns, cell, seen, self._is_struck(cell, style)
+                displayed = replace(displayed, text=decode_legacy_font(displayed.text, font))
+            yield columns, cell, displayed, self._is_struck(cell, style)
 
     def _is_struck(self, cell: Element, style: str) -> bool:
         struck_text = "".join(
@@ -124,13 +126,13 @@ def _get_count(element: Element, attribute: str) -> int:
     return max(1, int(element.get(attribute, 1)))
 
 
-def _read_cell(cell: Element) -> SeenCell:
+def _read_cell(cell: Element) -> DisplayedValue:
     text = _read_paragraphs(cell) if len(cell) else ""
     kind, formula = cell.get(f"{_OFFICE}value-type"), cell.get(f"{_TABLE}formula")
     if formula and text.startswith(("#", "Err:")):
-        return SeenCell(text, fault="error")
+        return DisplayedValue(text, fault="error")
     if formula and not kind and not len(cell):
-        return SeenCell(formula, fault="formula")
+        return DisplayedValue(formula, fault="formula")
     with suppress(ValueError):  # the stored value is missing or damaged, so the text counts
         match kind:
             case "float" | "currency" if not (text.isdecimal() and text.startswith("0")):
@@ -140,8 +142,8 @@ def _read_cell(cell: Element) -> SeenCell:
             case "percentage":
                 return read_value(float(cell.get(f"{_OFFICE}value", "")), "0%")
             case "string" | "boolean" if not text:
-                return SeenCell(cell.get(f"{_OFFICE}{kind}-value", ""))
-    return SeenCell(text)
+                return DisplayedValue(cell.get(f"{_OFFICE}{kind}-value", ""))
+    return DisplayedValue(text)
 
 
 def _read_paragraphs(cell: Element) -> str:

@@ -7,8 +7,8 @@ from io import StringIO
 from itertools import compress, count
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder, place
-from suyton.adapters.spreadsheets.cells import FileUnusable, SeenCell
-from suyton.adapters.spreadsheets.old_letters import guess_legacy_encoding, rate_spelling
+from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable
+from suyton.adapters.spreadsheets.legacy_encodings import guess_legacy_encoding, rate_spelling
 
 SEPARATORS = "\t;,"
 """In the order of preference: the later ones are more likely to be part of a text."""
@@ -49,7 +49,7 @@ def read_separated(data: bytes, book: WorkbookBuilder) -> None:
         if row[-1].endswith(_END):
             raise FileUnusable("quote_unclosed", cell=place("", len(row), number))
         for column in compress(count(1), row):
-            book.add_cell(number, column, SeenCell(row[column - 1]))
+            book.add_cell(number, column, DisplayedValue(row[column - 1]))
 
 
 def _decode(data: bytes) -> str:

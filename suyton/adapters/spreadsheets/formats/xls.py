@@ -9,9 +9,9 @@ from xlrd.formatting import Font
 from xlrd.sheet import Cell
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder
-from suyton.adapters.spreadsheets.cells import FileUnusable, SeenCell
-from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
-from suyton.adapters.spreadsheets.seen_values import read_value
+from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable
+from suyton.adapters.spreadsheets.displayed_values import read_value
+from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 
 
 def read_xls(data: bytes, book: WorkbookBuilder) -> None:
@@ -49,12 +49,12 @@ def _get_font(source: Book, cell: Cell) -> Font:
     return source.font_list[source.xf_list[cell.xf_index or 0].font_index]
 
 
-def _read_cell(source: Book, cell: Cell) -> SeenCell:
+def _read_cell(source: Book, cell: Cell) -> DisplayedValue:
     style = source.xf_list[cell.xf_index or 0]
     value: Any = cell.value
     match cell.ctype:
         case xlrd.XL_CELL_ERROR:
-            return SeenCell(error_text_from_code.get(value, "#N/A"), fault="error")
+            return DisplayedValue(error_text_from_code.get(value, "#N/A"), fault="error")
         case xlrd.XL_CELL_BOOLEAN:
             return read_value(bool(value))
         case xlrd.XL_CELL_DATE:
@@ -62,7 +62,7 @@ def _read_cell(source: Book, cell: Cell) -> SeenCell:
         case xlrd.XL_CELL_NUMBER:
             pass
         case _:
-            return SeenCell(decode_legacy_font(str(value), _get_font(source, cell).name))
+            return DisplayedValue(decode_legacy_font(str(value), _get_font(source, cell).name))
     return read_value(value, source.format_map[style.format_key].format_str)
 
 

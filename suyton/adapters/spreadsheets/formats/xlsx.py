@@ -11,10 +11,10 @@ from datetime import datetime, time
 from xml.etree.ElementTree import Element
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder
-from suyton.adapters.spreadsheets.cells import SeenCell
+from suyton.adapters.spreadsheets.cells import DisplayedValue
+from suyton.adapters.spreadsheets.displayed_values import GENERAL, read_serial_number, read_value
 from suyton.adapters.spreadsheets.formats.archive import Archive
-from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
-from suyton.adapters.spreadsheets.seen_values import GENERAL, read_serial_number, read_value
+from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 
 _TRUE = ("1", "true")
 _REFERENCE = re.compile(r"\$?([A-Za-z]{1,3})\$?(\d{1,7})")
@@ -162,12 +162,12 @@ class _SheetReader:
             reference, offset = (cell.attrib["r"], 0) if cell.get("r") else (reference, offset + 1)
             if len(cell):
                 column = offset + (_parse_reference(reference)[1] if reference else 0)
-                seen, is_struck = self._read_cell(cell, namespace)
-                self.book.add_cell(number, column, seen, is_struck=is_struck)
+                displayed, is_struck = self._read_cell(cell, namespace)
+                self.book.add_cell(number, column, displayed, is_struck=is_struck)
         if row.get("hidden") in _TRUE:
             self.book.hide_row(number)
 
-    def _read_cell(self, cell: Element, namespace: str) -> tuple[SeenCell, bool]:
+    def _read_cell(self, cell: Element, namespace: str) -> tuple[DisplayedValue, bool]:
         """Return what a cell shows, and whether it is struck through."""
         style = self.styles.get(cell.get("s", "0"), _DEFAULT_STYLE)
         kind, value = cell.get("t", "n"), cell.findtext(f"{namespace}v")
@@ -180,15 +180,15 @@ class _SheetReader:
         elif value:
             return self._read_value(kind, value, style.number_format), style.is_struck
         elif (formula := cell.findtext(f"{namespace}f")) is not None:
-            return SeenCell(f"={formula}", fault="formula"), style.is_struck
+            return DisplayedValue(f"={formula}", fault="formula"), style.is_struck
         else:
             text = _Text("")
         is_struck = style.is_struck if text.is_struck is None else text.is_struck
-        return SeenCell(decode_legacy_font(text.text, style.font)), is_struck
+        return DisplayedValue(decode_legacy_font(text.text, style.font)), is_struck
 
-    def _read_value(self, kind: str, value: str, number_format: str) -> SeenCell:
+    def _read_value(self, kind: str, value: str, number_format: str) -> DisplayedValue:
         if kind == "e":
-            return SeenCell(value, fault="error")
+            return DisplayedValue(value, fault="error")
         if kind == "b":
             return read_value(value in _TRUE)
         try:
@@ -197,4 +197,4 @@ class _SheetReader:
                 return read_value(iso_type.fromisoformat(value), number_format)
             return read_serial_number(float(value), number_format, self.counts_from_1904)
         except ValueError:
-            return SeenCell(value)
+            return DisplayedValue(value)

@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from functools import lru_cache
 
-from suyton.adapters.spreadsheets.cells import SeenCell
+from suyton.adapters.spreadsheets.cells import DisplayedValue
 
 GENERAL = "General"
 _FORMAT_LENGTH = 255
@@ -18,18 +18,18 @@ _FICTITIOUS_LEAP_DAY = 60
 """The serial number of 29/02/1900, which Excel counts although it did not exist."""
 
 
-def read_value(value: object, number_format: str = GENERAL) -> SeenCell:
+def read_value(value: object, number_format: str = GENERAL) -> DisplayedValue:
     """Return the value as it is displayed with this number format."""
     if isinstance(value, bool):
-        return SeenCell(str(value).upper())
+        return DisplayedValue(str(value).upper())
     if isinstance(value, int | float):
         return _format_number(value, _extract_codes(number_format))
     if isinstance(value, date | time):
-        return SeenCell(_format_date(value, _extract_codes(number_format)))
-    return SeenCell("" if value is None else str(value))
+        return DisplayedValue(_format_date(value, _extract_codes(number_format)))
+    return DisplayedValue("" if value is None else str(value))
 
 
-def read_serial_number(value: float, number_format: str, counts_from_1904: bool) -> SeenCell:
+def read_serial_number(value: float, number_format: str, counts_from_1904: bool) -> DisplayedValue:
     """Return an Excel number as it is displayed: with a date format, it counts days."""
     codes = _extract_codes(number_format)
     if not _DATE_CODE.search(codes):
@@ -39,9 +39,9 @@ def read_serial_number(value: float, number_format: str, counts_from_1904: bool)
         elapsed = timedelta(seconds=round(value * 86_400))
         moment = (datetime(1904, 1, 1, tzinfo=UTC) if counts_from_1904 else epoch) + elapsed
     except (OverflowError, ValueError):
-        return SeenCell("#VALUE!", fault="error")
+        return DisplayedValue("#VALUE!", fault="error")
     if "[" in codes:  # a duration, such as [h]:mm
-        return SeenCell("{}:{:02}".format(*divmod(elapsed // timedelta(minutes=1), 60)))
+        return DisplayedValue("{}:{:02}".format(*divmod(elapsed // timedelta(minutes=1), 60)))
     return read_value(moment.time() if 0 <= value < 1 else moment, number_format)
 
 
@@ -51,16 +51,18 @@ def _extract_codes(number_format: str) -> str:
     return _LITERAL.sub("", number_format[:_FORMAT_LENGTH].lower()).partition(";")[0]
 
 
-def _format_number(value: float, codes: str) -> SeenCell:
+def _format_number(value: float, codes: str) -> DisplayedValue:
     """Format a number to the 15 digits a spreadsheet shows: 17.3, not 17.299999999999997."""
     if not math.isfinite(value):
-        return SeenCell("#NUM!", fault="error")
+        return DisplayedValue("#NUM!", fault="error")
     number = Decimal(f"{value:.15g}")
     if "%" in codes:
-        return SeenCell(f"{_format_decimal(number * 100)}%", number)
+        return DisplayedValue(f"{_format_decimal(number * 100)}%", number)
     if codes and not codes.strip("0") and number == int(number):
-        return SeenCell(f"{int(number):0{len(codes)}}", number)  # a phone number's leading zero
-    return SeenCell(_format_decimal(number), number)
+        return DisplayedValue(
+            f"{int(number):0{len(codes)}}", number
+        )  # a phone number's leading zero
+    return DisplayedValue(_format_decimal(number), number)
 
 
 def _format_decimal(number: Decimal) -> str:
