@@ -18,6 +18,7 @@ _MAX_PHRASE_LENGTH = 300
 _ABBREVIATIONS = {
     **{fold_for_search(short): fold_for_search(long) for short, long in SHORT_FORMS.items()},
     "cs": "co so",
+    "tdcs": "thi dua co so",
     "ct": "chu tich",
     "hc": "huan chuong",
     "sy": "si",
@@ -137,7 +138,7 @@ _OCCUPATIONS = {
         r"|.*\b(tong giam doc|doanh nhan|chu doanh nghiep)"
     ),
     Occupation.OTHER_LEADER: (
-        rf"{_DIRECTOR} (benh vien|bv\w*|trung tam|tt\w*|ban|quy|hoi|chi nhanh|.*\b(xa|phuong))"
+        rf"{_DIRECTOR} (benh vien|bv\w*|trung tam|tt\w*|ban|bql|quy|hoi|chi nhanh|.*\b(xa|phuong))"
         r"|.*\b((truong|pho) (phong|khoa|ban|tram|bo mon|cong an)|chanh (van phong|thanh tra)"
         r"|(hieu|vien|tram|doi|cuc|hat|chi huy|ke toan|dieu duong) truong|hieu pho"
         r"|bi thu dang uy)"
@@ -146,7 +147,7 @@ _OCCUPATIONS = {
 _WORKER = re.compile(
     r"(chuyen vien|nhan vien|can bo|cong chuc|vien chuc|giao vien|giang vien|bac si|y si|duoc si"
     r"|y ta|dieu duong|ho sinh|ho ly|ky su|ke toan|van thu|thu quy|thu kho|bao ve|cong nhan|tap vu"
-    r"|nong dan|hoc sinh|sinh vien|to truong|to pho|can su|chien si|nguoi lao dong|lao dong"
+    r"|nong dan|hoc sinh|sinh vien|to truong|to pho|can su|chien si|(nguoi )?lao dong|hop dong"
     r"|(\w+ ){1,2}vien(?<!benh vien)(?<!hoc vien))\b"
 )
 
@@ -169,7 +170,10 @@ def is_post(text: str) -> bool:
 
 _ROLES = {
     Role.COUNCIL_SECRETARY: r"(.* )?thu ky (hoi dong|hd)|thu ky$",
-    Role.COUNCIL_MEMBER: r"(thanh vien|uy vien)( hoi dong| hd|$)",
+    Role.COUNCIL_MEMBER: (
+        r"(thanh vien|uy vien)( hoi dong| hd| thuong truc|$)"
+        r"|(pho )?chu tich (thuong truc |thu \w+ )?(hoi dong(?! nhan dan)|hd)"
+    ),
     Role.VICE_CHAIRMAN: r"(pho chu tich|pct)( uy ban nhan dan)? (tinh|thanh pho)",
     Role.CHAIRMAN: r"chu tich( uy ban nhan dan)? (tinh|thanh pho)",
     Role.RECORDS_CLERK: r"van thu( tinh| uy ban nhan dan tinh|$)",
@@ -206,7 +210,7 @@ def split_person_cell(text: str) -> PersonCell:
     """Separate a person's name from the form of address before it and the post after it."""
     courtesy = _COURTESY.match(text)
     honorific = _HONORIFICS.get((courtesy[1] or "").lower(), "") if courtesy else ""
-    text = text[courtesy.end() if courtesy else 0 :]
+    text = text[courtesy.end() if courtesy else 0 :].rstrip(";.")
     name, *rest = re.split(r" ?[,;\n] ?| [-–] ", text, maxsplit=1)
     post = re.sub(r"(?i)^\W*chức vụ:? ", "", rest[0]) if rest else ""
     if is_post(post) and " " in name:
@@ -223,7 +227,7 @@ _SUBJECTS = {
     SubjectKind.HOUSEHOLD: r"hộ|gia đình",
     SubjectKind.ENTERPRISE: r"(tổng )?công ty|cty|doanh nghiệp|hợp tác xã|htx|tập đoàn",
     SubjectKind.COLLECTIVE: (
-        r"tập thể|phòng|khoa|ban|tổ|đội|trạm|chi (cục|bộ|đoàn|hội|nhánh)|hạt|bộ phận|công đoàn|thôn"
+        r"tập thể|cơ sở|phòng|khoa|ban|tổ|đội|trạm|chi (cục|bộ|đoàn|hội|nhánh)|hạt|bộ phận|công đoàn|thôn"
         r"|(cán bộ|nhân dân)(,| và)|đảng bộ|ủy ban|uỷ ban|ubnd|hđnd|quỹ|câu lạc bộ|nhà (văn|khách)"
     ),
 }
@@ -246,7 +250,7 @@ def is_unit_name(text: str) -> bool:
 
 _KIND_LABEL = re.compile(
     r"((phan|muc) \w+ )?((ds|danh sach|cac|doi voi|ve|khen thuong|\d+) )*(?P<kind>tap the|ca nhan|ho gia dinh)"
-    r"(?P<rest>( (\d+|gom|co|de nghi|duoc)\b.*)?)"
+    r"( (\d+|gom|co \d+|de nghi|duoc)\b.*)?"
 )
 _LABELLED_KINDS = {"tap the": "collective", "ca nhan": "individual", "ho gia dinh": "household"}
 
@@ -260,11 +264,14 @@ def read_subject_kind_label(label: str) -> str:
 # --- blocs ---
 
 
+def _fold_bloc_words(text: str) -> str:
+    """Fold a text, keeping “trường” (school) apart from “trưởng” (leader)."""
+    return _fold(text.casefold().replace("trường", "school"))
+
+
 def read_bloc_label(label: str) -> str:
     """Return the bloc's name from a group label such as “KHỐI CÁC SỞ (05 đơn vị)”."""
-    if not re.match(
-        r"(khoi|cum) (?!cong nghiep|pho\b|truong($| [^h]))|khoi truong hoc", _fold(label)
-    ):
+    if not re.match(r"(khoi|cum) (?!(cong nghiep|pho|truong)\b)", _fold_bloc_words(label)):
         return ""
     name = re.sub(r"(?i)[ :,(–-]+(gồm |có )*\d+ (đơn vị|thành viên).*", "", " ".join(label.split()))
     return fix_all_caps(name.rstrip(":. "))
@@ -273,7 +280,7 @@ def read_bloc_label(label: str) -> str:
 def guess_bloc_position(text: str) -> str:
     """Guess `leader` or `deputy` from a remark such as “Cụm phó năm 2026”."""
     positions = {
-        "deputy": r"(don vi )?((khoi|cum) pho|pho( truong)?( khoi| cum|$))",
-        "leader": r"(don vi )?((khoi|cum) truong|truong( khoi| cum|$))",
+        "deputy": r"(don vi )?((khoi|cum) pho|pho( truong)?( khoi| cum|$)|kp$)",
+        "leader": r"(don vi )?((khoi|cum) truong|truong( khoi| cum|$)|kt$)",
     }
-    return _find_first(positions, _fold(text))
+    return _find_first(positions, _fold_bloc_words(text))

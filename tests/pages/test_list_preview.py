@@ -84,15 +84,25 @@ async def test_the_api_previews_and_imports_with_a_mapping(without_engine, sqlit
     assert code(await officer.act("/lists/people/preview", body)) == (404, "unknown")
 
 
+async def test_a_bloc_that_only_heads_a_group_is_named_and_not_added(without_engine):
+    admin = await program(without_engine, "quan-tri")
+    body = {"pasted": "STT\tTên đơn vị\nI\tKhối phía Bắc\t01 đơn vị\n1\tUBND xã Nà Pán"}
+    preview = (await admin.act("/lists/units/preview", body)).json()
+    changes = [(change["label"][:15], change["names"]) for change in preview["changes"]]
+    assert changes == [("Add 1 unit", "UBND xã Nà Pán"), ("Blocs not added", "Khối phía Bắc")]
+    assert preview["is_ready"]
+
+
 async def test_answers_given_once_complete_all_proposals(clerk, told):
     officer = await program(clerk, UNIT)
     rows = ["HÀ VĂN BA\tĐầu bếp\tBan A", "HÀ VĂN BA\tĐầu bếp\tBan B"]
+    rows += ["Tổ bếp\t\tBan A", "Tổ bếp\t\tBan B"]
     body = {"pasted": "\n".join(["Đề nghị tặng Giấy khen", "Họ tên\tChức vụ\tĐơn vị", *rows])}
     preview = (await officer.act("/lists/proposals/preview", body)).json()
     asked = {
         (one["field"], one["text"], one["rows"]) for one in preview["questions"] if not one["guess"]
     }
-    assert asked == {("occupation", "Đầu bếp", 2), ("summary", "", 2)}
+    assert asked == {("occupation", "Đầu bếp", 2), ("summary", "", 4)}
     answers = {"occupation": {"Đầu bếp": "worker"}, "summary": {"": "Nấu ăn ngon"}}
     body["mapping"] = {"answers": answers, "fix_capitals": True}
     assert code(await officer.act("/lists/proposals", body)) == (422, "dossier_incomplete")
@@ -101,9 +111,14 @@ async def test_answers_given_once_complete_all_proposals(clerk, told):
     preview = (await officer.act("/lists/proposals/preview", body)).json()
     body["dossier"] = [paper | {"kind": kind} for kind in preview["missing_papers"]]
     first, second = [(await officer.act("/lists/proposals", body, key="once")).json() for _ in "12"]
-    assert (len(first["done"]), first, len(told.keys)) == (2, second, 2)
+    assert (len(first["done"]), first, len(told.keys)) == (4, second, 4)
     assert await officer.read(f"/list-imports/{first['id']}") == first
-    assert sorted(told.sent) == ["Hà Văn Ba (Ban A)", "Hà Văn Ba (Ban B)"]
+    assert sorted(told.sent) == [
+        "Hà Văn Ba (Ban A)",
+        "Hà Văn Ba (Ban B)",
+        "Tổ bếp, Ban A",
+        "Tổ bếp, Ban B",
+    ]
 
 
 async def test_a_file_that_was_read_without_its_formatting_says_so(without_engine):

@@ -83,6 +83,8 @@ class ListOutcome:
     """The number of rows that change nothing."""
     doubts: list[AmbiguousName] = field(default_factory=list)
     faults: list[CellError] = field(default_factory=list)
+    skipped_blocs: list[str] = field(default_factory=list)
+    """New blocs that are only named in group rows, without leaders."""
 
 
 SAME_AS = "same_as"
@@ -220,6 +222,8 @@ def describe_import_steps(ctx: ImportContext, outcome: ListOutcome) -> Iterator[
             by_kind.setdefault(step.kind, []).extend(sure)
     for kind, names in by_kind.items():
         yield ctx.say(f"list_step.{kind}", count=len(names)), _shorten(ctx, names, MAX_NAMES_SHOWN)
+    if outcome.skipped_blocs:
+        yield ctx.say("list.skipped_blocs"), "; ".join(outcome.skipped_blocs)
     if outcome.known or not by_kind:
         yield ctx.say("list_step.known"), str(outcome.known)
 

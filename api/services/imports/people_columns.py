@@ -72,6 +72,7 @@ def _list_columns(ctx: ImportContext) -> list[Column]:
             clues=Clues(
                 pattern="vai tro|(phan |nhom )?quyen|chuc (danh|vu) (trong )?hoi dong",
                 recognize=guess_role,
+                read_label=guess_role,
             ),
             asks_if_empty=True,
         ),
@@ -85,6 +86,7 @@ def _list_columns(ctx: ImportContext) -> list[Column]:
                 pattern="(ten )?(don vi|co quan)|noi cong tac",
                 # A name in capitals is the letterhead of whoever wrote the list.
                 read_label=lambda label: "" if label.isupper() else known.find(label),
+                spans_rows=True,
             ),
             asks_if_empty=True,
         ),

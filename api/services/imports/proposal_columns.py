@@ -120,7 +120,8 @@ def list_proposal_columns(
             24,
             also_headed=("Đơn vị công tác", "Nơi công tác"),
             clues=Clues(
-                "(ten |thuoc )?(don vi|co quan)(?! tinh)|dia chi|noi (o|lam)|phong ban|khoa"
+                "(ten |thuoc )?(don vi|co quan)(?! tinh)|dia chi|noi (o|lam)|phong ban|khoa",
+                spans_rows=True,
             ),
         ),
         Column("nationality", ctx.say("field.nationality"), 24),

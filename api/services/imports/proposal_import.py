@@ -42,7 +42,7 @@ from suyton.domain.nomination.requests import Propose
 from suyton.domain.record.keeping import Subject
 from suyton.domain.record.record import Answer
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.terms import CommendationKind
+from suyton.domain.rules.terms import NEVER_THE_UNIT, CommendationKind
 
 ACT = "propose"
 LIST = "proposal_list"
@@ -199,7 +199,10 @@ def _distinguish_namesakes(rows: Sequence[ListEntry]) -> Iterator[ListEntry]:
         name, address = row.values["subject_name"], row.values["address"]
         if address and name and len(workplaces[canonicalize_name(name)]) > 1:
             suffix = " ".join(re.sub("[()]", "", address).split())
-            yield replace(row, values={**row.values, "subject_name": f"{name} ({suffix})"})
+            changed = {"subject_name": f"{name} ({suffix})"}
+            if row.values["subject_kind"] not in NEVER_THE_UNIT:  # papers print its name in full
+                changed = {"subject_name": f"{name}, {address}", "address": ""}
+            yield replace(row, values={**row.values, **changed})
         else:
             yield row
 

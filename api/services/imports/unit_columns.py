@@ -1,13 +1,14 @@
 """The columns of a list of units, and the ways in which offices write them."""
 
 import re
+from collections.abc import Iterator
 from functools import partial
 
 from api.services.imports.context import ImportContext
 from suyton.adapters.spreadsheets.choice_lists import Column, FindCode, ListFormat
-from suyton.adapters.spreadsheets.headings import Clues, fold_words
+from suyton.adapters.spreadsheets.headings import Clues, fold_words, strip_bullet
 from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping
-from suyton.domain.names import fix_all_caps
+from suyton.domain.names import fix_all_caps, is_same_name
 from suyton.domain.office_phrases import guess_bloc_position, is_unit_name, read_bloc_label
 from suyton.domain.rules.terms import UnitKind
 from suyton.wording import Language
@@ -20,7 +21,12 @@ def list_template_columns(ctx: ImportContext) -> list[Column]:
 
 
 def build_unit_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
-    return ListFormat(_list_columns(ctx, *ctx.languages), partial(_refine, mapping))
+    leaders = [
+        Column(LEADER, ctx.say("page.bloc_page.leader"), also_headed=("Trưởng khối", "Cụm trưởng")),
+        Column(DEPUTY, ctx.say("page.bloc_page.deputy"), also_headed=("Phó khối", "Cụm phó")),
+    ]
+    columns = [*_list_columns(ctx, *ctx.languages), *leaders]
+    return ListFormat(columns, partial(_refine, mapping), expand=_split_members)
 
 
 def _list_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
@@ -41,7 +47,7 @@ def _list_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
             is_needed=True,
             also_headed=("Tên đơn vị", "Cơ quan, đơn vị", "Tên cơ quan, đơn vị", "Đơn vị", "Unit"),
             clues=Clues(
-                pattern="ten (cac )?(co quan|don vi)|(cac )?don vi (thanh vien|dia phuong|trong)",
+                pattern="ten (cac )?(co quan|don vi)|(ten )?(khoi|cum).* don vi|(cac )?don vi (thanh vien|dia phuong|trong)",
                 fallbacks=("ten|co quan|(cac )?thanh vien( khoi)?|ten goi",),
                 recognize=is_unit_name,
             ),
@@ -60,6 +66,7 @@ def _list_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
                 pattern="(thuoc |ten )?(khoi|cum)(?! (truong|pho))",
                 recognize=read_bloc_label,
                 read_label=read_bloc_label,
+                spans_rows=True,
             ),
         ),
         Column(
@@ -78,6 +85,32 @@ def _list_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
         ),
         Column("kind", ctx.say("page.unit_page.kind"), 30, kinds, also_headed=("Loại",)),
     ]
+
+
+def _split_members(texts: dict[str, str]) -> Iterator[dict[str, str]]:
+    """Divide a row that lists a whole bloc, with its leaders in columns of their own."""
+    leaders = {texts.pop(place).replace("\n", " "): place for place in (LEADER, DEPUTY)}
+    leaders.pop("", None)
+    names = _split_names(texts["name"]) if texts["bloc"] else [texts["name"]]
+    if len(names) > 1:
+        names += [one for one in leaders if not any(is_same_name(one, name) for name in names)]
+    for name in names:
+        place = next((leaders[one] for one in leaders if is_same_name(one, name)), texts["place"])
+        yield texts | {"name": name, "place": place}
+
+
+def _split_names(text: str) -> list[str]:
+    """Split at semicolons, and at the line breaks where another name begins."""
+    names: list[str] = []
+    for part in filter(None, text.split(";")):
+        first, *lines = part.strip().split("\n")
+        names.append(strip_bullet(first))
+        for line in lines:
+            if strip_bullet(line) != line or is_unit_name(line):
+                names.append(strip_bullet(line))
+            else:
+                names[-1] += f"\n{line}"
+    return [name.rstrip(".,") for name in names] if len(names) > 1 else [text]
 
 
 _REMARK = re.compile(r"(.+?)(?: ?\(| [-–] |[,:\n] ?)([^,:(–-]+?)\)?\.?", re.DOTALL)

@@ -79,9 +79,13 @@ def plan_units_import(
             members[blocs.find_code(bloc)][unit_id] = row
         elif row.values["place"]:
             outcome.faults.append(row.fault("bloc", "cell_fault.bloc_missing"))
-    for bloc_id, joined in members.items():
-        if bloc_id not in ctx.names.blocs:
-            row = next(iter(joined.values()))
+    for bloc_id, joined in list(members.items()):
+        row = next(iter(joined.values()))
+        is_heading = "bloc" in row.lacking and not any(r.values["place"] for r in joined.values())
+        if bloc_id not in ctx.names.blocs and is_heading:  # a new bloc needs its leaders
+            outcome.skipped_blocs.append(row.values["bloc"])
+            del members[bloc_id]
+        elif bloc_id not in ctx.names.blocs:
             outcome.faults += find_capitals(row, "bloc")
             outcome.faults += find_unprintable(ctx, row, "bloc")
             found = partial(ctx.acts.units.create_bloc, ctx.actor, name=row.values["bloc"])

@@ -3,13 +3,20 @@
 A text that is no choice becomes one question, however many rows have it.
 """
 
-import re
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, cached_property
+from itertools import islice
 from typing import BinaryIO
 
-from suyton.adapters.spreadsheets.headings import Clues, Heading, list_column_keys, read_tick
+from suyton.adapters.spreadsheets.cells import FileUnusable
+from suyton.adapters.spreadsheets.headings import (
+    Clues,
+    Heading,
+    list_column_keys,
+    read_tick,
+    strip_bullet,
+)
 from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping, SavedMapping
 from suyton.adapters.spreadsheets.row_kinds import has_row_number
 from suyton.adapters.spreadsheets.sheet_reading import CellError
@@ -17,6 +24,9 @@ from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tab
 from suyton.adapters.spreadsheets.workbook import place, read_worksheets
 from suyton.domain.names import tidy
 from suyton.domain.short_forms import canonicalize_award_name, index_name_variants
+
+ENTRIES_PER_ROW, MAX_EXTRA_ENTRIES = 3, 2000
+"""One cell can name many awards or units. These keep the work proportional to the rows."""
 
 RENAMED = {
     "Người kiểm tra": "Cán bộ kiểm tra, giám sát",
@@ -86,6 +96,8 @@ class ListFormat:
     """Moves texts between the fields of an entry, and removes the fields that do not apply."""
     is_unused: Callable[[Mapping[str, str], Collection[str]], bool] | None = None
     """Returns whether a row was left unfilled, given its texts and the fields that have columns."""
+    expand: Callable[[dict[str, str]], Iterable[dict[str, str]]] = lambda texts: [texts]
+    """Divides the texts of a row that names several into the texts of one entry each."""
 
 
 @dataclass(frozen=True)
@@ -158,12 +170,12 @@ def read_list(
     reader = _EntryReader(list_format, mapping, saved)
     headings = list(reader.headings.values())
     tables = find_tables(read_worksheets(content), headings, mapping.tables, saved.columns)
-    entries = [entry for table in tables if table.is_read for entry in reader.read_table(table)]
+    most = MAX_EXTRA_ENTRIES + ENTRIES_PER_ROW * sum(len(table.rows) for table in tables)
+    found = (entry for table in tables if table.is_read for entry in reader.read_table(table))
+    entries = list(islice(found, most + 1))
+    if len(entries) > most:
+        raise FileUnusable("too_many", most=str(most))
     return FilledList(tuple(entries), tuple(tables), tuple(reader.questions.values()))
-
-
-_NUMBERED = re.compile(r"^(\d{1,3}[.)/]|[-+•]) ")
-"""A number or a bullet in front of a name."""
 
 
 class _EntryReader:
@@ -230,11 +242,12 @@ class _EntryReader:
             variants = [
                 ({self._repeated: text}, {self._repeated: cell}) for text, cell in repeats.items()
             ]
-            entries = [
-                self._build_entry(above | text, replace(blank, places={**blank.places, **cell}))
-                for text, cell in variants or [({}, {})]
-            ]
-            yield from filter(None, entries)
+            for text, cell in variants or [({}, {})]:
+                placed = replace(blank, places={**blank.places, **cell})
+                entries = (
+                    self._build_entry(one, placed) for one in self._format.expand(above | text)
+                )
+                yield from filter(None, entries)
 
     def _read_cells(
         self, table: Table, row: SheetRow, lacking: Mapping[str, str]
@@ -263,7 +276,7 @@ class _EntryReader:
         for name, text in row.inherited.items():
             if name in lacking or not (texts[name] or self._columns[name].is_needed):
                 texts[name] = text
-        texts[self._name] = _NUMBERED.sub("", texts[self._name])
+        texts[self._name] = strip_bullet(texts[self._name])
         # Errors about a column that the table lacks point at the row's name.
         first = places.get(self._name) or place(table.sheet, min(row.cells), row.number)
         origin = table.mapping.table, row.number

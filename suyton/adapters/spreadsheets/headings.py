@@ -28,6 +28,8 @@ class Clues:
     """Returns whether a cell's text is typical of the field."""
     read_label: Callable[[str], str] | None = None
     """Returns the value that a title or a group row gives to the rows below it, or ""."""
+    spans_rows: bool = False
+    """Whether a value left of the name may be written only in the first row of its group."""
     split: Callable[[str], Sequence[str]] | None = None
     """Splits a cell into its values, if a row may have several. Each makes an entry of its own."""
 
@@ -75,6 +77,11 @@ def fold_words(text: str) -> str:
     return " ".join(re.findall(r"\w+", fold_for_search(re.sub(r"\(.*?\)", " ", start))))
 
 
+def strip_bullet(text: str) -> str:
+    """Remove a number or a bullet from the beginning of a name."""
+    return re.sub(r"^(\d{1,3}[.)/]|[-–+•]) ", "", text)
+
+
 def is_number_heading(text: str) -> bool:
     return fold_words(text) in {"tt", "stt", "so tt", "so thu tu", "thu tu", "no"}
 
@@ -103,6 +110,7 @@ class HeaderReader:
         self._rows, self._headings, self._saved = page.rows, headings, saved
         self._name = get_name_heading(headings)
         self._name_words = set(map(fold_words, self._name.words))
+        self._any_heading = re.compile("|".join(map(_build_prefilter, headings)))
         self._merged: dict[int, list[Merged]] = {}
         for area in page.merged:
             self._merged.setdefault(area[0], []).append(area)
@@ -132,21 +140,32 @@ class HeaderReader:
         return Header(first, last, texts, self._match(texts))
 
     def _find_last_row(self, first: int) -> int:
-        upper, lower = self._rows.get(first, {}), self._rows.get(first + 1, {})
-        if len(upper) < 2:
+        if len(self._rows.get(first, {})) < 2:
             return first
-        bottom = max((area[2] for area in self._merged.get(first, ())), default=first)
-        if bottom > first:
-            return min(bottom, first + MAX_HEADER_ROWS - 1)
-        # Pasted cells and CSV have lost their merges: a spanning heading leaves a gap beside it.
-        if len(lower) < 2 or min(lower) <= min(upper) or lower.keys() <= upper.keys():
-            return first
-        fields = self._match(self._read_texts(first, first))
-        has_name = any(
-            fields.get(column) == self._name.id and not _matches(self._name.clues.parts, cell.text)
+        lowest = first + MAX_HEADER_ROWS - 1
+        last = min(max((area[2] for area in self._merged.get(first, ())), default=first), lowest)
+        while last < lowest and self._is_subheading(first, last + 1):
+            last += 1
+        return last
+
+    def _is_subheading(self, first: int, number: int) -> bool:
+        """Return whether a row divides headings that span columns without being merged.
+
+        Pasted cells and CSV have lost their merges: a spanning heading leaves a gap beside it.
+        """
+        lower = self._rows.get(number, {})
+        filled = {column for above in range(first, number) for column in self._rows.get(above, {})}
+        if len(lower) < 2 or min(lower) <= min(filled) or lower.keys() <= filled:
+            return False
+        fields = self._match(self._read_texts(first, number - 1))
+        return not any(
+            cell.text.strip().lower() == "x"
+            or (
+                fields.get(column) == self._name.id
+                and not _matches(self._name.clues.parts, cell.text)
+            )
             for column, cell in lower.items()
         )
-        return first if has_name else first + 1
 
     def _read_texts(self, first: int, last: int) -> dict[int, tuple[str, ...]]:
         texts: dict[int, tuple[str, ...]] = {}
@@ -156,8 +175,9 @@ class HeaderReader:
             for _, left, _, right in self._merged.get(number, ()):
                 if left in row:
                     own |= dict.fromkeys(range(left, min(right, left + 100) + 1), own[left])
-            for column in sorted(self._rows.get(number + 1, {}) if number < last else ()):
-                if column not in own and column not in texts and column - 1 in own:
+            below = {c for lower in range(number + 1, last + 1) for c in self._rows.get(lower, {})}
+            for column in sorted(below - own.keys()):
+                if column - 1 in own and texts.get(column) == texts.get(column - 1):
                     own[column] = own[column - 1]
             for column, text in own.items():
                 texts[column] = (*texts.get(column, ()), text)
@@ -166,12 +186,13 @@ class HeaderReader:
     def _match(self, texts: Mapping[int, tuple[str, ...]]) -> dict[int, str]:
         """Give each column the field that its heading fits best."""
         ids = {IGNORED, *(heading.id for heading in self._headings)}
-        keys = list_column_keys(texts).items()
+        keys = list_column_keys(texts if self._saved else {}).items()
         fields = {column: self._saved[key] for column, key in keys if self._saved.get(key) in ids}
+        likely = [c for c in texts if any(self._any_heading.match(fold_words(t)) for t in texts[c])]
         ranked = sorted(
             (rank, position, column)
             for position, heading in enumerate(self._headings)
-            for column in texts
+            for column in likely
             if (rank := min(_rank_heading(heading, texts[column]), default=None))
         )
         for _, position, column in ranked:
@@ -193,6 +214,12 @@ def _matches(pattern: str, text: str) -> bool:
     return bool(pattern and re.fullmatch(pattern, fold_words(text)))
 
 
+def _build_prefilter(heading: Heading) -> str:
+    """Build a pattern that matches at least the beginning of every text that fits a field."""
+    patterns = (*map(fold_words, heading.words), heading.clues.pattern, heading.clues.parts)
+    return "|".join(rf"(?:{pattern})\b" for pattern in patterns if pattern)
+
+
 def _rank_heading(heading: Heading, texts: Sequence[str]) -> Iterator[tuple[int, int, int]]:
     """Yield a rank for each way in which a column's headings fit a field. Lower is better."""
     known = list(map(fold_words, heading.words))
@@ -200,7 +227,9 @@ def _rank_heading(heading: Heading, texts: Sequence[str]) -> Iterator[tuple[int,
         for position, words in enumerate(known):
             if text == words:
                 yield height, 0, position
-            elif words.count(" ") > 1 and text.startswith(words):  # “Đơn vị” is not “Đơn vị tính”
+            elif words.count(" ") > 1 and text.startswith(
+                f"{words} "
+            ):  # “Đơn vị” is not “Đơn vị tính”
                 yield height, 1, position
         if _matches(heading.clues.parts, text):
             yield height, 0, len(known)
@@ -257,6 +286,8 @@ def guess_columns(
 
 def _is_ticked(heading: Heading, texts: Sequence[str], cells: Sequence[str]) -> bool:
     """Return whether a column has a value of the field as its heading, and ticks as its cells."""
+    if any(map(is_number_heading, texts)):  # “TT” is also short for “tập thể”
+        return False
     ticks = sum(bool(_TICK.fullmatch(cell) or _NO_TICK.fullmatch(cell)) for cell in cells)
     names = (*texts[-2:], " ".join(texts[-2:]))
     return 2 * ticks > len(cells) and any(
@@ -305,7 +336,7 @@ def _find_by_cells(
         else:
             is_free = not words or heading.has_choices or heading.id == name
         if is_free and not _PAST.search(words):
-            shares[column] = sum(map(heading.recognizes, cells)) / len(cells)
+            shares[column] = sum(heading.recognizes(strip_bullet(c)) for c in cells) / len(cells)
     # Of equal columns, the name is the first; a proposed award follows those of earlier years.
     order = sorted(shares, reverse=heading.id != name)
     best = max(order, key=shares.__getitem__, default=0)

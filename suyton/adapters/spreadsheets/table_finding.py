@@ -213,7 +213,7 @@ class _TableFinder:
     def _read_top_row(self, number: int, header: Header) -> SheetRow:
         """Read a row of the header, or a title above it."""
         row = self._page.rows[number]
-        if number >= header.first_row:
+        if number >= header.first_row and (header.fields or len(row) > 1):
             return SheetRow(number, row, "heading", self._groups.values)
         if group := read_group(row, self._headings, max(row) + 1):
             self._groups.open(group)
@@ -221,9 +221,8 @@ class _TableFinder:
 
     def _read_body(self, numbers: Sequence[int], columns: Mapping[int, str]) -> Iterator[SheetRow]:
         classifier = RowClassifier(self._page, self._headings, columns)
-        # A value left of the name is often written only in the first row of its group.
-        labelled = {heading.id for heading in self._headings if heading.clues.read_label}
-        carried = [c for c in columns if c < classifier.name_column and columns[c] in labelled]
+        spanning = {heading.id for heading in self._headings if heading.clues.spans_rows}
+        carried = [c for c in columns if c < classifier.name_column and columns[c] in spanning]
         above: Row = {}
         reason = "heading"
         for number in numbers:

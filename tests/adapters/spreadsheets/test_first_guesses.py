@@ -9,6 +9,7 @@ from openpyxl.styles import Font
 from api.services.imports.people_columns import build_people_format
 from api.services.imports.proposal_columns import build_proposal_format
 from api.services.imports.unit_columns import build_unit_format
+from suyton.adapters.spreadsheets.cells import FileUnusable
 from suyton.adapters.spreadsheets.choice_lists import read_list
 from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping
 from suyton.domain.authority import Role
@@ -117,6 +118,19 @@ AWARD_LISTS = {
         1|2|3|4|5
         1|Nông Thị Huệ|x
         2|Ma Văn Khải|X|x""",
+    "ticks under three rows of headings": """
+        STT|Họ và tên|Đề nghị|||Ghi chú
+        ||Danh hiệu thi đua||Hình thức khen thưởng
+        ||LĐTT|CSTĐ cơ sở|Giấy khen
+        1|Nông Thị Huệ|x
+        2|Ma Văn Khải|x|x""",
+    "lines of a letter": """
+        Danh sách khen thưởng
+        1. Danh hiệu Lao động tiên tiến
+        - Bà Nông Thị Huệ, Chuyên viên;
+        - Ông Ma Văn Khải - Trưởng phòng.
+        2. Danh hiệu Chiến sỹ TĐCS
+        - Ông Ma Văn Khải.""",
     "ticks under one row": """
         STT|Họ và tên|LĐTT|CSTĐCS
         1|Nông Thị Huệ|x|-
@@ -221,6 +235,13 @@ def test_groups_and_names_tell_collectives_from_people():
     ]
 
 
+def test_a_short_list_is_not_mistaken_for_ticks_or_groups():
+    [row] = read("proposals", build("TT|Họ tên|Danh hiệu\n1|Lê Văn An|LĐTT")).rows
+    assert row.values["subject_kind"] == "individual"
+    filled = read("proposals", build("Đề nghị Giấy khen\nTT|Tên tập thể\n1|Tập thể cơ quan Sở"))
+    assert pick(filled, "subject_name") == ["Tập thể cơ quan Sở"]
+
+
 def test_a_group_does_not_inherit_the_award_of_the_one_before():
     text = (
         "STT|Họ tên\nI|Bằng khen\n1|Lê Văn An\nII|Thầy thuốc ưu tú\n1|Lê Văn Ba\nIII|Khác\n1|Lê Tư"
@@ -277,8 +298,11 @@ UNIT_LISTS = {
         I|KHỐI THI ĐUA PHÍA BẮC|02 đơn vị
         1|UBND xã Nà Pán|Khối trưởng
         2|UBND xã Pác Nghè""",
+    "a bloc in one row": """
+        STT|Khối thi đua|Khối trưởng|Thành viên
+        1|Khối thi đua Phía bắc|UBND xã Nà Pán|UBND xã Nà Pán; UBND xã Pác Nghè.""",
     "a numbered bloc": """
-        TT|Đơn vị
+        TT|Tên khối, đơn vị
         1|Khối thi đua Phía bắc (02 đơn vị)
         1.1|UBND xã Nà Pán (Khối trưởng)
         1.2|UBND xã Pác Nghè""",
@@ -307,6 +331,16 @@ def test_only_units_become_units(name):
         "UBND xã Nà Pán|Khối thi đua Phía bắc|leader",
         "UBND xã Pác Nghè|Khối thi đua Phía bắc|",
     ]
+
+
+def test_a_cell_cannot_become_thousands_of_entries():
+    with pytest.raises(FileUnusable, match="too_many"):
+        read("units", build("Tên đơn vị|Khối\n" + "A;" * 3000 + "|Khối B"))
+
+
+def test_a_bloc_of_schools_is_not_a_bloc_leader():
+    text = "STT|Tên đơn vị|Ghi chú\nI|Khối Trường THPT\n1|Trường A|Khối trường học"
+    assert pick(read("units", build(text)), "bloc place") == ["Khối Trường THPT|"]
 
 
 def test_a_role_and_its_unit_stand_in_one_column_or_in_two():
