@@ -54,6 +54,7 @@ THERE, MISSING = (
 )
 """What an address may name that not everyone may read."""
 KNOWN = {
+    "list_kind": "proposals",
     "unit_id": "ban-dan-toc",
     "bloc_id": "noi-chinh",
     "movement_id": "chuyen-doi-so-2026-2030",
@@ -78,7 +79,16 @@ KNOWN = {
     **dict.fromkeys(("fact_id", "hold_id", "consultation_id", "objection_id"), "1"),
 }
 """What everyone who has signed in may know of, or what tells nothing."""
-OWN = {"batch_id", "many_id", "link_id", "token_id", "key_id", "assignment_id", "subscription_id"}
+OWN = {
+    "batch_id",
+    "many_id",
+    "import_id",
+    "link_id",
+    "token_id",
+    "key_id",
+    "assignment_id",
+    "subscription_id",
+}
 """What belongs to one person, who alone has an address of it, to the Chairman or an administrator."""
 SECRETS = (CASE, "2024.vhxh.ban-dan-toc", "Thiếu xác nhận thuế")
 """Cases that are not decided, and why one was sent back."""

@@ -15,7 +15,7 @@ from api.services.imports.list_review import ListReview, confirm_list, review_li
 from api.services.imports.proposal_columns import list_proposal_columns
 from api.services.imports.proposal_import import (
     ACT,
-    LIST,
+    LIST_PAPER,
     BulkProposalOffer,
     SharedAchievement,
     find_offer,
@@ -77,8 +77,8 @@ def _review_form(
     shared: SharedAchievement,
     papers: tuple[DocumentReference, ...],
 ) -> ListReview:
-    dossier = tuple(paper for paper in papers if paper.kind != LIST)
-    source, mapping = read_list_form(form, papers, LIST)
+    dossier = tuple(paper for paper in papers if paper.kind != LIST_PAPER)
+    source, mapping = read_list_form(form, papers, LIST_PAPER)
     request = prepare_proposal_import(ctx.importer, offer, shared, dossier, source, mapping)
     return review_list(ctx.importer, request)
 

@@ -45,7 +45,7 @@ from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NEVER_THE_UNIT, CommendationKind
 
 ACT = "propose"
-LIST = "proposal_list"
+LIST_PAPER = "proposal_list"
 """The paper kind of the uploaded spreadsheet, which is not added to any dossier."""
 MAX_PROPOSALS = 500
 
@@ -131,7 +131,7 @@ class SharedAchievement:
 class ListedProposal:
     """A validated row: the candidature, its summary and its eligibility."""
 
-    wanted: Candidature
+    candidature: Candidature
     summary: str
     answer: Answer | None = None
     """Eligibility as of today; None if it was already proposed."""
@@ -141,7 +141,7 @@ class ListedProposal:
     @property
     def content_hash(self) -> str:
         """The hash by which a confirmation names the row that its preview showed."""
-        return sum_of(self.wanted, self.summary, self.answer)[:16]
+        return sum_of(self.candidature, self.summary, self.answer)[:16]
 
 
 def prepare_proposal_import(
@@ -161,7 +161,7 @@ def prepare_proposal_import(
             found = row.faults or [*find_invalid_texts(row)] or _read_row(ctx, offer, shared, row)
             if isinstance(found, list):
                 faults += found
-            elif listed.setdefault(found.wanted.nomination_id, found) is not found:
+            elif listed.setdefault(found.candidature.nomination_id, found) is not found:
                 faults.append(row.fault("subject_name", "fault.listed_twice"))
         new = {id_: proposal for id_, proposal in listed.items() if proposal.answer is not None}
         papers = _list_required_papers(offer, listed.values())
@@ -211,7 +211,7 @@ def _list_required_papers(
     offer: BulkProposalOffer, proposals: Iterable[ListedProposal]
 ) -> tuple[str, ...]:
     """List the kinds of paper that the proposals need; without any, those that all awards need."""
-    candidatures = (proposal.wanted for proposal in proposals)
+    candidatures = (proposal.candidature for proposal in proposals)
     required = (offer.awards[c.award_id].papers(offer.kind, c.ground_id) for c in candidatures)
     first, *others = (rule.papers(offer.kind) for rule in offer.awards.values())
     of_all = tuple(kind for kind in first if all(kind in papers for papers in others))
@@ -227,14 +227,14 @@ def _summarize(
         verdict = ctx.say("page.proposal_list.there")
         if proposal.answer is not None:
             verdict = " ".join((f"{ctx.term('answer', proposal.answer)}.", *proposal.findings))
-        award = ctx.term("award", proposal.wanted.award_id)
+        award = ctx.term("award", proposal.candidature.award_id)
         groups.setdefault((award, verdict), []).append(_get_nominee_name(ctx, proposal))
     for (award, verdict), names in sorted(groups.items()):
         yield f"{award} ({len(names)}): {verdict}", "; ".join(names)
 
 
 def _get_nominee_name(ctx: ImportContext, proposal: ListedProposal) -> str:
-    return proposal.wanted.subject_name or ctx.names.unit(proposal.wanted.unit_id)
+    return proposal.candidature.subject_name or ctx.names.unit(proposal.candidature.unit_id)
 
 
 def _read_row(
@@ -354,8 +354,8 @@ async def _start_proposals(
         return None
 
     async def propose(case_id: str, key: str) -> Receipt:
-        wanted, summary = new[case_id].wanted, new[case_id].summary
-        return await ctx.acts.openings.propose(ctx.actor, key, wanted, summary, dossier)
+        candidature, summary = new[case_id].candidature, new[case_id].summary
+        return await ctx.acts.openings.propose(ctx.actor, key, candidature, summary, dossier)
 
     await ctx.many_acts.begin(many, propose)
     return many
