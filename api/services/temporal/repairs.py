@@ -259,7 +259,7 @@ class Repairs:
         begun: set[str] = set()
         lists: dict[str, str] = {}
         for one in found:
-            log.warning("case.begins_anew", extra={"chain": one.chain, "gap": one.gap.value})
+            log.warning("workflow.restarting", extra={"chain": one.chain, "gap": one.gap.value})
             if one.run_id:
                 await self._end(one)
             if not one.registered:  # a database restore lost the whole case
@@ -276,7 +276,7 @@ class Repairs:
         """Terminate the inspected run, but not one started since."""
         handle = self._client.get_workflow_handle(one.chain, run_id=one.run_id)
         with suppress(NotRunning), missing_workflow():
-            await handle.terminate("begins anew from the register", rpc_timeout=RPC_LIMIT)
+            await handle.terminate("restarted from the database", rpc_timeout=RPC_LIMIT)
 
     async def _begin(self, chain: str, by: str) -> None:
         """Start the workflow from the database unless it runs, and make it resend its signals."""
