@@ -4,8 +4,8 @@ import json
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import asdict, dataclass
-from datetime import date, datetime
-from functools import cache, cached_property
+from datetime import datetime
+from functools import cache
 from hashlib import sha256
 from importlib.metadata import version
 from pathlib import Path
@@ -14,15 +14,12 @@ from urllib.parse import quote, unquote, urlencode
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from jinja2.bccache import Bucket, FileSystemBytecodeCache
 
+from api.services.queries.display_names import DisplayNames
 from api.services.queries.explanations import DeadlineSources
-from suyton.adapters.persistence.accounts import Accounts
-from suyton.adapters.persistence.register_queries import RegisterQueries
-from suyton.domain.authority import BLOC_ROLES, Role
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentReference
 from suyton.domain.rules.terms import Citation
 from suyton.domain.task import Task
-from suyton.domain.units.organisation import Bloc, Province, UnitHistories
 
 TEMPLATES = Path(__file__).parents[1] / "templates"
 STATIC = Path(__file__).parents[1] / "static"
@@ -137,84 +134,6 @@ def build_task_url(task: Task) -> str:
 def build_paper_download_url(paper: DocumentReference) -> str:
     query = urlencode({"name": paper.name}) if paper.name else ""
     return f"/papers/{paper.sha256}" + (f"?{query}" if query else "")
-
-
-class DisplayNames:
-    """Cached display names of units, blocs, bodies and people. Unknown ids are shown as is."""
-
-    def __init__(self, records: RegisterQueries, accounts: Accounts, today: date) -> None:
-        self._records = records
-        self._accounts = accounts
-        self._today = today
-
-    @cached_property
-    def unit_histories(self) -> UnitHistories:
-        return self._records.get_unit_histories()
-
-    @cached_property
-    def unit_names_by_id(self) -> dict[str, str]:
-        """Current names; a unit that has ended keeps its last name."""
-        every = self.unit_histories.by_id.values()
-        return {unit.unit_id: unit.name_on(self._today) for unit in every}
-
-    @cached_property
-    def blocs_by_id(self) -> dict[str, Bloc]:
-        return {bloc.id: bloc for bloc in self._records.list_blocs()}
-
-    @cached_property
-    def provinces_by_id(self) -> dict[str, Province]:
-        return {province.id: province for province in self._records.list_provinces()}
-
-    def get_unit_name(self, unit_id: str) -> str:
-        return self.unit_names_by_id.get(unit_id, unit_id)
-
-    def get_unit_short_name(self, unit_id: str) -> str:
-        """Return the unit's short name, or its full name if it has none."""
-        unit = self.unit_histories.by_id.get(unit_id)
-        return (unit.short_name_on(self._today) if unit else "") or self.get_unit_name(unit_id)
-
-    def list_unit_options(self, unit_ids: Iterable[str]) -> list[tuple[str, str]]:
-        return [(unit_id, self.get_unit_name(unit_id)) for unit_id in unit_ids]
-
-    def join_unit_names(self, unit_ids: Iterable[str]) -> str:
-        return ", ".join(map(self.get_unit_name, unit_ids))
-
-    def is_unit_active(self, unit_id: str) -> bool:
-        """Return whether the unit is active; an unknown id counts as active."""
-        unit = self.unit_histories.by_id.get(unit_id)
-        return unit is None or unit.is_active_on(self._today)
-
-    def get_current_or_successor_name(self, unit_id: str) -> str:
-        if unit_id not in self.unit_names_by_id:
-            return unit_id
-        return self.unit_histories.get_printed_name(unit_id, self._today)
-
-    def get_bloc_name(self, bloc_id: str) -> str:
-        return self.blocs_by_id[bloc_id].name if bloc_id in self.blocs_by_id else bloc_id
-
-    def get_role_scope_name(self, role: str, scope_id: str) -> str:
-        if role in {Role.UNIT_OFFICER, Role.AGENCY_OFFICER}:
-            return self.get_unit_name(scope_id)
-        if role in BLOC_ROLES:
-            bloc_id, _, year = scope_id.partition("/")
-            return f"{self.get_bloc_name(bloc_id)}, {year}" if year else self.get_bloc_name(bloc_id)
-        if scope_id.startswith("sitting:"):
-            return self._records.get_sitting(scope_id.removeprefix("sitting:")).council_name
-        return self._body_names_by_id.get(scope_id) or self.names_by_account_id.get(scope_id, scope_id)
-
-    @cached_property
-    def names_by_account_id(self) -> dict[str, str]:
-        return self._accounts.list_names_by_id()
-
-    @cached_property
-    def _body_names_by_id(self) -> dict[str, str]:
-        found: dict[str, str] = {}
-        for province in self.provinces_by_id.values():
-            found[province.id] = province.name
-            found[province.standing_body_id] = province.standing_body_name
-            if province.council_id:
-                found[province.council_id] = self._records.get_council(province.council_id).name
-        return found
 
 
 @dataclass(frozen=True)

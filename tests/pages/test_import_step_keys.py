@@ -5,10 +5,10 @@ from unittest.mock import create_autospec
 
 import pytest
 
-from api.pages.base.import_steps import ListStep
 from api.services.acts.dispatcher import Acts
 from api.services.acts.people import AccountActs
 from api.services.acts.units import UnitActs
+from api.services.imports.import_steps import ListStep
 
 YEAR = {"bloc_id": "b", "year": 2026, "leaders": ("u", "v"), "members": ("u", "v")}
 
@@ -26,5 +26,5 @@ YEAR = {"bloc_id": "b", "year": 2026, "leaders": ("u", "v"), "members": ("u", "v
 )
 async def test_an_import_step_keeps_its_released_key(what, method, arguments, released_key):
     act = create_autospec(method)  # refuses a keyword that the real method lacks
-    await ListStep(what, (), partial(act, "service", "actor", **arguments)).take("form")
+    await ListStep(what, (), partial(act, "service", "actor", **arguments)).consume_token("form")
     assert act.call_args.kwargs["key"] == f"form.{released_key}"

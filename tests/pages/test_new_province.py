@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 from openpyxl import load_workbook
 from playwright.async_api import Page
 
-from api.pages.admin.people_import import SEATS
+from api.services.imports.people_import import SEATS
 from suyton.adapters.persistence.database import Database
 from tests.fixtures.browser import window
 from tests.fixtures.service import running
@@ -51,10 +51,10 @@ async def send_list(admin: Hand, what: str, rows: Callable[[list[str]], list[lis
     form = admin.page.locator(f"form#enter_{what}")
     sent = {"name": f"{what}.xlsx", "mimeType": XLSX, "buffer": saved(workbook)}
     await form.locator("[type=file]").set_input_files(sent)  # type: ignore[arg-type]
-    await form.locator("button").click()
+    await form.locator("button").first.click()
     if seen:
         await admin.sees(*seen)
-        await admin.page.locator("form.last-look button.main").click()
+        await form.locator("button.main").click()
 
 
 def units(_: list[str]) -> list[list[str]]:

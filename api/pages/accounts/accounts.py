@@ -23,7 +23,7 @@ from api.pages.base.act_forms import (
 )
 from api.pages.base.context import AnyContext, PageContext, SignedIn
 from api.pages.base.form_handling import form_route, handle_submitted_form
-from api.pages.base.formatting import Options, sort_options_by_name
+from api.pages.base.formatting import Options
 from api.pages.base.forms import (
     AnyReceipt,
     FieldError,
@@ -65,7 +65,6 @@ from suyton.domain.person import (
     PersonAct,
     PersonStage,
     Relieve,
-    list_assignable_offices,
     parse_office,
     start_of_day,
 )
@@ -134,17 +133,8 @@ def _build_person_row(person: Person, at: datetime) -> PersonRow:
     return PersonRow(person, held, min(ends, default=None))
 
 
-def list_offices(ctx: PageContext) -> list[Office]:
-    """List the offices that can be assigned in the user's province, units sorted by name."""
-    province = ctx.name_lookup.provinces_by_id[ctx.get_staffed_province_id()]
-    units = sort_options_by_name(
-        ctx.name_lookup.list_unit_options(ctx.container.records.list_administered_units(province.id))
-    )
-    return list(list_assignable_offices(province, (one for one, _ in units if ctx.name_lookup.is_unit_active(one))))
-
-
 def _build_office_choices(ctx: PageContext) -> FormOptions:
-    given = [(str(one), ctx.format_office(one)) for one in list_offices(ctx)]
+    given = [(str(one), ctx.format_office(one)) for one in ctx.name_lookup.list_offices(ctx.get_staffed_province_id())]
     return FormOptions({"office": given}, hidden=["replaces"])
 
 

@@ -6,7 +6,6 @@ from datetime import UTC, datetime
 from functools import partial
 from typing import Any
 from urllib.parse import urlencode
-from uuid import NAMESPACE_URL, uuid5
 
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
@@ -26,6 +25,7 @@ from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.forms import Form, FormError, parse_count_or_none, to_safe_local_path
 from api.pages.base.grouping import group_by
+from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.visibility import may_read_nomination
 from api.web.middleware.body_limit import accepts_uploads
@@ -69,11 +69,6 @@ ACTS_WITH_OWN_PAGE = {"convene": "/sittings/new", "draft": "/decisions/new"}
 def build_bulk_act_url(act: str, back: str, ids: Sequence[str], **prefill: str) -> str:
     params = {"act": act, "back": back, **prefill, "nomination_id": ids}
     return f"/many?{urlencode(params, doseq=True)}"
-
-
-def derive_bulk_act_id(ctx: PageContext, key: str) -> str:
-    """Derive the id from the idempotency key, so that resubmitting the form is harmless."""
-    return uuid5(NAMESPACE_URL, update_id(ctx.actor.account_id, key)).hex
 
 
 @router.get("")
@@ -255,7 +250,7 @@ async def start_bulk_act(ctx: SignedIn, form: Form) -> BulkAct:
     if not ids:
         raise FormError("no_case_ticked")
     many = BulkAct(
-        id=derive_bulk_act_id(ctx, form.idempotency_key),
+        id=derive_bulk_act_id(ctx.actor.account_id, form.idempotency_key),
         account_id=ctx.actor.account_id,
         act=form.act_name,
         case_ids=ids,

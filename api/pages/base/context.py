@@ -34,6 +34,8 @@ from api.pages.base.forms import (
 )
 from api.pages.base.menu import REFERENCE_MENU, CountedBookmark, MenuItem, build_work_menu
 from api.pages.base.nomination_filter import parse_nomination_filter, parse_past_day
+from api.services.imports.context import ImportContext
+from api.services.queries.display_names import DisplayNames
 from api.services.queries.explanations import DeadlineSources
 from api.services.visibility import (
     check_visible,
@@ -49,7 +51,7 @@ from api.web.auth.identity import get_request_language, identify_browser
 from api.web.auth.passkeys import needs_passkey_check
 from api.web.container import Container, get_app_container
 from api.web.exemplars import get_visible_exemplar
-from api.web.templating import DisplayNames, build_case_url, parse_case_from_path
+from api.web.templating import build_case_url, parse_case_from_path
 from suyton.adapters.persistence.form_drafts import FormDraft
 from suyton.adapters.persistence.nomination_queries import NominationFilter, Visibility
 from suyton.adapters.persistence.personal import Bookmark, Sidebar
@@ -121,6 +123,11 @@ class PageContext(PageFormatter):
     @property
     def paper_numbering_year(self) -> int:
         return self.today.year
+
+    @cached_property
+    def importer(self) -> ImportContext:
+        """The context in which the user imports a list."""
+        return self.container.build_import_context(self.actor, self.now, self.language)
 
     @property
     def is_signed_in(self) -> bool:

@@ -9,7 +9,7 @@ from starlette.datastructures import QueryParams
 
 from api.pages.base.forms import find_choice, parse_year
 from api.schemas.fields import MAX_NOMINATIONS_PER_CASE, MAX_SEARCH_LENGTH
-from api.web.templating import DisplayNames
+from api.services.queries.display_names import DisplayNames
 from suyton.adapters.persistence.nomination_queries import CaseListRow, CaseOrder, NominationFilter, Visibility
 from suyton.adapters.persistence.transactions import Page
 from suyton.adapters.rules.yearly_tables import load_yearly_tables

@@ -20,10 +20,11 @@ from api.pages.base.grouping import group_by
 from api.pages.base.nomination_filter import OPEN_STATIONS, STAGES_BY_STATION, parse_sort_order
 from api.pages.decisions.signing_options import build_print_url, build_signing_options
 from api.pages.nominations.nomination_list import PAGE_SIZE, list_allowed_bulk_acts
-from api.pages.rounds.rounds import can_unit_still_propose, find_case_rulebook, list_own_member_units
+from api.pages.rounds.rounds import find_case_rulebook, list_own_member_units
 from api.pages.sittings import list_convenable_provinces
 from api.services.papers.of_decisions import add_expected_prizes
 from api.services.queries.explanations import judge_eligibility_for_reader
+from api.services.queries.open_awards import can_unit_still_propose
 from api.services.visibility import check_visible, may_read_nomination, may_read_unit_data
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.decision_queries import DecisionFilter, DecisionLine

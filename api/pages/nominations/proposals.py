@@ -3,7 +3,6 @@
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from itertools import product
 from typing import Any
 from urllib.parse import urlencode
 
@@ -22,20 +21,18 @@ from api.pages.base.forms import (
     FormErrors,
     RedisplayedForm,
     Review,
-    check_not_all_caps,
-    find_choice,
     parse_year,
     read_all_fields,
     read_posted_form,
 )
 from api.pages.base.reviews import require_review_confirmed
-from api.pages.rounds.rounds import can_unit_still_propose
 from api.services.acts.openings import build_initial_nomination, choose_nomination_rulebook
 from api.services.acts.printable_text import check_printable
-from api.services.acts.proposal_defaults import resolve_subject_by_name
 from api.services.papers.of_nominations import NominationPaper, render_unsent_paper
 from api.services.papers.sources import Ending, Reader
 from api.services.queries.explanations import EligibilityShown, build_eligibility_response, judge_eligibility_for_reader
+from api.services.queries.open_awards import AwardOpening, can_unit_still_propose, list_award_openings, list_unit_awards
+from api.services.typed_proposals import fill_candidature, lacks_occupation, lacks_state_order, suggest_spelling
 from api.services.visibility import check_visible, may_read_unit_data
 from api.web.files import send_paper
 from api.web.middleware.body_limit import accepts_uploads
@@ -50,18 +47,16 @@ from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
     check_candidature_dates,
-    resolve_achievement,
     resolve_candidature_route,
 )
 from suyton.domain.nomination.nomination import build_nomination_id, check_dossier_complete
-from suyton.domain.nomination.particulars import Honorific, Particulars, requires_state_order
+from suyton.domain.nomination.particulars import Honorific, requires_state_order
 from suyton.domain.nomination.requests import Propose
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.record import Initiative
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Ground, Occupation, Station, SubjectKind
-from suyton.domain.units.kinds import is_award_open_to_kind
 from suyton.domain.units.organisation import Province
 
 router = create_page_router()
@@ -73,15 +68,8 @@ DownloadLinks = Sequence[tuple[str, str]]
 # --- open awards ---
 
 
-@dataclass(frozen=True)
-class OpenAwards:
+class OpenAwards(AwardOpening):
     """Awards that a unit may propose now, in its bloc's round or at any time of year."""
-
-    unit_id: str
-    year: int
-    kind: CommendationKind
-    awards: tuple[AwardRule, ...]
-    round: BlocRound | None = None
 
     def build_form_url(self, award_id: str) -> str:
         return build_proposal_form_url(self.round, Candidature(self.unit_id, award_id, self.year, kind=self.kind))
@@ -95,42 +83,10 @@ def build_proposal_form_url(round_: BlocRound | None, candidature: Candidature) 
 
 
 def list_proposable_awards(ctx: PageContext) -> list[OpenAwards]:
-    held = ctx.actor.scopes(Role.UNIT_OFFICER, ctx.now)
-    units = sorted(filter(ctx.name_lookup.is_unit_active, held))
-    rounds = ctx.container.records.list_open_rounds(ctx.visibility.round_ids)
-    return [
-        *(opening for unit in units for one in rounds for opening in _list_awards_open_in_round(ctx, one, unit)),
-        *(opening for unit in units for opening in _list_awards_open_all_year(ctx, unit)),
-    ]
-
-
-def _list_awards_open_in_round(ctx: PageContext, round_: BlocRound, unit: str) -> Iterator[OpenAwards]:
-    if can_unit_still_propose(round_, unit):
-        rulebook = ctx.container.rulebooks.of(round_)
-        awards = _list_award_rules_for_unit(ctx, unit, rulebook, CommendationKind.MERIT, True)
-        yield OpenAwards(unit, round_.year, CommendationKind.MERIT, awards, round_)
-
-
-def _list_awards_open_all_year(ctx: PageContext, unit: str) -> Iterator[OpenAwards]:
-    rules = ctx.container.rulebooks.in_force(ctx.container.records.get_province_of_unit(unit).id)
-    for year, kind in product(rules.list_open_award_years(ctx.today), CommendationKind):
-        if awards := _list_award_rules_for_unit(
-            ctx, unit, rules.select_rulebook_for_case(kind, year, ctx.today), kind, False
-        ):
-            yield OpenAwards(unit, year, kind, awards)
-
-
-def _list_award_rules_for_unit(
-    ctx: PageContext, unit_id: str, rulebook: Rulebook, kind: CommendationKind, in_bloc: bool
-) -> tuple[AwardRule, ...]:
-    """List the unit's awards of this kind whose route starts in a bloc, or outside one."""
-    unit_kind = ctx.name_lookup.unit_histories.get_history(unit_id).kind
-    return tuple(
-        rule
-        for rule in rulebook.awards
-        if is_award_open_to_kind(rule, unit_kind)
-        and any((way[0] is Station.BLOC) is in_bloc for way in rule.ways(kind).values())
+    found = list_award_openings(
+        ctx.container.records, ctx.container.rulebooks, ctx.name_lookup, ctx.visibility, ctx.actor, ctx.now
     )
+    return [OpenAwards(**vars(opening)) for opening in found]
 
 
 # --- the form of one award -----------------------------------------------------------------------
@@ -301,7 +257,12 @@ def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Ca
             wanted.unit_id,
             wanted.year,
             wanted.kind,
-            _list_award_rules_for_unit(ctx, wanted.unit_id, requirements.rulebook, wanted.kind, round_ is not None),
+            list_unit_awards(
+                ctx.name_lookup.unit_histories.get_history(wanted.unit_id).kind,
+                requirements.rulebook,
+                wanted.kind,
+                in_bloc=round_ is not None,
+            ),
             round_,
         ),
     )
@@ -443,7 +404,7 @@ def _check_required_papers(
 
 
 def check_state_order_given(candidature: Candidature, rule: AwardRule) -> None:
-    if requires_state_order(rule) and not candidature.particulars.state_order:
+    if lacks_state_order(candidature, rule):
         raise FormError("missing", "state_order")
 
 
@@ -512,15 +473,13 @@ def _check_subject_name(ctx: PageContext, round_: BlocRound | None, candidature:
 
 def check_name_not_all_caps(candidature: Candidature, form: Form) -> None:
     """Raise FormError for a name in capitals, unless a record supplies its spelling."""
-    typed = " ".join(form.get_text("subject_name").split())
-    if typed and strip_namesake_suffix(candidature.subject_name) == strip_namesake_suffix(typed):
-        is_person = candidature.subject_kind in NON_UNIT_SUBJECT_KINDS
-        check_not_all_caps(typed, "subject_name", is_person=is_person)
+    if better := suggest_spelling(candidature, form.get_text("subject_name")):
+        raise FormError("in_capitals", "subject_name", better=better)
 
 
 def check_occupation(candidature: Candidature) -> None:
     """Raise FormError if an individual has no occupation: the yearly statistics need it."""
-    if candidature.subject_kind is SubjectKind.INDIVIDUAL and candidature.occupation is None:
+    if lacks_occupation(candidature):
         raise FormError("missing", "occupation")
 
 
@@ -532,46 +491,13 @@ def parse_candidature(
     Raises Unknown if the user may not read the unit's record, which the form would reveal.
     """
     check_visible(may_read_unit_data(ctx.visibility, unit_id), "unit", unit_id)
-    kind = find_choice(CommendationKind, form.get_text("kind")) or CommendationKind.MERIT
-    subject_kind = find_choice(SubjectKind, form.get_text("subject_kind")) or SubjectKind.COLLECTIVE
-    name = form.get_text("subject_name")
-    if name and (mark := form.get_text("namesake")):
-        name = f"{name} ({mark})"
-    subject_id, subject_name = resolve_subject_by_name(
-        ctx.container.database, unit_id, ctx.name_lookup.get_unit_name(unit_id), name
-    )
-    candidature = Candidature(
+    base = Candidature(
         unit_id=unit_id,
         award_id=award_id,
         year=round_.year if round_ else parse_year(form.get_text("year")),
         round_id=round_.id if round_ else "",
-        kind=kind,
-        subject_kind=subject_kind,
-        subject_id=subject_id,
-        subject_name=subject_name,
-        occupation=find_choice(Occupation, form.get_text("occupation")),
-        particulars=_parse_subject_particulars(form, subject_kind, subject_name),
-        ground_id=form.get_text("ground_id"),
-        achievement_name=form.get_text("achievement"),
         initiatives=form.get_all_values("initiatives"),
     )
-    has_achievement = bool(candidature.achievement_name)
-    return resolve_achievement(
-        candidature, ctx.container.records.list_unit_achievements(unit_id) if has_achievement else ()
-    )
-
-
-def _parse_subject_particulars(form: Form, kind: SubjectKind, name: str) -> Particulars:
-    order = form.get_text("state_order")
-    if not name:
-        return Particulars(state_order=order)
-    particulars = Particulars(address=form.get_text("address"), state_order=order)
-    if kind is not SubjectKind.INDIVIDUAL:
-        return particulars
-    return replace(
-        particulars,
-        honorific=find_choice(Honorific, form.get_text("honorific")),
-        post=form.get_text("post"),
-        nationality=form.get_text("nationality"),
-        is_posthumous=form.get_text("is_posthumous") == "yes",
+    return fill_candidature(
+        ctx.container.database, base, ctx.name_lookup.get_unit_name(unit_id), form.get_fields_with_prefix("")
     )

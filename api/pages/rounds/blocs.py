@@ -8,12 +8,13 @@ from api.pages.base.act_forms import parse_case_opening_request
 from api.pages.base.context import PageContext, SignedIn, SignedInAsOfDay
 from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.forms import AnyReceipt, Form, parse_year
+from api.services.queries.planned_year import find_year_to_plan
 from api.services.visibility import may_read_round, may_read_unit_data
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
 from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.openings import YearWithPlan, YearWithScores
-from suyton.domain.round.bloc_round import PROCEDURE, RoundAct, RoundStage, build_round_id
+from suyton.domain.round.bloc_round import PROCEDURE, RoundAct, RoundStage
 from suyton.domain.units.blocs import PROCEDURE as ROTATION
 from suyton.domain.units.blocs import BlocYearStage, list_rotation_order, plan_bloc_year
 from suyton.domain.units.changes import build_actor_scopes, build_role_scopes
@@ -78,10 +79,7 @@ def show_bloc(bloc_id: str, ctx: SignedIn) -> Response:
 
 
 def choose_year_to_plan(ctx: PageContext) -> int:
-    """Return the first working year in which no bloc has a round, or else the last one."""
-    ids = (build_round_id(bloc, year) for bloc in ctx.name_lookup.blocs_by_id for year in ctx.open_award_years)
-    begun = {one.year for one in ctx.container.records.find_rounds_by_id(ids).values()}
-    return next((one for one in ctx.open_award_years if one not in begun), ctx.open_award_years[-1])
+    return find_year_to_plan(ctx.container.records, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
 
 
 def _list_years_to_appoint(

@@ -30,6 +30,7 @@ from api.pages.rounds.ballots import (
 )
 from api.services.papers.of_meetings import RoundPaper, list_round_paper_kinds
 from api.services.queries.explanations import find_rulebook
+from api.services.queries.open_awards import can_unit_still_propose
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.adapters.persistence.transactions import iterate_all_items
@@ -40,7 +41,6 @@ from suyton.domain.ballot.ballot import Ballot, BallotPaperSection, Meeting, Tal
 from suyton.domain.ballot.ballot import split_paper_by_award as paper_parts
 from suyton.domain.ballot.published import Revealing
 from suyton.domain.ballot.ties import needs_second_ballot
-from suyton.domain.errors import DomainError
 from suyton.domain.nomination import incidents
 from suyton.domain.nomination.explanation import explain_vote_rules
 from suyton.domain.nomination.limits import ExplanationLine
@@ -50,14 +50,7 @@ from suyton.domain.procedure import may_undo_last_act
 from suyton.domain.round import requests as of_round
 from suyton.domain.round import score_table
 from suyton.domain.round.ballot import SlateExclusion, find_slate_exclusion, preview_bloc_ballot
-from suyton.domain.round.bloc_round import (
-    PROCEDURE,
-    BlocRound,
-    RoundAct,
-    RoundStage,
-    build_role_scopes,
-    check_may_propose,
-)
+from suyton.domain.round.bloc_round import PROCEDURE, BlocRound, RoundAct, RoundStage, build_role_scopes
 from suyton.domain.round.plan import list_target_awards
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import may_cross_check
@@ -77,14 +70,6 @@ ROUND_PAGE_REQUESTS = tuple(
 def list_own_member_units(ctx: PageContext, round_: BlocRound) -> tuple[str, ...]:
     held = ctx.actor_for_forms.scopes(Role.UNIT_OFFICER, ctx.now)
     return tuple(line.unit_id for line in round_.scores if line.unit_id in held)
-
-
-def can_unit_still_propose(round_: BlocRound, unit_id: str) -> bool:
-    try:
-        check_may_propose(round_, unit_id)
-    except DomainError:
-        return False
-    return True
 
 
 def list_allowed_round_acts(ctx: PageContext, round_: BlocRound, unit_id: str = "") -> tuple[RoundAct, ...]:

@@ -22,14 +22,19 @@ from api.pages.base.forms import (
     parse_criterion_points,
     parse_score,
 )
-from api.pages.base.import_steps import describe_skipped_rows
 from api.pages.rounds import rounds
+from api.services.imports.import_steps import describe_skipped_rows
 from api.services.visibility import may_read_round
 from api.web.middleware.body_limit import MOST_FIELDS, accepts_uploads
 from api.web.routing import create_page_router
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.criteria_lists import CriteriaList, TypedCriterion, read_criteria, read_pasted
-from suyton.adapters.spreadsheets.table_finding import SkippedRow
+from suyton.adapters.spreadsheets.criteria_lists import (
+    CriteriaList,
+    SkippedRow,
+    TypedCriterion,
+    read_criteria,
+    read_pasted,
+)
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
 from suyton.domain.round.sheets import AdoptScoreTable
@@ -193,7 +198,8 @@ async def adopt_score_table(round_id: str, ctx: SignedIn, form: Form) -> AnyRece
     if form.get_text("paper:criteria_list"):  # this button submits only the file's name
         raise FormError("table_unread")
     kinds = _index_kinds_in_all_languages(ctx)
-    criteria = tuple(parse_criterion_row(row, kinds) for row in read_submitted_criteria(ctx, form).rows)
+    read = await run_in_threadpool(read_submitted_criteria, ctx, form)
+    criteria = tuple(parse_criterion_row(row, kinds) for row in read.rows)
     check_criterion_codes_unique(criteria)
     bonus = parse_score(form.get_text("bonus_maximum") or "0")
     request = AdoptScoreTable(ctx.actor, criteria, form.parse_whole_number("decimals"), bonus, form.get_text("reason"))

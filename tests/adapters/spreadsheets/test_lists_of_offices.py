@@ -11,10 +11,8 @@ from openpyxl import Workbook
 from openpyxl.styles import Font
 from openpyxl.worksheet.worksheet import Worksheet
 
-from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, read_list
-from suyton.adapters.spreadsheets.old_letters import decode_legacy_font
-from suyton.domain.short_forms import guess_occupation
+from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, ListFormat, read_list
+from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 
 PEOPLE = [
     Column("name", "Họ tên", is_needed=True, also_headed=("Họ và tên",)),
@@ -50,7 +48,12 @@ def table(*rows: list[object]) -> bytes:
 
 
 def read(content: bytes, columns: list[Column] = PEOPLE) -> FilledList:
-    return read_list(BytesIO(content), columns)
+    return read_list(BytesIO(content), ListFormat(columns))
+
+
+def list_skipped(filled: FilledList) -> list[str]:
+    rows = (row for table in filled.tables for row in table.rows)
+    return [row.text for row in rows if row.reason in {"part", "total", "note"}]
 
 
 def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
@@ -83,30 +86,7 @@ def test_an_official_letter_with_its_list_is_read_and_the_rest_is_named():
         ("Lê Thị Hoa", "grassroots_emulation_fighter", "Hai sáng kiến", []),
         ("Ma Văn Tú", "advanced_worker", "Đỡ đẻ 12 ca", []),
     ]
-    assert [one.text for one in filled.passed] == [
-        "I Khoa Ngoại",
-        "II. Khoa Nội",
-        "Tổng cộng: 03 người",
-        "THỦ TRƯỞNG ĐƠN VỊ",
-    ]
-
-
-@pytest.mark.parametrize(
-    ("post", "occupation"),
-    [("Phó Trưởng phòng Kế hoạch, Sở Y tế", "other_leader"), ("Bác sỹ, Khoa Nội", "worker"), ("Giám đốc", "Giám đốc")],
-)
-def test_a_post_tells_what_somebody_does(post, occupation):
-    choices = {"Lãnh đạo khác": "other_leader", "Người trực tiếp công tác": "worker"}
-    columns = [
-        Column("name", "Họ tên", is_needed=True),
-        Column("occupation", "Nhóm chức vụ", 30, choices, False, ("Chức vụ",), guess_occupation),
-        Column("post", "Chức vụ ghi trên văn bản", as_in="occupation"),
-    ]
-    [row] = read(table(["Họ tên", "Chức vụ"], ["Lan", post]), columns).rows
-    assert row.values["post"] == post
-    assert row.values["occupation"] == ("" if row.faults else occupation)
-    [row] = read(table(["Họ tên", "Nhóm chức vụ"], ["Lan", "Lãnh đạo khác"]), columns).rows
-    assert (row.values["occupation"], row.values["post"]) == ("other_leader", "")
+    assert list_skipped(filled) == ["I Khoa Ngoại", "II. Khoa Nội", "Tổng cộng: 03 người", "THỦ TRƯỞNG ĐƠN VỊ"]
 
 
 def test_what_stands_below_a_list_of_units_founds_none():
@@ -124,7 +104,7 @@ def test_what_stands_below_a_list_of_units_founds_none():
         UNITS,
     )
     assert [one.values["name"] for one in filled.rows] == ["Sở Y tế", "Tổng công ty Điện lực", "Công an tỉnh"]
-    assert len(filled.passed) == 3
+    assert len(list_skipped(filled)) == 3
 
 
 def test_a_cell_is_what_a_person_sees():
@@ -214,12 +194,6 @@ def test_a_workbook_of_excel_97_is_read_with_its_fonts_merged_cells_and_formats(
     ]
 
 
-def test_a_table_of_another_kind_is_told_which_headings_it_lacks():
-    with pytest.raises(FileUnusable) as refused:
-        read(table(["Đơn vị", "Điểm"], ["Sở Y tế", 98]))
-    assert refused.value.facts == {"columns": "“Họ tên”, “Hình thức khen thưởng”"}
-
-
 @pytest.mark.parametrize(
     ("typed", "font", "seen"),
     [
@@ -241,4 +215,4 @@ def test_what_lacks_for_want_of_its_column_names_the_column():
 def test_a_name_is_one_line_and_a_number_alone_is_nobody():
     filled = read(table(["TT", "Tên đơn vị"], [1, "Sở Khoa học\nvà Công nghệ"], [2], ["Hết"]), UNITS)
     assert [one.values["name"] for one in filled.rows] == ["Sở Khoa học và Công nghệ"]
-    assert [one.text for one in filled.passed] == ["Hết"]
+    assert list_skipped(filled) == ["Hết"]

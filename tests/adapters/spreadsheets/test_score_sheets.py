@@ -13,10 +13,11 @@ from hypothesis import strategies as st
 from openpyxl import Workbook, load_workbook
 
 from suyton.adapters.spreadsheets import sheet_reading, sheet_writing
-from suyton.adapters.spreadsheets.cells import ROWS_READ, FileUnusable
-from suyton.adapters.spreadsheets.formats.xlsx import UNPACKED_AT_MOST
+from suyton.adapters.spreadsheets.builder import MAX_ROWS
+from suyton.adapters.spreadsheets.cells import FileUnusable
+from suyton.adapters.spreadsheets.formats.archive import MAX_UNPACKED_BYTES
 from suyton.adapters.spreadsheets.sheet_writing import SheetToFill
-from suyton.adapters.spreadsheets.workbook import BYTES_AT_MOST, read_worksheets
+from suyton.adapters.spreadsheets.workbook import MAX_FILE_BYTES, read_worksheets
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty
 from suyton.domain.round import score_table
@@ -193,12 +194,12 @@ def test_a_zip_that_is_no_workbook_is_refused():
 
 
 def test_a_file_that_is_too_long_is_refused():
-    assert faults(b"x" * (BYTES_AT_MOST + 1)) == [("", "too_large")]
+    assert faults(b"x" * (MAX_FILE_BYTES + 1)) == [("", "too_large")]
 
 
 def test_a_small_file_that_unpacks_to_a_huge_one_is_refused_unread():
-    bomb = packed(unpacked(file_of(sheet())) | {"xl/bomb.xml": b"0" * (UNPACKED_AT_MOST + 1)})
-    assert len(bomb) < BYTES_AT_MOST
+    bomb = packed(unpacked(file_of(sheet())) | {"xl/bomb.xml": b"0" * (MAX_UNPACKED_BYTES + 1)})
+    assert len(bomb) < MAX_FILE_BYTES
     assert faults(bomb) == [("", "unpacks_too_large")]
 
 
@@ -206,7 +207,7 @@ def test_rows_past_the_last_that_is_read_are_never_left_out_in_silence():
     """Several programs write no dimension, which ECMA-376 leaves free."""
     book, out = Workbook(write_only=True), BytesIO()
     rows = book.create_sheet("Đơn vị")
-    for number in range(ROWS_READ + 1):
+    for number in range(MAX_ROWS + 1):
         rows.append([f"Đơn vị {number}"])
     book.save(out)
     assert b"<dimension" not in unpacked(out.getvalue())["xl/worksheets/sheet1.xml"]
@@ -237,6 +238,15 @@ def test_a_row_far_below_does_not_make_a_million_rows():
 def test_a_total_a_note_and_a_pasted_sum_do_no_harm():
     lines = read(changed(put(E4=9.1 + 8.2, G4="hỏi lại", B20="Tổng cộng", E20=98)))
     assert lines == (replace(sheet()[0], points=Decimal("17.3")), *sheet()[1:])
+
+
+def test_a_hidden_earlier_copy_of_the_sheet_is_passed_over():
+    def add_copy(workbook: Workbook) -> None:
+        copy = workbook.copy_worksheet(workbook.worksheets[0])
+        copy["E4"], copy.sheet_state = 1, "hidden"
+        workbook.move_sheet(copy, -2)
+
+    assert read(changed(add_copy)) == read(file_of(sheet()))
 
 
 def test_a_cover_sheet_is_passed_over():

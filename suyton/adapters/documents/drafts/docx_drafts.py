@@ -5,7 +5,7 @@ from base64 import b64encode
 from pathlib import Path
 
 from suyton.adapters.documents.rendering import Content
-from suyton.adapters.documents.sandbox import TIMEOUT_SECONDS, SandboxedProcess
+from suyton.adapters.sandbox import TIMEOUT_SECONDS, SandboxedProcess
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import WordTemplateFaulty, WordTemplateUnfit
 

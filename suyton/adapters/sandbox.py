@@ -18,8 +18,10 @@ MAX_WAITING = 10
 
 
 class SandboxedProcess:
-    def __init__(self, *, seconds: int = TIMEOUT_SECONDS) -> None:
+    def __init__(self, *, seconds: int = TIMEOUT_SECONDS, cpu_seconds: int = 0, memory_mb: int = 0) -> None:
         self._seconds = seconds
+        self._cpu_seconds = cpu_seconds or seconds
+        self._memory_mb = memory_mb or MEMORY_MB
         self._slots = threading.BoundedSemaphore(MAX_CONCURRENT)
         self._queue_slots = threading.BoundedSemaphore(MAX_CONCURRENT + MAX_WAITING)
 
@@ -41,7 +43,7 @@ class SandboxedProcess:
     def _run_in_free_slot(self, module: str, *arguments: str, stdin: bytes) -> bytes:
         if not self._slots.acquire(timeout=self._seconds):
             raise CheckerBusy()
-        limits = str(self._seconds), str(MEMORY_MB)
+        limits = str(self._cpu_seconds), str(self._memory_mb)
         try:
             return subprocess.run(  # noqa: S603 (our own module; what it is told is ours too)
                 [sys.executable, "-m", module, *limits, *arguments],
@@ -49,7 +51,7 @@ class SandboxedProcess:
                 capture_output=True,
                 check=True,
                 timeout=self._seconds,
-                cwd=Path(__file__).parents[3],
+                cwd=Path(__file__).parents[2],
                 env={"PATH": os.environ.get("PATH", "")},
             ).stdout
         except subprocess.SubprocessError as error:

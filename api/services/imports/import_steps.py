@@ -1,0 +1,255 @@
+"""The plan of a spreadsheet import: its steps, ambiguous names and errors."""
+
+from collections.abc import Container, Coroutine, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import UTC, datetime
+from functools import partial
+from typing import Any, Protocol
+
+from api.services.bulk_act_id import derive_bulk_act_id
+from api.services.imports.context import ImportContext
+from api.services.queries.finding_text import format_refusal_facts
+from api.services.text_limits import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
+from suyton.adapters.spreadsheets.choice_lists import ListEntry
+from suyton.adapters.spreadsheets.criteria_lists import SkippedRow
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.domain import person
+from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.authority import SYSTEM_ACTOR
+from suyton.domain.bulk_acts import BulkAct
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import DomainError, NameHasLineBreak, SignUnprintable
+from suyton.domain.names import KnownNames, fix_all_caps
+from suyton.domain.procedure import Act
+from suyton.domain.request import Request
+
+_HASHED_NAMES = {
+    "person": "admit_person",
+    "office": "do",
+    "unit": "found_units",
+    "kind": "classify_unit",
+    "bloc": "found_bloc",
+    "bloc_year": "rotate_bloc",
+}
+"""These and the keyword names are hashed into stored idempotency keys, so must never change."""
+
+
+@dataclass(frozen=True)
+class ListStep:
+    """One act of an import."""
+
+    kind: str
+    """A wording key under `list_step`, such as `unit`, `bloc` or `person`."""
+    names: tuple[str, ...]
+    act: partial[Coroutine[Any, Any, Receipt]]
+    """The call that does the act, with every argument but the idempotency key."""
+
+    @property
+    def content_hash(self) -> str:
+        """The hash by which a confirmation names the step that its preview showed."""
+        # Without the actor, whose state changes when they confirm with a passkey.
+        arguments = {
+            name: replace(value, actor=SYSTEM_ACTOR) if isinstance(value, Request) else value
+            for name, value in self.act.keywords.items()
+        }
+        return hash_user_input(self.kind, self.names, arguments)[:16]
+
+    async def run(self, key: str) -> Receipt:
+        """Do the act, under an idempotency key derived from `key` and the act's content."""
+        given = self.act.keywords
+        arguments = {"wanted": given["request"]} if self.kind == "person" else given
+        content = hash_user_input(_HASHED_NAMES[self.kind], arguments)
+        return await self.act(key=f"{key}.{content[:16]}")
+
+
+@dataclass(frozen=True)
+class AmbiguousName:
+    """An imported name that resembles an existing one; the user must say if they are the same."""
+
+    name: str
+    code: str
+    """The code of the existing name."""
+    known: str
+    answer: str = ""
+    """`code`, `NEW`, or empty while the user has not answered."""
+
+
+@dataclass
+class ListOutcome:
+    """The complete plan of an import."""
+
+    steps: list[ListStep] = field(default_factory=list)
+    known: int = 0
+    """The number of rows that change nothing."""
+    doubts: list[AmbiguousName] = field(default_factory=list)
+    faults: list[CellError] = field(default_factory=list)
+    skipped_blocs: list[str] = field(default_factory=list)
+    """New blocs that are only named in group rows, without leaders."""
+
+
+SAME_AS = "same_as"
+"""The field under which a mapping holds the answers about similar names."""
+NEW = "new"
+"""The answer that means “not the same as the existing name”."""
+
+
+class ImportNameMatcher:
+    """Matches imported names to codes, and records a `AmbiguousName` for each near match."""
+
+    def __init__(
+        self,
+        known: Mapping[str, Iterable[str]],
+        taken: Container[str],
+        province_id: str,
+        answers: Mapping[str, str],
+        doubts: list[AmbiguousName],
+    ) -> None:
+        self._known = KnownNames(known)
+        self._names = {code: next(iter(names)) for code, names in known.items()}
+        self._taken, self._province_id = taken, province_id
+        self._answers, self._doubts = answers, doubts
+
+    def find_code(self, name: str) -> str:
+        """Return the existing or a new code for a name, and remember it for later rows."""
+        alike = "" if self._known.find_code_by_name(name) else self._known.find_code_by_similar_name(name)
+        if alike in self._names:  # stored already, not just in an earlier row
+            given = self._answers.get(name, "")
+            answer = given if given in {alike, NEW} else ""
+            self._doubts.append(AmbiguousName(name, alike, self._names[alike], answer))
+            if answer == alike:
+                self._known.add_name(alike, name)
+        code = self._known.find_or_generate_code(name, self._taken, self._province_id)
+        self._known.add_name(code, name)
+        return code
+
+
+def build_trial_act(ctx: ImportContext) -> Act:
+    """Build an act with which to try the domain's rules on a plan, without recording anything.
+
+    It counts as confirmed with a passkey, which only the confirmation of the plan needs.
+    """
+    return Act("trial", replace(ctx.actor, is_unproved=False), ctx.now)
+
+
+def build_cell_error(ctx: ImportContext, row: ListEntry, column: str, refusal: DomainError) -> CellError:
+    """Place a refusal at the cell that it concerns, or else in ``column``."""
+    column = next((name for name in refusal.concerns if name in row.places), column)
+    facts = format_refusal_facts(ctx.wording, ctx.language, refusal.facts)
+    return row.fault(column, f"error.{refusal.code}", **facts)
+
+
+def find_invalid_texts(row: ListEntry) -> Iterator[CellError]:
+    """Yield an error for each value that is too long or has control characters."""
+    for column, text in row.values.items():
+        most = MAX_TEXT_LENGTH if column == "summary" else MAX_LINE_LENGTH
+        if len(text) > most:
+            yield row.fault(column, "fault.text_too_long", most=str(most))
+        elif UNPRINTABLE.search(text):
+            yield row.fault(column, "fault.text_unprintable")
+
+
+def find_capitals(row: ListEntry, column: str, *, is_person: bool = False) -> Iterator[CellError]:
+    """Yield an error if the name in a cell is typed all in capitals."""
+    name = row.values[column]
+    better = fix_all_caps(name, is_person=is_person)
+    if better != name:
+        yield row.fault(column, "fault.in_capitals", better=better)
+
+
+def find_unprintable(ctx: ImportContext, row: ListEntry, *columns: str) -> Iterator[CellError]:
+    """Yield an error for each name in a row that cannot be printed on a paper."""
+    for column in columns:
+        try:
+            ctx.check_name(row.values[column])
+        except (SignUnprintable, NameHasLineBreak) as refusal:
+            yield row.fault(column, f"error.{refusal.code}", **refusal.facts)
+
+
+MAX_FOREGROUND_IMPORT = 100
+"""An import with more new items than this runs in the background."""
+
+
+async def run_import_steps(
+    ctx: ImportContext,
+    kind: str,
+    key: str,
+    steps: Sequence[ListStep],
+    papers: tuple[DocumentReference, ...],
+    next_page: str,
+) -> Receipt | BulkAct | None:
+    """Run the import steps in order, in the background if there are many.
+
+    The plan has passed the rules of every step. After an interruption, the same list is planned
+    again without the steps that were done.
+    """
+    if sum(len(step.names) for step in steps) <= MAX_FOREGROUND_IMPORT:
+        receipts = [await step.run(key) for step in steps]
+        return receipts[-1] if receipts else None
+    if kind == "people":  # a background task cannot ask for the passkey
+        person.PROCEDURE.check_proved(ctx.actor)
+    names = {str(index): step.names[0] for index, step in enumerate(steps)}
+    many = BulkAct(
+        id=derive_bulk_act_id(ctx.actor.account_id, key),
+        account_id=ctx.actor.account_id,
+        act=f"enter_{kind}",
+        case_ids=tuple(names),
+        back=next_page,
+        beat_at=datetime.now(UTC),
+        names=names,
+        papers=papers,
+    )
+    await ctx.many_acts.start_bulk_act(many, lambda index, _: steps[int(index)].run(key), concurrency=1)
+    return many
+
+
+MAX_NAMES_SHOWN = 12
+
+
+class Translator(Protocol):
+    """A context that formats messages in the user's language."""
+
+    def say(self, key: str, /, **facts: object) -> str: ...
+
+
+def describe_import_steps(ctx: ImportContext, outcome: ListOutcome) -> Iterator[tuple[str, str]]:
+    """Yield the preview rows: each kind of step with its count and names."""
+    by_kind: dict[str, list[str]] = {}
+    doubtful = {one.name for one in outcome.doubts if not one.answer}
+    for step in outcome.steps:
+        if sure := [name for name in step.names if name not in doubtful]:
+            by_kind.setdefault(step.kind, []).extend(sure)
+    for kind, names in by_kind.items():
+        yield ctx.say(f"list_step.{kind}", count=len(names)), _shorten(ctx, names, MAX_NAMES_SHOWN)
+    if outcome.skipped_blocs:
+        yield ctx.say("list.skipped_blocs"), "; ".join(outcome.skipped_blocs)
+    if outcome.known or not by_kind:
+        yield ctx.say("list_step.known"), str(outcome.known)
+
+
+def describe_skipped_rows(ctx: Translator, passed: Sequence[SkippedRow]) -> Iterator[tuple[str, str]]:
+    """Yield preview rows for the skipped spreadsheet rows, grouped by reason."""
+    for why in dict.fromkeys(one.why for one in passed):
+        alike = (one for one in passed if one.why == why)
+        rows = [f"{one.place} “{one.text[:MAX_ROW_CHARS_SHOWN]}”" for one in alike]
+        yield ctx.say(f"passed_as.{why}", count=len(rows)), _shorten(ctx, rows, MAX_NAMES_SHOWN)
+
+
+MAX_ROW_CHARS_SHOWN = 60
+
+
+def _shorten(ctx: Translator, named: Sequence[str], most: int) -> str:
+    shown = "; ".join(named[:most])
+    more = len(named) - most
+    return ctx.say("page.entry_list.more", names=shown, count=more) if more > 0 else shown
+
+
+def group_cell_errors(ctx: Translator, faults: Iterable[CellError]) -> list[str]:
+    """Format each distinct error once, with the cells in which it occurs."""
+    places: dict[str, list[str]] = {}
+    for one in faults:
+        places.setdefault(ctx.say(one.sentence, **one.facts), []).append(one.place)
+    cells_by_message = {message: _shorten(ctx, cells, MAX_CELLS_SHOWN) for message, cells in places.items()}
+    return [": ".join(filter(None, (cells, message))) for message, cells in cells_by_message.items()]
+
+
+MAX_CELLS_SHOWN = 5

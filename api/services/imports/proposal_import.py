@@ -1,0 +1,346 @@
+"""Bulk proposals from a spreadsheet, with papers shared by all its rows.
+
+Each row is validated like a single proposal. Nothing is submitted until all
+rows are valid; then each becomes a case of its own.
+"""
+
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from datetime import UTC, date, datetime
+from functools import partial
+from itertools import chain
+from urllib.parse import urlencode
+
+from api.services.bulk_act_id import derive_bulk_act_id
+from api.services.imports.context import ImportContext
+from api.services.imports.import_steps import build_cell_error, find_invalid_texts
+from api.services.imports.list_review import ListImport, ListPlan, ListSource
+from api.services.imports.proposal_columns import build_proposal_format
+from api.services.queries.explanations import judge_eligibility_for_reader
+from api.services.queries.finding_text import format_finding
+from api.services.queries.open_awards import AwardOpening, list_award_openings
+from api.services.typed_proposals import fill_candidature, lacks_occupation, lacks_state_order, suggest_spelling
+from suyton.adapters.spreadsheets.choice_lists import ListEntry
+from suyton.adapters.spreadsheets.mapping import ListMapping
+from suyton.adapters.spreadsheets.sheet_reading import CellError
+from suyton.adapters.threads import run_in_threadpool
+from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.bulk_acts import BulkAct
+from suyton.domain.documents import DocumentReference
+from suyton.domain.errors import AlreadyProposed, DomainError, Unknown
+from suyton.domain.names import canonicalize_name, has_visible_text
+from suyton.domain.nomination.appraisal import list_decisive_findings
+from suyton.domain.nomination.candidature import Candidature, route_begins_in_bloc
+from suyton.domain.nomination.requests import Propose
+from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.record import Answer
+from suyton.domain.rules.rulebook import AwardRule
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind
+
+ACT = "propose"
+LIST_PAPER = "proposal_list"
+"""The paper kind of the uploaded spreadsheet, which is not added to any dossier."""
+MAX_PROPOSALS = 500
+
+
+@dataclass(frozen=True)
+class BulkProposalOffer:
+    """The awards that a unit may propose in one list, for one year and kind of commendation."""
+
+    unit_id: str
+    year: int
+    kind: CommendationKind
+    openings: tuple[AwardOpening, ...]
+
+    @property
+    def address(self) -> str:
+        """The URL of the upload page."""
+        return f"/proposals/list?{self.query}"
+
+    @property
+    def query(self) -> str:
+        return urlencode({"unit_id": self.unit_id, "year": self.year, "kind": self.kind.value})
+
+    @property
+    def awards(self) -> Mapping[str, AwardRule]:
+        return {rule.id: rule for one in self.openings for rule in one.awards}
+
+    def find_round_id(self, candidature: Candidature) -> str:
+        """Return the open round in which this recipient's route begins, or "" for none."""
+        for opening in self.openings:
+            rules = (rule for rule in opening.awards if rule.id == candidature.award_id)
+            if opening.round and any(route_begins_in_bloc(candidature, rule) for rule in rules):
+                return opening.round.id
+        return ""
+
+
+def list_offers(ctx: ImportContext) -> tuple[BulkProposalOffer, ...]:
+    """List the bulk proposals that the user may submit today."""
+    openings = list_award_openings(ctx.database.records, ctx.rulebooks, ctx.names, ctx.visibility, ctx.actor, ctx.now)
+    grouped: dict[tuple[str, int, CommendationKind], list[AwardOpening]] = {}
+    for opening in openings:
+        grouped.setdefault((opening.unit_id, opening.year, opening.kind), []).append(opening)
+    return tuple(BulkProposalOffer(*key, tuple(alike)) for key, alike in grouped.items())
+
+
+def find_offer(ctx: ImportContext, unit_id: str, year: str, kind: str) -> BulkProposalOffer | None:
+    """Return the first offer that matches the arguments; an empty one matches any."""
+    fit = (
+        one
+        for one in list_offers(ctx)
+        if unit_id in {"", one.unit_id} and kind in {"", one.kind} and year in {"", str(one.year)}
+    )
+    return next(fit, None)
+
+
+def list_known_subjects(ctx: ImportContext, offer: BulkProposalOffer) -> list[dict[str, str]]:
+    """List a template row for each of the unit's subjects that has a record."""
+    subjects = ctx.database.subject_records.subjects_of(offer.unit_id)
+    return [_fill_known_row(ctx, one) for one in subjects if one.id != offer.unit_id]
+
+
+def _fill_known_row(ctx: ImportContext, one: Subject) -> dict[str, str]:
+    """Build a template row from a subject's record."""
+    initiatives = ctx.database.subject_records.record(one.id).initiatives
+    return {
+        "subject_name": one.name,
+        "subject_kind": ctx.term("subject_kind", one.kind),
+        "initiatives": "\n".join(each.name for each in initiatives if not each.used_for),
+    }
+
+
+@dataclass(frozen=True)
+class SharedAchievement:
+    """The achievement and its period, which all proposals of a list share."""
+
+    name: str = ""
+    first_day: date | None = None
+    last_day: date | None = None
+
+
+@dataclass(frozen=True)
+class ListedProposal:
+    """A validated row: the candidature, its summary and its eligibility."""
+
+    candidature: Candidature
+    summary: str
+    answer: Answer | None = None
+    """Eligibility as of today; None if it was already proposed."""
+    findings: tuple[str, ...] = ()
+    """Why it is ineligible, or why eligibility is unknown."""
+
+    @property
+    def content_hash(self) -> str:
+        """The hash by which a confirmation names the row that its preview showed."""
+        return hash_user_input(self.candidature, self.summary, self.answer)[:16]
+
+
+def prepare_proposal_import(
+    ctx: ImportContext,
+    offer: BulkProposalOffer,
+    shared: SharedAchievement,
+    dossier: tuple[DocumentReference, ...],
+    source: ListSource,
+    mapping: ListMapping,
+) -> ListImport:
+    """Prepare the import of a list of proposals, each of which gets the same dossier."""
+
+    def plan(rows: Sequence[ListEntry]) -> ListPlan:
+        faults = _check_whole_list(offer, shared, rows) if source.is_given else []
+        listed: dict[str, ListedProposal] = {}
+        for row in () if faults else _distinguish_namesakes(rows):
+            found = row.faults or [*find_invalid_texts(row)] or _read_row(ctx, offer, shared, row)
+            if isinstance(found, list):
+                faults += found
+            elif listed.setdefault(found.candidature.nomination_id, found) is not found:
+                faults.append(row.fault("subject_name", "fault.listed_twice"))
+        new = {id_: proposal for id_, proposal in listed.items() if proposal.answer is not None}
+        papers = _list_required_papers(offer, listed.values())
+        return ListPlan(
+            start=partial(_start_proposals, ctx, offer, new, dossier, source, mapping),
+            faults=faults,
+            summary=list(_summarize(ctx, listed.values())),
+            hashes=[proposal.content_hash for proposal in new.values()],
+            papers=papers,
+            missing_papers=[kind for kind in papers if all(kind != one.kind for one in dossier)],
+        )
+
+    list_format = build_proposal_format(ctx, offer.unit_id, offer.awards, offer.kind, mapping)
+    return ListImport("proposals", offer.unit_id, source, mapping, list_format, plan)
+
+
+def _check_whole_list(
+    offer: BulkProposalOffer, shared: SharedAchievement, rows: Sequence[ListEntry]
+) -> list[CellError]:
+    if offer.kind is CommendationKind.SUDDEN and not shared.name:
+        return [CellError("", "cell_fault.deed_missing", {})]
+    if len(rows) > MAX_PROPOSALS:
+        return [CellError("", "cell_fault.too_many", {"most": str(MAX_PROPOSALS)})]
+    return [] if rows else [CellError("", "cell_fault.nobody", {})]
+
+
+def _distinguish_namesakes(rows: Sequence[ListEntry]) -> Iterator[ListEntry]:
+    """Add the workplace to a name that occurs at several, such as “Khoa Dược” in two hospitals."""
+    workplaces: dict[str, set[str]] = {}
+    for row in rows:
+        if address := row.values["address"]:
+            name = canonicalize_name(row.values["subject_name"])
+            workplaces.setdefault(name, set()).add(canonicalize_name(address))
+    for row in rows:
+        name, address = row.values["subject_name"], row.values["address"]
+        if address and name and len(workplaces[canonicalize_name(name)]) > 1:
+            suffix = " ".join(re.sub("[()]", "", address).split())
+            changed = {"subject_name": f"{name} ({suffix})"}
+            if row.values["subject_kind"] not in NON_UNIT_SUBJECT_KINDS:  # papers print its name in full
+                changed = {"subject_name": f"{name}, {address}", "address": ""}
+            yield replace(row, values={**row.values, **changed})
+        else:
+            yield row
+
+
+def _list_required_papers(offer: BulkProposalOffer, proposals: Iterable[ListedProposal]) -> tuple[str, ...]:
+    """List the kinds of paper that the proposals need; without any, those that all awards need."""
+    candidatures = (proposal.candidature for proposal in proposals)
+    required = (offer.awards[c.award_id].papers(offer.kind, c.ground_id) for c in candidatures)
+    first, *others = (rule.papers(offer.kind) for rule in offer.awards.values())
+    of_all = tuple(kind for kind in first if all(kind in papers for papers in others))
+    return tuple(dict.fromkeys(chain.from_iterable(required))) or of_all
+
+
+def _summarize(ctx: ImportContext, proposals: Iterable[ListedProposal]) -> Iterator[tuple[str, str]]:
+    """Yield the nominees' names, grouped by award and by eligibility."""
+    groups: dict[tuple[str, str], list[str]] = {}
+    for proposal in proposals:
+        verdict = ctx.say("page.proposal_list.there")
+        if proposal.answer is not None:
+            verdict = " ".join((f"{ctx.term('answer', proposal.answer)}.", *proposal.findings))
+        award = ctx.term("award", proposal.candidature.award_id)
+        groups.setdefault((award, verdict), []).append(_get_nominee_name(ctx, proposal))
+    for (award, verdict), names in sorted(groups.items()):
+        yield f"{award} ({len(names)}): {verdict}", "; ".join(names)
+
+
+def _get_nominee_name(ctx: ImportContext, proposal: ListedProposal) -> str:
+    return proposal.candidature.subject_name or ctx.names.get_unit_name(proposal.candidature.unit_id)
+
+
+def _read_row(
+    ctx: ImportContext, offer: BulkProposalOffer, shared: SharedAchievement, row: ListEntry
+) -> ListedProposal | list[CellError]:
+    """Read a row as one proposal, or return its errors."""
+    needed = ("award_id", "subject_name", "subject_kind", "summary")
+    if empty := [column for column in needed if not has_visible_text(row.values[column])]:
+        return [row.fault(column, "fault.missing") for column in empty]
+    try:
+        candidature = _build_candidature(ctx, offer, shared, row)
+        errors = list(_check_candidature(offer.awards[candidature.award_id], candidature, row))
+        initiatives = _find_initiative_ids(ctx, candidature, row.values.get("initiatives", ""))
+        if unknown := [name for name, id_ in initiatives.items() if not id_]:
+            errors.append(row.fault("initiatives", "fault.initiative_unknown", given=unknown[0]))
+        candidature = replace(candidature, initiatives=tuple(initiatives.values()))
+        return errors or _judge_row(ctx, candidature, row.values["summary"])
+    except DomainError as error:
+        return [build_cell_error(ctx, row, "subject_name", error)]
+
+
+def _build_candidature(
+    ctx: ImportContext, offer: BulkProposalOffer, shared: SharedAchievement, row: ListEntry
+) -> Candidature:
+    rule = offer.awards[row.values["award_id"]]
+    subject_kind = row.values["subject_kind"]
+    typed = {
+        **row.values,
+        "ground_id": _find_ground_id(rule, subject_kind, row.values.get("ground_id", "")),
+        "achievement": shared.name,
+    }
+    base = Candidature(offer.unit_id, rule.id, offer.year, kind=offer.kind)
+    candidature = fill_candidature(ctx.database, base, ctx.names.get_unit_name(offer.unit_id), typed)
+    return replace(
+        candidature,
+        round_id=offer.find_round_id(candidature),
+        achieved_from=shared.first_day,
+        achieved_to=shared.last_day,
+    )
+
+
+def _check_candidature(rule: AwardRule, candidature: Candidature, row: ListEntry) -> Iterator[CellError]:
+    """Yield the errors that the form of a single proposal would report."""
+    if (ground := row.values.get("ground_id")) and not candidature.ground_id:
+        yield row.fault("ground_id", "fault.ground_of_another", given=ground)
+    if better := suggest_spelling(candidature, row.values["subject_name"]):
+        yield row.fault("subject_name", "fault.in_capitals", better=better)
+    if lacks_occupation(candidature):
+        yield row.fault("occupation", "fault.missing")
+    if lacks_state_order(candidature, rule):
+        yield row.fault("state_order", "fault.missing")
+
+
+def _judge_row(ctx: ImportContext, candidature: Candidature, summary: str) -> ListedProposal:
+    """Evaluate a row's eligibility. Raises the DomainError that proposing it would."""
+    try:
+        case = ctx.acts.openings.build_nomination_case(Propose(ctx.actor, summary), candidature)
+    except AlreadyProposed:
+        return ListedProposal(candidature, summary)
+    records = ctx.database.subject_records
+    verdict = judge_eligibility_for_reader(records, case.nomination, case.rulebook, ctx.now, ctx.visibility).verdict
+    why = () if verdict.answer is Answer.ELIGIBLE else list_decisive_findings(verdict, verdict.answer)
+    findings = (format_finding(ctx.wording, ctx.language, one.code, dict(one.facts)) for one in why)
+    return ListedProposal(candidature, summary, verdict.answer, tuple(findings))
+
+
+def _find_ground_id(rule: AwardRule, subject: str, name: str) -> str:
+    """Return the id of the award's ground with this name, or "" if there is none."""
+    fit = (one.id for one in rule.grounds if one.name_vi == name and subject in one.subjects)
+    return next(fit, "")
+
+
+def _find_initiative_ids(ctx: ImportContext, candidature: Candidature, text: str) -> dict[str, str]:
+    """Map initiative names, one per line, to their ids in the subject's record, or to ""."""
+    if not text:
+        return {}
+    records = ctx.database.subject_records
+    honoured = candidature.subject_id or candidature.unit_id
+    known = honoured in {one.id for one in records.subjects_of(candidature.unit_id)}
+    on_record = records.record(honoured).initiatives if known else ()
+    by_name = {canonicalize_name(one.name): one.id for one in on_record}
+    return {name: by_name.get(canonicalize_name(name), "") for name in text.splitlines()}
+
+
+async def _start_proposals(
+    ctx: ImportContext,
+    offer: BulkProposalOffer,
+    new: Mapping[str, ListedProposal],
+    dossier: tuple[DocumentReference, ...],
+    source: ListSource,
+    mapping: ListMapping,
+    key: str,
+) -> BulkAct | None:
+    """Start the bulk act that submits each new proposal, unless this request has started it."""
+    if source.pasted or mapping != ListMapping():  # the bulk act compares only its files
+        key += f".{hash_user_input(source.content_hash, repr(mapping))[:16]}"
+    many = BulkAct(
+        id=derive_bulk_act_id(ctx.actor.account_id, key),
+        account_id=ctx.actor.account_id,
+        act=ACT,
+        case_ids=tuple(new),
+        back=offer.address,
+        beat_at=datetime.now(UTC),
+        names={id_: _get_nominee_name(ctx, proposal) for id_, proposal in new.items()},
+        papers=(source.file, *dossier) if source.file and not source.pasted else dossier,
+    )
+    with suppress(Unknown):
+        find = ctx.database.personal.get_bulk_act
+        started = await run_in_threadpool(find, many.account_id, many.id)
+        if set(started.papers) == set(many.papers):
+            return started
+    if not new:
+        return None
+
+    async def propose(case_id: str, key: str) -> Receipt:
+        candidature, summary = new[case_id].candidature, new[case_id].summary
+        return await ctx.acts.openings.propose_nomination(ctx.actor, key, candidature, summary, dossier)
+
+    await ctx.many_acts.start_bulk_act(many, propose)
+    return many

@@ -1,0 +1,99 @@
+"""Looks up the display names of units, blocs, bodies and people."""
+
+from collections.abc import Iterable
+from datetime import date
+from functools import cached_property
+
+from suyton.adapters.persistence.accounts import Accounts
+from suyton.adapters.persistence.register_queries import RegisterQueries
+from suyton.domain.alphabet import vietnamese_sort_key
+from suyton.domain.authority import BLOC_ROLES, Role
+from suyton.domain.person import Office, list_assignable_offices
+from suyton.domain.units.organisation import Bloc, Province, UnitHistories
+
+
+class DisplayNames:
+    """Cached display names of units, blocs, bodies and people. Unknown ids are shown as is."""
+
+    def __init__(self, records: RegisterQueries, accounts: Accounts, today: date) -> None:
+        self._records = records
+        self._accounts = accounts
+        self._today = today
+
+    @cached_property
+    def unit_histories(self) -> UnitHistories:
+        return self._records.get_unit_histories()
+
+    @cached_property
+    def unit_names_by_id(self) -> dict[str, str]:
+        """Current names; a unit that has ended keeps its last name."""
+        every = self.unit_histories.by_id.values()
+        return {unit.unit_id: unit.name_on(self._today) for unit in every}
+
+    @cached_property
+    def blocs_by_id(self) -> dict[str, Bloc]:
+        return {bloc.id: bloc for bloc in self._records.list_blocs()}
+
+    @cached_property
+    def provinces_by_id(self) -> dict[str, Province]:
+        return {province.id: province for province in self._records.list_provinces()}
+
+    def get_unit_name(self, unit_id: str) -> str:
+        return self.unit_names_by_id.get(unit_id, unit_id)
+
+    def get_unit_short_name(self, unit_id: str) -> str:
+        """Fall back to the full name if the unit has no short one."""
+        unit = self.unit_histories.by_id.get(unit_id)
+        return (unit.short_name_on(self._today) if unit else "") or self.get_unit_name(unit_id)
+
+    def list_unit_options(self, unit_ids: Iterable[str]) -> list[tuple[str, str]]:
+        return [(unit_id, self.get_unit_name(unit_id)) for unit_id in unit_ids]
+
+    def list_active_units(self, province_id: str) -> list[str]:
+        """List the ids of a province's units that have not ended, sorted by name."""
+        active = filter(self.is_unit_active, self._records.list_administered_units(province_id))
+        return sorted(active, key=lambda unit_id: vietnamese_sort_key(self.get_unit_name(unit_id)))
+
+    def list_offices(self, province_id: str) -> list[Office]:
+        """List the offices that can be assigned in a province."""
+        return list(list_assignable_offices(self.provinces_by_id[province_id], self.list_active_units(province_id)))
+
+    def join_unit_names(self, unit_ids: Iterable[str]) -> str:
+        return ", ".join(map(self.get_unit_name, unit_ids))
+
+    def is_unit_active(self, unit_id: str) -> bool:
+        """Treat an unknown id as active."""
+        unit = self.unit_histories.by_id.get(unit_id)
+        return unit is None or unit.is_active_on(self._today)
+
+    def get_current_or_successor_name(self, unit_id: str) -> str:
+        if unit_id not in self.unit_names_by_id:
+            return unit_id
+        return self.unit_histories.get_printed_name(unit_id, self._today)
+
+    def get_bloc_name(self, bloc_id: str) -> str:
+        return self.blocs_by_id[bloc_id].name if bloc_id in self.blocs_by_id else bloc_id
+
+    def get_role_scope_name(self, role: str, scope_id: str) -> str:
+        if role in {Role.UNIT_OFFICER, Role.AGENCY_OFFICER}:
+            return self.get_unit_name(scope_id)
+        if role in BLOC_ROLES:
+            bloc_id, _, year = scope_id.partition("/")
+            return f"{self.get_bloc_name(bloc_id)}, {year}" if year else self.get_bloc_name(bloc_id)
+        if scope_id.startswith("sitting:"):
+            return self._records.get_sitting(scope_id.removeprefix("sitting:")).council_name
+        return self._body_names_by_id.get(scope_id) or self.names_by_account_id.get(scope_id, scope_id)
+
+    @cached_property
+    def names_by_account_id(self) -> dict[str, str]:
+        return self._accounts.list_names_by_id()
+
+    @cached_property
+    def _body_names_by_id(self) -> dict[str, str]:
+        found: dict[str, str] = {}
+        for province in self.provinces_by_id.values():
+            found[province.id] = province.name
+            found[province.standing_body_id] = province.standing_body_name
+            if province.council_id:
+                found[province.council_id] = self._records.get_council(province.council_id).name
+        return found

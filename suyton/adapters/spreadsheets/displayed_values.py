@@ -1,0 +1,77 @@
+"""Formats a cell's stored value as a spreadsheet displays it: dates, percentages, numbers."""
+
+import math
+import re
+from datetime import UTC, date, datetime, time, timedelta
+from decimal import Decimal
+from functools import lru_cache
+
+from suyton.adapters.spreadsheets.cells import DisplayedValue
+
+GENERAL = "General"
+_FORMAT_LENGTH = 255
+"""Excel's own limit on a number format."""
+_LITERAL = re.compile(r'"[^"]*"|[\\_*].|\[(?![hms]+\])[^\]]*\]')
+"""The literal parts of a number format: quoted text, padding, colours and locales."""
+_DATE_CODE = re.compile("[dmyhs]")
+_FICTITIOUS_LEAP_DAY = 60
+"""The serial number of 29/02/1900, which Excel counts although it did not exist."""
+
+
+def read_value(value: object, number_format: str = GENERAL) -> DisplayedValue:
+    """Return the value as it is displayed with this number format."""
+    if isinstance(value, bool):
+        return DisplayedValue(str(value).upper())
+    if isinstance(value, int | float):
+        return _format_number(value, _extract_codes(number_format))
+    if isinstance(value, date | time):
+        return DisplayedValue(_format_date(value, _extract_codes(number_format)))
+    return DisplayedValue("" if value is None else str(value))
+
+
+def read_serial_number(value: float, number_format: str, counts_from_1904: bool) -> DisplayedValue:
+    """Return an Excel number as it is displayed: with a date format, it counts days."""
+    codes = _extract_codes(number_format)
+    if not _DATE_CODE.search(codes):
+        return read_value(value, number_format)
+    epoch = datetime(1899, 12, 31 if value < _FICTITIOUS_LEAP_DAY else 30, tzinfo=UTC)
+    try:
+        elapsed = timedelta(seconds=round(value * 86_400))
+        moment = (datetime(1904, 1, 1, tzinfo=UTC) if counts_from_1904 else epoch) + elapsed
+    except (OverflowError, ValueError):
+        return DisplayedValue("#VALUE!", fault="error")
+    if "[" in codes:  # a duration, such as [h]:mm
+        return DisplayedValue("{}:{:02}".format(*divmod(elapsed // timedelta(minutes=1), 60)))
+    return read_value(moment.time() if 0 <= value < 1 else moment, number_format)
+
+
+@lru_cache(maxsize=256)
+def _extract_codes(number_format: str) -> str:
+    """Return the format for positive numbers, in lower case and without its literal parts."""
+    return _LITERAL.sub("", number_format[:_FORMAT_LENGTH].lower()).partition(";")[0]
+
+
+def _format_number(value: float, codes: str) -> DisplayedValue:
+    """Format a number to the 15 digits a spreadsheet shows: 17.3, not 17.299999999999997."""
+    if not math.isfinite(value):
+        return DisplayedValue("#NUM!", fault="error")
+    number = Decimal(f"{value:.15g}")
+    if "%" in codes:
+        return DisplayedValue(f"{_format_decimal(number * 100)}%", number)
+    if codes and not codes.strip("0") and number == int(number):
+        return DisplayedValue(f"{int(number):0{len(codes)}}", number)  # a phone number's leading zero
+    return DisplayedValue(_format_decimal(number), number)
+
+
+def _format_decimal(number: Decimal) -> str:
+    """Format with a decimal comma, and without an exponent or trailing zeros."""
+    return f"{number.normalize():f}".replace(".", ",")
+
+
+def _format_date(value: date | time, codes: str) -> str:
+    if isinstance(value, time):
+        return f"{value:%H:%M}"
+    if "y" in codes and "d" not in codes:
+        return f"{value:%m/%Y}" if "m" in codes else f"{value:%Y}"
+    has_hour = isinstance(value, datetime) and value.time() != time()
+    return f"{value:%d/%m/%Y %H:%M}" if has_hour else f"{value:%d/%m/%Y}"
