@@ -26,5 +26,5 @@ YEAR = {"bloc_id": "b", "year": 2026, "leaders": ("u", "v"), "members": ("u", "v
 )
 async def test_an_import_step_keeps_its_released_key(what, method, arguments, released_key):
     act = create_autospec(method)  # refuses a keyword that the real method lacks
-    await ListStep(what, (), partial(act, "service", "actor", **arguments)).consume_token("form")
+    await ListStep(what, (), partial(act, "service", "actor", **arguments)).run("form")
     assert act.call_args.kwargs["key"] == f"form.{released_key}"
