@@ -8,11 +8,11 @@ import re
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import islice
+from itertools import count, islice
 
 from openpyxl.utils import get_column_letter
 
-from suyton.adapters.spreadsheets.cells import Row, WorksheetPage
+from suyton.adapters.spreadsheets.cells import FileUnusable, Row, WorksheetPage
 from suyton.adapters.spreadsheets.headings import (
     Header,
     HeaderReader,
@@ -34,8 +34,10 @@ from suyton.adapters.spreadsheets.row_kinds import (
 
 HEADINGS_WITHIN = 30
 """How many non-empty rows at the top of a worksheet are searched for the first headings."""
-SAMPLED_ROWS = 200
-"""How many rows are looked at to guess what a column holds."""
+SAMPLED_CELLS = 2_000
+"""How many cells of a table are looked at to guess what its columns hold."""
+MAX_HEADER_CELLS = 10_000
+"""The cells of a file that may be tried as headings, which costs far more than reading a value."""
 MAX_TABLES_PER_SHEET = 20
 
 
@@ -98,9 +100,10 @@ def find_tables(
     """
     by_number = {mapping.table: mapping for mapping in mappings}
     tables: list[Table] = []
+    header_cells = count(1)
     for page in pages:
         if not _is_template_choices(page):
-            reader = _TableFinder(page, headings, saved or {})
+            reader = _TableFinder(page, headings, saved or {}, header_cells)
             for header, numbers in reader.split():
                 mapping = by_number.get(len(tables) + 1, TableMapping(len(tables) + 1))
                 tables.append(reader.read_table(header, numbers, mapping))
@@ -128,7 +131,11 @@ _DITTO = re.compile(r"[-–( ]*(nt|n/t|như trên|[\"“”〃]|''|//)[-–). ]*
 class _TableFinder:
     """Reads the tables of one worksheet, from top to bottom."""
 
-    def __init__(self, page: WorksheetPage, headings: Sequence[Heading], saved: Mapping[str, str]) -> None:
+    def __init__(
+        self, page: WorksheetPage, headings: Sequence[Heading], saved: Mapping[str, str], header_cells: Iterator[int]
+    ) -> None:
+        """``header_cells`` counts the cells tried as headings, across the file's worksheets."""
+        self._header_cells = header_cells
         self._page, self._headings, self._saved = page, headings, saved
         self._name = get_name_heading(headings)
         self._headers = HeaderReader(page, headings, saved)
@@ -139,28 +146,36 @@ class _TableFinder:
 
     def split(self) -> Iterator[tuple[Header, list[int]]]:
         """Yield each table's header and row numbers. Different headings begin a new table."""
-        header, count = self._find_first_header(), 1
+        header, found = self._find_first_header(), 1
         numbers: list[int] = []
         for number, row in self._page.rows.items():
             is_below = number > header.last_row and number not in self._repeated_headers
             if is_below and self._headers.may_be_header(row):
-                other = self._headers.read(number)
+                other = self._try_header(number)
                 if list_column_keys(other.texts) == list_column_keys(header.texts):
                     self._repeated_headers.update(range(number, other.last_row + 1))
-                elif self._is_header(other, 2) and count < MAX_TABLES_PER_SHEET:
+                elif self._is_header(other, 2) and found < MAX_TABLES_PER_SHEET:
                     yield header, numbers
-                    header, numbers, count = other, [], count + 1
+                    header, numbers, found = other, [], found + 1
             numbers.append(number)
         yield header, numbers
+
+    def _try_header(self, number: int) -> Header:
+        if max(next(self._header_cells) for _ in self._page.rows[number]) > MAX_HEADER_CELLS:
+            raise FileUnusable("too_many_headings", most=str(MAX_HEADER_CELLS))
+        return self._headers.read(number)
 
     def _is_header(self, header: Header, least_known: int) -> bool:
         return self._name.id in header.fields.values() and header.known_count >= least_known
 
     def _find_first_header(self) -> Header:
-        top = [self._headers.read(number) for number in islice(self._page.rows, HEADINGS_WITHIN)]
-        for least_known in (2, 1):
-            if found := next((one for one in top if self._is_header(one, least_known)), None):
-                return found
+        top: list[Header] = []
+        for number in islice(self._page.rows, HEADINGS_WITHIN):
+            top.append(self._try_header(number))
+            if self._is_header(top[-1], 2):
+                return top[-1]
+        if found := next((one for one in top if self._is_header(one, 1)), None):
+            return found
         # No heading is known. The first wide row is the header, unless it looks like data.
         widths = {one.first_row: len(self._page.rows[one.first_row]) for one in top}
         wide = next(one for one in top if 3 * widths[one.first_row] >= 2 * max(widths.values()))
@@ -195,7 +210,8 @@ class _TableFinder:
 
     def _sample_columns(self, numbers: Sequence[int]) -> dict[int, list[str]]:
         """Collect the texts of each column from the first rows, preferring numbered rows."""
-        rows = [self._page.rows[number] for number in numbers[:SAMPLED_ROWS]]
+        width = max((len(self._page.rows[number]) for number in numbers), default=1)
+        rows = [self._page.rows[number] for number in numbers[: SAMPLED_CELLS // width]]
         numbered = [
             row
             for position, row in enumerate(rows)

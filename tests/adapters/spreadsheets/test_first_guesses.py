@@ -28,9 +28,9 @@ CONTEXT = SimpleNamespace(
     say=lambda key: WORDING.say("vi", key),
     find_staffed_province=lambda: "tinh",
     names=SimpleNamespace(
-        unit=NAMES.get,
-        unit_short=NAMES.get,
-        scope=lambda _, scope: NAMES[scope],
+        get_unit_name=NAMES.get,
+        get_unit_short_name=NAMES.get,
+        get_role_scope_name=lambda _, scope: NAMES[scope],
         list_active_units=lambda _: ["y-te"],
         list_offices=lambda _: [
             Office(Role.UNIT_OFFICER, "y-te"),

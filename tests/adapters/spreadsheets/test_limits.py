@@ -5,8 +5,9 @@ from io import BytesIO
 import pytest
 from openpyxl.styles import Font
 
-from suyton.adapters.spreadsheets import builder
+from suyton.adapters.spreadsheets import builder, table_finding
 from suyton.adapters.spreadsheets.cells import FileUnusable
+from suyton.adapters.spreadsheets.headings import Heading
 from suyton.adapters.spreadsheets.workbook import read_worksheets
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.spreadsheets.file_builders import build_ods, build_ods_row, build_workbook, save_workbook
@@ -60,3 +61,15 @@ def test_a_cell_far_to_the_right_is_read_and_one_that_is_only_formatted_is_not()
     book.active["A1048576"].font = Font(bold=True)
     [page] = read_worksheets(BytesIO(save_workbook(book)))
     assert [cell.place for row in page.rows.values() for cell in row.values()] == ["Sheet!A1", "Sheet!XFD1"]
+
+
+def test_a_sheet_of_nothing_but_headings_is_refused(monkeypatch):
+    monkeypatch.setattr(table_finding, "MAX_HEADER_CELLS", 20)
+    name = [Heading("name", ("Họ và tên",), is_needed=True)]
+
+    def find(text):
+        return table_finding.find_tables(read_worksheets(BytesIO(text.encode())), name)
+
+    assert len(find("TT,Họ và tên\n" + "1,Lê Thị Huệ\n" * 50)[0].rows) == 51
+    with pytest.raises(FileUnusable, match="too_many_headings"):
+        find("TT,Họ và tên\n" * 50)
