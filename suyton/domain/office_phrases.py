@@ -8,8 +8,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from suyton.domain.authority import Role
-from suyton.domain.names import fix_all_caps, fold_for_search
+from suyton.domain.names import fix_all_caps, fold_for_search, strip_namesake_suffix
 from suyton.domain.nomination.particulars import Honorific
+from suyton.domain.personal_names import has_family_name, is_one_name, strip_leading_titles, strip_trailing_titles
 from suyton.domain.rules.terms import Occupation, SubjectKind
 from suyton.domain.short_forms import ABBREVIATIONS
 from suyton.domain.units.kinds import guess_unit_kind
@@ -68,7 +69,7 @@ _ANY_AWARD = re.compile(
     r"|don vi (quyet thang|tien tien)|(gia dinh|thon|to dan pho) van hoa)\b"
 )
 _LEAD_IN = re.compile(
-    r"((phan|muc) \w+ |(ds|danh sach|trich ngang|tong hop|cac|doi voi|ca nhan|va|duoc|de nghi|xet"
+    r"((ds|danh sach) ((?!khong )\w+ ){1,15}?de nghi )?((phan|muc) \w+ |(ds|danh sach|trich ngang|tong hop|cac|doi voi|ca nhan|va|duoc|de nghi|xet"
     r"|tang|thuong|cong nhan|danh hieu( thi dua)?|hinh thuc|khen thuong|\d+"
     r"|tap the(?! lao dong)|(chu tich )?uy ban nhan dan tinh|giam doc( so)?|thu tuong chinh phu) )*"
 )
@@ -117,6 +118,7 @@ _POST_ABBREVIATIONS = {
     "tp": "truong phong",
     "ptp": "pho truong phong",
     "pct": "pho chu tich",
+    "vp": "van phong",
     "cvp": "chanh van phong",
     "pcvp": "pho chanh van phong",
     "ht": "hieu truong",
@@ -190,9 +192,7 @@ def guess_role(text: str) -> str:
 
 # --- nominees ---
 
-_COURTESY = re.compile(
-    r"(?:(ông|bà)(?: ?: ?| (?!(?:văn|thị) \S+$))|(?:đ/c|đ\.c|đồng chí)[.:]? ?)(?=\S+ \S)", re.IGNORECASE
-)
+_COURTESY = re.compile(r"(ông|bà)(?: ?[:.] ?| (?!(?:văn|thị) \S+$))(?=\S+ \S)", re.IGNORECASE)
 _HONORIFICS = {"ông": Honorific.MR.value, "bà": Honorific.MS.value}
 
 
@@ -206,20 +206,32 @@ class PersonCell:
 
 
 def split_person_cell(text: str) -> PersonCell:
-    """Separate a person's name from the form of address before it and the post after it."""
+    """Separate a person's name from the form of address, the titles and the post around it."""
+    text = strip_leading_titles(text)
     courtesy = _COURTESY.match(text)
-    honorific = _HONORIFICS.get((courtesy[1] or "").lower(), "") if courtesy else ""
-    text = text[courtesy.end() if courtesy else 0 :].rstrip(";.")
+    honorific = _HONORIFICS.get(courtesy[1].lower(), "") if courtesy else ""
+    text = strip_leading_titles(text[courtesy.end() if courtesy else 0 :]).rstrip(";.")
     name, *rest = re.split(r" ?[,;\n] ?| [-–] ", text, maxsplit=1)
     post = re.sub(r"(?i)^\W*chức vụ:? ", "", rest[0]) if rest else ""
     if is_post(post) and " " in name:
-        return PersonCell(name, honorific, post)
-    return PersonCell(text, honorific, "")
+        return PersonCell(strip_trailing_titles(name), honorific, post)
+    return PersonCell(strip_trailing_titles(text), honorific, "")
 
 
 def is_person_name(text: str) -> bool:
-    words = split_person_cell(text.strip()).name.split()
-    return 2 <= len(words) <= 5 and all(word.isalpha() and word.istitle() for word in words)
+    """Return whether a cell holds a person's name. In capitals, any few words would look like one."""
+    name = split_person_cell(text.strip()).name
+    return is_one_name(name) and (not name.isupper() or has_family_name(name))
+
+
+def is_doubtful_name(name: str, *, is_person: bool) -> bool:
+    """Return whether a name may be several, or carry a remark. A year or a workplace may tell namesakes apart."""
+    bare = strip_namesake_suffix(name)
+    suffix = name.removeprefix(bare).strip(" ()")
+    if not is_person:
+        return suffix[:1].islower()
+    is_distinction = re.fullmatch(r"(?i)(sn|sinh|sinh năm)? ?(19|20)\d\d", suffix) or is_unit_name(suffix)
+    return not is_one_name(bare if is_distinction else name)
 
 
 _SUBJECTS = {
@@ -245,6 +257,11 @@ def guess_subject_kind(name: str) -> str:
 
 def is_unit_name(text: str) -> bool:
     return bool(guess_subject_kind(text))
+
+
+def is_person_rather_than_unit(text: str) -> bool:
+    """Return whether a cell holds a person's name, and not one such as “Sở Công Thương”."""
+    return is_person_name(text) and not is_unit_name(text)
 
 
 _KIND_LABEL = re.compile(

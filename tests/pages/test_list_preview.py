@@ -1,9 +1,10 @@
 """A list's preview is corrected on the page or through the API, with the same result."""
 
+import docx
 import pytest
 
 from tests.adapters.spreadsheets.file_builders import build_xlsx
-from tests.adapters.spreadsheets.test_formats import set_xls_flags
+from tests.adapters.spreadsheets.test_formats import save_document, set_xls_flags
 from tests.api.callers import API, code, sign_in_client
 from tests.pages.page_reading import open_page, read_page
 from tests.pages.recorded_acts import with_recorded_acts
@@ -115,3 +116,36 @@ async def test_a_file_that_was_read_without_its_formatting_says_so(without_tempo
     file = "a.xls", set_xls_flags({0xE0: (1, 0x7F)})  # every style names an unknown font
     form = await submit(without_temporal, form, {"review": "first"}, **{"paper:units_list": file})
     assert "chỉ đọc được giá trị" in form.text
+
+
+async def test_abbreviated_names_of_known_units_are_asked_about(without_temporal):
+    admin = await sign_in_client(without_temporal, "quan-tri")
+    similar = ["Văn phòng UBND tỉnh", "Thanh tra tỉnh Bắc Kạn", "Đài PT-TH tỉnh", "SYT", "Sở Nông nghiệp & PTNT"]
+    pasted = "\n".join(["Tên đơn vị", *similar, "Sở Tài nguyên", "Sở Thủy lợi", "Thanh tra thành phố Bắc Kạn"])
+    preview = (await admin.act("/lists/units/preview", {"pasted": pasted})).json()
+    assert [one["text"] for one in preview["questions"]] == similar
+
+
+async def test_names_are_corrected_on_the_page(without_temporal):
+    client = without_temporal
+    await sign_in(client, "quan-tri")
+    form = (await open_page(client, "/lists/people")).form("enter_people")
+
+    async def update(changes, **files):
+        answer = await client.post(
+            form.action, data=form.untouched | changes | {"review": "first"}, files=files or None
+        )
+        return read_page(answer.text).form("enter_people")
+
+    document = docx.Document()
+    for cell, text in zip(document.add_table(2, 1).columns[0].cells, ["Họ tên", "Lê An và Lê Ba"], strict=True):
+        cell.text = text
+    form = await update({}, **{"paper:people_list": ("bang.docx", save_document(document))})
+    assert ("Bảng 1, ô A2: “Lê An và Lê Ba”" in form.text, "#1" in form.text) == (True, False)
+
+    form = await update({"pasted": "Họ tên\tVai trò\nLê An và Lê Ba\tỦy viên\nTS. HÀ VĂN TƯ\tỦy viên"})
+    assert ("kept" in form.untouched, "Danh sách ghi: “TS. HÀ VĂN TƯ”" in form.text) == (False, True)
+    form = await update({"answer": ["Lê An; Lê Ba", "", ""]})
+    assert all(name in form.text for name in ("Lê An (le.an)", "Lê Ba (le.ba)", "Hà Văn Tư (ha.van.tu)"))
+    form = await update({"fix_capitals": []})
+    assert "A3: Tên đang viết hoa toàn bộ" in form.text

@@ -45,12 +45,12 @@ async def test_an_abbreviation_is_taken_as_it_is(clerk):
     assert answer.status_code == 303, answer.text
 
 
-async def test_a_list_names_each_cell(clerk):
+async def test_a_list_names_each_cell_if_capitals_are_not_converted(clerk):
     form = (await open_as(clerk, "quan-tri", "/lists/people")).form("enter_people")
     workbook = load_workbook(BytesIO((await clerk.get("/lists/people.xlsx")).content))
     page = workbook.worksheets[0]
     page["A4"], page["C4"] = "TRẦN THỊ BÌNH", page["C4"].value or "Cán bộ đơn vị, Ban Dân tộc"
     sent = {"paper:people_list": ("people.xlsx", saved(workbook))}
-    answer = await send(clerk, form, {}, sent)
+    answer = await send(clerk, form, {"fix_capitals.guess": "yes"}, sent)
     assert answer.status_code == 422
     assert "A4: Tên đang viết hoa toàn bộ" in read_page(answer.text).words

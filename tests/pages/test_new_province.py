@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from datetime import UTC, datetime
 from io import BytesIO
+from string import ascii_uppercase
 from urllib.parse import urlsplit
 
 from openpyxl import load_workbook
@@ -64,7 +65,7 @@ def units(_: list[str]) -> list[list[str]]:
 
 def people(offices: list[str]) -> list[list[str]]:
     assert len(offices) == 4 + SEATS + len(UNITS), "every office that nobody holds is there"
-    return [[f"Nguyễn Văn {n}", "", office_name] for n, office_name in enumerate(offices)]
+    return [[f"Nguyễn Văn {ascii_uppercase[n]}", "", office_name] for n, office_name in enumerate(offices)]
 
 
 def namesakes(offices: list[str]) -> list[list[str]]:
@@ -99,12 +100,12 @@ async def test_a_province_begins_and_opens_its_first_round(browser, tmp_path):
         await send_list(admin, "people", namesakes)
         await admin.sees("chưa ghi gì vào hệ thống", "đã có người mang tên đăng nhập “tran.lan”")
         await send_list(admin, "people", people, f"Thêm người dùng ({4 + SEATS + len(UNITS)})")
-        await admin.sees("Nguyễn Văn 8", "Chưa đặt mật khẩu")
+        await admin.sees("Nguyễn Văn I", "Chưa đặt mật khẩu")
         await admin.open("/tasks")
         assert "Chưa có ai" not in await admin.text()
 
         await admin.open("/provinces/tinh-son-ha")
-        await admin.do("seat_council", {"founding_decision": "12/QĐ-UBND", "chair": "nguyen.van.4"})
+        await admin.do("seat_council", {"founding_decision": "12/QĐ-UBND", "chair": "nguyen.van.e"})
         await admin.sees("Theo 12/QĐ-UBND", "Chủ tịch Hội đồng")
 
         await admin.open("/tasks")

@@ -26,7 +26,7 @@ UNIT = "so-xay-dung"
 LIST = "/proposals/list?kind=merit"
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 FIGHTER = "Chiến sĩ thi đua cấp tỉnh"
-NAMES = [f"Nguyễn Văn Người {number}" for number in range(1, 41)]
+NAMES = [f"Nguyễn Văn {initial}{rhyme}" for initial in "BCHLMNSV" for rhyme in ("an", "ao", "inh", "ong", "ung")]
 
 
 class Proposed(RecordedActs):

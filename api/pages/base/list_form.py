@@ -16,10 +16,12 @@ MAX_RANGE_ROWS = 100_000
 
 
 def read_list_form(form: Form, papers: Sequence[DocumentReference], paper_kind: str) -> tuple[ListSource, ListMapping]:
-    """Read the list and its mapping. A newly chosen file replaces pasted cells."""
+    """Read the list and its mapping. A newly chosen file replaces pasted cells, and they replace a kept file."""
     is_uploaded = any(kind == paper_kind for kind, _ in form.uploads_with_paper_kind)
     pasted = "" if is_uploaded else "".join(form.get_all_values(PASTED_TABLE_FIELD)).lstrip("\r\n").rstrip()
-    source = ListSource(next((one for one in papers if one.kind == paper_kind), None), pasted)
+    if pasted:
+        form.stored[:] = [one for one in form.stored if one.kind != paper_kind]
+    source = ListSource(next((one for one in papers if one.kind == paper_kind and not pasted), None), pasted)
     is_same_list = form.get_text("source") == source.content_hash
     numbers = filter(None, map(parse_count_or_none, form.get_all_values("table") if is_same_list else ()))
     tables = (_read_table(form, number) for number in dict.fromkeys(numbers))
@@ -29,7 +31,8 @@ def read_list_form(form: Form, papers: Sequence[DocumentReference], paper_kind: 
         if answer.strip():
             answers.setdefault(name, {})[text] = answer.strip()
     changed = tuple(table for table in tables if table != TableMapping(table.table))
-    return source, ListMapping(changed, answers, form.get_text("fix_capitals") == "yes")
+    is_unticked = form.get_text("fix_capitals.guess") and not form.get_text("fix_capitals")
+    return source, ListMapping(changed, answers, fix_capitals=not is_unticked)
 
 
 def _read_table(form: Form, number: int) -> TableMapping:

@@ -10,6 +10,7 @@ from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.imports.context import ImportContext
 from api.services.queries.finding_text import format_refusal_facts
 from api.services.text_limits import MAX_LINE_LENGTH, MAX_TEXT_LENGTH, UNPRINTABLE
+from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.choice_lists import ListEntry
 from suyton.adapters.spreadsheets.criteria_lists import SkippedRow
 from suyton.adapters.spreadsheets.sheet_reading import CellError
@@ -22,6 +23,8 @@ from suyton.domain.errors import DomainError, NameHasLineBreak, SignUnprintable
 from suyton.domain.names import KnownNames, fix_all_caps
 from suyton.domain.procedure import Act
 from suyton.domain.request import Request
+from suyton.domain.units.organisation import Province
+from suyton.domain.units.similar_names import SimilarUnitNames
 
 _HASHED_NAMES = {
     "person": "admit_person",
@@ -100,19 +103,21 @@ class ImportNameMatcher:
         self,
         known: Mapping[str, Iterable[str]],
         taken: Container[str],
-        province_id: str,
+        province: Province,
         answers: Mapping[str, str],
         doubts: list[AmbiguousName],
     ) -> None:
         self._known = KnownNames(known)
+        self._similar = SimilarUnitNames(known, province.name)
         self._names = {code: next(iter(names)) for code, names in known.items()}
-        self._taken, self._province_id = taken, province_id
+        self._taken, self._province_id = taken, province.id
         self._answers, self._doubts = answers, doubts
 
     def find_code(self, name: str) -> str:
         """Return the existing or a new code for a name, and remember it for later rows."""
-        alike = "" if self._known.find_code_by_name(name) else self._known.find_code_by_similar_name(name)
-        if alike in self._names:  # stored already, not just in an earlier row
+        similar = (self._known.find_code_by_similar_name(name), *self._similar.find_codes(name))
+        alike = next((code for code in similar if code in self._names), "")  # stored, not just in an earlier row
+        if alike and not self._known.find_code_by_name(name):
             given = self._answers.get(name, "")
             answer = given if given in {alike, NEW} else ""
             self._doubts.append(AmbiguousName(name, alike, self._names[alike], answer))
@@ -230,11 +235,18 @@ def describe_skipped_rows(ctx: Translator, passed: Sequence[SkippedRow]) -> Iter
     """Yield preview rows for the skipped spreadsheet rows, grouped by reason."""
     for why in dict.fromkeys(one.why for one in passed):
         alike = (one for one in passed if one.why == why)
-        rows = [f"{one.place} “{one.text[:MAX_ROW_CHARS_SHOWN]}”" for one in alike]
+        rows = [f"{_format_place(ctx, one.place)} “{one.text[:MAX_ROW_CHARS_SHOWN]}”" for one in alike]
         yield ctx.say(f"passed_as.{why}", count=len(rows)), _shorten(ctx, rows, MAX_NAMES_SHOWN)
 
 
 MAX_ROW_CHARS_SHOWN = 60
+
+
+def _format_place(ctx: Translator, place: str) -> str:
+    """Name a cell of a Word table in the user's language; a worksheet has a name of its own."""
+    title, _, cell = place.rpartition("!")
+    table = WORD_TABLE_TITLE.fullmatch(title)
+    return ctx.say("list.word_cell", table=table[1], cell=cell) if table else place
 
 
 def _shorten(ctx: Translator, named: Sequence[str], most: int) -> str:
@@ -247,7 +259,7 @@ def group_cell_errors(ctx: Translator, faults: Iterable[CellError]) -> list[str]
     """Format each distinct error once, with the cells in which it occurs."""
     places: dict[str, list[str]] = {}
     for one in faults:
-        places.setdefault(ctx.say(one.sentence, **one.facts), []).append(one.place)
+        places.setdefault(ctx.say(one.sentence, **one.facts), []).append(_format_place(ctx, one.place))
     cells_by_message = {message: _shorten(ctx, cells, MAX_CELLS_SHOWN) for message, cells in places.items()}
     return [": ".join(filter(None, (cells, message))) for message, cells in cells_by_message.items()]
 

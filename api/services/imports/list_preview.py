@@ -8,6 +8,7 @@ from openpyxl.utils import get_column_letter
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import NEW, SAME_AS, group_cell_errors
 from api.services.imports.list_review import ListReview
+from suyton.adapters.spreadsheets.cells import WORD_TABLE_TITLE
 from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry, Question
 from suyton.adapters.spreadsheets.mapping import IGNORED
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table
@@ -16,6 +17,7 @@ SAMPLES_SHOWN = 3
 MAX_TEXT_SHOWN = 160
 MAX_OPTIONS_SHOWN = 20_000
 """Limits the options of all questions together. Further questions follow in the next preview."""
+OPTIONS_PER_TEXT_ANSWER = 20
 
 
 @dataclass(frozen=True)
@@ -48,6 +50,8 @@ class RowPreview:
     entries: list[dict[str, str]]
     """What was read from it, as labels by field. A row with two awards has two entries."""
     errors: list[str]
+    original_name: str = ""
+    """The name as the list has it, if titles were taken off or it was changed otherwise."""
 
 
 @dataclass(frozen=True)
@@ -74,6 +78,7 @@ class QuestionPreview:
     """A text that is none of its field's choices; an empty `text` asks for a missing value.
 
     It is open if it has neither `answer` nor `guess`. Without `options`, any text is an answer.
+    A doubtful or changed name is answered with the right names, separated by `;`, or with `-` to skip it.
     """
 
     field: str
@@ -113,7 +118,7 @@ class ListPreview:
 def build_preview(ctx: ImportContext, review: ListReview) -> ListPreview:
     plan, columns = review.plan, {one.id: one for one in review.request.list_format.columns}
     rows = _RowDescriber(ctx, review, columns)
-    has_capitals = any(fault.sentence == "fault.in_capitals" for fault in plan.faults)
+    has_capitals = any(word.isupper() for entry in review.filled.rows for word in entry.original_name.split()[-1:])
     return ListPreview(
         tables=[_describe_table(table, rows) for table in review.filled.tables],
         fields=[
@@ -121,7 +126,7 @@ def build_preview(ctx: ImportContext, review: ListReview) -> ListPreview:
             *(ListOption(column.id, column.heading) for column in columns.values()),
         ],
         questions=[*_describe_similar_names(ctx, review), *_describe_questions(ctx, review.filled.questions, columns)],
-        has_capitals=has_capitals or review.request.mapping.fix_capitals,
+        has_capitals=has_capitals or not review.request.mapping.fix_capitals,
         errors=group_cell_errors(ctx, plan.faults),
         missing_papers=list(plan.missing_papers),
         changes=[PlannedChange(*change) for change in plan.summary],
@@ -160,6 +165,7 @@ class _RowDescriber:
             reason=row.reason,
             entries=[self._label_values(entry) for entry in entries],
             errors=list(dict.fromkeys(errors)),
+            original_name=_shorten(entries[0].original_name) if entries else "",
         )
 
     def _label_values(self, entry: ListEntry) -> dict[str, str]:
@@ -174,7 +180,7 @@ def _describe_table(table: Table, rows: _RowDescriber) -> TablePreview:
     last_row = table.mapping.last_row
     return TablePreview(
         table=table.mapping.table,
-        sheet=table.sheet,
+        sheet="" if WORD_TABLE_TITLE.fullmatch(table.sheet) else table.sheet,
         first_text=_shorten(table.rows[0].text),
         is_read=table.is_read,
         reason=table.reason,
@@ -224,7 +230,7 @@ def _describe_questions(
     options = {name: _list_options(ctx, column) for name, column in columns.items()}
     shown = 0
     for question in sorted(questions, key=lambda question: bool(question.guess)):
-        shown += 0 if question.answer else len(options[question.field])
+        shown += 0 if question.answer else len(options[question.field]) or OPTIONS_PER_TEXT_ANSWER
         if shown <= MAX_OPTIONS_SHOWN or question.answer:
             yield QuestionPreview(
                 field=question.field,

@@ -4,14 +4,15 @@ import re
 from dataclasses import replace
 
 from api.services.imports.context import ImportContext
-from api.services.imports.proposal_columns import NAME_HEADINGS, NAME_PARTS
+from api.services.imports.proposal_columns import NAME_HEADINGS, NAME_PARTS, NAME_PATTERN
 from suyton.adapters.spreadsheets.choice_lists import Column, FindCode, ListFormat
 from suyton.adapters.spreadsheets.headings import Clues, fold_words
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.domain.authority import Role
 from suyton.domain.names import KnownNames, fix_all_caps
-from suyton.domain.office_phrases import guess_role, is_person_name, split_person_cell
+from suyton.domain.office_phrases import guess_role, is_doubtful_name, is_person_rather_than_unit, split_person_cell
 from suyton.domain.person import Office
+from suyton.domain.units.similar_names import SimilarUnitNames
 
 UNIT_ROLES = frozenset({Role.UNIT_OFFICER, Role.AGENCY_OFFICER})
 """The roles that are held at a unit. Each of the others has one scope in a province."""
@@ -42,7 +43,12 @@ def _list_columns(ctx: ImportContext) -> list[Column]:
     roles = dict.fromkeys(office.role for office in ctx.names.list_offices(province_id))
     unit_ids = ctx.names.list_active_units(province_id)
     units = {unit: (ctx.names.get_unit_name(unit), ctx.names.get_unit_short_name(unit)) for unit in unit_ids}
-    known = KnownNames(units)
+    known, similar = KnownNames(units), SimilarUnitNames(units, ctx.names.provinces_by_id[province_id].name)
+
+    def guess_unit(name: str) -> str:
+        codes = similar.find_codes(name)
+        return known.find_code_by_similar_name(name) or (codes[0] if len(codes) == 1 else "")
+
     return [
         Column(
             "name",
@@ -50,7 +56,7 @@ def _list_columns(ctx: ImportContext) -> list[Column]:
             36,
             is_needed=True,
             also_headed=NAME_HEADINGS,
-            clues=Clues(pattern="ho (va )?ten", parts=NAME_PARTS, recognize=is_person_name),
+            clues=Clues(pattern=NAME_PATTERN, parts=NAME_PARTS, recognize=is_person_rather_than_unit),
         ),
         Column("login", ctx.say("field.login"), 24, clues=Clues(pattern="(ten )?(tai khoan|dang nhap)|user ?name")),
         Column(
@@ -71,7 +77,7 @@ def _list_columns(ctx: ImportContext) -> list[Column]:
             "unit",
             ctx.say("page.unit"),
             choices={name: unit for unit, names in units.items() for name in names},
-            guess=known.find_code_by_similar_name,
+            guess=guess_unit,
             derived_from="office",
             clues=Clues(
                 pattern="(ten )?(don vi|co quan)|noi cong tac",
@@ -90,8 +96,10 @@ def build_people_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
     scopes = {one.role.value: fold_words(ctx.names.get_role_scope_name(one.role, one.scope_id)) for one in offices}
 
     def refine(texts: dict[str, str], find_code: FindCode) -> None:
-        name = split_person_cell(texts["name"]).name
-        texts["name"] = fix_all_caps(name, is_person=True) if mapping.fix_capitals else name
+        person = split_person_cell(texts["name"])
+        texts["name"] = fix_all_caps(person.name, is_person=True) if mapping.fix_capitals else person.name
+        if guess_role(last := re.split("[,:] | [-–] ", person.post)[-1]) and last != person.post:
+            texts["office"] = texts["office"] or last  # “Ông Lê Văn An, Giám đốc Sở Y tế - Ủy viên”
         role_text, workplace = _split_office(columns[2], texts["office"])
         workplace = texts["unit"] = workplace or texts["unit"]
         role, words = find_code("office", role_text), fold_words(workplace)
@@ -105,7 +113,12 @@ def build_people_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
         if find_code("office", texts["office"]) not in UNIT_ROLES:
             del texts["unit"]
 
-    return ListFormat(columns, refine, lambda texts, _: not (texts["name"] or texts["login"]))
+    return ListFormat(
+        columns,
+        refine,
+        is_unused=lambda texts, _: not (texts["name"] or texts["login"]),
+        has_doubtful_name=lambda texts, _: is_doubtful_name(texts["name"], is_person=True),
+    )
 
 
 def _split_office(roles: Column, text: str) -> tuple[str, str]:

@@ -16,16 +16,24 @@ from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, 
 from suyton.wording import Language
 
 NAME_HEADINGS = ("Họ và tên", "Họ tên", "Tên cá nhân")
+NAME_PATTERN = "(cap bac |hoc ham |hoc vi |chuc danh |va )*ho (va )?ten"
 NAME_PARTS = "ho|ten|(ho (va )?)?(ten |chu )?(dem|lot)"
 
+_OTHER_NAMES = re.compile(
+    r"\b(dai dien|truong|lanh dao|dung dau|giam doc|chu tich|phu trach|lien he|dau moi|nguoi (ky|lap)|ghi chu|que)\b"
+)
+"""Headings of columns whose names are not those of the nominees."""
 _NAME_CLUES = Clues(
     pattern=(
-        "ho (va )?ten|ten (cua )?(tap the|ca nhan)|(nguoi|doi tuong) (duoc|de nghi)"
+        f"{NAME_PATTERN}|ten (cua )?(tap the|ca nhan)|(nguoi|doi tuong) (duoc|de nghi)"
         "|(tap the|ca nhan) (va |hoac )?(ca nhan|tap the|duoc|de nghi)"
     ),
     parts=NAME_PARTS,
     fallbacks=("tap the|ca nhan", "(ten )?(co quan )?don vi( duoc .*)?", "doi tuong"),
     recognize=lambda text: phrases.is_person_name(text) or phrases.is_unit_name(text),
+    outranks_fallbacks=lambda heading, text: (
+        not _OTHER_NAMES.search(heading) and phrases.is_person_rather_than_unit(text)
+    ),
 )
 _AWARD_CLUES = Clues(
     pattern="hinh thuc|danh hieu|de nghi( khen| tang| cong nhan| xet|$)|(muc|loai) khen|khen thuong$",
@@ -106,20 +114,24 @@ def list_proposal_columns(
             24,
             label("honorific", Honorific),
             guess=lambda text: {"ông": "mr", "bà": "ms"}.get(text.lower().strip(":."), IGNORED),
-            clues=Clues(pattern="gioi tinh|ong ba|ong$|danh xung|nam nu"),
+            clues=Clues(pattern="gioi tinh|ong ba|ong$|danh xung|nam nu", is_ticked_by_date=True),
         ),
         Column(
             "post",
             ctx.say("field.post"),
             24,
-            clues=Clues("chuc (vu|danh)|cong viec|vi tri|nghe nghiep", recognize=phrases.is_post),
+            clues=Clues(
+                "chuc (vu|danh)|cong viec|vi tri|nghe nghiep|nhiem vu (duoc|chinh|dam)", recognize=phrases.is_post
+            ),
         ),
         Column(
             "address",
             ctx.say("field.address"),
             24,
             also_headed=("Đơn vị công tác", "Nơi công tác"),
-            clues=Clues("(ten |thuoc )?(don vi|co quan)(?! tinh)|dia chi|noi (o|lam)|phong ban|khoa", spans_rows=True),
+            clues=Clues(
+                "(ten |thuoc )?(don vi|co quan)(?! tinh)|dia chi|noi (o|lam)|phong ban|khoa|truong$", spans_rows=True
+            ),
         ),
         Column("nationality", ctx.say("field.nationality"), 24),
         Column(
@@ -149,7 +161,12 @@ def build_proposal_format(
     columns = list_proposal_columns(ctx, awards.values(), kind, *ctx.languages)
     by_id = {column.id: column for column in columns}
     refiner = _ProposalRefiner(ctx.names.get_unit_name(unit_id), awards, by_id, mapping.fix_capitals)
-    return ListFormat(columns, refiner.refine, _is_unused)
+    return ListFormat(columns, refiner.refine, _is_unused, has_doubtful_name=_has_doubtful_name)
+
+
+def _has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
+    is_person = find_code("subject_kind", texts["subject_kind"]) == SubjectKind.INDIVIDUAL
+    return phrases.is_doubtful_name(texts["subject_name"], is_person=is_person)
 
 
 def _is_unused(texts: Mapping[str, str], mapped: Collection[str]) -> bool:

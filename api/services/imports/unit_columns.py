@@ -9,7 +9,7 @@ from suyton.adapters.spreadsheets.choice_lists import Column, FindCode, ListForm
 from suyton.adapters.spreadsheets.headings import Clues, fold_words, strip_bullet
 from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping
 from suyton.domain.names import fix_all_caps, is_same_name
-from suyton.domain.office_phrases import guess_bloc_position, is_unit_name, read_bloc_label
+from suyton.domain.office_phrases import guess_bloc_position, is_doubtful_name, is_unit_name, read_bloc_label
 from suyton.domain.rules.terms import UnitKind
 from suyton.wording import Language
 
@@ -26,7 +26,12 @@ def build_unit_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
         Column(DEPUTY, ctx.say("page.bloc_page.deputy"), also_headed=("Phó khối", "Cụm phó")),
     ]
     columns = [*_list_columns(ctx, *ctx.languages), *leaders]
-    return ListFormat(columns, partial(_refine, mapping), expand=_split_members)
+    return ListFormat(
+        columns,
+        partial(_refine, mapping),
+        expand=_split_members,
+        has_doubtful_name=lambda texts, _: is_doubtful_name(texts["name"], is_person=False),
+    )
 
 
 def _list_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
@@ -110,6 +115,7 @@ _REMARK = re.compile(r"(.+?)(?: ?\(| [-–] |[,:\n] ?)([^,:(–-]+?)\)?\.?", re.
 
 def _refine(mapping: ListMapping, texts: dict[str, str], _: FindCode) -> None:
     """Move a position such as “(Khối trưởng)” out of the name, and convert capitals if asked to."""
+    texts["name"] = texts["name"].rstrip(".,;")
     remark = _REMARK.fullmatch(texts["name"][:300])
     if remark and guess_bloc_position(remark[2]):
         texts["name"], texts["place"] = remark[1], texts["place"] or remark[2]

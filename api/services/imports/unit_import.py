@@ -60,10 +60,11 @@ def plan_units_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: Ma
     """Plan the import: new units, then new blocs, then each bloc's members."""
     outcome = ListOutcome()
     own, bloc_ids = _own_units(ctx), ctx.database.records.list_administered_blocs(ctx.province_id)
+    province = ctx.names.provinces_by_id[ctx.province_id]
     named = {one: (*it.all_names, it.short_name_on(ctx.today)) for one, it in own.items()}
-    units = ImportNameMatcher(named, ctx.names.unit_histories.by_id, ctx.province_id, answers, outcome.doubts)
+    units = ImportNameMatcher(named, ctx.names.unit_histories.by_id, province, answers, outcome.doubts)
     named = {one: (ctx.names.blocs_by_id[one].name,) for one in bloc_ids}
-    blocs = ImportNameMatcher(named, ctx.names.blocs_by_id, ctx.province_id, answers, outcome.doubts)
+    blocs = ImportNameMatcher(named, ctx.names.blocs_by_id, province, answers, outcome.doubts)
 
     listed = [(units.find_code(row.values["name"]), row) for row in rows]
     outcome.faults += _check_units(ctx, listed)

@@ -1,8 +1,12 @@
 """Cells, rows and sheets as every file format's reader returns them."""
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from decimal import Decimal
+
+WORD_TABLE_TITLE = re.compile(r"#(\d+)")
+"""The title of a Word table, which has only a number."""
 
 
 class FileUnusable(Exception):

@@ -10,13 +10,20 @@ from itertools import islice
 from typing import BinaryIO
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.headings import Clues, Heading, list_column_keys, read_tick, strip_bullet
+from suyton.adapters.spreadsheets.headings import (
+    UNCLEAR_MARK,
+    Clues,
+    Heading,
+    list_column_keys,
+    read_tick,
+    strip_bullet,
+)
 from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping, SavedMapping
 from suyton.adapters.spreadsheets.row_kinds import has_row_number
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
 from suyton.adapters.spreadsheets.workbook import place, read_worksheets
-from suyton.domain.names import normalize_typed_text
+from suyton.domain.names import normalize_typed_text, strip_honorific
 from suyton.domain.short_forms import canonicalize_award_name, index_name_variants
 
 ENTRIES_PER_ROW, MAX_EXTRA_ENTRIES = 3, 2000
@@ -92,6 +99,8 @@ class ListFormat:
     """Returns whether a row was left unfilled, given its texts and the fields that have columns."""
     expand: Callable[[dict[str, str]], Iterable[dict[str, str]]] = lambda texts: [texts]
     """Divides the texts of a row that names several into the texts of one entry each."""
+    has_doubtful_name: Callable[[Mapping[str, str], FindCode], bool] | None = None
+    """Returns whether the user must confirm or retype the name in an entry's refined texts."""
 
 
 @dataclass(frozen=True)
@@ -106,6 +115,8 @@ class ListEntry:
     """The headings of the columns that its list does not have."""
     origin: tuple[int, int] = (0, 0)
     """The numbers of its table and its row. A row with two awards makes two entries."""
+    original_name: str = ""
+    """The name as the list has it, if the reader or the user has changed it."""
 
     def fault(self, column: str, sentence: str, **facts: str) -> CellError:
         """Build an error for this row's cell in ``column``."""
@@ -116,7 +127,7 @@ class ListEntry:
 
 @dataclass
 class Question:
-    """A text that is none of its field's choices, or the lack of a value if the text is empty."""
+    """A text that is none of its field's choices, a doubtful or changed name, or an empty text for a missing value."""
 
     field: str
     text: str
@@ -124,6 +135,7 @@ class Question:
     """The reader's guess, or the answer that was given for an earlier list."""
     answer: str
     rows: int = 0
+    is_name: bool = False
 
     @property
     def value(self) -> str:
@@ -148,7 +160,7 @@ class FilledList:
         }
         answers: dict[str, dict[str, str]] = {}
         for question in self.questions:
-            if question.text and question.answer not in {"", IGNORED}:
+            if question.text and not question.is_name and question.answer not in {"", IGNORED}:
                 answers.setdefault(question.field, {})[question.text] = question.answer
         return SavedMapping(columns, answers)
 
@@ -201,7 +213,7 @@ class _EntryReader:
         if code := column.find_choice(text):
             return code
         guess = self._saved.answers.get(name, {}).get(text, "")
-        if not column.accepts(guess) and column.guess and text:
+        if not column.accepts(guess) and column.guess and text and UNCLEAR_MARK not in text:
             guess = column.guess(text)
         answer = self._mapping.answers.get(name, {}).get(text, "")
         guess, answer = (value if column.accepts(value) else "" for value in (guess, answer))
@@ -231,8 +243,8 @@ class _EntryReader:
             variants = [({self._repeated: text}, {self._repeated: cell}) for text, cell in repeats.items()]
             for text, cell in variants or [({}, {})]:
                 placed = replace(blank, places={**blank.places, **cell})
-                entries = (self._build_entry(one, placed) for one in self._format.expand(above | text))
-                yield from filter(None, entries)
+                for one in self._format.expand(above | text):
+                    yield from filter(None, self._build_entries(one, placed))
 
     def _read_cells(
         self, table: Table, row: SheetRow, lacking: Mapping[str, str]
@@ -253,7 +265,7 @@ class _EntryReader:
             if column.choices:
                 text = read_tick(self.headings[name], table.header.texts.get(number, ()), text)
             if text and column.clues.split:
-                values = [text] if column.find_choice(text) else column.clues.split(text)
+                values = [text] if column.find_choice(text) or UNCLEAR_MARK in text else column.clues.split(text)
                 repeats |= dict.fromkeys(values, reference)
             if text and not (column.choices and texts[name]):
                 separator = " " if name == self._name else ", "
@@ -268,12 +280,36 @@ class _EntryReader:
         blank = ListEntry({}, dict.fromkeys(lacking, first) | places, faults, lacking, origin)
         return texts, repeats, blank
 
-    def _build_entry(self, texts: dict[str, str], blank: ListEntry) -> ListEntry | None:
-        """Build an entry; return None if the user leaves out a value that it needs."""
-        empty = [name for name, text in texts.items() if not text]
+    def _refine(self, texts: Mapping[str, str]) -> dict[str, str]:
+        refined = dict(texts)
         if self._format.refine:
-            self._format.refine(texts, self._find_code)
-        texts[self._name] = texts[self._name].replace("\n", " ")
+            self._format.refine(refined, self._find_code)
+        return refined
+
+    def _build_entries(self, texts: dict[str, str], blank: ListEntry) -> Iterator[ListEntry | None]:
+        """Build the entry for the name in the list, or one for each name that the user typed instead."""
+        original, refined = " ".join(texts[self._name].split()), self._refine(texts)
+        name, has_doubt = refined[self._name].replace("\n", " "), self._format.has_doubtful_name
+        answer = plain(self._mapping.answers.get(self._name, {}).get(original, ""))
+        is_doubtful = bool(name and has_doubt and has_doubt(refined, self._find_code))
+        if answer or is_doubtful or name not in {original, strip_honorific(original)}:
+            question = Question(self._name, original, "" if is_doubtful else name, answer, is_name=True)
+            self.questions.setdefault((self._name, original), question).rows += 1
+            if question.value:
+                blank = replace(blank, original_name=original)
+            else:
+                error = blank.fault(self._name, "cell_fault.doubtful_name", given=original)
+                blank = replace(blank, faults=[*blank.faults, error])
+        if not answer:
+            yield self._build_entry(texts, refined | {self._name: name}, blank)
+        elif answer != IGNORED:
+            for typed in (" ".join(part.split()) for part in answer.strip("; ").split(";")):
+                refined = self._refine(texts | {self._name: typed})
+                yield self._build_entry(texts, refined | {self._name: strip_honorific(typed)}, blank)
+
+    def _build_entry(self, cells: Mapping[str, str], texts: Mapping[str, str], blank: ListEntry) -> ListEntry | None:
+        """Build an entry from the refined ``texts``; return None if the user leaves out a value that it needs."""
+        empty = [name for name, text in cells.items() if not text]
         found = {name: self._look_up(name, text) for name, text in texts.items()}
         questions = [one for one in found.values() if isinstance(one, Question)]
         dropped = [q for q in questions if q.value == IGNORED and self._columns[q.field].is_needed]

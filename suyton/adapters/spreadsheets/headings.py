@@ -32,6 +32,10 @@ class Clues:
     """Whether a value left of the name may be written only in the first row of its group."""
     split: Callable[[str], Sequence[str]] | None = None
     """Splits a cell into its values, if a row may have several. Each makes an entry of its own."""
+    is_ticked_by_date: bool = False
+    """Whether any date counts as a tick, as a date of birth under “Nam” or “Nữ” does."""
+    outranks_fallbacks: Callable[[str, str], object] | None = None
+    """Given a heading and a cell, returns whether that column holds the name rather than a fallback."""
 
 
 @dataclass(frozen=True)
@@ -79,7 +83,7 @@ def fold_words(text: str) -> str:
 
 def strip_bullet(text: str) -> str:
     """Remove a number or a bullet from the beginning of a name."""
-    return re.sub(r"^(\d{1,3}[.)/]|[-–+•]) ", "", text)
+    return re.sub(r"^(\d{1,3}[.)/]|[a-zđ][.)]|[-–+•]) ", "", text)
 
 
 def is_number_heading(text: str) -> bool:
@@ -229,8 +233,11 @@ def _rank_heading(heading: Heading, texts: Sequence[str]) -> Iterator[tuple[int,
 
 # --- guesses from the cells ---
 
-_TICK = re.compile(r"[x×✓✔√☑☒v+*1]|có|[\d/.-]{4,10}", re.IGNORECASE)
-"""A tick under a heading that is a value. A date of birth under “Nam” or “Nữ” is one too."""
+_TICK = re.compile(r"[(\[]?(?:[x×✗✘✓✔✅√☑☒v+*]|0?1|có|đề nghị)[)\].]?", re.IGNORECASE)
+"""A tick under a heading that is a value."""
+_DATE = re.compile(r"[\d/.-]{4,10}")
+UNCLEAR_MARK = " → "
+"""Joins such a heading and a cell that is no tick, in the question about them."""
 _NO_TICK = re.compile(r"[0☐–—-]|không", re.IGNORECASE)
 _PAST = re.compile(r"\b(da (duoc|dat|nhan|khen)|nam truoc|cac nam|gan nhat|qua trinh|lien ke)\b")
 
@@ -239,11 +246,21 @@ def read_tick(heading: Heading, texts: Sequence[str], cell_text: str) -> str:
     """Return the value of a cell in a column of choices. A tick stands for the column's heading."""
     if _NO_TICK.fullmatch(cell_text):
         return ""
-    if not texts or not _TICK.fullmatch(cell_text):
+    if not (texts and cell_text):
         return cell_text
     both = " ".join(texts[-2:])  # such as “Bằng khen” above “Thủ tướng”
     is_split = heading.recognizes(both) or heading.recognizes(texts[-2:][0])
-    return both if is_split else texts[-1]
+    value = both if is_split else texts[-1]
+    if _TICK.fullmatch(cell_text):
+        return value
+    if heading.clues.is_ticked_by_date:
+        return value if _DATE.fullmatch(cell_text) else cell_text
+    is_unclear = _is_value(heading, value) and not _is_value(heading, cell_text)
+    return value + UNCLEAR_MARK + cell_text if is_unclear else cell_text
+
+
+def _is_value(heading: Heading, text: str) -> bool:
+    return bool(heading.recognizes(text) or heading.read_label(text))
 
 
 def guess_columns(
@@ -261,6 +278,7 @@ def guess_columns(
             columns = [c for c in fields.keys() - settled if fields[c] == heading.id]
             fields |= dict.fromkeys(_find_past_columns(header, columns), IGNORED)
     name = get_name_heading(headings).id
+    _replace_fallback_name(fields, headings, header, samples)
     _extend_name(fields, name, header, samples)
     for heading in headings:
         if heading.id not in fields.values():
@@ -273,9 +291,11 @@ def _is_ticked(heading: Heading, texts: Sequence[str], cells: Sequence[str]) -> 
     """Return whether a column has a value of the field as its heading, and ticks as its cells."""
     if any(map(is_number_heading, texts)):  # “TT” is also short for “tập thể”
         return False
-    ticks = sum(bool(_TICK.fullmatch(cell) or _NO_TICK.fullmatch(cell)) for cell in cells)
+    ticks = sum(any(mark.fullmatch(cell) for mark in (_TICK, _NO_TICK, _DATE)) for cell in cells)
     names = (*texts[-2:], " ".join(texts[-2:]))
-    return 2 * ticks > len(cells) and any(heading.recognizes(text) or heading.read_label(text) for text in names)
+    # One tick is enough for an award, whose other marks are then asked about.
+    is_marked = ticks > 0 if heading.clues.split else 2 * ticks > len(cells)
+    return is_marked and any(_is_value(heading, text) for text in names)
 
 
 def _find_past_columns(header: Header, columns: Sequence[int]) -> Iterator[int]:
@@ -289,12 +309,31 @@ def _find_past_columns(header: Header, columns: Sequence[int]) -> Iterator[int]:
             yield column
 
 
+def _replace_fallback_name(
+    fields: dict[int, str], headings: Sequence[Heading], header: Header, samples: Mapping[int, Sequence[str]]
+) -> None:
+    """Move the name from a column such as “Đơn vị” to a column of people, whatever its heading."""
+    name = get_name_heading(headings)
+    outranks, named = name.clues.outranks_fallbacks, [column for column in fields if fields[column] == name.id]
+    if not outranks or len(named) != 1 or named[0] not in samples:
+        return
+    texts = header.texts.get(named[0], ())
+    others = [heading.id for heading in headings if any(_rank_heading(heading, texts))]
+    if not others or name.id in others:
+        return
+    for column in sorted(samples.keys() - fields.keys()):
+        words = fold_words(" ".join(header.texts.get(column, ())))
+        if 2 * sum(bool(outranks(words, cell)) for cell in samples[column]) > len(samples[column]):
+            fields.update({named[0]: others[0], column: name.id})
+            return
+
+
 def _extend_name(fields: dict[int, str], name: str, header: Header, samples: Mapping[int, Sequence[str]]) -> None:
     """Add columns without a heading that continue the name, as an unmerged “Họ và tên” has."""
     for column in sorted(samples):
         if column not in header.texts and fields.get(column - 1) == name:
             cells = samples[column]
-            if 2 * sum(cell.istitle() and cell.count(" ") < 4 for cell in cells) > len(cells):
+            if 2 * sum((cell.istitle() or cell.isupper()) and cell.count(" ") < 4 for cell in cells) > len(cells):
                 fields[column] = name
 
 

@@ -32,7 +32,7 @@ class ListMapping:
 
     tables: tuple[TableMapping, ...] = ()
     answers: Answers = field(default_factory=dict)
-    fix_capitals: bool = False
+    fix_capitals: bool = True
     """Whether names in capitals are converted to the usual spelling instead of being refused."""
 
 

@@ -17,9 +17,11 @@ from suyton.adapters.spreadsheets.headings import (
     Header,
     HeaderReader,
     Heading,
+    fold_words,
     get_name_heading,
     guess_columns,
     list_column_keys,
+    strip_bullet,
 )
 from suyton.adapters.spreadsheets.mapping import TableMapping
 from suyton.adapters.spreadsheets.row_kinds import (
@@ -126,6 +128,7 @@ def _is_template_choices(page: WorksheetPage) -> bool:
 
 
 _DITTO = re.compile(r"[-–( ]*(nt|n/t|như trên|[\"“”〃]|''|//)[-–). ]*", re.IGNORECASE)
+_WITHDRAWN = re.compile(r"(da |xin )*rut( (ho so|ten|de nghi|khoi)\b.*)?|khong (de nghi|xet)( nua)?|da giai the")
 
 
 class _TableFinder:
@@ -174,16 +177,24 @@ class _TableFinder:
             top.append(self._try_header(number))
             if self._is_header(top[-1], 2):
                 return top[-1]
-        if found := next((one for one in top if self._is_header(one, 1)), None):
+        if found := next((one for one in top if self._is_header(one, 1) and not self._is_label(one)), None):
             return found
+        if (best := max(top, key=lambda one: one.known_count)).known_count > 1:
+            return best  # the name's column is found by its cells
         # No heading is known. The first wide row is the header, unless it looks like data.
         widths = {one.first_row: len(self._page.rows[one.first_row]) for one in top}
         wide = next(one for one in top if 3 * widths[one.first_row] >= 2 * max(widths.values()))
         row = self._page.rows[wide.first_row]
         is_data = not wide.known_count and (
-            has_row_number(row) or any(self._name.recognizes(cell.text) for cell in row.values())
+            has_row_number(row) or any(self._name.recognizes(strip_bullet(cell.text)) for cell in row.values())
         )
-        return Header(0, 0, {}, {}) if is_data else wide
+        return Header(0, 0, {}, {}) if is_data or self._is_label(wide) else wide
+
+    def _is_label(self, header: Header) -> bool:
+        """Return whether a row that reads like a heading gives a value instead: “Cụm số 1: gồm 3 đơn vị”."""
+        text, *others = (cell.text for cell in self._page.rows[header.first_row].values())
+        is_name_heading = self._name.id in header.fields.values() and not re.search(r"\d", text)
+        return not (others or is_name_heading) and bool(read_labels([text], self._headings))
 
     def read_table(self, guessed: Header, numbers: Sequence[int], mapping: TableMapping) -> Table:
         header = guessed
@@ -200,6 +211,8 @@ class _TableFinder:
         columns = {column: name for column, name in chosen if name in ids}
         rows = [self._read_top_row(n, header) for n in numbers if n <= header.last_row]
         rows += self._read_body(body, columns)
+        if labels := self._read_name_heading(header, columns):
+            rows = [replace(row, inherited={**labels, **row.inherited}) for row in rows]
         last_row = max((row.number for row in rows if not row.reason), default=header.last_row)
         if mapping.last_row is not None:
             _move_last_row(rows, last_row, mapping.last_row)
@@ -207,6 +220,11 @@ class _TableFinder:
         title = self._page.title
         table = Table(title, mapping, header, guessed.first_row, guesses, columns, rows, last_row)
         return replace(table, reason=reason, lacks_formatting=self._page.lacks_formatting)
+
+    def _read_name_heading(self, header: Header, columns: Mapping[int, str]) -> dict[str, str]:
+        """Return the needed values that a heading such as “Cán bộ phụ trách thi đua” gives to the names below it."""
+        texts = {header.texts.get(column, ()) for column in columns if columns[column] == self._name.id}
+        return read_labels(texts.pop(), [one for one in self._headings if one.is_needed]) if len(texts) == 1 else {}
 
     def _sample_columns(self, numbers: Sequence[int]) -> dict[int, list[str]]:
         """Collect the texts of each column from the first rows, preferring numbered rows."""
@@ -253,13 +271,16 @@ class _TableFinder:
             elif not (reason := classifier.classify(number, cells)):
                 cells = _copy_from_above(cells, above, carried)
                 above |= cells
-                reason = self._find_mark(number, classifier.name_column)
+                reason = self._find_mark(number, classifier.name_column, columns)
             yield SheetRow(number, cells, reason, self._groups.values)
 
-    def _find_mark(self, number: int, name_column: int) -> str:
-        """Return `hidden` or `struck` if the author has taken a row off the list, else ""."""
+    def _find_mark(self, number: int, name_column: int, columns: Mapping[int, str]) -> str:
+        """Return `hidden`, `withdrawn` or `struck` if the author has taken a row off the list, else ""."""
         if number in self._page.hidden_rows:
             return "hidden"
+        remarks = (cell.text for column, cell in self._page.rows[number].items() if column not in columns)
+        if any(_WITHDRAWN.fullmatch(fold_words(remark.strip("()"))) for remark in remarks):
+            return "withdrawn"
         name = self._filled[number].get(name_column)
         return "struck" if self._page.is_struck(number) or (name and name.is_struck) else ""
 

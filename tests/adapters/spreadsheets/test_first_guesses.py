@@ -28,6 +28,7 @@ CONTEXT = SimpleNamespace(
     say=lambda key: WORDING.say("vi", key),
     find_staffed_province=lambda: "tinh",
     names=SimpleNamespace(
+        provinces_by_id={"tinh": SimpleNamespace(name=NAMES["tinh"])},
         get_unit_name=NAMES.get,
         get_unit_short_name=NAMES.get,
         get_role_scope_name=lambda _, scope: NAMES[scope],
@@ -354,3 +355,24 @@ def test_a_role_and_its_unit_stand_in_one_column_or_in_two():
 def test_the_clerk_of_a_department_is_not_made_the_clerk_of_the_province(cells):
     filled = read("people", build(f"Họ tên|Đơn vị|Vai trò\nHà Thị Tư|{cells}"))
     assert [(one.text, one.value) for one in filled.questions] == [("Văn thư, Sở Y tế", "")]
+
+
+def test_a_school_list_gives_its_award_in_the_title_and_withdraws_in_a_remark():
+    book = build("""
+        DANH SÁCH GIÁO VIÊN ĐỀ NGHỊ CÔNG NHẬN DANH HIỆU CHIẾN SĨ THI ĐUA CƠ SỞ
+        TT|Trường|Học vị, họ tên|Nhiệm vụ được giao|Ghi chú
+        1|THPT Ba Bể|Hà Thị Mai|Phó Chánh VP|Rút kinh nghiệm
+        2||Ma Văn Bộ|Tổ trưởng|Đã rút hồ sơ""")
+    filled = read("proposals", book)
+    assert pick(filled, "subject_name address occupation award_id") == [f"Hà Thị Mai|THPT Ba Bể|other_leader|{FIGHTER}"]
+    assert filled.tables[0].rows[-1].reason == "withdrawn"
+
+
+def test_lines_of_a_decision_are_read_as_a_list():
+    book = build("Cụm thi đua số 1: gồm 2 đơn vị\na) Sở Ngoại vụ - Cụm trưởng;\nb) Sở Du lịch.")
+    assert pick(read("units", book), "name bloc place") == [
+        "Sở Ngoại vụ|Cụm thi đua số 1|leader",
+        "Sở Du lịch|Cụm thi đua số 1|",
+    ]
+    book = build("1. Ông Cao Minh Hiển, Giám đốc Sở Y tế - Ủy viên;\n2. Mời bà La Thị Quế, Chủ tịch Hội A, Ủy viên.")
+    assert pick(read("people", book), "name office") == ["Cao Minh Hiển|council_member", "La Thị Quế|council_member"]

@@ -1,0 +1,88 @@
+"""A name is read without its titles, and a name or a mark that may mean something else is asked about."""
+
+import pytest
+
+from suyton.adapters.spreadsheets.mapping import ListMapping
+from tests.adapters.spreadsheets.test_first_guesses import MERIT, build, pick, read
+
+
+def list_open_questions(filled):
+    return [(one.field, one.text) for one in filled.questions if one.text and not one.value]
+
+
+def read_nominee(cell, **answers):
+    book = build("STT|Họ và tên|Chức vụ|Đề nghị\n1|?|Bác sĩ|Bằng khen")
+    book.active["B2"] = cell
+    return read("proposals", book, ListMapping(answers=answers))
+
+
+@pytest.mark.parametrize(
+    "cell",
+    [
+        *("BS.CKI Vũ Thị Na", "BSCKII. Vũ Thị Na", "Bs CK1 Vũ Thị Na", "Th.S Vũ Thị Na", "PGS.TS.Vũ Thị Na"),
+        *("Bà ThS. Vũ Thị Na", "NGƯT, TS Vũ Thị Na", "Đ/c Thượng uý Vũ Thị Na", "ĐẠI TÁ VŨ THỊ NA", "Chị Vũ Thị Na"),
+        *("Thầy thuốc ưu tú, Bác sỹ chuyên khoa II Vũ Thị Na", "Vũ Thị Na, ThS", "Vũ Thị Na (BSCKI)"),
+        *("Thiếu tá QNCN Vũ Thị Na", "KS. Vũ Thị Na - Trưởng phòng"),
+    ],
+)
+def test_titles_are_taken_off_a_name_and_shown(cell):
+    filled = read_nominee(cell)
+    assert pick(filled, "subject_name") == ["Vũ Thị Na"]
+    assert (cell, "Vũ Thị Na") in [(one.text, one.guess) for one in filled.questions]
+
+
+@pytest.mark.parametrize(
+    "cell", ["H'Hen Niê", "Và A Sùng", "Cô Văn Tá", "Ksor Y Bhăm", "Lê Thị Lan (1985)", "Lê Thị Lan (Khoa Nội)"]
+)
+def test_an_unusual_name_is_left_alone(cell):
+    assert pick(read_nominee(cell), "subject_name") == [cell]
+
+
+@pytest.mark.parametrize(
+    "cell",
+    [
+        *("Lê Văn Bốn, Lê Văn Năm", "Lê An và Lê Ba", "Lê An\nLê Ba", "Lê Văn Bốn Lê Văn Năm", "Lê Văn Sáu (đã rút)"),
+        *("Lê Văn Sáu 1980", "Lê Văn Sáu đã rút", "Lê Văn Sáu?", "Sáu", "KTVT Lê Văn Sáu", "Khoa Nhi (đã rút)"),
+    ],
+)
+def test_what_does_not_look_like_one_name_is_asked_about(cell):
+    filled = read_nominee(cell)
+    assert list_open_questions(filled) == [("subject_name", " ".join(cell.split()))]
+    assert [fault.place for fault in filled.rows[0].faults] == ["Sheet!B2"]
+
+
+@pytest.mark.parametrize(
+    ("cell", "answer", "read_as"),
+    [
+        ("Ông Lê An, bà Lê Ba", "Ông Lê An; bà Lê Ba", ["Lê An|mr", "Lê Ba|ms"]),
+        ("Vincent van Dam", "Vincent van Dam", ["Vincent van Dam|"]),
+        ("Lê Văn Sáu (đã rút)", "-", []),
+        ("JOHN MCCAIN", "John McCain", ["John McCain|"]),
+    ],
+)
+def test_the_typed_names_replace_the_cell_for_this_list_only(cell, answer, read_as):
+    filled = read_nominee(cell, subject_name={cell: answer})
+    assert pick(filled, "subject_name honorific") == read_as
+    assert filled.collect_corrections().answers == {}
+
+
+def test_a_mark_that_is_no_tick_is_asked_about_for_its_column():
+    book = build("STT|Họ và tên|Nữ|Bằng khen|LĐTT\n1|Đỗ Thị An|1980|x|2023\n2|Đỗ Thị Ba|1/2/1981|2023|không")
+    asked = list_open_questions(read("proposals", book))
+    assert asked == [("award_id", "LĐTT → 2023"), ("award_id", "Bằng khen → 2023")]
+    answers = {"award_id": {"LĐTT → 2023": "-", "Bằng khen → 2023": MERIT}}
+    filled = read("proposals", book, ListMapping(answers=answers))
+    assert pick(filled, "subject_name honorific award_id") == [f"Đỗ Thị An|ms|{MERIT}", f"Đỗ Thị Ba|ms|{MERIT}"]
+
+
+def test_people_are_found_by_their_names_whatever_the_heading():
+    book = build("DANH SÁCH CẤP TÀI KHOẢN\nĐơn vị|Cán bộ phụ trách thi đua|Tài khoản\nSYT tỉnh|NGÔ VĂN THẮNG|thangnv")
+    assert pick(read("people", book), "name office unit") == ["Ngô Văn Thắng|unit_officer|y-te"]
+
+
+@pytest.mark.parametrize(
+    ("heading", "read_as"), [("Gương điển hình", "Ngô Văn Thắng|Khoa Nhi"), ("Người đại diện", "Khoa Nhi|")]
+)
+def test_a_column_of_people_is_the_nominee_unless_they_stand_for_their_unit(heading, read_as):
+    book = build(f"TT|Đơn vị|{heading}|Đề nghị\n1|Khoa Nhi|NGÔ VĂN THẮNG|Giấy khen")
+    assert pick(read("proposals", book), "subject_name address") == [read_as]
