@@ -128,7 +128,7 @@ class FileAccess:
     def read_scan(self, actor: Actor, files: Sequence[DocumentReference]) -> Scan:
         """Combine the user's files into one scan, and record its PDF as their upload.
 
-        Raises as :meth:`check_may_attach` and :meth:`Scans.read` do.
+        Raises as :meth:`check_may_attach` and :meth:`ScanReader.read_scan` do.
         """
         self.check_may_attach(actor, files)
         scan = self._scans.read_scan(files)

@@ -63,7 +63,9 @@ class Stores:
 
 @command
 @click.argument("folder", type=Path, help="Gets a subfolder named after the time (UTC).")
-@click.option("--keep-days", default=0, help="Then remove backups older than this; 0 keeps all.")
+@click.option(
+    "--keep-days", type=click.IntRange(0), default=0, help="Then remove backups older than this; 0 keeps all."
+)
 @click.option("--check", is_flag=True, help="Instead, verify the newest in an empty database.")
 @var_option
 @click.pass_obj

@@ -13,6 +13,8 @@ import click
 from click.exceptions import Exit
 
 LOCAL_URL = "http://127.0.0.1:8080"
+PORT = click.IntRange(0, 65535)
+FOLDER = click.Path(exists=True, file_okay=False, path_type=Path)
 LANGUAGES = click.Choice(("vi", "en"))
 
 language_option = click.option("--lang", "language", type=LANGUAGES, default="vi")

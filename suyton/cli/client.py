@@ -19,7 +19,7 @@ from uuid import uuid4
 
 import click
 
-from suyton.cli.base import LOCAL_URL, command, language_option
+from suyton.cli.base import FOLDER, LOCAL_URL, command, language_option
 from suyton.cli.terminal import Terminal
 from suyton.client.connection import Json, NoAnswer, Refused, ServiceConnection
 from suyton.client.operations import Suyton
@@ -230,7 +230,7 @@ def _submit_proposal(suyton: Suyton, proposal: Json, *, again: bool) -> Json:
 
 @client_command
 @click.argument("decision_ids", nargs=-1, help="Default: all that wait for you.")
-@click.option("--papers", "folder", type=Path, default=".", help="Where to save the PDFs to read.")
+@click.option("--papers", "folder", type=FOLDER, default=".", help="Where to save the PDFs to read.")
 @click.option("--signed", "signed_file", type=Path, help="Upload a PDF that you signed elsewhere.")
 def sign_decisions(ctx: ClientContext, decision_ids: Sequence[str], folder: Path, signed_file: Path | None) -> int:
     suyton, terminal = ctx.connect(), ctx.terminal

@@ -5,7 +5,7 @@ from typing import Any
 
 import click
 
-from suyton.cli.base import LANGUAGES, LOCAL_URL, command, print_error, var_option
+from suyton.cli.base import LANGUAGES, LOCAL_URL, PORT, command, print_error, var_option
 from suyton.demo.phases import Phase
 from suyton.domain.calendar import HANOI
 from suyton.process import detect_console_language
@@ -24,7 +24,7 @@ locale_option = click.option(
 @command
 @var_option
 @click.option("--host", default="127.0.0.1")
-@click.option("--port", default=8080)
+@click.option("--port", type=PORT, default=8080)
 @click.option("--empty", "is_empty", is_flag=True, help="Start without a province, to add yours.")
 @click.option("--no-story", "skip_story", is_flag=True, help="Do not play the 2023 story.")
 @click.option(
@@ -34,7 +34,9 @@ locale_option = click.option(
     default="bac-kan",
     help="The demo: Bắc Kạn in 2023, or the fictional Sơn Hà for `suyton demo`.",
 )
-@click.option("--metrics", "metrics_address", default="", metavar="HOST:PORT", help="Serve metrics there.")
+@click.option(
+    "--metrics", "metrics_address", default="", show_default=False, metavar="HOST:PORT", help="Serve metrics there."
+)
 @locale_option
 def serve(language: Language, **options: Any) -> int:
     # Before the import, which takes seconds after an installation.
@@ -59,7 +61,7 @@ def play_story(name: str, url: str) -> int:
 @command
 @click.option("--stage", type=click.Choice([one.value for one in Phase]), default="closing")
 @click.option("--year", default=datetime.now(HANOI).year)
-@click.option("--dossiers", default=400)
+@click.option("--dossiers", type=click.IntRange(0), default=400)
 @click.option("--seed", default=1, help="The same seed gives the same dossiers.")
 @url_option
 @locale_option

@@ -31,7 +31,7 @@ EXAMPLES = (10, 15, 17)
 
 P = ParamSpec("P")
 rules = CommandGroup()
-overlay_option = click.option("--overlay", default="", help="Apply a province's overlay.")
+overlay_option = click.option("--overlay", default="", show_default=False, help="Apply a province's overlay.")
 province_option = click.option(
     "--province", "province_id", default="", help="Apply its own rules (SUYTON_DATABASE_URL)."
 )

@@ -19,7 +19,7 @@ from suyton.cli.base import CommandGroup, var_option
     },
 )
 @var_option
-@click.option("--checkpoint", "checkpoint_files", type=Path, multiple=True, help="A saved log checkpoint.")
+@click.option("--checkpoint", "checkpoint_files", type=Path, multiple=True, help="A saved checkpoint; repeatable.")
 @click.option(
     "--sum-file",
     "hash_file",
@@ -29,6 +29,8 @@ from suyton.cli.base import CommandGroup, var_option
 @click.pass_context
 def verify(ctx: click.Context, home: Path, checkpoint_files: Sequence[Path], hash_file: Path | None) -> int:
     if ctx.invoked_subcommand:
+        if checkpoint_files or hash_file:
+            raise click.UsageError("--checkpoint and --sum-file apply only to `suyton verify` without a subcommand.")
         return 0
     from suyton.cli.production import verify_service_data
 

@@ -12,7 +12,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
-from suyton.cli.base import command, exit_on, print_error
+from suyton.cli.base import PORT, command, exit_on, print_error
 from suyton.settings import SettingsFault
 from suyton.transparency.configured import create_log_key_file
 from suyton.transparency.tree import ProofFault
@@ -33,11 +33,11 @@ def create_log_key(file: Path, name: str) -> None:
 
 @command
 @click.argument("file", type=Path, help="The witness's key and checkpoints; created if missing.")
-@click.option("--name", default="", help="The name of a new witness, such as noivu.example.vn.")
+@click.option("--name", default="", show_default=False, help="The name of a new witness, such as noivu.example.vn.")
 @click.option("--follow", "log_keys", multiple=True, metavar="KEY", help="A log's public key.")
 @click.option("--look", "url", metavar="URL", help="Check a log once: https://example.vn/log.")
 @click.option("--host", default="127.0.0.1")
-@click.option("--port", type=int, help="Listen there for checkpoints to cosign.")
+@click.option("--port", type=PORT, help="Listen there for checkpoints to cosign.")
 def witness(file: Path, name: str, log_keys: Sequence[str], url: str | None, host: str, port: int | None) -> int:
     try:
         state = WitnessState.load_or_create(file, name, log_keys)

@@ -1,7 +1,7 @@
 """State machines: tables of which role may do which act at which stage, and the next stage.
 
 Each transition carries its own permissions. The API and the workflow's update validator both call
-:meth:`Procedure.require_permission`; pages call :meth:`Procedure.list_allowed_acts` to choose their buttons.
+:meth:`Procedure.require_permission`; pages call :meth:`Procedure.open_acts` to choose their buttons.
 """
 
 from collections.abc import Callable, Mapping

@@ -75,7 +75,7 @@ class SigningKey:
     @classmethod
     def generate_key(cls, name: str, kind: int) -> Self:
         if not _NAME.fullmatch(name):
-            raise ProofFault(f"“{name}” is no name of a key: it has a blank, a plus, or nothing")
+            raise ProofFault(f"“{name}” cannot name a key. Give a name without spaces or “+”, such as a host name")
         return cls(name, kind, secrets.token_bytes(32))
 
     @classmethod

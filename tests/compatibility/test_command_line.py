@@ -27,12 +27,12 @@ def describe(command, path):
     arguments = [param for param in command.params if isinstance(param, click.Argument)]
     for param in command.params:
         name = f"argument {arguments.index(param) + 1}" if param in arguments else param.opts[0]
-        kind = "|".join(getattr(param.type, "choices", ())) or param.type.name.lower()
+        kind = "|".join(getattr(param.type, "choices", ())) or param.type.name.lower().removesuffix(" range")
         with ctx.scope():
             default = param.get_default(ctx)
         default = f"={default}" if type(default) in {str, int} and default != "" else ""
         notes = " repeated" * (param.multiple or param.nargs < 0) + " required" * param.required
-        yield f"{path}: {name} {kind.replace('boolean', 'flag')}{default}{notes}"
+        yield f"{path}: {name} {kind.replace('boolean', 'flag').replace('directory', 'path')}{default}{notes}"
 
 
 def test_every_released_command_and_option_is_unchanged():

@@ -209,7 +209,7 @@ def _verify_chain_head(chain: ChainData) -> BrokenLink | None:
 
 
 def _verify_chain_marks(chain: ChainData) -> BrokenLink | None:
-    """Check the chain against its marks, which reveal a rewrite that includes the head."""
+    """Report a case history that differs from what an earlier verification saw, even if all its hashes agree."""
     if chain.unlike is None:
         return None
     return BrokenLink(chain.name, chain.unlike, "an earlier check saw another entry here")

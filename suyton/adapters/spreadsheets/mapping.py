@@ -28,7 +28,7 @@ class TableMapping:
 
 @dataclass(frozen=True)
 class ListMapping:
-    """The corrections to a whole list."""
+    """The user's choice of tables, columns and rows for an imported spreadsheet, and their answers about values."""
 
     tables: tuple[TableMapping, ...] = ()
     answers: Answers = field(default_factory=dict)

@@ -527,7 +527,7 @@ class WordMerit(OnDecision):
 
     @property
     def citation(self) -> str:
-        """The text as it is printed, on one line."""
+        """The description of the merit as it is printed, with whitespace collapsed."""
         return " ".join(self.merit.split())
 
     def check_citation(self, case: Decision) -> None:

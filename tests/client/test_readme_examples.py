@@ -10,7 +10,7 @@ from tests.fixtures.service import Service
 from tests.support.documented import ROOT, blocks
 from tests.support.not_run import needs_curl
 
-PAGE, HEADING = "README.md", "In five lines"
+PAGE, HEADING = "README.md", "A first API call"
 ADDRESS = "http://127.0.0.1:8080"
 
 
