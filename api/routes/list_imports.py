@@ -17,19 +17,19 @@ from api.services.imports.list_preview import (
     build_preview,
 )
 from api.services.imports.list_review import ListImport, confirm_list, review_list
-from api.services.imports.proposal_import import SharedAchievement, find_offer, prepare_proposal_import
+from api.services.imports.proposal_import import SharedAchievement, prepare_proposal_import, require_offer
 from api.services.imports.setup_imports import prepare_setup_import
 from api.web.auth.identity import IdempotencyKey, SignedIn, get_request_language
 from api.web.container import AppContainer
 from api.web.openapi import describe_database_act, describe_route
 from api.web.routing import create_json_router
-from suyton.domain.errors import Unknown
 
 router = create_json_router(tags=["lists"])
 
 ListKind = Literal["units", "people", "proposals"]
 
-_READING_PROBLEMS = ("unknown", "document_missing", "store_away", "checker_busy")
+_SCOPE_PROBLEMS = ("not_authorised", "not_own_unit", "year_not_open")
+_READING_PROBLEMS = (*_SCOPE_PROBLEMS, "unknown", "document_missing", "store_away", "checker_busy")
 _PROGRESS = ImportProgress("4f1c0a9e", True, ["2026.so-y-te.nong-thi-hue.advanced_worker"], {}, 0)
 _PREVIEW = ListPreview(
     tables=[
@@ -54,6 +54,7 @@ _PREVIEW = ListPreview(
     questions=[],
     has_capitals=False,
     errors=[],
+    warnings=[],
     missing_papers=[],
     changes=[PlannedChange("Add 1 unit", "Sở Ngoại vụ")],
     confirms=["76fbe0296e893b57"],
@@ -72,9 +73,7 @@ def _prepare_import(ctx: ImportContext, list_kind: ListKind, body: ListBody) -> 
     source, mapping = body.source, body.mapping.to_mapping()
     if list_kind != "proposals":
         return prepare_setup_import(ctx, list_kind, source, mapping)
-    offer = find_offer(ctx, body.unit_id, str(body.year or ""), body.kind)
-    if offer is None:
-        raise Unknown(noun="list_import", id=list_kind)
+    offer = require_offer(ctx, body.unit_id, str(body.year or ""), body.kind)
     shared = SharedAchievement(body.achievement_name, body.achieved_from, body.achieved_to)
     return prepare_proposal_import(ctx, offer, shared, body.dossier, source, mapping)
 

@@ -69,7 +69,7 @@ class ListBody(RequestBody):
     )
     mapping: ListMappingBody = Field(default_factory=ListMappingBody)
     confirms: list[Id] | None = Field(
-        None, description="The preview's `confirms`. If given, only what it showed is imported."
+        None, description="The preview's `confirms`. If given, the import must do just what it showed."
     )
     unit_id: Line = Field("", description="Proposals only. By default, the caller's unit.")
     year: Year | None = Field(None, description="Proposals only. By default, the first open year.")

@@ -95,6 +95,13 @@ def read_award_label(label: str) -> str:
     return " ".join(label.split()) if _ANY_AWARD.match(_strip_lead_in(label)) else ""
 
 
+def read_title_years(title: str) -> list[int]:
+    """Read the years that a title such as “Danh sách đề nghị năm học 2023-2024” is for, leaving out dates."""
+    words = re.sub(r"\bthang \d+ nam \d+", "", _fold(title))
+    found = re.search(r"\b(?:danh sach|ds|de nghi|khen thuong|thi dua)\b.*?\bnam(?: hoc)?((?: 20\d\d\b)+)", words)
+    return [int(year) for year in found[1].split()] if found and not re.match("can cu|(kem )?theo", words) else []
+
+
 def split_awards(text: str) -> list[str]:
     """Split a cell such as “LĐTT, Giấy khen của Sở Văn hóa, Thể thao và Du lịch” into awards."""
     first, *rest = re.split(r"(\s*[,;+&/\n]\s*| và | - )", text)

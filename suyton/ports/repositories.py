@@ -278,7 +278,7 @@ class SubjectRecords(Protocol):
         ...
 
     def check_name(self, draft: Nomination) -> None:
-        """Raise NameNotOnRecord if a proposal names the record of somebody else in its unit."""
+        """Raise NameNotOnRecord or RecordOfAnotherKind if a proposal names somebody else's record in its unit."""
 
     def current_names(self, cases: Collection[Nomination]) -> dict[str, str]:
         """Find the names that a decision prints in place of those proposed, by nomination id."""

@@ -75,9 +75,9 @@ async def test_the_api_previews_and_imports_with_a_mapping(without_temporal, sql
 
     table["columns"] = {"B": "colour"}
     assert "colour" in (await admin.act("/lists/units/preview", body)).json()["errors"][0]
-    assert code(await admin.act("/lists/proposals/preview", body)) == (404, "unknown")
+    assert code(await admin.act("/lists/proposals/preview", body)) == (403, "not_authorised")
     officer = await sign_in_client(without_temporal, UNIT)
-    assert code(await officer.act("/lists/people/preview", body)) == (404, "unknown")
+    assert code(await officer.act("/lists/people/preview", body)) == (403, "not_authorised")
 
 
 async def test_a_bloc_that_only_heads_a_group_is_named_and_not_added(without_temporal):

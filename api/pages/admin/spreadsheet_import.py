@@ -7,7 +7,7 @@ from api.pages.base.bulk_acts import REFRESH_SECONDS
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form, store_uploaded_files
 from api.pages.base.forms import PAPER_FIELD_PREFIX, ConfirmationNeeded, Form, FormError
-from api.pages.base.list_form import format_ranges, read_list_form
+from api.pages.base.list_form import check_preview_unchanged, format_ranges, read_list_form
 from api.services.imports.list_preview import build_preview
 from api.services.imports.list_review import ImportResult, ListReview, confirm_list, review_list
 from api.services.imports.setup_imports import choose_next_page, find_setup_import, prepare_setup_import
@@ -72,7 +72,8 @@ async def enter_list(what: str, ctx: SignedIn) -> Response:
         # Ask about similar names first: the answers may resolve what looks like an error.
         if review.plan.faults and not review.has_open_names:
             raise FormError("list_faulty", count=str(len(review.plan.faults)))
-        if form.asks_for_review or not review.is_ready or not form.were_steps_previewed(review.plan.hashes):
+        await check_preview_unchanged(form, review)
+        if form.asks_for_review or not review.is_ready:
             raise ConfirmationNeeded
         return await confirm_list(ctx.importer, review, form.idempotency_key)
 

@@ -135,10 +135,6 @@ class Form:
     def is_review_confirmation(self) -> bool:
         return bool(self.get_text("confirms"))
 
-    def were_steps_previewed(self, step_hashes: Iterable[str]) -> bool:
-        """Return whether the confirmed preview, if any, showed all these steps; a resent form may have fewer."""
-        return not self.is_review_confirmation or set(step_hashes) <= set(self.get_all_values("confirms"))
-
     @property
     def act_name(self) -> str:
         return self.get_text("act")

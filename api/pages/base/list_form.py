@@ -7,8 +7,8 @@ correction, so that choosing another header row gives new guesses for the column
 from collections.abc import Iterable, Sequence
 from itertools import groupby
 
-from api.pages.base.forms import PASTED_TABLE_FIELD, Form, parse_count_or_none
-from api.services.imports.list_review import ListSource
+from api.pages.base.forms import PASTED_TABLE_FIELD, Form, FormError, parse_count_or_none
+from api.services.imports.list_review import ListReview, ListSource
 from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping
 from suyton.domain.documents import DocumentReference
 
@@ -33,6 +33,14 @@ def read_list_form(form: Form, papers: Sequence[DocumentReference], paper_kind: 
     changed = tuple(table for table in tables if table != TableMapping(table.table))
     is_unticked = form.get_text("fix_capitals.guess") and not form.get_text("fix_capitals")
     return source, ListMapping(changed, answers, fix_capitals=not is_unticked)
+
+
+async def check_preview_unchanged(form: Form, review: ListReview) -> None:
+    """Raise FormError if the form confirms a preview that showed another result."""
+    if form.is_review_confirmation and not form.asks_for_review:
+        hashes = set(form.get_all_values("confirms")) - {"preview"}  # which marks even an empty preview
+        if await review.differs_from_preview(form.idempotency_key, hashes):
+            raise FormError("plan_changed")
 
 
 def _read_table(form: Form, number: int) -> TableMapping:

@@ -9,7 +9,7 @@ from starlette.responses import RedirectResponse, Response
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form, store_uploaded_files
 from api.pages.base.forms import ConfirmationNeeded, Form, FormError, RedisplayedForm, read_posted_form
-from api.pages.base.list_form import format_ranges, read_list_form
+from api.pages.base.list_form import check_preview_unchanged, format_ranges, read_list_form
 from api.services.imports.list_preview import build_preview
 from api.services.imports.list_review import ListReview, confirm_list, review_list
 from api.services.imports.proposal_columns import list_proposal_columns
@@ -113,10 +113,9 @@ async def send_proposal_list(ctx: SignedIn) -> Response:
         nonlocal review
         papers, shared = await store_uploaded_files(ctx, form), _read_achievement(form)
         review = await run_in_threadpool(_review_form, ctx, offer, form, shared, papers)
+        await check_preview_unchanged(form, review)
         if form.asks_for_review or not review.is_ready:
             raise ConfirmationNeeded
-        if not form.were_steps_previewed(review.plan.hashes):
-            raise FormError("plan_changed")
         started = await confirm_list(ctx.importer, review, form.idempotency_key)
         if not isinstance(started, BulkAct):  # all were proposed before
             raise ConfirmationNeeded

@@ -25,6 +25,7 @@ from suyton.domain.procedure import Act
 from suyton.domain.request import Request
 from suyton.domain.units.organisation import Province
 from suyton.domain.units.similar_names import SimilarUnitNames
+from workflows.base.ids import update_id
 
 _HASHED_NAMES = {
     "person": "admit_person",
@@ -35,6 +36,7 @@ _HASHED_NAMES = {
     "bloc_year": "rotate_bloc",
 }
 """These and the keyword names are hashed into stored idempotency keys, so must never change."""
+_KEY_SUFFIX_LENGTH = 16
 
 
 @dataclass(frozen=True)
@@ -62,7 +64,14 @@ class ListStep:
         given = self.act.keywords
         arguments = {"wanted": given["request"]} if self.kind == "person" else given
         content = hash_user_input(_HASHED_NAMES[self.kind], arguments)
-        return await self.act(key=f"{key}.{content[:16]}")
+        return await self.act(key=f"{key}.{content[:_KEY_SUFFIX_LENGTH]}")
+
+
+def count_done_steps(ctx: ImportContext, key: str) -> int:
+    """Count the steps that were run under an import's idempotency key."""
+    prefix = update_id(ctx.actor.account_id, f"{key}.")
+    keys = ctx.database.records.list_idempotency_keys(ctx.actor.account_id, prefix)
+    return len({one[: len(prefix) + _KEY_SUFFIX_LENGTH] for one in keys})  # a step may extend its key
 
 
 @dataclass(frozen=True)
@@ -75,6 +84,8 @@ class AmbiguousName:
     known: str
     answer: str = ""
     """`code`, `NEW`, or empty while the user has not answered."""
+    is_nominee: bool = False
+    """Whether it is a nominee with the same name as one on record, rather than a unit or bloc."""
 
 
 @dataclass

@@ -109,6 +109,8 @@ class ListPreview:
     has_capitals: bool
     """Whether names are typed in capitals, which `fix_capitals` converts."""
     errors: list[str]
+    warnings: list[str]
+    """What to check before confirming. They do not stop the import."""
     missing_papers: list[str]
     changes: list[PlannedChange]
     confirms: list[str]
@@ -128,6 +130,7 @@ def build_preview(ctx: ImportContext, review: ListReview) -> ListPreview:
         questions=[*_describe_similar_names(ctx, review), *_describe_questions(ctx, review.filled.questions, columns)],
         has_capitals=has_capitals or not review.request.mapping.fix_capitals,
         errors=group_cell_errors(ctx, plan.faults),
+        warnings=list(review.request.list_warnings(review.filled)),
         missing_papers=list(plan.missing_papers),
         changes=[PlannedChange(*change) for change in plan.summary],
         confirms=list(plan.hashes),
@@ -217,9 +220,9 @@ def _describe_similar_names(ctx: ImportContext, review: ListReview) -> Iterator[
     for name in review.plan.similar_names:
         options = [
             ListOption(name.code, " ".join((ctx.say("page.entry_list.alike"), name.known))),
-            ListOption(NEW, ctx.say("page.entry_list.somebody_new")),
+            ListOption(NEW, ctx.say("list.another_nominee" if name.is_nominee else "page.entry_list.somebody_new")),
         ]
-        label = ctx.say("list.similar_name")
+        label = ctx.say("list.namesake" if name.is_nominee else "list.similar_name")
         yield QuestionPreview(SAME_AS, label, name.name, 1, "", name.answer, options)
 
 

@@ -50,6 +50,8 @@ class ListPlan:
 
     start: Callable[[str], Awaitable[ImportResult]]
     """Carries the plan out under an idempotency key."""
+    count_started: Callable[[str], int]
+    """Counts the changes that an earlier request with this idempotency key has made or begun."""
     faults: list[CellError] = field(default_factory=list)
     summary: Sequence[tuple[str, str]] = ()
     """Each kind of change, with those whom it concerns."""
@@ -73,6 +75,8 @@ class ListImport:
     mapping: ListMapping
     list_format: ListFormat
     plan: Callable[[Sequence[ListEntry]], ListPlan]
+    list_warnings: Callable[[FilledList], Sequence[str]] = lambda _: ()
+    """Lists what the user should know before confirming, though it is no error."""
 
 
 @dataclass(frozen=True)
@@ -92,6 +96,18 @@ class ListReview:
     def is_ready(self) -> bool:
         is_blocked = self.plan.faults or self.plan.missing_papers or self.has_open_names
         return self.request.source.is_given and not is_blocked
+
+    async def differs_from_preview(self, key: str, confirms: Collection[str] | None) -> bool:
+        """Return whether the import would do more or less than the preview with these hashes, if any, showed.
+
+        A confirmation that is sent again no longer plans the changes that it has made itself.
+        """
+        if confirms is None:
+            return False
+        planned, shown = set(self.plan.hashes), set(confirms)
+        if not planned < shown:
+            return planned != shown
+        return len(shown - planned) > await run_in_threadpool(self.plan.count_started, key)
 
 
 def review_list(ctx: ImportContext, request: ListImport) -> ListReview:
@@ -136,7 +152,7 @@ async def confirm_list(
 
     Raises:
         ListFaulty: the list has errors or open questions.
-        ListChanged: the import would do something that the preview did not show.
+        ListChanged: the import would do more or less than the preview showed.
         DossierIncomplete: papers are missing.
     """
     plan, request = review.plan, review.request
@@ -146,7 +162,7 @@ async def confirm_list(
         raise ListFaulty(count=str(len(errors)), first=errors[0])
     if plan.missing_papers:
         raise DossierIncomplete(missing=", ".join(plan.missing_papers))
-    if confirms is not None and not set(plan.hashes) <= set(confirms):
+    if await review.differs_from_preview(key, confirms):
         raise ListChanged()
     result = await plan.start(key)
     corrections = review.filled.collect_corrections()

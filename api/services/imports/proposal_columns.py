@@ -186,7 +186,7 @@ class _ProposalRefiner:
     def refine(self, texts: dict[str, str], find_code: FindCode) -> None:
         rule = self.awards.get(find_code("award_id", texts["award_id"]))
         if not texts["subject_kind"]:
-            texts["subject_kind"] = self._guess_subject_kind(texts["subject_name"], rule)
+            texts["subject_kind"] = self._guess_subject_kind(texts["subject_name"], texts.get("post", ""), rule)
         kind = find_code("subject_kind", texts["subject_kind"])
         if kind == SubjectKind.INDIVIDUAL and "occupation" in texts:
             self._refine_person(texts, find_code)
@@ -203,7 +203,7 @@ class _ProposalRefiner:
             elif not self.columns["award_id"].find_choice(texts["award_id"]):
                 texts["state_order"] = texts["award_id"]  # “Huân chương Lao động hạng Ba”
 
-    def _guess_subject_kind(self, name: str, rule: AwardRule | None) -> str:
+    def _guess_subject_kind(self, name: str, post: str, rule: AwardRule | None) -> str:
         subjects = rule.subjects if rule else tuple(SubjectKind)
         is_unit = is_same_name(name, self.unit_name)
         guess = phrases.guess_subject_kind(name) or (SubjectKind.COLLECTIVE if is_unit else "")
@@ -211,7 +211,12 @@ class _ProposalRefiner:
             guess = SubjectKind.COLLECTIVE
         if guess and (guess in subjects or SubjectKind.INDIVIDUAL in subjects):
             return guess
-        return SubjectKind.INDIVIDUAL if SubjectKind.INDIVIDUAL in subjects else subjects[0]
+        # A household goes by its head's name, and a name of two words may be a village's.
+        is_named_person = not guess and phrases.is_person_name(fix_all_caps(name, is_person=True))
+        is_person = is_named_person and (len(name.split()) > 2 or phrases.is_post(post))
+        if SubjectKind.INDIVIDUAL in subjects or (is_person and SubjectKind.HOUSEHOLD not in subjects):
+            return SubjectKind.INDIVIDUAL
+        return subjects[0]
 
     def _refine_person(self, texts: dict[str, str], find_code: FindCode) -> None:
         person = phrases.split_person_cell(texts["subject_name"])

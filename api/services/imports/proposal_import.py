@@ -4,7 +4,6 @@ Each row is validated like a single proposal. Nothing is submitted until all
 rows are valid; then each becomes a case of its own.
 """
 
-import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -15,29 +14,40 @@ from urllib.parse import urlencode
 
 from api.services.bulk_act_id import derive_bulk_act_id
 from api.services.imports.context import ImportContext
-from api.services.imports.import_steps import build_cell_error, find_invalid_texts
+from api.services.imports.import_steps import SAME_AS, build_cell_error, find_invalid_texts
 from api.services.imports.list_review import ListImport, ListPlan, ListSource
+from api.services.imports.namesakes import RecordMatcher, distinguish_namesakes
 from api.services.imports.proposal_columns import build_proposal_format
 from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.queries.finding_text import format_finding
-from api.services.queries.open_awards import AwardOpening, list_award_openings
+from api.services.queries.open_awards import AwardOpening, list_award_openings, list_unit_awards
 from api.services.typed_proposals import fill_candidature, lacks_occupation, lacks_state_order, suggest_spelling
-from suyton.adapters.spreadsheets.choice_lists import ListEntry
+from suyton.adapters.spreadsheets.choice_lists import FilledList, ListEntry
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import Receipt, hash_user_input
+from suyton.domain.authority import Role
 from suyton.domain.bulk_acts import BulkAct
 from suyton.domain.documents import DocumentReference
-from suyton.domain.errors import AlreadyProposed, DomainError, Unknown
+from suyton.domain.errors import (
+    AlreadyProposed,
+    DomainError,
+    NotAuthorised,
+    NotOwnUnit,
+    RoundNeeded,
+    Unknown,
+    YearNotOpen,
+)
 from suyton.domain.names import canonicalize_name, has_visible_text
 from suyton.domain.nomination.appraisal import list_decisive_findings
 from suyton.domain.nomination.candidature import Candidature, route_begins_in_bloc
 from suyton.domain.nomination.requests import Propose
+from suyton.domain.office_phrases import read_title_years
 from suyton.domain.record.fact_acts import Subject
 from suyton.domain.record.record import Answer
 from suyton.domain.rules.rulebook import AwardRule
-from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind
+from suyton.domain.rules.terms import CommendationKind
 
 ACT = "propose"
 LIST_PAPER = "proposal_list"
@@ -82,6 +92,12 @@ def list_offers(ctx: ImportContext) -> tuple[BulkProposalOffer, ...]:
     grouped: dict[tuple[str, int, CommendationKind], list[AwardOpening]] = {}
     for opening in openings:
         grouped.setdefault((opening.unit_id, opening.year, opening.kind), []).append(opening)
+    for (unit_id, year, kind), alike in grouped.items():
+        if all(opening.round for opening in alike):  # an earlier year stays open as long as its round does
+            rules = ctx.rulebooks.in_force(ctx.database.records.get_province_of_unit(unit_id).id)
+            rulebook = rules.select_rulebook_for_case(kind, year, ctx.today)
+            awards = list_unit_awards(ctx.names.unit_histories.get_history(unit_id).kind, rulebook, kind, in_bloc=False)
+            alike.append(AwardOpening(unit_id, year, kind, awards))
     return tuple(BulkProposalOffer(*key, tuple(alike)) for key, alike in grouped.items())
 
 
@@ -93,6 +109,20 @@ def find_offer(ctx: ImportContext, unit_id: str, year: str, kind: str) -> BulkPr
         if unit_id in {"", one.unit_id} and kind in {"", one.kind} and year in {"", str(one.year)}
     )
     return next(fit, None)
+
+
+def require_offer(ctx: ImportContext, unit_id: str, year: str, kind: str) -> BulkProposalOffer:
+    """Return the offer that `find_offer` finds, or raise NotAuthorised, NotOwnUnit or YearNotOpen."""
+    if offer := find_offer(ctx, unit_id, year, kind):
+        return offer
+    offers = list_offers(ctx)
+    if not offers:
+        raise NotAuthorised(act=ACT, roles=Role.UNIT_OFFICER.value)
+    own = [one for one in offers if unit_id in {"", one.unit_id}]
+    if not own:
+        raise NotOwnUnit(units=", ".join(sorted({one.unit_id for one in offers})))
+    choices = "; ".join(dict.fromkeys(f"{one.year} ({one.kind})" for one in own))
+    raise YearNotOpen(choices=choices)
 
 
 def list_known_subjects(ctx: ImportContext, offer: BulkProposalOffer) -> list[dict[str, str]]:
@@ -146,29 +176,39 @@ def prepare_proposal_import(
     mapping: ListMapping,
 ) -> ListImport:
     """Prepare the import of a list of proposals, each of which gets the same dossier."""
+    # An award that is not on offer is read too, so that its row can be told why.
+    others = {rule.id: rule for pack in ctx.rulebooks.packs() for rule in pack.awards}
+    awards = {**offer.awards, **others, **offer.awards}
+    identify = partial(_derive_import_id, ctx, source, mapping)
 
     def plan(rows: Sequence[ListEntry]) -> ListPlan:
         faults = _check_whole_list(offer, shared, rows) if source.is_given else []
         listed: dict[str, ListedProposal] = {}
-        for row in () if faults else _distinguish_namesakes(rows):
-            found = row.faults or [*find_invalid_texts(row)] or _read_row(ctx, offer, shared, row)
+        rows = [] if faults else list(distinguish_namesakes(rows))
+        matcher = RecordMatcher(ctx, offer.unit_id, rows, mapping.answers.get(SAME_AS, {}))
+        for row in filter(None, map(matcher.match_row, rows)):
+            found = row.faults or [*find_invalid_texts(row)] or _read_row(ctx, offer, awards, shared, row)
             if isinstance(found, list):
                 faults += found
             elif listed.setdefault(found.candidature.nomination_id, found) is not found:
                 faults.append(row.fault("subject_name", "fault.listed_twice"))
         new = {id_: proposal for id_, proposal in listed.items() if proposal.answer is not None}
-        papers = _list_required_papers(offer, listed.values())
+        papers = _list_required_papers(offer, awards, listed.values())
         return ListPlan(
-            start=partial(_start_proposals, ctx, offer, new, dossier, source, mapping),
+            start=lambda key: _start_proposals(ctx, offer, new, dossier, source, identify(key)),
+            count_started=lambda key: _count_started_proposals(ctx, identify(key)),
             faults=faults,
             summary=list(_summarize(ctx, listed.values())),
             hashes=[proposal.content_hash for proposal in new.values()],
+            similar_names=list(matcher.questions.values()),
             papers=papers,
             missing_papers=[kind for kind in papers if all(kind != one.kind for one in dossier)],
         )
 
-    list_format = build_proposal_format(ctx, offer.unit_id, offer.awards, offer.kind, mapping)
-    return ListImport("proposals", offer.unit_id, source, mapping, list_format, plan)
+    list_format = build_proposal_format(ctx, offer.unit_id, awards, offer.kind, mapping)
+    return ListImport(
+        "proposals", offer.unit_id, source, mapping, list_format, plan, partial(_list_warnings, ctx, offer)
+    )
 
 
 def _check_whole_list(
@@ -181,29 +221,23 @@ def _check_whole_list(
     return [] if rows else [CellError("", "cell_fault.nobody", {})]
 
 
-def _distinguish_namesakes(rows: Sequence[ListEntry]) -> Iterator[ListEntry]:
-    """Add the workplace to a name that occurs at several, such as “Khoa Dược” in two hospitals."""
-    workplaces: dict[str, set[str]] = {}
-    for row in rows:
-        if address := row.values["address"]:
-            name = canonicalize_name(row.values["subject_name"])
-            workplaces.setdefault(name, set()).add(canonicalize_name(address))
-    for row in rows:
-        name, address = row.values["subject_name"], row.values["address"]
-        if address and name and len(workplaces[canonicalize_name(name)]) > 1:
-            suffix = " ".join(re.sub("[()]", "", address).split())
-            changed = {"subject_name": f"{name} ({suffix})"}
-            if row.values["subject_kind"] not in NON_UNIT_SUBJECT_KINDS:  # papers print its name in full
-                changed = {"subject_name": f"{name}, {address}", "address": ""}
-            yield replace(row, values={**row.values, **changed})
-        else:
-            yield row
+def _list_warnings(ctx: ImportContext, offer: BulkProposalOffer, filled: FilledList) -> list[str]:
+    warnings = []
+    rows = (row for table in filled.tables if table.is_read for row in table.rows)
+    years = {year for row in rows if row.reason in {"title", "part"} for year in read_title_years(row.text)}
+    if years and offer.year not in years:
+        warnings.append(ctx.say("list.other_year", named=str(max(years)), year=str(offer.year)))
+    if any("summary" in row.lacking and not row.values["summary"] for row in filled.rows):
+        warnings.append(ctx.say("list.no_summary"))
+    return warnings
 
 
-def _list_required_papers(offer: BulkProposalOffer, proposals: Iterable[ListedProposal]) -> tuple[str, ...]:
+def _list_required_papers(
+    offer: BulkProposalOffer, awards: Mapping[str, AwardRule], proposals: Iterable[ListedProposal]
+) -> tuple[str, ...]:
     """List the kinds of paper that the proposals need; without any, those that all awards need."""
     candidatures = (proposal.candidature for proposal in proposals)
-    required = (offer.awards[c.award_id].papers(offer.kind, c.ground_id) for c in candidatures)
+    required = (awards[c.award_id].papers(offer.kind, c.ground_id) for c in candidatures)
     first, *others = (rule.papers(offer.kind) for rule in offer.awards.values())
     of_all = tuple(kind for kind in first if all(kind in papers for papers in others))
     return tuple(dict.fromkeys(chain.from_iterable(required))) or of_all
@@ -227,28 +261,34 @@ def _get_nominee_name(ctx: ImportContext, proposal: ListedProposal) -> str:
 
 
 def _read_row(
-    ctx: ImportContext, offer: BulkProposalOffer, shared: SharedAchievement, row: ListEntry
+    ctx: ImportContext,
+    offer: BulkProposalOffer,
+    awards: Mapping[str, AwardRule],
+    shared: SharedAchievement,
+    row: ListEntry,
 ) -> ListedProposal | list[CellError]:
     """Read a row as one proposal, or return its errors."""
     needed = ("award_id", "subject_name", "subject_kind", "summary")
     if empty := [column for column in needed if not has_visible_text(row.values[column])]:
         return [row.fault(column, "fault.missing") for column in empty]
+    rule = awards[row.values["award_id"]]
     try:
-        candidature = _build_candidature(ctx, offer, shared, row)
-        errors = list(_check_candidature(offer.awards[candidature.award_id], candidature, row))
+        candidature = _build_candidature(ctx, offer, rule, shared, row)
+        errors = list(_check_candidature(rule, candidature, row))
         initiatives = _find_initiative_ids(ctx, candidature, row.values.get("initiatives", ""))
         if unknown := [name for name, id_ in initiatives.items() if not id_]:
             errors.append(row.fault("initiatives", "fault.initiative_unknown", given=unknown[0]))
         candidature = replace(candidature, initiatives=tuple(initiatives.values()))
         return errors or _judge_row(ctx, candidature, row.values["summary"])
+    except RoundNeeded:
+        return [row.fault("award_id", "fault.no_open_round", year=str(offer.year))]
     except DomainError as error:
         return [build_cell_error(ctx, row, "subject_name", error)]
 
 
 def _build_candidature(
-    ctx: ImportContext, offer: BulkProposalOffer, shared: SharedAchievement, row: ListEntry
+    ctx: ImportContext, offer: BulkProposalOffer, rule: AwardRule, shared: SharedAchievement, row: ListEntry
 ) -> Candidature:
-    rule = offer.awards[row.values["award_id"]]
     subject_kind = row.values["subject_kind"]
     typed = {
         **row.values,
@@ -308,20 +348,31 @@ def _find_initiative_ids(ctx: ImportContext, candidature: Candidature, text: str
     return {name: by_name.get(canonicalize_name(name), "") for name in text.splitlines()}
 
 
+def _derive_import_id(ctx: ImportContext, source: ListSource, mapping: ListMapping, key: str) -> str:
+    """Derive the id of the bulk act that imports this list under an idempotency key."""
+    if source.pasted or mapping != ListMapping():  # the bulk act compares only its files
+        key += f".{hash_user_input(source.content_hash, repr(mapping))[:16]}"
+    return derive_bulk_act_id(ctx.actor.account_id, key)
+
+
+def _count_started_proposals(ctx: ImportContext, import_id: str) -> int:
+    try:
+        return len(ctx.database.personal.get_bulk_act(ctx.actor.account_id, import_id).case_ids)
+    except Unknown:
+        return 0
+
+
 async def _start_proposals(
     ctx: ImportContext,
     offer: BulkProposalOffer,
     new: Mapping[str, ListedProposal],
     dossier: tuple[DocumentReference, ...],
     source: ListSource,
-    mapping: ListMapping,
-    key: str,
+    import_id: str,
 ) -> BulkAct | None:
     """Start the bulk act that submits each new proposal, unless this request has started it."""
-    if source.pasted or mapping != ListMapping():  # the bulk act compares only its files
-        key += f".{hash_user_input(source.content_hash, repr(mapping))[:16]}"
     many = BulkAct(
-        id=derive_bulk_act_id(ctx.actor.account_id, key),
+        id=import_id,
         account_id=ctx.actor.account_id,
         act=ACT,
         case_ids=tuple(new),

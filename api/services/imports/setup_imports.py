@@ -8,6 +8,7 @@ from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import (
     SAME_AS,
     ListOutcome,
+    count_done_steps,
     describe_import_steps,
     find_invalid_texts,
     run_import_steps,
@@ -17,7 +18,7 @@ from suyton.adapters.spreadsheets.choice_lists import Column, ListEntry, ListFor
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.domain.authority import Role
-from suyton.domain.errors import Unknown
+from suyton.domain.errors import NotAuthorised, Unknown
 from suyton.domain.units.changes import UNIT_MANAGER_ROLES
 
 
@@ -32,6 +33,9 @@ class SetupImport:
     roles: tuple[Role, ...]
     """The roles that may run the import."""
     next_page: str
+
+    def is_allowed(self, ctx: ImportContext) -> bool:
+        return any(ctx.actor.scopes(role, ctx.now) for role in self.roles)
 
 
 SETUP_IMPORTS = {
@@ -57,7 +61,7 @@ SETUP_IMPORTS = {
 def find_setup_import(ctx: ImportContext, kind: str) -> SetupImport:
     """Return a kind of import, or raise Unknown if there is none or the user may not run it."""
     found = SETUP_IMPORTS.get(kind)
-    if found is None or not any(ctx.actor.scopes(role, ctx.now) for role in found.roles):
+    if found is None or not found.is_allowed(ctx):
         raise Unknown(noun="list_import", id=kind)
     return found
 
@@ -69,8 +73,10 @@ def choose_next_page(ctx: ImportContext, kind: str) -> str:
 
 
 def prepare_setup_import(ctx: ImportContext, kind: str, source: ListSource, mapping: ListMapping) -> ListImport:
-    """Prepare the import of a list of units or people. Raises Unknown."""
-    setup = find_setup_import(ctx, kind)
+    """Prepare the import of a list of units or people. Raises NotAuthorised."""
+    setup = SETUP_IMPORTS[kind]
+    if not setup.is_allowed(ctx):
+        raise NotAuthorised(act=f"enter_{kind}", roles=", ".join(setup.roles))
 
     def plan(rows: Sequence[ListEntry]) -> ListPlan:
         faults = [fault for row in rows for fault in (*row.faults, *find_invalid_texts(row))]
@@ -83,6 +89,7 @@ def prepare_setup_import(ctx: ImportContext, kind: str, source: ListSource, mapp
         next_page = choose_next_page(ctx, kind)
         return ListPlan(
             start=lambda key: run_import_steps(ctx, kind, key, outcome.steps, papers, next_page),
+            count_started=lambda key: count_done_steps(ctx, key),
             faults=outcome.faults,
             summary=list(describe_import_steps(ctx, outcome)) if rows and not faults else (),
             hashes=[step.content_hash for step in outcome.steps],

@@ -178,6 +178,11 @@ class AuditQueries(DatedQueries):
         found = select(EntryRow.id).filter_by(account_id=account_id, key=key).limit(1)
         return self._find_first_value(found) is not None
 
+    def list_idempotency_keys(self, account_id: str, prefix: str) -> list[str]:
+        """List the keys with this prefix under which the account has acted."""
+        query = select(EntryRow.key).filter_by(account_id=account_id).distinct()
+        return list(self._list_values(query.where(EntryRow.key.startswith(prefix, autoescape=True))))
+
     def count_audit_chains(self) -> int:
         return self._find_first_value(select(func.count()).select_from(ChainRow)) or 0
 

@@ -63,10 +63,11 @@ from suyton.domain.nomination import tasks as nomination_tasks
 from suyton.domain.nomination.appraisal import Reservation
 from suyton.domain.nomination.bodies import LISTING_STAGES, check_may_be_listed, is_reservation_released
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.procedure import Act, CaseT, Step
 from suyton.domain.record import fact_acts as fact_keeping
 from suyton.domain.record.fact_acts import Subject
+from suyton.domain.record.naming import can_share_record
 from suyton.domain.round import bloc_round
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.round.score_table import ScoreSheet
@@ -358,6 +359,8 @@ def update_subject_record(session: Session, stored: Nomination | None, step: Ste
     if before is None and after.subject_id:
         # From here on the person or household has a record of their own.
         _insert_subject_of_own_unit(session, appraisal.build_nomination_subject(after))
+    if after.subject_id and step.entry.tag in list_audit_tags(NominationAct.PROPOSE):
+        _correct_subject_kind(session, after)
     if stored and after.subject_id and after.subject_name != stored.subject_name:
         _update_subject_name(session, stored, step)
     if appraisal.enters_reserving_stage(before, after.stage):
@@ -381,6 +384,13 @@ def _update_subject_name(session: Session, before: Nomination, step: Step[Nomina
     row = session.get(SubjectRow, before.subject_id)
     if row is not None and row.unit_id == before.unit_id:
         row.name = appraisal.derive_record_name_after(row.name, before, step)
+
+
+def _correct_subject_kind(session: Session, proposed: Nomination) -> None:
+    """Give the record the kind of a new proposal, which `check_proposed_kind` has allowed."""
+    row = session.get(SubjectRow, proposed.subject_id)
+    if row is not None and row.unit_id == proposed.unit_id and not can_share_record(row.kind, proposed.subject_kind):
+        row.kind = proposed.subject_kind
 
 
 def _insert_subject_of_own_unit(session: Session, subject: Subject) -> None:

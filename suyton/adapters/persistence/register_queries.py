@@ -187,6 +187,12 @@ class RegisterQueries(OrganisationQueries, DecisionQueries, AuditQueries, CaseLi
             }
         return tuple(found.values())
 
+    def list_subject_nominations(self, unit_id: str, subject_ids: Collection[str]) -> list[Nomination]:
+        """List a unit's nominations of these subjects, oldest first."""
+        row = NominationRow
+        query = select(row.state).where(row.unit_id == unit_id, row.state["subject_id"].as_string().in_(subject_ids))
+        return list(self._list_values(query.order_by(row.proposed_at)))
+
     def list_unit_achievements(self, unit_id: str) -> tuple[Achievement, ...]:
         """List all movements, and the achievements named by a unit's nominations and honours."""
         cases = select(NominationRow.state).where(

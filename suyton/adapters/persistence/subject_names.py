@@ -8,10 +8,12 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.tables.audit_log import EntryRow
 from suyton.adapters.persistence.tables.cases import NominationRow
 from suyton.adapters.persistence.tables.records import FactRow, SubjectRow
+from suyton.domain.errors import RecordOfAnotherKind
 from suyton.domain.nomination.nomination import Nomination
-from suyton.domain.nomination.procedure import NominationAct, list_audit_tags
+from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.record import naming
 from suyton.domain.record.naming import RecordNames
+from suyton.domain.rules.terms import SubjectKind
 
 
 def list_name_mismatches(session: Session, cases: Collection[Nomination]) -> Iterator[tuple[Nomination, RecordNames]]:
@@ -43,9 +45,27 @@ def check_proposed_name(session: Session, draft: Nomination) -> None:
     for _, names in list_name_mismatches(session, [draft]):
         cases = {case.id: case.subject_name for case in _list_same_subject_nominations(session, draft)}
         withdrawn_as = cases.pop(draft.id, "")
-        has_facts = session.scalar(select(exists().where(FactRow.subject_id == draft.subject_id)))
-        is_shared = bool(cases or has_facts)
+        is_shared = bool(cases) or _has_facts(session, draft.subject_id)
         naming.check_name_matches_record(draft.subject_name, names, withdrawn_as=withdrawn_as, is_shared=is_shared)
+
+
+def check_proposed_kind(session: Session, draft: Nomination) -> None:
+    """Raise RecordOfAnotherKind if, say, a collective is proposed on a person's record.
+
+    A record with nothing but withdrawn nominations may change its kind, which corrects a mistake.
+    """
+    is_unit = draft.subject_id == draft.unit_id
+    query = select(SubjectRow.kind).filter_by(id=draft.subject_id, unit_id=draft.unit_id)
+    kind = SubjectKind.COLLECTIVE if is_unit else session.scalar(query)
+    if kind is None or naming.can_share_record(kind, draft.subject_kind):
+        return
+    stages = {case.stage for case in _list_same_subject_nominations(session, draft)}
+    if is_unit or stages != {NominationStage.WITHDRAWN} or _has_facts(session, draft.subject_id):
+        raise RecordOfAnotherKind(name=draft.subject_name, on_record=kind.value, subject=draft.subject_kind.value)
+
+
+def _has_facts(session: Session, subject_id: str) -> bool:
+    return bool(session.scalar(select(exists().where(FactRow.subject_id == subject_id))))
 
 
 def _list_same_subject_nominations(session: Session, case: Nomination) -> Collection[Nomination]:

@@ -18,7 +18,7 @@ from suyton.adapters.persistence.audit_log import (
 )
 from suyton.adapters.persistence.mapping import build_fact_from_row, build_fact_row, from_row, to_row
 from suyton.adapters.persistence.organisation_queries import find_responsible_province
-from suyton.adapters.persistence.subject_names import check_proposed_name, find_current_names
+from suyton.adapters.persistence.subject_names import check_proposed_kind, check_proposed_name, find_current_names
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.bodies import UnitRow
 from suyton.adapters.persistence.tables.cases import RoundRow
@@ -71,6 +71,7 @@ class SqlSubjectRecords(Queries):
         if draft.subject_id:
             with self._transactions.open_read_session() as session:
                 check_proposed_name(session, draft)
+                check_proposed_kind(session, draft)
 
     def current_names(self, cases: Collection[Nomination]) -> dict[str, str]:
         with self._transactions.open_read_session() as session:

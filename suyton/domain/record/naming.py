@@ -4,6 +4,7 @@ from dataclasses import dataclass
 
 from suyton.domain.errors import NameNotOnRecord
 from suyton.domain.names import fold_for_search, is_same_name, strip_namesake_suffix
+from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, SubjectKind
 
 
 @dataclass(frozen=True)
@@ -34,6 +35,11 @@ def check_name_matches_record(name: str, record: RecordNames, *, withdrawn_as: s
     renames = withdrawn_as == record.name and (record.includes_similar_name(name) or not is_shared)
     if not (renames or record.includes_name(name)):
         raise NameNotOnRecord(name=name, on_record=record.name)
+
+
+def can_share_record(kind: SubjectKind, other: SubjectKind) -> bool:
+    """Return whether one subject can be of both kinds, as an enterprise is also a collective."""
+    return kind is other or not (kind in NON_UNIT_SUBJECT_KINDS or other in NON_UNIT_SUBJECT_KINDS)
 
 
 def _differ_by_typo(name: str, other: str) -> bool:

@@ -9,9 +9,11 @@ from suyton.domain.decision.issue import with_recipients
 from suyton.domain.errors import DomainError
 from suyton.domain.invariants import Invariant
 from suyton.domain.nomination.procedure import NominationStage
+from suyton.domain.rules.terms import SubjectKind
 from tests.adapters.persistence import samples
 from tests.adapters.persistence.samples import NOW
 from tests.adapters.persistence.wrong_data import PERSON, Awards
+from tests.factories.blanks import MERIT
 from tests.support.invariants import list_violations
 
 MISSPELT, NAME, OTHER = "Lý Đức Tân", "Lý Đức Tâm", "Hà Thị Sáu"
@@ -55,6 +57,22 @@ def test_proposing_again_gives_a_record_another_person_only_if_it_holds_nothing_
     awards.grant("n2")
     assert not is_accepted(awards, OTHER, id="n1")
     assert is_accepted(awards, NAME, id="n1")
+
+
+@pytest.mark.parametrize("kind", [SubjectKind.COLLECTIVE, SubjectKind.HOUSEHOLD])
+def test_a_record_in_use_takes_no_nominee_of_another_kind(awards, kind):
+    case = awards.propose(stage=NominationStage.WITHDRAWN)
+    assert is_accepted(awards, MISSPELT, subject_kind=kind)
+    awards.propose("n2")
+    assert not is_accepted(awards, MISSPELT, subject_kind=kind)
+    assert not is_accepted(awards, MISSPELT, subject_id=case.unit_id)
+
+
+def test_a_record_of_withdrawn_nominations_takes_the_kind_of_its_next_proposal(awards):
+    awards.propose(stage=NominationStage.WITHDRAWN)
+    person = {"subject_id": PERSON, "subject_name": MISSPELT, "award_id": MERIT}
+    samples.store(awards.database, NominationStage.AWAITING_DECISION, id="n2", **person)
+    assert awards.database.subject_records.subject(PERSON).kind is SubjectKind.COLLECTIVE
 
 
 def test_a_draft_and_then_its_case_take_a_name_that_another_award_had_corrected(awards):
