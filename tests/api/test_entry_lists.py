@@ -170,7 +170,7 @@ async def test_a_plan_that_changed_since_its_preview_is_shown_again(admin, sqlit
     other = table(PEOPLE, ["Nông Thị Lan", "lan.nt", "Cán bộ đơn vị, Ban Dân tộc"])
     assert (await send(admin, other, what="people")).status_code == 303
     again = await admin.post(form.action, data=form.untouched)
-    assert (again.status_code, "đã khác lần xem trước" in again.text) == (200, True)
+    assert (again.status_code, "đã khác lần xem trước" in again.text) == (422, True)
     assert len(sqlite_database.accounts.get_actor("lan.nt").appointments) == 1
     form = read_page(again.text).form("enter_people")
     for _ in range(2):
