@@ -137,7 +137,7 @@ async def build_error_response(
     wait = facts.get("seconds", wait)
     language = get_request_language(request)
     sentence = await run_in_threadpool(_format_error_message, request, key, values)
-    title = get_app_container(request).wording.say(language, f"problem_title.{status}")
+    title = get_app_container(request).wording.format_message(language, f"problem_title.{status}")
     if not request.url.path.startswith(JSON_PATH_PREFIXES):
         seconds = facts.get("seconds", "")
         page = await run_in_threadpool(render_error_page, request, status, title, sentence, seconds)
@@ -161,7 +161,7 @@ def _format_error_message(request: Request, key: str, facts: Facts) -> str:
     if actor := getattr(request.state, "actor", None):
         now = datetime.now(UTC)
         facts = replace_ids_with_names(container.database, container.wording, language, facts, actor, now)
-    return container.wording.say(language, key, **format_refusal_facts(container.wording, language, facts))
+    return container.wording.format_message(language, key, **format_refusal_facts(container.wording, language, facts))
 
 
 def _collect_field_errors(error: RequestValidationError) -> Facts:

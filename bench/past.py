@@ -53,7 +53,7 @@ def report(entries: int = ENTRIES) -> None:
     ):
         fill(database.engine, entries // ENTRIES_EACH)
         size = database.order.assign_and_get_last_position()
-        first = _took(database, database.log.ensure_current_checkpoint, times=0)
+        first = _took(database, database.log.sign_checkpoint_if_log_grew, times=0)
         print(f"{size:,} entries; {TIMES} times each, the middle one; ms of a processor\n")
         print(" ".join(f"{name:>15}" for name in EVENINGS))
         for name, query in ASKED.items():

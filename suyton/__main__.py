@@ -10,7 +10,7 @@ import click
 from click.exceptions import Exit
 
 from suyton.cli.base import CommandGroup, print_error
-from suyton.process import find_shadowing_package, flush_and_exit
+from suyton.process import find_package_shadowing_error, flush_and_exit
 
 cli = CommandGroup(
     "suyton",
@@ -22,17 +22,17 @@ cli = CommandGroup(
         "demo": ("demo:play_demo_year", "Fill a running demo with a province's year."),
         "api": ("production:run_api", "Run the API (SUYTON_* settings)."),
         "worker": ("workers:run_worker", "Run a Temporal worker (SUYTON_* settings)."),
-        "check-worker": ("workers:check_worker", "Check that a worker here polls Temporal."),
+        "check-worker": ("workers:report_whether_worker_polls", "Check that a worker here polls Temporal."),
         "migrate": ("production:migrate", "Migrate the database to this version's schema."),
-        "verify": ("verify:verify", "Verify the audit log, all cases and documents."),
+        "verify": ("verify:verify_stored_data", "Verify the audit log, all cases and documents."),
         "backup": ("backup:backup", "Back up Temporal, the database and the documents."),
         "restore": ("backup:restore", "Restore a backup, while the service is stopped."),
-        "repair": ("repair:repair", "Restart the workflows that Temporal has lost."),
+        "repair": ("repair:restart_lost_workflows", "Restart the workflows that Temporal has lost."),
         "access": ("production:reset_password", "Reset a password that no administrator can."),
         "province": ("production:province_group", "Set up a province."),
         "payload-keys": ("payload_keys:payload_keys", "Manage the keys of Temporal's payloads."),
         "log-key": ("witness:create_log_key", "Create the key that signs the transparency log."),
-        "witness": ("witness:witness", "Check and cosign another office's transparency log."),
+        "witness": ("witness:run_transparency_log_witness", "Check and cosign another office's transparency log."),
         "certificate": ("certificates:certificate", "Link signing certificates to people."),
         "rules": ("rules:rules", "Check, list, explain and compare the rule packs."),
         "sign-in": ("client:sign_in", "Save an API token for the commands below."),
@@ -46,7 +46,7 @@ cli = CommandGroup(
 
 def run(arguments: Sequence[str], environ: Mapping[str, str] = os.environ) -> int:
     """Run one command and return its exit status. Commands get ``environ`` as Click's ``obj``."""
-    if message := find_shadowing_package():
+    if message := find_package_shadowing_error():
         return print_error(message, status=1)
     try:
         with cli.make_context("suyton", list(arguments), obj=environ) as ctx:

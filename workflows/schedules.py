@@ -63,7 +63,7 @@ PORTAL_SCHEDULE = Schedule(
 )
 
 
-async def prepare_namespace(client: Client, *, tells_portal: bool = False) -> None:
+async def register_attributes_and_schedules(client: Client, *, tells_portal: bool = False) -> None:
     """Register the search attributes, and create or update the schedules.
 
     Safe to repeat and to run concurrently. A paused schedule stays paused.

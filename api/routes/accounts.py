@@ -3,7 +3,7 @@
 from fastapi import Request
 
 from api.errors import ApiFault
-from api.routes.act_endpoints import add_act_routes, add_opening_route
+from api.routes.act_endpoints import add_act_routes, add_case_creation_route
 from api.schemas import examples
 from api.schemas.people import LinkShown, PasswordChange
 from api.schemas.responses import Listed
@@ -47,7 +47,7 @@ def get_invitation_link(account_id: str, caller: SignedIn, container: AppContain
     return LinkShown.from_link(found, container.settings.public_url)
 
 
-add_opening_route(
+add_case_creation_route(
     router, AdmitPerson, "NewPerson", service=lambda acts: acts.accounts.create_account, location="/{}/link"
 )
 add_act_routes(router, REQUESTS)

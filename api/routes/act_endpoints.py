@@ -38,7 +38,7 @@ from api.schemas.fields import (
 from api.services.acts.dispatcher import Acts
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import describe_workflow_act
+from api.web.openapi import build_workflow_act_openapi_args
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor
 from suyton.domain.decision.decision import CorrectedDetails
@@ -87,14 +87,14 @@ def _add_act_route(router: APIRouter, kind: AnyRequest) -> None:
     ) -> Receipt:
         values = read_act_fields(kind, inputs)
         request = kind(caller.actor, expected_revision=expected_revision, **values)
-        return await container.acts.do(inputs[case_id], key, request)
+        return await container.acts.perform_act(inputs[case_id], key, request)
 
     path = f"/{{{case_id}}}{kind.endpoint.path}"
     _set_handler_signature(handle, kind, path)
     router.post(path, name=get_request_name(kind), **_build_openapi_arguments(kind, "case_changed"))(handle)
 
 
-def add_opening_route(
+def add_case_creation_route(
     router: APIRouter,
     kind: ActClass,
     schema_name: str = "",
@@ -153,7 +153,7 @@ def _build_openapi_arguments(kind: ActClass, *error_codes: str, status: int = 20
         codes.add("document_missing")
     stage = kind.endpoint.stage or rows[0].to or min(rows[0].at)
     receipt = examples.example_receipt(examples.CHAIN_IDS[request.procedure.noun], rows[0].tag, stage)
-    return describe_workflow_act(kind.endpoint.summary, receipt, *codes, *error_codes, status=status)
+    return build_workflow_act_openapi_args(kind.endpoint.summary, receipt, *codes, *error_codes, status=status)
 
 
 # --- the body ------------------------------------------------------------------------------------

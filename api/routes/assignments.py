@@ -11,13 +11,13 @@ from api.schemas.responses import Listed
 from api.services.visibility import get_staff_province_id
 from api.web.auth.identity import IdempotencyKey, SignedIn
 from api.web.container import AppContainer
-from api.web.openapi import describe_database_act, describe_list_route
+from api.web.openapi import build_database_act_openapi_args, describe_list_route
 from api.web.routing import create_json_router
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Assignment, PaperAssignment, Role
 from suyton.domain.errors import Unknown
 from suyton.domain.procedure import Act
-from workflows.base.ids import update_id
+from workflows.base.ids import build_update_id
 
 assignments_router = create_json_router("/assignments", tags=["assignments"])
 
@@ -36,7 +36,7 @@ def list_signing_assignments(caller: SignedIn, container: AppContainer) -> Liste
 @assignments_router.post(
     "",
     name="assign",
-    **describe_database_act(
+    **build_database_act_openapi_args(
         "Assign signing authority to a vice-chairman",
         _assignment_receipt("chairman:assignment:given", "live"),
         "reason_missing",
@@ -77,7 +77,7 @@ def assign_signing_authority(
 @assignments_router.post(
     "/{assignment_id}/revocation",
     name="revoke",
-    **describe_database_act(
+    **build_database_act_openapi_args(
         "End a signing authority now",
         _assignment_receipt("chairman:assignment:revoked", "ended"),
         "reason_missing",
@@ -93,7 +93,7 @@ def revoke_signing_authority(
     Earlier signatures stay valid. The Chairman's revocation also ends the person's overlapping
     authorities, unless it is `from_start`.
     """
-    act = Act(update_id(caller.account.id, key), caller.actor, caller.at, body.reason)
+    act = Act(build_update_id(caller.account.id, key), caller.actor, caller.at, body.reason)
     return container.database.accounts.revoke_assignment(assignment_id, act, from_start=body.from_start)
 
 
@@ -101,7 +101,7 @@ def revoke_signing_authority(
     "/{assignment_id}",
     name="end_authority",
     deprecated=True,
-    **describe_database_act(
+    **build_database_act_openapi_args(
         "End a signing authority now, without a reason",
         _assignment_receipt("chairman:assignment:revoked", "ended"),
         "wrong_stage",

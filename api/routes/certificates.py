@@ -16,7 +16,7 @@ from api.web.auth.identity import IdempotencyKey, SignedIn, get_request_language
 from api.web.container import AppContainer, Container
 from api.web.files import build_file_response, build_upload_form_schema, require_form_file
 from api.web.middleware.body_limit import accepts_uploads
-from api.web.openapi import describe_database_act, describe_file_route, describe_list_route, describe_route
+from api.web.openapi import build_database_act_openapi_args, describe_file_route, describe_list_route, describe_route
 from api.web.routing import create_json_router
 from suyton.adapters.documents.signing.trust import Authority
 from suyton.domain.audit import Receipt
@@ -35,7 +35,7 @@ def _find_certificate_problem(
     problem = container.health.find_certificate_problem(bound.certificate) if bound.unbound_at is None else None
     if problem is None:
         return None
-    detail = container.wording.say(get_request_language(request), f"error.{problem.code}", **problem.facts)
+    detail = container.wording.format_message(get_request_language(request), f"error.{problem.code}", **problem.facts)
     return CertificateProblem(problem.code, detail, problem.facts)
 
 
@@ -55,7 +55,7 @@ def list_certificates(request: Request, caller: SignedIn, container: AppContaine
 @certificates_router.post(
     "",
     name="bind",
-    **describe_database_act(
+    **build_database_act_openapi_args(
         "Link a signing certificate to its holder",
         _certificate_receipt("administrator:certificate:bound", "bound"),
         "certificate_taken",
@@ -88,7 +88,7 @@ async def link_signing_certificate(
 @certificates_router.post(
     "/{fingerprint}/end",
     name="unbind",
-    **describe_database_act(
+    **build_database_act_openapi_args(
         "Stop using a signing certificate",
         _certificate_receipt("administrator:certificate:unbound", "unbound"),
         "reason_missing",
@@ -119,7 +119,7 @@ def download_signing_test_page(fingerprint: str, caller: SignedIn, container: Ap
 @certificates_router.post(
     "/{fingerprint}/test",
     name="try_certificate",
-    **describe_database_act(
+    **build_database_act_openapi_args(
         "Try a certificate on the test page",
         _certificate_receipt("signer:certificate:tried", "bound"),
         *SIGNING_PROBLEMS,
@@ -194,7 +194,7 @@ def list_trusted_authorities(caller: SignedIn, container: AppContainer) -> Liste
 @certificates_router.post(
     "/authorities",
     name="enter_authority",
-    **describe_database_act(
+    **build_database_act_openapi_args(
         "Trust an authority, or enter its list of revoked certificates",
         examples.example_receipt(f"province:{examples.PROVINCE.id}", "administrator:authority:entered", "standing"),
         "authority_unreadable",

@@ -5,7 +5,7 @@ from typing import Annotated
 
 from fastapi import Depends, Request, Response
 
-from api.routes.act_endpoints import add_act_routes, add_opening_route
+from api.routes.act_endpoints import add_act_routes, add_case_creation_route
 from api.routes.query_params import CallerVisibility, describe_public_operation
 from api.schemas.examples import AT, EXEMPLAR
 from api.schemas.fields import Year
@@ -103,5 +103,5 @@ def get_exemplar_adoption(
     return reading.keep_visible_adoptions(model, visibility).get_unit_uptake(unit_id)
 
 
-add_opening_route(router, OpenExemplar, "NewExemplar", service=lambda acts: acts.exemplars.create_exemplar)
+add_case_creation_route(router, OpenExemplar, "NewExemplar", service=lambda acts: acts.exemplars.create_exemplar)
 add_act_routes(router, REQUESTS)

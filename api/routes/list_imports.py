@@ -14,14 +14,14 @@ from api.services.imports.list_preview import (
     PlannedChange,
     RowPreview,
     TablePreview,
-    build_preview,
+    build_import_preview,
 )
-from api.services.imports.list_review import ListImport, confirm_list, review_list
+from api.services.imports.list_review import ListImport, dry_run_spreadsheet_import, run_reviewed_import
 from api.services.imports.proposal_import import SharedAchievement, prepare_proposal_import, require_offer
-from api.services.imports.setup_imports import prepare_setup_import
+from api.services.imports.setup_imports import prepare_unit_or_staff_import
 from api.web.auth.identity import IdempotencyKey, SignedIn, get_request_language
 from api.web.container import AppContainer
-from api.web.openapi import describe_database_act, describe_route
+from api.web.openapi import build_database_act_openapi_args, describe_route
 from api.web.routing import create_json_router
 
 router = create_json_router(tags=["lists"])
@@ -62,42 +62,45 @@ _PREVIEW = ListPreview(
 )
 
 
-async def _build_context(request: Request, caller: SignedIn, container: AppContainer) -> ImportContext:
+async def _build_import_context(request: Request, caller: SignedIn, container: AppContainer) -> ImportContext:
     return container.build_import_context(caller.actor, caller.at, get_request_language(request))
 
 
-Importer = Annotated[ImportContext, Depends(_build_context)]
+Importer = Annotated[ImportContext, Depends(_build_import_context)]
 
 
 def _prepare_import(ctx: ImportContext, list_kind: ListKind, body: ListBody) -> ListImport:
     source, mapping = body.source, body.mapping.to_mapping()
     if list_kind != "proposals":
-        return prepare_setup_import(ctx, list_kind, source, mapping)
+        return prepare_unit_or_staff_import(ctx, list_kind, source, mapping)
     offer = require_offer(ctx, body.unit_id, str(body.year or ""), body.kind)
     shared = SharedAchievement(body.achievement_name, body.achieved_from, body.achieved_to)
     return prepare_proposal_import(ctx, offer, shared, body.dossier, source, mapping)
 
 
-@router.post("/lists/{list_kind}/preview", **describe_route("Preview a list", _PREVIEW, *_READING_PROBLEMS))
-def preview_list(list_kind: ListKind, body: ListBody, ctx: Importer) -> ListPreview:
+@router.post(
+    "/lists/{list_kind}/preview", name="preview_list", **describe_route("Preview a list", _PREVIEW, *_READING_PROBLEMS)
+)
+def preview_spreadsheet_import(list_kind: ListKind, body: ListBody, ctx: Importer) -> ListPreview:
     """Show how each column and row is read, and what an import would do. This changes nothing.
 
     Correct the reading with `mapping` until `is_ready` is true.
     """
-    return build_preview(ctx, review_list(ctx, _prepare_import(ctx, list_kind, body)))
+    return build_import_preview(ctx, dry_run_spreadsheet_import(ctx, _prepare_import(ctx, list_kind, body)))
 
 
 @router.post(
     "/lists/{list_kind}",
-    **describe_database_act(
+    name="import_list",
+    **build_database_act_openapi_args(
         "Import a list", _PROGRESS, *_READING_PROBLEMS, "list_faulty", "list_changed", "dossier_incomplete"
     ),
 )
-async def import_list(list_kind: ListKind, body: ListBody, ctx: Importer, key: IdempotencyKey) -> ImportProgress:
+async def import_spreadsheet(list_kind: ListKind, body: ListBody, ctx: Importer, key: IdempotencyKey) -> ImportProgress:
     """Import a list that has no errors. Corrected headings and answers are saved for the next."""
     request = await run_in_threadpool(_prepare_import, ctx, list_kind, body)
-    review = await run_in_threadpool(review_list, ctx, request)
-    progress = ImportProgress.from_result(await confirm_list(ctx, review, key, body.confirms))
+    review = await run_in_threadpool(dry_run_spreadsheet_import, ctx, request)
+    progress = ImportProgress.from_result(await run_reviewed_import(ctx, review, key, body.confirms))
     if not progress.id:
         return progress
     return await run_in_threadpool(get_import_progress, progress.id, ctx)

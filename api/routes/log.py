@@ -20,7 +20,7 @@ router = APIRouter(prefix="/log")
 def get_log_checkpoint(request: Request, container: AppContainer) -> Response:
     """Return the newest signed checkpoint: the log's size and root hash."""
     container.public_limits.questions.consume_token(get_client_ip(request))
-    found = require_found(container.database.log.ensure_recent_checkpoint(), "log", "checkpoint")
+    found = require_found(container.database.log.get_recent_or_sign_checkpoint(), "log", "checkpoint")
     return PlainTextResponse(str(found), headers={"Cache-Control": CACHE_BRIEFLY})
 
 

@@ -1,6 +1,6 @@
 """The province's thematic movements over the JSON API."""
 
-from api.routes.act_endpoints import add_act_routes, add_opening_route
+from api.routes.act_endpoints import add_act_routes, add_case_creation_route
 from api.routes.query_params import AsOf
 from api.schemas import examples
 from api.schemas.responses import Listed
@@ -19,7 +19,7 @@ def list_movements(caller: SignedIn, container: AppContainer, on: AsOf = None) -
     return Listed(items=list(container.database.movements.list_movements(on)))
 
 
-add_opening_route(
+add_case_creation_route(
     router, LaunchMovement, "LaunchedMovement", service=lambda acts: acts.movements.launch_movement, location=""
 )
 add_act_routes(router, REQUESTS)

@@ -113,7 +113,7 @@ def redeem_link_for_api_token(body: ProgramJoining, response: Response, containe
     The account can then no longer sign in with a password. A new link revokes the token.
     """
     now, code = datetime.now(UTC), body.link.rpartition("/")[2]
-    account = container.database.credentials.make_service_account(code, now)
+    account = container.database.credentials.redeem_link_as_service_account(code, now)
     return _create_token_response(container, response, account, body, now)
 
 

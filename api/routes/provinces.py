@@ -4,7 +4,7 @@ from collections.abc import Mapping
 
 from starlette.responses import StreamingResponse
 
-from api.routes.act_endpoints import add_act_routes, add_opening_route
+from api.routes.act_endpoints import add_act_routes, add_case_creation_route
 from api.routes.query_params import CallerProvince, CallerVisibility
 from api.schemas import examples
 from api.schemas.fields import Year
@@ -125,7 +125,7 @@ def get_provincial_rules(province_id: str, caller: SignedIn, container: AppConta
     return container.database.rulebooks.get_province_rules(container.records.get_province(province_id).id)
 
 
-add_opening_route(
+add_case_creation_route(
     provinces_router, FoundProvince, "NewProvince", service=lambda acts: acts.province.create_province, location=""
 )
 add_act_routes(provinces_router, REQUESTS)

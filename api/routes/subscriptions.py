@@ -1,7 +1,7 @@
 """Routes for webhook subscriptions, for a province's administrators."""
 
 from api.errors import ApiFault
-from api.routes.act_endpoints import add_act_routes, add_opening_route
+from api.routes.act_endpoints import add_act_routes, add_case_creation_route
 from api.routes.query_params import RequestedPage
 from api.schemas import examples
 from api.schemas.responses import Listed, SubscriptionShown
@@ -75,5 +75,7 @@ def list_undelivered_events(
     return Listed.from_page(list_unsent(found.id, case, tag, page.cursor, page.limit))
 
 
-add_opening_route(router, Subscribe, "NewSubscription", service=lambda acts: acts.subscriptions.create_subscription)
+add_case_creation_route(
+    router, Subscribe, "NewSubscription", service=lambda acts: acts.subscriptions.create_subscription
+)
 add_act_routes(router, REQUESTS)

@@ -80,7 +80,7 @@ class ListBody(RequestBody):
     dossier: Files = Field((), description="Proposals only: the papers that serve for all rows.")
 
     @model_validator(mode="after")
-    def _check_source(self) -> Self:
+    def _require_file_or_pasted_text(self) -> Self:
         if bool(self.file) == bool(self.pasted):
             raise ValueError("give either pasted or file")
         return self

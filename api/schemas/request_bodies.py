@@ -173,7 +173,7 @@ class Signature(RequestBody):
         return self.secret.get_secret_value() if self.secret else ""
 
     @model_validator(mode="after")
-    def _check_exactly_one(self) -> Self:
+    def _require_secret_or_document(self) -> Self:
         if (self.secret is None) == (self.document is None):
             raise ValueError("give either the secret that opens your key, or the signed document")
         return self

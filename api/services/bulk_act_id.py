@@ -2,9 +2,9 @@
 
 from uuid import NAMESPACE_URL, uuid5
 
-from workflows.base.ids import update_id
+from workflows.base.ids import build_update_id
 
 
 def derive_bulk_act_id(account_id: str, key: str) -> str:
     """Derive it from the idempotency key, so that resubmitting the form is harmless."""
-    return uuid5(NAMESPACE_URL, update_id(account_id, key)).hex
+    return uuid5(NAMESPACE_URL, build_update_id(account_id, key)).hex

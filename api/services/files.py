@@ -125,7 +125,7 @@ class FileAccess:
             if not (self._store.has(one) and (one in own or self.can_read_file(actor, one, now))):
                 raise DocumentMissing(sha256=one)
 
-    def read_scan(self, actor: Actor, files: Sequence[DocumentReference]) -> Scan:
+    def combine_uploads_into_scan(self, actor: Actor, files: Sequence[DocumentReference]) -> Scan:
         """Combine the user's files into one scan, and record its PDF as their upload.
 
         Raises as :meth:`check_may_attach` and :meth:`ScanReader.read_scan` do.

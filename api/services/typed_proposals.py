@@ -8,7 +8,7 @@ from typing import TypeVar
 from api.services.acts.proposal_defaults import resolve_subject_by_name
 from suyton.adapters.persistence.database import Database
 from suyton.domain.names import fix_all_caps, strip_namesake_suffix
-from suyton.domain.nomination.candidature import Candidature, resolve_achievement
+from suyton.domain.nomination.candidature import Candidature, match_or_create_achievement_id
 from suyton.domain.nomination.particulars import Honorific, Particulars, requires_state_order
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import NON_UNIT_SUBJECT_KINDS, CommendationKind, Occupation, SubjectKind
@@ -21,8 +21,8 @@ def fill_candidature(database: Database, base: Candidature, unit_name: str, fiel
 
     Unrecognised choices fall back to their defaults.
     """
-    kind = _find_member(CommendationKind, fields.get("kind")) or base.kind
-    subject_kind = _find_member(SubjectKind, fields.get("subject_kind")) or base.subject_kind
+    kind = _find_enum_member(CommendationKind, fields.get("kind")) or base.kind
+    subject_kind = _find_enum_member(SubjectKind, fields.get("subject_kind")) or base.subject_kind
     name = fields.get("subject_name", "")
     if name and (mark := fields.get("namesake")):
         name = f"{name} ({mark})"
@@ -33,20 +33,20 @@ def fill_candidature(database: Database, base: Candidature, unit_name: str, fiel
         subject_kind=subject_kind,
         subject_id=subject_id,
         subject_name=subject_name,
-        occupation=_find_member(Occupation, fields.get("occupation")),
-        particulars=_read_particulars(fields, subject_kind, subject_name),
+        occupation=_find_enum_member(Occupation, fields.get("occupation")),
+        particulars=_read_nominee_details(fields, subject_kind, subject_name),
         ground_id=fields.get("ground_id", ""),
         achievement_name=fields.get("achievement", ""),
     )
     known = database.records.list_unit_achievements(base.unit_id) if candidature.achievement_name else ()
-    return resolve_achievement(candidature, known)
+    return match_or_create_achievement_id(candidature, known)
 
 
-def _find_member(members: Iterable[EnumT], text: str | None) -> EnumT | None:
+def _find_enum_member(members: Iterable[EnumT], text: str | None) -> EnumT | None:
     return next((member for member in members if member == text), None)
 
 
-def _read_particulars(fields: Mapping[str, str], kind: SubjectKind, name: str) -> Particulars:
+def _read_nominee_details(fields: Mapping[str, str], kind: SubjectKind, name: str) -> Particulars:
     """Read the particulars (address, honorific, post…) that apply to this kind of subject."""
     order = fields.get("state_order", "")
     if not name:
@@ -56,14 +56,14 @@ def _read_particulars(fields: Mapping[str, str], kind: SubjectKind, name: str) -
         return particulars
     return replace(
         particulars,
-        honorific=_find_member(Honorific, fields.get("honorific")),
+        honorific=_find_enum_member(Honorific, fields.get("honorific")),
         post=fields.get("post", ""),
         nationality=fields.get("nationality", ""),
         is_posthumous=fields.get("is_posthumous") == "yes",
     )
 
 
-def suggest_spelling(candidature: Candidature, typed_name: str) -> str:
+def suggest_fix_for_all_caps_name(candidature: Candidature, typed_name: str) -> str:
     """Return the usual spelling of a name typed in capitals, unless a record supplies one."""
     typed = " ".join(typed_name.split())
     if strip_namesake_suffix(candidature.subject_name) != strip_namesake_suffix(typed):
@@ -77,5 +77,5 @@ def lacks_occupation(candidature: Candidature) -> bool:
     return candidature.subject_kind is SubjectKind.INDIVIDUAL and candidature.occupation is None
 
 
-def lacks_state_order(candidature: Candidature, rule: AwardRule) -> bool:
+def is_state_order_name_missing(candidature: Candidature, rule: AwardRule) -> bool:
     return requires_state_order(rule) and not candidature.particulars.state_order

@@ -63,7 +63,9 @@ def get_staff_province_id(provinces: Iterable[Province], actor: Actor, at: datet
     """
     roles = (Role.ADMINISTRATOR, *CENTRAL_ROLES)
     scope_ids = {scope for role in roles for scope in actor.scopes(role, at)}
-    found = (one.id for one in provinces if not one.merged_into and scope_ids.intersection(one.central_scope_ids))
+    found = (
+        one.id for one in provinces if not one.merged_into and scope_ids.intersection(one.province_level_scope_ids)
+    )
     return require_found(next(found, None), "province", "")
 
 
@@ -113,7 +115,7 @@ def compute_visibility(
 ) -> Visibility:
     central = {scope for role in CENTRAL_ROLES for scope in actor.scopes(role, at)}
     all_provinces = (get_provinces or records.list_provinces)() if central else ()
-    provinces = [one.id for one in all_provinces if central.intersection(one.central_scope_ids)]
+    provinces = [one.id for one in all_provinces if central.intersection(one.province_level_scope_ids)]
     if central and len(provinces) == len(all_provinces):
         return Visibility(everything=True)
     units = {*actor.scopes(Role.UNIT_OFFICER, at)}
@@ -207,13 +209,13 @@ def get_visible_ballot(records: RegisterQueries, visibility: Visibility, ballot_
     try:
         view = records.get_ballot_view(ballot_id)
     except Unknown:
-        _check_ballot_not_pending(records, visibility, ballot_id)
+        _raise_if_ballot_still_opening(records, visibility, ballot_id)
         raise
     check_visible(may_read_ballot(records, visibility, view.ballot.owner), "ballot", ballot_id)
     return view
 
 
-def _check_ballot_not_pending(records: RegisterQueries, visibility: Visibility, ballot_id: str) -> None:
+def _raise_if_ballot_still_opening(records: RegisterQueries, visibility: Visibility, ballot_id: str) -> None:
     """Raise Unsettled if a round or sitting names this ballot but its box is not ready."""
     owner_id = ballot_id.rpartition(".")[0]
     with suppress(Unknown):
@@ -333,7 +335,7 @@ def get_visible_subject_record(records: SubjectRecords, subject_id: str, visibil
     return redact_subject_record(records.record(subject_id), visibility)
 
 
-def load_record_for_verdict(
+def load_subject_record_and_log_read(
     database: Database, subject_id: str, visibility: Visibility, actor: Actor, at: datetime
 ) -> SubjectRecord:
     """Load a subject's record, logging the reader if a verdict could reveal a disciplinary measure."""

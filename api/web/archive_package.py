@@ -22,7 +22,7 @@ from api.services.rate_limits import ExportSlots
 from api.web.case_files import build_case_file, build_zip_entry_name
 from api.web.container import Container
 from suyton.adapters.evidence.bag import stream_bagit_zip
-from suyton.adapters.spreadsheets.list_writing import workbook
+from suyton.adapters.spreadsheets.list_writing import build_xlsx_bytes
 from suyton.adapters.spreadsheets.sheet_writing import Value
 from suyton.domain.calendar import HANOI
 from suyton.domain.decision.decision import Decision
@@ -128,10 +128,10 @@ class ArchivePackage:
     def _build_index_workbook(self, vocabulary: str, rows: Sequence[Sequence[Value]]) -> BinaryIO:
         sentences = self.container.wording.sentences["vi"]
         headings = [heading for key, heading in sentences.items() if key.startswith(f"{vocabulary}.")]
-        return BytesIO(workbook(self._translate_code("archive_list", vocabulary), headings, rows))
+        return BytesIO(build_xlsx_bytes(self._translate_code("archive_list", vocabulary), headings, rows))
 
     def _translate_code(self, vocabulary: str, code: str) -> str:
         return self.container.wording.get_label("vi", vocabulary, code)
 
     def _format_archive_text(self, key: str, **facts: Any) -> str:
-        return self.container.wording.say("vi", f"archive.{key}", **facts)
+        return self.container.wording.format_message("vi", f"archive.{key}", **facts)

@@ -14,7 +14,7 @@ from api.services.papers.sources import PDF, RenderedFile
 from suyton.adapters.documents.page_pictures import render_page_png
 from suyton.adapters.documents.uploads.kinds import detect_file_kind
 from suyton.adapters.persistence.register_queries import RegisterQueries
-from suyton.adapters.spreadsheets.sheet_writing import SheetToFill, write
+from suyton.adapters.spreadsheets.sheet_writing import SheetToFill, build_score_sheet_xlsx
 from suyton.domain.documents import MEDIA_TYPES
 from suyton.domain.errors import Unknown
 from suyton.domain.round.bloc_round import BlocRound
@@ -55,7 +55,7 @@ def build_file_response(content: bytes, media_type: str, name: str, *, is_downlo
     return Response(content, media_type=media_type, headers=headers)
 
 
-def send_paper(paper: RenderedFile, page: int = 0) -> Response:
+def build_paper_or_page_response(paper: RenderedFile, page: int = 0) -> Response:
     """Respond with a rendered paper, or with the image of one page if ``page`` is given."""
     if page:
         return build_page_image_response(render_page_png(paper.content, page), page)
@@ -111,4 +111,4 @@ def build_sheet_xlsx_response(sheet: SheetToFill, wording: Wording, language: La
         if key.startswith(prefix)
     }
     headers = build_download_headers(f"{sheet.round_id}-{sheet.unit_id}.xlsx")
-    return Response(write(sheet, labels), media_type=XLSX_MEDIA_TYPE, headers=headers)
+    return Response(build_score_sheet_xlsx(sheet, labels), media_type=XLSX_MEDIA_TYPE, headers=headers)

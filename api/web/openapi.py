@@ -82,12 +82,12 @@ def describe_file_route(summary: str, *codes: str, public: bool = False) -> dict
     return describe_route(summary, None, *codes, public=public) | {"response_class": Response}
 
 
-def describe_database_act(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
+def build_database_act_openapi_args(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
     """Describe an act that is written to the database without a workflow."""
     return describe_route(summary, example, *DATABASE_ACT_PROBLEMS, *codes, status=status)
 
 
-def describe_workflow_act(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
+def build_workflow_act_openapi_args(summary: str, example: Any, *codes: str, status: int = 200) -> dict[str, Any]:
     return describe_route(summary, example, *WORKFLOW_ACT_PROBLEMS, *codes, status=status)
 
 
@@ -104,8 +104,8 @@ def build_problem_responses(*codes: str) -> dict[int | str, dict[str, Any]]:
     responses: dict[int | str, dict[str, Any]] = {}
     for code in sorted(codes):
         status = REFUSAL_STATUSES.get(code) or API_ERROR_STATUSES[code]
-        title = _wording.say("en", f"problem_title.{status}")
-        sentence = _wording.say("en", f"{'error' if code in REFUSAL_STATUSES else 'problem'}.{code}")
+        title = _wording.format_message("en", f"problem_title.{status}")
+        sentence = _wording.format_message("en", f"{'error' if code in REFUSAL_STATUSES else 'problem'}.{code}")
         concerns = ALL_ERRORS[code].concerns if code in ALL_ERRORS else ()
         example = build_problem_document(code, status, title, sentence, {}, concerns)
         found = responses.setdefault(status, {"description": title, "content": _build_empty_problem_content()})
@@ -180,15 +180,15 @@ def customise_openapi_document(app: FastAPI) -> None:
         schemas["Problem"] = PROBLEM_SCHEMA
         deduplicate_schema_titles(schemas)
         document["webhooks"] = {kind: _describe_webhook(kind) for kinds in EVENT_TYPES.values() for kind in kinds}
-        document["tags"] = [{"name": _wording.say("en", f"manual.{one}")} for one in GROUPS]
+        document["tags"] = [{"name": _wording.format_message("en", f"manual.{one}")} for one in GROUPS]
         document["externalDocs"] = {"description": "For people", "url": "/api/v1/docs"}
         for path in document["paths"].values():
             for spec in path.values():
                 _restore_examples(spec)
                 _downgrade_to_openapi_3_1(spec)
                 _mark_idempotency_key_required(spec)
-                _add_implied_problems(spec)
-                spec["tags"] = [_wording.say("en", f"manual.{get_operation_group(spec['operationId'])}")]
+                _add_size_and_cursor_error_docs(spec)
+                spec["tags"] = [_wording.format_message("en", f"manual.{get_operation_group(spec['operationId'])}")]
         return document
 
     app.openapi = build_document  # type: ignore[method-assign]
@@ -225,7 +225,7 @@ def _mark_idempotency_key_required(spec: dict[str, Any]) -> None:
             one |= {"required": True, "schema": KEY_SCHEMA}
 
 
-def _add_implied_problems(spec: dict[str, Any]) -> None:
+def _add_size_and_cursor_error_docs(spec: dict[str, Any]) -> None:
     """Add the problems implied by the inputs: an oversized body, an unknown cursor."""
     codes = ["request_too_large"] if "requestBody" in spec else []
     codes += ["unknown" for one in spec.get("parameters", ()) if one["name"] == "cursor"]

@@ -66,7 +66,7 @@ def _score_nearly_all(player: StoryPlayer, script: RoundScript) -> None:
 
 def _make_cases(player: StoryPlayer) -> None:
     with ThreadPoolExecutor(2) as threads:
-        year = threads.submit(bloc_story.play_bloc_round, player, REPORTED, bloc_story.score_by_totals)
+        year = threads.submit(bloc_story.play_bloc_round, player, REPORTED, bloc_story.submit_check_and_adopt_scores)
         list(threads.map(partial(_score_nearly_all, player), SCORED))
         year.result()
 

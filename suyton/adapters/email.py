@@ -160,7 +160,7 @@ class SmtpMailer:
             return None
         text = "\n".join(self._format_email_body(preferences, person.name, parts))
         first, lines = next((topic, lines) for topic, lines in parts.items() if lines)
-        subject = self._wording.say(preferences.language, f"mail.subject_{first}", count=len(lines))
+        subject = self._wording.format_message(preferences.language, f"mail.subject_{first}", count=len(lines))
         all_ids = tuple(id_ for new in ids.values() for id_ in new)
         return Letter(person.account_id, day, subject, text, now, rhythm, reported=all_ids)
 
@@ -168,7 +168,7 @@ class SmtpMailer:
         self, preferences: EmailPreferences, person: Actor, topics: Collection[EmailTopic], now: datetime
     ) -> Iterator[tuple[EmailTopic, dict[str, str]]]:
         """Yield each wanted topic with its lines of text, keyed by the id of the task or notice."""
-        records, say = self._database.records, partial(self._wording.say, preferences.language)
+        records, say = self._database.records, partial(self._wording.format_message, preferences.language)
         todos = [one.task for one in records.list_todos(person, now) if not one.agencies]
         soon = {one for one in todos if one.until and one.until < now + DUE_SOON_WINDOW}
         if EmailTopic.DUE in topics:
@@ -204,7 +204,7 @@ class SmtpMailer:
     def _format_email_body(
         self, preferences: EmailPreferences, name: str, lines_by_topic: Mapping[EmailTopic, Sequence[str]]
     ) -> Iterator[str]:
-        say = partial(self._wording.say, preferences.language)
+        say = partial(self._wording.format_message, preferences.language)
         yield say("mail.greeting", name=name)
         for topic, lines in lines_by_topic.items():
             if lines:
@@ -219,7 +219,7 @@ class SmtpMailer:
         return short if short != task.act else self._wording.get_label(preferences.language, "act", task.act)
 
     def _redact_free_text(self, preferences: EmailPreferences, facts: Mapping[str, str]) -> Mapping[str, str]:
-        placeholder = self._wording.say(preferences.language, "mail.inside")
+        placeholder = self._wording.format_message(preferences.language, "mail.inside")
         return {name: placeholder if name in FREE_TEXT_FACTS else value for name, value in facts.items()}
 
     def _send_email(self, email: Letter, preferences: EmailPreferences) -> Letter:

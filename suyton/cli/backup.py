@@ -23,7 +23,7 @@ from suyton.adapters.documents.store import FolderStore
 from suyton.adapters.persistence import backup as copying
 from suyton.adapters.persistence.database import Database
 from suyton.adapters.persistence.migrating import grant_service_role
-from suyton.cli.base import command, exit_on, var_option
+from suyton.cli.base import command, exit_on_errors, var_option
 from suyton.process import CannotStart, StateFolder, build_sqlite_url
 from suyton.settings import Settings, SettingsFault
 
@@ -69,7 +69,7 @@ class Stores:
 @click.option("--check", is_flag=True, help="Instead, verify the newest in an empty database.")
 @var_option
 @click.pass_obj
-@exit_on(SettingsFault, CannotStart)
+@exit_on_errors(SettingsFault, CannotStart)
 def backup(environ: Mapping[str, str], folder: Path, keep_days: int, check: bool, home: Path) -> int:
     stores = Stores.locate(environ, home)
     if check:
@@ -83,7 +83,7 @@ def backup(environ: Mapping[str, str], folder: Path, keep_days: int, check: bool
 @click.option("--without-engine", "without_temporal", is_flag=True, help="Skip Temporal's data.")
 @var_option
 @click.pass_obj
-@exit_on(SettingsFault, CannotStart)
+@exit_on_errors(SettingsFault, CannotStart)
 def restore(environ: Mapping[str, str], /, folder: Path, home: Path, **flags: bool) -> int:
     return restore_backup(Stores.locate(environ, home), folder, **flags)
 
@@ -100,7 +100,7 @@ def create_backup(stores: Stores, folder: Path, keep_days: int = 0) -> int:
             database.note_backup(datetime.now(UTC))
     if keep_days:
         _prune_backups(folder, timedelta(days=keep_days))
-    return _report_copies(f"In {backup_dir}", stores, damaged)
+    return _print_copied_stores(f"In {backup_dir}", stores, damaged)
 
 
 def _copy_stores(stores: Stores, folder: Path, suffix: str = "") -> tuple[Path, tuple[str, ...]]:
@@ -188,7 +188,7 @@ def restore_backup(
             backed_up = FolderStore(backup_dir.parent / DOCUMENTS)
             damaged = backed_up.copy_documents_to(FolderStore(stores.documents), overwrite=True)
         _replace_databases(stores, backup_dir, previous_dir, last_event)
-    return _report_copies("Restored", stores, damaged)
+    return _print_copied_stores("Restored", stores, damaged)
 
 
 def _check_backup_databases(stores: Stores, backup_dir: Path, *, without_temporal: bool) -> None:
@@ -238,7 +238,7 @@ def _describe_backup(backup_dir: Path) -> str:
     return about.read_text("utf-8") if about.exists() else f"the backup {backup_dir.name}"
 
 
-def _report_copies(heading: str, stores: Stores, damaged: Iterable[str]) -> int:
+def _print_copied_stores(heading: str, stores: Stores, damaged: Iterable[str]) -> int:
     """Print what was copied. Return 1 if a damaged document was skipped, else 0."""
     names = [*stores.databases, *([DOCUMENTS] if stores.documents else [])]
     sys.stdout.write(f"{heading}: {', '.join(names)}.\n")

@@ -79,7 +79,7 @@ def print_error(message: object, status: int = 2) -> int:
 
 
 @contextmanager
-def exit_on(*errors: type[Exception], status: int = 2, describe: Callable[[Any], str] = str) -> Iterator[None]:
+def exit_on_errors(*errors: type[Exception], status: int = 2, describe: Callable[[Any], str] = str) -> Iterator[None]:
     """Turn these errors into their message on standard error, and an exit status."""
     try:
         yield

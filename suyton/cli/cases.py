@@ -23,7 +23,7 @@ from suyton.wording import Language, Wording
 @language_option
 def verify_case(file: Path, log_keys: Sequence[str], language: Language) -> int:
     wording = Wording.load()
-    say = partial(wording.say, language)
+    say = partial(wording.format_message, language)
     try:
         keys = [Verifier.parse_public_key(one) for one in log_keys]
         with file.open("rb") as stream:
@@ -40,7 +40,7 @@ def verify_case(file: Path, log_keys: Sequence[str], language: Language) -> int:
 
 
 def _format_audit_entries(report: CaseFileReport, wording: Wording, language: Language) -> Iterator[str]:
-    yield wording.say(language, "case_file.of", lines=len(report.lines), files=report.files)
+    yield wording.format_message(language, "case_file.of", lines=len(report.lines), files=report.files)
     for position, entry in report.lines:
         fields = entry.said
         what = wording.get_label(language, "tag", str(fields["tag"]))

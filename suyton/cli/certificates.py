@@ -14,7 +14,7 @@ from suyton.adapters.documents.signing.binding import CertificateBinder, find_ce
 from suyton.adapters.documents.signing.certificates import read_certificate
 from suyton.adapters.documents.signing.trust import TrustFolder
 from suyton.adapters.persistence.database import Database
-from suyton.cli.base import CommandGroup, exit_on, reason_option
+from suyton.cli.base import CommandGroup, exit_on_errors, reason_option
 from suyton.cli.terminal import format_refusal
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI
@@ -30,7 +30,7 @@ by_option = click.option("--by", "administrator", required=True, help="An admini
 @contextmanager
 def _connect_database(environ: Mapping[str, str]) -> Iterator[Database]:
     """Connect to the database; exit with status 2 on invalid settings or a refusal."""
-    with exit_on(SettingsFault), exit_on(DomainError, describe=format_refusal):
+    with exit_on_errors(SettingsFault), exit_on_errors(DomainError, describe=format_refusal):
         url = DatabaseSettings.read(environ).database_url
         with Database.connect(url) as database:
             yield database

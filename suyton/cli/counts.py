@@ -18,7 +18,7 @@ from suyton.domain.ballot.published import (
     verify_published_count,
 )
 from suyton.wording import Language
-from suyton.wording.counts import format_count_finding, format_counted_line
+from suyton.wording.counts import format_candidate_recount, format_count_finding
 
 
 class CountPrinter:
@@ -29,7 +29,7 @@ class CountPrinter:
         self._language = language
 
     def format_message(self, key: str, **facts: object) -> str:
-        return self._wording.say(self._language, f"count.{key}", **facts)
+        return self._wording.format_message(self._language, f"count.{key}", **facts)
 
     def format_report(self, published: PublishedCount, recount: CountVerification) -> Iterator[str]:
         """Yield the report's lines: the ballot, then each check and whether it passed."""
@@ -48,7 +48,7 @@ class CountPrinter:
             if line.rule.quota is not None:
                 yield f"  {self.format_message('quota', award=line.award_id, quota=line.rule.quota)}"
         for counted in recount.lines:
-            text = format_counted_line(self._wording, self._language, ballot, counted)
+            text = format_candidate_recount(self._wording, self._language, ballot, counted)
             yield f"{_format_check_mark(counted.holds)} {text}"
         if not recount.lines:
             yield self.format_message("not_counted")
@@ -65,7 +65,7 @@ class CountPrinter:
 @click.argument("file", type=Path)
 @click.option("--receipt", metavar="HASH", help="Check that this ballot paper was counted.")
 @language_option
-def verify_count(file: Path, receipt: str | None, language: Language) -> int:
+def verify_ballot_count_file(file: Path, receipt: str | None, language: Language) -> int:
     printer = CountPrinter(language)
     try:
         content = file.read_bytes()

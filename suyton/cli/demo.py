@@ -40,7 +40,7 @@ locale_option = click.option(
 @locale_option
 def serve(language: Language, **options: Any) -> int:
     # Before the import, which takes seconds after an installation.
-    click.echo(Wording.load().say(language, "console.starting"))
+    click.echo(Wording.load().format_message(language, "console.starting"))
 
     from suyton.cli.serve import ServeOptions, run_embedded_service
 
@@ -51,11 +51,11 @@ def serve(language: Language, **options: Any) -> int:
 @click.argument("name", help="Such as bac-kan-2023.")
 @url_option
 def play_story(name: str, url: str) -> int:
-    from suyton.demo.story import STORY_FILES, play
+    from suyton.demo.story import STORY_FILES, play_story_and_print_result
 
     if name not in STORY_FILES:
         return print_error(f"There is no story “{name}”. There is: {', '.join(STORY_FILES)}.")
-    return play(url, name=name)
+    return play_story_and_print_result(url, name=name)
 
 
 @command

@@ -27,24 +27,24 @@ def verify_paper(file: Path, log_keys: Sequence[str], witness_keys: Sequence[str
     except (ProofFault, OSError) as error:
         return print_error(error)
     except Exception:  # a crafted file can make the parser raise anything
-        return print_error(wording.say(language, "page.verify.unreadable"))
+        return print_error(wording.format_message(language, "page.verify.unreadable"))
     try:
         proof = Proof.parse_unverified(written)
         if not proof.refers_to_file(hashes):
             raise ProofFault("it belongs to another file")
         entry = proof.verify_inclusion(logs, witnesses)
     except ProofFault as error:
-        sys.stdout.write(f"✗ {wording.say(language, 'page.verify.log_false')}: {error}\n")
+        sys.stdout.write(f"✗ {wording.format_message(language, 'page.verify.log_false')}: {error}\n")
         return 1
     _print_log_entry(wording, language, entry)
     return 0
 
 
 def _print_log_entry(wording: Wording, language: Language, entry: LoggedEntry) -> None:
-    place = wording.say(language, "page.verify.log_place", place=entry.place, at=entry.at)
+    place = wording.format_message(language, "page.verify.log_place", place=entry.place, at=entry.at)
     lines = [f"✓ {place} ({entry.log})"]
     for witness, at in entry.seen.items():
-        lines.append(f"✓ {wording.say(language, 'page.verify.log_seen', witness=witness, at=at)}")
+        lines.append(f"✓ {wording.format_message(language, 'page.verify.log_seen', witness=witness, at=at)}")
     if not entry.seen:
-        lines.append(wording.say(language, "page.verify.log_unseen"))
+        lines.append(wording.format_message(language, "page.verify.log_unseen"))
     sys.stdout.write("\n".join([*lines, ""]))

@@ -16,7 +16,7 @@ from api.services.temporal.errors import NotRunning, translate_workflow_not_foun
 from suyton.adapters.payloads.codec import KEY_ID
 from suyton.adapters.payloads.keys import KeysFault, add_key, create_key_file, promote_newest_key, read_payload_keys
 from suyton.adapters.persistence.database import Database
-from suyton.cli.base import CommandGroup, exit_on, print_error
+from suyton.cli.base import CommandGroup, exit_on_errors, print_error
 from suyton.settings import Settings, SettingsFault
 from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS, connect_from_settings
 
@@ -25,7 +25,7 @@ payload_keys = CommandGroup()
 
 @payload_keys.command("new")
 @click.argument("file", type=Path)
-@exit_on(KeysFault)
+@exit_on_errors(KeysFault)
 def create_payload_key_file(file: Path) -> None:
     """Create a file with one key, readable only by its owner."""
     click.echo(f"{file}: key {create_key_file(file)} is in use.")
@@ -33,7 +33,7 @@ def create_payload_key_file(file: Path) -> None:
 
 @payload_keys.command("add")
 @click.argument("file", type=Path)
-@exit_on(KeysFault)
+@exit_on_errors(KeysFault)
 def add_payload_key(file: Path) -> None:
     """Add a key that only decrypts. Restart every process, then promote it."""
     key_id = add_key(file)
@@ -42,7 +42,7 @@ def add_payload_key(file: Path) -> None:
 
 @payload_keys.command("promote")
 @click.argument("file", type=Path)
-@exit_on(KeysFault)
+@exit_on_errors(KeysFault)
 def promote_payload_key(file: Path) -> None:
     """Encrypt with the newest key from the next start on."""
     click.echo(f"{file}: key {promote_newest_key(file)} encrypts from the next start on.")
@@ -50,8 +50,8 @@ def promote_payload_key(file: Path) -> None:
 
 @payload_keys.command("check")
 @click.pass_obj
-@exit_on(SettingsFault)
-def check_older_keys(environ: Mapping[str, str]) -> int:
+@exit_on_errors(SettingsFault)
+def report_uses_of_older_keys(environ: Mapping[str, str]) -> int:
     """Show what still needs an older key. Exit with 1 if anything does."""
     try:
         usage = asyncio.run(_count_uses_of_older_keys(Settings.read(environ)))

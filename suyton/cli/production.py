@@ -27,7 +27,7 @@ from suyton.adapters.persistence.migrating import grant_service_role
 from suyton.adapters.rules import RulePacks
 from suyton.adapters.rules.archived_rulebooks import ArchivedRulebooks, archive_rulebooks
 from suyton.adapters.toml_reader import DataFileFault
-from suyton.cli.base import CommandGroup, command, exit_on, reason_option, var_option
+from suyton.cli.base import CommandGroup, command, exit_on_errors, reason_option, var_option
 from suyton.cli.invariants import report_violations
 from suyton.cli.terminal import format_refusal
 from suyton.demo import province
@@ -109,8 +109,8 @@ def _open_ready_database(settings: StoreSettings) -> Iterator[Database]:
 @reason_option
 @var_option
 @click.pass_obj
-@exit_on(SettingsFault, CannotStart)
-@exit_on(DomainError, describe=format_refusal)
+@exit_on_errors(SettingsFault, CannotStart)
+@exit_on_errors(DomainError, describe=format_refusal)
 def reset_password(environ: Mapping[str, str], login: str, reason: str, home: Path) -> None:
     now, renew = datetime.now(UTC), RenewAccess(SYSTEM_ACTOR, reason)
     with _open_ready_database(_locate_stores(environ, home)) as database:
@@ -129,7 +129,7 @@ def verify_audit_log_and_documents(
     before = hash_file.read_text().strip() if hash_file and hash_file.exists() else ""
     errors = 0
     progress = partial(_print_progress, chains)
-    for link in database.verifications.verify_chains_and_mark(documents, before, progress, checkpoints):
+    for link in database.verifications.verify_log_and_record_heads(documents, before, progress, checkpoints):
         errors += 1
         click.echo(f"✗ {link.chain}, entry {link.sequence}: {link.fault}")
     log_hash = database.marks.choose_hash_to_store(before)
@@ -150,7 +150,7 @@ def _print_progress(chains: int, done: int) -> None:
 @province_group.command("load")
 @click.argument("file", type=Path)
 @click.pass_obj
-@exit_on(SettingsFault, DataFileFault, OSError)
+@exit_on_errors(SettingsFault, DataFileFault, OSError)
 def load_province(environ: Mapping[str, str], file: Path) -> None:
     """Validate and load a province file. Safe to repeat."""
     settings = DatabaseSettings.read(environ)
@@ -203,8 +203,8 @@ def _check_office_file(settings: DatabaseSettings, province_id: str) -> None:
 
 @command
 @click.pass_obj
-@exit_on(SettingsFault)
-@exit_on(CannotStart, DataFileFault, status=1)
+@exit_on_errors(SettingsFault)
+@exit_on_errors(CannotStart, DataFileFault, status=1)
 def run_api(environ: Mapping[str, str]) -> None:
     settings = Settings.read(environ)
     configure_logging(settings.log_level, log_format=settings.log_format)
@@ -214,8 +214,8 @@ def run_api(environ: Mapping[str, str]) -> None:
 @command
 @click.option("--restored", "is_restored", is_flag=True, help="Another tool restored the database.")
 @click.pass_obj
-@exit_on(SettingsFault)
-@exit_on(CannotStart, DataFileFault, status=1)
+@exit_on_errors(SettingsFault)
+@exit_on_errors(CannotStart, DataFileFault, status=1)
 def migrate(environ: Mapping[str, str], is_restored: bool) -> None:
     settings = DatabaseSettings.read(environ)
     configure_logging(settings.log_level, log_format=settings.log_format)
@@ -246,11 +246,11 @@ def load_and_store_rulebooks(settings: DatabaseSettings, database: Database) -> 
 
 def build_first_run_message(database: Database, public_url: str, language: Language = "en") -> str:
     """Return the first-run message with its sign-up link; empty once a province exists."""
-    link = database.credentials.ensure_setup_link(datetime.now(UTC))
+    link = database.credentials.get_or_create_first_admin_link(datetime.now(UTC))
     if link is None:
         return ""
     url = f"{public_url}/join/{link.code}"
-    return Wording.load().say(language, "console.no_province", address=url)
+    return Wording.load().format_message(language, "console.no_province", address=url)
 
 
 async def _serve_api(settings: Settings, keys: PayloadKeys | None) -> None:

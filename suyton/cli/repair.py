@@ -15,7 +15,7 @@ from suyton.adapters.monitoring.logs import configure_logging
 from suyton.adapters.payloads.keys import read_payload_keys
 from suyton.adapters.persistence.consistency import SETTLING_TIME
 from suyton.adapters.persistence.database import Database
-from suyton.cli.base import CommandGroup, exit_on, reason_option, var_option
+from suyton.cli.base import CommandGroup, exit_on_errors, reason_option, var_option
 from suyton.cli.invariants import accept_violation, repair_data
 from suyton.cli.production import load_and_store_rulebooks, run_on_database
 from suyton.process import CannotStart
@@ -45,8 +45,8 @@ WORKER_WITHIN_SECONDS = 30
     help="Also restart workflows that do not answer, or have acts that the database lacks. Those acts are lost.",
 )
 @click.pass_context
-@exit_on(SettingsFault, CannotStart)
-def repair(ctx: click.Context, dry_run: bool, trust_database: bool) -> int:
+@exit_on_errors(SettingsFault, CannotStart)
+def restart_lost_workflows(ctx: click.Context, dry_run: bool, trust_database: bool) -> int:
     if not ctx.invoked_subcommand:
         configure_logging("ERROR")
         return asyncio.run(_repair_workflows(Settings.read(ctx.obj), dry_run, trust_database))
@@ -58,7 +58,7 @@ def repair(ctx: click.Context, dry_run: bool, trust_database: bool) -> int:
     return 0
 
 
-@repair.command("data")
+@restart_lost_workflows.command("data")
 @var_option
 @click.pass_obj
 def repair_derived_data(environ: Mapping[str, str], home: Path) -> int:
@@ -66,7 +66,7 @@ def repair_derived_data(environ: Mapping[str, str], home: Path) -> int:
     return run_on_database(environ, home, repair_data)
 
 
-@repair.command("accept")
+@restart_lost_workflows.command("accept")
 @click.argument("code", help="As `suyton verify invariants` prints it.")
 @reason_option
 @var_option
@@ -94,7 +94,7 @@ async def _repair_workflows(settings: Settings, dry_run: bool, trust_database: b
         if not dry_run:
             await repairs.restart_workflows(missed)
             repaired += missed
-    sys.stdout.writelines(f"{line}\n" for line in report_gaps(found, repaired, dry_run=dry_run))
+    sys.stdout.writelines(f"{line}\n" for line in format_workflow_mismatch_report(found, repaired, dry_run=dry_run))
     return int(len(repaired) < len(found))
 
 
@@ -107,7 +107,9 @@ def find_missed_signals(
     return [CaseGap(one, Gap.UNHEARD, last, last) for one, last in sorted(revisions.items()) if last]
 
 
-def report_gaps(found: Collection[CaseGap], repaired: Collection[CaseGap], *, dry_run: bool) -> Iterator[str]:
+def format_workflow_mismatch_report(
+    found: Collection[CaseGap], repaired: Collection[CaseGap], *, dry_run: bool
+) -> Iterator[str]:
     """Yield the summary and advice first, then each case, since there may be hundreds."""
     lost = sum(one.gap in REPAIRABLE_GAPS for one in found)
     if dry_run:

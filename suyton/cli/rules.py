@@ -15,7 +15,7 @@ from suyton.adapters.rules import DataFileFault, RulePacks
 from suyton.adapters.rules.describing import describe_edition, list_award_routes
 from suyton.adapters.rules.fingerprint import hash_rule_pack
 from suyton.adapters.rules.pack import AwardName, Pack
-from suyton.cli.base import CommandGroup, exit_on, language_option
+from suyton.cli.base import CommandGroup, exit_on_errors, language_option
 from suyton.cli.terminal import load_wording_with_awards
 from suyton.domain.calendar import HANOI
 from suyton.domain.event import PROCEDURES
@@ -59,7 +59,7 @@ class RulePrinter:
     def format_source(self, source: str, confirmed: bool) -> str:
         """Format a citation, and whether it was checked against the legal text."""
         checked = "confirmed" if confirmed else "unconfirmed"
-        return f"{source}; {self._wording.say(self._language, f'provision.source.{checked}')}"
+        return f"{source}; {self._wording.format_message(self._language, f'provision.source.{checked}')}"
 
     def format_difference(self, one: Difference) -> Iterator[str]:
         """Yield a diff: the marked path, then the old and new provisions with their sources."""
@@ -74,7 +74,7 @@ def print_lines(produce: Callable[P, Iterator[str]]) -> Callable[P, None]:
 
     @wraps(produce)
     def run(*args: P.args, **kwargs: P.kwargs) -> None:
-        with exit_on(DataFileFault, NotInPacksError, SettingsFault, status=1):
+        with exit_on_errors(DataFileFault, NotInPacksError, SettingsFault, status=1):
             lines = list(produce(*args, **kwargs))
         try:
             sys.stdout.writelines(f"{line}\n" for line in lines)

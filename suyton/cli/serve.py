@@ -45,7 +45,7 @@ from suyton.transparency.witnesses import LogKeys
 from suyton.wording import Language, Wording
 from worker import build_worker
 from workflows.connection import connect
-from workflows.schedules import prepare_namespace
+from workflows.schedules import register_attributes_and_schedules
 
 WORKER_STOPS_WITHIN_SECONDS = 8
 
@@ -67,7 +67,7 @@ class ServeOptions:
         return f"http://{self.host}:{self.port}"
 
     def format_message(self, key: str, **facts: object) -> str:
-        return Wording.load().say(self.language, f"console.{key}", **facts)
+        return Wording.load().format_message(self.language, f"console.{key}", **facts)
 
     def print_message(self, key: str, **facts: object) -> None:
         click.echo(self.format_message(key, **facts))
@@ -94,7 +94,7 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         stack.callback(database.close)
         store = FolderStore(instance.documents_dir, limit_mb=50)
         demo_id = "" if options.is_empty else options.province_id
-        rulebooks = await asyncio.to_thread(prepare_database, database, store, demo_id)
+        rulebooks = await asyncio.to_thread(migrate_and_seed_database, database, store, demo_id)
         demonstration = find_demo_province_id(database)
         if demonstration:
             await asyncio.to_thread(_create_demo_signing_keys, database, instance, demonstration)
@@ -102,11 +102,11 @@ async def _start_and_serve(options: ServeOptions, instance: StateFolder) -> int:
         temporal = TemporalServer(instance.temporal_database_file, instance.home / "log" / "temporal.log")
         stack.push_async_callback(temporal.stop)
         await temporal.start()
-        watching = asyncio.create_task(temporal.watch())
+        watching = asyncio.create_task(temporal.restart_whenever_it_exits())
         stack.callback(watching.cancel)
         monitor = stack.enter_context(monitor_process(database, options.metrics_address))
         client = await connect(temporal.address, keys=keys, rules=database.rulebooks, runtime=monitor.runtime)
-        await prepare_namespace(client)
+        await register_attributes_and_schedules(client)
         settings = _build_settings(options, instance, temporal, _choose_demo_overlay(demonstration))
         paperwork = build_paper_adapters(
             settings,
@@ -164,7 +164,7 @@ async def _restart_lost_workflows(repairs: WorkflowRepairer) -> None:
         await repairs.restart_workflows(one for one in found if one.gap in REPAIRABLE_GAPS)
 
 
-def prepare_database(database: Database, store: FolderStore, demo_id: str = "bac-kan") -> ArchivedRulebooks:
+def migrate_and_seed_database(database: Database, store: FolderStore, demo_id: str = "bac-kan") -> ArchivedRulebooks:
     """Migrate the embedded service's database and store the rule packs. Raises CannotStart.
 
     The ``demo_id`` demo, if any, is loaded unless the database already has another province.

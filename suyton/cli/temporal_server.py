@@ -147,7 +147,7 @@ class TemporalServer:
             *("--log-level", "warn"),
         ]
 
-    async def watch(self) -> None:
+    async def restart_whenever_it_exits(self) -> None:
         """Restart the server whenever it dies, until stopped."""
         while self._process is not None and not self._stopping:
             status = await self._process.wait()

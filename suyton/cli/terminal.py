@@ -19,7 +19,7 @@ class Terminal:
         self._wording, self._language, self._as_json = Wording.load(), language, as_json
 
     def format_message(self, key: str, **facts: object) -> str:
-        return self._wording.say(self._language, f"client.{key}", **facts)
+        return self._wording.format_message(self._language, f"client.{key}", **facts)
 
     def translate_term(self, vocabulary: str, code: str) -> str:
         return self._wording.get_label(self._language, vocabulary, code)
@@ -28,11 +28,11 @@ class Terminal:
         return self.format_message("time", at=timestamp) if timestamp else ""
 
     def format_error(self, code: str, facts: Mapping[str, str]) -> str:
-        return self._wording.say(self._language, f"error.{code}", **facts)
+        return self._wording.format_message(self._language, f"error.{code}", **facts)
 
     def format_signature(self, signature: Mapping[str, Any]) -> str:
         """Format the names of a decision's signer and of whoever entered the signature."""
-        say, language = self._wording.say, self._language
+        say, language = self._wording.format_message, self._language
         signed = say(language, "cause.signed", **signature)
         return say(language, f"signature.{signature['status']}", signed=signed, **signature)
 
@@ -68,7 +68,7 @@ def load_wording_with_awards(language: Language, packs: "Iterable[Pack]") -> Wor
 
 
 def format_refusal(refusal: DomainError) -> str:
-    return Wording.load().say("en", f"error.{refusal.code}", **refusal.facts)
+    return Wording.load().format_message("en", f"error.{refusal.code}", **refusal.facts)
 
 
 def make_printable(text: str) -> str:

@@ -14,7 +14,7 @@ from suyton.cli.base import CommandGroup, var_option
     invoke_without_command=True,
     lazy_commands={
         "case": ("cases:verify_case", "Verify an exported case file, and print its history."),
-        "count": ("counts:verify_count", "Recount a published ballot from its file alone."),
+        "count": ("counts:verify_ballot_count_file", "Recount a published ballot from its file alone."),
         "paper": ("paper_proof:verify_paper", "Check that an issued PDF is in a transparency log."),
     },
 )
@@ -27,7 +27,7 @@ from suyton.cli.base import CommandGroup, var_option
     help="Saves the audit log's hash for the next check. Store it outside the database.",
 )
 @click.pass_context
-def verify(ctx: click.Context, home: Path, checkpoint_files: Sequence[Path], hash_file: Path | None) -> int:
+def verify_stored_data(ctx: click.Context, home: Path, checkpoint_files: Sequence[Path], hash_file: Path | None) -> int:
     if ctx.invoked_subcommand:
         if checkpoint_files or hash_file:
             raise click.UsageError("--checkpoint and --sum-file apply only to `suyton verify` without a subcommand.")
@@ -37,7 +37,7 @@ def verify(ctx: click.Context, home: Path, checkpoint_files: Sequence[Path], has
     return verify_service_data(ctx.obj, home, hash_file, checkpoint_files)
 
 
-@verify.command("invariants")
+@verify_stored_data.command("invariants")
 @click.option("--var", "home", type=Path, help="The data folder of `suyton serve`.")
 @click.option("--at-once", is_flag=True, help="Include cases with an act in the last ten minutes.")
 @click.pass_context

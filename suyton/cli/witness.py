@@ -12,7 +12,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
-from suyton.cli.base import PORT, command, exit_on, print_error
+from suyton.cli.base import PORT, command, exit_on_errors, print_error
 from suyton.settings import SettingsFault
 from suyton.transparency.configured import create_log_key_file
 from suyton.transparency.tree import ProofFault
@@ -25,7 +25,7 @@ MAX_CHECKPOINT_BYTES = 64 * 1024
 @command
 @click.argument("file", type=Path)
 @click.argument("name", help="The log's permanent name, such as thidua.example.vn/log.")
-@exit_on(SettingsFault)
+@exit_on_errors(SettingsFault)
 def create_log_key(file: Path, name: str) -> None:
     public_key = create_log_key_file(file, name)
     click.echo(f"{file} signs the log. Its public key, for witnesses and auditors:\n{public_key}")
@@ -38,20 +38,22 @@ def create_log_key(file: Path, name: str) -> None:
 @click.option("--look", "url", metavar="URL", help="Check a log once: https://example.vn/log.")
 @click.option("--host", default="127.0.0.1")
 @click.option("--port", type=PORT, help="Listen there for checkpoints to cosign.")
-def witness(file: Path, name: str, log_keys: Sequence[str], url: str | None, host: str, port: int | None) -> int:
+def run_transparency_log_witness(
+    file: Path, name: str, log_keys: Sequence[str], url: str | None, host: str, port: int | None
+) -> int:
     try:
         state = WitnessState.load_or_create(file, name, log_keys)
     except (ProofFault, OSError, ValueError, KeyError) as error:
         return print_error(f"{file} cannot be used: {error}.")
     click.echo(f"This witness signs with\n{state.public_key}")
     if url:
-        return _check_log_once(state, url)
+        return _fetch_and_cosign_log_once(state, url)
     if port:
         uvicorn.run(create_witness_app(state), host=host, port=port, log_level="warning")
     return 0
 
 
-def _check_log_once(state: WitnessState, url: str) -> int:
+def _fetch_and_cosign_log_once(state: WitnessState, url: str) -> int:
     try:
         seen = state.fetch_and_cosign_checkpoint(url.rstrip("/"))
     except ProofFault as error:

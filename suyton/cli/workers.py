@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 import click
 
-from suyton.cli.base import command, exit_on
+from suyton.cli.base import command, exit_on_errors
 from suyton.settings import Settings, SettingsFault
 from workflows.connection import TEMPORAL_UNAVAILABLE_ERRORS, connect_from_settings, list_temporal_workers
 
@@ -21,8 +21,8 @@ def run_worker(environ: Mapping[str, str]) -> int:
 
 @command
 @click.pass_obj
-@exit_on(SettingsFault)
-def check_worker(environ: Mapping[str, str]) -> int:
+@exit_on_errors(SettingsFault)
+def report_whether_worker_polls(environ: Mapping[str, str]) -> int:
     if asyncio.run(is_worker_polling(Settings.read(environ))):
         click.echo("A worker on this machine polls Temporal.")
         return 0

@@ -60,7 +60,7 @@ def submit_nomination(player: StoryPlayer, script: RoundScript, candidate: Candi
     return build_nomination_id(script, candidate)
 
 
-def score_by_totals(player: StoryPlayer, script: RoundScript) -> None:
+def submit_check_and_adopt_scores(player: StoryPlayer, script: RoundScript) -> None:
     submit_and_check_scores(player, script)
     adopt_checked_scores(player, script)
 

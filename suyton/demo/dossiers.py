@@ -84,15 +84,15 @@ class Dossier:
     fate: Fate
 
 
-def cycle_possible_claims(awards: Iterable[Json]) -> Iterator[PossibleClaim]:
+def cycle_nomination_variants(awards: Iterable[Json]) -> Iterator[PossibleClaim]:
     """Yield claims endlessly. Each award comes once first, so a small sample covers all."""
-    claims_by_award = {award["id"]: cycle(_list_award_claims(award)) for award in awards}
+    claims_by_award = {award["id"]: cycle(_list_nomination_variants(award)) for award in awards}
     weights = {award_id: AWARD_PERCENTAGES.get(award_id, 1) for award_id in claims_by_award}
     for turn in cycle(range(max(weights.values()))):
         yield from (next(way) for award_id, way in claims_by_award.items() if turn < weights[award_id])
 
 
-def _list_award_claims(award: Json) -> Iterator[PossibleClaim]:
+def _list_nomination_variants(award: Json) -> Iterator[PossibleClaim]:
     kinds = dict.fromkeys(one["kind"] for one in award["routes"])
     for kind, subject in product(kinds, award["subjects"]):
         units_alone = get_award_route(award, kind, within=True)["stations"][0] == "bloc"

@@ -189,7 +189,7 @@ def render_demo_signature_png() -> bytes:
         for step in range(241)
     ]
     pen.line(points, fill=BLUE, width=PIXELS_PER_MM // 2, joint="curve")
-    _draw_demo_mark(pen, (width / 2, height * 0.88), 3, BLUE)
+    _draw_demo_watermark(pen, (width / 2, height * 0.88), 3, BLUE)
     return _encode_png(picture)
 
 
@@ -209,7 +209,7 @@ def render_demo_seal_png() -> bytes:
         for corner, reach in enumerate([0.11, 0.045] * 5)
     ]
     pen.polygon(star, fill=RED)
-    _draw_demo_mark(pen, (centre, side * 0.56), 3, RED)
+    _draw_demo_watermark(pen, (centre, side * 0.56), 3, RED)
     return _encode_png(picture)
 
 
@@ -219,7 +219,9 @@ def _create_blank_image(size_mm: tuple[int, int]) -> tuple[Image.Image, ImageDra
     return picture, ImageDraw.Draw(picture)
 
 
-def _draw_demo_mark(pen: ImageDraw.ImageDraw, at: tuple[float, float], height_mm: int, colour: tuple[int, ...]) -> None:
+def _draw_demo_watermark(
+    pen: ImageDraw.ImageDraw, at: tuple[float, float], height_mm: int, colour: tuple[int, ...]
+) -> None:
     face = ImageFont.truetype(str(BUNDLED_FONTS_DIR / "LiberationSerif-Bold.ttf"), height_mm * PIXELS_PER_MM)
     pen.text(at, PICTURE_MARK, font=face, fill=colour, anchor="mm")
 

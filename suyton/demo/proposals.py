@@ -17,9 +17,9 @@ STATE_ORDER_NAME = "“Huân chương Lao động” hạng Ba"
 INITIATIVE = "initiative"
 
 
-def open_round_and_assign_checks(staff: Staff, bloc_id: str) -> list[str]:
+def open_round_with_cross_checks(staff: Staff, bloc_id: str) -> list[str]:
     """Open the bloc's round, assign the cross-checks, and return the ids of its members."""
-    of_year = _ensure_bloc_year(staff, bloc_id)
+    of_year = _get_or_rotate_bloc_leaders(staff, bloc_id)
     leader, members = staff.get_unit_officer_login(of_year["leader_unit_id"]), of_year["member_unit_ids"]
     body = {"bloc_id": bloc_id, "year": staff.year, "scores_due_at": format_time_from_now(SCORING_TIME)}
     staff.perform_act_once(leader, "/rounds", bloc_id, body)
@@ -29,7 +29,7 @@ def open_round_and_assign_checks(staff: Staff, bloc_id: str) -> list[str]:
     return list(members)
 
 
-def _ensure_bloc_year(staff: Staff, bloc_id: str) -> Json:
+def _get_or_rotate_bloc_leaders(staff: Staff, bloc_id: str) -> Json:
     """Return the year's members and leaders, rotating the leaders if it has none yet."""
     last: Json = {}
     for last in staff.player.fetch_json(staff.office, f"/blocs/{bloc_id}")["years"]:

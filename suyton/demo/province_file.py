@@ -171,7 +171,9 @@ def _parse_council(section: Section, province_id: str, officers: tuple[Officer, 
 
 def _check_required_roles_held(root: Section, province: Province, officers: tuple[Officer, ...]) -> None:
     for role in (Role.ADMINISTRATOR, *REQUIRED_ROLES):
-        if not province.merged_into and not any(_list_role_holder_logins(officers, role, province.central_scope_ids)):
+        if not province.merged_into and not any(
+            _list_role_holder_logins(officers, role, province.province_level_scope_ids)
+        ):
             root.raise_invalid_key("account", f"gives nobody the office {role}", f"somebody who is {role}")
 
 

@@ -4,7 +4,7 @@ from decimal import Decimal
 from typing import cast
 
 from suyton.client import Json
-from suyton.demo.bloc_story import CHECK_REASON, act_on_round, score_by_totals
+from suyton.demo.bloc_story import CHECK_REASON, act_on_round, submit_check_and_adopt_scores
 from suyton.demo.player import StoryPlayer
 from suyton.demo.story_file import CandidateScript, RoundScript
 
@@ -55,9 +55,9 @@ def revise_last_years_table(player: StoryPlayer, script: RoundScript) -> Json:
     return TABLE | {"criteria": [one | new if one["code"] in dropped else one for one in TABLE["criteria"]]}
 
 
-def score_by_table(player: StoryPlayer, script: RoundScript) -> None:
+def play_scoring_with_table(player: StoryPlayer, script: RoundScript) -> None:
     if not adopt_score_table(player, script, TABLE):
-        score_by_totals(player, script)
+        submit_check_and_adopt_scores(player, script)
         return
     for candidate in script.candidates:
         submit_self_score_sheet(player, script, candidate)

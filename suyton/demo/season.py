@@ -14,10 +14,10 @@ from functools import partial
 
 from suyton.client import Json, NoAnswer, Refused
 from suyton.demo.council_story import STANDING_OFFICER
-from suyton.demo.dossiers import Dossier, cycle_possible_claims, generate_dossiers
+from suyton.demo.dossiers import Dossier, cycle_nomination_variants, generate_dossiers
 from suyton.demo.phases import Phase
 from suyton.demo.player import Echo, Overdue, StoryPlayer, explain_story_failure
-from suyton.demo.proposals import build_subject_id, open_round_and_assign_checks, submit_dossier
+from suyton.demo.proposals import build_subject_id, open_round_with_cross_checks, submit_dossier
 from suyton.demo.province import BAC_KAN, DEMO_PROVINCE_FILES
 from suyton.demo.province_file import read_province_file
 from suyton.demo.site import Site
@@ -102,12 +102,12 @@ class Season:
     def _open_rounds_and_propose(self, *, half: bool) -> None:
         staff, options = self._staff, self._wish
         for bloc in staff.province.blocs:
-            members = open_round_and_assign_checks(staff, bloc.id)
+            members = open_round_with_cross_checks(staff, bloc.id)
             staff.round_of |= dict.fromkeys(members, f"{options.year}.{bloc.id}")
         dossiers = generate_dossiers(
             options.seed,
             options.dossiers,
-            cycle_possible_claims(staff.awards.values()),
+            cycle_nomination_variants(staff.awards.values()),
             sorted(staff.round_of),
             read_subjects(),
         )
@@ -174,7 +174,7 @@ class Season:
         return any(True for _ in self._staff.list_nominations(*self._stages)) if self._stages else False
 
     def _print_message(self, key: str, **facts: object) -> None:
-        self._echo(self._staff.player.wording.say(self._language, f"console.season.{key}", **facts))
+        self._echo(self._staff.player.wording.format_message(self._language, f"console.season.{key}", **facts))
 
     def _format_stage_label(self, case: Json) -> str:
         return self._staff.player.wording.get_label(self._language, "stage.office", case["stage"])

@@ -57,15 +57,15 @@ CULTURE = RoundScript(
 )
 
 
-def play_unfinished_year(player: StoryPlayer, province: ProvinceFile) -> None:
+def play_year_leaving_open_tasks(player: StoryPlayer, province: ProvinceFile) -> None:
     """Play each bloc's year until tasks wait for demo users. Idempotent, whatever users have done since."""
     player.print_step_heading("next_exemplar")
     play_exemplar_story(player)
     player.print_step_heading("next_scoring")
     _play_culture_bloc(player)
     player.print_step_heading("next_blocs")
-    bloc_story.play_bloc_round(player, ECONOMY, score_table_story.score_by_table)
-    bloc_story.play_bloc_round(player, INTERNAL_AFFAIRS, bloc_story.score_by_totals)
+    bloc_story.play_bloc_round(player, ECONOMY, score_table_story.play_scoring_with_table)
+    bloc_story.play_bloc_round(player, INTERNAL_AFFAIRS, bloc_story.submit_check_and_adopt_scores)
     player.print_step_heading("next_province")
     _play_sittings_and_drafts(player, province)
 

@@ -15,7 +15,7 @@ from suyton.wording import Wording
 STORY_FILES = {"bac-kan-2023": Path(__file__).with_name("bac_kan_2023.toml")}
 
 
-def play(base_url: str, *, echo: Echo = print, name: str = "bac-kan-2023") -> int:
+def play_story_and_print_result(base_url: str, *, echo: Echo = print, name: str = "bac-kan-2023") -> int:
     """Play the story idempotently; return 0 if it matches the article, else 1. Raise KeyError if unknown."""
     story = read_story(STORY_FILES[name])
     try:
@@ -47,7 +47,7 @@ def _play_bloc_round(player: StoryPlayer, story: Story) -> None:
     player.print_step_heading("scoring")
     bloc_story.open_round(player, script)
     bloc_story.submit_all_nominations(player, script)
-    score_table_story.score_by_table(player, script)
+    score_table_story.play_scoring_with_table(player, script)
     player.print_step_heading("conference")
     _print_tally(player, bloc_story.play_bloc_ballot(player, script))
     bloc_story.report_round_result(player, script)

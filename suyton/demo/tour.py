@@ -65,7 +65,7 @@ class DemoTour:
 
         try:
             differences = play_and_compare_story(create_story_player(story.id), story)
-            second_round.play_unfinished_year(create_story_player(second_round.STORY_ID), self._province)
+            second_round.play_year_leaving_open_tasks(create_story_player(second_round.STORY_ID), self._province)
         except (Refused, Overdue, NoAnswer) as error:
             self._print_line(explain_story_failure(error, self._wording, self._language))
             return False
@@ -125,7 +125,7 @@ class DemoTour:
         return short if short != act else self._wording.get_label(self._language, "act", act)
 
     def _format_console_text(self, key: str, **facts: object) -> str:
-        return self._wording.say(self._language, f"console.{key}", **facts)
+        return self._wording.format_message(self._language, f"console.{key}", **facts)
 
     def _print_line(self, line: str) -> None:
         self._raise_if_stopped()

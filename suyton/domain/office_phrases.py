@@ -27,7 +27,7 @@ _ABBREVIATIONS = {
 }
 
 
-def _fold(text: str, abbreviations: Mapping[str, str] = _ABBREVIATIONS) -> str:
+def _normalize_phrase(text: str, abbreviations: Mapping[str, str] = _ABBREVIATIONS) -> str:
     """Reduce a phrase to lowercase words without accents, with its abbreviations written out."""
     words = re.findall(r"\w+", fold_for_search(text[:_MAX_PHRASE_LENGTH]))
     return " ".join(abbreviations.get(word, word) for word in words)
@@ -77,7 +77,7 @@ _LEAD_IN = re.compile(
 
 
 def _strip_lead_in(text: str) -> str:
-    return _LEAD_IN.sub("", _fold(text), count=1)
+    return _LEAD_IN.sub("", _normalize_phrase(text), count=1)
 
 
 def guess_award(text: str) -> str:
@@ -85,7 +85,7 @@ def guess_award(text: str) -> str:
     words = _strip_lead_in(text)
     if len(_ANY_AWARD.findall(words)) > 1:
         return ""
-    if words.startswith("bang khen") and "thu tuong" in _fold(text):
+    if words.startswith("bang khen") and "thu tuong" in _normalize_phrase(text):
         return "prime_minister_certificate_of_merit"
     return _find_first(_AWARDS, words)
 
@@ -97,7 +97,7 @@ def read_award_label(label: str) -> str:
 
 def read_title_years(title: str) -> list[int]:
     """Read the years that a title such as “Danh sách đề nghị năm học 2023-2024” is for, leaving out dates."""
-    words = re.sub(r"\bthang \d+ nam \d+", "", _fold(title))
+    words = re.sub(r"\bthang \d+ nam \d+", "", _normalize_phrase(title))
     found = re.search(r"\b(?:danh sach|ds|de nghi|khen thuong|thi dua)\b.*?\bnam(?: hoc)?((?: 20\d\d\b)+)", words)
     return [int(year) for year in found[1].split()] if found and not re.match("can cu|(kem )?theo", words) else []
 
@@ -166,15 +166,15 @@ def guess_occupation(post: str) -> str:
 
     “Giám đốc” alone cannot tell: a director may head a department or a company.
     """
-    words = _fold(post, _POST_ABBREVIATIONS)
+    words = _normalize_phrase(post, _POST_ABBREVIATIONS)
     if found := _find_first({key.value: text for key, text in _OCCUPATIONS.items()}, words):
         return found
     is_worker = _WORKER.match(words) and not re.match(_DIRECTOR, words)
     return Occupation.WORKER.value if is_worker else ""
 
 
-def is_post(text: str) -> bool:
-    return bool(guess_occupation(text) or re.match(_DIRECTOR, _fold(text, _POST_ABBREVIATIONS)))
+def is_job_title(text: str) -> bool:
+    return bool(guess_occupation(text) or re.match(_DIRECTOR, _normalize_phrase(text, _POST_ABBREVIATIONS)))
 
 
 _ROLES = {
@@ -194,7 +194,7 @@ _ROLES = {
 
 def guess_role(text: str) -> str:
     """Guess a user's role from a name such as “Ủy viên Hội đồng”."""
-    return _find_first({role.value: pattern for role, pattern in _ROLES.items()}, _fold(text))
+    return _find_first({role.value: pattern for role, pattern in _ROLES.items()}, _normalize_phrase(text))
 
 
 # --- nominees ---
@@ -220,7 +220,7 @@ def split_person_cell(text: str) -> PersonCell:
     text = strip_leading_titles(text[courtesy.end() if courtesy else 0 :]).rstrip(";.")
     name, *rest = re.split(r" ?[,;\n] ?| [-–] ", text, maxsplit=1)
     post = re.sub(r"(?i)^\W*chức vụ:? ", "", rest[0]) if rest else ""
-    if is_post(post) and " " in name:
+    if is_job_title(post) and " " in name:
         return PersonCell(strip_trailing_titles(name), honorific, post)
     return PersonCell(strip_trailing_titles(text), honorific, "")
 
@@ -280,21 +280,21 @@ _LABELLED_KINDS = {"tap the": "collective", "ca nhan": "individual", "ho gia din
 
 def read_subject_kind_label(label: str) -> str:
     """Return the kind of nominee that a group label such as “Tập thể (03)” names."""
-    found = _KIND_LABEL.fullmatch(_fold(label))
+    found = _KIND_LABEL.fullmatch(_normalize_phrase(label))
     return _LABELLED_KINDS[found["kind"]] if found else ""
 
 
 # --- blocs ---
 
 
-def _fold_bloc_words(text: str) -> str:
+def _normalize_bloc_phrase(text: str) -> str:
     """Fold a text, keeping “trường” (school) apart from “trưởng” (leader)."""
-    return _fold(text.casefold().replace("trường", "school"))
+    return _normalize_phrase(text.casefold().replace("trường", "school"))
 
 
 def read_bloc_label(label: str) -> str:
     """Return the bloc's name from a group label such as “KHỐI CÁC SỞ (05 đơn vị)”."""
-    if not re.match(r"(khoi|cum) (?!(cong nghiep|pho|truong)\b)", _fold_bloc_words(label)):
+    if not re.match(r"(khoi|cum) (?!(cong nghiep|pho|truong)\b)", _normalize_bloc_phrase(label)):
         return ""
     name = re.sub(r"(?i)[ :,(–-]+(gồm |có )*\d+ (đơn vị|thành viên).*", "", " ".join(label.split()))
     return fix_all_caps(name.rstrip(":. "))
@@ -306,4 +306,4 @@ def guess_bloc_position(text: str) -> str:
         "deputy": r"(don vi )?((khoi|cum) pho|pho( truong)?( khoi| cum|$)|kp$)",
         "leader": r"(don vi )?((khoi|cum) truong|truong( khoi| cum|$)|kt$)",
     }
-    return _find_first(positions, _fold_bloc_words(text))
+    return _find_first(positions, _normalize_bloc_phrase(text))

@@ -179,7 +179,7 @@ REQUESTS = find_requests(globals(), OnSubscription, exclude=Subscribe)
 """The acts on an existing subscription."""
 
 
-def record_receiver_act(case: Subscription, act: SubscriptionAct, at: datetime) -> Step[Subscription]:
+def record_key_proof_or_unsubscribe(case: Subscription, act: SubscriptionAct, at: datetime) -> Step[Subscription]:
     """Record an act of the receiver: it proved that it has the key, or it unsubscribed."""
     permission = PROCEDURE.permit(act, case.stage, SYSTEM_ACTOR, {}, at)
     return build_case_step(case, case, permission, Act(f"{act}:{case.revision}", SYSTEM_ACTOR, at), {})

@@ -133,7 +133,7 @@ def _build_award_and_recipients(decision: Decision, office: IssuingOffice, ruleb
             build_recipient_fields(one, describe_award_difference(one, standing)) | build_correction_fields(one)
             for one in standing
         ],
-        **({"corrects": _format_correction_noun(standing)} if decision.kind is DecisionKind.CORRECT else {}),
+        **({"corrects": _choose_word_name_or_details(standing)} if decision.kind is DecisionKind.CORRECT else {}),
         "listed": len(standing) <= office.listed_up_to,
         "money": _format_prize_money(decision),
         "ground": decision.ground.value if decision.ground else "",
@@ -141,8 +141,8 @@ def _build_award_and_recipients(decision: Decision, office: IssuingOffice, ruleb
     }
 
 
-def _format_correction_noun(standing: Sequence[Recipient]) -> str:
-    return "thông tin" if any(map(build_correction_fields, standing)) else "tên"
+def _choose_word_name_or_details(recipients: Sequence[Recipient]) -> str:
+    return "thông tin" if any(map(build_correction_fields, recipients)) else "tên"
 
 
 def _format_prize_money(decision: Decision) -> dict[str, object] | None:

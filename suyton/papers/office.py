@@ -256,7 +256,7 @@ def derive_head_title(body_name: str) -> str:
     return next(posts, "Thủ trưởng")
 
 
-def derive_office(province: Province, model: IssuingOffice) -> IssuingOffice:
+def build_default_issuing_office(province: Province, model: IssuingOffice) -> IssuingOffice:
     """Build the office of a province that has no office file: standard names, the rest from ``model``."""
     written = next((one for one in PARTY_COMMITTEE_BY_KIND if province.name.lower().startswith(one)), "")
     kind, place = written or "tỉnh", province.name[len(written) :].strip()

@@ -8,7 +8,7 @@ from suyton.wording.wording import Wording
 
 def format_count_finding(wording: Wording, language: Language, finding: CountFinding) -> str:
     outcome = "holds" if finding.holds else "fails"
-    return wording.say(language, f"count.{outcome}.{finding.code}", **finding.facts)
+    return wording.format_message(language, f"count.{outcome}.{finding.code}", **finding.facts)
 
 
 def format_vote_arithmetic(wording: Wording, language: Language, ballot: Ballot, line: TallyLine) -> str:
@@ -18,23 +18,23 @@ def format_vote_arithmetic(wording: Wording, language: Language, ballot: Ballot,
         "threshold": ballot.rule(line.award_id).threshold,
     }
     if not line.recused:
-        return wording.say(language, "count.arithmetic", **_build_vote_facts(line), **facts)
+        return wording.format_message(language, "count.arithmetic", **_build_vote_facts(line), **facts)
     (candidate,) = (one for one in ballot.slate if one.nomination_id == line.nomination_id)
     facts |= {"recused": line.recused, "base": ballot.base(candidate)}
-    return wording.say(language, "count.arithmetic_recused", **_build_vote_facts(line), **facts)
+    return wording.format_message(language, "count.arithmetic_recused", **_build_vote_facts(line), **facts)
 
 
-def format_counted_line(wording: Wording, language: Language, ballot: Ballot, line: RecountedLine) -> str:
+def format_candidate_recount(wording: Wording, language: Language, ballot: Ballot, line: RecountedLine) -> str:
     """Format a candidate's count, with the published and recounted totals side by side if they differ."""
     named = {"name": line.counted.unit_name, "award": line.counted.award_id}
     if line.holds:
         arithmetic = format_vote_arithmetic(wording, language, ballot, line.counted)
-        return wording.say(language, "count.line", **named, arithmetic=arithmetic)
+        return wording.format_message(language, "count.line", **named, arithmetic=arithmetic)
     totals = {
-        whose: wording.say(language, "count.figures", **_build_vote_facts(one))
+        whose: wording.format_message(language, "count.figures", **_build_vote_facts(one))
         for whose, one in (("published", line.published), ("counted", line.counted))
     }
-    return wording.say(language, "count.line_differs", **named, **totals)
+    return wording.format_message(language, "count.line_differs", **named, **totals)
 
 
 def _build_vote_facts(line: TallyLine) -> dict[str, object]:

@@ -31,7 +31,7 @@ _REASON_PATTERNS = {
 }
 
 
-def match_service_text(text: str) -> tuple[str, Mapping[str, str]] | None:
+def parse_system_written_reason(text: str) -> tuple[str, Mapping[str, str]] | None:
     """Return the code and facts of a text that the service wrote; None for any other text."""
     for code, pattern in _REASON_PATTERNS.items():
         if found := pattern.fullmatch(text):

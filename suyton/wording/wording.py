@@ -30,7 +30,7 @@ from suyton.wording.locale_formats import (
     format_local_time,
     format_time_with_weekday,
 )
-from suyton.wording.stored_reasons import match_service_text
+from suyton.wording.stored_reasons import parse_system_written_reason
 
 LANGUAGES: tuple[Language, ...] = ("vi", "en")
 """Vietnamese comes first because it is the default."""
@@ -58,7 +58,7 @@ class Wording:
     def has_message(self, language: Language, key: str) -> bool:
         return key in self.sentences[language]
 
-    def say(self, language: Language, key: str, /, **facts: object) -> str:
+    def format_message(self, language: Language, key: str, /, **facts: object) -> str:
         """Return the message under `key`, filled in with `facts`.
 
         A missing fact is shown as its placeholder, so that formatting a refusal never fails. The
@@ -134,7 +134,7 @@ class _MessageFormatter(string.Formatter):
         return re.compile(rf"\b(?:{'|'.join(longest_first)})\b")
 
     def _translate_stored_reason(self, text: str) -> str:
-        found = match_service_text(text)
+        found = parse_system_written_reason(text)
         return self.vformat(self._terms[f"retold.{found[0]}"], (), found[1]) if found else text
 
     def _format_number_or_date(self, value: Any, format_name: str) -> str:

@@ -3,7 +3,7 @@
 import httpx
 import pytest
 
-from api.services.queries.finding_text import format_refusal_facts, format_used_fact
+from api.services.queries.finding_text import format_refusal_facts, translate_fact_used_by_rule
 from suyton.adapters.persistence.database import Database
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.wording import LANGUAGES, Wording
@@ -63,7 +63,7 @@ FINDINGS = (
 @pytest.mark.parametrize("language", LANGUAGES)
 def test_a_refusal_says_in_one_message_what_fails(language):
     wording = Wording.load()
-    message = wording.say(
+    message = wording.format_message(
         language, "error.not_eligible", **format_refusal_facts(wording, language, {"findings": FINDINGS})
     )
     assert "2023" in message
@@ -82,7 +82,7 @@ SAID = {
 
 @pytest.mark.parametrize("used", SAID)
 def test_a_fact_that_a_rule_looked_at_is_described_in_the_readers_words(used):
-    assert SAID[used] in format_used_fact(Wording.load(), "vi", used)
+    assert SAID[used] in translate_fact_used_by_rule(Wording.load(), "vi", used)
 
 
 async def test_a_unit_is_not_told_that_somebody_has_denounced_it(without_temporal, office, case):

@@ -35,7 +35,7 @@ def test_nobody_is_told_to_withdraw_somebody_elses_nomination(sqlite_database):
     person = store(sqlite_database, NominationStage.IN_BLOC, **lan)
     unit = store(sqlite_database, NominationStage.IN_BLOC, id="n-2")
     messages = [
-        Wording.load().say("vi", "error.already_proposed", **build_already_proposed_error(one).facts)
+        Wording.load().format_message("vi", "error.already_proposed", **build_already_proposed_error(one).facts)
         for one in (person, unit)
     ]
     assert ["năm sinh" in one for one in messages] == [True, False]

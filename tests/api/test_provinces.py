@@ -30,9 +30,9 @@ POSTS = {
 async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_database, tmp_path):
     sqlite_database.migrate()
     now = datetime.now(UTC)
-    link = sqlite_database.credentials.ensure_setup_link(now)
+    link = sqlite_database.credentials.get_or_create_first_admin_link(now)
     assert link is not None
-    assert link == sqlite_database.credentials.ensure_setup_link(now), "every process tells the same"
+    assert link == sqlite_database.credentials.get_or_create_first_admin_link(now), "every process tells the same"
     sqlite_database.credentials.set_password_by_link(link.code, "con mèo ngủ trên mái nhà", now)
     app = await build_app(sqlite_database, tmp_path)
     async with visit(app) as client:
@@ -41,7 +41,7 @@ async def test_whoever_has_the_first_link_begins_the_province_once(sqlite_databa
         assert code(await first.act("/provinces", NEW | {"name": "Tỉnh Khác"}))[0] == 403
         (office,) = (await first.read("/me"))["appointments"]
         assert (office["role"], office["scope_id"]) == ("administrator", "tinh-son-ha")
-    assert sqlite_database.credentials.ensure_setup_link(now) is None
+    assert sqlite_database.credentials.get_or_create_first_admin_link(now) is None
     assert list(sqlite_database.records.find_broken_audit_links()) == []
 
 

@@ -83,7 +83,7 @@ class Members:
 
     left: dict[str, tuple[str, ...]]
 
-    def list_awaited_former_members(self, _: datetime) -> dict[str, tuple[str, ...]]:
+    def list_ex_members_with_vote_tasks(self, _: datetime) -> dict[str, tuple[str, ...]]:
         return self.left
 
 

@@ -12,7 +12,7 @@ from sqlalchemy import text
 from api.services.temporal.repairs import CaseGap, Gap
 from suyton.__main__ import run
 from suyton.adapters.documents.store import FolderStore
-from suyton.cli.repair import report_gaps
+from suyton.cli.repair import format_workflow_mismatch_report
 from suyton.process import StateFolder
 
 DATABASES = ("temporal.db", "suyton.db")
@@ -107,11 +107,11 @@ def test_a_damaged_document_is_named_and_the_rest_is_copied(home, tmp_path, caps
 
 def test_a_repair_says_how_many_and_what_to_do_before_it_names_them():
     lost, ahead = CaseGap("nomination:a", Gap.GONE, 1), CaseGap("nomination:b", Gap.AHEAD, 2, 3)
-    count, advice, *cases = report_gaps([lost, ahead], [], dry_run=True)
+    count, advice, *cases = format_workflow_mismatch_report([lost, ahead], [], dry_run=True)
     assert count == "2 cases differ; `suyton repair` starts 1 of them again."
     assert "--by-register" in advice
     assert [case.partition(": ")[0] for case in cases] == ["✗ nomination:a", "✗ nomination:b"]
-    count, case = report_gaps([lost], [lost], dry_run=False)
+    count, case = format_workflow_mismatch_report([lost], [lost], dry_run=False)
     assert count == "1 cases differ, 1 of them were started again."
     assert case.startswith("✓ nomination:a: no workflow runs")
 

@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Sequence
 from itertools import islice
 
-from suyton.demo.dossiers import Dossier, PossibleClaim, cycle_possible_claims, generate_dossiers
+from suyton.demo.dossiers import Dossier, PossibleClaim, cycle_nomination_variants, generate_dossiers
 from suyton.demo.subjects import read_subjects
 
 AWARDS = [
@@ -40,14 +40,14 @@ COMMUNE = "xa-yen-thinh"
 
 
 def test_every_award_comes_before_any_comes_twice():
-    assert list(islice(cycle_possible_claims(AWARDS), 2)) == [
+    assert list(islice(cycle_nomination_variants(AWARDS), 2)) == [
         PossibleClaim("flag", "merit", "collective", "first", units_alone=True),
         PossibleClaim("title", "merit", "individual"),
     ]
 
 
 def generate(seed: int, count: int = 400, units: Sequence[str] = UNITS) -> list[Dossier]:
-    return generate_dossiers(seed, count, cycle_possible_claims(AWARDS), units, read_subjects())
+    return generate_dossiers(seed, count, cycle_nomination_variants(AWARDS), units, read_subjects())
 
 
 def test_the_same_seed_generates_the_same_dossiers():
@@ -58,7 +58,7 @@ def test_the_same_seed_generates_the_same_dossiers():
 def test_certificates_are_asked_for_far_more_often_than_orders():
     award = {**AWARDS[1], "subjects": ["individual"]}
     both = [{**award, "id": one} for one in ("provincial_certificate_of_merit", "state_order")]
-    by_award = Counter(one.award_id for one in islice(cycle_possible_claims(both), 370))
+    by_award = Counter(one.award_id for one in islice(cycle_nomination_variants(both), 370))
     assert by_award == {"provincial_certificate_of_merit": 340, "state_order": 30}
 
 

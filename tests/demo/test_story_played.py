@@ -14,9 +14,9 @@ from suyton.demo.council_story import STANDING_OFFICER
 from suyton.demo.player import StoryPlayer
 from suyton.demo.province import BAC_KAN
 from suyton.demo.province_file import read_province_file
-from suyton.demo.second_round import STORY_ID, play_unfinished_year
+from suyton.demo.second_round import STORY_ID, play_year_leaving_open_tasks
 from suyton.demo.site import Site
-from suyton.demo.story import STORY_FILES, play
+from suyton.demo.story import STORY_FILES, play_story_and_print_result
 from suyton.demo.story_file import Story, read_story
 from suyton.demo.tour import DemoTour, Stopped
 from suyton.demo.verdict import list_story_differences
@@ -219,7 +219,7 @@ async def test_opening_the_second_round_again_does_nothing(played):
 
     def play_again() -> None:
         with Site(played.base_url, PASSWORD) as site:
-            play_unfinished_year(StoryPlayer(site, STORY_ID, lines.append), read_province_file(BAC_KAN))
+            play_year_leaving_open_tasks(StoryPlayer(site, STORY_ID, lines.append), read_province_file(BAC_KAN))
 
     await asyncio.to_thread(play_again)
     assert played.database.records.list_chain_entries("round:2024.vhxh") == before
@@ -232,5 +232,5 @@ async def test_every_chain_holds_afterwards(played):
 
 async def test_a_service_that_is_not_there_ends_the_story_with_a_sentence():
     lines: list[str] = []
-    assert await asyncio.to_thread(play, "http://127.0.0.1:1", echo=lines.append) == 1
+    assert await asyncio.to_thread(play_story_and_print_result, "http://127.0.0.1:1", echo=lines.append) == 1
     assert "http://127.0.0.1:1" in lines[-1]

@@ -50,9 +50,9 @@ from suyton.domain.nomination.bodies import (
     PLACING_ACTS,
     AddressedAct,
     BodyAct,
-    apply_body_act,
-    check_may_be_listed,
+    check_may_join_sitting_or_decision,
     is_reservation_released,
+    record_act_from_other_case,
     record_agency_silence,
 )
 from suyton.domain.nomination.incidents import AgencyAnswer, CancellationGround
@@ -138,7 +138,7 @@ class ProvinceAtWork:
     def _save_nomination(self, step: Step[Nomination]) -> None:
         after = step.state
         if after.is_closed and not self.cases[after.id].decision_id:
-            citing.check_undo_not_outdated(after, self.decisions.values())
+            citing.check_undo_keeps_current_number(after, self.decisions.values())
         self.steps += (step,)
         before = self.cases[after.id].stage
         self.cases[after.id] = after
@@ -156,7 +156,7 @@ class ProvinceAtWork:
 
     def _take(self, case_type: str, chain: str, listed: Iterable[Nomination]) -> None:
         for one in listed:
-            check_may_be_listed(one, case_type)
+            check_may_join_sitting_or_decision(one, case_type)
             if self.taken.setdefault((case_type, one.id), chain) != chain:
                 raise NominationNotReady(nomination=one.id, stage=one.stage, wanted=chain)
 
@@ -229,7 +229,7 @@ class ProvinceAtWork:
         self.words = tuple(rest)
         act = self.act(SYSTEM_ACTOR, body.reason)
         try:
-            self._save_nomination(apply_body_act(self.cases[case_id], body, act, self.rules))
+            self._save_nomination(record_act_from_other_case(self.cases[case_id], body, act, self.rules))
         except DomainError:
             if body.act in PLACING_ACTS:
                 case_type, _, list_id = body.source.partition(":")

@@ -7,7 +7,7 @@ import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import DayAhead, ReasonMissing, Unknown, WrongStage
-from suyton.domain.nomination.bodies import BodyAct, apply_body_act
+from suyton.domain.nomination.bodies import BodyAct, record_act_from_other_case
 from suyton.domain.nomination.incidents import CancellationGround, Outcome, RefusalGround
 from suyton.domain.nomination.limits import artefact_exchange_deadline, complaint_answer_deadline
 from suyton.domain.nomination.nomination import Nomination
@@ -32,7 +32,7 @@ def awarded() -> Nomination:
 def changed(case: Nomination, what: NominationAct, number: str, facts: dict[str, str]) -> Step[Nomination]:
     """A later decision corrects or cancels the award."""
     body_act = BodyAct(what, "decision:d-2", "k1", facts=facts, decision_number=number)
-    return apply_body_act(case, body_act, act(SYSTEM_ACTOR, "found out"), RULES)
+    return record_act_from_other_case(case, body_act, act(SYSTEM_ACTOR, "found out"), RULES)
 
 
 def corrected(case: Nomination, name: str) -> Step[Nomination]:
@@ -139,7 +139,7 @@ def entry_corrected(case, decision_id, number, before, **facts):
     facts |= {"numbers_before": before, "decided_on": "2023-11-01"}
     source = f"decision:{decision_id}"
     body_act = BodyAct(NominationAct.NOTE_NUMBER, source, "k2", facts=facts, decision_number=number)
-    return apply_body_act(case, body_act, act(SYSTEM_ACTOR), RULES).state
+    return record_act_from_other_case(case, body_act, act(SYSTEM_ACTOR), RULES).state
 
 
 def in_recovery(money):

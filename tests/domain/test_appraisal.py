@@ -10,7 +10,7 @@ from suyton.domain.errors import EligibilityUnproven, NotEligible, PassUnexplain
 from suyton.domain.nomination.appraisal import (
     Evidence,
     Judgement,
-    build_eligibility_claim,
+    build_eligibility_check_input,
     build_verdict_audit_facts,
     check_verdict_passes,
     choose_refusal_outcome,
@@ -126,11 +126,11 @@ def test_a_refusal_of_a_case_that_was_not_judged_says_what_it_always_said():
 )
 def test_a_movement_lasts_whole_years(first, last, years):
     case = replace(CASE, kind=CommendationKind.MOVEMENT, achieved_from=first, achieved_to=last)
-    assert build_eligibility_claim(case, None, NOW).movement_years == years
+    assert build_eligibility_check_input(case, None, NOW).movement_years == years
     merit = replace(case, kind=CommendationKind.MERIT)
-    assert build_eligibility_claim(merit, None, NOW).movement_years is None
+    assert build_eligibility_check_input(merit, None, NOW).movement_years is None
 
 
 def test_a_claim_is_judged_on_the_day_as_it_is_in_vietnam():
     late = NOW.replace(hour=20)
-    assert build_eligibility_claim(CASE, True, late).on == date(late.year, late.month, late.day + 1)
+    assert build_eligibility_check_input(CASE, True, late).on == date(late.year, late.month, late.day + 1)

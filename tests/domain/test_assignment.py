@@ -69,7 +69,7 @@ TODAY = NOW.astimezone(HANOI).date()
 
 
 def refusal_message(refusal):
-    return Wording.load().say("vi", f"error.{refusal.value.code}", **refusal.value.facts)
+    return Wording.load().format_message("vi", f"error.{refusal.value.code}", **refusal.value.facts)
 
 
 def test_a_chairman_who_was_not_in_office_on_the_day_is_not_called_unassigned():

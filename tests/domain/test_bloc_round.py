@@ -188,7 +188,7 @@ def test_for_the_flag_only_the_top_scorer_may_stand():
 def test_who_would_not_stand_is_known_with_the_reason_before_the_ballot_opens():
     merit = replace(proposed()[0], unit_id=OTHER_UNIT, award_id=MERIT)
     flag, returned = replace(merit, award_id=FLAG), replace(merit, stage=NominationStage.RETURNED)
-    found = [round_ballot.find_slate_exclusion(RANKED, one, rulebook()) for one in (merit, flag, returned)]
+    found = [round_ballot.find_ballot_exclusion_reason(RANKED, one, rulebook()) for one in (merit, flag, returned)]
     assert found == [None, SlateExclusion.NOT_TOP_SCORER, SlateExclusion.NOT_BEFORE_BLOC]
     ballot, needed = round_ballot.preview_bloc_ballot(RANKED, (merit, flag, returned), rulebook(), NOW)
     assert [one.award_id for one in ballot.slate] == [MERIT]

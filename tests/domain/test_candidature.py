@@ -12,7 +12,7 @@ from suyton.domain.nomination.candidature import (
     Achievement,
     Candidature,
     check_candidature_dates,
-    resolve_achievement,
+    match_or_create_achievement_id,
     resolve_candidature_route,
     with_default_kinds,
 )
@@ -89,15 +89,15 @@ def test_an_achievement_is_called_as_it_was_before():
     """However it is typed, because two codes would let one achievement be rewarded twice."""
     known = (Achievement("lu-2024", "Chống lũ tháng 9"), Achievement("bao-so-3", ""))
     for typed in (replace(PERSON, achievement_name=" chống  LŨ tháng 9"), replace(PERSON, achievement_id="lu-2024")):
-        candidature = resolve_achievement(typed, known)
+        candidature = match_or_create_achievement_id(typed, known)
         assert (candidature.achievement_id, candidature.achievement_name) == ("lu-2024", "Chống lũ tháng 9")
-    new = resolve_achievement(replace(PERSON, achievement_name="Cứu người"), known)
+    new = match_or_create_achievement_id(replace(PERSON, achievement_name="Cứu người"), known)
     assert (new.achievement_id, new.achievement_name) == ("cuu-nguoi", "Cứu người")
     with pytest.raises(errors.AchievementUnknown) as refusal:
-        resolve_achievement(replace(PERSON, achievement_id="lu-2025"), known)
+        match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2025"), known)
     assert refusal.value.facts["known"] == "Chống lũ tháng 9; bao-so-3"
     with pytest.raises(errors.NoAchievementYet):
-        resolve_achievement(replace(PERSON, achievement_id="lu-2025"), ())
+        match_or_create_achievement_id(replace(PERSON, achievement_id="lu-2025"), ())
 
 
 def test_a_sudden_achievement_has_a_name():

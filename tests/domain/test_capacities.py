@@ -11,7 +11,7 @@ from suyton.domain.nomination.procedure import NominationStage
 from suyton.domain.nomination.requests import ReturnForSupplement
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.round.requests import AdoptScores, OpenRound
-from suyton.domain.units.blocs import BlocYearStage, list_active_members, plan_bloc_year, set_bloc_year_leaders
+from suyton.domain.units.blocs import BlocYearStage, get_or_derive_bloc_year, list_active_members, set_bloc_year_leaders
 from suyton.domain.units.changes import build_role_scopes
 from suyton.domain.units.organisation import (
     BlocYear,
@@ -104,11 +104,11 @@ def make_bloc_year(leader: str, deputy: str, year: int = 2025) -> BlocYear:
 
 def test_the_next_year_takes_over_the_members_and_suggests_the_deputy_as_leader():
     day = date(2025, 1, 2)
-    assert plan_bloc_year(BLOC, 2025, YEARS, histories(), day) == make_bloc_year("c", "")
+    assert get_or_derive_bloc_year(BLOC, 2025, YEARS, histories(), day) == make_bloc_year("c", "")
     without = histories(ended("c", date(2025, 1, 1), "a"))
-    assert plan_bloc_year(BLOC, 2025, YEARS, without, day) == BlocYear(BLOC, 2025, "", "", ("a", "b"))
-    assert plan_bloc_year(BLOC, 2024, YEARS, without, day) == YEARS[1]
-    assert plan_bloc_year(BLOC, 2022, YEARS, without, day).member_unit_ids == ()
+    assert get_or_derive_bloc_year(BLOC, 2025, YEARS, without, day) == BlocYear(BLOC, 2025, "", "", ("a", "b"))
+    assert get_or_derive_bloc_year(BLOC, 2024, YEARS, without, day) == YEARS[1]
+    assert get_or_derive_bloc_year(BLOC, 2022, YEARS, without, day).member_unit_ids == ()
     assert list_active_members(YEARS[0], without, date(2024, 12, 31)) == ("a", "b", "c")
 
 

@@ -6,7 +6,7 @@ from datetime import date
 from suyton.adapters.persistence.tables.cases import NominationHistoryRow
 from suyton.domain.authority import Role
 from suyton.domain.nomination import requests as of_nomination
-from suyton.domain.nomination.disclosure import Past, ReadBy, map_field_disclosures, reset_fields
+from suyton.domain.nomination.disclosure import Past, ReadBy, map_field_disclosures, reset_undisclosed_fields
 from suyton.domain.nomination.incidents import HoldCause, HoldConclusion
 from suyton.domain.nomination.nomination import Nomination, without_personal_data
 from suyton.domain.nomination.past import rewind_nomination
@@ -49,7 +49,7 @@ def test_a_past_day_shows_the_case_as_it_was():
     for then in steps:
         now = replace(case, **{name: getattr(then.state, name) for name in of_lists})
         rewound = rewind_nomination(now, [one.entry for one in steps], then.entry.at)
-        assert rewound == reset_fields(then.state, lambda field: field.past is Past.FORGOTTEN)
+        assert rewound == reset_undisclosed_fields(then.state, lambda field: field.past is Past.FORGOTTEN)
 
 
 def test_the_bloc_reads_nothing_written_above_it_and_nothing_outlives_the_dossier():

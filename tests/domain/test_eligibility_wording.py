@@ -6,7 +6,7 @@ import string
 import pytest
 from hypothesis import given
 
-from suyton.domain.record.eligibility import UNFIXABLE_FINDING_CODES, parse_would_change_code
+from suyton.domain.record.eligibility import UNFIXABLE_FINDING_CODES, parse_needed_fact_code
 from suyton.domain.record.record import Answer, RatingLevel
 from suyton.domain.rules.terms import CommendationKind, GeneralRuleId, Measure, SubjectKind
 from suyton.wording import LANGUAGES, Wording
@@ -21,11 +21,11 @@ UNFILLED = re.compile(r"\{[a-z_]+\}")
 def test_each_finding_is_worded_with_its_own_facts(record, claim):
     for finding in verdict(AWARD, record, claim).findings:
         for language in LANGUAGES:
-            sentence = WORDING.say(language, f"finding.{finding.code}", **dict(finding.facts))
+            sentence = WORDING.format_message(language, f"finding.{finding.code}", **dict(finding.facts))
             assert not UNFILLED.search(sentence), sentence
             for needed_change in finding.would_change:
-                head, facts = parse_would_change_code(needed_change)
-                assert not UNFILLED.search(WORDING.say(language, f"change.{head}", **facts)), needed_change
+                head, facts = parse_needed_fact_code(needed_change)
+                assert not UNFILLED.search(WORDING.format_message(language, f"change.{head}", **facts)), needed_change
 
 
 @pytest.mark.parametrize("language", LANGUAGES)
@@ -65,6 +65,6 @@ def test_each_vocabulary_in_a_finding_is_one_that_exists(language):
 
 
 def test_a_change_is_taken_apart_into_what_and_year():
-    assert parse_would_change_code("honour:title:2023") == ("honour", {"what": "title", "year": "2023"})
-    assert parse_would_change_code("rating:2023") == ("rating", {"year": "2023"})
-    assert parse_would_change_code("movement_years") == ("movement_years", {})
+    assert parse_needed_fact_code("honour:title:2023") == ("honour", {"what": "title", "year": "2023"})
+    assert parse_needed_fact_code("rating:2023") == ("rating", {"year": "2023"})
+    assert parse_needed_fact_code("movement_years") == ("movement_years", {})

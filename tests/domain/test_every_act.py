@@ -14,7 +14,7 @@ import pytest
 from suyton.adapters.rules import RulePacks
 from suyton.domain.authority import SYSTEM_ACTOR, Role
 from suyton.domain.errors import DomainError
-from suyton.domain.nomination.bodies import BodyAct, apply_body_act
+from suyton.domain.nomination.bodies import BodyAct, record_act_from_other_case
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.nomination.requests import PassAppraisal, Propose
@@ -73,7 +73,7 @@ def test_what_bodies_do_to_a_nomination_is_done_or_refused(what):
         for source in (f"round:{case.round_id}", "sitting:s", "decision:d"):
             body = BodyAct(what, source, "k", "vì", facts=facts)
             doing = act(SYSTEM_ACTOR, "vì")
-            answered(stage, partial(apply_body_act, at, body, doing, rules))
+            answered(stage, partial(record_act_from_other_case, at, body, doing, rules))
 
 
 def test_a_letter_of_praise_is_for_its_unit_and_not_for_appraisal():

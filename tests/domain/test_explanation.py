@@ -172,7 +172,7 @@ def format_explanation(found: Explanation) -> list[str]:
     lines += [line for stop in found.route for line in stop.rules]
     lines += [found.outcome] if found.outcome else []
     return [
-        WORDING.say(language, f"explanation.{line.code}", **dict(line.facts))
+        WORDING.format_message(language, f"explanation.{line.code}", **dict(line.facts))
         for line in lines
         for language in LANGUAGES
     ]

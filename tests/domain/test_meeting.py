@@ -2,7 +2,7 @@
 
 import pytest
 
-from suyton.domain.ballot.ballot import Meeting, build_meeting, build_meeting_audit_facts
+from suyton.domain.ballot.ballot import Meeting, build_meeting_audit_facts, build_meeting_place_and_tellers
 from suyton.domain.round.bloc_round import RoundStage
 from suyton.domain.round.requests import OpenBallot
 from suyton.domain.sitting.requests import RecordPresence
@@ -24,7 +24,7 @@ MET = Meeting("Hội trường A", ("Nguyễn Văn Đếm", "Trần Thị Ghi"))
     ],
 )
 def test_texts_are_trimmed_and_every_name_stands_once(place, tellers, kept):
-    assert build_meeting(place, tellers) == kept
+    assert build_meeting_place_and_tellers(place, tellers) == kept
 
 
 def test_the_audit_log_records_what_was_entered_and_nothing_else():

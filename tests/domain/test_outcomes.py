@@ -9,7 +9,7 @@ from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.ballot.ballot import LineResult, Tally, TallyLine
 from suyton.domain.decision import outcomes as decision_outcomes
 from suyton.domain.decision.decision import DecisionStage
-from suyton.domain.nomination.bodies import AddressedAct, apply_body_act
+from suyton.domain.nomination.bodies import AddressedAct, record_act_from_other_case
 from suyton.domain.nomination.incidents import Hold, HoldCause, Outcome
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -33,7 +33,7 @@ ITEM = replace(SITTING.agenda[0], nomination_id=LISTED.id)
 def apply_only_signal(case: Nomination, signals: Iterable[AddressedAct]) -> Step[Nomination]:
     """Apply the single signal to the case, and return the result."""
     ((_, done),) = signals
-    return apply_body_act(case, done, act(SYSTEM_ACTOR, done.reason), RULES)
+    return record_act_from_other_case(case, done, act(SYSTEM_ACTOR, done.reason), RULES)
 
 
 def of_one(result: LineResult) -> Tally:

@@ -111,7 +111,7 @@ def test_ending_a_vote_that_has_ended_says_so():
     for ballot_id, message in (("s-1.i1", "has already ended"), ("s-1.i9", "is not open")):
         with pytest.raises(errors.ItemUnknown) as refusal:
             done(ended, CloseItem(SECRETARY, ballot_id))
-        assert message in Wording.load().say("en", "error.item_unknown", **refusal.value.facts)
+        assert message in Wording.load().format_message("en", "error.item_unknown", **refusal.value.facts)
 
 
 def test_items_that_were_not_reached_are_put_off_together():

@@ -6,7 +6,11 @@ from datetime import UTC, datetime
 import pytest
 
 from suyton.domain.errors import RouteUnknown
-from suyton.domain.nomination.explanation import list_relevant_facts, preview_claim, with_hypothetical_facts
+from suyton.domain.nomination.explanation import (
+    list_facts_needed_for_award,
+    preview_route_and_eligibility,
+    with_hypothetical_facts,
+)
 from suyton.domain.record.record import Answer, Claim, Rating, RatingLevel
 from suyton.domain.rules.terms import CommendationKind, CutOff, Measure, Route, Station
 from tests.domain.eligibility_cases import BADGE, COLLECTIVE, YEAR, badge, condition, ground, record, rules, source
@@ -25,36 +29,36 @@ EVENING = NOON.replace(hour=12)
 
 
 def test_the_papers_are_those_of_the_dossier_and_of_the_claimed_ground():
-    found = preview_claim(UNIT, CLAIM, BOOK, NOON)
+    found = preview_route_and_eligibility(UNIT, CLAIM, BOOK, NOON)
     assert found.papers == ("submission_letter", "achievement_report", "service_record")
     assert found.route[-1].station is Station.DECISION
     assert found.pack_id == BOOK.pack_id
 
 
 def test_a_dossier_is_late_from_the_close_of_business_of_its_last_day():
-    ahead, over = (preview_claim(UNIT, CLAIM, BOOK, now).cut_off for now in (NOON, EVENING))
+    ahead, over = (preview_route_and_eligibility(UNIT, CLAIM, BOOK, now).cut_off for now in (NOON, EVENING))
     assert (ahead.code, over.code) == ("cut_off_ahead", "cut_off_over")
     assert over.source == "Art. of the last day"
     without = rules(replace(AWARD, cut_off=None))
-    assert preview_claim(UNIT, CLAIM, without, EVENING).cut_off.code == "cut_off_none"
+    assert preview_route_and_eligibility(UNIT, CLAIM, without, EVENING).cut_off.code == "cut_off_none"
     sudden = replace(CLAIM, kind=CommendationKind.SUDDEN)
     way = Route(sudden.kind, (Station.APPRAISAL, Station.DECISION), source("Art. of the route"))
     any_day = rules(replace(AWARD, routes=(way,)))
-    assert preview_claim(UNIT, sudden, any_day, EVENING).cut_off.code == "cut_off_none"
+    assert preview_route_and_eligibility(UNIT, sudden, any_day, EVENING).cut_off.code == "cut_off_none"
 
 
 def test_an_unknown_subject_is_undetermined():
-    assert preview_claim(UNIT, CLAIM, BOOK, NOON).verdict.answer is Answer.CANNOT_TELL
+    assert preview_route_and_eligibility(UNIT, CLAIM, BOOK, NOON).verdict.answer is Answer.CANNOT_TELL
 
 
 def test_the_facts_asked_for_are_those_that_the_rules_look_at():
     expected = (f"rating:{YEAR - 1}", f"rating:{YEAR}", f"attestation:service:{YEAR}")
-    assert list_relevant_facts(CLAIM, COLLECTIVE, BOOK) == expected
+    assert list_facts_needed_for_award(CLAIM, COLLECTIVE, BOOK) == expected
 
 
 def test_a_kind_of_commendation_without_a_route_is_refused():
     with pytest.raises(RouteUnknown):
-        preview_claim(UNIT, replace(CLAIM, kind=CommendationKind.SUDDEN), BOOK, NOON)
+        preview_route_and_eligibility(UNIT, replace(CLAIM, kind=CommendationKind.SUDDEN), BOOK, NOON)
 
 
 def test_facts_by_hand_are_supposed_on_top_of_the_stored_record():

@@ -46,4 +46,4 @@ def test_every_remedy_is_worded(app):
     named = {getattr(remedies, name) for name in dir(remedies) if name.isupper() and name != "CODES"}
     assert named == set(remedies.REMEDY_CODES)
     for code in remedies.REMEDY_CODES.values():
-        assert "{" not in app.state.container.wording.say("vi", f"remedy.{code}", code="3fa29c01d7")
+        assert "{" not in app.state.container.wording.format_message("vi", f"remedy.{code}", code="3fa29c01d7")

@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import MetaData, select
 
 from suyton.adapters.persistence.database import Database
-from suyton.wording.stored_reasons import match_service_text
+from suyton.wording.stored_reasons import parse_system_written_reason
 from tests.pages.page_reading import VOID
 from tests.pages.signing_in import sign_in
 from tests.pages.test_every_eye import PAGES
@@ -51,7 +51,7 @@ def _stored_user_texts(database: Database) -> re.Pattern[str]:
         tables.reflect(connection)
         cells = [cell for table in tables.sorted_tables for row in connection.execute(select(table)) for cell in row]
     texts = {one for cell in cells for one in _texts(cell) if VIETNAMESE.search(one)}
-    known = {" ".join(one.split()) for one in texts if not match_service_text(one)} | NAMES
+    known = {" ".join(one.split()) for one in texts if not parse_system_written_reason(one)} | NAMES
     return re.compile("|".join(map(re.escape, sorted(known, key=len, reverse=True))))
 
 

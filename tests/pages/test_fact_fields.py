@@ -33,7 +33,7 @@ def reader(language: Language) -> PageContext:
     return cast(
         PageContext,
         SimpleNamespace(
-            say=lambda key, **facts: WORDING.say(language, key, **facts),
+            say=lambda key, **facts: WORDING.format_message(language, key, **facts),
             get_label=lambda vocabulary, code: WORDING.get_label(language, vocabulary, str(code)),
             format_day=lambda day: format_local_date(day, language),
         ),

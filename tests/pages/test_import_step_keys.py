@@ -17,11 +17,11 @@ YEAR = {"bloc_id": "b", "year": 2026, "leaders": ("u", "v"), "members": ("u", "v
     ("what", "method", "arguments", "released_key"),
     [
         ("person", AccountActs.create_account, {"request": "r"}, "669700da025311b1"),
-        ("office", Acts.do, {"request": "r"}, "ca407a570c5e60ea"),
+        ("office", Acts.perform_act, {"request": "r"}, "ca407a570c5e60ea"),
         ("unit", UnitActs.create_units, {"units": ["u"], "decision_number": "1"}, "76fbe0296e893b57"),
         ("kind", UnitActs.set_unit_kind, {"unit_id": "u", "kind": "k"}, "9a5473670a670de1"),
         ("bloc", UnitActs.create_bloc, {"name": "n"}, "77bc57613268b2fb"),
-        ("bloc_year", UnitActs.plan_bloc_year, YEAR, "a17e948b3d222ba6"),
+        ("bloc_year", UnitActs.set_bloc_leaders_and_members, YEAR, "a17e948b3d222ba6"),
     ],
 )
 async def test_an_import_step_keeps_its_released_key(what, method, arguments, released_key):

@@ -30,14 +30,14 @@ class FakeActs(RecordedActs):
 
     most = at_work = 0
 
-    async def do(self, case_id: str, key: str, request: Request[Any]) -> Receipt:
+    async def perform_act(self, case_id: str, key: str, request: Request[Any]) -> Receipt:
         self.at_work += 1
         self.most = max(self.most, self.at_work)
         await asyncio.sleep(0.001)
         self.at_work -= 1
         if case_id == "c7":
             raise ReasonMissing(act="return_for_supplement")
-        return await super().do(case_id, key, request)
+        return await super().perform_act(case_id, key, request)
 
 
 def make_many_acts(*case_ids: str) -> BulkAct:
@@ -49,7 +49,7 @@ async def test_each_case_gets_its_own_result_and_sent_twice_it_is_done_once(data
     doer = BulkActRunner(database.personal)
 
     async def doing(case_id: str, key: str) -> Receipt:
-        return await fake_acts.do(case_id, key, RETURN)
+        return await fake_acts.perform_act(case_id, key, RETURN)
 
     many = make_many_acts(*(f"c{number}" for number in range(30)))
     await doer.start_bulk_act(many, doing)

@@ -79,7 +79,7 @@ async def test_a_province_begins_and_opens_its_first_round(browser, tmp_path):
         window(browser, service.base_url) as first,
         window(browser, service.base_url) as second,
     ):
-        link = service.database.credentials.ensure_setup_link(datetime.now(UTC))
+        link = service.database.credentials.get_or_create_first_admin_link(datetime.now(UTC))
         assert link is not None
         admin = await join(first, f"/join/{link.code}")
         await admin.do(

@@ -68,7 +68,7 @@ async def phone(
 
 
 def verify_page_text(language: Language, key: str) -> str:
-    return WORDING.say(language, f"page.verify.{key}")
+    return WORDING.format_message(language, f"page.verify.{key}")
 
 
 def verdict(language: Language, code: str) -> str:

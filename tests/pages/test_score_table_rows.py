@@ -7,14 +7,14 @@ import pytest
 
 from api.pages.base.forms import FormError
 from api.pages.rounds.score_tables import (
-    apply_row_action,
     check_criterion_codes_unique,
     convert_table_to_rows,
     index_criterion_kinds,
+    insert_move_or_remove_row,
     parse_criterion_row,
 )
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.criteria_lists import TypedCriterion, read_criteria, read_pasted
+from suyton.adapters.spreadsheets.criteria_lists import TypedCriterion, parse_pasted_criteria, read_criteria
 from suyton.domain.round.score_table import Criterion, CriterionKind
 from tests.adapters.spreadsheets.test_lists_of_offices import table
 from tests.factories.sheets import TABLE
@@ -27,7 +27,7 @@ def test_a_table_is_adopted_again_from_its_own_rows():
 
 
 def test_lines_of_a_spreadsheet_become_rows():
-    rows = read_pasted("A\tI\tChuyên môn\t60\n\nT | T | Thưởng | 2,5 | Điểm thưởng | x\n").rows
+    rows = parse_pasted_criteria("A\tI\tChuyên môn\t60\n\nT | T | Thưởng | 2,5 | Điểm thưởng | x\n").rows
     assert [parse_criterion_row(row, KINDS) for row in rows] == [
         Criterion("A", "Chuyên môn", "I", Decimal(60)),
         Criterion("T", "Thưởng", "T", Decimal("2.5"), CriterionKind.BONUS, evidence=True),
@@ -36,14 +36,14 @@ def test_lines_of_a_spreadsheet_become_rows():
 
 @pytest.mark.parametrize("line", ["Tên|nhiều", "A|I|Tên|1|lạ", "A|I|Tên|nhiều"])
 def test_a_row_that_cannot_be_read_is_named(line):
-    (row,) = read_pasted(line).rows
+    (row,) = parse_pasted_criteria(line).rows
     with pytest.raises(FormError):
         parse_criterion_row(row, KINDS)
 
 
 def test_a_line_with_too_many_cells_is_refused():
     with pytest.raises(FileUnusable):
-        read_pasted("1|2|3|4|5|6|7")
+        parse_pasted_criteria("1|2|3|4|5|6|7")
 
 
 OF_A_BLOC = [
@@ -73,7 +73,7 @@ def test_a_table_is_read_as_its_bloc_wrote_it(way):
     if way == "file":
         read = read_criteria(BytesIO(table(*OF_A_BLOC)))
     else:
-        read = read_pasted(copied(OF_A_BLOC if way == "pasted" else OF_A_BLOC[2:]))
+        read = parse_pasted_criteria(copied(OF_A_BLOC if way == "pasted" else OF_A_BLOC[2:]))
     assert [parse_criterion_row(row, KINDS) for row in read.rows] == [
         Criterion("I.1.1", "Đúng tiến độ", "Nhiệm vụ chính trị", Decimal("27.5")),
         Criterion("I.1.2", "Đúng dự toán", "Nhiệm vụ chính trị", Decimal("12.5")),
@@ -97,7 +97,7 @@ def test_a_table_is_read_as_its_bloc_wrote_it(way):
     ],
 )
 def test_buttons_move_add_and_remove_rows(how, place, order):
-    rows = apply_row_action([TypedCriterion(code=code) for code in "abc"], how, place)
+    rows = insert_move_or_remove_row([TypedCriterion(code=code) for code in "abc"], how, place)
     assert "".join(row.code or " " for row in rows) == order
 
 

@@ -2,7 +2,7 @@
 
 from datetime import UTC, datetime
 
-from api.pages.base.concurrent_changes import skip_timer_entries
+from api.pages.base.concurrent_changes import advance_past_automatic_entries
 from suyton.domain.audit import Entry
 
 
@@ -13,6 +13,6 @@ def entry(role, stage_to="in_appraisal"):
 
 def test_only_what_the_process_does_within_the_stage_is_skipped():
     clock = entry("process")
-    assert skip_timer_entries(3, [clock, clock]) == 5
-    assert skip_timer_entries(3, [clock, entry("standing_officer"), clock]) == 4
-    assert skip_timer_entries(3, [entry("process", "in_council"), clock]) == 3
+    assert advance_past_automatic_entries(3, [clock, clock]) == 5
+    assert advance_past_automatic_entries(3, [clock, entry("standing_officer"), clock]) == 4
+    assert advance_past_automatic_entries(3, [entry("process", "in_council"), clock]) == 3

@@ -121,7 +121,7 @@ async def province(tmp_path):
         httpx.AsyncClient(base_url=service.base_url, timeout=60) as browser,
     ):
         new = Province(api, browser, tmp_path / "keys")
-        link = service.database.credentials.ensure_setup_link(datetime.now(UTC))
+        link = service.database.credentials.get_or_create_first_admin_link(datetime.now(UTC))
         assert link is not None
         await new.join(link.code)
         await set_up(new)

@@ -7,7 +7,7 @@ from io import BytesIO
 import pytest
 from openpyxl import load_workbook
 
-from suyton.adapters.rules.yearly_tables import load_yearly_tables
+from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.domain.calendar import HANOI
 from suyton.domain.yearly_table import Length, classify_movement_length
 from tests.fixtures.province import rule_packs
@@ -73,7 +73,7 @@ async def test_a_unit_has_no_table_of_the_province(visitor):
     assert "/statistics/tables" not in (await visitor.get("/statistics")).text
 
 
-@pytest.mark.parametrize("code", load_yearly_tables())
+@pytest.mark.parametrize("code", load_yearly_report_layouts())
 def test_every_award_of_a_table_is_one_of_the_rules(code):
     known = {award.id for pack in rule_packs().packs() for award in pack.awards}
-    assert {one for column in load_yearly_tables()[code].columns for one in column.award_id} <= known
+    assert {one for column in load_yearly_report_layouts()[code].columns for one in column.award_id} <= known

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from functools import partial
 
-from suyton.adapters.rules.yearly_tables import load_yearly_tables
+from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.domain.audit import Entry
 from suyton.domain.ballot.ballot import LineResult
 from suyton.domain.documents import DocumentKind as Kind
@@ -99,7 +99,7 @@ DRAWN: dict[str, tuple[Kind, Content]] = {
     "money_table": (Kind.MONEY_TABLE, build_prize_money_table(ISSUED, OFFICE, RULES, ON, ON)),
     "yearly_table": (
         Kind.YEARLY_TABLE,
-        build_yearly_table_paper(load_yearly_tables()["0603"], HONOURS, 2023, OFFICE, ON),
+        build_yearly_table_paper(load_yearly_report_layouts()["0603"], HONOURS, 2023, OFFICE, ON),
     ),
     "notice_of_award": (
         Kind.NOTICE_OF_AWARD,

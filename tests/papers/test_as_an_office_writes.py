@@ -16,7 +16,7 @@ from suyton.papers.award_names import format_award_in_sentence
 from suyton.papers.bloc_minutes import build_bloc_minutes
 from suyton.papers.certificate import build_certificate_pages
 from suyton.papers.decision import format_cancellation_title, format_correction_title, format_grant_title
-from suyton.papers.office import derive_office
+from suyton.papers.office import build_default_issuing_office
 from suyton.papers.phrases import build_recipient_fields, build_unit_issuing_body
 from suyton.papers.submission_letter import build_submission_letter
 from suyton.papers.vote_count import build_round_vote_record
@@ -98,7 +98,7 @@ def test_a_report_does_not_mention_the_award_that_it_asks_for():
 
 
 def test_letters_are_filed_by_the_division_that_drafts_them_where_it_is_known():
-    other = derive_office(Province("lang-son", "Tỉnh Lạng Sơn", "so-noi-vu", "Sở Nội vụ", "hd"), OFFICE)
+    other = build_default_issuing_office(Province("lang-son", "Tỉnh Lạng Sơn", "so-noi-vu", "Sở Nội vụ", "hd"), OFFICE)
     assert (OFFICE.standing.filing_note, other.standing.filing_note) == ("Lưu: VT, TĐKT", "Lưu: VT")
 
 

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from suyton.adapters.persistence.tables.audit_log import EntryRow, NoticeRow, TaskRow
 from suyton.domain.authority import Actor
 from tests.simulation.world import BLOC, OUTSIDER, PROVINCE, UNITS, World
-from workflows.base.ids import is_workflow
+from workflows.base.ids import is_workflow_case_chain
 
 
 @dataclass(frozen=True)
@@ -47,9 +47,9 @@ class View:
             self.notices = self._read_new(session, NoticeRow)
             tasks = session.scalars(select(TaskRow)).all()
         self.tasks = sorted(tasks, key=lambda t: (t.subject, t.act, t.scope_id, t.account_id))
-        for chain in filter(is_workflow, self.touched):
+        for chain in filter(is_workflow_case_chain, self.touched):
             self.states[chain] = self.database.records.get_case(chain)
-        if not self.actors or not all(map(is_workflow, self.touched)):
+        if not self.actors or not all(map(is_workflow_case_chain, self.touched)):
             accounts = self.database.accounts
             everyone = sorted(accounts.list_accounts(), key=lambda one: one.id)
             self.actors = {one.id: accounts.get_actor(one.id) for one in everyone if one.active}

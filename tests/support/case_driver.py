@@ -127,7 +127,7 @@ class CaseDriver:
 
     async def act(self, workflow_id: str, request: Request[Any], *, key: str = "") -> Receipt:
         """Send one request; raises the DomainError with which it was refused."""
-        key = ids.update_id(request.actor.account_id, key or f"key-{next(self._keys):05}")
+        key = ids.build_update_id(request.actor.account_id, key or f"key-{next(self._keys):05}")
         handle = self.client.get_workflow_handle(workflow_id)
         try:
             receipt: Receipt = await handle.execute_update(
@@ -157,7 +157,7 @@ class CaseDriver:
 
         The act's key is ``forgotten``. Returns the repository's result.
         """
-        key = ids.update_id(request.actor.account_id, "forgotten")
+        key = ids.build_update_id(request.actor.account_id, "forgotten")
         step = request.validate_and_apply(known, act_of(request, await self.now(), key), self.rulebook)
         sheets = {"sheets": step.sheets} if isinstance(step, ScoredStep) else {}
         case_type = known.chain.partition(":")[0]
@@ -178,7 +178,7 @@ class CaseDriver:
                 get_request_name(type(request)),
                 request,
                 start_workflow_operation=start,
-                id=ids.update_id(request.actor.account_id, key),
+                id=ids.build_update_id(request.actor.account_id, key),
                 result_type=Receipt,
             )
         except WorkflowUpdateFailedError as failure:

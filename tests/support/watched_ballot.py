@@ -88,7 +88,7 @@ def _take_to_the_ballot(player: StoryPlayer) -> None:
     bloc_story.open_round(player, SCRIPT)
     for candidate in NOMINATED:
         bloc_story.submit_nomination(player, SCRIPT, candidate)
-    bloc_story.score_by_totals(player, SCRIPT)
+    bloc_story.submit_check_and_adopt_scores(player, SCRIPT)
     closes_at = {"closes_at": "2090-01-01T00:00:00Z"}
     player.perform_act(SCRIPT.leader_login, f"{ROUND}/ballot", "ballot", closes_at, "")
 

@@ -71,4 +71,4 @@ def test_each_way_a_count_ends_without_the_award_has_its_text():
 )
 def test_a_text_of_1_0_is_read_in_english(written, english):
     assert WORDING.translate_stored_reason("en", written) == english
-    assert WORDING.say("en", "notice.nomination_not_acclaimed", reason=written).endswith(english)
+    assert WORDING.format_message("en", "notice.nomination_not_acclaimed", reason=written).endswith(english)

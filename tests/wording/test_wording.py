@@ -143,29 +143,31 @@ def test_no_page_sentence_lies_unused():
 
 
 def test_codes_in_facts_are_displayed_by_their_names():
-    message = WORDING.say("vi", "error.not_authorised", act="return_for_supplement", roles="bloc_leader, unit_officer")
+    message = WORDING.format_message(
+        "vi", "error.not_authorised", act="return_for_supplement", roles="bloc_leader, unit_officer"
+    )
     assert "Trả lại để bổ sung" in message
     assert "Khối trưởng, Cán bộ đơn vị" in message
 
 
 def test_times_in_facts_are_displayed_in_vietnam_time():
-    message = WORDING.say("en", "error.deadline_in_past", given="2023-12-27T17:30:00+00:00")
+    message = WORDING.format_message("en", "error.deadline_in_past", given="2023-12-27T17:30:00+00:00")
     assert "28 Dec 2023, 00:30" in message
 
 
 def test_a_fact_that_is_not_given_shows_its_name_instead_of_failing():
-    assert "{missing}" in WORDING.say("vi", "error.dossier_incomplete")
+    assert "{missing}" in WORDING.format_message("vi", "error.dossier_incomplete")
 
 
 def test_an_unknown_code_is_shown_as_it_stands():
-    assert "quite_new" in WORDING.say("vi", "error.dossier_incomplete", missing="quite_new")
+    assert "quite_new" in WORDING.format_message("vi", "error.dossier_incomplete", missing="quite_new")
     assert WORDING.get_label("vi", "paper", "quite_new") == "quite_new"
 
 
 def test_further_terms_join_the_wording_without_changing_it():
     more = WORDING.copy_with_extra_terms({"vi": {"award.flag": "Cờ thi đua"}})
-    assert "Cờ thi đua" in more.say("vi", "error.mixed_awards", awards="flag")
-    assert "flag" in WORDING.say("vi", "error.mixed_awards", awards="flag")
+    assert "Cờ thi đua" in more.format_message("vi", "error.mixed_awards", awards="flag")
+    assert "flag" in WORDING.format_message("vi", "error.mixed_awards", awards="flag")
 
 
 @pytest.mark.parametrize(
@@ -179,7 +181,7 @@ def test_further_terms_join_the_wording_without_changing_it():
     ],
 )
 def test_a_name_starts_in_lower_case_inside_a_sentence(name, inside):
-    message = WORDING.say("vi", "named.nomination", name=name, award_id="", year=2026)
+    message = WORDING.format_message("vi", "named.nomination", name=name, award_id="", year=2026)
     assert f"cho {inside}, năm" in message
 
 
@@ -190,5 +192,5 @@ def test_a_weekday_within_a_sentence_keeps_its_capital(day, written):
 
 @pytest.mark.parametrize(("before", "said"), [("38.0", "38"), ("None", "–")])
 def test_points_in_a_refusal_have_a_decimal_comma(before, said):
-    refusal = Wording.load().say("vi", "error.difference_unexplained", before=before, after="36.5")
+    refusal = Wording.load().format_message("vi", "error.difference_unexplained", before=before, after="36.5")
     assert f"từ {said} thành 36,5" in refusal

@@ -13,13 +13,13 @@ from tests.fixtures.offices import office_on
 from tests.support.case_driver import UNITS
 from tests.support.office import Office
 from tests.support.waiting import until
-from workflows.base.ids import update_id
+from workflows.base.ids import build_update_id
 
 
 async def withdraw(office: Office, nomination: str, key: str = "withdraw") -> str:
     """Withdraw as the API does it, or say by which refusal it could not be."""
     unit = office.case(nomination).unit_id
-    chain, done_as = f"nomination:{nomination}", update_id(unit, key)
+    chain, done_as = f"nomination:{nomination}", build_update_id(unit, key)
     refused = ""
     while office.database.records.find_act_receipt(chain, done_as) is None:
         if refused:

@@ -14,11 +14,11 @@ from temporalio import workflow
 from activities.register import RegisterActivities
 from api.schemas.examples import EXEMPLAR, MOVEMENT
 from suyton.adapters.persistence import assignments
-from suyton.adapters.persistence.exemplars import build_exemplar_notices, build_uptake_reminders
+from suyton.adapters.persistence.exemplars import build_exemplar_notices, build_unit_report_reminders
 from suyton.adapters.persistence.member_notices import build_council_member_notices
 from suyton.adapters.persistence.movements import build_movement_invitations
 from suyton.adapters.persistence.signer_notices import build_signer_notices
-from suyton.adapters.persistence.stalled_drafts import make_print_notice, make_signer_unable_notice
+from suyton.adapters.persistence.stalled_drafts import make_clerk_print_request_notice, make_signer_unable_notice
 from suyton.adapters.persistence.substitute_notices import build_absence_notices, make_substitute_acted_notice
 from suyton.adapters.persistence.undo_notices import make_undo_notice
 from suyton.domain.authority import SYSTEM_ACTOR, PaperAssignment, Role
@@ -187,7 +187,7 @@ def exemplar_notices():
     standing = UptakeStanding.CONFIRMED
     due = Uptake(NOW.date(), NOW.date(), 1, 2, NOW)
     model = replace(EXEMPLAR, uptakes={"a": due, "b": replace(due, standing=standing)})
-    yield from build_uptake_reminders(model, NOW)
+    yield from build_unit_report_reminders(model, NOW)
     step = build_automatic_step(model, ExemplarAct.FOLLOW_AWARD, Act("k", SYSTEM_ACTOR, NOW))
     yield from build_exemplar_notices(build_automatic_step(model, ExemplarAct.LOSE_AWARD, Act("k", SYSTEM_ACTOR, NOW)))
     for sent in ({"stage_from": "to_publish"}, {"tag": "unit:uptake:begun"}, {"facts": {"unit": "b"}}):
@@ -243,7 +243,7 @@ def test_every_notice_says_a_whole_sentence(sent):
     sent += [
         *build_movement_invitations(MOVEMENT, [UNIT], NOW),
         make_signer_unable_notice(decision(), NOW),
-        make_print_notice(replace(decision(), due_at=NOW), NOW),
+        make_clerk_print_request_notice(replace(decision(), due_at=NOW), NOW),
         *exemplar_notices(),
         *assignment_notices(),
         *signer_notices(),
@@ -253,7 +253,7 @@ def test_every_notice_says_a_whole_sentence(sent):
     ]
     for notice in sent:
         for language in LANGUAGES:
-            message = WORDING.say(language, f"notice.{notice.code}", **notice.facts)
+            message = WORDING.format_message(language, f"notice.{notice.code}", **notice.facts)
             assert not re.search(r"{\w+}", message), f"{notice.code} lacks a fact: {message}"
     written = {key for key in WORDING.sentences["vi"] if key.startswith("notice.")}
     assert written == {f"notice.{notice.code}" for notice in sent}
@@ -264,7 +264,7 @@ def test_a_notice_names_an_order_whole_and_says_that_it_honours_the_dead():
     facts = {"unit": "Bà Hạnh", "award": "state_order", "number": "9/QĐ-CTN"}
     whole = facts | {"order": order, "granting": "posthumous"}
     messages = [
-        WORDING.say(
+        WORDING.format_message(
             "vi",
             "notice.nomination_awarded",
             **Notice("k", Role.UNIT_OFFICER, UNIT, "", "nomination_awarded", NOW, facts=one).told,

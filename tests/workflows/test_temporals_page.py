@@ -15,7 +15,7 @@ from tests.fixtures.temporal import running_dev_server
 from tests.support.waiting import until
 from workflows.base.ids import round_workflow_id
 from workflows.base.search_attributes import ABOUT
-from workflows.schedules import prepare_namespace
+from workflows.schedules import register_attributes_and_schedules
 
 
 @pytest.mark.timeout(60)
@@ -23,7 +23,7 @@ from workflows.schedules import prepare_namespace
 async def test_a_case_is_named_and_found(tmp_path, is_prepared):
     async with running_dev_server() as server:
         if is_prepared:
-            await prepare_namespace(server.client)
+            await register_attributes_and_schedules(server.client)
         async with (
             running(server.client, tmp_path) as service,
             httpx.AsyncClient(base_url=service.base_url, timeout=30) as caller,

@@ -14,7 +14,7 @@ from tests.support.plain_papers import HeldFiles, plain_paperwork
 from tests.support.waiting import until
 from worker import build_worker
 from workflows.base.ids import VERIFICATION
-from workflows.schedules import prepare_namespace
+from workflows.schedules import register_attributes_and_schedules
 
 
 def two_cases_one_changed(database: Database) -> str:
@@ -33,14 +33,14 @@ async def test_a_new_installation_verifies_its_audit_log_by_itself(sqlite_databa
     changed = two_cases_one_changed(sqlite_database)
     async with running_dev_server() as server:
         client = server.client
-        await asyncio.gather(prepare_namespace(client), prepare_namespace(client))
+        await asyncio.gather(register_attributes_and_schedules(client), register_attributes_and_schedules(client))
         async with build_worker(client, sqlite_database, plain_paperwork()):
             found, *_ = await until(sqlite_database.verifications.list_latest_results)
         assert (found.chains, found.broken) == (2, 1)
         assert [link.chain for link in found.links] == [changed]
         schedule = client.get_schedule_handle(VERIFICATION)
         await schedule.pause()
-        await prepare_namespace(client)
+        await register_attributes_and_schedules(client)
         assert (await schedule.describe()).schedule.state.paused
 
 

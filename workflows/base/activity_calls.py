@@ -26,14 +26,14 @@ async def call_activity(activity: Callable[[Any, Any], R], argument: object) -> 
     try:
         try:
             return await workflow.execute_local_activity_method(
-                activity, argument, **options.LOCAL_ACTIVITY_OPTIONS, summary=_summarize(argument)
+                activity, argument, **options.LOCAL_ACTIVITY_OPTIONS, summary=_get_activity_summary(argument)
             )
         except (ActivityError, ApplicationError) as failure:
             if find_refusal_in_causes(failure) is not None:
                 raise
             workflow.logger.warning("database.unavailable", extra={"activity": activity.__name__})
             return await workflow.execute_activity_method(
-                activity, argument, **options.RETRY_FOREVER_OPTIONS, summary=_summarize(argument)
+                activity, argument, **options.RETRY_FOREVER_OPTIONS, summary=_get_activity_summary(argument)
             )
     except ActivityError as failure:
         refusal = find_refusal_in_causes(failure)
@@ -42,7 +42,7 @@ async def call_activity(activity: Callable[[Any, Any], R], argument: object) -> 
         raise to_application_error(refusal) from failure
 
 
-def _summarize(argument: object) -> str | None:
+def _get_activity_summary(argument: object) -> str | None:
     """Return the activity's summary for the Temporal Web UI: the act's tag or the notice's code."""
     match argument:
         case Step(entry=entry) | StepWithNotices(step=Step(entry=entry)):

@@ -61,7 +61,7 @@ class BallotWatch:
         """Move the box's closing time. Refused once the box is closed."""
         await call_activity(BallotActivities.extend_box, BoxAct(ballot_id, key, workflow.now(), until))
 
-    async def change_roll(self, ballot: Ballot, key: str) -> None:
+    async def replace_voter_roll(self, ballot: Ballot, key: str) -> None:
         """Replace the box's voter roll. Refused if it drops someone who has voted."""
         await call_activity(BallotActivities.change_roll, RollChange(ballot, key, workflow.now()))
 

@@ -26,12 +26,12 @@ def decision_workflow_id(decision_id: str) -> str:
     return f"decision:{decision_id}"
 
 
-def is_workflow(chain: str) -> bool:
+def is_workflow_case_chain(chain: str) -> bool:
     """Return whether this audit chain belongs to a case that runs as a Temporal workflow."""
     return chain.split(":", 1)[0] in {"nomination", "round", "sitting", "decision"}
 
 
-def update_id(account_id: str, idempotency_key: str) -> str:
+def build_update_id(account_id: str, idempotency_key: str) -> str:
     """Build an update id. It includes the account, as two users may choose the same key."""
     return f"{account_id}:{idempotency_key}"
 
@@ -40,7 +40,7 @@ _ATTEMPT_SEPARATOR = "\n"
 """Separates an act's key from the attempt in an update id. No key contains a line break."""
 
 
-def retry_update_id(act_key: str, attempt: str) -> str:
+def build_retry_update_id(act_key: str, attempt: str) -> str:
     """Build a new update id to retry an act whose reason for refusal no longer holds.
 
     Within a run, Temporal answers a repeated update id with the first result. The act keeps its

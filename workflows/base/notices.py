@@ -71,7 +71,7 @@ class Notices(ABC, Generic[CaseT]):
         act = RecordedAct(cause, self._case, after.stage)
         return (*later._build_for_act(act), *later._build_for_new_stage(act.before))
 
-    def mark_written(self, after: CaseT) -> None:
+    def remember_notices_saved(self, after: CaseT) -> None:
         """Remember that the act which led to this state was written with its notices."""
         if workflow.patched(patches.WRITES_LESS):
             self._announced = after
@@ -107,7 +107,7 @@ class Notices(ABC, Generic[CaseT]):
 
     @property
     @abstractmethod
-    def _occasion_key(self) -> str:
+    def _deduplication_key(self) -> str:
         """The part of a notice's key that keeps it from being sent twice on one occasion."""
 
     @property
@@ -127,7 +127,7 @@ class Notices(ABC, Generic[CaseT]):
         occasion: str = "",
     ) -> Notice:
         """Build a notice. `variant` distinguishes notices of one kind on one occasion."""
-        case, occasion = self._case, occasion or self._occasion_key
+        case, occasion = self._case, occasion or self._deduplication_key
         return Notice(
             key=":".join((case.chain, occasion, code, variant, role.value, account_id or scope_id)),
             role=role,
@@ -176,9 +176,9 @@ class NominationNotices(Notices[Nomination]):
         office = self._build("agency_silent", Role.STANDING_OFFICER, self._case.standing_body_id)
         await self._send([office, self._build_escalation("agency_silent")])
 
-    def mark_written(self, after: Nomination) -> None:
+    def remember_notices_saved(self, after: Nomination) -> None:
         if after.is_closed:  # an undo that restores the last outcome needs no notice
-            super().mark_written(after)
+            super().remember_notices_saved(after)
 
     def _build_for_new_stage(self, before: Nomination) -> Iterator[Notice]:
         if has_new_outcome(self._announced, self._case):
@@ -222,7 +222,7 @@ class NominationNotices(Notices[Nomination]):
         return self._build(code, role, build_role_scopes(self._case)[role])
 
     @property
-    def _occasion_key(self) -> str:
+    def _deduplication_key(self) -> str:
         return str(self._case.revision)
 
     @property
@@ -269,7 +269,7 @@ class DecisionNotices(Notices[Decision]):
         return self._build("decision_to_issue", Role.RECORDS_CLERK, self._case.province_id)
 
     @property
-    def _occasion_key(self) -> str:
+    def _deduplication_key(self) -> str:
         return ""
 
     @property
@@ -297,20 +297,20 @@ class RoundNotices(Notices[BlocRound]):
         await self._send(self._build("ballot_reminder", Role.UNIT_OFFICER, voter.id) for voter in turnout.awaited)
 
     async def send_count_failure(self, refusal: DomainError) -> None:
-        await self._send([self._build_for_office(refusal.code, refusal.facts)])
+        await self._send([self._build_for_standing_body(refusal.code, refusal.facts)])
 
     async def send_tie(self) -> None:
         """Notify the leader of a tie, which needs a casting choice or a second ballot."""
         await self._send_unless_written([self._build_for_leader(*_describe_tie(self._case.tally))])
 
     async def send_round_reported(self) -> None:
-        await self._send_unless_written([self._build_for_office("round_reported")])
+        await self._send_unless_written([self._build_for_standing_body("round_reported")])
 
     def _build_for_new_stage(self, before: BlocRound) -> Iterator[Notice]:
         if before.stage is RoundStage.BALLOTING and self._case.stage is RoundStage.TIED:
             yield self._build_for_leader(*_describe_tie(self._case.tally))
         if self._case.is_closed and not before.is_closed:
-            yield self._build_for_office("round_reported")
+            yield self._build_for_standing_body("round_reported")
 
     def _build_for_act(self, act: RecordedAct[BlocRound]) -> Iterator[Notice]:
         before = act.before
@@ -391,7 +391,7 @@ class RoundNotices(Notices[BlocRound]):
         leading = build_bloc_year_scope(self._case.bloc_id, self._case.year)
         return self._build(code, Role.BLOC_LEADER, leading, facts)
 
-    def _build_for_office(self, code: str, facts: Mapping[str, str] = NO_FACTS) -> Notice:
+    def _build_for_standing_body(self, code: str, facts: Mapping[str, str] = NO_FACTS) -> Notice:
         return self._build(code, Role.STANDING_OFFICER, self._case.standing_body_id, facts)
 
     @property
@@ -399,7 +399,7 @@ class RoundNotices(Notices[BlocRound]):
         return (self._case.ballot_closes_at or self._case.scores_due_at).isoformat()
 
     @property
-    def _occasion_key(self) -> str:
+    def _deduplication_key(self) -> str:
         return self._deadline_text
 
     @property
@@ -495,7 +495,7 @@ class SittingNotices(Notices[Sitting]):
         return self._build(code, Role.COUNCIL_MEMBER, council, facts, account_id=account_id, variant=variant)
 
     @property
-    def _occasion_key(self) -> str:
+    def _deduplication_key(self) -> str:
         return (self._case.closes_at or self._case.meets_at).isoformat()
 
     @property
@@ -505,7 +505,7 @@ class SittingNotices(Notices[Sitting]):
             "council": sitting.council_name,
             "title": sitting.council_name,
             "meets_at": sitting.meets_at.isoformat(),
-            "until": self._occasion_key,
+            "until": self._deduplication_key,
             "reason": "",
         }
 

@@ -92,8 +92,8 @@ class RunningCase(Generic[T]):
 
     def check_state_size(self, after: T) -> None:
         """Raise `CaseFull` for a long text near Temporal's payload limit. Short acts pass, so none is blocked."""
-        size = measure_payload(after)
-        if size > options.CASE_BYTES and size - measure_payload(self.state) > options.SHORT_BYTES:
+        size = measure_payload_bytes(after)
+        if size > options.CASE_BYTES and size - measure_payload_bytes(self.state) > options.SHORT_BYTES:
             raise CaseFull()
 
     async def apply_act(
@@ -259,7 +259,7 @@ class RunningCase(Generic[T]):
         return run.is_continue_as_new_suggested() or run.get_current_history_length() > self.history_limit_events
 
 
-def measure_payload(state: object) -> int:
+def measure_payload_bytes(state: object) -> int:
     """Return the size of the state as a Temporal payload, in bytes."""
     return len(workflow.payload_converter().to_payload(state).data)
 
@@ -281,7 +281,7 @@ class CaseWorkflow(ABC, Generic[T]):
     """Base class of the case workflows: update handling, status queries and waiting.
 
     A subclass leads through its stations in `run`, and writes an update method for each act that
-    needs more than to be recorded. `handles_updates` adds the other updates.
+    needs more than to be recorded. `add_update_handlers` adds the other updates.
     """
 
     _case: RunningCase[T]
@@ -317,11 +317,11 @@ class CaseWorkflow(ABC, Generic[T]):
         )
 
     def _compute_step(self, request: Request[T], act: Act) -> Step[T]:
-        step = self._add_run_state(request).validate_and_apply(self._state, act, self._rulebook)
+        step = self._add_run_state_to_request(request).validate_and_apply(self._state, act, self._rulebook)
         request.check_expected_revision(self._state.revision)  # last, so only authorised users see it
         return step
 
-    def _add_run_state(self, request: Request[T]) -> Request[T]:
+    def _add_run_state_to_request(self, request: Request[T]) -> Request[T]:
         """Add to the request the state that only this run has, such as withdrawals since the count."""
         return request
 
@@ -334,7 +334,7 @@ class CaseWorkflow(ABC, Generic[T]):
     async def save_step_with_notices(self, step: Step[T], cause: Cause) -> tuple[Receipt, T]:
         receipt, after = await self.save_step(step, self._notices.list_for_act(cause, step.state))
         if receipt.sequence == after.revision:
-            self._notices.mark_written(after)
+            self._notices.remember_notices_saved(after)
         return receipt, after
 
     @abstractmethod
@@ -377,9 +377,9 @@ class CaseWorkflow(ABC, Generic[T]):
             due_at=None if state.is_closed else self._due_at(),
             waits_for="" if state.is_closed else self._describe_wait(),
             awaited=self._list_tasks(),
-            lies_with=self._find_list_id(),
+            lies_with=self._find_containing_workflow_id(),
             last_act=self._case.last_receipt,
-            decision=self._find_decision_label(),
+            decision=self._find_decision_number_or_id(),
         )
 
     @workflow.query
@@ -401,11 +401,11 @@ class CaseWorkflow(ABC, Generic[T]):
     @abstractmethod
     def _list_tasks(self) -> tuple[Task, ...]: ...
 
-    def _find_list_id(self) -> str:
+    def _find_containing_workflow_id(self) -> str:
         """Return the workflow id of the round, sitting or decision that holds the case, if any."""
         return ""
 
-    def _find_decision_label(self) -> str:
+    def _find_decision_number_or_id(self) -> str:
         """Return the number, or else the id, of the decision that the case has led to."""
         return ""
 
@@ -494,7 +494,7 @@ R = TypeVar("R", bound=Request[Any])
 UpdateHandler = Callable[[W, R], Coroutine[Any, Any, Receipt]]
 
 
-def user_act(handler: UpdateHandler[W, R]) -> UpdateHandler[W, R]:
+def wrap_user_act_handler(handler: UpdateHandler[W, R]) -> UpdateHandler[W, R]:
     """Make an update handler wait for the signals of earlier acts, and follow old histories."""
 
     @wraps(handler)
@@ -508,18 +508,18 @@ def user_act(handler: UpdateHandler[W, R]) -> UpdateHandler[W, R]:
     return handle
 
 
-def handles_updates(*request_classes: type[Request[Any]]) -> Callable[[type[W]], type[W]]:
+def add_update_handlers(*request_classes: type[Request[Any]]) -> Callable[[type[W]], type[W]]:
     """Add each request class's missing update, which records the act, and validator (`validate_request`)."""
 
     def decorate(cls: type[W]) -> type[W]:
         for request_class in request_classes:
-            _add_update(cls, request_class)
+            _add_update_handler_and_validator(cls, request_class)
         return cls
 
     return decorate
 
 
-def _add_update(cls: type[CaseWorkflow[Any]], request_class: type[Request[Any]]) -> None:
+def _add_update_handler_and_validator(cls: type[CaseWorkflow[Any]], request_class: type[Request[Any]]) -> None:
     async def record(self: Any, request: Any) -> Any:
         return await self._record_act(request)
 
@@ -532,6 +532,6 @@ def _add_update(cls: type[CaseWorkflow[Any]], request_class: type[Request[Any]])
     record.__doc__ = request_class.__doc__
     name = get_request_name(request_class)
     if name not in vars(cls):
-        setattr(cls, name, workflow.update(name=name)(user_act(record)))
+        setattr(cls, name, workflow.update(name=name)(wrap_user_act_handler(record)))
     if not hasattr(cls, f"validate_{name}"):
         getattr(cls, name).validator(validate)

@@ -54,7 +54,7 @@ LIST_SIGNALS = {
 C = TypeVar("C", bound=type)
 
 
-def handles_list_signals(cls: C) -> C:
+def add_case_act_signal_handlers(cls: C) -> C:
     """Add a handler for each of `LIST_SIGNALS`, which calls the class's `apply_list_act`."""
     for name in LIST_SIGNALS.values():
 
@@ -153,7 +153,7 @@ def build_withdrawal(nomination: Nomination, key: str = "") -> NominationWithdra
     return NominationWithdrawn(nomination.id, nomination.reason or incidents.NO_LONGER_THERE, key)
 
 
-def find_list_id(nomination: Nomination, stage: NominationStage) -> str | None:
+def find_containing_workflow_id(nomination: Nomination, stage: NominationStage) -> str | None:
     """Return the workflow id of the list that holds a nomination at this stage, if any."""
     return {
         NominationStage.IN_BALLOT: ids.round_workflow_id(nomination.round_id),
@@ -164,14 +164,14 @@ def find_list_id(nomination: Nomination, stage: NominationStage) -> str | None:
 
 async def signal_withdrawal(nomination: Nomination, left: NominationStage, key: str = "") -> None:
     """Signal the withdrawal to the round or sitting of the stage `left`. For a draft, use `request_strike`."""
-    list_id = find_list_id(nomination, left)
+    list_id = find_containing_workflow_id(nomination, left)
     if list_id is not None and left is not NominationStage.IN_SIGNING:
         await _send_signal(list_id, "nomination_withdrawn", build_withdrawal(nomination, key))
 
 
-async def decline_placing(nomination: Nomination, placing: BodyAct) -> None:
+async def signal_withdrawal_if_added_late(nomination: Nomination, placing: BodyAct) -> None:
     """Tell a round, sitting or decision that listed the nomination too late to leave it off."""
-    if find_list_id(nomination, nomination.stage) != placing.source:
+    if find_containing_workflow_id(nomination, nomination.stage) != placing.source:
         withdrawal = build_withdrawal(nomination, placing.key)
         await _send_signal(placing.source, "nomination_withdrawn", withdrawal)
 

@@ -16,8 +16,8 @@ from api.pages.accounts.sign_in import complete_sign_in, is_cross_site_form
 from api.pages.base.act_forms import (
     FormOptions,
     FormOptionsByRequest,
-    build_form,
-    build_forms,
+    build_act_form,
+    build_fillable_act_forms,
     parse_act_request,
     submit_act_form,
 )
@@ -116,7 +116,7 @@ def show_staff_list(ctx: SignedIn) -> Response:
         people=[one for one in matching if matches_search_query(f"{one.person.name} {one.person.login}", q)],
         counts={name: sum(map(meant, rows)) for name, meant in STAFF_FILTERS.items()},
         q=q,
-        forms=[build_form(ctx, AdmitPerson, _build_office_choices(ctx))] if may_add else [],
+        forms=[build_act_form(ctx, AdmitPerson, _build_office_choices(ctx))] if may_add else [],
         links={one: build_invitation_link_view(ctx, link) for one, link in links.items()},
     )
 
@@ -134,7 +134,10 @@ def _build_person_row(person: Person, at: datetime) -> PersonRow:
 
 
 def _build_office_choices(ctx: PageContext) -> FormOptions:
-    given = [(str(one), ctx.format_office(one)) for one in ctx.name_lookup.list_offices(ctx.get_staffed_province_id())]
+    given = [
+        (str(one), ctx.format_office(one))
+        for one in ctx.name_lookup.list_assignable_roles(ctx.get_staffed_province_id())
+    ]
     return FormOptions({"office": given}, hidden=["replaces"])
 
 
@@ -175,7 +178,7 @@ def show_person(account_id: str, ctx: SignedIn) -> Response:
     person, acts = _get_person_and_allowed_acts(ctx, account_id)
     held = person.list_unexpired_appointments(ctx.now)
     given = dict.fromkeys(Office(one.role, one.scope_id) for one in held)
-    waiting = _describe_personal_tasks(ctx, person)
+    waiting = _summarise_pending_tasks(ctx, person)
     offers: FormOptionsByRequest = {
         Appoint: _build_office_choices(ctx),
         Relieve: FormOptions({"office": [(str(one), ctx.format_office(one)) for one in given]}, lead=waiting),
@@ -194,7 +197,7 @@ def show_person(account_id: str, ctx: SignedIn) -> Response:
         link=link and build_invitation_link_view(ctx, link),
         is_own=person.id == ctx.actor.account_id,
         leaves=leaves,
-        forms=build_forms(ctx, [one for one in REQUESTS if one.act in acts], offers),
+        forms=build_fillable_act_forms(ctx, [one for one in REQUESTS if one.act in acts], offers),
         entries=ctx.container.records.list_chain_entries(person.chain),
     )
 
@@ -208,7 +211,7 @@ def _get_person_and_allowed_acts(ctx: PageContext, account_id: str) -> tuple[Per
     return person, () if person.id == ctx.actor.account_id else acts
 
 
-def _describe_personal_tasks(ctx: PageContext, person: Person) -> tuple[str, ...]:
+def _summarise_pending_tasks(ctx: PageContext, person: Person) -> tuple[str, ...]:
     own = ctx.container.records.list_user_tasks(Actor(person.id, person.name), ctx.now)
     acts = Counter(task.act for task in own)
     summary = ", ".join(f"{ctx.get_label('act', act)} ({count})" for act, count in acts.items())
@@ -243,7 +246,7 @@ def show_departure_page(account_id: str, ctx: SignedIn) -> Response:
         tasks[appointment][task.act] += 1
     return ctx.render_page(
         "people/leaving.html",
-        waiting=_describe_personal_tasks(ctx, person),
+        waiting=_summarise_pending_tasks(ctx, person),
         person=person,
         held=[(Office(one.role, one.scope_id), tasks[one]) for one in held],
         colleagues=_list_substitutes(ctx, person),
@@ -261,7 +264,7 @@ async def submit_account_act(account_id: str, name: str, ctx: SignedIn) -> Respo
     async def submit_appointment(form: Form) -> AnyReceipt:
         request = parse_act_request(form, Appoint, ctx.actor)
         request = await _confirm_holder_replacement(ctx, form, request, account_id)
-        return await ctx.container.acts.do(account_id, form.idempotency_key, request)
+        return await ctx.container.acts.perform_act(account_id, form.idempotency_key, request)
 
     return await handle_submitted_form(ctx, submit_appointment, redirect_to=build_case_url(case), render_form=again)
 
@@ -288,7 +291,7 @@ def show_own_account(ctx: SignedIn) -> Response:
         ),
         tokens=credentials.list_tokens(account_id),
         away=person.list_unexpired_substitutes(ctx.now),
-        forms=build_forms(ctx, [EnterAbsence, *own], offers) if _can_delegate_office(person, ctx) else [],
+        forms=build_fillable_act_forms(ctx, [EnterAbsence, *own], offers) if _can_delegate_office(person, ctx) else [],
         keys=ctx.container.database.passkeys.list_passkeys(account_id),
         wish=ctx.container.database.letters.find_preferences(account_id),
         letter=next(iter(ctx.container.database.letters.list_sent_emails(account_id)), None),

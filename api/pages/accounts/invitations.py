@@ -65,7 +65,7 @@ async def renew_expired_invitations(ctx: PasskeyConfirmed, form: Form) -> AnyRec
     every = await run_in_threadpool(_list_pending_invitations, ctx)
     for one in (one for one in every if not one.is_unexpired(ctx)):
         key = f"{form.idempotency_key}.{one.person.id}"
-        receipt = await ctx.container.acts.do(one.person.id, key, RenewAccess(ctx.actor, why))
+        receipt = await ctx.container.acts.perform_act(one.person.id, key, RenewAccess(ctx.actor, why))
     return receipt
 
 

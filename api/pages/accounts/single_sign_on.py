@@ -60,7 +60,7 @@ async def redirect_to_sso_provider(
 
 
 @router.get("/back/{provider_id}")
-async def handle_sso_callback(provider_id: str, ctx: AnyContext) -> Response:
+async def finish_sso_sign_in(provider_id: str, ctx: AnyContext) -> Response:
     from api.web.auth import openid
 
     provider, name = (
@@ -123,9 +123,9 @@ async def _sync_offices_from_claims(
         key = f"{provider.id}:{uuid4().hex}"
         if office in claimed - held:
             request = Appoint(SYSTEM_ACTOR, office, ctx.today, remark=provider.name)
-            await ctx.container.acts.do(account.id, key, request)
+            await ctx.container.acts.perform_act(account.id, key, request)
         elif office in held - claimed - withheld:
-            await ctx.container.acts.do(account.id, key, Relieve(SYSTEM_ACTOR, office, provider.name))
+            await ctx.container.acts.perform_act(account.id, key, Relieve(SYSTEM_ACTOR, office, provider.name))
 
 
 async def _render_sign_in_error(ctx: PageContext, message_key: str, provider: OpenIdProvider) -> Response:

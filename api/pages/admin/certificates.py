@@ -32,7 +32,9 @@ def list_certificates(ctx: SignedIn) -> Response:
         "province/certificates.html",
         certificates=sorted(bound, key=lambda one: (one.unbound_at is not None, one.bound_at)),
         holders=holders,
-        without=[name for holder, name in holders.items() if not _has_long_valid_certificate(ctx, holder, bound)],
+        without=[
+            name for holder, name in holders.items() if not _has_certificate_not_expiring_soon(ctx, holder, bound)
+        ],
         untrusted={
             one.certificate.fingerprint: ctx.format_refusal_message(problem.code, problem.facts)
             for one in bound
@@ -57,7 +59,7 @@ def list_certificate_holders(ctx: PageContext, province_id: str) -> dict[str, st
     return {account.id: account.name for account, _ in signers} | seal
 
 
-def _has_long_valid_certificate(ctx: PageContext, holder: str, bound: Sequence[BoundCertificate]) -> bool:
+def _has_certificate_not_expiring_soon(ctx: PageContext, holder: str, bound: Sequence[BoundCertificate]) -> bool:
     until = ctx.now + EXPIRY_WARNING_PERIOD
     return any(one.holder == holder and one.is_bound_at(ctx.now) and one.certificate.valid_to > until for one in bound)
 

@@ -19,8 +19,8 @@ from api.pages.base.act_forms import (
     FormOptions,
     FormOptionsByRequest,
     allow_uploads_for,
-    build_form,
-    build_forms,
+    build_act_form,
+    build_fillable_act_forms,
     parse_act_request,
     submit_act_form,
 )
@@ -30,7 +30,12 @@ from api.pages.base.forms import AnyReceipt, Form, RedisplayedForm, Review, pars
 from api.pages.base.reviews import require_review_confirmed
 from api.schemas.fields import Year
 from api.services.papers.previews import PdfPreview, build_inline_preview
-from api.services.papers.samples import get_word_template, render_office_samples, render_sample_docx, render_sample_pdf
+from api.services.papers.samples import (
+    get_word_template,
+    render_letterhead_samples,
+    render_sample_docx,
+    render_sample_pdf,
+)
 from api.services.queries.retention import (
     format_dossier_title,
     get_dossier_end_date,
@@ -39,7 +44,7 @@ from api.services.queries.retention import (
     list_missing_papers,
 )
 from api.web.archive_package import stream_archive_package
-from api.web.files import send_paper
+from api.web.files import build_paper_or_page_response
 from api.web.routing import create_page_router
 from suyton.adapters.rules.retention import load_retention_periods
 from suyton.domain.decision.signing_mode import SigningMode
@@ -121,7 +126,7 @@ def list_paper_templates(province_id: str, ctx: SignedIn) -> Response:
         sampled=KINDS_WITH_SAMPLES,
         kinds=[one for one in DocumentKind if one not in KINDS_WITH_SAMPLES],
         is_own=sources.renderer.has_custom_template,
-        forms=build_forms(ctx, [one for one in offered if one.act in acts], offers),
+        forms=build_fillable_act_forms(ctx, [one for one in offered if one.act in acts], offers),
     )
 
 
@@ -140,7 +145,7 @@ def list_number_series(province_id: str, ctx: SignedIn) -> Response:
         province_id,
         PaperSettingsTab.NUMBERS,
         numbers=given,
-        forms=build_forms(ctx, [ContinueNumbers, ShareRegister], offers) if may else [],
+        forms=build_fillable_act_forms(ctx, [ContinueNumbers, ShareRegister], offers) if may else [],
     )
 
 
@@ -186,7 +191,7 @@ def show_archive_handover(province_id: str, ctx: SignedIn) -> Response:
         since=get_dossier_start_date,
         until=get_dossier_end_date,
         lacks=partial(list_missing_papers, rulebooks=container.rulebooks),
-        forms=[build_form(ctx, HandOver, offer)] if may else [],
+        forms=[build_act_form(ctx, HandOver, offer)] if may else [],
     )
 
 
@@ -200,19 +205,19 @@ def download_archive_package(province_id: str, year: Year, ctx: SignedIn) -> Res
 def show_sample_paper(province_id: str, kind: DocumentKind, ctx: SignedIn, page: int = 0) -> Response:
     check_province_staff(ctx, province_id)
     paper = render_sample_pdf(ctx.container.papers, province_id, kind, ctx.now)
-    return send_paper(paper, page)
+    return build_paper_or_page_response(paper, page)
 
 
 @router.get("/{province_id}/drafts/{draft}")
 def download_sample_draft(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
-    return send_paper(render_sample_docx(ctx.container.papers, province_id, draft, ctx.now))
+    return build_paper_or_page_response(render_sample_docx(ctx.container.papers, province_id, draft, ctx.now))
 
 
 @router.get("/{province_id}/drafts/{draft}/template")
 def download_province_template(province_id: str, draft: DraftPaper, ctx: SignedIn) -> Response:
     check_province_staff(ctx, province_id)
-    return send_paper(get_word_template(ctx.container.papers, draft, province_id))
+    return build_paper_or_page_response(get_word_template(ctx.container.papers, draft, province_id))
 
 
 @router.post("/{province_id}/{part}/acts/{name}")
@@ -257,14 +262,14 @@ def _read_letterhead_form(ctx: PageContext, province_id: str, form: Form) -> Ent
 async def _submit_letterhead_changes(ctx: PageContext, province_id: str, form: Form) -> AnyReceipt:
     request = await run_in_threadpool(_read_letterhead_form, ctx, province_id, form)
     await require_review_confirmed(ctx, form, partial(_review_letterhead_changes, ctx, province_id, request))
-    return await ctx.container.acts.do(province_id, form.idempotency_key, request)
+    return await ctx.container.acts.perform_act(province_id, form.idempotency_key, request)
 
 
 def _review_letterhead_changes(ctx: PageContext, province_id: str, request: EnterOffice) -> Review:
     """Build the review of the changed fields; raise if papers could not be rendered with them."""
     sources = ctx.container.papers
     check_province_staff(ctx, province_id)
-    render_office_samples(sources, province_id, request, ctx.now)
+    render_letterhead_samples(sources, province_id, request, ctx.now)
     after = sources.office_of.get_default_office(province_id).apply_province_overrides(request)
     proposed = replace(after.overridable_details, left_out=request.left_out, bases=request.bases)
     before = _get_current_letterhead(ctx, province_id)
@@ -282,7 +287,7 @@ def _render_letterhead_previews(
     if refusal.review is None or not refusal.review.said:
         return {}
     request = _read_letterhead_form(ctx, province_id, refusal.form)
-    pdfs = render_office_samples(ctx.container.papers, province_id, request, ctx.now)
+    pdfs = render_letterhead_samples(ctx.container.papers, province_id, request, ctx.now)
     return {kind: build_inline_preview(pdf) for kind, pdf in pdfs.items()}
 
 

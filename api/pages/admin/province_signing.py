@@ -13,8 +13,8 @@ from api.pages.base.act_forms import (
     FormOptions,
     FormOptionsByRequest,
     allow_uploads_for,
-    build_form,
-    build_forms,
+    build_act_form,
+    build_fillable_act_forms,
     parse_act_request,
     submit_act_form,
 )
@@ -22,7 +22,7 @@ from api.pages.base.context import SignedIn
 from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.forms import AnyReceipt, Form
 from api.services.papers.samples import render_print_alignment_page
-from api.web.files import send_paper
+from api.web.files import build_paper_or_page_response
 from api.web.routing import create_page_router
 from suyton.domain.request import get_request_name
 from suyton.domain.units.document_settings import PrintShift, signature_picture_path
@@ -73,7 +73,7 @@ def list_certificate_authorities(province_id: str, ctx: SignedIn) -> Response:
         is_fetching=own.fetches_revocations,
         sources=ctx.container.database.revocations.list_sources() if FetchRevocations.act in acts else (),
         enters=EnterAuthority.act in acts,
-        forms=build_forms(ctx, offered, offers),
+        forms=build_fillable_act_forms(ctx, offered, offers),
     )
 
 
@@ -120,7 +120,7 @@ def show_print_offsets(province_id: str, ctx: SignedIn) -> Response:
         award_id=award_id,
         shifts=office.shifts,
         standard=PrintShift(),
-        forms=[build_form(ctx, ShiftPrint, offer)]
+        forms=[build_act_form(ctx, ShiftPrint, offer)]
         if ShiftPrint.act in list_allowed_province_acts(ctx, province_id)
         else [],
     )
@@ -130,7 +130,7 @@ def show_print_offsets(province_id: str, ctx: SignedIn) -> Response:
 def show_print_test_page(province_id: str, award_id: str, ctx: SignedIn, page: int = 0) -> Response:
     check_province_staff(ctx, province_id)
     paper = render_print_alignment_page(ctx.container.papers, province_id, award_id, ctx.now)
-    return send_paper(paper, page)
+    return build_paper_or_page_response(paper, page)
 
 
 @router.post("/{province_id}/print/acts/{name}")
@@ -143,7 +143,7 @@ async def submit_print_offsets(province_id: str, name: str, ctx: SignedIn) -> Re
         nonlocal return_url
         request = parse_act_request(form, ShiftPrint, ctx.actor)
         return_url += f"?award_id={quote(request.award_id)}"
-        return await ctx.container.acts.do(province_id, form.idempotency_key, request)
+        return await ctx.container.acts.perform_act(province_id, form.idempotency_key, request)
 
     again = partial(show_print_offsets, province_id, ctx)
     return await handle_submitted_form(ctx, save_print_offsets, redirect_to=lambda _: return_url, render_form=again)

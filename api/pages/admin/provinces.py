@@ -11,7 +11,13 @@ from urllib.parse import quote
 from starlette.responses import Response
 
 from api.pages.admin.certificates import list_certificate_holders
-from api.pages.base.act_forms import FormOptions, build_form, build_forms, parse_act_request, submit_act_form
+from api.pages.base.act_forms import (
+    FormOptions,
+    build_act_form,
+    build_fillable_act_forms,
+    parse_act_request,
+    submit_act_form,
+)
 from api.pages.base.case_page import Tab
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import form_route
@@ -53,7 +59,7 @@ SIGNED, ISSUED = "signer:decision:signed", "clerk:decision:issued"
 
 
 def render_new_province_form(ctx: PageContext) -> Response:
-    return ctx.render_page("province/begin.html", form=build_form(ctx, FoundProvince))
+    return ctx.render_page("province/begin.html", form=build_act_form(ctx, FoundProvince))
 
 
 @router.post("/acts/found_province")
@@ -152,7 +158,7 @@ def _has_certificate_been_used(ctx: PageContext, bound: BoundCertificate) -> boo
 
 def _build_authorities_setup_item(ctx: PageContext, province: Province) -> SetupChecklistItem:
     trusted = ctx.container.health.list_trusted_authorities()
-    lapsing = ", ".join(dict.fromkeys(one.name for one in trusted if one.needs_attention_at(ctx.now)))
+    lapsing = ", ".join(dict.fromkeys(one.name for one in trusted if one.has_missing_or_expiring_data(ctx.now)))
     text = ctx.say("page.set_up.authorities", count=len(trusted))
     if lapsing:
         text = ctx.say("page.set_up.lapsing", names=lapsing)
@@ -231,7 +237,8 @@ def _build_staffing_setup_item(
             if one.is_live(ctx.now):
                 names[one.role, one.scope_id].append(person.name)
     held = {
-        role: [name for scope in province.central_scope_ids for name in names[role, scope]] for role in REQUIRED_ROLES
+        role: [name for scope in province.province_level_scope_ids for name in names[role, scope]]
+        for role in REQUIRED_ROLES
     }
     unstaffed = [ctx.name_lookup.get_unit_name(one) for one in units if not names[Role.UNIT_OFFICER, one]]
     text = ctx.say("page.set_up.alone", names=_format_short_unit_list(ctx, unstaffed)) if unstaffed else ""
@@ -301,7 +308,7 @@ def show_province(province_id: str, ctx: SignedIn) -> Response:
         province_id,
         "council",
         council=council,
-        forms=build_forms(ctx, offered, {SeatCouncil: offer, DemandKeys: keys}),
+        forms=build_fillable_act_forms(ctx, offered, {SeatCouncil: offer, DemandKeys: keys}),
         entries=ctx.container.records.list_chain_entries(f"province:{province_id}"),
     )
 

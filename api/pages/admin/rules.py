@@ -9,7 +9,7 @@ from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.act_forms import FormOptions, build_form, get_request_class_or_404, parse_act_request
+from api.pages.base.act_forms import FormOptions, build_act_form, get_request_class_or_404, parse_act_request
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form
 from api.pages.base.formatting import Options
@@ -64,7 +64,7 @@ def list_rule_packs(ctx: SignedIn) -> Response:
         by_file=[one for one in _get_current_edition(ctx).provisions if one.origin is Origin.FILE],
         days=own.days,
         changes=[one.entry for one in entries if one.entry.facts.get("edition")][-RECENT_CHANGES_SHOWN:],
-        day_form=build_form(ctx, SetDay, FormOptions(is_grave=True)) if _may_set_rules(ctx) else None,
+        day_form=build_act_form(ctx, SetDay, FormOptions(is_grave=True)) if _may_set_rules(ctx) else None,
     )
 
 
@@ -151,7 +151,7 @@ def show_rule_form(rule: str, ctx: SignedIn, award_id: str = "") -> Response:
         held=list(_group_awards_by_rule_value(by_award)),
         options=_list_rule_value_options(ctx, settable_rule, award_id, today),
         chosen=chosen,
-        form=build_form(ctx, SetRule),
+        form=build_act_form(ctx, SetRule),
     )
 
 
@@ -208,7 +208,7 @@ async def submit_rule_change(name: str, ctx: SignedIn) -> Response:
     async def review_and_record_change(form: Form) -> AnyReceipt:
         request = parse_act_request(form, kind, ctx.actor)
         await require_review_confirmed(ctx, form, partial(build_change_review, request))
-        return await ctx.container.acts.do(province_id, form.idempotency_key, request)
+        return await ctx.container.acts.perform_act(province_id, form.idempotency_key, request)
 
     def render_review_or_form() -> Response:
         if ctx.refusal and (review := ctx.refusal.review) and review.said:

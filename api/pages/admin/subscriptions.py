@@ -5,7 +5,7 @@ from functools import partial
 from fastapi import HTTPException
 from starlette.responses import Response
 
-from api.pages.base.act_forms import build_form, build_forms, parse_act_request, submit_act_form
+from api.pages.base.act_forms import build_act_form, build_fillable_act_forms, parse_act_request, submit_act_form
 from api.pages.base.context import SignedIn
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form
@@ -26,7 +26,7 @@ def list_subscriptions(ctx: SignedIn) -> Response:
     return ctx.render_page(
         "subscription/list.html",
         subscriptions=ctx.container.database.subscriptions.list_for_provinces(province_ids),
-        forms=[build_form(ctx, Subscribe)],
+        forms=[build_act_form(ctx, Subscribe)],
     )
 
 
@@ -52,7 +52,7 @@ def show_subscription(subscription_id: str, ctx: SignedIn) -> Response:
         secrets=() if ctx.actor.is_unproved else list_hmac_secrets(receiver, cipher, ctx.now),
         unsent=ctx.container.database.subscriptions.list_undelivered_events(found.id, case, tag, cursor),
         entries=ctx.container.records.list_chain_entries(found.chain),
-        forms=build_forms(ctx, [one for one in REQUESTS if one.act in acts], {}),
+        forms=build_fillable_act_forms(ctx, [one for one in REQUESTS if one.act in acts], {}),
     )
 
 

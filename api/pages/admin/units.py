@@ -34,7 +34,7 @@ from suyton.domain.units.changes import (
 )
 from suyton.domain.units.kinds import guess_unit_kind
 from suyton.domain.units.organisation import BlocYear, UnitEnding, UnitHistory, UnitName
-from workflows.base.ids import update_id
+from workflows.base.ids import build_update_id
 
 assignments_router = create_page_router("/assignments")
 
@@ -43,7 +43,7 @@ assignments_router = create_page_router("/assignments")
 def list_signing_assignments(ctx: SignedIn) -> Response:
     accounts = ctx.container.database.accounts
     chairing = ctx.actor.scopes(Role.CHAIRMAN, ctx.now)
-    entering = _list_paper_entry_provinces(ctx)
+    entering = _list_provinces_to_record_signers(ctx)
     assignments = [
         one for province in ctx.name_lookup.provinces_by_id for one in accounts.list_signing_assignments(province)
     ]
@@ -64,7 +64,7 @@ def list_signing_assignments(ctx: SignedIn) -> Response:
     )
 
 
-def _list_paper_entry_provinces(ctx: PageContext) -> tuple[str, ...]:
+def _list_provinces_to_record_signers(ctx: PageContext) -> tuple[str, ...]:
     """List the provinces where the user may record a signing assignment made on paper."""
     entering = assigning.PROCEDURE, assigning.AssignmentAct.ENTER, assigning.AssignmentStage.NEW
     return tuple(one.id for one in ctx.list_provinces_allowing_act(*entering))
@@ -113,7 +113,7 @@ async def assign_signer(ctx: SignedIn, form: Form) -> AnyReceipt:
 @assignments_router.post("/{assignment_id}/revocation")
 @form_route(list_signing_assignments, "/assignments")
 def revoke_signing_assignment(assignment_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    act = Act(update_id(ctx.actor.account_id, form.idempotency_key), ctx.actor, ctx.now, form.get_text("reason"))
+    act = Act(build_update_id(ctx.actor.account_id, form.idempotency_key), ctx.actor, ctx.now, form.get_text("reason"))
     from_start = bool(form.get_text("from_start"))
     return ctx.container.database.accounts.revoke_assignment(assignment_id, act, from_start=from_start)
 
@@ -251,11 +251,11 @@ async def merge_or_dissolve_unit(unit_id: str, ctx: SignedIn, form: Form) -> Any
     ending = UnitEnding(
         form.parse_date("effective_on"), form.get_text("decision_number"), form.get_text("successor_id")
     )
-    await require_review_confirmed(ctx, form, lambda: _build_unit_ending_review(ctx, unit_id, ending))
-    return await ctx.container.acts.units.end_unit(ctx.actor, form.idempotency_key, unit_id, ending)
+    await require_review_confirmed(ctx, form, lambda: _build_merge_or_dissolve_review(ctx, unit_id, ending))
+    return await ctx.container.acts.units.merge_or_dissolve_unit(ctx.actor, form.idempotency_key, unit_id, ending)
 
 
-def _build_unit_ending_review(ctx: PageContext, unit_id: str, ending: UnitEnding) -> Review:
+def _build_merge_or_dissolve_review(ctx: PageContext, unit_id: str, ending: UnitEnding) -> Review:
     rows = [(ctx.say("page.unit"), ctx.name_lookup.get_unit_name(unit_id))]
     if ending.successor_id:
         successor = ctx.name_lookup.get_unit_name(ending.successor_id)

@@ -17,7 +17,7 @@ from fastapi import HTTPException
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import Response
 
-from api.pages.base.concurrent_changes import skip_timer_entries
+from api.pages.base.concurrent_changes import advance_past_automatic_entries
 from api.pages.base.context import PageContext
 from api.pages.base.form_handling import ShowPage, handle_submitted_form, store_uploaded_files
 from api.pages.base.formatting import Options
@@ -144,21 +144,23 @@ def build_unit_choice(units: Options, field: str, **options: Options) -> FormOpt
     return FormOptions({**options, field: units})
 
 
-def build_form(ctx: PageContext, request_class: type[Request[Any]], offer: FormOptions = NO_FORM_OPTIONS) -> ActForm:
+def build_act_form(
+    ctx: PageContext, request_class: type[Request[Any]], options: FormOptions = NO_FORM_OPTIONS
+) -> ActForm:
     optional = {one.name for one in fields(request_class) if one.default is not MISSING}
     form_fields = [
-        _build_field(ctx, name, hint, offer, is_required=name not in optional)
+        _build_field(ctx, name, hint, options, is_required=name not in optional)
         for name, hint in map_input_field_types(request_class).items()
         if map_field_kinds(request_class).get(name) not in {"files", "file"}
     ]
     # Free-text fields come last, because they comment on the choices.
     form_fields.sort(key=lambda one: one.control in _FREE_TEXT_CONTROLS)
-    lead = (*_describe_undo(ctx, request_class), *offer.lead)
-    extra = offer.papers, lead, offer.is_grave, offer.reveals, offer.outlook
+    lead = (*_describe_act_to_be_undone(ctx, request_class), *options.lead)
+    extra = options.papers, lead, options.is_grave, options.reveals, options.outlook
     return ActForm(get_request_name(request_class), tuple(form_fields), *extra, _find_next_case_url(ctx, request_class))
 
 
-def _describe_undo(ctx: PageContext, request_class: type[Request[Any]]) -> list[str]:
+def _describe_act_to_be_undone(ctx: PageContext, request_class: type[Request[Any]]) -> list[str]:
     if request_class.act not in STATE_RESTORING_ACTS or not ctx.case_chain:
         return []
     last = ctx.container.database.watching.find_entries_by_sequence({(ctx.case_chain, ctx.seen_revision)}).values()
@@ -177,11 +179,11 @@ def _find_next_case_url(ctx: PageContext, request_class: type[Request[Any]]) -> 
     return queue.after if queue else ""
 
 
-def build_forms(
-    ctx: PageContext, requests: Iterable[type[Request[Any]]], offers: FormOptionsByRequest
+def build_fillable_act_forms(
+    ctx: PageContext, requests: Iterable[type[Request[Any]]], options_by_request: FormOptionsByRequest
 ) -> list[ActForm]:
     """Build a form for each request class, leaving out forms that have nothing to choose from."""
-    forms = (build_form(ctx, one, offers.get(one, NO_FORM_OPTIONS)) for one in requests)
+    forms = (build_act_form(ctx, one, options_by_request.get(one, NO_FORM_OPTIONS)) for one in requests)
     return [form for form in forms if form.can_be_filled_in]
 
 
@@ -309,7 +311,7 @@ async def submit_acts_in_order(
         try:
             done_as = f"{key}:{nth}" if nth else key
             guarded = replace(request, expected_revision=None if receipts else expected)
-            receipts.append(await ctx.container.acts.do(case_id, done_as, guarded))
+            receipts.append(await ctx.container.acts.perform_act(case_id, done_as, guarded))
         except AlreadyConsulted:
             if nth == len(requests) - 1 and not receipts:
                 raise
@@ -320,7 +322,9 @@ def find_expected_revision(ctx: PageContext, chain: str, seen_revision: int | No
     """Return the revision that the case has if no person changed it since it was seen."""
     if seen_revision is None:
         return None
-    return skip_timer_entries(seen_revision, ctx.container.database.watching.list_entries_after(chain, seen_revision))
+    return advance_past_automatic_entries(
+        seen_revision, ctx.container.database.watching.list_entries_after(chain, seen_revision)
+    )
 
 
 def _describe_act_effects(ctx: PageContext, case: str, request: Request[Any]) -> ActEffects:
@@ -433,7 +437,7 @@ def parse_successors(form: Form, _: str = "") -> tuple[Successor, ...]:
     return tuple(Successor(office, account_id) for office, account_id in chosen.items() if account_id)
 
 
-def parse_exemplar_gains(form: Form, name: str) -> tuple[Gain, ...]:
+def parse_before_and_after_figures(form: Form, name: str) -> tuple[Gain, ...]:
     return tuple(
         Gain(
             form.require_text(f"{row}.what"),
@@ -477,7 +481,7 @@ _FIELD_PARSERS: dict[Any, Callable[[Form, str], Any]] = {
     Decimal: Form.parse_score_field,
     Figure: Form.parse_measurement,
     int: Form.parse_whole_number,
-    tuple[Gain, ...]: parse_exemplar_gains,
+    tuple[Gain, ...]: parse_before_and_after_figures,
     tuple[MethodStep, ...]: parse_method_steps,
     tuple[MovementHonour, ...]: parse_movement_honours,
     tuple[Guest, ...]: parse_guests,

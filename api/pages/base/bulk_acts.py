@@ -13,7 +13,7 @@ from starlette.responses import RedirectResponse, Response
 from api.pages.base.act_forms import (
     FileField,
     FormOptions,
-    build_form,
+    build_act_form,
     find_expected_revision,
     list_agency_options,
     list_recent_reasons,
@@ -39,7 +39,7 @@ from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import PROCEDURE
 from suyton.domain.record.record import Answer
 from suyton.domain.request import Request
-from workflows.base.ids import update_id
+from workflows.base.ids import build_update_id
 
 router = create_page_router("/many")
 
@@ -78,7 +78,7 @@ def show_bulk_act_review(
     """Review the ticked cases, plus those awaiting the act in unit `waiting_in` or done in bulk act `of`."""
     ids = ctx.query_params.getlist("nomination_id")
     if waiting_in:
-        ids += _list_awaiting_nominations(ctx, act, waiting_in)
+        ids += _list_nomination_ids_awaiting_act(ctx, act, waiting_in)
     if of:
         ids += ctx.container.database.personal.get_bulk_act(ctx.actor.account_id, of).done_case_ids
     if not ids or act not in {*REQUESTS, *ACTS_WITH_OWN_PAGE}:
@@ -90,7 +90,7 @@ def show_bulk_act_review(
     return _render_bulk_review(ctx, act, ids, to_safe_local_path(back), of)
 
 
-def _list_awaiting_nominations(ctx: PageContext, act: str, scope_id: str) -> list[str]:
+def _list_nomination_ids_awaiting_act(ctx: PageContext, act: str, scope_id: str) -> list[str]:
     found = (one for one in ctx.user_tasks if (one.act, one.scope_id) == (act, scope_id))
     return [one.subject.removeprefix("nomination:") for one in found]
 
@@ -132,7 +132,7 @@ def _render_bulk_review(ctx: PageContext, act: str, ids: list[str], back: str, u
     return ctx.render_page(
         "nomination/many.html",
         act=act,
-        asked=build_form(
+        asked=build_act_form(
             ctx, REQUESTS[act], _build_bulk_form_options(ctx, act, answers, requires_remark=bool(unclear))
         ),
         fit=fit,
@@ -148,7 +148,7 @@ def _render_bulk_review(ctx: PageContext, act: str, ids: list[str], back: str, u
 def _find_cases_acted_on_since(ctx: PageContext, cases: Sequence[Nomination], bulk_act_id: str) -> dict[str, str]:
     """Map each case whose last act is not from this bulk act to a refusal message."""
     last = ctx.container.database.watching.find_entries_by_sequence({(one.chain, one.revision) for one in cases})
-    of_batch = update_id(ctx.actor.account_id, f"{bulk_act_id}:")
+    of_batch = build_update_id(ctx.actor.account_id, f"{bulk_act_id}:")
     return {
         one.id: ctx.format_domain_error(ActedOnSince())
         for one in cases
@@ -217,7 +217,7 @@ def _dry_run_act(ctx: PageContext, act: str, case: Nomination) -> ChosenCase:
     return ChosenCase(case, open=len(left))
 
 
-def _check_no_remark_needed(ctx: PageContext, ids: tuple[str, ...]) -> None:
+def _raise_if_appraisal_needs_remark(ctx: PageContext, ids: tuple[str, ...]) -> None:
     """Raise `FormError` if any of the cases can pass appraisal only with a remark."""
     found = ctx.container.records.find_nominations_by_id(ids).values()
     if any(_dry_run_act(ctx, of_nomination.PassAppraisal.act, one).open for one in found):
@@ -260,7 +260,7 @@ async def start_bulk_act(ctx: SignedIn, form: Form) -> BulkAct:
     papers = await store_uploaded_files(ctx, form)
     request = parse_act_request(form, REQUESTS[form.act_name], ctx.actor, papers)
     if isinstance(request, of_nomination.PassAppraisal) and not request.remark:
-        await run_in_threadpool(_check_no_remark_needed, ctx, ids)
+        await run_in_threadpool(_raise_if_appraisal_needs_remark, ctx, ids)
     requests = split_request_by_agency(form, request)
     seen_at = {one: _read_seen_revision(form, one) for one in ids}
     await ctx.container.many_acts.start_bulk_act(

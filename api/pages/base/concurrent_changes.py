@@ -25,7 +25,7 @@ def find_last_stage_change(entries: Iterable[Entry]) -> Entry | None:
     return moving[-1] if moving else None
 
 
-def skip_timer_entries(seen_revision: int, entries: Iterable[Entry]) -> int:
+def advance_past_automatic_entries(seen_revision: int, entries: Iterable[Entry]) -> int:
     """Advance the revision past the automatic entries right after it: they change no stage or user's decision."""
     for entry in entries:
         if entry.role != Role.PROCESS or entry.stage_from != entry.stage_to:

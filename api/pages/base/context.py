@@ -125,7 +125,7 @@ class PageContext(PageFormatter):
         return self.today.year
 
     @cached_property
-    def importer(self) -> ImportContext:
+    def import_context(self) -> ImportContext:
         """The context in which the user imports a list."""
         return self.container.build_import_context(self.actor, self.now, self.language)
 
@@ -484,7 +484,7 @@ def require_passkey_confirmation(ctx: SignedIn) -> PageContext:
 PasskeyConfirmed = Annotated[PageContext, Depends(require_passkey_confirmation)]
 
 
-def apply_past_day_param(ctx: SignedIn, on: str = "") -> PageContext:
+def set_viewed_past_day(ctx: SignedIn, on: str = "") -> PageContext:
     ctx.on = parse_past_day(on, ctx.now)
     if ctx.on:
         # Show units under the names that they had on that day.
@@ -492,4 +492,4 @@ def apply_past_day_param(ctx: SignedIn, on: str = "") -> PageContext:
     return ctx
 
 
-SignedInAsOfDay = Annotated[PageContext, Depends(apply_past_day_param)]
+SignedInAsOfDay = Annotated[PageContext, Depends(set_viewed_past_day)]

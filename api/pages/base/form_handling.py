@@ -33,7 +33,7 @@ from suyton.adapters.persistence.form_drafts import FormDraft
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentReference, is_scan_paper_kind
 from suyton.domain.errors import DomainError, DossierIncomplete, KeyNeeded
-from workflows.base.ids import update_id
+from workflows.base.ids import build_update_id
 
 ResultT = TypeVar("ResultT")
 
@@ -181,7 +181,7 @@ def _find_concurrent_change(ctx: PageContext, form: Form) -> Entry | None:
     if not ctx.case_chain or seen is None:
         return None
     entries = ctx.container.database.watching.list_entries_after(ctx.case_chain, seen)
-    if update_id(ctx.actor.account_id, form.get_text("key")) in {one.key for one in entries}:
+    if build_update_id(ctx.actor.account_id, form.get_text("key")) in {one.key for one in entries}:
         return None
     return find_conflicting_entry(form.act_name, entries, ctx.actor, ctx.now)
 

@@ -123,7 +123,7 @@ class PageFormatter:
         return DisplayNames(self.container.records, self.container.database.accounts, self.today)
 
     def say(self, key: str, /, **facts: object) -> str:
-        return self.container.wording.say(self.language, key, **facts)
+        return self.container.wording.format_message(self.language, key, **facts)
 
     def get_label(self, vocabulary: str, code: object) -> str:
         return self.container.wording.get_label(self.language, vocabulary, str(code))
@@ -176,7 +176,7 @@ class PageFormatter:
             return self.say("page.due.passed_today" if found.is_late else "page.due.today")
         return self.say("page.due.late" if found.is_late else "page.due.left", days=abs(found.days))
 
-    def format_start_day(self, at: datetime) -> str:
+    def format_day_or_today(self, at: datetime) -> str:
         found = self.describe_deadline(at)
         is_today = found.days == 0 and not self.on
         return self.say("page.due.today") if is_today else found.day
@@ -355,14 +355,14 @@ class PageFormatter:
             "office": lambda value: self.format_office(parse_office(value)),
             **dict.fromkeys(("vice_chairs", "committee"), make_list_formatter(self.resolve_id_to_name)),
             "open_questions": make_list_formatter(partial(format_needed_change, self.container.wording, self.language)),
-            "published": self._format_published_fact,
+            "published": self._format_publish_time_or_hash,
             "own_rule": self.get_rule_label,
             "own_value": make_list_formatter(self._format_rule_value),
             "checked": partial(self.get_label, "provision.source"),
             "verdict_ground": self._get_award_ground_name,
         }
 
-    def _format_published_fact(self, value: str) -> str:
+    def _format_publish_time_or_hash(self, value: str) -> str:
         """Format a decision's publication time, or the hash of a ballot's published count."""
         if value.isalnum():
             return self.say("page.history.published_count", sha256=value)

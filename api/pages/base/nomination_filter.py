@@ -12,7 +12,7 @@ from api.schemas.fields import MAX_NOMINATIONS_PER_CASE, MAX_SEARCH_LENGTH
 from api.services.queries.display_names import DisplayNames
 from suyton.adapters.persistence.nomination_queries import CaseListRow, CaseOrder, NominationFilter, Visibility
 from suyton.adapters.persistence.transactions import Page
-from suyton.adapters.rules.yearly_tables import load_yearly_tables
+from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
 from suyton.domain.authority import Actor
 from suyton.domain.calendar import HANOI, end_of_day, has_day_ended
 from suyton.domain.nomination.nomination import Nomination
@@ -90,14 +90,14 @@ class YearlyTableCell:
     def cell_code(self) -> str:
         return f"{self.year}.{self.table.code}.{self.row.number}.{self.column.number}"
 
-    def includes_movement_sort(self, sort: MovementCategory) -> bool:
-        return self.row.matches_category(sort) and self.column.matches_category(sort)
+    def includes_movement_category(self, category: MovementCategory) -> bool:
+        return self.row.matches_category(category) and self.column.matches_category(category)
 
 
 def parse_table_cell(code: str, *, of_movements: bool = False) -> YearlyTableCell | None:
     """Parse `2026.0603.05.1` (year, table, row, column) as a cell of honours or movements; None if invalid."""
     year, table, row, column = (*code.split("."), "", "", "", "")[:4]
-    found = load_yearly_tables().get(table)
+    found = load_yearly_report_layouts().get(table)
     if found is None or found.is_about_movements != of_movements or not parse_year(year):
         return None
     at_row = next((one for one in found.rows if row and one.number == row), None)

@@ -10,7 +10,7 @@ from starlette.concurrency import run_in_threadpool
 from api.pages.base.context import PageContext
 from api.pages.base.forms import ConfirmationNeeded, Form, FormError, Review
 from suyton.domain.errors import DomainError
-from workflows.base.ids import update_id
+from workflows.base.ids import build_update_id
 
 
 async def require_review_confirmed(
@@ -39,5 +39,5 @@ def _check_review_hash(ctx: PageContext, form: Form, build_review: Callable[[], 
 def is_repeated_confirmation(ctx: PageContext, form: Form) -> bool:
     account_id = ctx.actor.account_id
     return form.is_review_confirmation and ctx.container.records.has_used_idempotency_key(
-        account_id, update_id(account_id, form.idempotency_key)
+        account_id, build_update_id(account_id, form.idempotency_key)
     )

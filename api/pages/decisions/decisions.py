@@ -17,7 +17,7 @@ from api.pages.base.act_forms import (
     FormOptions,
     FormOptionsByRequest,
     allow_uploads_for,
-    build_forms,
+    build_fillable_act_forms,
     parse_case_opening_request,
     submit_act_form,
 )
@@ -44,8 +44,8 @@ from api.pages.decisions.paper_entries import (
     PAPER_ENTRY_REQUESTS,
     build_paper_entry_options_by_request,
     build_scan_preview,
-    handle_paper_entry_form,
     list_unavailable_acts,
+    record_decision_signed_on_paper,
 )
 from api.pages.decisions.recipient_labels import build_recipient_labels
 from api.pages.decisions.signing_options import SigningOptions, build_signing_options
@@ -134,7 +134,7 @@ async def draft_correction(decision_id: str, ctx: SignedIn, form: Form) -> AnyRe
     change = parse_case_opening_request(
         form, Correction, title=title, decision_id=decision_id, names=names, corrections=details
     )
-    return await _draft_change_after_review(ctx, form, change)
+    return await _review_and_draft_amendment(ctx, form, change)
 
 
 def _parse_corrections(
@@ -157,13 +157,13 @@ def _parse_corrections(
     return names, details
 
 
-async def _draft_change_after_review(ctx: PageContext, form: Form, change: Correction | Cancellation) -> AnyReceipt:
+async def _review_and_draft_amendment(ctx: PageContext, form: Form, change: Correction | Cancellation) -> AnyReceipt:
     if change.nomination_ids:
-        await require_review_confirmed(ctx, form, lambda: Review(_build_change_review(ctx, change)))
+        await require_review_confirmed(ctx, form, lambda: Review(_list_amendment_review_rows(ctx, change)))
     return await ctx.container.acts.openings.open_case(ctx.actor, form.idempotency_key, change)
 
 
-def _build_change_review(ctx: PageContext, change: Correction | Cancellation) -> list[tuple[str, str]]:
+def _list_amendment_review_rows(ctx: PageContext, change: Correction | Cancellation) -> list[tuple[str, str]]:
     decision = ctx.get_visible_decision(change.decision_id)
     concerned = [one for one in decision.standing if one.nomination_id in change.nomination_ids]
     labels = build_recipient_labels(ctx, decision)
@@ -211,7 +211,7 @@ _SIGNER_OR_CHAIRMAN_ACTS = {DecisionAct.STRIKE_RECIPIENT, DecisionAct.SEND_BACK}
 """Acts that the Chairman, as the competent authority, may do on any draft."""
 
 
-def list_drafting_provinces(ctx: PageContext) -> tuple[Province, ...]:
+def list_provinces_user_may_draft_in(ctx: PageContext) -> tuple[Province, ...]:
     found = ctx.list_provinces_allowing_act(PROCEDURE, DecisionAct.DRAFT, DecisionStage.NEW)
     return tuple(one for one in found if not one.merged_into)
 
@@ -230,7 +230,7 @@ def list_decisions(ctx: SignedInAsOfDay, cursor: str = "") -> Response:
         years=[str(ctx.paper_numbering_year - back) for back in range(YEARS_IN_FILTER)],
         awards=records.list_award_ids_with_decisions(ctx.visibility),
         stages=LISTED_STAGES if ctx.visibility.is_provincial_staff else (),
-        may_draft=bool(list_drafting_provinces(ctx)),
+        may_draft=bool(list_provinces_user_may_draft_in(ctx)),
         untold=records.count_cases_without_snapshot("decision", ctx.visibility)
         if ctx.visibility.is_provincial_staff
         else 0,
@@ -330,7 +330,7 @@ def show_draft_form(
 
     `nomination_id` preselects nominations; `sent_back` prefills from a draft that was sent back.
     """
-    provinces, chosen = list_drafting_provinces(ctx), nomination_id
+    provinces, chosen = list_provinces_user_may_draft_in(ctx), nomination_id
     before = ctx.get_visible_decision(sent_back) if sent_back else None
     if before:
         award_id, chosen = before.award_id, tuple(one.nomination_id for one in before.standing)
@@ -458,7 +458,7 @@ def _render_decision_page(ctx: PageContext, decision_id: str, part: str = "text"
         may_change=may_change,
         may_lay_again=decision.stage is DecisionStage.SENT_BACK
         and decision.kind.takes_from_lists
-        and _get_current_province(ctx, decision) in list_drafting_provinces(ctx),
+        and _get_current_province(ctx, decision) in list_provinces_user_may_draft_in(ctx),
         standing=[*build_recipient_labels(ctx, decision).items()],
         archived=ctx.visibility.can_read_whole_province(decision.province_id)
         and find_handover_status(ctx.container.database, ctx.container.rulebooks, decision),
@@ -584,7 +584,7 @@ def _build_act_forms(ctx: PageContext, decision: Decision, acts: list[DecisionAc
     if decision.paper is None:
         elsewhere.add(of_decision.HandInSigned)
     offered = [one for one in of_decision.REQUESTS if one.act in acts and one not in elsewhere]
-    return build_forms(ctx, offered, offers)
+    return build_fillable_act_forms(ctx, offered, offers)
 
 
 def _list_decision_signers(ctx: PageContext, decision: Decision) -> SignerChoices:
@@ -607,7 +607,7 @@ def _build_cancellation_title(ctx: PageContext, decision: Decision) -> str:
 
 def _can_correct_or_cancel(ctx: PageContext, decision: Decision) -> bool:
     is_grant = decision.kind is DecisionKind.GRANT and decision.stage is DecisionStage.ISSUED
-    return is_grant and _get_current_province(ctx, decision) in list_drafting_provinces(ctx)
+    return is_grant and _get_current_province(ctx, decision) in list_provinces_user_may_draft_in(ctx)
 
 
 def _get_current_province(ctx: PageContext, decision: Decision) -> Province:
@@ -620,7 +620,7 @@ def _get_current_province(ctx: PageContext, decision: Decision) -> Province:
 async def do_decision_act(decision_id: str, name: str, ctx: SignedIn) -> Response:
     redisplay = partial(show_decision, decision_id, ctx)
     if name in PAPER_ENTRY_REQUESTS:
-        return await handle_paper_entry_form(ctx, decision_id, name, redisplay)
+        return await record_decision_signed_on_paper(ctx, decision_id, name, redisplay)
     return await submit_act_form(ctx, f"decision:{decision_id}", of_decision.REQUESTS, name, redisplay)
 
 
@@ -629,7 +629,7 @@ async def do_decision_act(decision_id: str, name: str, ctx: SignedIn) -> Respons
 async def draft_cancellation(decision_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     title, ticked = read_decision_title(form), form.get_all_values("nomination_id")
     change = parse_case_opening_request(form, Cancellation, title=title, decision_id=decision_id, nomination_ids=ticked)
-    return await _draft_change_after_review(ctx, form, change)
+    return await _review_and_draft_amendment(ctx, form, change)
 
 
 @router.post("/{decision_id}/signature")

@@ -27,7 +27,7 @@ from suyton.domain.decision.requests import (
 )
 from suyton.domain.documents import DocumentReference
 from suyton.domain.request import get_request_name
-from workflows.base.ids import update_id
+from workflows.base.ids import build_update_id
 
 PAPER_ENTRY_REQUESTS: dict[str, type[IssueOnPaper | CorrectEntry]] = {
     get_request_name(kind): kind for kind in (IssueOnPaper, CorrectEntry)
@@ -117,25 +117,29 @@ class PaperEntryReview:
     """Whether the draft changed while the clerk was reading an earlier review."""
 
 
-async def handle_paper_entry_form(
+async def record_decision_signed_on_paper(
     ctx: PageContext, decision_id: str, form_name: str, redisplay: Callable[[], Response]
 ) -> Response:
     async def submit_paper_entry(form: Form) -> AnyReceipt:
         files = await store_uploaded_files(ctx, form)
         request = parse_act_request(form, PAPER_ENTRY_REQUESTS[form_name], ctx.actor, files)
         if form.asks_for_review or form.get_text("reviewed"):
-            await run_in_threadpool(_require_entry_review, ctx, form, decision_id, request)
-        return await ctx.container.acts.do(decision_id, form.idempotency_key, request)
+            await run_in_threadpool(_require_paper_entry_reviewed, ctx, form, decision_id, request)
+        return await ctx.container.acts.perform_act(decision_id, form.idempotency_key, request)
 
     return await handle_submitted_form(
         ctx, submit_paper_entry, redirect_to=build_case_url(f"decision:{decision_id}"), render_form=redisplay
     )
 
 
-def _require_entry_review(ctx: PageContext, form: Form, decision_id: str, request: IssueOnPaper | CorrectEntry) -> None:
+def _require_paper_entry_reviewed(
+    ctx: PageContext, form: Form, decision_id: str, request: IssueOnPaper | CorrectEntry
+) -> None:
     """Raise ConfirmationNeeded unless the clerk has reviewed exactly what would be recorded."""
     before = ctx.get_visible_decision(decision_id)
-    if ctx.container.records.find_act_receipt(before.chain, update_id(ctx.actor.account_id, form.idempotency_key)):
+    if ctx.container.records.find_act_receipt(
+        before.chain, build_update_id(ctx.actor.account_id, form.idempotency_key)
+    ):
         return  # sent twice
     after = ctx.container.acts.enricher.preview_paper_entry(before, request)
     if isinstance(request, IssueOnPaper) and after.print_version > 1 and not request.print_version:

@@ -17,7 +17,7 @@ from api.services.papers.sources import Reader
 from api.services.queries.finding_text import format_refusal_facts
 from api.services.visibility import check_visible
 from api.web.auth.identity import get_client_ip
-from api.web.files import build_page_image_response, send_paper, stream_file
+from api.web.files import build_page_image_response, build_paper_or_page_response, stream_file
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
 from suyton.domain.decision.issue import (
@@ -56,34 +56,44 @@ def list_draft_fields(ctx: SignedIn) -> Response:
 
 @router.get("/drafts/{draft}/papers/template")
 def download_word_template(draft: DraftPaper, ctx: SignedIn) -> Response:
-    return send_paper(samples.get_word_template(ctx.container.papers, draft))
+    return build_paper_or_page_response(samples.get_word_template(ctx.container.papers, draft))
 
 
 @router.get("/nominations/{nomination_id}/papers/drafts/{paper}")
 def download_nomination_draft(nomination_id: str, paper: NominationPaper, ctx: SignedIn) -> Response:
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
-    return send_paper(of_nominations.render_nomination_docx(ctx.container.papers, nomination_id, reader, paper))
+    return build_paper_or_page_response(
+        of_nominations.render_nomination_docx(ctx.container.papers, nomination_id, reader, paper)
+    )
 
 
 @router.get("/decisions/{decision_id}/papers/drafts/decision")
 def download_decision_draft(decision_id: str, ctx: SignedIn) -> Response:
-    return send_paper(of_decisions.render_decision_docx(ctx.container.papers, decision_id, ctx.visibility))
+    return build_paper_or_page_response(
+        of_decisions.render_decision_docx(ctx.container.papers, decision_id, ctx.visibility)
+    )
 
 
 @router.get("/rounds/{round_id}/papers/{kind}")
 def render_round_paper(round_id: str, kind: RoundPaper, ctx: SignedIn, page: int = 0) -> Response:
-    return send_paper(of_meetings.render_round_pdf(ctx.container.papers, round_id, kind, ctx.visibility), page)
+    return build_paper_or_page_response(
+        of_meetings.render_round_pdf(ctx.container.papers, round_id, kind, ctx.visibility), page
+    )
 
 
 @router.get("/sittings/{sitting_id}/papers/{kind}")
 def render_sitting_paper(sitting_id: str, kind: SittingPaper, ctx: SignedIn, page: int = 0) -> Response:
-    return send_paper(of_meetings.render_sitting_pdf(ctx.container.papers, sitting_id, kind, ctx.visibility), page)
+    return build_paper_or_page_response(
+        of_meetings.render_sitting_pdf(ctx.container.papers, sitting_id, kind, ctx.visibility), page
+    )
 
 
 @router.get("/nominations/{nomination_id}/papers/{kind}")
 def render_nomination_paper(nomination_id: str, kind: NominationPaper, ctx: SignedIn, page: int = 0) -> Response:
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
-    return send_paper(of_nominations.render_nomination_pdf(ctx.container.papers, nomination_id, kind, reader), page)
+    return build_paper_or_page_response(
+        of_nominations.render_nomination_pdf(ctx.container.papers, nomination_id, kind, reader), page
+    )
 
 
 @router.get("/decisions/{decision_id}/papers/drawn/{kind}")
@@ -91,12 +101,12 @@ def render_decision_paper(decision_id: str, kind: DecisionPaper, ctx: SignedInAs
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
     sources = replace(ctx.container.papers, records=ctx.queries_as_of_day)
     paper = of_decisions.render_decision_pdf(sources, decision_id, kind, reader, is_download=not page)
-    return send_paper(paper, page)
+    return build_paper_or_page_response(paper, page)
 
 
 @router.get("/nominations/{nomination_id}/papers/notices/{kind}")
 def show_notice_paper(nomination_id: str, kind: NoticePaper, ctx: SignedIn, page: int = 0) -> Response:
-    return send_paper(
+    return build_paper_or_page_response(
         of_decisions.render_result_notice(ctx.container.papers, nomination_id, kind, ctx.visibility), page
     )
 

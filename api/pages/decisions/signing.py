@@ -15,7 +15,7 @@ from pydantic import SecretStr
 from starlette.concurrency import run_in_threadpool
 from starlette.responses import RedirectResponse, Response
 
-from api.pages.base.act_forms import build_form, parse_act_request
+from api.pages.base.act_forms import build_act_form, parse_act_request
 from api.pages.base.context import PageContext, PasskeyConfirmed
 from api.pages.base.form_handling import form_route
 from api.pages.base.forms import AnyReceipt, Form, FormError, read_key_password_or_pin
@@ -97,7 +97,7 @@ def show_signing_page(ctx: PasskeyConfirmed, act: str = "", decision_id: str = "
         signing=signing,
         others=[] if current else _list_decision_todos(ctx),
         may_try=signing.has_certificate if signing else _can_test_certificate(ctx),
-        returning=build_form(ctx, SendBack) if batch_act is BatchAct.SIGN else None,
+        returning=build_act_form(ctx, SendBack) if batch_act is BatchAct.SIGN else None,
         honoured=partial(format_recipient_counts, ctx),
         batches=ctx.container.database.signing_batches.list_latest_batches(ctx.actor.account_id),
         **(build_decision_preview(ctx, current.decision) if current else {}),
@@ -226,7 +226,9 @@ def set_paper_postponed(decision_id: str, ctx: PasskeyConfirmed, form: Form) -> 
 @router.post("/papers/{decision_id}/acts/send_back")
 @form_route(_show_papers_to_sign, "/signing")
 async def send_paper_back(decision_id: str, ctx: PasskeyConfirmed, form: Form) -> AnyReceipt:
-    return await ctx.container.acts.do(decision_id, form.idempotency_key, parse_act_request(form, SendBack, ctx.actor))
+    return await ctx.container.acts.perform_act(
+        decision_id, form.idempotency_key, parse_act_request(form, SendBack, ctx.actor)
+    )
 
 
 @router.get("/{batch_id}")

@@ -76,12 +76,12 @@ def _render_standing_body_home(ctx: PageContext) -> Response:
     first = parse_count_or_none(params.get("from", "")) or 0
     tasks, urgent = _list_queued_tasks(ctx, first, PAGE_SIZE), _list_queued_tasks(ctx, 0, 1) if first else ()
     remaining = sum(n for one, n in sorts.items() if one.matches_filter(task_filter)) - first - len(tasks)
-    stages = _count_cases_by_station(ctx)
+    stages = _count_cases_by_stage_group(ctx)
     return ctx.render_page(
         "home/office.html",
         every=sorts.total(),
         late=sum(n for one, n in sorts.items() if one.is_late),
-        chips=list(_count_quick_filters(params, sorts)),
+        chips=list(_count_tasks_per_quick_filter(params, sorts)),
         awards=_count_tasks_by_field(sorts, "award_id"),
         acts_waiting=_count_tasks_by_field(sorts, "act"),
         groups=list(_group_tasks_by_urgency(ctx, tasks)),
@@ -134,9 +134,11 @@ def _list_queued_tasks(ctx: PageContext, offset: int = 0, limit: int | None = No
     )
 
 
-def _count_quick_filters(params: QueryParams, sorts: Counter[TodoCategory]) -> Iterator[tuple[str, int]]:
+def _count_tasks_per_quick_filter(
+    params: QueryParams, counts_by_category: Counter[TodoCategory]
+) -> Iterator[tuple[str, int]]:
     for name, task_filter in _QUICK_FILTERS.items():
-        count = sum(n for one, n in sorts.items() if one.matches_filter(task_filter))
+        count = sum(n for one, n in counts_by_category.items() if one.matches_filter(task_filter))
         if count or params.get("only") == name:
             yield name, count
 
@@ -177,7 +179,7 @@ class StationCount:
     address: str
 
 
-def _count_cases_by_station(ctx: PageContext) -> list[StationCount]:
+def _count_cases_by_stage_group(ctx: PageContext) -> list[StationCount]:
     """Count open cases by station, and the forwarded and awarded cases of one year.
 
     That year is the first working year with cases, or else the latest year with any.
@@ -235,10 +237,10 @@ def _build_case_preview(ctx: PageContext, tasks: Sequence[Todo]) -> CasePreview 
     case = ctx.container.records.get_nomination(todo.case.id)
     check_visible(may_read_nomination(ctx.visibility, case), "nomination", case.id)
     profile = build_candidate_profiles(ctx.container.records, (case,))[case.id]
-    return CasePreview(todo, because, case, profile, _count_condition_answers(ctx, case))
+    return CasePreview(todo, because, case, profile, _count_eligibility_results(ctx, case))
 
 
-def _count_condition_answers(ctx: PageContext, case: Nomination) -> Mapping[Answer, int] | None:
+def _count_eligibility_results(ctx: PageContext, case: Nomination) -> Mapping[Answer, int] | None:
     """Count the eligibility conditions by answer; None if the case is closed or its record is hidden."""
     if case.is_closed or not may_read_unit_data(ctx.visibility, case.unit_id):
         return None

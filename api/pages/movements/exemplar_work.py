@@ -11,8 +11,8 @@ from api.pages.base.act_forms import (
     FormOptions,
     FormOptionsByRequest,
     allow_uploads_for,
-    build_form,
-    build_forms,
+    build_act_form,
+    build_fillable_act_forms,
     parse_act_request,
     submit_act_form,
 )
@@ -62,7 +62,7 @@ def list_own_exemplar_work(ctx: SignedIn) -> Response:
         suggestions=ctx.container.database.exemplars.suggest_exemplars(year, ctx.visibility),
         may_open=may_open,
         case=case,
-        opening=build_form(ctx, of_exemplar.OpenExemplar, offer) if case and may_open else None,
+        opening=build_act_form(ctx, of_exemplar.OpenExemplar, offer) if case and may_open else None,
     )
 
 
@@ -127,7 +127,9 @@ def _build_author_forms(ctx: PageContext, exemplar: Exemplar, acts: tuple[Exempl
         of_exemplar.CorrectExemplar,
         *([of_exemplar.PublishExemplar] if lacking else []),
     }
-    return build_forms(ctx, [one for one in AUTHOR_REQUESTS if one.act in acts and one not in excluded], offers)
+    return build_fillable_act_forms(
+        ctx, [one for one in AUTHOR_REQUESTS if one.act in acts and one not in excluded], offers
+    )
 
 
 @router.post("/{exemplar_id}/edit/acts/{name}")
@@ -176,14 +178,14 @@ def _build_adopter_forms(ctx: PageContext, exemplar: Exemplar, unit_id: str) -> 
     offer, uptake = partial(FormOptions, hidden=["unit_id"]), exemplar.uptakes.get(unit_id)
     if uptake is None:
         initial = {"unit_id": unit_id, "until": exemplar.method.list_step_end_dates(ctx.today)[-1]}
-        return [build_form(ctx, of_exemplar.TakeUpExemplar, offer(defaults=initial))]
+        return [build_act_form(ctx, of_exemplar.TakeUpExemplar, offer(defaults=initial))]
     if uptake.standing is UptakeStanding.CONFIRMED:
         return []
     figures = {name: ctx.format_number(getattr(uptake, name)) for name in ("before", "aim", "reached")}
     defaults = {"unit_id": unit_id, "until": uptake.until, **figures}
     proof = FileField("uptake_proof", needed=True, have=uptake.proof.name if uptake.proof else "")
     offers: FormOptionsByRequest = dict.fromkeys(ADOPTER_REQUESTS, offer(defaults=defaults))
-    return build_forms(
+    return build_fillable_act_forms(
         ctx, ADOPTER_REQUESTS, {**offers, of_exemplar.ReportUptake: offer(defaults=defaults, papers=[proof])}
     )
 

@@ -12,8 +12,8 @@ from api.pages.base.act_forms import (
     FormOptions,
     FormOptionsByRequest,
     allow_uploads_for,
-    build_form,
-    build_forms,
+    build_act_form,
+    build_fillable_act_forms,
     build_unit_choice,
     parse_act_request,
     submit_act_form,
@@ -56,11 +56,11 @@ def list_movements(ctx: SignedInAsOfDay) -> Response:
         movements=[
             one
             for one in list_movements_launched_in(ctx, cell.year)
-            if cell.includes_movement_sort(classify_movement(one))
+            if cell.includes_movement_category(classify_movement(one))
         ]
         if cell
         else ctx.container.database.movements.list_movements(ctx.on),
-        forms=[build_form(ctx, LaunchMovement, plan)] if can_launch else [],
+        forms=[build_act_form(ctx, LaunchMovement, plan)] if can_launch else [],
     )
 
 
@@ -86,13 +86,13 @@ def show_movement(movement_id: str, ctx: SignedInAsOfDay) -> Response:
         "movement/page.html",
         movement=movement,
         aims=list_unit_award_targets(movement.registrations, cases),
-        forms=_build_unit_forms(ctx, movement, awards),
+        forms=_build_join_and_report_forms(ctx, movement, awards),
         awards=awards,
         may_review=ctx.actor_for_forms.holds(Role.STANDING_OFFICER, movement.standing_body_id, ctx.now),
     )
 
 
-def _build_unit_forms(ctx: PageContext, movement: Movement, awards: Iterable[str]) -> list[ActForm]:
+def _build_join_and_report_forms(ctx: PageContext, movement: Movement, awards: Iterable[str]) -> list[ActForm]:
     units = [*filter(ctx.name_lookup.is_unit_active, ctx.actor_for_forms.scopes(Role.UNIT_OFFICER, ctx.now))]
     role_scopes = {Role.UNIT_OFFICER: units[0]} if units else {}
     acts = PROCEDURE.open_acts(movement.stage, ctx.actor_for_forms, role_scopes, ctx.now)
@@ -101,7 +101,7 @@ def _build_unit_forms(ctx: PageContext, movement: Movement, awards: Iterable[str
         JoinMovement: build_registration_form_options(ctx, units, awards, movement.registrations),
         ReportMovement: build_unit_choice(joined, "unit_id"),
     }
-    return build_forms(ctx, [one for one in REQUESTS if one.act in acts], offers)
+    return build_fillable_act_forms(ctx, [one for one in REQUESTS if one.act in acts], offers)
 
 
 @router.get("/{movement_id}/proposal")

@@ -13,7 +13,7 @@ from api.pages.base.act_forms import (
     FormOptions,
     FormOptionsByRequest,
     allow_uploads_for,
-    build_forms,
+    build_fillable_act_forms,
     list_agency_options,
     list_recent_reasons,
     submit_act_form,
@@ -28,9 +28,9 @@ from api.services.queries.explanations import (
     build_eligibility_response,
     find_rulebook,
     judge_eligibility_for_reader,
-    list_tasks_around_nomination,
+    list_nomination_and_parent_tasks,
 )
-from api.services.queries.finding_text import format_used_fact
+from api.services.queries.finding_text import translate_fact_used_by_rule
 from api.services.queries.retention import HandoverStatus, find_handover_status, list_missing_papers
 from api.services.visibility import check_visible, get_visible_nomination, may_read_round, may_read_unit_data
 from api.web.routing import create_page_router
@@ -115,7 +115,7 @@ class NominationView:
     @cached_property
     def open_tasks(self) -> tuple[Task, ...]:
         """The tasks on the case and its round or sitting; a unit sees no other unit's."""
-        found = list_tasks_around_nomination(self._records, self.nomination, self._ctx.visibility)
+        found = list_nomination_and_parent_tasks(self._records, self.nomination, self._ctx.visibility)
         if not self.is_own:
             return found
         return tuple(one for one in found if one.role != Role.UNIT_OFFICER or self._is_nominating_units_task(one))
@@ -361,7 +361,7 @@ def describe_who_has_case(case: NominationView, ctx: PageContext, awaited: list[
     people = [who for one in awaited for who in one.people]
     if case.nomination.is_closed or not people:
         return ""
-    day = ctx.format_start_day(min(one.since for one in awaited))
+    day = ctx.format_day_or_today(min(one.since for one in awaited))
     if case.own_tasks:
         return ctx.say("page.nomination.with_you", day=day)
     if len(people) > 1:
@@ -509,7 +509,7 @@ def show_eligibility(nomination_id: str, ctx: SignedIn) -> Response:
     case = NominationView(ctx, nomination_id)
     check_visible(case.reads_record, "nomination", nomination_id)
     grounds = {ground.id: ctx.get_localized_name(ground) for ground in case.award_rule.grounds}
-    format_fact = partial(format_used_fact, ctx.container.wording, ctx.language)
+    format_fact = partial(translate_fact_used_by_rule, ctx.container.wording, ctx.language)
     return _render_nomination_tab(ctx, case, "eligibility", grounds=grounds, used_said=format_fact)
 
 
@@ -557,7 +557,7 @@ def _render_nomination_tab(
     if of_nomination.DestroyDossier in offered and not case.is_past_retention:
         offered = tuple(one for one in offered if one is not of_nomination.DestroyDossier)
     here = [one for one in offered if one is not of_nomination.Propose]
-    forms = build_forms(ctx, here, _build_act_form_options(ctx, case, here))
+    forms = build_fillable_act_forms(ctx, here, _build_act_form_options(ctx, case, here))
     awaited_acts = {task.act for task in case.own_tasks}
     awaited = group_pending_tasks(case.open_tasks, ctx.name_lookup, ctx.deadline_sources)
     return ctx.render_page(

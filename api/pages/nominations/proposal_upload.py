@@ -9,18 +9,18 @@ from starlette.responses import RedirectResponse, Response
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.form_handling import handle_submitted_form, store_uploaded_files
 from api.pages.base.forms import ConfirmationNeeded, Form, FormError, RedisplayedForm, read_posted_form
-from api.pages.base.list_form import check_preview_unchanged, format_ranges, read_list_form
-from api.services.imports.list_preview import build_preview
-from api.services.imports.list_review import ListReview, confirm_list, review_list
+from api.pages.base.list_form import check_preview_unchanged, format_ranges, read_spreadsheet_and_mapping
+from api.services.imports.list_preview import build_import_preview
+from api.services.imports.list_review import ListReview, dry_run_spreadsheet_import, run_reviewed_import
 from api.services.imports.proposal_columns import list_proposal_columns
 from api.services.imports.proposal_import import (
     ACT,
     LIST_PAPER,
     BulkProposalOffer,
     SharedAchievement,
-    find_offer,
+    find_bulk_proposal_option,
+    list_bulk_proposal_options,
     list_known_subjects,
-    list_offers,
     prepare_proposal_import,
 )
 from api.web.files import XLSX_MEDIA_TYPE, build_file_response
@@ -36,16 +36,16 @@ router = create_page_router("/proposals/list")
 @router.get(".xlsx")
 def download_proposal_template(ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = "") -> Response:
     """Download the spreadsheet, prefilled with the unit's subjects that have a record."""
-    offer = find_offer(ctx.importer, unit_id, year, kind)
+    offer = find_bulk_proposal_option(ctx.import_context, unit_id, year, kind)
     if offer is None:
         return RedirectResponse("/proposals", 303)
-    columns = list_proposal_columns(ctx.importer, offer.awards.values(), offer.kind, ctx.language)
+    columns = list_proposal_columns(ctx.import_context, offer.awards.values(), offer.kind, ctx.language)
     titles = (ctx.say("list.title"), ctx.say("list.choices"))
     written = write_template(
         titles,
         ctx.say("list.hint", unit=ctx.name_lookup.get_unit_name(offer.unit_id)),
         columns,
-        list_known_subjects(ctx.importer, offer),
+        list_known_subjects(ctx.import_context, offer),
     )
     return build_file_response(
         written, XLSX_MEDIA_TYPE, f"danh-sach-de-nghi-{offer.year}-{offer.unit_id}-{offer.kind}.xlsx"
@@ -55,10 +55,10 @@ def download_proposal_template(ctx: SignedIn, unit_id: str = "", year: str = "",
 @router.get("")
 def show_proposal_upload(ctx: SignedIn, unit_id: str = "", year: str = "", kind: str = "", again: str = "") -> Response:
     """Show the upload page; ``again`` reuses the files of an earlier bulk proposal."""
-    offer = find_offer(ctx.importer, unit_id, year, kind)
+    offer = find_bulk_proposal_option(ctx.import_context, unit_id, year, kind)
     if offer is None:
         return RedirectResponse("/proposals", 303)
-    ctx.form_draft_path = offer.address
+    ctx.form_draft_path = offer.upload_page_url
     ctx.refusal = ctx.restore_form_draft()
     if again:
         papers = ctx.container.database.personal.get_bulk_act(ctx.actor.account_id, again).papers
@@ -66,7 +66,7 @@ def show_proposal_upload(ctx: SignedIn, unit_id: str = "", year: str = "", kind:
     return _render_upload_page(ctx, offer)
 
 
-def _review_form(
+def _dry_run_posted_proposals(
     ctx: PageContext,
     offer: BulkProposalOffer,
     form: Form,
@@ -74,9 +74,9 @@ def _review_form(
     papers: tuple[DocumentReference, ...],
 ) -> ListReview:
     dossier = tuple(paper for paper in papers if paper.kind != LIST_PAPER)
-    source, mapping = read_list_form(form, papers, LIST_PAPER)
-    request = prepare_proposal_import(ctx.importer, offer, shared, dossier, source, mapping)
-    return review_list(ctx.importer, request)
+    source, mapping = read_spreadsheet_and_mapping(form, papers, LIST_PAPER)
+    request = prepare_proposal_import(ctx.import_context, offer, shared, dossier, source, mapping)
+    return dry_run_spreadsheet_import(ctx.import_context, request)
 
 
 def _render_upload_page(ctx: PageContext, offer: BulkProposalOffer, review: ListReview | None = None) -> Response:
@@ -84,46 +84,48 @@ def _render_upload_page(ctx: PageContext, offer: BulkProposalOffer, review: List
         shared = SharedAchievement(ctx.submitted_form.get_text("achievement"))
         with suppress(FormError):  # the form shows an unreadable date at its field
             shared = _read_achievement(ctx.submitted_form)
-        review = _review_form(ctx, offer, ctx.submitted_form, shared, ctx.refusal.papers if ctx.refusal else ())
+        review = _dry_run_posted_proposals(
+            ctx, offer, ctx.submitted_form, shared, ctx.refusal.papers if ctx.refusal else ()
+        )
     return ctx.render_page(
         "nomination/proposal_list.html",
         offer=offer,
-        others=[one for one in list_offers(ctx.importer) if one.unit_id == offer.unit_id],
+        others=[one for one in list_bulk_proposal_options(ctx.import_context) if one.unit_id == offer.unit_id],
         list_import=review.request,
         papers=review.plan.papers,
-        preview=build_preview(ctx.importer, review),
+        preview=build_import_preview(ctx.import_context, review),
         format_ranges=format_ranges,
     )
 
 
 @router.post("")
 @accepts_uploads
-async def send_proposal_list(ctx: SignedIn) -> Response:
+async def import_proposal_spreadsheet(ctx: SignedIn) -> Response:
     """Preview the uploaded list, and on confirmation submit all its proposals."""
     typed = await read_posted_form(ctx.request)
     params = (typed.get_text(one) for one in ("unit_id", "year", "kind"))
-    offer = await run_in_threadpool(find_offer, ctx.importer, *params)
+    offer = await run_in_threadpool(find_bulk_proposal_option, ctx.import_context, *params)
     if offer is None:
         return RedirectResponse("/proposals", 303)
-    ctx.form_draft_path = offer.address
+    ctx.form_draft_path = offer.upload_page_url
     ctx.about = ctx.say("page.proposal_list.title")
     review: ListReview | None = None
 
-    async def submit(form: Form) -> BulkAct:
+    async def preview_or_import(form: Form) -> BulkAct:
         nonlocal review
         papers, shared = await store_uploaded_files(ctx, form), _read_achievement(form)
-        review = await run_in_threadpool(_review_form, ctx, offer, form, shared, papers)
+        review = await run_in_threadpool(_dry_run_posted_proposals, ctx, offer, form, shared, papers)
         await check_preview_unchanged(form, review)
         if form.asks_for_review or not review.is_ready:
             raise ConfirmationNeeded
-        started = await confirm_list(ctx.importer, review, form.idempotency_key)
+        started = await run_reviewed_import(ctx.import_context, review, form.idempotency_key)
         if not isinstance(started, BulkAct):  # all were proposed before
             raise ConfirmationNeeded
         return started
 
     return await handle_submitted_form(
         ctx,
-        submit,
+        preview_or_import,
         redirect_to=lambda many: f"/many/{many.id}",
         render_form=lambda: _render_upload_page(ctx, offer, review),
     )

@@ -28,13 +28,23 @@ from api.pages.base.forms import (
 from api.pages.base.reviews import require_review_confirmed
 from api.services.acts.openings import build_initial_nomination, choose_nomination_rulebook
 from api.services.acts.printable_text import check_printable
-from api.services.papers.of_nominations import NominationPaper, render_unsent_paper
+from api.services.papers.of_nominations import NominationPaper, render_paper_for_draft_nomination
 from api.services.papers.sources import Ending, Reader
 from api.services.queries.explanations import EligibilityShown, build_eligibility_response, judge_eligibility_for_reader
-from api.services.queries.open_awards import AwardOpening, can_unit_still_propose, list_award_openings, list_unit_awards
-from api.services.typed_proposals import fill_candidature, lacks_occupation, lacks_state_order, suggest_spelling
+from api.services.queries.open_awards import (
+    AwardOpening,
+    can_unit_still_propose,
+    list_awards_open_to_unit_kind,
+    list_awards_proposable_today,
+)
+from api.services.typed_proposals import (
+    fill_candidature,
+    is_state_order_name_missing,
+    lacks_occupation,
+    suggest_fix_for_all_caps_name,
+)
 from api.services.visibility import check_visible, may_read_unit_data
-from api.web.files import send_paper
+from api.web.files import build_paper_or_page_response
 from api.web.middleware.body_limit import accepts_uploads
 from api.web.routing import create_page_router
 from api.web.templating import build_case_url
@@ -83,7 +93,7 @@ def build_proposal_form_url(round_: BlocRound | None, candidature: Candidature) 
 
 
 def list_proposable_awards(ctx: PageContext) -> list[OpenAwards]:
-    found = list_award_openings(
+    found = list_awards_proposable_today(
         ctx.container.records, ctx.container.rulebooks, ctx.name_lookup, ctx.visibility, ctx.actor, ctx.now
     )
     return [OpenAwards(**vars(opening)) for opening in found]
@@ -224,7 +234,7 @@ def _render_form_with_saved_draft(
     ctx: PageContext, round_: BlocRound | None, form: Form, unit_id: str, award_id: str
 ) -> Response:
     candidature = parse_candidature(ctx, form, round_, unit_id, award_id)
-    _set_draft_location(ctx, round_, candidature)
+    _set_form_draft_url_and_title(ctx, round_, candidature)
     ctx.refusal = ctx.restore_form_draft()
     if ctx.refusal:
         candidature = parse_candidature(ctx, ctx.submitted_form, round_, unit_id, award_id)
@@ -257,7 +267,7 @@ def _render_proposal_form(ctx: PageContext, round_: BlocRound | None, wanted: Ca
             wanted.unit_id,
             wanted.year,
             wanted.kind,
-            list_unit_awards(
+            list_awards_open_to_unit_kind(
                 ctx.name_lookup.unit_histories.get_history(wanted.unit_id).kind,
                 requirements.rulebook,
                 wanted.kind,
@@ -295,7 +305,7 @@ def download_paper_to_sign(
     check_visible(_is_unit_officer(ctx, unit_id), "unit", unit_id)
     round_ = ctx.get_visible_round(round_id) if round_id else None
     form = Form(FormData({"year": str(year or ctx.year), "kind": kind}))
-    _set_draft_location(ctx, round_, parse_candidature(ctx, form, round_, unit_id, award_id))
+    _set_form_draft_url_and_title(ctx, round_, parse_candidature(ctx, form, round_, unit_id, award_id))
     if draft := ctx.restore_form_draft():
         form = draft.form
     candidature = parse_candidature(ctx, form, round_, unit_id, award_id)
@@ -307,7 +317,9 @@ def download_paper_to_sign(
         ctx.refusal = RedisplayedForm(ctx.format_domain_error(error), form, 422, papers=papers)
         return _render_proposal_form(ctx, round_, candidature)
     reader = Reader(ctx.actor, ctx.now, ctx.visibility)
-    return send_paper(render_unsent_paper(ctx.container.papers, case, paper, ending, reader))
+    return build_paper_or_page_response(
+        render_paper_for_draft_nomination(ctx.container.papers, case, paper, ending, reader)
+    )
 
 
 def build_links_to_unsigned_papers(round_: BlocRound | None, candidature: Candidature) -> Mapping[str, DownloadLinks]:
@@ -332,22 +344,22 @@ def build_links_to_unsigned_papers(round_: BlocRound | None, candidature: Candid
 @router.post("/proposals")
 @accepts_uploads
 async def propose_outside_bloc(ctx: SignedIn) -> Response:
-    return await _handle_proposal_form(ctx, None)
+    return await _submit_proposal_form(ctx, None)
 
 
 @router.post("/rounds/{round_id}/proposal")
 @accepts_uploads
 async def propose_in_bloc(round_id: str, ctx: SignedIn) -> Response:
-    return await _handle_proposal_form(ctx, await run_in_threadpool(ctx.get_visible_round, round_id))
+    return await _submit_proposal_form(ctx, await run_in_threadpool(ctx.get_visible_round, round_id))
 
 
-async def _handle_proposal_form(ctx: PageContext, round_: BlocRound | None) -> Response:
+async def _submit_proposal_form(ctx: PageContext, round_: BlocRound | None) -> Response:
     posted = await read_posted_form(ctx.request)
     candidature = await run_in_threadpool(
         parse_candidature, ctx, posted, round_, posted.get_text("unit_id"), posted.get_text("award_id")
     )
 
-    _set_draft_location(ctx, round_, candidature)
+    _set_form_draft_url_and_title(ctx, round_, candidature)
 
     async def validate_and_propose(form: Form) -> AnyReceipt:
         papers = await store_uploaded_files(ctx, form)
@@ -358,8 +370,8 @@ async def _handle_proposal_form(ctx: PageContext, round_: BlocRound | None) -> R
         readers: dict[str, Callable[[], Any]] = {
             "subject_name": lambda: _check_subject_name(ctx, round_, candidature, form),
             "achievement": lambda: is_sudden and form.require_text("achievement"),
-            "occupation": lambda: check_occupation(candidature),
-            "state_order": lambda: check_state_order_given(candidature, _get_award_rule(ctx, round_, candidature)),
+            "occupation": lambda: require_individual_occupation(candidature),
+            "state_order": lambda: require_state_order_field(candidature, _get_award_rule(ctx, round_, candidature)),
             "achieved_from": lambda: form.parse_optional_date("achieved_from"),
             "achieved_to": lambda: form.parse_optional_date("achieved_to"),
             "summary": lambda: form.require_text("summary"),
@@ -403,12 +415,12 @@ def _check_required_papers(
         raise FormErrors([FormError("paper_missing", PAPER_FIELD_PREFIX + one) for one in kinds]) from None
 
 
-def check_state_order_given(candidature: Candidature, rule: AwardRule) -> None:
-    if lacks_state_order(candidature, rule):
+def require_state_order_field(candidature: Candidature, rule: AwardRule) -> None:
+    if is_state_order_name_missing(candidature, rule):
         raise FormError("missing", "state_order")
 
 
-def _set_draft_location(ctx: PageContext, round_: BlocRound | None, candidature: Candidature) -> None:
+def _set_form_draft_url_and_title(ctx: PageContext, round_: BlocRound | None, candidature: Candidature) -> None:
     """Set the URL and the title under which the form's draft is saved."""
     nominee = candidature.subject_name or ctx.name_lookup.get_unit_name(candidature.unit_id)
     ctx.form_draft_path = build_proposal_form_url(round_, candidature)
@@ -473,11 +485,11 @@ def _check_subject_name(ctx: PageContext, round_: BlocRound | None, candidature:
 
 def check_name_not_all_caps(candidature: Candidature, form: Form) -> None:
     """Raise FormError for a name in capitals, unless a record supplies its spelling."""
-    if better := suggest_spelling(candidature, form.get_text("subject_name")):
+    if better := suggest_fix_for_all_caps_name(candidature, form.get_text("subject_name")):
         raise FormError("in_capitals", "subject_name", better=better)
 
 
-def check_occupation(candidature: Candidature) -> None:
+def require_individual_occupation(candidature: Candidature) -> None:
     """Raise FormError if an individual has no occupation: the yearly statistics need it."""
     if lacks_occupation(candidature):
         raise FormError("missing", "occupation")

@@ -9,7 +9,7 @@ from starlette.responses import Response
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.formatting import sort_options_by_name
 from api.pages.nominations.proposals import OpenAwards, list_proposable_awards
-from api.services.queries.finding_text import format_needed_change, format_used_fact
+from api.services.queries.finding_text import format_needed_change, translate_fact_used_by_rule
 from api.services.queries.honours import list_nominable_records
 from api.services.visibility import select_units_to_search
 from api.web.routing import create_page_router
@@ -34,7 +34,7 @@ class DueAward:
 
 
 @router.get("/prospects")
-def list_prospects(ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "") -> Response:
+def show_attainable_awards(ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: str = "") -> Response:
     """List prospects of ``unit_id`` or the user's units, with their people; else of every readable unit."""
     year = year or ctx.year
     units, with_people = select_units_to_search(
@@ -43,7 +43,7 @@ def list_prospects(ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: st
     records = list_nominable_records(
         ctx.container.database, ctx.name_lookup.unit_histories, units, ctx.today, with_people=with_people
     )
-    found = [*_list_due_awards(ctx, year, records)]
+    found = [*_list_attainable_award_rows(ctx, year, records)]
     return ctx.render_page(
         "record/prospects.html",
         due=[one for one in found if award_id in {"", one.award_id}],
@@ -57,7 +57,7 @@ def list_prospects(ctx: SignedIn, year: int = 0, unit_id: str = "", award_id: st
     )
 
 
-def _list_due_awards(ctx: PageContext, year: int, records: tuple[SubjectRecord, ...]) -> Iterator[DueAward]:
+def _list_attainable_award_rows(ctx: PageContext, year: int, records: tuple[SubjectRecord, ...]) -> Iterator[DueAward]:
     rulebook, open_now = ctx.rules_in_force.select_rulebook_for_year(year), list_proposable_awards(ctx)
     wording, language = ctx.container.wording, ctx.language
     for record in records:
@@ -65,7 +65,7 @@ def _list_due_awards(ctx: PageContext, year: int, records: tuple[SubjectRecord, 
             yield DueAward(
                 record,
                 one.award_id,
-                tuple(format_used_fact(wording, language, fact.partition(" ")[2]) for fact in one.used),
+                tuple(translate_fact_used_by_rule(wording, language, fact.partition(" ")[2]) for fact in one.used),
                 tuple(format_needed_change(wording, language, name) for name in one.lacking),
                 _build_what_if_url(year, record, one),
                 _build_proposal_url(open_now, year, record, rulebook.award(one.award_id)),

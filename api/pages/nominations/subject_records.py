@@ -16,11 +16,11 @@ from api.pages.base.form_handling import form_route, store_uploaded_files
 from api.pages.base.forms import AnyReceipt, Form, FormError, RedisplayedForm, find_choice, parse_year
 from api.schemas.subject_records import parse_fact
 from api.services.acts.openings import derive_id_from_key
-from api.services.queries.finding_text import format_used_fact
+from api.services.queries.finding_text import translate_fact_used_by_rule
 from api.services.visibility import (
     get_visible_subject_file,
     get_visible_subject_record,
-    load_record_for_verdict,
+    load_subject_record_and_log_read,
     log_sensitive_record_read,
 )
 from api.web.middleware.body_limit import accepts_uploads
@@ -28,10 +28,15 @@ from api.web.routing import create_page_router
 from suyton.domain.authority import Actor, Role
 from suyton.domain.errors import DomainError
 from suyton.domain.names import slugify_name
-from suyton.domain.nomination.explanation import Foresight, list_relevant_facts, preview_claim, with_hypothetical_facts
+from suyton.domain.nomination.explanation import (
+    Foresight,
+    list_facts_needed_for_award,
+    preview_route_and_eligibility,
+    with_hypothetical_facts,
+)
 from suyton.domain.nomination.incidents import HoldCause
 from suyton.domain.record import linking
-from suyton.domain.record.eligibility import parse_would_change_code
+from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.domain.record.fact_acts import (
     PROCEDURE,
     YEAR_PROCEDURE,
@@ -63,7 +68,7 @@ from suyton.domain.record.record import (
 )
 from suyton.domain.rules.rulebook import AwardRule
 from suyton.domain.rules.terms import CommendationKind, Ratio, SubjectKind
-from workflows.base.ids import update_id
+from workflows.base.ids import build_update_id
 
 
 @dataclass(frozen=True)
@@ -174,7 +179,7 @@ def parse_what_if_facts(params: Mapping[str, str], subject: SubjectKind, claim: 
         try:
             if value:
                 record = _add_hypothetical_fact(record, claim.year, name, value)
-                claim = _apply_field_to_claim(claim, name, value)
+                claim = _set_bloc_lead_or_movement_years(claim, name, value)
         except (ValueError, KeyError, ZeroDivisionError):
             raise FormError("fact_unreadable", name=name, given=value) from None
     if params.get("complete") == YES:
@@ -184,7 +189,7 @@ def parse_what_if_facts(params: Mapping[str, str], subject: SubjectKind, claim: 
 
 
 def _add_hypothetical_fact(record: SubjectRecord, claim_year: int, name: str, value: str) -> SubjectRecord:
-    head, parts = parse_would_change_code(name)
+    head, parts = parse_needed_fact_code(name)
     first, last = date(claim_year, 1, 1), date(claim_year, 12, 31)
     match head:
         case "rating":
@@ -218,8 +223,8 @@ def _add_hypothetical_fact(record: SubjectRecord, claim_year: int, name: str, va
     return record
 
 
-def _apply_field_to_claim(claim: Claim, name: str, value: str) -> Claim:
-    match parse_would_change_code(name)[0]:
+def _set_bloc_lead_or_movement_years(claim: Claim, name: str, value: str) -> Claim:
+    match parse_needed_fact_code(name)[0]:
         case "scores":
             return replace(claim, leads_bloc=_parse_yes_no(value))
         case "movement_years":
@@ -272,8 +277,8 @@ def show_what_if_check(ctx: SignedIn) -> Response:
         subjects=list(SubjectKind),
         levels=list(RatingLevel),
         records=_list_subject_options(ctx, params.get("subject_id", "")),
-        change=parse_would_change_code,
-        used_said=partial(format_used_fact, ctx.container.wording, ctx.language),
+        change=parse_needed_fact_code,
+        used_said=partial(translate_fact_used_by_rule, ctx.container.wording, ctx.language),
         year=params.get("year") or str(ctx.year),
     )
 
@@ -286,7 +291,7 @@ def _run_what_if_check(ctx: PageContext, params: dict[str, str], *, without_fact
     stored = get_visible_subject_record(records, subject_id, ctx.visibility) if subject_id else None
     chosen = find_choice(SubjectKind, params.get("subject_kind")) or SubjectKind.COLLECTIVE
     subject = stored.kind if stored else chosen
-    year = _parse_claim_year(ctx, params, without_facts)
+    year = _parse_award_year(ctx, params, without_facts)
     rulebook = ctx.rules_in_force.select_rulebook_for_case(kind, year, ctx.today)
     rule = rulebook.award(params["award_id"])
     claim = Claim(
@@ -296,15 +301,19 @@ def _run_what_if_check(ctx: PageContext, params: dict[str, str], *, without_fact
         ground_id=params.get("ground_id", ""),
         achievement_id=params.get("achievement_id", ""),
     )
-    relevant_facts = list_relevant_facts(claim, subject, rulebook)
+    relevant_facts = list_facts_needed_for_award(claim, subject, rulebook)
     if without_facts or "judge" not in params:
         return WhatIfCheck(rule, claim, relevant_facts)
     facts = {name: params.get(name, "") for name in (*relevant_facts, "hold", "discipline", "complete")}
     record, full_claim = parse_what_if_facts(facts, subject, claim)
     if stored:
-        full_record = load_record_for_verdict(ctx.container.database, subject_id, ctx.visibility, ctx.actor, ctx.now)
+        full_record = load_subject_record_and_log_read(
+            ctx.container.database, subject_id, ctx.visibility, ctx.actor, ctx.now
+        )
         record = with_hypothetical_facts(full_record, record)
-    return WhatIfCheck(rule, claim, relevant_facts, preview_claim(record, full_claim, rulebook, ctx.now))
+    return WhatIfCheck(
+        rule, claim, relevant_facts, preview_route_and_eligibility(record, full_claim, rulebook, ctx.now)
+    )
 
 
 def _list_subject_options(ctx: PageContext, chosen_id: str) -> list[tuple[str, str]]:
@@ -316,7 +325,7 @@ def _list_subject_options(ctx: PageContext, chosen_id: str) -> list[tuple[str, s
     return list(found.items())
 
 
-def _parse_claim_year(ctx: PageContext, params: dict[str, str], without_facts: bool) -> int:
+def _parse_award_year(ctx: PageContext, params: dict[str, str], without_facts: bool) -> int:
     """Parse the year; if it is invalid, raise FormError, or with ``without_facts`` use the default year."""
     text = params.get("year", "")
     if parse_year(text) in CALENDAR_YEARS:
@@ -330,7 +339,7 @@ def _label_field_in_error(ctx: PageContext, error: FormError) -> dict[str, str]:
     """Return the error's facts, with the field's name replaced by its label."""
     if "name" not in error.facts:
         return error.facts
-    head, parts = parse_would_change_code(error.facts["name"])
+    head, parts = parse_needed_fact_code(error.facts["name"])
     label = ctx.say("page.what_if.hold") if head == "hold" else ctx.say(f"change.{head}", **parts)
     return {**error.facts, "name": label}
 
@@ -439,4 +448,4 @@ def separate_subject_records(subject_id: str, ctx: SignedIn, form: Form) -> AnyR
 
 
 def _get_actor_key_and_time(ctx: PageContext, form: Form) -> tuple[Actor, str, datetime]:
-    return ctx.actor, update_id(ctx.actor.account_id, form.idempotency_key), ctx.now
+    return ctx.actor, build_update_id(ctx.actor.account_id, form.idempotency_key), ctx.now

@@ -144,7 +144,9 @@ EXPORT_BATCH_SIZE = 1000
 
 
 def convert_question_to_filters(ctx: PageContext, question: str) -> dict[str, str]:
-    return {name: value for name, value in _list_question_params(_parse_search_question(ctx, question)) if value}
+    return {
+        name: value for name, value in _convert_question_to_url_params(_parse_search_question(ctx, question)) if value
+    }
 
 
 def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:
@@ -154,7 +156,7 @@ def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:
     known = dict(_list_searchable_names(ctx))
     parsed = parse(known)
     if parsed.unknown and parsed.meant.get("act") in SIGNING_ACTIONS:
-        known["account_id"] = _drop_namesakes_of_signers(ctx)
+        known["account_id"] = _list_accounts_preferring_signers(ctx)
         parsed = parse(known)
     if honoured := _find_recipients_in_question(ctx, parsed):
         parsed = parse({**known, "honoured": honoured})
@@ -169,7 +171,7 @@ def _parse_search_question(ctx: PageContext, question: str) -> ParsedQuestion:
     return replace(parsed, meant=about, year=0, since=None, until=None)
 
 
-def _drop_namesakes_of_signers(ctx: PageContext) -> Names:
+def _list_accounts_preferring_signers(ctx: PageContext) -> Names:
     """List the accounts, except non-signers who have the same name as a signer."""
     signers, people = ctx.container.database.accounts.list_signer_ids(), ctx.name_lookup.names_by_account_id
     taken = {people[one] for one in signers}
@@ -198,7 +200,7 @@ def build_audit_search_url(question: str, filters: Mapping[str, str]) -> str:
     return f"/history?{urlencode({**filters, 'question': question})}"
 
 
-def _list_question_params(parsed: ParsedQuestion) -> Iterator[tuple[str, str]]:
+def _convert_question_to_url_params(parsed: ParsedQuestion) -> Iterator[tuple[str, str]]:
     about = dict(parsed.meant)
     action = about.pop("act", "")
     yield from about.items()

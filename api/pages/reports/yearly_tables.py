@@ -9,12 +9,12 @@ from starlette.responses import Response
 from api.pages.base.context import PageContext, SignedIn
 from api.pages.base.forms import parse_year
 from api.pages.base.nomination_filter import YearlyTableCell
-from api.web.files import XLSX_MEDIA_TYPE, build_file_response, send_paper
+from api.web.files import XLSX_MEDIA_TYPE, build_file_response, build_paper_or_page_response
 from api.web.routing import create_page_router
 from suyton.adapters.persistence.nomination_queries import NominationFilter
 from suyton.adapters.persistence.statistics import HONOURED_STAGES
-from suyton.adapters.rules.yearly_tables import load_yearly_tables
-from suyton.adapters.spreadsheets.list_writing import workbook
+from suyton.adapters.rules.yearly_tables import load_yearly_report_layouts
+from suyton.adapters.spreadsheets.list_writing import build_xlsx_bytes
 from suyton.domain.calendar import HANOI
 from suyton.domain.documents import DocumentKind
 from suyton.domain.errors import Unknown
@@ -50,7 +50,7 @@ class FilledTable:
     def file_name(self) -> str:
         return f"bieu-{self.table.code}-{self.year}"
 
-    def count_row_values(self, row: TableLine) -> tuple[int, ...]:
+    def count_row_per_column(self, row: TableLine) -> tuple[int, ...]:
         return self.table.count_row_by_column(self.there, row)
 
     def build_cell_list_url(self, row: TableLine, column: TableLine) -> str:
@@ -76,7 +76,7 @@ def list_movements_launched_in(ctx: PageContext, year: int) -> list[Movement | B
 
 def _compute_yearly_table(ctx: PageContext, code: str) -> FilledTable:
     """Fill the table with one year's counts; raise Unknown if it does not exist or the user may not see it."""
-    table, province = load_yearly_tables().get(code), find_only_visible_province(ctx)
+    table, province = load_yearly_report_layouts().get(code), find_only_visible_province(ctx)
     if table is None or province is None:
         raise Unknown(noun="yearly_table", id=code)
     year = parse_year(ctx.query_params.get("year", "")) or ctx.year
@@ -93,10 +93,10 @@ def download_table_workbook(code: str, ctx: SignedIn) -> Response:
     filled = _compute_yearly_table(ctx, code)
     headings = ["", ctx.say("page.yearly.number"), *map(ctx.get_localized_name, filled.table.columns)]
     rows = (
-        (ctx.get_localized_name(row), row.number, *(one or None for one in filled.count_row_values(row)))
+        (ctx.get_localized_name(row), row.number, *(one or None for one in filled.count_row_per_column(row)))
         for row in filled.table.rows
     )
-    written = workbook(filled.table.code, headings, rows)
+    written = build_xlsx_bytes(filled.table.code, headings, rows)
     return build_file_response(written, XLSX_MEDIA_TYPE, f"{filled.file_name}.xlsx")
 
 
@@ -106,7 +106,9 @@ def download_table_pdf(code: str, ctx: SignedIn) -> Response:
     office = sources.office_of(filled.province.id)
     content = build_yearly_table_paper(filled.table, filled.there, filled.year, office, ctx.today)
     counted_at = datetime.combine(ctx.today, time(), HANOI)
-    return send_paper(sources.render_pdf(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name))
+    return build_paper_or_page_response(
+        sources.render_pdf(DocumentKind.YEARLY_TABLE, content, counted_at, filled.file_name)
+    )
 
 
 @router.get("/{code}")
@@ -115,7 +117,7 @@ def show_yearly_table(code: str, ctx: SignedIn) -> Response:
     return ctx.render_page(
         "yearly_table.html",
         filled=_compute_yearly_table(ctx, code),
-        tables=load_yearly_tables().values(),
+        tables=load_yearly_report_layouts().values(),
         years=range(last, last - SELECTABLE_YEARS, -1),
         period=get_reporting_period,
     )

@@ -16,7 +16,7 @@ from suyton.domain.authority import Role, build_bloc_year_scope
 from suyton.domain.openings import YearWithPlan, YearWithScores
 from suyton.domain.round.bloc_round import PROCEDURE, RoundAct, RoundStage
 from suyton.domain.units.blocs import PROCEDURE as ROTATION
-from suyton.domain.units.blocs import BlocYearStage, list_rotation_order, plan_bloc_year
+from suyton.domain.units.blocs import BlocYearStage, get_or_derive_bloc_year, list_rotation_order
 from suyton.domain.units.changes import build_actor_scopes, build_role_scopes
 from suyton.domain.units.organisation import Bloc, BlocYear
 
@@ -52,10 +52,10 @@ def show_bloc(bloc_id: str, ctx: SignedIn) -> Response:
     bloc = records.get_bloc(bloc_id)
     rounds = {one.year: one for one in records.list_rounds(bloc_id=bloc_id).items}
     years = records.list_bloc_years(bloc_id)
-    years_to_appoint = _list_years_to_appoint(ctx, bloc, years, set(rounds))
+    years_to_appoint = _list_years_to_appoint_leaders(ctx, bloc, years, set(rounds))
     requested_year = parse_year(ctx.get_form_or_query_value("year"))
     year = requested_year if requested_year in years_to_appoint else next(iter(years_to_appoint), 0)
-    plan = plan_bloc_year(bloc.id, year, years, ctx.name_lookup.unit_histories, ctx.today) if year else None
+    plan = get_or_derive_bloc_year(bloc.id, year, years, ctx.name_lookup.unit_histories, ctx.today) if year else None
     members = list_rotation_order(plan) if plan else ()
     free = _list_units_without_bloc(ctx, plan) if plan else ()
     return ctx.render_page(
@@ -82,7 +82,7 @@ def choose_year_to_plan(ctx: PageContext) -> int:
     return find_year_to_plan(ctx.container.records, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
 
 
-def _list_years_to_appoint(
+def _list_years_to_appoint_leaders(
     ctx: PageContext, bloc: Bloc, years: tuple[BlocYear, ...], years_with_round: set[int]
 ) -> list[int]:
     """List the years for which the user may appoint the bloc's leaders.
@@ -128,7 +128,7 @@ async def open_round(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
 @router.post("/{bloc_id}/launches")
 @accepts_uploads
 @form_route(show_bloc)
-async def launch_bloc_year(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
+async def open_round_with_plan(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
     """Open a bloc's round with a plan under which its units register."""
     opening = parse_case_opening_request(form, YearWithPlan, await store_uploaded_files(ctx, form), bloc_id=bloc_id)
     return await ctx.container.acts.openings.open_case(ctx.actor, form.idempotency_key, opening)
@@ -137,7 +137,7 @@ async def launch_bloc_year(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceip
 @router.post("/{bloc_id}/leaders")
 @form_route(show_bloc)
 async def rotate_bloc_leaders(bloc_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
-    return await ctx.container.acts.units.plan_bloc_year(
+    return await ctx.container.acts.units.set_bloc_leaders_and_members(
         ctx.actor,
         form.idempotency_key,
         bloc_id,

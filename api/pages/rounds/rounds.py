@@ -13,7 +13,7 @@ from api.pages.base.act_forms import (
     FormOptions,
     FormOptionsByRequest,
     allow_uploads_for,
-    build_forms,
+    build_fillable_act_forms,
     build_unit_choice,
     submit_act_form,
 )
@@ -49,9 +49,9 @@ from suyton.domain.nomination.procedure import NominationAct, NominationStage
 from suyton.domain.procedure import may_undo_last_act
 from suyton.domain.round import requests as of_round
 from suyton.domain.round import score_table
-from suyton.domain.round.ballot import SlateExclusion, find_slate_exclusion, preview_bloc_ballot
+from suyton.domain.round.ballot import SlateExclusion, find_ballot_exclusion_reason, preview_bloc_ballot
 from suyton.domain.round.bloc_round import PROCEDURE, BlocRound, RoundAct, RoundStage, build_role_scopes
-from suyton.domain.round.plan import list_target_awards
+from suyton.domain.round.plan import list_yearly_unit_merit_awards
 from suyton.domain.round.score_table import ScoreLine
 from suyton.domain.round.scores import may_cross_check
 from suyton.domain.rules.rulebook import AwardRule, Rulebook
@@ -160,7 +160,7 @@ def render_round_tab(ctx: PageContext, round_: BlocRound, template: str, **facts
         template,
         **head,
         **facts,
-        slate=build_slate_sections(ctx, round_, nominations),
+        slate=group_candidates_by_award(ctx, round_, nominations),
         first=first,
         forms=[one for one in forms if one is not first],
         ways_on=list(_list_next_action_links(ctx, round_, acts, units)),
@@ -279,18 +279,20 @@ class SlateSection:
         return self.award.bloc_ballot.quota if self.award else None
 
 
-def build_slate_sections(ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]) -> list[SlateSection]:
+def group_candidates_by_award(
+    ctx: PageContext, round_: BlocRound, nominations: Sequence[Nomination]
+) -> list[SlateSection]:
     """Group the candidates by award, then everyone else; before the ballot, as if it opened now."""
     rulebook, ranks_by_unit = find_case_rulebook(ctx, round_), score_table.compute_unit_ranks(round_.scores)
 
-    def build_slate_row(unit_id: str, nomination: Nomination | None = None) -> SlateRow:
-        obstacle = find_slate_exclusion(round_, nomination, rulebook) if nomination and rulebook else None
+    def build_candidate_row(unit_id: str, nomination: Nomination | None = None) -> SlateRow:
+        obstacle = find_ballot_exclusion_reason(round_, nomination, rulebook) if nomination and rulebook else None
         return SlateRow(round_.line(unit_id), ranks_by_unit.get(unit_id, 0), nomination, obstacle)
 
     proposed = {one.unit_id for one in nominations}
     lines = [
-        *(build_slate_row(one.unit_id, one) for one in nominations),
-        *(build_slate_row(one.unit_id) for one in round_.scores if one.unit_id not in proposed),
+        *(build_candidate_row(one.unit_id, one) for one in nominations),
+        *(build_candidate_row(one.unit_id) for one in round_.scores if one.unit_id not in proposed),
     ]
     lines.sort(key=lambda one: one.place or len(ranks_by_unit) + 1)
     slate_ids = {candidate.nomination_id for candidate in round_.slate}
@@ -398,7 +400,7 @@ def _build_secrecy_warning(
     return assess_vote_secrecy(ctx, open_cases, len(round_.scores), lambda award: award.bloc_ballot)
 
 
-def list_own_checking_units(ctx: PageContext, round_: BlocRound, units: tuple[str, ...]) -> list[str]:
+def list_own_cross_checker_units(ctx: PageContext, round_: BlocRound, units: tuple[str, ...]) -> list[str]:
     """List the units for which the user may cross-check; a leader acts for their own unit."""
     leading = {Role.BLOC_LEADER: round_.leader_unit_id, Role.BLOC_DEPUTY: round_.deputy_unit_id}
     scope = build_bloc_year_scope(round_.bloc_id, round_.year)
@@ -427,7 +429,7 @@ def _build_round_act_forms(
     say = ctx.say
     registering = [u for u in own_unit_ids if RoundAct.REGISTER in list_allowed_round_acts(ctx, round_, u)]
     scoring = [u for u in own_unit_ids if RoundAct.SUBMIT_SELF_SCORE in list_allowed_round_acts(ctx, round_, u)]
-    checking = list_own_checking_units(ctx, round_, own_unit_ids)
+    checking = list_own_cross_checker_units(ctx, round_, own_unit_ids)
     tied = ties.list_open_ties(round_.tally)
     meeting = round_.meeting or Meeting()
     unsettled = {
@@ -473,7 +475,7 @@ def _build_round_act_forms(
     by_units = {RoundAct.REGISTER, RoundAct.SUBMIT_SELF_SCORE, RoundAct.CROSS_CHECK_SCORE}
     open_now = {*by_units, RoundAct.DISPUTE_CHECK, *acts}
     offered = [one for one in ROUND_PAGE_REQUESTS if one.act in open_now and one not in excluded]
-    return build_forms(ctx, offered, offers)
+    return build_fillable_act_forms(ctx, offered, offers)
 
 
 def _build_cross_check_form_options(
@@ -499,7 +501,7 @@ def _build_round_registration_form_options(ctx: PageContext, round_: BlocRound, 
     rulebook = find_case_rulebook(ctx, round_)
     registrations = {line.unit_id: line.registration for line in round_.scores}
     kinds = [ctx.name_lookup.unit_histories.get_history(unit_id).kind for unit_id in units]
-    awards = map(rulebook.award, list_target_awards(rulebook)) if rulebook else ()
+    awards = map(rulebook.award, list_yearly_unit_merit_awards(rulebook)) if rulebook else ()
     fitting = (one.id for one in awards if any(is_award_open_to_kind(one, kind) for kind in kinds))
     offer = build_registration_form_options(ctx, units, fitting, registrations)
     until = round_.registrations_due_at

@@ -32,8 +32,8 @@ from suyton.adapters.spreadsheets.criteria_lists import (
     CriteriaList,
     SkippedRow,
     TypedCriterion,
+    parse_pasted_criteria,
     read_criteria,
-    read_pasted,
 )
 from suyton.domain.round.bloc_round import BlocRound, RoundAct
 from suyton.domain.round.score_table import Criterion, CriterionKind, ScoreTable
@@ -78,7 +78,7 @@ def read_submitted_criteria(ctx: PageContext, form: Form) -> CriteriaList:
     try:
         for _, upload in form.uploads_with_paper_kind:
             return read_criteria(upload.file)
-        pasted = read_pasted("".join(form.get_all_values(PASTED_TABLE_FIELD)))
+        pasted = parse_pasted_criteria("".join(form.get_all_values(PASTED_TABLE_FIELD)))
     except FileUnusable as error:
         cause = ctx.say(f"cell_fault.{error.code}", **error.facts)
         raise FormError("table_unreadable", cause=cause) from None
@@ -94,7 +94,7 @@ def convert_table_to_rows(table: ScoreTable | None) -> list[TypedCriterion]:
     ]
 
 
-def apply_row_action(rows: Sequence[TypedCriterion], action: str, index: int) -> list[TypedCriterion]:
+def insert_move_or_remove_row(rows: Sequence[TypedCriterion], action: str, index: int) -> list[TypedCriterion]:
     """Return the rows after `action`: remove, below (insert a row), up or down."""
     rows = list(rows)
     if not 0 <= index < len(rows):
@@ -185,7 +185,7 @@ def _render_edited_rows(ctx: PageContext, round_id: str, form: Form) -> Response
     except FormError as error:
         ctx.refusal = RedisplayedForm(ctx.format_form_error(error), form, 422)
         return render_score_table_editor(ctx, round_id)
-    rows = apply_row_action(submitted.rows, action, -1 if position is None else position)
+    rows = insert_move_or_remove_row(submitted.rows, action, -1 if position is None else position)
     # The pasted text has become rows, and must not be added again.
     others = [(name, value) for name, value in form.fields.multi_items() if name != PASTED_TABLE_FIELD]
     ctx.refusal = RedisplayedForm("", Form(FormData(others)), 200)
@@ -203,7 +203,7 @@ async def adopt_score_table(round_id: str, ctx: SignedIn, form: Form) -> AnyRece
     check_criterion_codes_unique(criteria)
     bonus = parse_score(form.get_text("bonus_maximum") or "0")
     request = AdoptScoreTable(ctx.actor, criteria, form.parse_whole_number("decimals"), bonus, form.get_text("reason"))
-    return await ctx.container.acts.do(round_id, form.idempotency_key, request)
+    return await ctx.container.acts.perform_act(round_id, form.idempotency_key, request)
 
 
 def _index_kinds_in_all_languages(ctx: PageContext) -> KindsByLabel:

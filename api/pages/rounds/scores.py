@@ -161,11 +161,11 @@ def _render_score_grid(ctx: PageContext, round_id: str) -> Response:
         grid=grid,
         rulebook=rounds.find_case_rulebook(ctx, round_),
         may_adopt=may_adopt,
-        places=_list_cells_to_decide(grid, ctx.submitted_form) if may_adopt else grid.differing_cells,
+        places=_list_differing_and_added_cells(grid, ctx.submitted_form) if may_adopt else grid.differing_cells,
     )
 
 
-def _list_cells_to_decide(grid: ScoreGrid, form: Form) -> list[ScoreCell]:
+def _list_differing_and_added_cells(grid: ScoreGrid, form: Form) -> list[ScoreCell]:
     """List the cells to decide: those whose scores differ, and those added in the form."""
     keys = (*form.get_fields_with_prefix(PICK), form.get_text("more"))
     cells, listed = grid.cells_by_key, grid.differing_cells
@@ -198,7 +198,7 @@ async def adopt_scores(round_id: str, ctx: SignedIn, form: Form) -> AnyReceipt:
         if round_.table
         else AdoptScores(ctx.actor, _build_final_totals(round_, changes), remark)
     )
-    return await ctx.container.acts.do(round_id, form.idempotency_key, request)
+    return await ctx.container.acts.perform_act(round_id, form.idempotency_key, request)
 
 
 def _parse_score_changes(form: Form, grid: ScoreGrid) -> Iterator[tuple[str, SheetLine]]:
@@ -255,4 +255,4 @@ async def assign_cross_checks(round_id: str, ctx: SignedIn, form: Form) -> AnyRe
     """Assign the cross-checks. A unit with no checker chosen may be checked by any other."""
     chosen = form.get_fields_with_prefix("checker:")
     checks = tuple(Check(unit_id, by) for unit_id, by in chosen.items() if by)
-    return await ctx.container.acts.do(round_id, form.idempotency_key, AssignChecks(ctx.actor, checks))
+    return await ctx.container.acts.perform_act(round_id, form.idempotency_key, AssignChecks(ctx.actor, checks))

@@ -51,7 +51,7 @@ def _render_uploaded_sheet(ctx: PageContext, round_id: str, unit_id: str, form: 
         form.check_csrf_and_texts(ctx.csrf)
         upload = form.require_uploaded_file("file")
         sheet = web_files.build_sheet_to_fill(ctx.container.records, ctx.get_visible_round(round_id), unit_id)
-        parsed = ParsedSheetFile(sheet_reading.read_sheet(upload.file, sheet))
+        parsed = ParsedSheetFile(sheet_reading.parse_score_sheet_file(upload.file, sheet))
     except FormError as error:
         ctx.refusal = RedisplayedForm(ctx.format_form_error(error), form, 422)
     except errors.SheetFileFaulty as file_error:
@@ -106,7 +106,7 @@ def render_score_sheet(
         and RoundAct.SUBMIT_SELF_SCORE in rounds.list_allowed_round_acts(ctx, round_, unit_id),
         checking=[
             unit
-            for unit in rounds.list_own_checking_units(ctx, round_, own_unit_ids)
+            for unit in rounds.list_own_cross_checker_units(ctx, round_, own_unit_ids)
             if may_cross_check(line, unit) and line.self_sheet is not None
         ],
     )
@@ -235,7 +235,7 @@ async def submit_self_sheet(round_id: str, unit_id: str, ctx: SignedIn, form: Fo
     parsed = await run_in_threadpool(parse_sheet_form, ctx, form, round_, unit_id, papers)
     version, lines = form.parse_whole_number("table_version"), parsed.require_valid_lines()
     request = SubmitSelfSheet(ctx.actor, unit_id, version, lines, form.get_text("remark"))
-    return await ctx.container.acts.do(round_id, form.idempotency_key, request)
+    return await ctx.container.acts.perform_act(round_id, form.idempotency_key, request)
 
 
 @router.post("/sheets/{unit_id}/check")
@@ -246,7 +246,7 @@ async def cross_check_sheet(round_id: str, unit_id: str, ctx: SignedIn, form: Fo
     version, lines = form.parse_whole_number("table_version"), parsed.require_valid_lines()
     by_unit_id, remark = form.get_text("by_unit_id"), form.get_text("remark")
     request = CrossCheckSheet(ctx.actor, unit_id, by_unit_id, version, lines, remark)
-    return await ctx.container.acts.do(round_id, form.idempotency_key, request)
+    return await ctx.container.acts.perform_act(round_id, form.idempotency_key, request)
 
 
 @router.get("/mine/{act}")

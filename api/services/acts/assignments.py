@@ -41,7 +41,7 @@ class AssignmentActs:
         if any(actor.scopes(role, now) for role in roles):
             load_colleague_as_actor(self.database, actor, signer_id, now)
             if paper and (pages := [one for one in (paper.scan, *photos) if one]):
-                paper = replace(paper, scan=self.file_access.read_scan(actor, pages).document)
+                paper = replace(paper, scan=self.file_access.combine_uploads_into_scan(actor, pages).document)
         id_ = derive_id_from_key(act_id, "a")
         start = period[0] or (start_of_day(paper.decided_on) if paper else None)
         if start is None:

@@ -7,14 +7,14 @@ from typing import Any
 from suyton.adapters.persistence.database import Database
 from suyton.domain.audit import Receipt
 from suyton.domain.authority import Actor, Role
-from workflows.base.ids import update_id
+from workflows.base.ids import build_update_id
 
 DoAct = Callable[[str, str, Any], Awaitable[Receipt]]
 """Performs an act, given the case's id, the idempotency key and the request."""
 
 
 def get_actor_key_and_time(actor: Actor, key: str) -> tuple[Actor, str, datetime]:
-    return actor, update_id(actor.account_id, key), datetime.now(UTC)
+    return actor, build_update_id(actor.account_id, key), datetime.now(UTC)
 
 
 def find_administered_province(actor: Actor, at: datetime) -> str:

@@ -70,8 +70,8 @@ class Acts:
         self.enricher = RequestEnricher(database, rulebooks, file_access, papers, sender, self.openings, self.signing)
         self.accounts = AccountActs(database, rulebooks, papers.renderer.check_name_printable)
         self.assignments = AssignmentActs(database, file_access)
-        self.certificates = CertificateActs(database, papers.store, binder, self.do)
-        self.exemplars = ExemplarActs(database, rulebooks, self.do)
+        self.certificates = CertificateActs(database, papers.store, binder, self.perform_act)
+        self.exemplars = ExemplarActs(database, rulebooks, self.perform_act)
         self.movements = MovementActs(database, rulebooks, file_access)
         self.province = ProvinceActs(database, rulebooks, papers, sender, wake_revocation_refresher)
         self.subscriptions = SubscriptionActs(database, rulebooks, secrets, wake_subscription_starter)
@@ -79,14 +79,14 @@ class Acts:
         self.votes = VoteActs(database, wake_turnout_relay)
         self._workflows = WorkflowActs(database, rulebooks, file_access, sender, self.enricher, check_text)
         self._handlers_without_workflow: dict[str, DoAct] = {
-            "account": self.accounts.update_account,
-            "exemplar": self.exemplars.update_exemplar,
-            "movement": self.movements.update_movement,
-            "province": self.province.update_province,
-            "subscription": self.subscriptions.update_subscription,
+            "account": self.accounts.perform_account_act,
+            "exemplar": self.exemplars.perform_exemplar_act,
+            "movement": self.movements.perform_movement_act,
+            "province": self.province.change_province_setting,
+            "subscription": self.subscriptions.perform_subscription_act,
         }
 
-    async def do(self, case_id: str, key: str, request: Request[Any]) -> Receipt:
+    async def perform_act(self, case_id: str, key: str, request: Request[Any]) -> Receipt:
         """Perform an act on an existing case, through the service for its type of case."""
         request.procedure.check_proved(request.actor)
         request, case_type = request.with_input_hash(), request.procedure.noun

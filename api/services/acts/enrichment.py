@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 from api.services.acts.openings import CaseOpener
-from api.services.acts.paper_entries import attach_scan, preview_paper_entry
+from api.services.acts.paper_entries import attach_scan, dry_run_paper_issue_or_correction
 from api.services.acts.signing import SigningActs
 from api.services.files import FileAccess
 from api.services.papers.sources import PaperSources
@@ -59,20 +59,20 @@ class RequestEnricher:
         """Validate the request against the database and add the data that its workflow needs."""
         match act.request:
             case DestroyDossier() | RecordHigherDecision() as request:
-                return await run_in_threadpool(self._add_earliest_day, act, request)
+                return await run_in_threadpool(self._add_retention_or_forwarding_date, act, request)
             case ReturnForSupplement(reason="", to_bring=papers) as request if papers:
-                reason = self.papers.wording.say("vi", "to_bring.reason", papers=", ".join(papers))
+                reason = self.papers.wording.format_message("vi", "to_bring.reason", papers=", ".join(papers))
                 return replace(request, reason=reason)
             case Consult() as request:
                 receipt = await self.sender.find_receipt_async(act)
-                return await run_in_threadpool(self._add_agency, act, request, receipt)
+                return await run_in_threadpool(self._resolve_consulted_agency, act, request, receipt)
             case Register() as request:
                 if await self.sender.find_receipt_async(act) is None:
-                    await run_in_threadpool(self._check_registered_awards, act, request)
+                    await run_in_threadpool(self._check_awards_open_to_unit, act, request)
             case RecordStandIn() as request:
                 return await run_in_threadpool(self._add_stand_in_name, act, request)
             case AddItems() as request:
-                await run_in_threadpool(self._check_agenda_items, act, request)
+                await run_in_threadpool(self._check_nominations_in_province, act, request)
                 await self.sender.wait_for_pending_updates(act, request.nomination_ids)
             case OnDecision() as request:
                 receipt = await self.sender.find_receipt_async(act)
@@ -81,19 +81,19 @@ class RequestEnricher:
 
     def _enrich_decision_request(self, act: SentAct, request: OnDecision, receipt: Receipt | None) -> OnDecision:
         if receipt is None:
-            self.signing.check_signing_mode(act)
+            self.signing.check_signing_method_allowed(act)
         match request:
             case Reassign():
                 return self._add_signer(act, request, receipt)
             case IssueOnPaper() | CorrectEntry() if receipt is None:
-                return self._enrich_paper_entry(self.sender.load_case(act), request)
+                return self._add_signer_wages_and_scan(self.sender.load_case(act), request)
             case Prepare() | HandInSigned():
                 return replace(request, base_wages=list_base_wages(self.rulebooks, self.sender.load_case(act)))
             case Number():
                 self.signing.check_signature_still_valid(request.actor, self.sender.load_case(act))
         return request
 
-    def _add_earliest_day(
+    def _add_retention_or_forwarding_date(
         self, act: SentAct, request: DestroyDossier | RecordHigherDecision
     ) -> DestroyDossier | RecordHigherDecision:
         """Add the day that bounds the act: the end of retention, or the date of the submission."""
@@ -104,7 +104,7 @@ class RequestEnricher:
         letter = self.database.records.find_decisions_by_id([case.decision_id]).get(case.decision_id)
         return replace(request, forwarded_on=letter.dated_on if letter else None)
 
-    def _add_agency(self, act: SentAct, request: Consult, receipt: Receipt | None) -> Consult:
+    def _resolve_consulted_agency(self, act: SentAct, request: Consult, receipt: Receipt | None) -> Consult:
         """Resolve the agency by id or name; an unknown agency keeps the given name."""
         now, units = datetime.now(UTC), self.database.records.list_units()
         id_or_name = request.agency_id
@@ -117,7 +117,7 @@ class RequestEnricher:
             raise NobodyAnswers(agency=name)
         return replace(request, agency_id=agency, agency_name=name)
 
-    def _check_registered_awards(self, act: SentAct, request: Register) -> None:
+    def _check_awards_open_to_unit(self, act: SentAct, request: Register) -> None:
         """Raise AwardForOthers if the unit registers for an award not open to its kind."""
         round_, now = self.sender.load_case(act), datetime.now(UTC)
         request.require_permission(round_, now)  # before revealing anything
@@ -134,7 +134,7 @@ class RequestEnricher:
         sitting_people.check_stand_in_has_role(sitting, stand_in, now)
         return replace(request, name=stand_in.name)
 
-    def _check_agenda_items(self, act: SentAct, request: AddItems) -> None:
+    def _check_nominations_in_province(self, act: SentAct, request: AddItems) -> None:
         """Raise Unknown unless all nominations belong to the sitting's province."""
         sitting = self.sender.load_case(act)
         request.require_permission(sitting, datetime.now(UTC))  # before revealing anything
@@ -154,11 +154,11 @@ class RequestEnricher:
 
     def preview_paper_entry(self, decision: Decision, request: IssueOnPaper | CorrectEntry) -> Decision:
         """Return the decision as this paper entry would leave it; raise as the act would."""
-        completed = self._enrich_paper_entry(decision, request)
-        step = preview_paper_entry(self.papers, decision, completed, datetime.now(UTC))
-        return self.database.paper_entries.preview_paper_entry(step)
+        completed = self._add_signer_wages_and_scan(decision, request)
+        step = dry_run_paper_issue_or_correction(self.papers, decision, completed, datetime.now(UTC))
+        return self.database.paper_entries.dry_run_paper_decision_step(step)
 
-    def _enrich_paper_entry(
+    def _add_signer_wages_and_scan(
         self, decision: Decision, request: IssueOnPaper | CorrectEntry
     ) -> IssueOnPaper | CorrectEntry:
         """Add who signed the sheet, their authority on that day, the base wages and the scan."""

@@ -23,7 +23,7 @@ class ExemplarActs:
     async def create_exemplar(self, actor: Actor, key: str, request: OpenExemplar) -> Receipt:
         return await self.dispatch_act(build_exemplar_id(request.nomination_id), key, request)
 
-    async def update_exemplar(self, id_: str, key: str, request: OnExemplar) -> Receipt:
+    async def perform_exemplar_act(self, id_: str, key: str, request: OnExemplar) -> Receipt:
         return await run_in_threadpool(self._record_act, id_, key, request)
 
     def _record_act(self, id_: str, key: str, request: OnExemplar) -> Receipt:

@@ -27,7 +27,7 @@ class MovementActs:
         owners = await run_in_threadpool(find_managed_province, self.database, actor, now)
         return await run_in_threadpool(self._record_act, request.build_new_movement(*owners, now), key, request)
 
-    async def update_movement(self, movement_id: str, key: str, request: OnMovement) -> Receipt:
+    async def perform_movement_act(self, movement_id: str, key: str, request: OnMovement) -> Receipt:
         movement = await run_in_threadpool(self.database.movements.get_movement, movement_id)
         return await run_in_threadpool(self._record_act, movement, key, request)
 

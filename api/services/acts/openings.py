@@ -32,7 +32,7 @@ from suyton.domain.errors import DomainError, NoCandidates, RoundExists, Unknown
 from suyton.domain.nomination.candidature import (
     Candidature,
     check_candidature_dates,
-    resolve_achievement,
+    match_or_create_achievement_id,
     resolve_candidature_route,
 )
 from suyton.domain.nomination.nomination import Nomination, check_dossier_complete
@@ -61,7 +61,7 @@ from suyton.domain.units.organisation import Province
 from suyton.papers.merits import format_merit_citation
 from suyton.papers.office import IssuingOffice
 from suyton.ports import Rulebooks
-from workflows.base.ids import update_id
+from workflows.base.ids import build_update_id
 from workflows.messages import AnyCase, DecisionCase, NominationCase, RoundCase, SittingCase
 
 
@@ -156,7 +156,7 @@ class CaseOpener:
         request = Propose(actor, summary, tuple(dossier)).with_input_hash(candidature)
         if unsaid and not (candidature.unit_id and (candidature.round_id or candidature.year)):
             # On a retry the defaults may give another year or round, so look for the receipt first.
-            lookup = actor.account_id, update_id(actor.account_id, key), request.asked
+            lookup = actor.account_id, build_update_id(actor.account_id, key), request.asked
             if done := await run_in_threadpool(self._records.find_receipt_on_any_case, *lookup):
                 return done
         candidature = await run_in_threadpool(self._complete_candidature, actor, candidature, unsaid)
@@ -175,7 +175,7 @@ class CaseOpener:
                 candidature = fill_proposal_defaults(self._database, self._rulebooks, actor, candidature, omitted)
         if not candidature.achievement_id and not candidature.achievement_name:
             return candidature
-        return resolve_achievement(candidature, self._records.list_unit_achievements(candidature.unit_id))
+        return match_or_create_achievement_id(candidature, self._records.list_unit_achievements(candidature.unit_id))
 
     def _build_case_with_dossier(self, request: Propose, candidature: Candidature) -> NominationCase:
         case = self.build_nomination_case(request, candidature)
@@ -232,7 +232,7 @@ class CaseOpener:
 
     async def open_case(self, actor: Actor, key: str, opening: Opening) -> Receipt:
         """Open a round, sitting or decision; raise the refusal of its first act, if any."""
-        act_id = update_id(actor.account_id, key)
+        act_id = build_update_id(actor.account_id, key)
         if isinstance(opening, YearWithScores | YearWithPlan):
             id_, workflow = bloc_round.build_round_id(opening.bloc_id, opening.year), "BlocRoundWorkflow"
         elif isinstance(opening, Convening):

@@ -20,11 +20,11 @@ def attach_scan(
     """Return the request with its scan as one PDF, and with the print version that the scan shows.
 
     Raises:
-        ScanIsDraft, ScanOfOtherDecision, ScanOfOtherPrint, and as :meth:`FileAccess.read_scan`.
+        ScanIsDraft, ScanOfOtherDecision, ScanOfOtherPrint, and as :meth:`FileAccess.combine_uploads_into_scan`.
     """
     if not request.attached_files:
         return request
-    scan = files.read_scan(request.actor, request.attached_files)
+    scan = files.combine_uploads_into_scan(request.actor, request.attached_files)
     on_scan = read_print_version(decision, scan.qr_codes)
     check_scan_is_not_draft(decision, scan.text, has_image=scan.has_image)
     if isinstance(request, IssueOnPaper):
@@ -35,7 +35,7 @@ def attach_scan(
     return replace(request, scan=scan.document, photos=())
 
 
-def preview_paper_entry(
+def dry_run_paper_issue_or_correction(
     sources: PaperSources, decision: Decision, request: IssueOnPaper | CorrectEntry, at: datetime
 ) -> Step[Decision]:
     """Return the step that the workflow would take for this request; record nothing."""

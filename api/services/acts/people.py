@@ -26,7 +26,7 @@ class AccountActs:
         person = request.build_new_account(find_administered_province(actor, now), now)
         return await run_in_threadpool(self._record_act, person, key, request)
 
-    async def update_account(self, account_id: str, key: str, request: OnPerson) -> Receipt:
+    async def perform_account_act(self, account_id: str, key: str, request: OnPerson) -> Receipt:
         person = await run_in_threadpool(self.database.people.get_person, account_id)
         if request.actor.account_id not in {person.id, SYSTEM_ACTOR.account_id}:
             check_administers_account(request.actor, person, datetime.now(UTC))

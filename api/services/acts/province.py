@@ -9,7 +9,7 @@ from tempfile import NamedTemporaryFile
 
 from api.services.acts.callers import get_actor_key_and_time
 from api.services.acts.printable_text import check_printable
-from api.services.papers.samples import check_word_template, render_office_samples
+from api.services.papers.samples import check_word_template, render_letterhead_samples
 from api.services.papers.sources import PaperSources
 from api.services.queries.retention import list_awaiting_handover
 from api.services.temporal.sender import ActSender, SentAct
@@ -57,7 +57,7 @@ class ProvinceActs:
         case = request.build_initial_state(datetime.now(UTC))
         return await run_in_threadpool(self._record_act, case, key, request)
 
-    async def update_province(self, province_id: str, key: str, request: OnCentre) -> Receipt:
+    async def change_province_setting(self, province_id: str, key: str, request: OnCentre) -> Receipt:
         receipt = await run_in_threadpool(self._change_setting, province_id, key, request)
         if isinstance(request, EnterAuthority | FetchRevocations):
             self.wake_revocation_refresher()
@@ -112,18 +112,18 @@ class ProvinceActs:
         """Validate a setting that affects papers, by rendering samples where it can."""
         match request:
             case EnterOffice():
-                render_office_samples(self.papers, province_id, request, now)
+                render_letterhead_samples(self.papers, province_id, request, now)
             case UseTemplate(draft=draft, template=DocumentReference() as template):
                 check_word_template(self.papers, province_id, draft, template)
             case UsePicture(holder=holder):
                 if holder != seal_holder_id(province_id):
                     check_administers_account(request.actor, self.database.people.get_person(holder), now)
-                self._check_picture(request.picture)
+                self._check_signature_image_renders(request.picture)
             case ContinueNumbers():
                 if request.symbol not in self.papers.office_of(province_id).number_series_symbols:
                     raise Unknown(noun="series", id=request.symbol)
 
-    def _check_picture(self, picture: DocumentReference | None) -> None:
+    def _check_signature_image_renders(self, picture: DocumentReference | None) -> None:
         """Test-render a PNG as a signature would. The request itself refuses other file types."""
         if picture is None or picture.media_type != "image/png":
             return

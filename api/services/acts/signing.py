@@ -33,7 +33,7 @@ from suyton.domain.errors import (
 from suyton.domain.rules.terms import BaseWage
 from suyton.ports import Certificates, Paperwork, SigningWish
 from suyton.ports.documents import SEAL, SIGNATURE
-from workflows.base.ids import update_id
+from workflows.base.ids import build_update_id
 
 PDF = "application/pdf"
 
@@ -70,7 +70,7 @@ class SigningActs:
             MAX_WRONG_SECRETS, LOCKOUT_SECONDS, refusal=lambda seconds: KeyResting(seconds=seconds)
         )
 
-    def check_signing_mode(self, sent_act: SentAct) -> None:
+    def check_signing_method_allowed(self, sent_act: SentAct) -> None:
         """Raise SignsOnPaper or SignsDigitally if the province does not sign this way.
 
         Numbering and sealing are never refused, so that a signed decision can still be issued.
@@ -126,25 +126,25 @@ class SigningActs:
         now = datetime.now(UTC)
         sent_act.request.require_permission(state, now)
         check_actor_is_signer(state, actor)
-        await run_in_threadpool(self.check_signing_mode, sent_act)
+        await run_in_threadpool(self.check_signing_method_allowed, sent_act)
         await self.check_key_usable(actor.account_id, actor.account_id, secret, now)
         wages = await run_in_threadpool(self._wages_of, state)
         preparing = Prepare(actor, base_wages=wages)
         await self._sender.send_act(SentAct(decision_id, preparing, f"{key}:prepare"))
         prepared: Decision = await run_in_threadpool(self._sender.load_case, sent_act)
-        await run_in_threadpool(self._check_matches_file_read, actor, prepared)
+        await run_in_threadpool(self._check_pdf_unchanged_since_read, actor, prepared)
         wish = SigningWish(actor.account_id, SIGNATURE, datetime.now(UTC))
         signed = await run_in_threadpool(self._sign_and_store, prepared.paper, prepared, wish, secret)
         return await self.submit_signed_pdf(actor, key, decision_id, signed)
 
-    def _check_matches_file_read(self, actor: Actor, prepared: Decision) -> None:
+    def _check_pdf_unchanged_since_read(self, actor: Actor, prepared: Decision) -> None:
         for reading in self._read_papers.find_read_status(actor.account_id, [prepared.id]).values():
             reading.check_same_file_as_read(prepared)
 
     async def submit_signed_pdf(self, actor: Actor, key: str, decision_id: str, document: DocumentReference) -> Receipt:
         await run_in_threadpool(self._check_document_stored, document)
         sent_act = SentAct(decision_id, Sign(actor, document), key)
-        await run_in_threadpool(self.check_signing_mode, sent_act)
+        await run_in_threadpool(self.check_signing_method_allowed, sent_act)
         state: Decision = await run_in_threadpool(self._sender.load_case, sent_act)
         wages = await run_in_threadpool(self._wages_of, state)
         signing = Sign(actor, document, base_wages=wages)
@@ -225,7 +225,7 @@ class SigningActs:
         fingerprint = bound.certificate.fingerprint
         check = self._paperwork.checker.check_added
         await run_in_threadpool(check, page, signed, _get_signature_field_name(bound), (fingerprint,))
-        record_test, act_id = self._certificates.note_tried, update_id(actor.account_id, key)
+        record_test, act_id = self._certificates.note_tried, build_update_id(actor.account_id, key)
         return await run_in_threadpool(record_test, fingerprint, actor, act_id, datetime.now(UTC))
 
     def _sign_and_store(

@@ -32,7 +32,7 @@ class SubscriptionActs:
         id_, province_id = derive_id_from_key(act_id, "s"), find_administered_province(actor, now)
         return await self._record_act(request.build_subscription(id_, province_id, now), key, request)
 
-    async def update_subscription(self, id_: str, key: str, request: OnSubscription) -> Receipt:
+    async def perform_subscription_act(self, id_: str, key: str, request: OnSubscription) -> Receipt:
         find = partial(get_administered_subscription, self.database, request.actor, id_, datetime.now(UTC))
         return await self._record_act(await run_in_threadpool(find), key, request)
 

@@ -66,7 +66,7 @@ class UnitActs:
         stamp = get_actor_key_and_time(actor, key)
         return await run_in_threadpool(self.database.units.correct_name_spelling, unit_id, name, short_name, *stamp)
 
-    async def end_unit(
+    async def merge_or_dissolve_unit(
         self, actor: Actor, key: str, unit_id: str, ending: UnitEnding, expected_revision: int | None = None
     ) -> Receipt:
         """Record a unit's merger, or its dissolution if there is no successor."""
@@ -76,7 +76,7 @@ class UnitActs:
             self.database.units.merge_or_dissolve, unit_id, ending, *stamp, expected_revision
         )
 
-    async def plan_bloc_year(
+    async def set_bloc_leaders_and_members(
         self, actor: Actor, key: str, bloc_id: str, year: int, leaders: tuple[str, str], members: tuple[str, ...] = ()
     ) -> Receipt:
         """Set a bloc's leaders and members for a year."""

@@ -33,7 +33,7 @@ class WorkflowActs:
     async def send_act(self, act: SentAct) -> Receipt:
         """Send an act to its workflow, restarting the workflow if the case is closed."""
         act = replace(act, request=await self.enricher.enrich_request(act))
-        stored, is_new = await run_in_threadpool(self._check_act, act)
+        stored, is_new = await run_in_threadpool(self._check_input_and_load_case, act)
         if stored and stored.is_closed:  # a long list may be about to reopen it
             await self.sender.wait_for_pending_updates(act)
             stored = await run_in_threadpool(self.sender.load_case, act)
@@ -41,7 +41,7 @@ class WorkflowActs:
             return await self._restart_and_send(act, stored)
         return await self.sender.send_act(act, is_new=is_new)
 
-    def _check_act(self, act: SentAct) -> tuple[Nomination | BlocRound | Decision | None, bool]:
+    def _check_input_and_load_case(self, act: SentAct) -> tuple[Nomination | BlocRound | Decision | None, bool]:
         """Check an act's files and text; return its case if restartable, and whether the act is new.
 
         Raises DocumentMissing, Unknown, and for a new act SignUnprintable.

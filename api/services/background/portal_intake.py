@@ -102,7 +102,7 @@ class PortalIntake(PeriodicTask):
             if known:
                 supplement = Resubmit(filer, filed.summary, papers)
                 with suppress(NothingChanged):  # the portal does not know yet that it was returned
-                    await self._acts.do(known.id, f"{key} {known.revision}", supplement)
+                    await self._acts.perform_act(known.id, f"{key} {known.revision}", supplement)
                 return
             propose = self._acts.openings.propose_nomination
             await propose(filer, key, candidature, filed.summary, papers, unsaid=["year", "round_id"])
@@ -115,7 +115,7 @@ class PortalIntake(PeriodicTask):
     def _format_refusal_for_portal(self, refusal: DomainError, filer: Actor) -> str:
         wording, now = self._wording, datetime.now(UTC)
         facts = replace_ids_with_names(self._database, wording, "vi", refusal.facts, filer, now)
-        return wording.say("vi", f"error.{refusal.code}", **format_refusal_facts(wording, "vi", facts))
+        return wording.format_message("vi", f"error.{refusal.code}", **format_refusal_facts(wording, "vi", facts))
 
     def _find_imported_nomination(self, unit: Unit, filed: FiledDossier) -> Nomination | None:
         query = HistoryFilter(unit_id=unit.id, tags=tuple(PROPOSAL_TAGS))

@@ -156,7 +156,7 @@ class ServiceHealth:
         lapsing = {
             one.name: one.revocations_to
             for one in self.list_trusted_authorities()
-            if one.revocations_to and one.revocations_to > now and one.needs_attention_at(now)
+            if one.revocations_to and one.revocations_to > now and one.has_missing_or_expiring_data(now)
         }
         if lapsing:
             yield Trouble("revocations_end", {"first": min(lapsing.values())}, tuple(lapsing))

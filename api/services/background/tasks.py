@@ -34,7 +34,7 @@ from suyton.domain.decision import signing as signing_batch
 from suyton.domain.decision.decision import PROCEDURE as DECISIONS
 from suyton.domain.decision.signing import BatchAct, SigningBatch
 from suyton.domain.errors import DomainError, EngineAway, Unsettled
-from workflows.base.ids import TASK_QUEUE, update_id
+from workflows.base.ids import TASK_QUEUE, build_update_id
 from workflows.connection import RPC_LIMIT
 from workflows.messages import VotersLeft, VotesCast
 
@@ -95,7 +95,7 @@ class DepartureWatch(PeriodicTask):
         await self.signal_departed_voters(datetime.now(UTC))
 
     async def signal_departed_voters(self, now: datetime) -> None:
-        found = await run_in_threadpool(self._records.list_awaited_former_members, now)
+        found = await run_in_threadpool(self._records.list_ex_members_with_vote_tasks, now)
         for sitting in {*found, *self._signalled}:
             departed = found.get(sitting, ())
             if departed != self._signalled.get(sitting, ()):
@@ -175,7 +175,7 @@ class BatchSigner:
         account_id = actor.account_id
         # Deterministic, so that a retry gets the same id. Short, because each act's key contains
         # it.
-        batch_id = uuid5(NAMESPACE_URL, update_id(account_id, key)).hex
+        batch_id = uuid5(NAMESPACE_URL, build_update_id(account_id, key)).hex
         now = datetime.now(UTC)
         batch = signing_batch.create_signing_batch(batch_id, account_id, act, decision_ids, now, publish=publish)
         if await run_in_threadpool(self._batches.begin_batch, batch):
@@ -196,7 +196,7 @@ class BatchSigner:
                 decision_id = signing_batch.find_next_decision_id(batch)
                 if decision_id is None:
                     break
-                batch = await self._process_decision(batch, decision_id, secret)
+                batch = await self._sign_or_issue_and_record_result(batch, decision_id, secret)
         except Exception as error:
             # Log only the type: the message could contain a secret passed to a library.
             batches_log.error("batch.failed %s %s", batch.id, type(error).__name__)
@@ -204,7 +204,9 @@ class BatchSigner:
             heartbeat_task.cancel()
             await run_in_threadpool(self._batches.record_batch_ended, batch.id, datetime.now(UTC))
 
-    async def _process_decision(self, batch: SigningBatch, decision_id: str, secret: SecretStr) -> SigningBatch:
+    async def _sign_or_issue_and_record_result(
+        self, batch: SigningBatch, decision_id: str, secret: SecretStr
+    ) -> SigningBatch:
         if error := await run_act_catching_refusal(partial(self._sign_or_issue, batch, decision_id, secret)):
             refusal = await run_in_threadpool(self._redact_refusal, batch, decision_id, error)
             batch = signing_batch.mark_decision_failed(batch, decision_id, refusal, datetime.now(UTC))
@@ -279,7 +281,7 @@ class BulkActRunner:
     async def _run_bulk_act(self, many: BulkAct, action: CaseAction, concurrency: int) -> None:
         slots, writing = asyncio.Semaphore(concurrency), asyncio.Lock()
 
-        async def process_case(case_id: str) -> None:
+        async def act_on_case_and_save_result(case_id: str) -> None:
             nonlocal many
             async with slots:
                 refusal = await run_act_catching_refusal(partial(action, case_id, f"{many.id}:{case_id}"))
@@ -287,8 +289,12 @@ class BulkActRunner:
                 many = many.with_case_result(case_id, refusal, datetime.now(UTC))
                 await run_in_threadpool(self._store.save_bulk_act_progress, many)
 
-        results = await asyncio.gather(*map(process_case, many.case_ids), return_exceptions=True)
-        for error in (process_case for process_case in results if process_case is not None):
+        results = await asyncio.gather(*map(act_on_case_and_save_result, many.case_ids), return_exceptions=True)
+        for error in (
+            act_on_case_and_save_result
+            for act_on_case_and_save_result in results
+            if act_on_case_and_save_result is not None
+        ):
             # The page lists this case as untried, so that the user can select it again.
             batches_log.error("bulk_action.failed %s %s", many.id, type(error).__name__)
         await run_in_threadpool(self._store.save_bulk_act_progress, many.mark_ended(datetime.now(UTC)))

@@ -5,7 +5,7 @@ from dataclasses import replace
 from functools import partial
 
 from api.services.imports.context import ImportContext
-from api.services.imports.import_steps import ListOutcome, ListStep, build_cell_error, build_trial_act
+from api.services.imports.import_steps import ListOutcome, ListStep, build_cell_error, build_dry_run_act
 from api.services.imports.unit_columns import DEPUTY, LEADER
 from api.services.queries.planned_year import find_year_to_plan
 from suyton.adapters.spreadsheets.choice_lists import ListEntry
@@ -19,18 +19,18 @@ MemberRows = Mapping[str, ListEntry]
 """The rows of one bloc, by unit id."""
 
 
-def plan_bloc_years(
+def plan_bloc_membership_changes(
     ctx: ImportContext, blocs: Mapping[str, MemberRows], units: UnitHistories, outcome: ListOutcome
 ) -> None:
     """Add a step or an error for each bloc that changes. ``units`` includes the list's new ones."""
-    year = find_year_to_plan(ctx.database.records, ctx.names.blocs_by_id, ctx.years)
+    year = find_year_to_plan(ctx.database.records, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
     stored = {one.bloc_id: one for one in ctx.database.units.list_bloc_years() if one.year == year}
     changed: list[tuple[BlocYear, list[str]]] = []
     for bloc_id, rows in blocs.items():
         before = stored.get(bloc_id, BlocYear(bloc_id, year, "", "", ()))
-        after = _apply_rows(before, rows)
+        after = _merge_rows_into_bloc_membership(before, rows)
         if after is None:
-            error = next(iter(rows.values())).fault("bloc", "cell_fault.leaders", year=str(year))
+            error = next(iter(rows.values())).build_cell_error("bloc", "cell_fault.leaders", year=str(year))
             outcome.faults.append(error)
         elif _sort_members(after) != _sort_members(before):
             leaving = [unit for unit in before.member_unit_ids if unit not in after.member_unit_ids]
@@ -41,16 +41,16 @@ def plan_bloc_years(
         rows = blocs[after.bloc_id]
         elsewhere = [u for u in after.member_unit_ids if bloc_of_unit.get(u) not in {None, after.bloc_id}]
         try:
-            _try_bloc_year(ctx, after, units, elsewhere)
+            _validate_bloc_membership(ctx, after, units, elsewhere)
         except DomainError as refusal:
             row = next((rows[unit] for unit in elsewhere if unit in rows), next(iter(rows.values())))
             outcome.faults.append(build_cell_error(ctx, row, "bloc", refusal))
         for unit in leaving:
             bloc_of_unit.pop(unit, None)
-        outcome.steps.append(_build_step(ctx, after, rows, leaving))
+        outcome.steps.append(_build_bloc_membership_step(ctx, after, rows, leaving))
 
 
-def _apply_rows(before: BlocYear, rows: MemberRows) -> BlocYear | None:
+def _merge_rows_into_bloc_membership(before: BlocYear, rows: MemberRows) -> BlocYear | None:
     """Return the bloc's year as the rows have it, or None unless it has one leader and one deputy.
 
     Rows that name both are the whole bloc. Otherwise they join the members that it has.
@@ -72,21 +72,21 @@ def _sort_members(year: BlocYear) -> BlocYear:
     return replace(year, member_unit_ids=tuple(sorted(year.member_unit_ids)))
 
 
-def _try_bloc_year(ctx: ImportContext, year: BlocYear, units: UnitHistories, elsewhere: list[str]) -> None:
+def _validate_bloc_membership(ctx: ImportContext, year: BlocYear, units: UnitHistories, elsewhere: list[str]) -> None:
     """Raise what storing the bloc's year would raise."""
     has_round = ctx.database.records.find_rounds_by_id([build_round_id(year.bloc_id, year.year)])
     stage = BlocYearStage.BEGUN if has_round else BlocYearStage.PLANNED
-    where = build_role_scopes(ctx.names.provinces_by_id[ctx.province_id].standing_body_id, ctx.province_id)
-    set_bloc_year_leaders(year, units, stage, where, build_trial_act(ctx), elsewhere)
+    where = build_role_scopes(ctx.name_lookup.provinces_by_id[ctx.province_id].standing_body_id, ctx.province_id)
+    set_bloc_year_leaders(year, units, stage, where, build_dry_run_act(ctx), elsewhere)
 
 
-def _build_step(ctx: ImportContext, year: BlocYear, rows: MemberRows, leaving: list[str]) -> ListStep:
+def _build_bloc_membership_step(ctx: ImportContext, year: BlocYear, rows: MemberRows, leaving: list[str]) -> ListStep:
     name = next(iter(rows.values())).values["bloc"]
     if leaving:
-        units = "; ".join(map(ctx.names.get_unit_name, leaving))
+        units = "; ".join(map(ctx.name_lookup.get_unit_name, leaving))
         name = ctx.say("page.entry_list.leaving", bloc=name, units=units)
     act = partial(
-        ctx.acts.units.plan_bloc_year,
+        ctx.acts.units.set_bloc_leaders_and_members,
         ctx.actor,
         bloc_id=year.bloc_id,
         year=year.year,

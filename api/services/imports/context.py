@@ -44,7 +44,7 @@ class ImportContext:
         return sorted(LANGUAGES, key=lambda language: language != self.language)
 
     @cached_property
-    def names(self) -> DisplayNames:
+    def name_lookup(self) -> DisplayNames:
         return DisplayNames(self.database.records, self.database.accounts, self.today)
 
     @cached_property
@@ -57,16 +57,16 @@ class ImportContext:
         return get_user_province_id(self.database.records, self.actor, self.now)
 
     @cached_property
-    def years(self) -> tuple[int, ...]:
+    def open_award_years(self) -> tuple[int, ...]:
         """The province's working years."""
         return self.rulebooks.in_force(self.province_id).list_open_award_years(self.today)
 
     def find_staffed_province(self) -> str:
         """Return the province in whose central offices the user works, or raise Unknown."""
-        return get_staff_province_id(self.names.provinces_by_id.values(), self.actor, self.now)
+        return get_staff_province_id(self.name_lookup.provinces_by_id.values(), self.actor, self.now)
 
     def say(self, key: str, /, **facts: object) -> str:
-        return self.wording.say(self.language, key, **facts)
+        return self.wording.format_message(self.language, key, **facts)
 
-    def term(self, vocabulary: str, code: object) -> str:
+    def get_label(self, vocabulary: str, code: object) -> str:
         return self.wording.get_label(self.language, vocabulary, str(code))

@@ -25,7 +25,7 @@ from suyton.domain.procedure import Act
 from suyton.domain.request import Request
 from suyton.domain.units.organisation import Province
 from suyton.domain.units.similar_names import SimilarUnitNames
-from workflows.base.ids import update_id
+from workflows.base.ids import build_update_id
 
 _HASHED_NAMES = {
     "person": "admit_person",
@@ -69,7 +69,7 @@ class ListStep:
 
 def count_done_steps(ctx: ImportContext, key: str) -> int:
     """Count the steps that were run under an import's idempotency key."""
-    prefix = update_id(ctx.actor.account_id, f"{key}.")
+    prefix = build_update_id(ctx.actor.account_id, f"{key}.")
     keys = ctx.database.records.list_idempotency_keys(ctx.actor.account_id, prefix)
     return len({one[: len(prefix) + _KEY_SUFFIX_LENGTH] for one in keys})  # a step may extend its key
 
@@ -139,7 +139,7 @@ class ImportNameMatcher:
         return code
 
 
-def build_trial_act(ctx: ImportContext) -> Act:
+def build_dry_run_act(ctx: ImportContext) -> Act:
     """Build an act with which to try the domain's rules on a plan, without recording anything.
 
     It counts as confirmed with a passkey, which only the confirmation of the plan needs.
@@ -151,7 +151,7 @@ def build_cell_error(ctx: ImportContext, row: ListEntry, column: str, refusal: D
     """Place a refusal at the cell that it concerns, or else in ``column``."""
     column = next((name for name in refusal.concerns if name in row.places), column)
     facts = format_refusal_facts(ctx.wording, ctx.language, refusal.facts)
-    return row.fault(column, f"error.{refusal.code}", **facts)
+    return row.build_cell_error(column, f"error.{refusal.code}", **facts)
 
 
 def find_invalid_texts(row: ListEntry) -> Iterator[CellError]:
@@ -159,26 +159,26 @@ def find_invalid_texts(row: ListEntry) -> Iterator[CellError]:
     for column, text in row.values.items():
         most = MAX_TEXT_LENGTH if column == "summary" else MAX_LINE_LENGTH
         if len(text) > most:
-            yield row.fault(column, "fault.text_too_long", most=str(most))
+            yield row.build_cell_error(column, "fault.text_too_long", most=str(most))
         elif UNPRINTABLE.search(text):
-            yield row.fault(column, "fault.text_unprintable")
+            yield row.build_cell_error(column, "fault.text_unprintable")
 
 
-def find_capitals(row: ListEntry, column: str, *, is_person: bool = False) -> Iterator[CellError]:
+def find_all_caps_name_errors(row: ListEntry, column: str, *, is_person: bool = False) -> Iterator[CellError]:
     """Yield an error if the name in a cell is typed all in capitals."""
     name = row.values[column]
     better = fix_all_caps(name, is_person=is_person)
     if better != name:
-        yield row.fault(column, "fault.in_capitals", better=better)
+        yield row.build_cell_error(column, "fault.in_capitals", better=better)
 
 
-def find_unprintable(ctx: ImportContext, row: ListEntry, *columns: str) -> Iterator[CellError]:
+def find_unprintable_name_errors(ctx: ImportContext, row: ListEntry, *columns: str) -> Iterator[CellError]:
     """Yield an error for each name in a row that cannot be printed on a paper."""
     for column in columns:
         try:
             ctx.check_name(row.values[column])
         except (SignUnprintable, NameHasLineBreak) as refusal:
-            yield row.fault(column, f"error.{refusal.code}", **refusal.facts)
+            yield row.build_cell_error(column, f"error.{refusal.code}", **refusal.facts)
 
 
 MAX_FOREGROUND_IMPORT = 100
@@ -235,7 +235,10 @@ def describe_import_steps(ctx: ImportContext, outcome: ListOutcome) -> Iterator[
         if sure := [name for name in step.names if name not in doubtful]:
             by_kind.setdefault(step.kind, []).extend(sure)
     for kind, names in by_kind.items():
-        yield ctx.say(f"list_step.{kind}", count=len(names)), _shorten(ctx, names, MAX_NAMES_SHOWN)
+        yield (
+            ctx.say(f"list_step.{kind}", count=len(names)),
+            _join_first_names_and_count_rest(ctx, names, MAX_NAMES_SHOWN),
+        )
     if outcome.skipped_blocs:
         yield ctx.say("list.skipped_blocs"), "; ".join(outcome.skipped_blocs)
     if outcome.known or not by_kind:
@@ -247,7 +250,7 @@ def describe_skipped_rows(ctx: Translator, passed: Sequence[SkippedRow]) -> Iter
     for why in dict.fromkeys(one.why for one in passed):
         alike = (one for one in passed if one.why == why)
         rows = [f"{_format_place(ctx, one.place)} “{one.text[:MAX_ROW_CHARS_SHOWN]}”" for one in alike]
-        yield ctx.say(f"passed_as.{why}", count=len(rows)), _shorten(ctx, rows, MAX_NAMES_SHOWN)
+        yield ctx.say(f"passed_as.{why}", count=len(rows)), _join_first_names_and_count_rest(ctx, rows, MAX_NAMES_SHOWN)
 
 
 MAX_ROW_CHARS_SHOWN = 60
@@ -260,9 +263,9 @@ def _format_place(ctx: Translator, place: str) -> str:
     return ctx.say("list.word_cell", table=table[1], cell=cell) if table else place
 
 
-def _shorten(ctx: Translator, named: Sequence[str], most: int) -> str:
-    shown = "; ".join(named[:most])
-    more = len(named) - most
+def _join_first_names_and_count_rest(ctx: Translator, names: Sequence[str], limit: int) -> str:
+    shown = "; ".join(names[:limit])
+    more = len(names) - limit
     return ctx.say("page.entry_list.more", names=shown, count=more) if more > 0 else shown
 
 
@@ -271,7 +274,9 @@ def group_cell_errors(ctx: Translator, faults: Iterable[CellError]) -> list[str]
     places: dict[str, list[str]] = {}
     for one in faults:
         places.setdefault(ctx.say(one.sentence, **one.facts), []).append(_format_place(ctx, one.place))
-    cells_by_message = {message: _shorten(ctx, cells, MAX_CELLS_SHOWN) for message, cells in places.items()}
+    cells_by_message = {
+        message: _join_first_names_and_count_rest(ctx, cells, MAX_CELLS_SHOWN) for message, cells in places.items()
+    }
     return [": ".join(filter(None, (cells, message))) for message, cells in cells_by_message.items()]
 
 

@@ -117,17 +117,20 @@ class ListPreview:
     is_ready: bool
 
 
-def build_preview(ctx: ImportContext, review: ListReview) -> ListPreview:
+def build_import_preview(ctx: ImportContext, review: ListReview) -> ListPreview:
     plan, columns = review.plan, {one.id: one for one in review.request.list_format.columns}
     rows = _RowDescriber(ctx, review, columns)
     has_capitals = any(word.isupper() for entry in review.filled.rows for word in entry.original_name.split()[-1:])
     return ListPreview(
-        tables=[_describe_table(table, rows) for table in review.filled.tables],
+        tables=[_build_table_preview(table, rows) for table in review.filled.tables],
         fields=[
             ListOption(IGNORED, ctx.say("list.not_read")),
             *(ListOption(column.id, column.heading) for column in columns.values()),
         ],
-        questions=[*_describe_similar_names(ctx, review), *_describe_questions(ctx, review.filled.questions, columns)],
+        questions=[
+            *_describe_similar_names(ctx, review),
+            *_build_cell_value_questions(ctx, review.filled.questions, columns),
+        ],
         has_capitals=has_capitals or not review.request.mapping.fix_capitals,
         errors=group_cell_errors(ctx, plan.faults),
         warnings=list(review.request.list_warnings(review.filled)),
@@ -164,7 +167,7 @@ class _RowDescriber:
         return RowPreview(
             number=row.number,
             text=_shorten(row.text),
-            is_taken=table.is_taken(row),
+            is_taken=table.should_import_row(row),
             reason=row.reason,
             entries=[self._label_values(entry) for entry in entries],
             errors=list(dict.fromkeys(errors)),
@@ -179,20 +182,20 @@ class _RowDescriber:
         }
 
 
-def _describe_table(table: Table, rows: _RowDescriber) -> TablePreview:
+def _build_table_preview(table: Table, rows: _RowDescriber) -> TablePreview:
     last_row = table.mapping.last_row
     return TablePreview(
         table=table.mapping.table,
         sheet="" if WORD_TABLE_TITLE.fullmatch(table.sheet) else table.sheet,
         first_text=_shorten(table.rows[0].text),
-        is_read=table.is_read,
+        is_read=table.should_be_imported,
         reason=table.reason,
         header_row=table.header.first_row,
         guessed_header_row=table.guessed_header_row,
         last_row=table.guessed_last_row if last_row is None else last_row,
         guessed_last_row=table.guessed_last_row,
-        columns=list(_describe_columns(table)) if table.is_read else [],
-        rows=[rows.describe(table, row) for row in table.rows if table.is_read],
+        columns=list(_describe_columns(table)) if table.should_be_imported else [],
+        rows=[rows.describe(table, row) for row in table.rows if table.should_be_imported],
         lacks_formatting=table.lacks_formatting,
     )
 
@@ -201,7 +204,7 @@ def _describe_columns(table: Table) -> Iterator[ColumnPreview]:
     """Describe the columns that are read, or filled in any row that may be data."""
     samples: dict[int, list[str]] = {column: [] for column in table.columns}
     for row in table.rows:
-        if table.is_taken(row) or row.reason == "blank" or not table.columns:
+        if table.should_import_row(row) or row.reason == "blank" or not table.columns:
             for column, cell in row.cells.items():
                 texts = samples.setdefault(column, [])
                 if len(texts) < SAMPLES_SHOWN and (text := _shorten(cell.text, 40)) not in texts:
@@ -226,11 +229,11 @@ def _describe_similar_names(ctx: ImportContext, review: ListReview) -> Iterator[
         yield QuestionPreview(SAME_AS, label, name.name, 1, "", name.answer, options)
 
 
-def _describe_questions(
+def _build_cell_value_questions(
     ctx: ImportContext, questions: Sequence[Question], columns: Mapping[str, Column]
 ) -> Iterator[QuestionPreview]:
     """Describe the questions, those without a guess first."""
-    options = {name: _list_options(ctx, column) for name, column in columns.items()}
+    options = {name: _list_column_value_options(ctx, column) for name, column in columns.items()}
     shown = 0
     for question in sorted(questions, key=lambda question: bool(question.guess)):
         shown += 0 if question.answer else len(options[question.field]) or OPTIONS_PER_TEXT_ANSWER
@@ -246,7 +249,7 @@ def _describe_questions(
             )
 
 
-def _list_options(ctx: ImportContext, column: Column) -> list[ListOption]:
+def _list_column_value_options(ctx: ImportContext, column: Column) -> list[ListOption]:
     if not column.choices:
         return []
     left_out = ctx.say("list.skip_rows") if column.is_needed else ctx.say("list.leave_empty")

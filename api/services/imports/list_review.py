@@ -8,7 +8,7 @@ from typing import BinaryIO
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import AmbiguousName, group_cell_errors
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.choice_lists import FilledList, ListEntry, ListFormat, read_list
+from suyton.adapters.spreadsheets.choice_lists import FilledList, ListEntry, ListFormat, read_spreadsheet_list
 from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping, SavedMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.threads import run_in_threadpool
@@ -88,13 +88,13 @@ class ListReview:
     plan: ListPlan
 
     @property
-    def has_open_names(self) -> bool:
+    def has_unresolved_similar_names(self) -> bool:
         """Whether the user has yet to say if a name is the same as a similar known one."""
         return any(not name.answer for name in self.plan.similar_names)
 
     @property
     def is_ready(self) -> bool:
-        is_blocked = self.plan.faults or self.plan.missing_papers or self.has_open_names
+        is_blocked = self.plan.faults or self.plan.missing_papers or self.has_unresolved_similar_names
         return self.request.source.is_given and not is_blocked
 
     async def differs_from_preview(self, key: str, confirms: Collection[str] | None) -> bool:
@@ -110,16 +110,16 @@ class ListReview:
         return len(shown - planned) > await run_in_threadpool(self.plan.count_started, key)
 
 
-def review_list(ctx: ImportContext, request: ListImport) -> ListReview:
+def dry_run_spreadsheet_import(ctx: ImportContext, request: ListImport) -> ListReview:
     """Read and check a list without changing anything. An unusable file is a fault of the plan."""
     if not request.source.is_given:
         return ListReview(request, FilledList(), request.plan(()))
-    saved = SavedMapping(*ctx.database.list_mappings.find(request.kind, request.owner_id))
+    saved = SavedMapping(*ctx.database.list_mappings.find_import_corrections(request.kind, request.owner_id))
     filled = FilledList()
     try:
         with request.source.open(ctx) as content:
-            filled = read_list(content, request.list_format, request.mapping, saved)
-        _check_mapping(request, filled)
+            filled = read_spreadsheet_list(content, request.list_format, request.mapping, saved)
+        _check_column_mapping(request, filled)
     except FileUnusable as error:
         plan = request.plan(())
         plan.faults = [CellError("", f"cell_fault.{error.code}", error.facts)]
@@ -127,7 +127,7 @@ def review_list(ctx: ImportContext, request: ListImport) -> ListReview:
     return ListReview(request, filled, request.plan(filled.rows))
 
 
-def _check_mapping(request: ListImport, filled: FilledList) -> None:
+def _check_column_mapping(request: ListImport, filled: FilledList) -> None:
     """Raise FileUnusable if the mapping names something unknown, or no column has the names."""
     columns = {column.id: column for column in request.list_format.columns}
     for table in request.mapping.tables:
@@ -136,19 +136,19 @@ def _check_mapping(request: ListImport, filled: FilledList) -> None:
         if unknown := set(table.columns.values()) - {IGNORED, *columns}:
             raise FileUnusable("mapping_unknown", given=min(unknown))
     name = next(column for column in columns.values() if column.is_needed)
-    read = [table for table in filled.tables if table.is_read]
+    read = [table for table in filled.tables if table.should_be_imported]
     if not read:
         raise FileUnusable("no_table_chosen")
     if any(name.id not in table.columns.values() for table in read):
         raise FileUnusable("name_column_missing", column=name.heading)
 
 
-async def confirm_list(
-    ctx: ImportContext, review: ListReview, key: str, confirms: Collection[str] | None = None
+async def run_reviewed_import(
+    ctx: ImportContext, review: ListReview, key: str, previewed_hashes: Collection[str] | None = None
 ) -> ImportResult:
     """Import a reviewed list, and save its corrections for the next one.
 
-    ``confirms`` are the hashes of the preview that the user saw, if they saw one.
+    ``previewed_hashes`` are the hashes of the preview that the user saw, if they saw one.
 
     Raises:
         ListFaulty: the list has errors or open questions.
@@ -162,11 +162,11 @@ async def confirm_list(
         raise ListFaulty(count=str(len(errors)), first=errors[0])
     if plan.missing_papers:
         raise DossierIncomplete(missing=", ".join(plan.missing_papers))
-    if await review.differs_from_preview(key, confirms):
+    if await review.differs_from_preview(key, previewed_hashes):
         raise ListChanged()
     result = await plan.start(key)
     corrections = review.filled.collect_corrections()
     if corrections.columns or corrections.answers:
-        save = ctx.database.list_mappings.add
+        save = ctx.database.list_mappings.save_import_corrections
         await run_in_threadpool(save, request.kind, request.owner_id, corrections.columns, corrections.answers)
     return result

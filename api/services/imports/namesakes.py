@@ -84,7 +84,7 @@ class RecordMatcher:
         answer = self._ask(row, record)
         if answer == NEW:
             unused = (variant for variant in variants if not self._find_record(variant))
-            return next(unused, None) or replace(row, faults=[row.fault("subject_name", "fault.namesake")])
+            return next(unused, None) or replace(row, faults=[row.build_cell_error("subject_name", "fault.namesake")])
         return same if answer else None
 
     def _ask(self, row: ListEntry, record: Subject) -> str:

@@ -6,7 +6,7 @@ from dataclasses import replace
 from api.services.imports.context import ImportContext
 from api.services.imports.proposal_columns import NAME_HEADINGS, NAME_PARTS, NAME_PATTERN
 from suyton.adapters.spreadsheets.choice_lists import Column, FindCode, ListFormat
-from suyton.adapters.spreadsheets.headings import Clues, fold_words
+from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.domain.authority import Role
 from suyton.domain.names import KnownNames, fix_all_caps
@@ -27,23 +27,25 @@ _WORKPLACES: dict[str, str] = {
 
 
 def format_office(ctx: ImportContext, office: Office) -> str:
-    return f"{ctx.term('role', office.role)}, {ctx.names.get_role_scope_name(office.role, office.scope_id)}"
+    return f"{ctx.get_label('role', office.role)}, {ctx.name_lookup.get_role_scope_name(office.role, office.scope_id)}"
 
 
 def list_template_columns(ctx: ImportContext) -> list[Column]:
     """List the template's columns, in which one drop-down gives both role and unit."""
-    name, login, role, _ = _list_columns(ctx)
-    offices = ctx.names.list_offices(ctx.find_staffed_province())
+    name, login, role, _ = _list_staff_spreadsheet_columns(ctx)
+    offices = ctx.name_lookup.list_assignable_roles(ctx.find_staffed_province())
     choices = {format_office(ctx, office): str(office) for office in offices}
     return [name, login, replace(role, choices=choices)]
 
 
-def _list_columns(ctx: ImportContext) -> list[Column]:
+def _list_staff_spreadsheet_columns(ctx: ImportContext) -> list[Column]:
     province_id = ctx.find_staffed_province()
-    roles = dict.fromkeys(office.role for office in ctx.names.list_offices(province_id))
-    unit_ids = ctx.names.list_active_units(province_id)
-    units = {unit: (ctx.names.get_unit_name(unit), ctx.names.get_unit_short_name(unit)) for unit in unit_ids}
-    known, similar = KnownNames(units), SimilarUnitNames(units, ctx.names.provinces_by_id[province_id].name)
+    roles = dict.fromkeys(office.role for office in ctx.name_lookup.list_assignable_roles(province_id))
+    unit_ids = ctx.name_lookup.list_active_units(province_id)
+    units = {
+        unit: (ctx.name_lookup.get_unit_name(unit), ctx.name_lookup.get_unit_short_name(unit)) for unit in unit_ids
+    }
+    known, similar = KnownNames(units), SimilarUnitNames(units, ctx.name_lookup.provinces_by_id[province_id].name)
 
     def guess_unit(name: str) -> str:
         codes = similar.find_codes(name)
@@ -90,19 +92,22 @@ def _list_columns(ctx: ImportContext) -> list[Column]:
     ]
 
 
-def build_people_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
-    columns = _list_columns(ctx)
-    offices = ctx.names.list_offices(ctx.find_staffed_province())
-    scopes = {one.role.value: fold_words(ctx.names.get_role_scope_name(one.role, one.scope_id)) for one in offices}
+def build_staff_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
+    columns = _list_staff_spreadsheet_columns(ctx)
+    offices = ctx.name_lookup.list_assignable_roles(ctx.find_staffed_province())
+    scopes = {
+        one.role.value: normalize_heading_text(ctx.name_lookup.get_role_scope_name(one.role, one.scope_id))
+        for one in offices
+    }
 
-    def refine(texts: dict[str, str], find_code: FindCode) -> None:
+    def normalise_staff_row(texts: dict[str, str], find_code: FindCode) -> None:
         person = split_person_cell(texts["name"])
         texts["name"] = fix_all_caps(person.name, is_person=True) if mapping.fix_capitals else person.name
         if guess_role(last := re.split("[,:] | [-–] ", person.post)[-1]) and last != person.post:
             texts["office"] = texts["office"] or last  # “Ông Lê Văn An, Giám đốc Sở Y tế - Ủy viên”
-        role_text, workplace = _split_office(columns[2], texts["office"])
+        role_text, workplace = _split_role_and_workplace(columns[2], texts["office"])
         workplace = texts["unit"] = workplace or texts["unit"]
-        role, words = find_code("office", role_text), fold_words(workplace)
+        role, words = find_code("office", role_text), normalize_heading_text(workplace)
         is_elsewhere = (
             role_text
             and words
@@ -115,13 +120,13 @@ def build_people_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
 
     return ListFormat(
         columns,
-        refine,
+        normalise_staff_row,
         is_unused=lambda texts, _: not (texts["name"] or texts["login"]),
         has_doubtful_name=lambda texts, _: is_doubtful_name(texts["name"], is_person=True),
     )
 
 
-def _split_office(roles: Column, text: str) -> tuple[str, str]:
+def _split_role_and_workplace(roles: Column, text: str) -> tuple[str, str]:
     """Split “Cán bộ đơn vị, Sở Y tế” into role and workplace. Either may contain commas."""
     for separator in list(re.finditer(r", ?| [-–] ", text))[:2]:
         if roles.find_choice(role := text[: separator.start()]):

@@ -9,9 +9,9 @@ from api.services.imports.import_steps import (
     ListOutcome,
     ListStep,
     build_cell_error,
-    build_trial_act,
-    find_capitals,
-    find_unprintable,
+    build_dry_run_act,
+    find_all_caps_name_errors,
+    find_unprintable_name_errors,
 )
 from api.services.imports.people_columns import UNIT_ROLES, format_office
 from suyton.adapters.spreadsheets.choice_lists import ListEntry
@@ -26,11 +26,11 @@ SEATS = 9
 """The number of template rows for a council without members. Rows left empty are skipped."""
 
 
-def list_empty_offices(ctx: ImportContext) -> Iterator[dict[str, str]]:
+def list_vacant_office_template_rows(ctx: ImportContext) -> Iterator[dict[str, str]]:
     """Yield template rows for each required office that nobody holds."""
     people = ctx.database.people.list_province_staff(ctx.find_staffed_province())
     held = {Office(one.role, one.scope_id) for person in people for one in person.list_unexpired_appointments(ctx.now)}
-    for one in ctx.names.list_offices(ctx.find_staffed_province()):
+    for one in ctx.name_lookup.list_assignable_roles(ctx.find_staffed_province()):
         if one.role in {*REQUIRED_ROLES, Role.UNIT_OFFICER} and one not in held:
             for _ in range(SEATS if one.role is Role.COUNCIL_MEMBER else 1):
                 yield {"office": format_office(ctx, one)}
@@ -61,7 +61,7 @@ class _PeoplePlanner:
         self._stored = dict(self._people)
         self._taken_logins = people.list_taken_logins()
         self._rulebook = ctx.rulebooks.packs()[-1]
-        offices = ctx.names.list_offices(self._province_id)
+        offices = ctx.name_lookup.list_assignable_roles(self._province_id)
         self._office_names = {str(office): format_office(ctx, office) for office in offices}
         self._central_offices = {office.role.value: str(office) for office in offices if office.role not in UNIT_ROLES}
 
@@ -69,15 +69,15 @@ class _PeoplePlanner:
         name, role = row.values["name"], row.values["office"]
         office = self._central_offices.get(role) or f"{role}/{row.values['unit']}"
         login = row.values["login"].lower() or _make_login(name)
-        if not row.values["login"] and self._holds(self._stored.get(login), office):
+        if not row.values["login"] and self._holds_office(self._stored.get(login), office):
             self.outcome.known += 1  # the same list was imported before
         elif errors := list(self._check_row(row, login)):
             self.outcome.faults += errors
-        elif self._holds(self._people.get(login), office):
+        elif self._holds_office(self._people.get(login), office):
             self.outcome.known += 1
         else:
             try:
-                self.outcome.steps.append(self._plan_step(login, name, office))
+                self.outcome.steps.append(self._plan_account_or_appointment(login, name, office))
             except DomainError as refusal:
                 self.outcome.faults.append(build_cell_error(self._ctx, row, "office", refusal))
 
@@ -85,25 +85,25 @@ class _PeoplePlanner:
         """Yield errors for missing cells, and for a login or a name that cannot be used."""
         name, owner = row.values["name"], self._people.get(login)
         needed = ["name", "office", *(["unit"] if row.values["office"] in UNIT_ROLES else [])]
-        yield from (row.fault(field, "fault.missing") for field in needed if not row.values[field])
+        yield from (row.build_cell_error(field, "fault.missing") for field in needed if not row.values[field])
         if not name:
             return
         if owner is None:
-            yield from find_capitals(row, "name", is_person=True)
-            yield from find_unprintable(self._ctx, row, "name")
+            yield from find_all_caps_name_errors(row, "name", is_person=True)
+            yield from find_unprintable_name_errors(self._ctx, row, "name")
             if not LOGIN_PATTERN.fullmatch(login):
-                yield row.fault("login", "error.login_unfit", login=login)
+                yield row.build_cell_error("login", "error.login_unfit", login=login)
             elif login in self._taken_logins:  # in another province, so its owner is not named
-                yield row.fault("login", "error.login_taken", login=login)
+                yield row.build_cell_error("login", "error.login_taken", login=login)
         elif not row.values["login"]:
             # Without a login, a namesake cannot be told from one person with two offices.
-            yield row.fault("login", "cell_fault.namesake", login=login)
+            yield row.build_cell_error("login", "cell_fault.namesake", login=login)
         elif not is_same_name(owner.name, name):
-            yield row.fault("login", "cell_fault.login_of_another", login=login, owner=owner.name)
+            yield row.build_cell_error("login", "cell_fault.login_of_another", login=login, owner=owner.name)
         elif owner.stage is PersonStage.GONE:
-            yield row.fault("login", "cell_fault.account_closed", login=login, owner=owner.name)
+            yield row.build_cell_error("login", "cell_fault.account_closed", login=login, owner=owner.name)
 
-    def _plan_step(self, login: str, name: str, office: str) -> ListStep:
+    def _plan_account_or_appointment(self, login: str, name: str, office: str) -> ListStep:
         """Plan to admit or to appoint a person. Raises what doing so would raise."""
         ctx = self._ctx
         if office not in self._office_names:
@@ -111,17 +111,17 @@ class _PeoplePlanner:
         request: AdmitPerson | Appoint
         if person := self._people.get(login):
             request = Appoint(ctx.actor, office, ctx.today)
-            kind, act = "office", partial(ctx.acts.do, person.id, request=request)
+            kind, act = "office", partial(ctx.acts.perform_act, person.id, request=request)
         else:
             request = AdmitPerson(ctx.actor, login, name, office, ctx.today)
             person = request.build_new_account(self._province_id, ctx.now)
             kind = "person"
             act = partial(ctx.acts.accounts.create_account, ctx.actor, request=request)
-        trial = build_trial_act(ctx)
+        trial = build_dry_run_act(ctx)
         step = replace(request, actor=trial.actor).validate_and_apply(person, trial, self._rulebook)
         self._people[login] = step.state
         return ListStep(kind, (f"{person.name} ({login}): {self._office_names[office]}",), act)
 
-    def _holds(self, person: Person | None, office: str) -> bool:
+    def _holds_office(self, person: Person | None, office: str) -> bool:
         held = person.list_unexpired_appointments(self._ctx.now) if person else ()
         return any(str(Office(one.role, one.scope_id)) == office for one in held)

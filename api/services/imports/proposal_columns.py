@@ -42,7 +42,7 @@ _AWARD_CLUES = Clues(
 )
 _SUMMARY_CLUES = Clues(
     pattern="(tom tat |trich ngang |noi dung )?thanh tich|tom tat|ly do|noi dung|trich yeu",
-    recognize=lambda text: text.count(" ") >= 3 and not phrases.is_post(text),
+    recognize=lambda text: text.count(" ") >= 3 and not phrases.is_job_title(text),
 )
 
 
@@ -121,7 +121,7 @@ def list_proposal_columns(
             ctx.say("field.post"),
             24,
             clues=Clues(
-                "chuc (vu|danh)|cong viec|vi tri|nghe nghiep|nhiem vu (duoc|chinh|dam)", recognize=phrases.is_post
+                "chuc (vu|danh)|cong viec|vi tri|nghe nghiep|nhiem vu (duoc|chinh|dam)", recognize=phrases.is_job_title
             ),
         ),
         Column(
@@ -155,13 +155,15 @@ def list_proposal_columns(
     return [column for column in columns if is_used.get(column.id, True)]
 
 
-def build_proposal_format(
+def build_proposal_spreadsheet_format(
     ctx: ImportContext, unit_id: str, awards: Mapping[str, AwardRule], kind: CommendationKind, mapping: ListMapping
 ) -> ListFormat:
     columns = list_proposal_columns(ctx, awards.values(), kind, *ctx.languages)
     by_id = {column.id: column for column in columns}
-    refiner = _ProposalRefiner(ctx.names.get_unit_name(unit_id), awards, by_id, mapping.fix_capitals)
-    return ListFormat(columns, refiner.refine, _is_unused, has_doubtful_name=_has_doubtful_name)
+    refiner = _ProposalRefiner(ctx.name_lookup.get_unit_name(unit_id), awards, by_id, mapping.fix_capitals)
+    return ListFormat(
+        columns, refiner.normalise_row, _row_lacks_award_and_summary, has_doubtful_name=_has_doubtful_name
+    )
 
 
 def _has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
@@ -169,7 +171,7 @@ def _has_doubtful_name(texts: Mapping[str, str], find_code: FindCode) -> bool:
     return phrases.is_doubtful_name(texts["subject_name"], is_person=is_person)
 
 
-def _is_unused(texts: Mapping[str, str], mapped: Collection[str]) -> bool:
+def _row_lacks_award_and_summary(texts: Mapping[str, str], mapped: Collection[str]) -> bool:
     """Return whether a row proposes nothing, like a name that the template had filled in."""
     return "award_id" in mapped and not (texts["award_id"] or texts["summary"])
 
@@ -183,15 +185,15 @@ class _ProposalRefiner:
     columns: Mapping[str, Column]
     fix_capitals: bool
 
-    def refine(self, texts: dict[str, str], find_code: FindCode) -> None:
+    def normalise_row(self, texts: dict[str, str], find_code: FindCode) -> None:
         rule = self.awards.get(find_code("award_id", texts["award_id"]))
         if not texts["subject_kind"]:
             texts["subject_kind"] = self._guess_subject_kind(texts["subject_name"], texts.get("post", ""), rule)
         kind = find_code("subject_kind", texts["subject_kind"])
         if kind == SubjectKind.INDIVIDUAL and "occupation" in texts:
-            self._refine_person(texts, find_code)
+            self._normalise_individual_row(texts, find_code)
         else:
-            self._refine_collective(texts, rule, kind)
+            self._normalise_collective_row(texts, rule, kind)
         if is_same_name(texts["address"], self.unit_name):
             texts["address"] = ""
         if self.fix_capitals:
@@ -213,12 +215,12 @@ class _ProposalRefiner:
             return guess
         # A household goes by its head's name, and a name of two words may be a village's.
         is_named_person = not guess and phrases.is_person_name(fix_all_caps(name, is_person=True))
-        is_person = is_named_person and (len(name.split()) > 2 or phrases.is_post(post))
+        is_person = is_named_person and (len(name.split()) > 2 or phrases.is_job_title(post))
         if SubjectKind.INDIVIDUAL in subjects or (is_person and SubjectKind.HOUSEHOLD not in subjects):
             return SubjectKind.INDIVIDUAL
         return subjects[0]
 
-    def _refine_person(self, texts: dict[str, str], find_code: FindCode) -> None:
+    def _normalise_individual_row(self, texts: dict[str, str], find_code: FindCode) -> None:
         person = phrases.split_person_cell(texts["subject_name"])
         texts["subject_name"] = person.name
         texts["honorific"] = texts["honorific"] or person.honorific
@@ -228,12 +230,12 @@ class _ProposalRefiner:
         if not texts["occupation"]:
             # “Giám đốc” tells nothing without the workplace.
             placed = f"{post}, {texts['address'] or self.unit_name}"
-            needs_place = phrases.is_post(post) and not find_code("occupation", post)
+            needs_place = phrases.is_job_title(post) and not find_code("occupation", post)
             texts["occupation"] = placed if needs_place else post
         # Papers print the unit after the post anyway.
         texts["post"] = re.sub(rf"(?i)(,| [-–]) {re.escape(self.unit_name)}$", "", post)
 
-    def _refine_collective(self, texts: dict[str, str], rule: AwardRule | None, kind: str) -> None:
+    def _normalise_collective_row(self, texts: dict[str, str], rule: AwardRule | None, kind: str) -> None:
         texts["address"] = texts["address"] or texts.get("post", "")  # “Chức vụ, đơn vị công tác”
         for name in ("occupation", "post", "honorific"):
             texts.pop(name, None)

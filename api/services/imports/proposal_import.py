@@ -17,11 +17,16 @@ from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import SAME_AS, build_cell_error, find_invalid_texts
 from api.services.imports.list_review import ListImport, ListPlan, ListSource
 from api.services.imports.namesakes import RecordMatcher, distinguish_namesakes
-from api.services.imports.proposal_columns import build_proposal_format
+from api.services.imports.proposal_columns import build_proposal_spreadsheet_format
 from api.services.queries.explanations import judge_eligibility_for_reader
 from api.services.queries.finding_text import format_finding
-from api.services.queries.open_awards import AwardOpening, list_award_openings, list_unit_awards
-from api.services.typed_proposals import fill_candidature, lacks_occupation, lacks_state_order, suggest_spelling
+from api.services.queries.open_awards import AwardOpening, list_awards_open_to_unit_kind, list_awards_proposable_today
+from api.services.typed_proposals import (
+    fill_candidature,
+    is_state_order_name_missing,
+    lacks_occupation,
+    suggest_fix_for_all_caps_name,
+)
 from suyton.adapters.spreadsheets.choice_lists import FilledList, ListEntry
 from suyton.adapters.spreadsheets.mapping import ListMapping
 from suyton.adapters.spreadsheets.sheet_reading import CellError
@@ -65,12 +70,12 @@ class BulkProposalOffer:
     openings: tuple[AwardOpening, ...]
 
     @property
-    def address(self) -> str:
+    def upload_page_url(self) -> str:
         """The URL of the upload page."""
-        return f"/proposals/list?{self.query}"
+        return f"/proposals/list?{self.url_query_string}"
 
     @property
-    def query(self) -> str:
+    def url_query_string(self) -> str:
         return urlencode({"unit_id": self.unit_id, "year": self.year, "kind": self.kind.value})
 
     @property
@@ -86,9 +91,11 @@ class BulkProposalOffer:
         return ""
 
 
-def list_offers(ctx: ImportContext) -> tuple[BulkProposalOffer, ...]:
+def list_bulk_proposal_options(ctx: ImportContext) -> tuple[BulkProposalOffer, ...]:
     """List the bulk proposals that the user may submit today."""
-    openings = list_award_openings(ctx.database.records, ctx.rulebooks, ctx.names, ctx.visibility, ctx.actor, ctx.now)
+    openings = list_awards_proposable_today(
+        ctx.database.records, ctx.rulebooks, ctx.name_lookup, ctx.visibility, ctx.actor, ctx.now
+    )
     grouped: dict[tuple[str, int, CommendationKind], list[AwardOpening]] = {}
     for opening in openings:
         grouped.setdefault((opening.unit_id, opening.year, opening.kind), []).append(opening)
@@ -96,26 +103,28 @@ def list_offers(ctx: ImportContext) -> tuple[BulkProposalOffer, ...]:
         if all(opening.round for opening in alike):  # an earlier year stays open as long as its round does
             rules = ctx.rulebooks.in_force(ctx.database.records.get_province_of_unit(unit_id).id)
             rulebook = rules.select_rulebook_for_case(kind, year, ctx.today)
-            awards = list_unit_awards(ctx.names.unit_histories.get_history(unit_id).kind, rulebook, kind, in_bloc=False)
+            awards = list_awards_open_to_unit_kind(
+                ctx.name_lookup.unit_histories.get_history(unit_id).kind, rulebook, kind, in_bloc=False
+            )
             alike.append(AwardOpening(unit_id, year, kind, awards))
     return tuple(BulkProposalOffer(*key, tuple(alike)) for key, alike in grouped.items())
 
 
-def find_offer(ctx: ImportContext, unit_id: str, year: str, kind: str) -> BulkProposalOffer | None:
+def find_bulk_proposal_option(ctx: ImportContext, unit_id: str, year: str, kind: str) -> BulkProposalOffer | None:
     """Return the first offer that matches the arguments; an empty one matches any."""
     fit = (
         one
-        for one in list_offers(ctx)
+        for one in list_bulk_proposal_options(ctx)
         if unit_id in {"", one.unit_id} and kind in {"", one.kind} and year in {"", str(one.year)}
     )
     return next(fit, None)
 
 
 def require_offer(ctx: ImportContext, unit_id: str, year: str, kind: str) -> BulkProposalOffer:
-    """Return the offer that `find_offer` finds, or raise NotAuthorised, NotOwnUnit or YearNotOpen."""
-    if offer := find_offer(ctx, unit_id, year, kind):
+    """Return the offer that `find_bulk_proposal_option` finds, or raise NotAuthorised, NotOwnUnit or YearNotOpen."""
+    if offer := find_bulk_proposal_option(ctx, unit_id, year, kind):
         return offer
-    offers = list_offers(ctx)
+    offers = list_bulk_proposal_options(ctx)
     if not offers:
         raise NotAuthorised(act=ACT, roles=Role.UNIT_OFFICER.value)
     own = [one for one in offers if unit_id in {"", one.unit_id}]
@@ -128,15 +137,15 @@ def require_offer(ctx: ImportContext, unit_id: str, year: str, kind: str) -> Bul
 def list_known_subjects(ctx: ImportContext, offer: BulkProposalOffer) -> list[dict[str, str]]:
     """List a template row for each of the unit's subjects that has a record."""
     subjects = ctx.database.subject_records.subjects_of(offer.unit_id)
-    return [_fill_known_row(ctx, one) for one in subjects if one.id != offer.unit_id]
+    return [_build_subject_template_row(ctx, one) for one in subjects if one.id != offer.unit_id]
 
 
-def _fill_known_row(ctx: ImportContext, one: Subject) -> dict[str, str]:
+def _build_subject_template_row(ctx: ImportContext, subject: Subject) -> dict[str, str]:
     """Build a template row from a subject's record."""
-    initiatives = ctx.database.subject_records.record(one.id).initiatives
+    initiatives = ctx.database.subject_records.record(subject.id).initiatives
     return {
-        "subject_name": one.name,
-        "subject_kind": ctx.term("subject_kind", one.kind),
+        "subject_name": subject.name,
+        "subject_kind": ctx.get_label("subject_kind", subject.kind),
         "initiatives": "\n".join(each.name for each in initiatives if not each.used_for),
     }
 
@@ -182,36 +191,36 @@ def prepare_proposal_import(
     identify = partial(_derive_import_id, ctx, source, mapping)
 
     def plan(rows: Sequence[ListEntry]) -> ListPlan:
-        faults = _check_whole_list(offer, shared, rows) if source.is_given else []
+        faults = _find_count_or_achievement_errors(offer, shared, rows) if source.is_given else []
         listed: dict[str, ListedProposal] = {}
         rows = [] if faults else list(distinguish_namesakes(rows))
         matcher = RecordMatcher(ctx, offer.unit_id, rows, mapping.answers.get(SAME_AS, {}))
         for row in filter(None, map(matcher.match_row, rows)):
-            found = row.faults or [*find_invalid_texts(row)] or _read_row(ctx, offer, awards, shared, row)
+            found = row.faults or [*find_invalid_texts(row)] or _parse_proposal_row(ctx, offer, awards, shared, row)
             if isinstance(found, list):
                 faults += found
             elif listed.setdefault(found.candidature.nomination_id, found) is not found:
-                faults.append(row.fault("subject_name", "fault.listed_twice"))
+                faults.append(row.build_cell_error("subject_name", "fault.listed_twice"))
         new = {id_: proposal for id_, proposal in listed.items() if proposal.answer is not None}
         papers = _list_required_papers(offer, awards, listed.values())
         return ListPlan(
-            start=lambda key: _start_proposals(ctx, offer, new, dossier, source, identify(key)),
+            start=lambda key: _submit_proposals_in_background(ctx, offer, new, dossier, source, identify(key)),
             count_started=lambda key: _count_started_proposals(ctx, identify(key)),
             faults=faults,
-            summary=list(_summarize(ctx, listed.values())),
+            summary=list(_group_nominees_by_award_verdict(ctx, listed.values())),
             hashes=[proposal.content_hash for proposal in new.values()],
             similar_names=list(matcher.questions.values()),
             papers=papers,
             missing_papers=[kind for kind in papers if all(kind != one.kind for one in dossier)],
         )
 
-    list_format = build_proposal_format(ctx, offer.unit_id, awards, offer.kind, mapping)
+    list_format = build_proposal_spreadsheet_format(ctx, offer.unit_id, awards, offer.kind, mapping)
     return ListImport(
         "proposals", offer.unit_id, source, mapping, list_format, plan, partial(_list_warnings, ctx, offer)
     )
 
 
-def _check_whole_list(
+def _find_count_or_achievement_errors(
     offer: BulkProposalOffer, shared: SharedAchievement, rows: Sequence[ListEntry]
 ) -> list[CellError]:
     if offer.kind is CommendationKind.SUDDEN and not shared.name:
@@ -223,7 +232,7 @@ def _check_whole_list(
 
 def _list_warnings(ctx: ImportContext, offer: BulkProposalOffer, filled: FilledList) -> list[str]:
     warnings = []
-    rows = (row for table in filled.tables if table.is_read for row in table.rows)
+    rows = (row for table in filled.tables if table.should_be_imported for row in table.rows)
     years = {year for row in rows if row.reason in {"title", "part"} for year in read_title_years(row.text)}
     if years and offer.year not in years:
         warnings.append(ctx.say("list.other_year", named=str(max(years)), year=str(offer.year)))
@@ -243,24 +252,26 @@ def _list_required_papers(
     return tuple(dict.fromkeys(chain.from_iterable(required))) or of_all
 
 
-def _summarize(ctx: ImportContext, proposals: Iterable[ListedProposal]) -> Iterator[tuple[str, str]]:
+def _group_nominees_by_award_verdict(
+    ctx: ImportContext, proposals: Iterable[ListedProposal]
+) -> Iterator[tuple[str, str]]:
     """Yield the nominees' names, grouped by award and by eligibility."""
     groups: dict[tuple[str, str], list[str]] = {}
     for proposal in proposals:
         verdict = ctx.say("page.proposal_list.there")
         if proposal.answer is not None:
-            verdict = " ".join((f"{ctx.term('answer', proposal.answer)}.", *proposal.findings))
-        award = ctx.term("award", proposal.candidature.award_id)
+            verdict = " ".join((f"{ctx.get_label('answer', proposal.answer)}.", *proposal.findings))
+        award = ctx.get_label("award", proposal.candidature.award_id)
         groups.setdefault((award, verdict), []).append(_get_nominee_name(ctx, proposal))
     for (award, verdict), names in sorted(groups.items()):
         yield f"{award} ({len(names)}): {verdict}", "; ".join(names)
 
 
 def _get_nominee_name(ctx: ImportContext, proposal: ListedProposal) -> str:
-    return proposal.candidature.subject_name or ctx.names.get_unit_name(proposal.candidature.unit_id)
+    return proposal.candidature.subject_name or ctx.name_lookup.get_unit_name(proposal.candidature.unit_id)
 
 
-def _read_row(
+def _parse_proposal_row(
     ctx: ImportContext,
     offer: BulkProposalOffer,
     awards: Mapping[str, AwardRule],
@@ -270,18 +281,18 @@ def _read_row(
     """Read a row as one proposal, or return its errors."""
     needed = ("award_id", "subject_name", "subject_kind", "summary")
     if empty := [column for column in needed if not has_visible_text(row.values[column])]:
-        return [row.fault(column, "fault.missing") for column in empty]
+        return [row.build_cell_error(column, "fault.missing") for column in empty]
     rule = awards[row.values["award_id"]]
     try:
         candidature = _build_candidature(ctx, offer, rule, shared, row)
-        errors = list(_check_candidature(rule, candidature, row))
+        errors = list(_find_candidature_cell_errors(rule, candidature, row))
         initiatives = _find_initiative_ids(ctx, candidature, row.values.get("initiatives", ""))
         if unknown := [name for name, id_ in initiatives.items() if not id_]:
-            errors.append(row.fault("initiatives", "fault.initiative_unknown", given=unknown[0]))
+            errors.append(row.build_cell_error("initiatives", "fault.initiative_unknown", given=unknown[0]))
         candidature = replace(candidature, initiatives=tuple(initiatives.values()))
-        return errors or _judge_row(ctx, candidature, row.values["summary"])
+        return errors or _evaluate_row_eligibility(ctx, candidature, row.values["summary"])
     except RoundNeeded:
-        return [row.fault("award_id", "fault.no_open_round", year=str(offer.year))]
+        return [row.build_cell_error("award_id", "fault.no_open_round", year=str(offer.year))]
     except DomainError as error:
         return [build_cell_error(ctx, row, "subject_name", error)]
 
@@ -296,7 +307,7 @@ def _build_candidature(
         "achievement": shared.name,
     }
     base = Candidature(offer.unit_id, rule.id, offer.year, kind=offer.kind)
-    candidature = fill_candidature(ctx.database, base, ctx.names.get_unit_name(offer.unit_id), typed)
+    candidature = fill_candidature(ctx.database, base, ctx.name_lookup.get_unit_name(offer.unit_id), typed)
     return replace(
         candidature,
         round_id=offer.find_round_id(candidature),
@@ -305,19 +316,19 @@ def _build_candidature(
     )
 
 
-def _check_candidature(rule: AwardRule, candidature: Candidature, row: ListEntry) -> Iterator[CellError]:
+def _find_candidature_cell_errors(rule: AwardRule, candidature: Candidature, row: ListEntry) -> Iterator[CellError]:
     """Yield the errors that the form of a single proposal would report."""
     if (ground := row.values.get("ground_id")) and not candidature.ground_id:
-        yield row.fault("ground_id", "fault.ground_of_another", given=ground)
-    if better := suggest_spelling(candidature, row.values["subject_name"]):
-        yield row.fault("subject_name", "fault.in_capitals", better=better)
+        yield row.build_cell_error("ground_id", "fault.ground_of_another", given=ground)
+    if better := suggest_fix_for_all_caps_name(candidature, row.values["subject_name"]):
+        yield row.build_cell_error("subject_name", "fault.in_capitals", better=better)
     if lacks_occupation(candidature):
-        yield row.fault("occupation", "fault.missing")
-    if lacks_state_order(candidature, rule):
-        yield row.fault("state_order", "fault.missing")
+        yield row.build_cell_error("occupation", "fault.missing")
+    if is_state_order_name_missing(candidature, rule):
+        yield row.build_cell_error("state_order", "fault.missing")
 
 
-def _judge_row(ctx: ImportContext, candidature: Candidature, summary: str) -> ListedProposal:
+def _evaluate_row_eligibility(ctx: ImportContext, candidature: Candidature, summary: str) -> ListedProposal:
     """Evaluate a row's eligibility. Raises the DomainError that proposing it would."""
     try:
         case = ctx.acts.openings.build_nomination_case(Propose(ctx.actor, summary), candidature)
@@ -362,7 +373,7 @@ def _count_started_proposals(ctx: ImportContext, import_id: str) -> int:
         return 0
 
 
-async def _start_proposals(
+async def _submit_proposals_in_background(
     ctx: ImportContext,
     offer: BulkProposalOffer,
     new: Mapping[str, ListedProposal],
@@ -376,7 +387,7 @@ async def _start_proposals(
         account_id=ctx.actor.account_id,
         act=ACT,
         case_ids=tuple(new),
-        back=offer.address,
+        back=offer.upload_page_url,
         beat_at=datetime.now(UTC),
         names={id_: _get_nominee_name(ctx, proposal) for id_, proposal in new.items()},
         papers=(source.file, *dossier) if source.file and not source.pasted else dossier,

@@ -41,16 +41,16 @@ class SetupImport:
 SETUP_IMPORTS = {
     "units": SetupImport(
         unit_columns.list_template_columns,
-        unit_import.list_known_units,
-        unit_columns.build_unit_format,
+        unit_import.list_unit_template_rows,
+        unit_columns.build_unit_spreadsheet_format,
         unit_import.plan_units_import,
         UNIT_MANAGER_ROLES,
         "/blocs",
     ),
     "people": SetupImport(
         people_columns.list_template_columns,
-        people_import.list_empty_offices,
-        people_columns.build_people_format,
+        people_import.list_vacant_office_template_rows,
+        people_columns.build_staff_spreadsheet_format,
         people_import.plan_people_import,
         (Role.ADMINISTRATOR,),
         "/people?only=waiting",
@@ -58,7 +58,7 @@ SETUP_IMPORTS = {
 }
 
 
-def find_setup_import(ctx: ImportContext, kind: str) -> SetupImport:
+def get_permitted_import_type(ctx: ImportContext, kind: str) -> SetupImport:
     """Return a kind of import, or raise Unknown if there is none or the user may not run it."""
     found = SETUP_IMPORTS.get(kind)
     if found is None or not found.is_allowed(ctx):
@@ -66,13 +66,13 @@ def find_setup_import(ctx: ImportContext, kind: str) -> SetupImport:
     return found
 
 
-def choose_next_page(ctx: ImportContext, kind: str) -> str:
+def choose_url_after_import(ctx: ImportContext, kind: str) -> str:
     """Return the URL to go to after an import; after units, an administrator continues setup."""
     is_administrator = ctx.actor.scopes(Role.ADMINISTRATOR, ctx.now)
     return "/tasks" if kind == "units" and is_administrator else SETUP_IMPORTS[kind].next_page
 
 
-def prepare_setup_import(ctx: ImportContext, kind: str, source: ListSource, mapping: ListMapping) -> ListImport:
+def prepare_unit_or_staff_import(ctx: ImportContext, kind: str, source: ListSource, mapping: ListMapping) -> ListImport:
     """Prepare the import of a list of units or people. Raises NotAuthorised."""
     setup = SETUP_IMPORTS[kind]
     if not setup.is_allowed(ctx):
@@ -86,7 +86,7 @@ def prepare_setup_import(ctx: ImportContext, kind: str, source: ListSource, mapp
         elif source.is_given and not rows:
             outcome.faults.append(CellError("", "cell_fault.no_rows", {}))
         papers = (source.file,) if source.file else ()
-        next_page = choose_next_page(ctx, kind)
+        next_page = choose_url_after_import(ctx, kind)
         return ListPlan(
             start=lambda key: run_import_steps(ctx, kind, key, outcome.steps, papers, next_page),
             count_started=lambda key: count_done_steps(ctx, key),

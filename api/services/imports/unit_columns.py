@@ -6,7 +6,7 @@ from functools import partial
 
 from api.services.imports.context import ImportContext
 from suyton.adapters.spreadsheets.choice_lists import Column, FindCode, ListFormat
-from suyton.adapters.spreadsheets.headings import Clues, fold_words, strip_bullet
+from suyton.adapters.spreadsheets.headings import Clues, normalize_heading_text, strip_bullet
 from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping
 from suyton.domain.names import fix_all_caps, is_same_name
 from suyton.domain.office_phrases import guess_bloc_position, is_doubtful_name, is_unit_name, read_bloc_label
@@ -17,25 +17,25 @@ LEADER, DEPUTY = "leader", "deputy"
 
 
 def list_template_columns(ctx: ImportContext) -> list[Column]:
-    return _list_columns(ctx, ctx.language)
+    return _list_unit_spreadsheet_columns(ctx, ctx.language)
 
 
-def build_unit_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
+def build_unit_spreadsheet_format(ctx: ImportContext, mapping: ListMapping) -> ListFormat:
     leaders = [
         Column(LEADER, ctx.say("page.bloc_page.leader"), also_headed=("Trưởng khối", "Cụm trưởng")),
         Column(DEPUTY, ctx.say("page.bloc_page.deputy"), also_headed=("Phó khối", "Cụm phó")),
     ]
-    columns = [*_list_columns(ctx, *ctx.languages), *leaders]
+    columns = [*_list_unit_spreadsheet_columns(ctx, *ctx.languages), *leaders]
     return ListFormat(
         columns,
-        partial(_refine, mapping),
-        expand=_split_members,
+        partial(_normalise_unit_row, mapping),
+        expand=_split_bloc_row_into_unit_rows,
         has_doubtful_name=lambda texts, _: is_doubtful_name(texts["name"], is_person=False),
     )
 
 
-def _list_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
-    say = ctx.wording.say
+def _list_unit_spreadsheet_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
+    say = ctx.wording.format_message
     places = {say(language, f"page.bloc_page.{place}"): place for language in languages for place in (LEADER, DEPUTY)}
     kinds = {say(language, f"unit_kind.{kind}"): kind for language in languages for kind in UnitKind}
     return [
@@ -77,14 +77,14 @@ def _list_columns(ctx: ImportContext, *languages: Language) -> list[Column]:
             guess=lambda text: guess_bloc_position(text) or IGNORED,
             clues=Clues(
                 pattern="(chuc danh|vai tro|nhiem vu)( trong (khoi|cum)|$)",
-                recognize=lambda text: guess_bloc_position(text) or fold_words(text) == "thanh vien",
+                recognize=lambda text: guess_bloc_position(text) or normalize_heading_text(text) == "thanh vien",
             ),
         ),
         Column("kind", ctx.say("page.unit_page.kind"), 30, kinds, also_headed=("Loại",)),
     ]
 
 
-def _split_members(texts: dict[str, str]) -> Iterator[dict[str, str]]:
+def _split_bloc_row_into_unit_rows(texts: dict[str, str]) -> Iterator[dict[str, str]]:
     """Divide a row that lists a whole bloc, with its leaders in columns of their own."""
     leaders = {texts.pop(place).replace("\n", " "): place for place in (LEADER, DEPUTY)}
     leaders.pop("", None)
@@ -113,7 +113,7 @@ def _split_names(text: str) -> list[str]:
 _REMARK = re.compile(r"(.+?)(?: ?\(| [-–] |[,:\n] ?)([^,:(–-]+?)\)?\.?", re.DOTALL)
 
 
-def _refine(mapping: ListMapping, texts: dict[str, str], _: FindCode) -> None:
+def _normalise_unit_row(mapping: ListMapping, texts: dict[str, str], _: FindCode) -> None:
     """Move a position such as “(Khối trưởng)” out of the name, and convert capitals if asked to."""
     texts["name"] = texts["name"].rstrip(".,;")
     remark = _REMARK.fullmatch(texts["name"][:300])

@@ -4,16 +4,16 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 
-from api.services.imports.bloc_year_import import plan_bloc_years
+from api.services.imports.bloc_year_import import plan_bloc_membership_changes
 from api.services.imports.context import ImportContext
 from api.services.imports.import_steps import (
     ImportNameMatcher,
     ListOutcome,
     ListStep,
     build_cell_error,
-    build_trial_act,
-    find_capitals,
-    find_unprintable,
+    build_dry_run_act,
+    find_all_caps_name_errors,
+    find_unprintable_name_errors,
 )
 from api.services.imports.unit_columns import DEPUTY, LEADER
 from api.services.queries.planned_year import find_year_to_plan
@@ -32,63 +32,63 @@ FOUNDED_AT_ONCE = 200
 """The number of units created per transaction, limited because other writers wait for it."""
 
 
-def list_known_units(ctx: ImportContext) -> Iterator[dict[str, str]]:
+def list_unit_template_rows(ctx: ImportContext) -> Iterator[dict[str, str]]:
     """Yield a template row for each active unit, with its bloc in the year being planned."""
-    now = find_year_to_plan(ctx.database.records, ctx.names.blocs_by_id, ctx.years)
+    now = find_year_to_plan(ctx.database.records, ctx.name_lookup.blocs_by_id, ctx.open_award_years)
     year = [one for one in ctx.database.units.list_bloc_years() if one.year == now]
-    for unit_id in ctx.names.list_active_units(ctx.province_id):
-        unit, name = ctx.names.unit_histories.get_history(unit_id), ctx.names.get_unit_name(unit_id)
+    for unit_id in ctx.name_lookup.list_active_units(ctx.province_id):
+        unit, name = ctx.name_lookup.unit_histories.get_history(unit_id), ctx.name_lookup.get_unit_name(unit_id)
         row = {"name": name, "short_name": unit.short_name_on(ctx.today)}
         if kind := unit.kind or guess_unit_kind(name):
-            row["kind"] = ctx.term("unit_kind", kind)
+            row["kind"] = ctx.get_label("unit_kind", kind)
         for bloc in year:
             if unit_id in bloc.member_unit_ids:
-                row["bloc"] = ctx.names.get_bloc_name(bloc.bloc_id)
+                row["bloc"] = ctx.name_lookup.get_bloc_name(bloc.bloc_id)
                 places = {bloc.leader_unit_id: LEADER, bloc.deputy_unit_id: DEPUTY}
                 if place := places.get(unit_id):
                     row["place"] = ctx.say(f"page.bloc_page.{place}")
         yield row
 
 
-def _own_units(ctx: ImportContext) -> dict[str, UnitHistory]:
+def _get_province_unit_histories(ctx: ImportContext) -> dict[str, UnitHistory]:
     """Return only this province's units, since another province may use the same names."""
     kept = ctx.database.records.list_administered_units(ctx.province_id)
-    return {one: ctx.names.unit_histories.get_history(one) for one in kept}
+    return {one: ctx.name_lookup.unit_histories.get_history(one) for one in kept}
 
 
 def plan_units_import(ctx: ImportContext, rows: Sequence[ListEntry], answers: Mapping[str, str]) -> ListOutcome:
     """Plan the import: new units, then new blocs, then each bloc's members."""
     outcome = ListOutcome()
-    own, bloc_ids = _own_units(ctx), ctx.database.records.list_administered_blocs(ctx.province_id)
-    province = ctx.names.provinces_by_id[ctx.province_id]
+    own, bloc_ids = _get_province_unit_histories(ctx), ctx.database.records.list_administered_blocs(ctx.province_id)
+    province = ctx.name_lookup.provinces_by_id[ctx.province_id]
     named = {one: (*it.all_names, it.short_name_on(ctx.today)) for one, it in own.items()}
-    units = ImportNameMatcher(named, ctx.names.unit_histories.by_id, province, answers, outcome.doubts)
-    named = {one: (ctx.names.blocs_by_id[one].name,) for one in bloc_ids}
-    blocs = ImportNameMatcher(named, ctx.names.blocs_by_id, province, answers, outcome.doubts)
+    units = ImportNameMatcher(named, ctx.name_lookup.unit_histories.by_id, province, answers, outcome.doubts)
+    named = {one: (ctx.name_lookup.blocs_by_id[one].name,) for one in bloc_ids}
+    blocs = ImportNameMatcher(named, ctx.name_lookup.blocs_by_id, province, answers, outcome.doubts)
 
     listed = [(units.find_code(row.values["name"]), row) for row in rows]
-    outcome.faults += _check_units(ctx, listed)
+    outcome.faults += _find_unit_name_errors(ctx, listed)
     members: dict[str, dict[str, ListEntry]] = defaultdict(dict)
-    outcome.steps += _enter_units(ctx, listed)
+    outcome.steps += _build_unit_import_steps(ctx, listed)
     outcome.known = len(rows) - sum(len(one.names) for one in outcome.steps)
     for unit_id, row in listed:
         if bloc := row.values["bloc"]:
             members[blocs.find_code(bloc)][unit_id] = row
         elif row.values["place"]:
-            outcome.faults.append(row.fault("bloc", "cell_fault.bloc_missing"))
+            outcome.faults.append(row.build_cell_error("bloc", "cell_fault.bloc_missing"))
     for bloc_id, joined in list(members.items()):
         row = next(iter(joined.values()))
         is_heading = "bloc" in row.lacking and not any(r.values["place"] for r in joined.values())
-        if bloc_id not in ctx.names.blocs_by_id and is_heading:  # a new bloc needs its leaders
+        if bloc_id not in ctx.name_lookup.blocs_by_id and is_heading:  # a new bloc needs its leaders
             outcome.skipped_blocs.append(row.values["bloc"])
             del members[bloc_id]
-        elif bloc_id not in ctx.names.blocs_by_id:
-            outcome.faults += find_capitals(row, "bloc")
-            outcome.faults += find_unprintable(ctx, row, "bloc")
+        elif bloc_id not in ctx.name_lookup.blocs_by_id:
+            outcome.faults += find_all_caps_name_errors(row, "bloc")
+            outcome.faults += find_unprintable_name_errors(ctx, row, "bloc")
             found = partial(ctx.acts.units.create_bloc, ctx.actor, name=row.values["bloc"])
             outcome.steps.append(ListStep("bloc", (row.values["bloc"],), found))
-    histories = _try_unit_changes(ctx, listed, outcome)
-    plan_bloc_years(ctx, members, histories, outcome)
+    histories = _dry_run_unit_changes(ctx, listed, outcome)
+    plan_bloc_membership_changes(ctx, members, histories, outcome)
     return outcome
 
 
@@ -97,13 +97,13 @@ def _build_unit(ctx: ImportContext, unit_id: str, row: ListEntry) -> Unit:
     return Unit(unit_id, row.values["name"], row.values["short_name"], ctx.province_id, kind)
 
 
-def _try_unit_changes(
+def _dry_run_unit_changes(
     ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]], outcome: ListOutcome
 ) -> UnitHistories:
     """Add the errors that the units' steps would meet, and return the units as they would be."""
-    act, stored = build_trial_act(ctx), ctx.names.unit_histories
-    body_id = ctx.names.provinces_by_id[ctx.province_id].standing_body_id
-    namesakes = changes.UnitNameIndex(_own_units(ctx).values(), ctx.today)
+    act, stored = build_dry_run_act(ctx), ctx.name_lookup.unit_histories
+    body_id = ctx.name_lookup.provinces_by_id[ctx.province_id].standing_body_id
+    namesakes = changes.UnitNameIndex(_get_province_unit_histories(ctx).values(), ctx.today)
     reported = {error.place for error in outcome.faults}
     after = dict(stored.by_id)
     for unit_id, row in listed:
@@ -124,11 +124,11 @@ def _try_unit_changes(
     return UnitHistories(after)
 
 
-def _enter_units(ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[ListStep]:
+def _build_unit_import_steps(ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[ListStep]:
     """Yield the steps that create new units and update the kind of existing ones."""
     acts, new = ctx.acts, []
     for unit_id, row in listed:
-        known, unit = ctx.names.unit_histories.by_id.get(unit_id), _build_unit(ctx, unit_id, row)
+        known, unit = ctx.name_lookup.unit_histories.by_id.get(unit_id), _build_unit(ctx, unit_id, row)
         if known is None:
             new.append(unit)
         elif unit.kind and unit.kind is not known.kind:
@@ -140,12 +140,12 @@ def _enter_units(ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]]) ->
         yield ListStep("unit", tuple(one.name for one in some), found)
 
 
-def _check_units(ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[CellError]:
+def _find_unit_name_errors(ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]]) -> Iterator[CellError]:
     """Yield errors for missing or invalid names, duplicate units and taken short names."""
     names = KnownNames(
         {
             unit_id: (one.name_on(ctx.today), one.short_name_on(ctx.today))
-            for unit_id, one in _own_units(ctx).items()
+            for unit_id, one in _get_province_unit_histories(ctx).items()
             if one.is_active_on(ctx.today)
         }
     )
@@ -153,16 +153,16 @@ def _check_units(ctx: ImportContext, listed: Sequence[tuple[str, ListEntry]]) ->
     for unit_id, row in listed:
         name, short_name = row.values["name"], row.values["short_name"]
         if not name:
-            yield row.fault("name", "fault.missing")
+            yield row.build_cell_error("name", "fault.missing")
         elif not any(letter.isalpha() for letter in name):
-            yield row.fault("name", "cell_fault.no_name", given=name)
+            yield row.build_cell_error("name", "cell_fault.no_name", given=name)
         elif unit_id in seen:
-            yield row.fault("name", "cell_fault.twice", given=name)
+            yield row.build_cell_error("name", "cell_fault.twice", given=name)
         elif short_name and names.find_code_by_name(short_name) not in {"", unit_id}:
-            yield row.fault("short_name", "error.short_name_taken", name=short_name)
-        elif unit_id not in ctx.names.unit_histories.by_id:
-            yield from find_capitals(row, "name")
-            yield from find_unprintable(ctx, row, "name", "short_name")
+            yield row.build_cell_error("short_name", "error.short_name_taken", name=short_name)
+        elif unit_id not in ctx.name_lookup.unit_histories.by_id:
+            yield from find_all_caps_name_errors(row, "name")
+            yield from find_unprintable_name_errors(ctx, row, "name", "short_name")
         seen.add(unit_id)
         for one in filter(None, (name, short_name)):
             names.add_name(unit_id, one)

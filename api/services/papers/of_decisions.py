@@ -136,14 +136,14 @@ def apply_later_amendments(sources: PaperSources, decision: Decision) -> Decisio
 def list_papers_for_reader(sources: PaperSources, decision: Decision, reader: Reader) -> tuple[DecisionPaper, ...]:
     """List the papers that the user can get; certificates need permission to print them."""
     papers = list_decision_papers(sources, decision)
-    if DecisionPaper.PRINTED_DRAFT in papers and not _get_allowed_signing_ways(sources, decision).on_paper:
+    if DecisionPaper.PRINTED_DRAFT in papers and not _get_allowed_signing_methods(sources, decision).on_paper:
         return (DecisionPaper.DRAFT,)
     if may_print_certificates(decision, reader.actor, reader.at):
         return papers
     return tuple(one for one in papers if one not in _CERTIFICATES)
 
 
-def _get_allowed_signing_ways(sources: PaperSources, draft: Decision) -> AllowedSigningMethods:
+def _get_allowed_signing_methods(sources: PaperSources, draft: Decision) -> AllowedSigningMethods:
     return sources.office_of.get_document_settings(draft.province_id).signing.get_allowed_methods(draft.stage_since)
 
 
@@ -163,7 +163,7 @@ def render_decision_pdf(
     decision = get_visible_decision(sources.records, reader.visibility, decision_id)
     check_paper_available(paper, list_decision_papers(sources, decision))
     if paper is DecisionPaper.PRINTED_DRAFT:
-        _get_allowed_signing_ways(sources, decision).check_paper_allowed()
+        _get_allowed_signing_methods(sources, decision).check_paper_allowed()
     if paper in _CERTIFICATES:
         check_may_print(decision, reader.actor, reader.at)
     if paper in DRAFT_PAPERS:

@@ -38,7 +38,7 @@ def render_nomination_pdf(
     return sources.render_pdf(DocumentKind(paper.value), content, at, nomination_id)
 
 
-def render_unsent_paper(
+def render_paper_for_draft_nomination(
     sources: PaperSources, nomination: Nomination, wanted: NominationPaper, file_format: Ending, reader: Reader
 ) -> RenderedFile:
     """Render a paper of an unsent nomination, to be signed and submitted with it."""

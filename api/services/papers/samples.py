@@ -49,7 +49,9 @@ def list_draft_fields(sources: PaperSources, draft: DraftPaper, language: Langua
     office = sources.office_of(sources.records.list_provinces()[0].id)
     sample = _build_sample_for_office(sources, DocumentKind(draft.value), office, SAMPLE_TIME)
     return tuple(
-        FieldShown(one.path, sources.wording.say(language, f"draft_field.{one.path}"), one.written, one.example)
+        FieldShown(
+            one.path, sources.wording.format_message(language, f"draft_field.{one.path}"), one.written, one.example
+        )
         for one in list_template_fields(sample)
     )
 
@@ -81,7 +83,7 @@ def render_sample_docx(sources: PaperSources, province_id: str, draft: DraftPape
     return sources.render_docx(kind, content, province_id, "mau")
 
 
-def render_office_samples(
+def render_letterhead_samples(
     sources: PaperSources, province_id: str, proposed: OwnOffice, at: datetime
 ) -> dict[DocumentKind, bytes]:
     """Render sample papers with office details that are not saved yet."""

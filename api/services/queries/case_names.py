@@ -31,7 +31,7 @@ def replace_ids_with_names(
         name = _format_nomination_name(database, wording, language, chain, visibility)
         if name and "initiative" in facts:
             named["initiative"] = _get_initiative_name(database, facts, visibility)
-        other = wording.say(language, "named.other") if REUSE_FACT_KEYS & facts.keys() else ""
+        other = wording.format_message(language, "named.other") if REUSE_FACT_KEYS & facts.keys() else ""
         named["nomination"] = name or other or facts["nomination"]
     if facts.get("subject", "").startswith("nomination:"):
         name = _format_nomination_name(database, wording, language, facts["subject"], visibility)
@@ -39,7 +39,9 @@ def replace_ids_with_names(
     with suppress(Unknown):
         if "round" in facts:
             round_ = records.get_round(facts["round"])
-            named["round"] = wording.say(language, "page.round.title", bloc=round_.bloc_name, year=round_.year)
+            named["round"] = wording.format_message(
+                language, "page.round.title", bloc=round_.bloc_name, year=round_.year
+            )
         if "holder" in facts:
             person = database.people.get_person(facts["holder"])
             check_may_view_person(records.list_provinces(), reader, person, at)
@@ -54,7 +56,7 @@ def _format_nomination_name(
     found = database.records.find_case_labels([chain], visibility).get(chain)
     if found is None:
         return ""
-    return wording.say(language, "named.nomination", name=found.title, **found.facts)
+    return wording.format_message(language, "named.nomination", name=found.title, **found.facts)
 
 
 def _get_initiative_name(database: Database, facts: Mapping[str, str], visibility: Visibility) -> str:

@@ -54,7 +54,7 @@ class DisplayNames:
         active = filter(self.is_unit_active, self._records.list_administered_units(province_id))
         return sorted(active, key=lambda unit_id: vietnamese_sort_key(self.get_unit_name(unit_id)))
 
-    def list_offices(self, province_id: str) -> list[Office]:
+    def list_assignable_roles(self, province_id: str) -> list[Office]:
         """List the offices that can be assigned in a province."""
         return list(list_assignable_offices(self.provinces_by_id[province_id], self.list_active_units(province_id)))
 

@@ -26,7 +26,7 @@ from suyton.wording import Language, Wording
 IN_ROUND_STAGES = {NominationStage.IN_BLOC, NominationStage.IN_BALLOT, NominationStage.ACCLAIMED}
 
 
-def explain_nomination(
+def explain_nomination_status(
     records: RegisterQueries, rulebooks: Rulebooks, nomination: Nomination, visibility: Visibility, now: datetime
 ) -> Explanation:
     """Explain a nomination's stage as far as the reader may know; raise RulesMissing if its rule pack is gone."""
@@ -34,13 +34,13 @@ def explain_nomination(
     return explain_case_status(
         nomination,
         rulebooks.of(nomination),
-        list_tasks_around_nomination(records, nomination, visibility),
+        list_nomination_and_parent_tasks(records, nomination, visibility),
         now,
         find_last_station_stage(entries),
     )
 
 
-def list_tasks_around_nomination(
+def list_nomination_and_parent_tasks(
     records: RegisterQueries, nomination: Nomination, visibility: Visibility
 ) -> tuple[Task, ...]:
     """List the visible tasks of a nomination and of its round, sitting or decision."""

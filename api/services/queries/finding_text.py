@@ -5,7 +5,7 @@ import re
 from collections.abc import Mapping
 
 from suyton.domain.audit import Cause, RecordedSignature, SealedEntry, SignatureStatus
-from suyton.domain.record.eligibility import parse_would_change_code
+from suyton.domain.record.eligibility import parse_needed_fact_code
 from suyton.wording import Language, Wording
 
 _VOCABULARY_BY_FIELD = {"scope": "initiative_scope", "level": "discipline_level", "cause": "hold_cause"}
@@ -30,33 +30,38 @@ def format_refusal_facts(wording: Wording, language: Language, facts: Mapping[st
         formatted["changes"] = _format_changes_since_print(wording, language, facts["changes"], int(facts["count"]))
     if "provision" in facts:
         one = json.loads(facts["provision"])
-        formatted["provision"] = wording.say(language, f"provision.{one['code']}", **one["facts"])
+        formatted["provision"] = wording.format_message(language, f"provision.{one['code']}", **one["facts"])
     return formatted
 
 
 def _format_changes_since_print(wording: Wording, language: Language, changes_json: str, count: int) -> str:
-    changes = [wording.say(language, f"draft_change.{change['what']}", **change) for change in json.loads(changes_json)]
+    changes = [
+        wording.format_message(language, f"draft_change.{change['what']}", **change)
+        for change in json.loads(changes_json)
+    ]
     if count > len(changes):
-        changes.append(wording.say(language, "draft_change.more", count=count - len(changes)))
+        changes.append(wording.format_message(language, "draft_change.more", count=count - len(changes)))
     return "; ".join(changes)
 
 
 def format_cell_errors(wording: Wording, language: Language, errors_json: str) -> list[str]:
     return [
-        ": ".join(part for part in (one["place"], wording.say(language, one["sentence"], **one["facts"])) if part)
+        ": ".join(
+            part for part in (one["place"], wording.format_message(language, one["sentence"], **one["facts"])) if part
+        )
         for one in json.loads(errors_json)
     ]
 
 
 def format_finding(wording: Wording, language: Language, code: str, facts: Mapping[str, str]) -> str:
-    return wording.say(language, f"finding.{code}", **facts)
+    return wording.format_message(language, f"finding.{code}", **facts)
 
 
 def format_needed_change(wording: Wording, language: Language, change: str) -> str:
     """Format the paper or fact that would change a finding."""
-    head, facts = parse_would_change_code(change)
+    head, facts = parse_needed_fact_code(change)
     key = f"change.{head}"
-    return wording.say(language, key, **facts) if wording.has_message(language, key) else change
+    return wording.format_message(language, key, **facts) if wording.has_message(language, key) else change
 
 
 def format_entry_actor(wording: Wording, language: Language, audit_entry: SealedEntry, *details: str) -> str:
@@ -74,19 +79,19 @@ def format_signature(
     entered_by = ", ".join((signature.entered_by, *details))
     if signature.status is not SignatureStatus.CURRENT:
         key = f"signature.{signature.status}"
-        return wording.say(language, key, name=signature.name, entered_by=entered_by)
+        return wording.format_message(language, key, name=signature.name, entered_by=entered_by)
     key = "cause.signed_for" if signature.capacity == "for_the_chairman" else "cause.signed"
-    signed = ", ".join(filter(None, (wording.say(language, key, name=signature.name), number)))
-    return wording.say(language, "signature.current", signed=signed, entered_by=entered_by)
+    signed = ", ".join(filter(None, (wording.format_message(language, key, name=signature.name), number)))
+    return wording.format_message(language, "signature.current", signed=signed, entered_by=entered_by)
 
 
 def format_entry_cause(wording: Wording, language: Language, cause: Cause, *details: str) -> str:
     """Format who caused a system audit entry, with votes and number; a generic message also gets ``details``."""
     signed_for = cause.capacity == "for_the_chairman"
     key = f"cause.{'signed_for' if signed_for else cause.tag.rpartition(':')[2]}"
-    votes = "" if cause.of is None else wording.say(language, "cause.votes", **vars(cause))
+    votes = "" if cause.of is None else wording.format_message(language, "cause.votes", **vars(cause))
     has_own = cause.name and wording.has_message(language, key)
-    by = (wording.say(language, key, name=cause.name),) if has_own else (cause.name, *details)
+    by = (wording.format_message(language, key, name=cause.name),) if has_own else (cause.name, *details)
     return ". ".join(filter(None, (votes, ", ".join(filter(None, (*by, cause.number))))))
 
 
@@ -119,13 +124,13 @@ _FACT_VOCABULARIES = (
 _WORD = re.compile("|".join(rf"\b{phrase}\b" for phrase in _PHRASES) + r"|(?<![\w-])[a-z_]+(?![\w-])")
 
 
-def format_used_fact(wording: Wording, language: Language, used: str) -> str:
+def translate_fact_used_by_rule(wording: Wording, language: Language, used: str) -> str:
     """Translate a fact that a rule used, such as ``rating 2023: excellent``."""
 
     def translate_match(match: re.Match[str]) -> str:
         word = match[0]
         if word in _PHRASES:
-            return wording.say(language, _PHRASES[word])
+            return wording.format_message(language, _PHRASES[word])
         vocabularies = _FACT_VOCABULARIES if match.start() == 0 else _FACT_VOCABULARIES[1:]
         labels = (wording.get_label(language, vocabulary, word) for vocabulary in vocabularies)
         return next((label for label in labels if label != word), word)

@@ -36,7 +36,7 @@ def can_unit_still_propose(round_: BlocRound, unit_id: str) -> bool:
     return True
 
 
-def list_award_openings(
+def list_awards_proposable_today(
     records: RegisterQueries,
     rulebooks: Rulebooks,
     names: DisplayNames,
@@ -51,19 +51,19 @@ def list_award_openings(
     for unit, round_ in product(units, records.list_open_rounds(visibility.round_ids)):
         if can_unit_still_propose(round_, unit):
             unit_kind = names.unit_histories.get_history(unit).kind
-            awards = list_unit_awards(unit_kind, rulebooks.of(round_), merit, in_bloc=True)
+            awards = list_awards_open_to_unit_kind(unit_kind, rulebooks.of(round_), merit, in_bloc=True)
             openings.append(AwardOpening(unit, round_.year, merit, awards, round_))
     for unit in units:
         rules = rulebooks.in_force(records.get_province_of_unit(unit).id)
         unit_kind = names.unit_histories.get_history(unit).kind
         for year, kind in product(rules.list_open_award_years(today), CommendationKind):
             rulebook = rules.select_rulebook_for_case(kind, year, today)
-            if awards := list_unit_awards(unit_kind, rulebook, kind, in_bloc=False):
+            if awards := list_awards_open_to_unit_kind(unit_kind, rulebook, kind, in_bloc=False):
                 openings.append(AwardOpening(unit, year, kind, awards))
     return openings
 
 
-def list_unit_awards(
+def list_awards_open_to_unit_kind(
     unit_kind: UnitKind | None, rulebook: Rulebook, kind: CommendationKind, *, in_bloc: bool
 ) -> tuple[AwardRule, ...]:
     """List a unit's awards of this kind whose route starts in a bloc, or outside one."""

@@ -16,7 +16,7 @@ from suyton.adapters.persistence.transactions import iterate_all_items
 from suyton.adapters.threads import run_in_threadpool
 from suyton.domain.audit import SealedEntry
 from suyton.domain.authority import SYSTEM_ACTOR
-from workflows.base.ids import is_workflow
+from workflows.base.ids import is_workflow_case_chain
 from workflows.connection import RPC_LIMIT
 from workflows.messages import UnknownAct
 
@@ -59,7 +59,7 @@ class LostUpdateRecovery(PeriodicTask):
         seen: set[str] = set()
         for audit_entry in iterate_all_items(partial(self._records.list_audit_entries, query)):
             chain = audit_entry.entry.chain
-            if chain not in seen and is_workflow(chain):
+            if chain not in seen and is_workflow_case_chain(chain):
                 seen.add(chain)
                 if audit_entry.entry.account_id != SYSTEM_ACTOR.account_id:
                     yield audit_entry

@@ -31,7 +31,7 @@ from suyton.domain.ballot.ballot import Candidate
 from suyton.domain.errors import DomainError, EngineAway, Unavailable, Unknown
 from suyton.domain.nomination.procedure import NominationStage
 from suyton.ports import Rulebooks
-from workflows.base.ids import TASK_QUEUE, is_workflow
+from workflows.base.ids import TASK_QUEUE, is_workflow_case_chain
 from workflows.base.options import RECEIPTS_KEPT
 from workflows.connection import RPC_LIMIT
 from workflows.messages import RoundCase, SittingCase, Unheard, WorkerProgress
@@ -107,7 +107,7 @@ class WorkflowRepairer:
         """List the cases that differ from their workflows: nominations first, then the cases that signal them."""
         chains = dict.fromkeys(await run_in_threadpool(self._registered.list_open_case_chains))
         async for run in self._client.list_workflows('ExecutionStatus = "Running"'):
-            if is_workflow(run.id):
+            if is_workflow_case_chain(run.id):
                 chains.setdefault(run.id)
         slots = asyncio.Semaphore(MAX_CONCURRENT_COMPARISONS)
 
@@ -176,12 +176,12 @@ class WorkflowRepairer:
             if isinstance(error, NotRunning):
                 return Obstacle.GONE if await self.restart_if_lost(chain) else Obstacle.LASTING
             if not isinstance(error, EngineAway):
-                return await self._diagnose_refusal(chain, error)
+                return await self._classify_refusal_permanence(chain, error)
             if isinstance(error.__cause__, WorkflowUpdateRPCTimeoutOrCancelledError):
                 await self.restart_lost_parent_cases(chain)
         return Obstacle.LASTING
 
-    async def _diagnose_refusal(self, chain: str, refusal: DomainError) -> Obstacle:
+    async def _classify_refusal_permanence(self, chain: str, refusal: DomainError) -> Obstacle:
         """Diagnose any kind of refusal: after a restore, a workflow may refuse on stale state."""
         if isinstance(refusal, Unavailable):
             # Temporal may have repeated an old result, so a retry may succeed.

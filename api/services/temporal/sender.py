@@ -22,7 +22,7 @@ from suyton.domain.audit import Receipt
 from suyton.domain.errors import DomainError, EngineAway, EnteredUntold, IdempotencyKeyReused, Unavailable, Unsettled
 from suyton.domain.placing import may_have_pending_signals
 from suyton.domain.request import Request, get_request_name
-from workflows.base.ids import retry_update_id, update_id
+from workflows.base.ids import build_retry_update_id, build_update_id
 from workflows.connection import RPC_LIMIT
 
 UNHANDLED_UPDATE_FAILURES = frozenset({"AcceptedUpdateCompletedWorkflow", "UnprocessedUpdate"})
@@ -51,11 +51,11 @@ class SentAct:
     @property
     def id(self) -> str:
         """The act's key in the audit log."""
-        return update_id(self.request.actor.account_id, self.key)
+        return build_update_id(self.request.actor.account_id, self.key)
 
     @property
     def update_id(self) -> str:
-        return retry_update_id(self.id, self.attempt) if self.attempt else self.id
+        return build_retry_update_id(self.id, self.attempt) if self.attempt else self.id
 
     def with_fresh_update_id(self) -> "SentAct":
         return replace(self, attempt=uuid4().hex)
@@ -90,7 +90,7 @@ class ActSender:
         """
         if sent_act.request.procedure.noun == "nomination":
             nomination_ids = (sent_act.case_id,)
-        count = partial(self._records.count_pending_nominations, sent_act.chain, nomination_ids)
+        count = partial(self._records.count_nominations_awaiting_update, sent_act.chain, nomination_ids)
         if not await run_in_threadpool(count) or await self.find_receipt_async(sent_act):
             return False
         find_actor = partial(self._accounts.get_actor, sent_act.request.actor.account_id)
@@ -134,7 +134,7 @@ class ActSender:
             if obstacle is Obstacle.GONE and may_repeat:
                 return await self._send_workflow_update(sent_act.with_fresh_update_id(), may_repeat=False)
             if isinstance(error, DomainError):
-                _raise_refusal_or_unsettled(error, obstacle)
+                _raise_refusal_or_retry_error(error, obstacle)
         # No workflow is running: the case is closed, perhaps by this act, or the domain refuses it.
         if done := await self.find_receipt_async(sent_act):
             return done
@@ -180,7 +180,7 @@ class ActSender:
         except Unavailable:
             raise
         except DomainError as refusal:
-            _raise_refusal_or_unsettled(refusal, await self._repairs.diagnose_failure(sent_act.chain, refusal))
+            _raise_refusal_or_retry_error(refusal, await self._repairs.diagnose_failure(sent_act.chain, refusal))
 
     async def _await_receipt(self, sent_act: SentAct, pending: Awaitable[Any]) -> Receipt:
         """Await the update's receipt; raise its refusal, NotRunning or EngineAway."""
@@ -202,7 +202,7 @@ def _build_update_options(sent_act: SentAct) -> dict[str, Any]:
     return {"id": sent_act.update_id, "result_type": Receipt, "rpc_timeout": RPC_LIMIT}
 
 
-def _raise_refusal_or_unsettled(refusal: DomainError, obstacle: Obstacle) -> NoReturn:
+def _raise_refusal_or_retry_error(refusal: DomainError, obstacle: Obstacle) -> NoReturn:
     if obstacle is Obstacle.LASTING or isinstance(refusal, Unavailable):
         raise refusal
     raise Unsettled() from refusal

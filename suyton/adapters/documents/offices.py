@@ -20,7 +20,14 @@ from suyton.domain.rules.rulebook import Rulebook
 from suyton.domain.units.document_settings import OwnPapers
 from suyton.domain.units.organisation import Province
 from suyton.papers.draft_samples import KINDS_WITH_SAMPLES, build_sample_content
-from suyton.papers.office import CertificateStock, IssuingBody, IssuingOffice, LegalBasis, TextPosition, derive_office
+from suyton.papers.office import (
+    CertificateStock,
+    IssuingBody,
+    IssuingOffice,
+    LegalBasis,
+    TextPosition,
+    build_default_issuing_office,
+)
 from suyton.papers.phrases import TermLookup
 
 BUILT_IN_OFFICES_DIR = Path(__file__).parents[2] / "papers" / "offices"
@@ -65,7 +72,7 @@ class IssuingOffices:
         try:
             if province is None or self.has_office_file(province_id):
                 return self._read(province_id, self._templates_dir)
-            return derive_office(province, self._read(DEFAULT_PROVINCE_ID, self._templates_dir))
+            return build_default_issuing_office(province, self._read(DEFAULT_PROVINCE_ID, self._templates_dir))
         except DataFileFault as error:
             problem = f"{error.key}: {error.problem}"
             raise TemplateFailed(template=error.file, line=0, problem=problem) from error

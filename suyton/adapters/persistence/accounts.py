@@ -240,7 +240,7 @@ class Accounts(Queries):
             chain = assigning.assignment_chain_id(assignment_id)
             head = lock_audit_chain(session, chain)
             assignment = from_row(row, Assignment)
-            by_office = assigning.is_ended_by_office(assignment, act)
+            by_office = assigning.is_non_chairman_ending_paper_entry(assignment, act)
             tag = assigning.ENDED if by_office else assigning.REVOKED
             if receipt := find_receipt_by_key(session, chain, tag, act):
                 return receipt

@@ -121,7 +121,7 @@ def append_audit_entry(session: Session, head: ChainRow, entry: Entry, filter_ke
     entry = replace(entry, state_sum=hashes.get(entry.chain, ""))
     chained = _link_entry_to_chain(ChainHead(head.chain, head.length, head.hash), entry)
     session.connection().execute(_INSERT_ENTRY, _build_entry_columns(chained, filter_keys))
-    _record_files_and_notify(session, entry)
+    _record_files_and_notify_absentee(session, entry)
     head.length, head.hash = chained.sequence, chained.hash
     return build_receipt(chained)
 
@@ -133,13 +133,13 @@ def append_entry_after_head(
     chained = _link_entry_to_chain(head, entry)
     connection = session.connection()
     connection.execute(_INSERT_ENTRY, _build_entry_columns(chained, filter_keys))
-    _record_files_and_notify(session, entry)
+    _record_files_and_notify_absentee(session, entry)
     moved = {"of_chain": head.chain, "length": chained.sequence, "hash": chained.hash}
     connection.execute(_MOVE_HEAD, moved)
     return chained
 
 
-def _record_files_and_notify(session: Session, entry: Entry) -> None:
+def _record_files_and_notify_absentee(session: Session, entry: Entry) -> None:
     """Record the entry's files, and notify the person in whose place it was made."""
     record_document_uses(session, entry.chain, entry.attachments)
     if notice := make_substitute_acted_notice(entry):

@@ -20,7 +20,7 @@ BATCH_SIZE = 10_000
 
 
 class AuditMarks(Queries):
-    def mark_chain_heads(self, *, failed_chains: Container[str] = ()) -> str:
+    def record_verified_chain_heads(self, *, failed_chains: Container[str] = ()) -> str:
         """Mark the head of each chain that has grown, and return the hash of all marks."""
         marked = select(func.max(MarkRow.length)).where(MarkRow.chain == ChainRow.chain)
         grown = select(ChainRow.chain, ChainRow.length, ChainRow.hash).where(
@@ -33,9 +33,9 @@ class AuditMarks(Queries):
                 marks = [dict(head) for head in batch if head["chain"] not in failed_chains]
                 if marks:
                     session.execute(insert(MarkRow), marks)
-        return self.compute_marks_hash()
+        return self.hash_recorded_chain_heads()
 
-    def compute_marks_hash(self, last_mark_id: int | None = None) -> str:
+    def hash_recorded_chain_heads(self, last_mark_id: int | None = None) -> str:
         """Return a hash over the marks up to ``last_mark_id``, such as ``412:9f86d0…``.
 
         Stored outside the database, it reveals an audit log that was rewritten or restored: the hash of the first 412
@@ -53,10 +53,12 @@ class AuditMarks(Queries):
 
     def matches_earlier_hash(self, earlier_hash: str) -> bool:
         last = earlier_hash.partition(":")[0]
-        return last.isdecimal() and self.compute_marks_hash(int(last)) == earlier_hash
+        return last.isdecimal() and self.hash_recorded_chain_heads(int(last)) == earlier_hash
 
     def choose_hash_to_store(self, earlier_hash: str) -> str:
         """Return the current hash, or keep ``earlier_hash`` if it no longer matches."""
         return (
-            self.compute_marks_hash() if not earlier_hash or self.matches_earlier_hash(earlier_hash) else earlier_hash
+            self.hash_recorded_chain_heads()
+            if not earlier_hash or self.matches_earlier_hash(earlier_hash)
+            else earlier_hash
         )

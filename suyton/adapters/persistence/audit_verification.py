@@ -181,7 +181,7 @@ def _find_first_chain_problem(session: Session, chain: ChainData) -> BrokenLink 
     return (
         find_first_broken_link(chain.name, chain.entries)
         or _verify_chain_head(chain)
-        or _verify_chain_marks(chain)
+        or _verify_against_earlier_heads(chain)
         or verify_ballot_chain(session, chain.name, chain.entries)
         or verify_score_sheets(session, chain.name, chain.entries)
         or _verify_state_hash(chain)
@@ -208,7 +208,7 @@ def _verify_chain_head(chain: ChainData) -> BrokenLink | None:
     return None
 
 
-def _verify_chain_marks(chain: ChainData) -> BrokenLink | None:
+def _verify_against_earlier_heads(chain: ChainData) -> BrokenLink | None:
     """Report a case history that differs from what an earlier verification saw, even if all its hashes agree."""
     if chain.unlike is None:
         return None

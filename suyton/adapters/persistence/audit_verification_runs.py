@@ -38,7 +38,7 @@ class SqlVerifications(Queries):
     def verify(self, key: str, documents: DocumentStore | None = None, before: str = "") -> Verification:
         return self._find_stored_result(key) or self._verify_and_store(key, documents, before)
 
-    def verify_chains_and_mark(
+    def verify_log_and_record_heads(
         self,
         documents: DocumentStore | None = None,
         earlier_hash: str = "",
@@ -57,8 +57,8 @@ class SqlVerifications(Queries):
         if earlier_hash and not self._marks.matches_earlier_hash(earlier_hash):
             yield BrokenLink("book", 1, f"its hash was {earlier_hash}; it has since been restored or rewritten")
         yield from self._log.verify_against_checkpoints(checkpoints)
-        self._marks.mark_chain_heads(failed_chains=broken)
-        self._log.ensure_current_checkpoint()
+        self._marks.record_verified_chain_heads(failed_chains=broken)
+        self._log.sign_checkpoint_if_log_grew()
 
     def list_latest_results(self, limit: int = 1) -> tuple[Verification, ...]:
         query = select(VerificationRow).order_by(VerificationRow.ended_at.desc()).limit(limit)
@@ -71,7 +71,7 @@ class SqlVerifications(Queries):
 
     def _verify_and_store(self, key: str, documents: DocumentStore | None, earlier_hash: str) -> Verification:
         began_at = datetime.now(UTC)
-        broken = tuple(self.verify_chains_and_mark(documents, earlier_hash))
+        broken = tuple(self.verify_log_and_record_heads(documents, earlier_hash))
         violations = tuple(ConsistencyChecks(self._transactions).find_violations())
         result = Verification(
             id=key,

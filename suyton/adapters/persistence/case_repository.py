@@ -18,12 +18,12 @@ from suyton.adapters.persistence.audit_log import (
     lock_audit_chains,
 )
 from suyton.adapters.persistence.case_writer import CaseWriter, check_next_revision
-from suyton.adapters.persistence.decision_changes import check_decision_change, check_undo_keeps_corrections
+from suyton.adapters.persistence.decision_changes import check_correction_or_cancellation, check_undo_keeps_corrections
 from suyton.adapters.persistence.decision_queries import record_decision_files
 from suyton.adapters.persistence.drafters import check_signer_is_not_drafter
 from suyton.adapters.persistence.erasure import FILES_TO_DESTROY, erase_dossier_personal_data
 from suyton.adapters.persistence.exemplars import sync_exemplar_with_nomination, sync_exemplars_with_decision
-from suyton.adapters.persistence.golden_book import update_golden_book
+from suyton.adapters.persistence.golden_book import assign_or_free_golden_numbers
 from suyton.adapters.persistence.mapping import (
     build_fact_from_row,
     build_fact_row,
@@ -61,7 +61,7 @@ from suyton.domain.nomination import appraisal
 from suyton.domain.nomination import procedure as nomination_procedure
 from suyton.domain.nomination import tasks as nomination_tasks
 from suyton.domain.nomination.appraisal import Reservation
-from suyton.domain.nomination.bodies import LISTING_STAGES, check_may_be_listed, is_reservation_released
+from suyton.domain.nomination.bodies import LISTING_STAGES, check_may_join_sitting_or_decision, is_reservation_released
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage, list_audit_tags
 from suyton.domain.procedure import Act, CaseT, Step
@@ -93,7 +93,7 @@ class SqlCaseRepository(Queries):
             if stored is not None:
                 check_undo_keeps_corrections(session, stored, after)
             release_nomination_reservations(session, before, after)
-            update_subject_record(session, stored, step)
+            sync_subject_with_nomination(session, stored, step)
             if after.destroyed_at is not None:
                 erase_dossier_personal_data(session, step)
             if after.last_act is not None:
@@ -165,9 +165,9 @@ class SqlCaseRepository(Queries):
             if stored is not None:
                 check_signer_is_not_drafter(session, step, stored.state)
                 step = check_paper_entry_step(session, step, stored)
-            check_decision_change(session, step.state, before)
+            check_correction_or_cancellation(session, step.state, before)
             step = signing.check_and_number_decision(session, step, before)
-            step = update_golden_book(session, step, stored.state if stored else None)
+            step = assign_or_free_golden_numbers(session, step, stored.state if stored else None)
             after = step.state
             if stored is None and after.kind.takes_from_lists:
                 reserve_nominations(session, "decision", after.chain, [r.nomination_id for r in after.recipients])
@@ -285,7 +285,7 @@ def reserve_nominations(session: Session, case_type: str, holder_chain: str, nom
     for nomination_id in ids:
         if nomination_id not in cases:
             raise Unknown(noun="nomination", id=nomination_id)
-        check_may_be_listed(cases[nomination_id], case_type)
+        check_may_join_sitting_or_decision(cases[nomination_id], case_type)
         if nomination_id in taken:
             raise NominationNotReady(nomination=nomination_id, stage=listed_stage, wanted=required_stage)
         taken.add(nomination_id)
@@ -307,7 +307,7 @@ def _undo_numbering(session: Session, numbered: Decision) -> None:
             insert_if_absent(session, ReservationRow, nomination_id=case.id, noun="decision", holder=numbered.chain)
         elif numbered.kind is DecisionKind.CANCEL:
             for use in appraisal.list_reservations(case):
-                _claim_award_ground(session, use, case.id)
+                _reserve_award_ground(session, use, case.id)
 
 
 def release_case_reservations(session: Session, case_type: str, holder_chain: str) -> None:
@@ -349,7 +349,7 @@ def release_nomination_reservations(session: Session, before: NominationStage | 
             session.connection().execute(_DELETE_RESERVATION, {"case": after.id, "list": case_type})
 
 
-def update_subject_record(session: Session, stored: Nomination | None, step: Step[Nomination]) -> None:
+def sync_subject_with_nomination(session: Session, stored: Nomination | None, step: Step[Nomination]) -> None:
     """Update the subject's name, honour, and claims on achievements and initiatives.
 
     Raises AchievementRewarded or InitiativeUsed if another live case claims the same, and SubjectElsewhere if a new
@@ -367,13 +367,13 @@ def update_subject_record(session: Session, stored: Nomination | None, step: Ste
         # Lock the subject, so that two of its cases cannot check for each other concurrently.
         session.execute(select(SubjectRow.id).filter_by(id=after.honoured_id).with_for_update())
         for use in appraisal.list_reservations(after):
-            _claim_award_ground(session, use, after.id)
+            _reserve_award_ground(session, use, after.id)
     if after.stage in appraisal.RELEASING_STAGES:
         session.execute(delete(ClaimedAchievementRow).where(ClaimedAchievementRow.nomination_id == after.id))
     if after.stage is NominationStage.AWARDED and before is not NominationStage.AWARDED:
         _record_granted_honour(session, step)
     elif stored and _does_step_change_honour(stored, after):
-        _update_honour(session, step)
+        _sync_honour_with_nomination(session, step)
 
 
 def _insert_subject(session: Session, subject: Subject) -> None:
@@ -402,7 +402,7 @@ def _insert_subject_of_own_unit(session: Session, subject: Subject) -> None:
         raise SubjectElsewhere(subject=subject.id)
 
 
-def _claim_award_ground(session: Session, use: Reservation, nomination_id: str) -> None:
+def _reserve_award_ground(session: Session, use: Reservation, nomination_id: str) -> None:
     """Claim an achievement, year or initiative; raise InitiativeUsed or AchievementRewarded if it is taken."""
     shared = f"{use.what} {use.key}"
     others = select(NominationRow.id, NominationRow.award_id).where(
@@ -418,10 +418,10 @@ def _claim_award_ground(session: Session, use: Reservation, nomination_id: str) 
         own = {"what": shared, "key": nomination_id, "nomination_id": nomination_id}
         insert_if_absent(session, ClaimedAchievementRow, **own)
     else:
-        _claim_ground_exclusively(session, use, nomination_id)
+        _reserve_ground_exclusively(session, use, nomination_id)
 
 
-def _claim_ground_exclusively(session: Session, use: Reservation, nomination_id: str) -> None:
+def _reserve_ground_exclusively(session: Session, use: Reservation, nomination_id: str) -> None:
     """Claim an achievement by primary key. On PostgreSQL a second claimant waits here."""
     values = {"what": use.what, "key": use.key, "nomination_id": nomination_id}
     while not insert_if_absent(session, ClaimedAchievementRow, **values):
@@ -460,13 +460,13 @@ def _does_step_change_honour(before: Nomination, after: Nomination) -> bool:
     return was != now and after.stage in {NominationStage.AWARDED, *nomination_procedure.CANCELLED_STAGES}
 
 
-def _update_honour(session: Session, step: Step[Nomination]) -> None:
+def _sync_honour_with_nomination(session: Session, step: Step[Nomination]) -> None:
     row = session.get(FactRow, appraisal.build_honour_id(step.state))
     if row is None:
         return  # awarded before records were kept
     subject = _get_or_create_subject(session, step.state)
     head = lock_audit_chain(session, subject.chain)
-    updated = appraisal.update_honour_from_case(subject, build_fact_from_row(row), step, _build_system_act(step))
+    updated = appraisal.retract_annul_or_amend_honour(subject, build_fact_from_row(row), step, _build_system_act(step))
     row.standing = updated.state.standing
     row.content = fact_content_to_json(updated.state.content, updated.state.kind)
     append_audit_entry(session, head, updated.entry, _build_audit_filter_keys(step.state))

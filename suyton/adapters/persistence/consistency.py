@@ -241,7 +241,7 @@ def _find_decision_violations(
             yield from numbers.add_and_find_duplicates(one)
         if snapshot.has_no_recent_acts(one.chain, *(change.chain for change in changes[one.id])):
             yield from decisions.verify_cases_match_decision(
-                one, changes[one.id], _list_settled_nominations(snapshot, one, cases)
+                one, changes[one.id], _list_idle_decision_nominations(snapshot, one, cases)
             )
     for one in issued:
         if log := logs[one.chain]:
@@ -252,7 +252,7 @@ def _find_decision_violations(
     yield from _find_wrong_prize_deductions(session, issued, cases)
 
 
-def _list_settled_nominations(
+def _list_idle_decision_nominations(
     snapshot: Snapshot, decision: Decision, cases: Mapping[str, Nomination]
 ) -> list[Nomination]:
     named = (cases.get(one.nomination_id) for one in decision.standing)
@@ -290,14 +290,14 @@ def _find_nomination_violations(snapshot: Snapshot, ids: Sequence[str]) -> Itera
     notices = _read_notices_by_chain(session, chains, Role.UNIT_OFFICER)
     honours = read_recorded_honours(session, cases)
     cancelled = find_cancelled_award_chains(session, cases)
-    is_listed = _make_is_listed_predicate(session, {nominations.find_awaited_chain_id(case) for case in cases})
+    is_listed = _make_held_by_open_case_predicate(session, {nominations.find_awaited_chain_id(case) for case in cases})
     for case in cases:
         yield from nominations.verify_nomination_tasks(case, tasks[case.chain])
         yield from nominations.verify_award_date(case)
         fact = honours.get(build_honour_id(case))
         yield from records.verify_recorded_honour(case, fact, was_cancelled=case.chain in cancelled)
         if snapshot.has_no_recent_acts(case.chain, nominations.find_awaited_chain_id(case)):
-            yield from nominations.verify_case_still_listed(case, is_listed=is_listed(case))
+            yield from nominations.verify_awaited_case_lists_it(case, is_listed=is_listed(case))
             yield from nominations.verify_outcome_notified(case, notices[case.chain])
     for case, names in list_name_mismatches(session, cases):
         yield from records.verify_case_matches_record(case, names)
@@ -320,7 +320,7 @@ def find_cancelled_award_chains(session: Session, cases: Iterable[Nomination]) -
     return {chain for chain, stage in last.items() if stage == NominationStage.IN_RECOVERY}
 
 
-def _make_is_listed_predicate(session: Session, chains: Collection[str]) -> Callable[[Nomination], bool]:
+def _make_held_by_open_case_predicate(session: Session, chains: Collection[str]) -> Callable[[Nomination], bool]:
     """Return a predicate: does an open round, sitting or decision hold this nomination?"""
     ids = _group_by_key(chain.partition(":")[::2] for chain in chains)
     open_rounds = select(RoundRow.id).where(RoundRow.id.in_(ids["round"]), ~RoundRow.is_closed)

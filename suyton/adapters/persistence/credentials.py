@@ -107,7 +107,7 @@ class Credentials(Queries):
         super().__init__(transactions)
         self._passwords = passwords
 
-    def ensure_setup_link(self, at: datetime) -> Link | None:
+    def get_or_create_first_admin_link(self, at: datetime) -> Link | None:
         """Return the first province's setup link, the same for all processes; None once a province exists."""
         with self._transactions.open_write_session() as session:
             if read_provinces(session):
@@ -145,7 +145,7 @@ class Credentials(Queries):
             code, at, self._check_and_hash_password(self.get_account_by_link(code, at), password)
         )
 
-    def make_service_account(self, code: str, at: datetime) -> Account:
+    def redeem_link_as_service_account(self, code: str, at: datetime) -> Account:
         """Redeem a link for a service account, which uses API tokens and cannot sign in. Raises LinkUsed."""
         return self._redeem_password_link(code, at, f"{SERVICE_ACCOUNT_PREFIX} {generate_secret()}")
 

@@ -49,7 +49,7 @@ from suyton.domain.errors import RulesMissing, Unknown
 from suyton.domain.invariants import DECISION_REPAIRED, RECORD_REPAIRED, VIOLATION_ACCEPTED, Invariant, Violation
 from suyton.domain.nomination import appraisal
 from suyton.domain.nomination import tasks as nomination_tasks
-from suyton.domain.nomination.bodies import apply_body_act
+from suyton.domain.nomination.bodies import record_act_from_other_case
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import build_notification_facts
 from suyton.domain.procedure import Act, Step
@@ -120,7 +120,7 @@ class DataRepairs(Queries):
             rulebook = _read_rulebook(session, case)
         for note in notes:
             act = Act(f"repair:{case.revision + 1}", SYSTEM_ACTOR, at)
-            step = apply_body_act(case, note, act, rulebook)
+            step = record_act_from_other_case(case, note, act, rulebook)
             self._register.record_nomination(step)
             case = step.state
 

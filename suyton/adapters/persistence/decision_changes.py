@@ -18,7 +18,7 @@ def list_changes_to_grants(session: Session, *grant_ids: str) -> Sequence[Decisi
     return session.scalars(query.order_by(DecisionRow.drafted_at)).all()
 
 
-def sync_change_with_grant(session: Session, change: Decision) -> Decision:
+def refresh_cited_grant_details(session: Session, change: Decision) -> Decision:
     """Return a correction or cancellation updated to cite its grant as it is now."""
     grant = session.scalar(select(DecisionRow.state).filter_by(id=change.refers_to))
     return citing.sync_change_with_grant(change, grant, list_changes_to_grants(session, grant.id)) if grant else change
@@ -48,7 +48,7 @@ def is_change_obsolete(session: Session, change: Decision) -> bool:
     return False
 
 
-def check_decision_change(session: Session, change: Decision, previous_stage: DecisionStage | None) -> None:
+def check_correction_or_cancellation(session: Session, change: Decision, previous_stage: DecisionStage | None) -> None:
     """Check a correction or cancellation when it is drafted, signed, numbered or issued.
 
     Raises:
@@ -86,4 +86,4 @@ def check_undo_keeps_corrections(session: Session, before: Nomination, after: No
     if after.is_closed and after.decision_id and not before.decision_id:
         ids = {after.decision_id, after.recovery.decision_id if after.recovery else ""}
         decisions = session.scalars(select(DecisionRow.state).where(DecisionRow.id.in_(ids)))
-        citing.check_undo_not_outdated(after, decisions.all())
+        citing.check_undo_keeps_current_number(after, decisions.all())

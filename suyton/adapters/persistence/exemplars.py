@@ -112,18 +112,22 @@ class Exemplars(Queries):
             if isinstance(request, RecordConsent):
                 consents.check_consent_paper_is_new(step.entry, entries)
             if isinstance(request, WriteExemplar | PublishExemplar):
-                _check_no_consent_paper(session, step.state)
+                _check_consent_form_not_published(session, step.state)
             return _save_exemplar_step(session, step, request.get_concerned_unit_id(model))
 
     def send_due_reminders(self, at: datetime) -> None:
         """Notify each unit whose result is due soon. Idempotent."""
-        due = [one for model in self.list_exemplars(ExemplarStage.ON_SHOW) for one in build_uptake_reminders(model, at)]
+        due = [
+            one
+            for model in self.list_exemplars(ExemplarStage.ON_SHOW)
+            for one in build_unit_report_reminders(model, at)
+        ]
         with self._transactions.open_write_session() as session:
             for notice in due:
                 insert_notice(session, notice)
 
 
-def _check_no_consent_paper(session: Session, model: Exemplar) -> None:
+def _check_consent_form_not_published(session: Session, model: Exemplar) -> None:
     """Raise ConsentPaperShown if a file to be published is any exemplar's consent form."""
     recorded = session.scalars(select(EntryRow.attachments).filter_by(tag=consents.RECORDED))
     private = {paper.sha256 for papers in recorded for paper in papers}
@@ -203,7 +207,7 @@ def build_exemplar_notices(step: Step[Exemplar]) -> Iterator[Notice]:
         yield make_notice("uptake_confirmed", entry.facts["unit"])
 
 
-def build_uptake_reminders(model: Exemplar, at: datetime) -> Iterator[Notice]:
+def build_unit_report_reminders(model: Exemplar, at: datetime) -> Iterator[Notice]:
     """Yield a reminder, with a stable key, for each unit whose report is due soon."""
     for unit_id in model.list_units_with_status(UptakeStanding.APPLYING):
         uptake = model.uptakes[unit_id]

@@ -23,7 +23,7 @@ from suyton.domain.errors import DomainError, NumberTaken
 from suyton.domain.procedure import Step
 
 
-def update_golden_book(session: Session, step: Step[Decision], before: Decision | None) -> Step[Decision]:
+def assign_or_free_golden_numbers(session: Session, step: Step[Decision], before: Decision | None) -> Step[Decision]:
     """Assign or free golden-book numbers when a decision gains or loses its number.
 
     A decision that is dated into another year moves to that year's series. Return the step with the
@@ -61,7 +61,7 @@ def update_golden_book(session: Session, step: Step[Decision], before: Decision 
 
 def peek_next_golden_number(session: Session, series: NumberSeries) -> int:
     last = read_last_number(session, series)
-    return next(_iter_free_numbers(session, series, _skip_unrecorded_numbers(session, series, last) + 1))
+    return next(_iter_free_numbers(session, series, _find_last_number_including_legacy(session, series, last) + 1))
 
 
 def _find_golden_book_series(decision: Decision | None) -> NumberSeries | None:
@@ -111,10 +111,10 @@ def _lock_number_series(session: Session, series: NumberSeries) -> int:
     locking = update(DecisionNumberRow).filter_by(**asdict(series))
     locking = locking.values(last=DecisionNumberRow.last)
     last = session.execute(locking.returning(DecisionNumberRow.last)).scalar_one()
-    return _skip_unrecorded_numbers(session, series, last)
+    return _find_last_number_including_legacy(session, series, last)
 
 
-def _skip_unrecorded_numbers(session: Session, series: NumberSeries, last: int) -> int:
+def _find_last_number_including_legacy(session: Session, series: NumberSeries, last: int) -> int:
     """Return ``last``, or the highest unrecorded certificate number if that is higher.
 
     Earlier versions stored no number unless the clerk typed one, and such a decision's certificates count from 1.

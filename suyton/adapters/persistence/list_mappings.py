@@ -18,23 +18,23 @@ Texts = Mapping[str, str]
 class ListMappings(Queries):
     """Stores field ids by column heading, and answers by field and text."""
 
-    def find(self, kind: str, owner_id: str) -> tuple[Texts, Mapping[str, Texts]]:
+    def find_import_corrections(self, kind: str, owner_id: str) -> tuple[Texts, Mapping[str, Texts]]:
         """Return the saved columns and answers; both are empty if nothing was saved."""
         with self._transactions.open_read_session() as session:
             row = session.get(ListMappingRow, (kind, owner_id))
             return (row.columns, row.answers) if row else ({}, {})
 
-    def add(self, kind: str, owner_id: str, columns: Texts, answers: Mapping[str, Texts]) -> None:
+    def save_import_corrections(self, kind: str, owner_id: str, columns: Texts, answers: Mapping[str, Texts]) -> None:
         """Add corrections to those that are saved, replacing any for the same heading or text."""
         key = {"kind": kind, "owner_id": owner_id}
         with self._transactions.open_write_session() as session:
             insert_if_absent(session, ListMappingRow, **key, columns={}, answers={})
             row = session.scalars(select(ListMappingRow).filter_by(**key).with_for_update()).one()
-            row.columns = _merge(row.columns, columns)
+            row.columns = _merge_keeping_newest(row.columns, columns)
             row.answers = row.answers | {
-                name: _merge(row.answers.get(name, {}), texts) for name, texts in answers.items()
+                name: _merge_keeping_newest(row.answers.get(name, {}), texts) for name, texts in answers.items()
             }
 
 
-def _merge(saved: Texts, added: Texts) -> dict[str, str]:
+def _merge_keeping_newest(saved: Texts, added: Texts) -> dict[str, str]:
     return dict(islice({**added, **saved, **added}.items(), MAX_SAVED))

@@ -54,7 +54,7 @@ class PaperEntries(Queries):
         with self._transactions.open_read_session() as session:
             return _list_prints(session, decision_id)
 
-    def preview_paper_entry(self, step: Step[Decision]) -> Decision:
+    def dry_run_paper_decision_step(self, step: Step[Decision]) -> Decision:
         """Return the decision as this step would leave it, running the same checks."""
         with self._transactions.open_read_session() as session:
             stored = session.get_one(DecisionRow, step.state.id)

@@ -175,7 +175,7 @@ def _apply_request_to_account(
     if isinstance(request, AdmitPerson | Appoint):
         _check_office_exists(session, case.province_id, request.office)
     if isinstance(request, EnterAbsence):
-        substitute = _require_substitute(session, case, request, at)
+        substitute = _require_eligible_substitute(session, case, request, at)
         for notice in build_absence_notices(step.entry, case, substitute):
             insert_notice(session, notice)
     _store_person(session, step.state, ends_access=request.invalidates_password(case, step.state), at=at)
@@ -210,7 +210,7 @@ def _check_office_exists(session: Session, province_id: str, office: str) -> Non
         raise OfficeUnknown(office=office)
 
 
-def _require_substitute(session: Session, absent: Person, request: EnterAbsence, at: datetime) -> Person:
+def _require_eligible_substitute(session: Session, absent: Person, request: EnterAbsence, at: datetime) -> Person:
     row = session.get(AccountRow, request.substitute)
     substitute = _load_person(session, row) if row else None
     if substitute is None or not substitute.may_stand_in_for(absent, at):
@@ -265,7 +265,7 @@ def _load_people(session: Session, rows: Iterable[AccountRow]) -> list[Person]:
 def _map_scopes_to_provinces(session: Session) -> Mapping[str, str]:
     units = dict(session.execute(select(UnitRow.id, UnitRow.province_id)).all())
     blocs = dict(session.execute(select(BlocRow.id, BlocRow.province_id)).all())
-    central_scopes = {body: one.id for one in read_provinces(session).values() for body in one.central_scope_ids}
+    central_scopes = {body: one.id for one in read_provinces(session).values() for body in one.province_level_scope_ids}
     return {**units, **blocs, **central_scopes}
 
 

@@ -29,13 +29,13 @@ def get_nomination_update_progress(session: Session, chain: str) -> PlacingProgr
     return _build_update_progress(*_find_listed_and_pending_ids(session, case))
 
 
-def count_pending_nominations(session: Session, chain: str, nomination_ids: Collection[str]) -> int:
+def count_nominations_awaiting_update(session: Session, chain: str, nomination_ids: Collection[str]) -> int:
     """Count the nominations that large rounds, sittings or decisions have yet to update.
 
     This covers the case ``chain``, and each case that has yet to update one of these nominations.
     """
     count = 0
-    for case in _load_cases_by_chain(session, {chain, *_find_cases_naming(session, nomination_ids)}):
+    for case in _load_cases_by_chain(session, {chain, *_find_cases_listing_nominations(session, nomination_ids)}):
         named, unplaced = _find_listed_and_pending_ids(session, case)
         matters = case.chain == chain or not unplaced.isdisjoint(nomination_ids)
         if matters and _build_update_progress(named, unplaced).is_long_list_pending:
@@ -47,7 +47,7 @@ def _build_update_progress(listed_ids: set[str], pending_ids: set[str]) -> Placi
     return PlacingProgress(len(listed_ids - pending_ids), len(listed_ids | pending_ids))
 
 
-def _find_cases_naming(session: Session, nomination_ids: Collection[str]) -> Iterator[str]:
+def _find_cases_listing_nominations(session: Session, nomination_ids: Collection[str]) -> Iterator[str]:
     """Yield the rounds, sittings and decisions that may signal these nominations."""
     if not nomination_ids:
         return
@@ -72,7 +72,7 @@ def _find_listed_and_pending_ids(session: Session, case: ListCase) -> tuple[set[
     """Return the ids of the case's nominations, and of those it has yet to update."""
     match case:
         case BlocRound():
-            return _find_pending_in_round(session, case)
+            return _find_round_listed_and_pending_ids(session, case)
         case Sitting():
             named = {one.nomination_id for one in case.agenda}
             unplaced = _find_pending_reservations(session, case, named) | _find_pending_postponements(session, case)
@@ -82,7 +82,7 @@ def _find_listed_and_pending_ids(session: Session, case: ListCase) -> tuple[set[
     return named, unplaced
 
 
-def _find_pending_in_round(session: Session, round_: BlocRound) -> tuple[set[str], set[str]]:
+def _find_round_listed_and_pending_ids(session: Session, round_: BlocRound) -> tuple[set[str], set[str]]:
     if round_.stage in STAGES_BEFORE_PLACING:
         return set(), set()
     cases = select(NominationRow.id, NominationRow.stage).filter_by(round_id=round_.id)

@@ -17,7 +17,7 @@ from suyton.adapters.persistence.golden_book import peek_next_golden_number
 from suyton.adapters.persistence.mapping import from_row, to_row
 from suyton.adapters.persistence.organisation_queries import read_provinces
 from suyton.adapters.persistence.rulebooks import read_province_rules
-from suyton.adapters.persistence.signing import NumberSeries, continue_series_from, peek_next_number
+from suyton.adapters.persistence.signing import NumberSeries, peek_next_number, set_next_number_of_series
 from suyton.adapters.persistence.tables.bodies import (
     AccountRow,
     AppointmentRow,
@@ -109,7 +109,7 @@ class ProvinceSettingsStore(Queries):
             if isinstance(request, ContinueNumbers):
                 year = at.astimezone(HANOI).year
                 series = NumberSeries(case.province.id, year, request.symbol)
-                continue_series_from(session, series, request.number or 1)
+                set_next_number_of_series(session, series, request.number or 1)
             if step.state.papers is not None:
                 session.merge(OwnPapersRow(province_id=case.province.id, said=step.state.papers))
             if isinstance(request, FoundProvince | SeatCouncil | DemandKeys):

@@ -24,7 +24,7 @@ from suyton.adapters.persistence.nomination_queries import (
     build_visibility_conditions,
 )
 from suyton.adapters.persistence.organisation_queries import OrganisationQueries
-from suyton.adapters.persistence.placing import count_pending_nominations, get_nomination_update_progress
+from suyton.adapters.persistence.placing import count_nominations_awaiting_update, get_nomination_update_progress
 from suyton.adapters.persistence.score_keeping import read_current_score_sheets
 from suyton.adapters.persistence.search import Search
 from suyton.adapters.persistence.signing_modes import read_past_signing_options
@@ -147,10 +147,10 @@ class RegisterQueries(OrganisationQueries, DecisionQueries, AuditQueries, CaseLi
         with self._transactions.open_read_session() as session:
             return get_nomination_update_progress(session, chain)
 
-    def count_pending_nominations(self, chain: str, nomination_ids: Collection[str] = ()) -> int:
+    def count_nominations_awaiting_update(self, chain: str, nomination_ids: Collection[str] = ()) -> int:
         """Count the nominations not yet updated by this case, or by other cases that list these nominations."""
         with self._transactions.open_read_session() as session:
-            return count_pending_nominations(session, chain, nomination_ids)
+            return count_nominations_awaiting_update(session, chain, nomination_ids)
 
     def get_nomination(self, nomination_id: str) -> Nomination:
         found: Nomination | None = self._find_case_state(NominationRow, nomination_id, None)

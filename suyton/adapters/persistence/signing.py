@@ -18,7 +18,7 @@ from suyton.adapters.persistence.audit_log import (
     lock_audit_chain,
     read_chain_entries,
 )
-from suyton.adapters.persistence.decision_changes import list_changes_to_grants, sync_change_with_grant
+from suyton.adapters.persistence.decision_changes import list_changes_to_grants, refresh_cited_grant_details
 from suyton.adapters.persistence.mapping import dataclass_to_columns, from_row, to_row
 from suyton.adapters.persistence.subject_names import find_current_names
 from suyton.adapters.persistence.tables.bodies import AssignmentRow, OwnPapersRow
@@ -99,9 +99,9 @@ def list_recipients_as_of(session: Session, decision: Decision, at: datetime) ->
     its grant does.
     """
     if decision.refers_to:
-        return sync_change_with_grant(session, decision).recipients
+        return refresh_cited_grant_details(session, decision).recipients
     day = at.astimezone(HANOI).date()
-    named = update_recipient_names(session, decision.recipients, day)
+    named = with_current_recipient_names(session, decision.recipients, day)
     if not decision.is_title:
         return named
     paid = sum_prizes_of_same_day_titles(session, [decision], day)
@@ -217,7 +217,7 @@ def peek_next_number(session: Session, series: NumberSeries) -> int:
     return next(number for number in count(last + 1) if number not in ahead)
 
 
-def continue_series_from(session: Session, series: NumberSeries, number: int) -> None:
+def set_next_number_of_series(session: Session, series: NumberSeries, number: int) -> None:
     """Make ``number`` the next number of the series; raise NumberTaken if it was already assigned."""
     key = asdict(series)
     insert_if_absent(session, DecisionNumberRow, **key, last=0)
@@ -370,7 +370,7 @@ def _build_bound_certificate(row: CertificateRow) -> BoundCertificate:
     return from_row(row, BoundCertificate, certificate=from_row(row, Certificate))
 
 
-def update_recipient_names(session: Session, recipients: Sequence[Recipient], day: date) -> tuple[Recipient, ...]:
+def with_current_recipient_names(session: Session, recipients: Sequence[Recipient], day: date) -> tuple[Recipient, ...]:
     """Use units' names as of ``day`` and people's current names; an unknown unit keeps its proposed name."""
     units = read_unit_histories(session)
     is_listed = NominationRow.id.in_([one.nomination_id for one in recipients])

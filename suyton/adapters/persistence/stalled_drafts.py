@@ -111,7 +111,7 @@ def _update_tasks_of_one_decision(session: Session, decision: Decision, at: date
 def _save_tasks_and_notify_clerk(session: Session, decision: Decision, tasks: Sequence[Task], at: datetime) -> None:
     replace_tasks(session, decision.chain, tasks)
     if any(one.act == DecisionAct.ISSUE_ON_PAPER for one in tasks):
-        insert_notice(session, make_print_notice(decision, at))
+        insert_notice(session, make_clerk_print_request_notice(decision, at))
 
 
 def _read_signer_status(
@@ -138,7 +138,7 @@ def make_signer_unable_notice(draft: Decision, at: datetime) -> Notice:
     )
 
 
-def make_print_notice(draft: Decision, at: datetime) -> Notice:
+def make_clerk_print_request_notice(draft: Decision, at: datetime) -> Notice:
     """Build the notice to the records clerk to print a draft; one for each signer it names."""
     until = draft.due_at.isoformat() if draft.due_at else ""
     return Notice(

@@ -40,7 +40,7 @@ def find_current_names(session: Session, cases: Collection[Nomination]) -> dict[
     return {case.id: names.name for case, names in differing if names.includes_similar_name(case.subject_name)}
 
 
-def check_proposed_name(session: Session, draft: Nomination) -> None:
+def check_nominee_name_matches_record(session: Session, draft: Nomination) -> None:
     """Raise NameNotOnRecord if a proposal names the record of somebody else in its unit."""
     for _, names in list_name_mismatches(session, [draft]):
         cases = {case.id: case.subject_name for case in _list_same_subject_nominations(session, draft)}

@@ -18,7 +18,11 @@ from suyton.adapters.persistence.audit_log import (
 )
 from suyton.adapters.persistence.mapping import build_fact_from_row, build_fact_row, from_row, to_row
 from suyton.adapters.persistence.organisation_queries import find_responsible_province
-from suyton.adapters.persistence.subject_names import check_proposed_kind, check_proposed_name, find_current_names
+from suyton.adapters.persistence.subject_names import (
+    check_nominee_name_matches_record,
+    check_proposed_kind,
+    find_current_names,
+)
 from suyton.adapters.persistence.tables.audit_log import ChainRow
 from suyton.adapters.persistence.tables.bodies import UnitRow
 from suyton.adapters.persistence.tables.cases import RoundRow
@@ -70,7 +74,7 @@ class SqlSubjectRecords(Queries):
     def check_name(self, draft: Nomination) -> None:
         if draft.subject_id:
             with self._transactions.open_read_session() as session:
-                check_proposed_name(session, draft)
+                check_nominee_name_matches_record(session, draft)
                 check_proposed_kind(session, draft)
 
     def current_names(self, cases: Collection[Nomination]) -> dict[str, str]:
@@ -79,7 +83,7 @@ class SqlSubjectRecords(Queries):
 
     def file(self, subject_id: str) -> SubjectFile:
         with self._transactions.open_read_session() as session:
-            return _read_subject_files(session, [read_subject(session, subject_id)])[0]
+            return _read_facts_and_closed_years(session, [read_subject(session, subject_id)])[0]
 
     def record(self, subject_id: str, until: datetime | None = None) -> SubjectRecord:
         with self._transactions.open_read_session() as session:
@@ -119,7 +123,7 @@ class SqlSubjectRecords(Queries):
             # A unit gets its row with its first fact; a person gets theirs from a nomination.
             session.merge(to_row(subject, SubjectRow))
             session.add(build_fact_row(step.state, at))
-            _update_subject_task(session, subject)
+            _refresh_fact_confirmation_task(session, subject)
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=subject.unit_id))
 
     def confirm(self, subject_id: str, fact_id: str, actor: Actor, key: str, at: datetime) -> Receipt:
@@ -181,7 +185,7 @@ class SqlSubjectRecords(Queries):
                 raise Unknown(noun="fact", id=fact_id)
             step = make_step(subject, build_fact_from_row(row), act)
             row.standing, row.confirmed_by = step.state.standing, step.state.confirmed_by
-            _update_subject_task(session, subject)
+            _refresh_fact_confirmation_task(session, subject)
             return append_audit_entry(session, head, step.entry, AuditFilterKeys(unit_id=subject.unit_id))
 
 
@@ -200,7 +204,7 @@ def _find_or_build_unit_subject(session: Session, unit_id: str, person: Subject)
     return Subject(id_, person.kind, person.name, unit_id, unit_subject.standing_body_id)
 
 
-def _update_subject_task(session: Session, subject: Subject) -> None:
+def _refresh_fact_confirmation_task(session: Session, subject: Subject) -> None:
     """Update the subject's task to match its facts that await confirmation."""
     session.flush()
     since = session.scalar(
@@ -237,7 +241,7 @@ def _build_sorted_subjects(rows: Iterable[SubjectRow]) -> list[Subject]:
     return sorted((from_row(row, Subject) for row in rows), key=get_sort_key)
 
 
-def _read_subject_files(
+def _read_facts_and_closed_years(
     session: Session, subjects: Sequence[Subject], until: datetime | None = None
 ) -> list[SubjectFile]:
     record_ids = {one.id: _list_linked_record_ids(session, one) for one in subjects}
@@ -287,7 +291,7 @@ def read_subject_records(
     session: Session, subjects: Sequence[Subject], until: datetime | None = None
 ) -> tuple[SubjectRecord, ...]:
     """Read the facts that count for each subject's eligibility, up to ``until``."""
-    files = _read_subject_files(session, subjects, until)
+    files = _read_facts_and_closed_years(session, subjects, until)
     contents = (fact.content for file in files for fact in file.facts)
     initiative_ids = [content.id for content in contents if isinstance(content, Initiative)]
     used = session.execute(

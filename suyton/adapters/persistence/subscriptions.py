@@ -33,7 +33,7 @@ from suyton.domain.subscription import (
     Subscription,
     SubscriptionAct,
     list_resend_tasks,
-    record_receiver_act,
+    record_key_proof_or_unsubscribe,
 )
 
 MAX_UNSENT = 1_000
@@ -136,7 +136,7 @@ class Subscriptions(Queries):
             row = session.get_one(SubscriptionRow, subscription_id, with_for_update=True)
             if act not in PROCEDURE.open_acts(row.state.stage, SYSTEM_ACTOR, {}, at):
                 return  # it was ended meanwhile, or this was entered before
-            step = record_receiver_act(row.state, act, at)
+            step = record_key_proof_or_unsubscribe(row.state, act, at)
             row.state = step.state
             session.execute(_build_unsent_event_delete(subscription_id, 0))
             append_audit_entry(session, head, step.entry, NO_FILTER_KEYS)

@@ -45,7 +45,7 @@ class Tasks(Queries):
     def list_case_tasks(self, subject: str) -> tuple[Task, ...]:
         return self._list_tasks_by_deadline(TaskRow.subject == subject)
 
-    def list_awaited_former_members(self, at: datetime) -> Mapping[str, tuple[str, ...]]:
+    def list_ex_members_with_vote_tasks(self, at: datetime) -> Mapping[str, tuple[str, ...]]:
         """List, by sitting (``sitting:id``), the former members who still have a task to vote."""
         live = or_(AppointmentRow.valid_to.is_(None), AppointmentRow.valid_to > at)
         serves = exists().where(

@@ -107,15 +107,15 @@ class TransparencyLog(Queries):
     def find_last_checkpoint(self) -> Checkpoint | None:
         return self._find_checkpoint(_CHECKPOINT_NOTES.order_by(CheckpointRow.size.desc()))
 
-    def ensure_recent_checkpoint(self) -> Checkpoint | None:
+    def get_recent_or_sign_checkpoint(self) -> Checkpoint | None:
         at = self._find_first_value(select(func.max(CheckpointRow.at)))
         return (
             self.find_last_checkpoint()
             if at and datetime.now(UTC) - at < CHECKPOINT_MAX_AGE
-            else self.ensure_current_checkpoint()
+            else self.sign_checkpoint_if_log_grew()
         )
 
-    def ensure_current_checkpoint(self) -> Checkpoint | None:
+    def sign_checkpoint_if_log_grew(self) -> Checkpoint | None:
         """Return a checkpoint over all entries, signing one if needed, or the last one if the log was rewritten."""
         if self._keys is None:
             return None
@@ -162,7 +162,7 @@ class TransparencyLog(Queries):
         return None
 
     def build_inclusion_proofs(self, chains: Collection[str]) -> tuple[Proof, ...]:
-        if (checkpoint := self.ensure_current_checkpoint()) is None:
+        if (checkpoint := self.sign_checkpoint_if_log_grew()) is None:
             return ()
         tree = self.build_tree(checkpoint.size)
         return tuple(
@@ -191,7 +191,7 @@ class TransparencyLog(Queries):
     def _find_covering_checkpoint(self, position: int) -> Checkpoint | None:
         first = _CHECKPOINT_NOTES.where(CheckpointRow.size >= position).order_by(CheckpointRow.size)
         if (checkpoint := self._find_checkpoint(first)) is None:
-            self.ensure_current_checkpoint()
+            self.sign_checkpoint_if_log_grew()
             checkpoint = self._find_checkpoint(first)
         return checkpoint
 

@@ -232,7 +232,7 @@ def _build_leader_rotation_step(
         raise Unknown(noun="bloc", id=bloc_id)
     rows = session.scalars(select(BlocYearRow).where(BlocYearRow.bloc_id == bloc_id))
     years, units = [from_row(row, BlocYear) for row in rows], read_unit_histories(session)
-    plan = blocs.plan_bloc_year(bloc_id, year, years, units, act.at.astimezone(HANOI).date())
+    plan = blocs.get_or_derive_bloc_year(bloc_id, year, years, units, act.at.astimezone(HANOI).date())
     leader_unit_id, deputy_unit_id = leaders
     requested = replace(
         plan,

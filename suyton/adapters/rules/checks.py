@@ -107,9 +107,9 @@ def check_pack_complete(pack: Pack) -> None:
         _check_award_routes(pack, award.id)
         _check_no_council_recusal(pack, award.id)
         for body in BALLOT_TABLES:
-            _check_ballot_mark_limits(pack, award.id, body)
+            _check_ballot_choice_limits(pack, award.id, body)
             _check_revote_has_quota(pack, award.id, body)
-            _check_secrecy_minimum(pack, award.id, body)
+            _check_minimum_only_if_secret_vote(pack, award.id, body)
     _check_tiebreak_group_named(pack)
     _check_no_orphan_provisions(pack)
 
@@ -136,7 +136,7 @@ def _check_award_routes(pack: Pack, award_id: str) -> None:
                     raise DataFileFault(provision.file, f"{path}.kinds", problem, ", ".join(sorted(kinds)))
 
 
-def _check_ballot_mark_limits(pack: Pack, award_id: str, body: str) -> None:
+def _check_ballot_choice_limits(pack: Pack, award_id: str, body: str) -> None:
     found = {key: find_award_provision(pack, award_id, f"{body}.{key}") for key in BALLOT_KEYS}
     values = {key: one.value for key, one in found.items() if one}
     chosen = values.get("form") is PaperForm.CHOOSE
@@ -162,7 +162,7 @@ def _check_revote_has_quota(pack: Pack, award_id: str, body: str) -> None:
         raise Unfounded(found.file, key, "stands where no quota makes a tie", "a quota", "quota")
 
 
-def _check_secrecy_minimum(pack: Pack, award_id: str, body: str) -> None:
+def _check_minimum_only_if_secret_vote(pack: Pack, award_id: str, body: str) -> None:
     """Check that ``secrecy_least`` is set only for a secret vote."""
     found = find_award_provision(pack, award_id, f"{body}.secrecy_least")
     secret = find_award_provision(pack, award_id, f"{body}.secret")

@@ -359,7 +359,7 @@ def _expand_rule_to_provisions(own_rule: OwnRule, pack: Pack, national_pack: Pac
     known, found = get_settable_rule(own_rule.rule), parse_own_rule(own_rule)
     paths = tuple(_list_paths_set_by_rule(own_rule, found, pack, national_pack))
     if isinstance(found.value, Route):
-        return {path: _adapt_route_to_pack(found, found.value, pack, path) for path in paths}
+        return {path: _check_route_and_inherit_dossier(found, found.value, pack, path) for path in paths}
     if isinstance(found.value, Prize):
         order = {path: cast(Prize, pack.provisions[path].value).order for path in paths}
         return {path: replace(found, value=replace(found.value, order=order[path])) for path in paths}
@@ -380,7 +380,7 @@ def _expand_rule_to_provisions(own_rule: OwnRule, pack: Pack, national_pack: Pac
     return both
 
 
-def _adapt_route_to_pack(provision: Provision, route: Route, pack: Pack, path: str) -> Provision:
+def _check_route_and_inherit_dossier(provision: Provision, route: Route, pack: Pack, path: str) -> Provision:
     """Validate a route for this pack, and keep the dossier of the route it replaces."""
     decided_by = find_award_provision(pack, extract_award_id(path), "decided_by")
     before = pack.provisions[path].value

@@ -16,7 +16,7 @@ TermT = TypeVar("TermT", bound=StrEnum)
 
 
 @cache
-def load_yearly_tables() -> Mapping[str, YearlyTable]:
+def load_yearly_report_layouts() -> Mapping[str, YearlyTable]:
     root = Section.from_toml_file(Path(__file__).with_suffix(".toml"))
     citation = read_citation(root)
     root.get_text("note")

@@ -46,7 +46,7 @@ class WorkbookBuilder:
         if displayed.is_blank:
             return
         sheet = self._sheets[-1]
-        reference = place(sheet.title, column, row)
+        reference = format_cell_reference(sheet.title, column, row)
         if len(displayed.text) > MAX_CELL_LENGTH:
             raise FileUnusable("cell_too_long", cell=reference, most=str(MAX_CELL_LENGTH))
         if row not in sheet.rows:
@@ -56,7 +56,7 @@ class WorkbookBuilder:
         if column not in sheet.columns:
             sheet.columns.add(column)
             _check_limit(len(sheet.columns), MAX_COLUMNS, "too_many_columns")
-        self._count(1, displayed.text)
+        self._count_against_size_limits(1, displayed.text)
         sheet.rows[row][column] = Cell(reference, displayed.text, displayed.number, displayed.fault, is_struck)
 
     def hide_row(self, row: int) -> None:
@@ -64,7 +64,7 @@ class WorkbookBuilder:
         if row in self._sheets[-1].rows:
             self._sheets[-1].hidden_rows.add(row)
 
-    def merge(self, area: Merged) -> None:
+    def add_merged_range(self, area: Merged) -> None:
         """Record a merged range, after its first cell was added. An empty range is ignored."""
         top, left, bottom, right = area
         sheet = self._sheets[-1]
@@ -81,14 +81,14 @@ class WorkbookBuilder:
         for top, left, bottom, right in sheet.merged:
             # Cut to just beyond the filled area, so that callers can walk through a range.
             area = (top, left, min(bottom, last_row + 1), min(right, last_column + 1))
-            self._count(area[2] - top, sheet.rows[top][left].text)
+            self._count_against_size_limits(area[2] - top, sheet.rows[top][left].text)
             merged.append(area)
         rows = {number: dict(sorted(row.items())) for number, row in sorted(sheet.rows.items())}
         return WorksheetPage(
             sheet.title, rows, tuple(merged), sheet.is_hidden, frozenset(sheet.hidden_rows), self._lacks_formatting
         )
 
-    def _count(self, cells: int, text: str) -> None:
+    def _count_against_size_limits(self, cells: int, text: str) -> None:
         self._cells += cells
         self._characters += cells * len(text)
         _check_limit(self._cells, MAX_CELLS, "too_many_cells")
@@ -100,7 +100,7 @@ def _check_limit(count: int, limit: int, code: str) -> None:
         raise FileUnusable(code, most=str(limit))
 
 
-def place(title: str, column: int, row: int) -> str:
+def format_cell_reference(title: str, column: int, row: int) -> str:
     """Format a cell reference, such as ``Sheet!C5``."""
     letters = ""
     while column > 0:

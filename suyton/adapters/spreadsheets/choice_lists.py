@@ -14,15 +14,15 @@ from suyton.adapters.spreadsheets.headings import (
     UNCLEAR_MARK,
     Clues,
     Heading,
+    convert_tick_to_heading_value,
     list_column_keys,
-    read_tick,
     strip_bullet,
 )
 from suyton.adapters.spreadsheets.mapping import IGNORED, ListMapping, SavedMapping
 from suyton.adapters.spreadsheets.row_kinds import has_row_number
 from suyton.adapters.spreadsheets.sheet_reading import CellError
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
-from suyton.adapters.spreadsheets.workbook import place, read_worksheets
+from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
 from suyton.domain.names import normalize_typed_text, strip_honorific
 from suyton.domain.short_forms import canonicalize_award_name, index_name_variants
 
@@ -80,7 +80,7 @@ class Column:
         """Return the code of which the text is a label, an alias or the code itself, or ""."""
         return text if text in self.labels else self._codes.get(canonicalize_award_name(text), "")
 
-    def accepts(self, answer: str) -> bool:
+    def is_valid_answer(self, answer: str) -> bool:
         return bool(answer) and (answer == IGNORED or not self.choices or answer in self.labels)
 
 
@@ -118,7 +118,7 @@ class ListEntry:
     original_name: str = ""
     """The name as the list has it, if the reader or the user has changed it."""
 
-    def fault(self, column: str, sentence: str, **facts: str) -> CellError:
+    def build_cell_error(self, column: str, sentence: str, **facts: str) -> CellError:
         """Build an error for this row's cell in ``column``."""
         if sentence == "fault.missing" and column in self.lacking:
             sentence, facts = "cell_fault.column_missing", {"column": self.lacking[column]}
@@ -156,7 +156,7 @@ class FilledList:
             key: table.columns.get(column, IGNORED)
             for table in self.tables
             for column, key in list_column_keys(table.header.texts).items()
-            if table.is_read and table.columns.get(column) != table.guessed_columns.get(column)
+            if table.should_be_imported and table.columns.get(column) != table.guessed_columns.get(column)
         }
         answers: dict[str, dict[str, str]] = {}
         for question in self.questions:
@@ -165,7 +165,7 @@ class FilledList:
         return SavedMapping(columns, answers)
 
 
-def read_list(
+def read_spreadsheet_list(
     content: BinaryIO, list_format: ListFormat, mapping: ListMapping | None = None, saved: SavedMapping | None = None
 ) -> FilledList:
     """Read a list with the user's corrections. Raises FileUnusable if it is not a spreadsheet."""
@@ -174,7 +174,7 @@ def read_list(
     headings = list(reader.headings.values())
     tables = find_tables(read_worksheets(content), headings, mapping.tables, saved.columns)
     most = MAX_EXTRA_ENTRIES + ENTRIES_PER_ROW * sum(len(table.rows) for table in tables)
-    found = (entry for table in tables if table.is_read for entry in reader.read_table(table))
+    found = (entry for table in tables if table.should_be_imported for entry in reader.read_table(table))
     entries = list(islice(found, most + 1))
     if len(entries) > most:
         raise FileUnusable("too_many", most=str(most))
@@ -189,7 +189,7 @@ class _EntryReader:
         self._columns = {column.id: column for column in list_format.columns}
         self._name = next(column.id for column in list_format.columns if column.is_needed)
         self._repeated = next((one.id for one in list_format.columns if one.clues.split), "")
-        self._look_up = cache(self._interpret)
+        self._look_up = cache(self._resolve_value_or_question)
         self.headings = {column.id: self._build_heading(column) for column in list_format.columns}
         self.questions: dict[tuple[str, str], Question] = {}
 
@@ -204,7 +204,7 @@ class _EntryReader:
         words = (column.heading, *column.also_headed)
         return Heading(column.id, words, column.is_needed, clues, bool(column.choices))
 
-    def _interpret(self, name: str, text: str) -> str | Question:
+    def _resolve_value_or_question(self, name: str, text: str) -> str | Question:
         """Return the value for which a text stands, or the question about it."""
         column = self._columns[name]
         if not (column.choices if text else column.asks_if_empty):
@@ -213,10 +213,10 @@ class _EntryReader:
         if code := column.find_choice(text):
             return code
         guess = self._saved.answers.get(name, {}).get(text, "")
-        if not column.accepts(guess) and column.guess and text and UNCLEAR_MARK not in text:
+        if not column.is_valid_answer(guess) and column.guess and text and UNCLEAR_MARK not in text:
             guess = column.guess(text)
         answer = self._mapping.answers.get(name, {}).get(text, "")
-        guess, answer = (value if column.accepts(value) else "" for value in (guess, answer))
+        guess, answer = (value if column.is_valid_answer(value) else "" for value in (guess, answer))
         return Question(name, text, guess, answer)
 
     def _find_code(self, name: str, text: str) -> str:
@@ -228,7 +228,7 @@ class _EntryReader:
         lacking = {name: one.heading for name, one in self._columns.items() if name not in mapped}
         above: dict[str, str] = {}
         for row in table.rows:
-            if not table.is_taken(row):
+            if not table.should_import_row(row):
                 above = {}
                 continue
             texts, repeats, blank = self._read_cells(table, row, lacking)
@@ -238,7 +238,7 @@ class _EntryReader:
             is_unused = self._format.is_unused and self._format.is_unused(texts, mapped)
             if is_unused and not blank.faults:
                 row.reason = row.reason or "blank"
-                if not table.is_taken(row):
+                if not table.should_import_row(row):
                     continue
             variants = [({self._repeated: text}, {self._repeated: cell}) for text, cell in repeats.items()]
             for text, cell in variants or [({}, {})]:
@@ -256,14 +256,14 @@ class _EntryReader:
         faults = []
         for number, name in table.columns.items():
             column, cell = self._columns[name], row.cells.get(number)
-            reference = place(table.sheet, number, row.number)
+            reference = format_cell_reference(table.sheet, number, row.number)
             places.setdefault(name, reference)
-            text = plain(cell.text) if cell else ""
+            text = normalize_text_keeping_lines(cell.text) if cell else ""
             if cell and cell.fault:
                 faults.append(CellError(reference, f"cell_fault.{cell.fault}", {"given": text}))
                 continue
             if column.choices:
-                text = read_tick(self.headings[name], table.header.texts.get(number, ()), text)
+                text = convert_tick_to_heading_value(self.headings[name], table.header.texts.get(number, ()), text)
             if text and column.clues.split:
                 values = [text] if column.find_choice(text) or UNCLEAR_MARK in text else column.clues.split(text)
                 repeats |= dict.fromkeys(values, reference)
@@ -275,7 +275,7 @@ class _EntryReader:
                 texts[name] = text
         texts[self._name] = strip_bullet(texts[self._name])
         # Errors about a column that the table lacks point at the row's name.
-        first = places.get(self._name) or place(table.sheet, min(row.cells), row.number)
+        first = places.get(self._name) or format_cell_reference(table.sheet, min(row.cells), row.number)
         origin = table.mapping.table, row.number
         blank = ListEntry({}, dict.fromkeys(lacking, first) | places, faults, lacking, origin)
         return texts, repeats, blank
@@ -290,7 +290,7 @@ class _EntryReader:
         """Build the entry for the name in the list, or one for each name that the user typed instead."""
         original, refined = " ".join(texts[self._name].split()), self._refine(texts)
         name, has_doubt = refined[self._name].replace("\n", " "), self._format.has_doubtful_name
-        answer = plain(self._mapping.answers.get(self._name, {}).get(original, ""))
+        answer = normalize_text_keeping_lines(self._mapping.answers.get(self._name, {}).get(original, ""))
         is_doubtful = bool(name and has_doubt and has_doubt(refined, self._find_code))
         if answer or is_doubtful or name not in {original, strip_honorific(original)}:
             question = Question(self._name, original, "" if is_doubtful else name, answer, is_name=True)
@@ -298,7 +298,7 @@ class _EntryReader:
             if question.value:
                 blank = replace(blank, original_name=original)
             else:
-                error = blank.fault(self._name, "cell_fault.doubtful_name", given=original)
+                error = blank.build_cell_error(self._name, "cell_fault.doubtful_name", given=original)
                 blank = replace(blank, faults=[*blank.faults, error])
         if not answer:
             yield self._build_entry(texts, refined | {self._name: name}, blank)
@@ -319,7 +319,7 @@ class _EntryReader:
         for question in dropped or questions:
             self.questions.setdefault((question.field, question.text), question).rows += 1
             if question.text and not question.value:
-                error = entry.fault(question.field, "cell_fault.no_choice", given=question.text)
+                error = entry.build_cell_error(question.field, "cell_fault.no_choice", given=question.text)
                 entry.faults.append(error)
         values = dict.fromkeys(self._columns, "") | {
             name: one if isinstance(one, str) else "" if one.value == IGNORED else one.value
@@ -328,7 +328,7 @@ class _EntryReader:
         return None if dropped else replace(entry, values=values)
 
 
-def plain(text: str) -> str:
+def normalize_text_keeping_lines(text: str) -> str:
     """Normalize a text for comparison, collapsing spaces but keeping line breaks."""
     lines = normalize_typed_text(text).splitlines()
     return "\n".join(filter(None, (" ".join(line.split()) for line in lines)))

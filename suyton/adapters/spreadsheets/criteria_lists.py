@@ -11,7 +11,7 @@ from decimal import Decimal
 from io import BytesIO
 from typing import BinaryIO
 
-from suyton.adapters.spreadsheets.builder import WorkbookBuilder, place
+from suyton.adapters.spreadsheets.builder import WorkbookBuilder, format_cell_reference
 from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.headings import Heading
 from suyton.adapters.spreadsheets.table_finding import SheetRow, Table, find_tables
@@ -69,10 +69,10 @@ HEADINGS = (
 
 def read_criteria(content: BinaryIO) -> CriteriaList:
     """Parse the criteria in a spreadsheet file. Raises FileUnusable."""
-    return _read_pages(read_worksheets(content))
+    return _read_criteria_from_worksheets(read_worksheets(content))
 
 
-def read_pasted(text: str) -> CriteriaList:
+def parse_pasted_criteria(text: str) -> CriteriaList:
     """Parse cells pasted from a spreadsheet, or separated by ``|``. Raises FileUnusable.
 
     Without headings, two columns are name and maximum; three are code, name and maximum; and more
@@ -90,16 +90,16 @@ def read_pasted(text: str) -> CriteriaList:
     if not width:
         return CriteriaList()
     try:
-        return _read_pages(_build_pages(rows))
+        return _read_criteria_from_worksheets(_build_worksheet_from_rows(rows))
     except FileUnusable:
         if not 1 < width <= len(fields(TypedCriterion)):
             raise
     code, _, name, maximum, *_ = every = [heading.words[0] for heading in HEADINGS]
     usual = {2: [name, maximum], 3: [code, name, maximum]}.get(width, every)
-    return _read_pages(_build_pages([dict(enumerate(usual, start=1)), *rows]))
+    return _read_criteria_from_worksheets(_build_worksheet_from_rows([dict(enumerate(usual, start=1)), *rows]))
 
 
-def _build_pages(rows: Sequence[dict[int, str]]) -> tuple[WorksheetPage, ...]:
+def _build_worksheet_from_rows(rows: Sequence[dict[int, str]]) -> tuple[WorksheetPage, ...]:
     book = WorkbookBuilder()
     book.start_sheet("")
     for number, row in enumerate(rows, start=1):
@@ -129,17 +129,19 @@ class _Line:
         return SkippedRow(self.place, f"{self.typed.name} {self.typed.maximum}".strip(), why)
 
 
-def _read_pages(pages: Sequence[WorksheetPage]) -> CriteriaList:
+def _read_criteria_from_worksheets(pages: Sequence[WorksheetPage]) -> CriteriaList:
     tables = find_tables(pages, HEADINGS)
-    read = [table for table in tables if table.is_read and _has_needed_columns(table)]
+    read = [table for table in tables if table.should_be_imported and _has_needed_columns(table)]
     if not read:
         needed = ", ".join(f"“{heading.words[0]}”" for heading in HEADINGS if heading.is_needed)
         raise FileUnusable("other_list", columns=needed)
-    merged = {place(page.title, left, top) for page in pages for top, left, *_ in page.merged}
-    lines = [_read_line(table, row, merged) for table in read for row in table.rows if _is_line(row)]
+    merged = {format_cell_reference(page.title, left, top) for page in pages for top, left, *_ in page.merged}
+    lines = [_parse_criterion_row(table, row, merged) for table in read for row in table.rows if _is_criterion_row(row)]
     has_groups = any(table.has_field("group") for table in read)
-    found = list(_list_flat(lines) if has_groups else _flatten(lines, TypedCriterion()))
-    found += (skipped for table in tables for skipped in _list_unread(table))
+    found = list(
+        _list_criteria_of_flat_table(lines) if has_groups else _flatten_nested_criteria(lines, TypedCriterion())
+    )
+    found += (skipped for table in tables for skipped in _list_skipped_rows_and_columns(table))
     return CriteriaList(
         tuple(item for item in found if isinstance(item, TypedCriterion)),
         tuple(item for item in found if isinstance(item, SkippedRow)),
@@ -155,27 +157,27 @@ _NUMBER_OF = re.compile(r"tong so (?!diem\b)[a-z]")
 """A criterion that begins like a total: “Tổng số hồ sơ giải quyết đúng hạn”."""
 
 
-def _is_line(row: SheetRow) -> bool:
+def _is_criterion_row(row: SheetRow) -> bool:
     if row.reason == "total":
         return bool(_NUMBER_OF.match(fold_for_search(next(iter(row.cells.values())).text.strip())))
     return row.reason in {"", "part"}
 
 
-def _list_unread(table: Table) -> Iterator[SkippedRow]:
+def _list_skipped_rows_and_columns(table: Table) -> Iterator[SkippedRow]:
     """Yield a whole table that is not read, or else its rows and columns that are not."""
-    if not (table.is_read and _has_needed_columns(table)):
+    if not (table.should_be_imported and _has_needed_columns(table)):
         yield _skip_row(table.rows[0], table.reason or "sheet")
         return
     if table.lacks_formatting:
         yield _skip_row(table.rows[0], "formatting")
     for row in table.rows:
-        if not _is_line(row) and row.reason not in {"title", "heading"}:
+        if not _is_criterion_row(row) and row.reason not in {"title", "heading"}:
             yield _skip_row(row, "note" if row.reason == "blank" else row.reason)
     read = _find_columns(table).values()
     unread = {
         column: cell
         for row in reversed(table.rows)
-        if _is_line(row)
+        if _is_criterion_row(row)
         for column, cell in row.cells.items()
         if column not in read
     }
@@ -196,13 +198,13 @@ _NUMBERED = re.compile(r"([IVX]+|[A-Za-zĐđ]|\d+(?:\.\d+)*)[.)/] +(.+)")
 _UNIT = re.compile(r" ?(điểm|đ|points?)$", re.IGNORECASE)
 
 
-def _read_line(table: Table, row: SheetRow, merged: Container[str]) -> _Line:
+def _parse_criterion_row(table: Table, row: SheetRow, merged: Container[str]) -> _Line:
     columns = _find_columns(table)
     cells = {name: row.cells[column] for name, column in columns.items() if column in row.cells}
     merged_from_above = {
         name
         for name, cell in cells.items()
-        if cell.place in merged and cell.place != place(table.sheet, columns[name], row.number)
+        if cell.place in merged and cell.place != format_cell_reference(table.sheet, columns[name], row.number)
     }
     if "maximum" in merged_from_above:  # the points count once, for the first of their rows
         cells = {name: cells[name] for name in cells.keys() - (merged_from_above & {"code", "maximum"})}
@@ -215,14 +217,14 @@ def _read_line(table: Table, row: SheetRow, merged: Container[str]) -> _Line:
     digits = maximum.replace(",", ".")
     return _Line(
         replace(typed, code=code, maximum=maximum),
-        place(table.sheet, columns.get("name", 1), row.number),
+        format_cell_reference(table.sheet, columns.get("name", 1), row.number),
         cells.keys(),
         next(level for level, pattern in enumerate(_LEVELS) if re.fullmatch(pattern, code)),
         Decimal(digits if re.fullmatch(r"\d+(\.\d+)?", digits) else 0),
     )
 
 
-def _list_flat(lines: Sequence[_Line]) -> Iterator[TypedCriterion | SkippedRow]:
+def _list_criteria_of_flat_table(lines: Sequence[_Line]) -> Iterator[TypedCriterion | SkippedRow]:
     """Read a table that names each criterion's group in a column."""
     for line in lines:
         yield line.typed if line.typed.code or line.typed.maximum else line.skip("detail")
@@ -235,31 +237,31 @@ _KINDS = {
 _BEFORE_KIND = r"((phan|muc|nhom|cac|noi dung|tieu chi)( [ivx\d]+)?\W+)*"
 
 
-def _guess_kind(name: str) -> str:
+def _guess_criterion_kind(name: str) -> str:
     """Return the kind that a name such as “Phần điểm thưởng” announces, or ""."""
     words = fold_for_search(name)
     fit = (kind for kind, start in _KINDS.items() if re.match(rf"{_BEFORE_KIND}({start})\b", words))
     return next((kind.value for kind in fit), "")
 
 
-def _flatten(lines: Sequence[_Line], parent: TypedCriterion) -> Iterator[TypedCriterion | SkippedRow]:
+def _flatten_nested_criteria(lines: Sequence[_Line], parent: TypedCriterion) -> Iterator[TypedCriterion | SkippedRow]:
     """Flatten the lines under ``parent`` into criteria and skipped rows."""
-    for position, (line, children) in enumerate(_list_branches(lines), start=1):
+    for position, (line, children) in enumerate(_group_rows_under_top_level(lines), start=1):
         typed = line.typed
         own_code = typed.code.rpartition(".")[2] if parent.code else typed.code  # 3.1 under 3 is 1
         typed = replace(
             typed,
             code=".".join(filter(None, (parent.code, own_code or str(position)))),
             group=parent.group,
-            kind=typed.kind if "kind" in line.filled else _guess_kind(typed.name) or parent.kind,
+            kind=typed.kind if "kind" in line.filled else _guess_criterion_kind(typed.name) or parent.kind,
         )
-        points = sum(child.points for child, _ in _list_branches(children))
+        points = sum(child.points for child, _ in _group_rows_under_top_level(children))
         if line.level < _PART_LEVELS and any(child.points for child in children):
             if points and line.points not in {0, points}:
                 yield line.skip("part_points")
-            yield from _flatten(children, replace(typed, group=typed.name))
+            yield from _flatten_nested_criteria(children, replace(typed, group=typed.name))
         elif points and line.points in {0, points}:
-            yield from _flatten(children, typed)
+            yield from _flatten_nested_criteria(children, typed)
         elif typed.maximum or "code" in line.filled:
             yield typed
             yield from (child.skip("detail") for child in children)
@@ -267,7 +269,7 @@ def _flatten(lines: Sequence[_Line], parent: TypedCriterion) -> Iterator[TypedCr
             yield from (detail.skip("detail") for detail in (line, *children))
 
 
-def _list_branches(lines: Sequence[_Line]) -> list[tuple[_Line, list[_Line]]]:
+def _group_rows_under_top_level(lines: Sequence[_Line]) -> list[tuple[_Line, list[_Line]]]:
     """List each outermost line with its descendants."""
     branches: list[tuple[_Line, list[_Line]]] = []
     for line in lines:

@@ -18,22 +18,22 @@ _FICTITIOUS_LEAP_DAY = 60
 """The serial number of 29/02/1900, which Excel counts although it did not exist."""
 
 
-def read_value(value: object, number_format: str = GENERAL) -> DisplayedValue:
+def format_as_displayed(value: object, number_format: str = GENERAL) -> DisplayedValue:
     """Return the value as it is displayed with this number format."""
     if isinstance(value, bool):
         return DisplayedValue(str(value).upper())
     if isinstance(value, int | float):
-        return _format_number(value, _extract_codes(number_format))
+        return _format_number(value, _extract_number_format_codes(number_format))
     if isinstance(value, date | time):
-        return DisplayedValue(_format_date(value, _extract_codes(number_format)))
+        return DisplayedValue(_format_date(value, _extract_number_format_codes(number_format)))
     return DisplayedValue("" if value is None else str(value))
 
 
-def read_serial_number(value: float, number_format: str, counts_from_1904: bool) -> DisplayedValue:
+def format_excel_number_or_date(value: float, number_format: str, counts_from_1904: bool) -> DisplayedValue:
     """Return an Excel number as it is displayed: with a date format, it counts days."""
-    codes = _extract_codes(number_format)
+    codes = _extract_number_format_codes(number_format)
     if not _DATE_CODE.search(codes):
-        return read_value(value, number_format)
+        return format_as_displayed(value, number_format)
     epoch = datetime(1899, 12, 31 if value < _FICTITIOUS_LEAP_DAY else 30, tzinfo=UTC)
     try:
         elapsed = timedelta(seconds=round(value * 86_400))
@@ -42,11 +42,11 @@ def read_serial_number(value: float, number_format: str, counts_from_1904: bool)
         return DisplayedValue("#VALUE!", fault="error")
     if "[" in codes:  # a duration, such as [h]:mm
         return DisplayedValue("{}:{:02}".format(*divmod(elapsed // timedelta(minutes=1), 60)))
-    return read_value(moment.time() if 0 <= value < 1 else moment, number_format)
+    return format_as_displayed(moment.time() if 0 <= value < 1 else moment, number_format)
 
 
 @lru_cache(maxsize=256)
-def _extract_codes(number_format: str) -> str:
+def _extract_number_format_codes(number_format: str) -> str:
     """Return the format for positive numbers, in lower case and without its literal parts."""
     return _LITERAL.sub("", number_format[:_FORMAT_LENGTH].lower()).partition(";")[0]
 

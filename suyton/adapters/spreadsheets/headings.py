@@ -16,7 +16,7 @@ MAX_HEADING_LENGTH = 200
 
 @dataclass(frozen=True)
 class Clues:
-    """How to find a field besides by its exact heading. Patterns match `fold_words` of a heading."""
+    """How to find a field besides by its exact heading. Patterns match `normalize_heading_text` of a heading."""
 
     pattern: str = ""
     """Matches the beginning of other headings."""
@@ -68,14 +68,14 @@ class Header:
     """The field id of each column whose heading is known."""
 
     @property
-    def known_count(self) -> int:
+    def recognized_heading_count(self) -> int:
         """The number of known headings, including that of a column of row numbers."""
         numbering = any(is_number_heading(texts[0]) for texts in self.texts.values())
         return len(set(self.fields.values())) + numbering
 
 
 @lru_cache(maxsize=4096)
-def fold_words(text: str) -> str:
+def normalize_heading_text(text: str) -> str:
     """Reduce a text to lowercase words without accents, dropping what stands in brackets."""
     start = text[:MAX_HEADING_LENGTH]
     return " ".join(re.findall(r"\w+", fold_for_search(re.sub(r"\(.*?\)", " ", start))))
@@ -87,7 +87,7 @@ def strip_bullet(text: str) -> str:
 
 
 def is_number_heading(text: str) -> bool:
-    return fold_words(text) in {"tt", "stt", "so tt", "so thu tu", "thu tu", "no"}
+    return normalize_heading_text(text) in {"tt", "stt", "so tt", "so thu tu", "thu tu", "no"}
 
 
 def get_name_heading(headings: Sequence[Heading]) -> Heading:
@@ -99,7 +99,7 @@ def list_column_keys(texts: Mapping[int, tuple[str, ...]]) -> dict[int, str]:
     seen: Counter[str] = Counter()
     keys = {}
     for column in sorted(texts):
-        words = fold_words(" ".join(texts[column]))
+        words = normalize_heading_text(" ".join(texts[column]))
         seen[words] += 1
         keys[column] = f"{words}#{seen[words]}"
     return keys
@@ -111,8 +111,8 @@ class HeaderReader:
     def __init__(self, page: WorksheetPage, headings: Sequence[Heading], saved: Mapping[str, str]) -> None:
         self._rows, self._headings, self._saved = page.rows, headings, saved
         self._name = get_name_heading(headings)
-        self._name_words = set(map(fold_words, self._name.words))
-        self._any_heading = re.compile("|".join(map(_build_prefilter, headings)))
+        self._name_words = set(map(normalize_heading_text, self._name.words))
+        self._any_heading = re.compile("|".join(map(_build_heading_prefix_regex, headings)))
         self._merged: dict[int, list[Merged]] = {}
         for area in page.merged:
             self._merged.setdefault(area[0], []).append(area)
@@ -121,10 +121,11 @@ class HeaderReader:
         """Return whether a row is worth reading as headings. This is cheap enough for every row."""
         first = next(iter(row.values())).text
         return not first[:1].isdigit() and (
-            is_number_heading(first) or any(fold_words(cell.text) in self._name_words for cell in row.values())
+            is_number_heading(first)
+            or any(normalize_heading_text(cell.text) in self._name_words for cell in row.values())
         )
 
-    def read_around(self, number: int) -> Header:
+    def read_header_containing_row(self, number: int) -> Header:
         """Read the header to which a row belongs, whether as its upper or its lower row."""
         above = self.read(number - 1)
         return above if above.last_row >= number and number in self._rows else self.read(number)
@@ -138,7 +139,7 @@ class HeaderReader:
             return Header(first, first + 1, self._read_texts(first + 1, first + 1), by_id)
         last = self._find_last_row(first)
         texts = self._read_texts(first, last)
-        return Header(first, last, texts, self._match(texts))
+        return Header(first, last, texts, self._match_columns_to_fields(texts))
 
     def _find_last_row(self, first: int) -> int:
         if len(self._rows.get(first, {})) < 2:
@@ -158,10 +159,10 @@ class HeaderReader:
         filled = {column for above in range(first, number) for column in self._rows.get(above, {})}
         if len(lower) < 2 or min(lower) <= min(filled) or lower.keys() <= filled:
             return False
-        fields = self._match(self._read_texts(first, number - 1))
+        fields = self._match_columns_to_fields(self._read_texts(first, number - 1))
         return not any(
             cell.text.strip().lower() == "x"
-            or (fields.get(column) == self._name.id and not _matches(self._name.clues.parts, cell.text))
+            or (fields.get(column) == self._name.id and not _matches_normalized_text(self._name.clues.parts, cell.text))
             for column, cell in lower.items()
         )
 
@@ -181,12 +182,12 @@ class HeaderReader:
                 texts[column] = (*texts.get(column, ()), text)
         return dict(sorted(texts.items()))
 
-    def _match(self, texts: Mapping[int, tuple[str, ...]]) -> dict[int, str]:
+    def _match_columns_to_fields(self, texts: Mapping[int, tuple[str, ...]]) -> dict[int, str]:
         """Give each column the field that its heading fits best."""
         ids = {IGNORED, *(heading.id for heading in self._headings)}
         keys = list_column_keys(texts if self._saved else {}).items()
         fields = {column: self._saved[key] for column, key in keys if self._saved.get(key) in ids}
-        likely = [c for c in texts if any(self._any_heading.match(fold_words(t)) for t in texts[c])]
+        likely = [c for c in texts if any(self._any_heading.match(normalize_heading_text(t)) for t in texts[c])]
         ranked = sorted(
             (rank, position, column)
             for position, heading in enumerate(self._headings)
@@ -196,36 +197,36 @@ class HeaderReader:
         for _, position, column in ranked:
             heading = self._headings[position]
             is_continued = fields.get(column - 1) == heading.id and (texts[column - 1] == texts[column])
-            is_part = _matches(heading.clues.parts, texts[column][-1])
+            is_part = _matches_normalized_text(heading.clues.parts, texts[column][-1])
             if heading.id not in fields.values() or heading.clues.split or is_continued or is_part:
                 fields.setdefault(column, heading.id)
         for pattern in self._name.clues.fallbacks:
             if self._name.id not in fields.values():
-                found = (column for column in texts if _matches(pattern, texts[column][-1]))
+                found = (column for column in texts if _matches_normalized_text(pattern, texts[column][-1]))
                 fields |= dict.fromkeys(found, self._name.id)
         return fields
 
 
-def _matches(pattern: str, text: str) -> bool:
-    return bool(pattern and re.fullmatch(pattern, fold_words(text)))
+def _matches_normalized_text(pattern: str, text: str) -> bool:
+    return bool(pattern and re.fullmatch(pattern, normalize_heading_text(text)))
 
 
-def _build_prefilter(heading: Heading) -> str:
+def _build_heading_prefix_regex(heading: Heading) -> str:
     """Build a pattern that matches at least the beginning of every text that fits a field."""
-    patterns = (*map(fold_words, heading.words), heading.clues.pattern, heading.clues.parts)
+    patterns = (*map(normalize_heading_text, heading.words), heading.clues.pattern, heading.clues.parts)
     return "|".join(rf"(?:{pattern})\b" for pattern in patterns if pattern)
 
 
 def _rank_heading(heading: Heading, texts: Sequence[str]) -> Iterator[tuple[int, int, int]]:
     """Yield a rank for each way in which a column's headings fit a field. Lower is better."""
-    known = list(map(fold_words, heading.words))
-    for height, text in enumerate(map(fold_words, reversed(texts))):
+    known = list(map(normalize_heading_text, heading.words))
+    for height, text in enumerate(map(normalize_heading_text, reversed(texts))):
         for position, words in enumerate(known):
             if text == words:
                 yield height, 0, position
             elif words.count(" ") > 1 and text.startswith(f"{words} "):  # “Đơn vị” is not “Đơn vị tính”
                 yield height, 1, position
-        if _matches(heading.clues.parts, text):
+        if _matches_normalized_text(heading.clues.parts, text):
             yield height, 0, len(known)
         if heading.clues.pattern and re.match(rf"(?:{heading.clues.pattern})\b", text):
             yield height, 2, 0
@@ -242,7 +243,7 @@ _NO_TICK = re.compile(r"[0☐–—-]|không", re.IGNORECASE)
 _PAST = re.compile(r"\b(da (duoc|dat|nhan|khen)|nam truoc|cac nam|gan nhat|qua trinh|lien ke)\b")
 
 
-def read_tick(heading: Heading, texts: Sequence[str], cell_text: str) -> str:
+def convert_tick_to_heading_value(heading: Heading, texts: Sequence[str], cell_text: str) -> str:
     """Return the value of a cell in a column of choices. A tick stands for the column's heading."""
     if _NO_TICK.fullmatch(cell_text):
         return ""
@@ -272,22 +273,22 @@ def guess_columns(
     samples = {column: cells for column, cells in samples.items() if column not in settled}
     for heading in headings:
         if heading.has_choices:
-            ticked = (c for c in samples if _is_ticked(heading, header.texts.get(c, ()), samples[c]))
+            ticked = (c for c in samples if _is_tick_box_column(heading, header.texts.get(c, ()), samples[c]))
             fields |= dict.fromkeys(ticked, heading.id)
         if heading.clues.split:
             columns = [c for c in fields.keys() - settled if fields[c] == heading.id]
-            fields |= dict.fromkeys(_find_past_columns(header, columns), IGNORED)
+            fields |= dict.fromkeys(_find_earlier_year_columns(header, columns), IGNORED)
     name = get_name_heading(headings).id
     _replace_fallback_name(fields, headings, header, samples)
-    _extend_name(fields, name, header, samples)
+    _add_unheaded_name_columns(fields, name, header, samples)
     for heading in headings:
         if heading.id not in fields.values():
-            column = _find_by_cells(heading, name, fields, header, samples)
+            column = _guess_column_from_cell_values(heading, name, fields, header, samples)
             fields |= {column: heading.id} if column else {}
     return {column: fields[column] for column in sorted(fields) if fields[column] != IGNORED}
 
 
-def _is_ticked(heading: Heading, texts: Sequence[str], cells: Sequence[str]) -> bool:
+def _is_tick_box_column(heading: Heading, texts: Sequence[str], cells: Sequence[str]) -> bool:
     """Return whether a column has a value of the field as its heading, and ticks as its cells."""
     if any(map(is_number_heading, texts)):  # “TT” is also short for “tập thể”
         return False
@@ -298,9 +299,9 @@ def _is_ticked(heading: Heading, texts: Sequence[str], cells: Sequence[str]) -> 
     return is_marked and any(_is_value(heading, text) for text in names)
 
 
-def _find_past_columns(header: Header, columns: Sequence[int]) -> Iterator[int]:
+def _find_earlier_year_columns(header: Header, columns: Sequence[int]) -> Iterator[int]:
     """Yield those columns of one field that list what was received in earlier years."""
-    words = {column: fold_words(" ".join(header.texts.get(column, ()))) for column in columns}
+    words = {column: normalize_heading_text(" ".join(header.texts.get(column, ()))) for column in columns}
     years = {column: max(re.findall(r"\b20\d\d\b", words[column]), default="") for column in columns}
     proposed = {column for column in columns if "de nghi" in words[column]}
     for column in words.keys() - proposed:
@@ -322,13 +323,15 @@ def _replace_fallback_name(
     if not others or name.id in others:
         return
     for column in sorted(samples.keys() - fields.keys()):
-        words = fold_words(" ".join(header.texts.get(column, ())))
+        words = normalize_heading_text(" ".join(header.texts.get(column, ())))
         if 2 * sum(bool(outranks(words, cell)) for cell in samples[column]) > len(samples[column]):
             fields.update({named[0]: others[0], column: name.id})
             return
 
 
-def _extend_name(fields: dict[int, str], name: str, header: Header, samples: Mapping[int, Sequence[str]]) -> None:
+def _add_unheaded_name_columns(
+    fields: dict[int, str], name: str, header: Header, samples: Mapping[int, Sequence[str]]
+) -> None:
     """Add columns without a heading that continue the name, as an unmerged “Họ và tên” has."""
     for column in sorted(samples):
         if column not in header.texts and fields.get(column - 1) == name:
@@ -337,14 +340,14 @@ def _extend_name(fields: dict[int, str], name: str, header: Header, samples: Map
                 fields[column] = name
 
 
-def _find_by_cells(
+def _guess_column_from_cell_values(
     heading: Heading, name: str, fields: Mapping[int, str], header: Header, samples: Mapping[int, Sequence[str]]
 ) -> int:
     """Return the free column whose cells are most typical of a field, or 0 if none is."""
     is_name_split = sum(field == name for field in fields.values()) > 1
     shares = {}
     for column, cells in samples.items():
-        words = fold_words(" ".join(header.texts.get(column, ())))
+        words = normalize_heading_text(" ".join(header.texts.get(column, ())))
         if column in fields:  # “Ông” and “Bà” may have a column under the name's heading
             is_free = is_name_split and fields[column] == name and heading.has_choices
         else:

@@ -70,7 +70,7 @@ def guess_legacy_font(text: str) -> str:
         return ""
     if all(word.isascii() or _is_syllable(word) for word in _WORD.findall(text)):
         return ""
-    return max(("", ".Vn", "VNI"), key=lambda font: rate_spelling(decode_legacy_font(text, font)))
+    return max(("", ".Vn", "VNI"), key=lambda font: count_valid_accented_syllables(decode_legacy_font(text, font)))
 
 
 def guess_legacy_encoding(text: str) -> str:
@@ -92,7 +92,7 @@ def decode_legacy_rows(rows: dict[int, Row]) -> dict[int, Row]:
     if count > 1 and not any(map(_UNICODE_ONLY.search, texts)):
         for text in texts:
             best = decode_legacy_font(text, guesses.get(text, ""))
-            if rate_spelling(decode_legacy_font(text, usual)) >= rate_spelling(best):
+            if count_valid_accented_syllables(decode_legacy_font(text, usual)) >= count_valid_accented_syllables(best):
                 guesses[text] = usual
     return {
         number: {
@@ -103,7 +103,7 @@ def decode_legacy_rows(rows: dict[int, Row]) -> dict[int, Row]:
     }
 
 
-def rate_spelling(text: str) -> int:
+def count_valid_accented_syllables(text: str) -> int:
     """Count the words with accents that are Vietnamese syllables."""
     return sum(_is_syllable(word) for word in _WORD.findall(text) if not word.isascii())
 

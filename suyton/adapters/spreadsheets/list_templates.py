@@ -13,7 +13,7 @@ from openpyxl.worksheet.datavalidation import DataValidation
 from openpyxl.worksheet.worksheet import Worksheet
 
 from suyton.adapters.spreadsheets.choice_lists import Column
-from suyton.adapters.spreadsheets.sheet_writing import fill
+from suyton.adapters.spreadsheets.sheet_writing import write_row_values
 
 NAMES, HEAD, FIRST = 2, 3, 4
 """Row numbers: the hidden column ids, the headings, and the first data row."""
@@ -31,13 +31,13 @@ def write_template(
     workbook = Workbook()
     page = workbook.worksheets[0]
     page.title = titles[0]
-    fill(page, 1, (hint,))
+    write_row_values(page, 1, (hint,))
     page.cell(1, 1).alignment = Alignment(wrap_text=False)
-    fill(page, NAMES, [one.id for one in columns])
+    write_row_values(page, NAMES, [one.id for one in columns])
     page.row_dimensions[NAMES].hidden = True
-    fill(page, HEAD, [one.heading for one in columns])
+    write_row_values(page, HEAD, [one.heading for one in columns])
     for number, row in enumerate(rows, start=FIRST):
-        fill(page, number, [row.get(one.id) for one in columns])
+        write_row_values(page, number, [row.get(one.id) for one in columns])
     choices: Worksheet = workbook.create_sheet(titles[1])
     for at, column in enumerate(columns, start=1):
         letter = get_column_letter(at)

@@ -21,7 +21,7 @@ MEASURED_ROWS = 200
 """The number of rows used to measure column widths."""
 
 
-def workbook(title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]]) -> bytes:
+def build_xlsx_bytes(title: str, headings: Sequence[str], rows: Iterable[Sequence[Value]]) -> bytes:
     """Return a short list as the bytes of an XLSX file."""
     out = BytesIO()
     write_workbook(out, title, headings, rows)

@@ -12,7 +12,7 @@ from decimal import Decimal
 from typing import Any
 
 from suyton.adapters.sandbox import apply_resource_limits
-from suyton.adapters.spreadsheets.builder import place
+from suyton.adapters.spreadsheets.builder import format_cell_reference
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_rows
 
@@ -22,10 +22,10 @@ GUESS_ENCODING = "--guess-encoding"
 def main() -> None:
     options = apply_resource_limits()
     gc.disable()  # the process is short-lived, and its memory is limited
-    sys.stdout.buffer.write(read_and_encode(sys.stdin.buffer.read(), GUESS_ENCODING in options))
+    sys.stdout.buffer.write(read_worksheets_to_compressed_json(sys.stdin.buffer.read(), GUESS_ENCODING in options))
 
 
-def read_and_encode(data: bytes, guess_encoding: bool) -> bytes:
+def read_worksheets_to_compressed_json(data: bytes, guess_encoding: bool) -> bytes:
     # Imported here, so that the service, which only decodes, loads no parser.
     from suyton.adapters.spreadsheets.formats.detection import read_any_format
 
@@ -41,7 +41,7 @@ def read_and_encode(data: bytes, guess_encoding: bool) -> bytes:
     return zlib.compress(text.encode(errors="replace"), level=1)
 
 
-def decode_result(output: bytes) -> tuple[WorksheetPage, ...]:
+def parse_worksheets_from_output(output: bytes) -> tuple[WorksheetPage, ...]:
     """Return the worksheets in the process's output, or raise the FileUnusable that it reports."""
     result = json.loads(zlib.decompress(output))
     if "error" in result:
@@ -62,7 +62,7 @@ def _decode_page(page: dict[str, Any]) -> WorksheetPage:
     rows: dict[int, Row] = {}
     for row, column, text, digits, fault, is_struck in page["rows"]:
         number = None if digits is None else Decimal(digits)
-        cell = Cell(place(page["title"], column, row), text, number, fault, is_struck)
+        cell = Cell(format_cell_reference(page["title"], column, row), text, number, fault, is_struck)
         rows.setdefault(row, {})[column] = cell
     merged, hidden_rows = tuple(map(tuple, page["merged"])), frozenset(page["hidden_rows"])
     return WorksheetPage(**page | {"rows": rows, "merged": merged, "hidden_rows": hidden_rows})

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from suyton.adapters.spreadsheets.cells import Row, WorksheetPage
-from suyton.adapters.spreadsheets.headings import Heading, fold_words, get_name_heading
+from suyton.adapters.spreadsheets.headings import Heading, get_name_heading, normalize_heading_text
 
 _TOTAL = re.compile(r"(tổng cộng|tổng số|tổng điểm|total)\b|(tổng|cộng)\W*(\d.*)?$")
 _COUNT_LINE = re.compile(
@@ -63,7 +63,7 @@ class OpenGroups:
         self._groups: list[Group] = []
         self.values: Mapping[str, str] = {}
 
-    def open(self, group: Group) -> None:
+    def enter_row_group(self, group: Group) -> None:
         levels = [other.level for other in self._groups]
         if group.level in levels:
             del self._groups[levels.index(group.level) :]
@@ -71,7 +71,7 @@ class OpenGroups:
         self.values = {name: text for one in self._groups for name, text in one.values.items()}
 
 
-def read_group(row: Row, headings: Sequence[Heading], name_column: int) -> Group | None:
+def parse_group_title_row(row: Row, headings: Sequence[Heading], name_column: int) -> Group | None:
     """Read a row as a group row, such as “I. Tập thể”; return None if it is not one."""
     cells = [(column, cell.text.strip()) for column, cell in row.items()]
     level = ""
@@ -84,12 +84,12 @@ def read_group(row: Row, headings: Sequence[Heading], name_column: int) -> Group
     is_section = level in {"roman", "letter"}
     if others and not is_section:
         return None
-    if values := read_labels([label], headings):
-        return Group(level or " ".join(values), read_labels(others, headings) | values)
+    if values := extract_field_values_from_titles([label], headings):
+        return Group(level or " ".join(values), extract_field_values_from_titles(others, headings) | values)
     return Group(level, {}) if is_section and not others else None
 
 
-def read_labels(texts: Sequence[str], headings: Sequence[Heading]) -> dict[str, str]:
+def extract_field_values_from_titles(texts: Sequence[str], headings: Sequence[Heading]) -> dict[str, str]:
     """Return the values that titles or labels give, by field id. A later text prevails."""
     found = ((heading.id, heading.read_label(text)) for text in texts for heading in headings)
     return {name: value for name, value in found if value}
@@ -122,24 +122,24 @@ class RowClassifier:
         filled = {self._columns[c].id for c in row if c in self._columns}
         if is_total(row):
             return "total"
-        if (column < self.name_column and has_row_number(row)) or self._is_complete(row, filled):
+        if (column < self.name_column and has_row_number(row)) or self._has_name_and_required_value(row, filled):
             self._is_numbered |= column < self.name_column and has_row_number(row)
             self._is_signed = False
             return "" if filled else "blank"
         if _COUNT_LINE.match(first.text):
             return "total"
-        words = [fold_words(cell.text) for cell in row.values()]
+        words = [normalize_heading_text(cell.text) for cell in row.values()]
         stands_out = follows_gap or len(row) > 1 or first.text.isupper()
         is_signers = stands_out and all(_SIGNER.match(text) or not text for text in words)
         if any(map(_SIGNATURE.match, words)) or is_signers:
             self._is_signed = True
         if self._is_signed or (column <= self.name_column and _NOTE.match(words[0])):
             return "note"
-        if len(row) == 1 and self._stands_alone(number, column, first.text):
+        if len(row) == 1 and self._is_lone_cell_a_remark(number, column, first.text):
             return "note"
         return "" if filled else "blank"
 
-    def _is_complete(self, row: Row, filled: set[str]) -> bool:
+    def _has_name_and_required_value(self, row: Row, filled: set[str]) -> bool:
         """Return whether a row has a name, and a plausible value in another needed field."""
         return self._name.id in filled and any(
             heading.recognizes(row[column].text) if heading.clues.recognize else row[column].text.strip()[:1].isdigit()
@@ -147,7 +147,7 @@ class RowClassifier:
             if column in row and heading.is_needed and heading is not self._name
         )
 
-    def _stands_alone(self, number: int, column: int, text: str) -> bool:
+    def _is_lone_cell_a_remark(self, number: int, column: int, text: str) -> bool:
         """Return whether a row's only cell is a remark rather than a name without other values."""
         if column not in self._columns or (number, column) in self._spanning:
             return True

@@ -13,8 +13,8 @@ from typing import BinaryIO
 from suyton.adapters.spreadsheets import sheet_writing as columns
 from suyton.adapters.spreadsheets.cells import Cell, FileUnusable, Row, WorksheetPage
 from suyton.adapters.spreadsheets.row_kinds import is_total
-from suyton.adapters.spreadsheets.sheet_writing import FIRST, SheetToFill, format_tag
-from suyton.adapters.spreadsheets.workbook import place, read_worksheets
+from suyton.adapters.spreadsheets.sheet_writing import FIRST, SheetToFill, format_score_sheet_identifier
+from suyton.adapters.spreadsheets.workbook import format_cell_reference, read_worksheets
 from suyton.domain.documents import DocumentReference
 from suyton.domain.errors import SheetFileFaulty
 from suyton.domain.round import score_table
@@ -53,16 +53,16 @@ MAX_REPORTED_ERRORS = 100
 """The most errors reported for one file. A file with more is not a filled score sheet."""
 
 
-def read_sheet(content: BinaryIO, sheet: SheetToFill) -> tuple[SheetLine, ...]:
+def parse_score_sheet_file(content: BinaryIO, sheet: SheetToFill) -> tuple[SheetLine, ...]:
     """Parse the score sheet's lines. Raises SheetFileFaulty with the file's errors."""
-    reading = _read_lines(content, sheet)
+    reading = _collect_scores_and_errors(content, sheet)
     if reading.faults:
         reported = [asdict(error) for error in reading.faults[:MAX_REPORTED_ERRORS]]
         raise SheetFileFaulty(count=len(reading.faults), cells=json.dumps(reported, ensure_ascii=False))
     return tuple(reading.lines)
 
 
-def _read_lines(content: BinaryIO, sheet: SheetToFill) -> SheetReading:
+def _collect_scores_and_errors(content: BinaryIO, sheet: SheetToFill) -> SheetReading:
     """Collect the lines and errors. The lines are valid only if there are no errors."""
     reading = SheetReading(sheet)
     try:
@@ -73,16 +73,16 @@ def _read_lines(content: BinaryIO, sheet: SheetToFill) -> SheetReading:
     if not pages:
         reading.add_error("", "no_workbook")
         return reading
-    criteria, *others = _skip_covers(pages)
+    criteria, *others = _skip_cover_worksheets(pages)
     tag = criteria.rows.get(1, {}).get(2)
-    if tag is None or tag.text.strip() != format_tag(sheet):
-        given, where = (tag.text, tag.place) if tag else ("", criteria.place(2, 1))
-        reading.add_error(where, "other_sheet", given=given, wanted=format_tag(sheet))
+    if tag is None or tag.text.strip() != format_score_sheet_identifier(sheet):
+        given, where = (tag.text, tag.place) if tag else ("", criteria.format_original_cell_reference(2, 1))
+        reading.add_error(where, "other_sheet", given=given, wanted=format_score_sheet_identifier(sheet))
         return reading
     _read_criteria(criteria, reading)
     for page in others:
         _read_evidence(page, reading)
-    _validate_lines(criteria, reading)
+    _record_score_table_violations(criteria, reading)
     return reading
 
 
@@ -98,14 +98,14 @@ class SheetPage:
     down: int = 0
     right: int = 0
 
-    def place(self, column: int, row: int) -> str:
+    def format_original_cell_reference(self, column: int, row: int) -> str:
         """Return a cell's reference in the original file."""
-        return place(self.title, column + self.right, row + self.down)
+        return format_cell_reference(self.title, column + self.right, row + self.down)
 
 
-def _skip_covers(worksheets: Sequence[WorksheetPage]) -> list[SheetPage]:
+def _skip_cover_worksheets(worksheets: Sequence[WorksheetPage]) -> list[SheetPage]:
     """Skip worksheets before the first visible, tagged one. The last worksheet is the evidence."""
-    pages = list(map(_align_to_tag, worksheets))
+    pages = list(map(_shift_cells_to_template_layout, worksheets))
     tags = (
         "" if worksheet.is_hidden else _get_text(page.rows.get(1, {}).get(2))
         for worksheet, page in zip(worksheets[:-1], pages, strict=False)
@@ -113,7 +113,7 @@ def _skip_covers(worksheets: Sequence[WorksheetPage]) -> list[SheetPage]:
     return pages[next((index for index, tag in enumerate(tags) if _TAG.fullmatch(tag)), 0) :]
 
 
-def _align_to_tag(page: WorksheetPage) -> SheetPage:
+def _shift_cells_to_template_layout(page: WorksheetPage) -> SheetPage:
     """Find the tag, which the template has in B1, and shift the cells to match."""
     for top, row in page.rows.items():
         for left, cell in row.items():
@@ -129,13 +129,13 @@ def _align_to_tag(page: WorksheetPage) -> SheetPage:
 def _read_criteria(page: SheetPage, reading: SheetReading) -> None:
     codes = {one.code for one in reading.sheet.table.criteria}
     for number, row in _list_data_rows(page, reading):
-        code, cell = _read_code(row.get(columns.CODE)), row.get(columns.POINTS)
+        code, cell = _read_criterion_code(row.get(columns.CODE)), row.get(columns.POINTS)
         if is_total(row) or (cell is None and code not in codes):
             continue  # a group, a note, a signature
         if not code:
-            reading.add_error(page.place(columns.CODE, number), "code_missing")
+            reading.add_error(page.format_original_cell_reference(columns.CODE, number), "code_missing")
             continue
-        where = page.place(columns.POINTS, number)
+        where = page.format_original_cell_reference(columns.POINTS, number)
         reading.places.setdefault(code, where)
         if cell is None:
             if columns.REASON in row:
@@ -151,14 +151,16 @@ def _read_criteria(page: SheetPage, reading: SheetReading) -> None:
 def _read_evidence(page: SheetPage, reading: SheetReading) -> None:
     papers: dict[str, list[DocumentReference]] = {}
     for number, row in _list_data_rows(page, reading):
-        code, sha256 = _read_code(row.get(columns.CODE)), _get_text(row.get(columns.SHA256))
+        code, sha256 = _read_criterion_code(row.get(columns.CODE)), _get_text(row.get(columns.SHA256))
         size = _parse_number(row.get(columns.SIZE))
         if code not in reading.places:
-            reading.add_error(page.place(columns.CODE, number), "code_missing")
+            reading.add_error(page.format_original_cell_reference(columns.CODE, number), "code_missing")
         elif not _SHA256.fullmatch(sha256):
-            reading.add_error(page.place(columns.SHA256, number), "no_sha256", given=sha256)
+            reading.add_error(page.format_original_cell_reference(columns.SHA256, number), "no_sha256", given=sha256)
         elif size is None or size != int(size) or size < 0:
-            reading.add_error(page.place(columns.SIZE, number), "no_number", given=str(size or ""))
+            reading.add_error(
+                page.format_original_cell_reference(columns.SIZE, number), "no_number", given=str(size or "")
+            )
         else:
             paper = DocumentReference(
                 sha256,
@@ -184,7 +186,7 @@ def _list_data_rows(page: SheetPage, reading: SheetReading) -> Iterator[tuple[in
             yield number, readable
 
 
-def _validate_lines(page: SheetPage, reading: SheetReading) -> None:
+def _record_score_table_violations(page: SheetPage, reading: SheetReading) -> None:
     """Validate the lines against the score table, recording errors at the points cells."""
     known = {fault.place for fault in reading.faults}
     for refusal in score_table.find_sheet_errors(reading.sheet.table, reading.lines):
@@ -198,7 +200,7 @@ def _get_text(cell: Cell | None) -> str:
     return cell.text.strip() if cell else ""
 
 
-def _read_code(cell: Cell | None) -> str:
+def _read_criterion_code(cell: Cell | None) -> str:
     """Return a criterion's code, even if the spreadsheet turned “1.1” into a number."""
     return str(cell.number) if cell and cell.number is not None else _get_text(cell)
 

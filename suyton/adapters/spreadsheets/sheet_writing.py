@@ -43,12 +43,12 @@ WRAPPED = Alignment(wrap_text=True, vertical="top")
 _NOT_IN_XML = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
 
 
-def format_tag(sheet: SheetToFill) -> str:
+def format_score_sheet_identifier(sheet: SheetToFill) -> str:
     """Return the tag that identifies the file: round, unit and score table version."""
     return f"{sheet.round_id}/{sheet.unit_id}/{sheet.table.version}"
 
 
-def write(sheet: SheetToFill, labels: Mapping[str, str]) -> bytes:
+def build_score_sheet_xlsx(sheet: SheetToFill, labels: Mapping[str, str]) -> bytes:
     """Write the XLSX file, with ``labels`` as the localized headings and kinds.
 
     Points and sizes are written as numbers; all else is text, whatever it looks like.
@@ -56,13 +56,15 @@ def write(sheet: SheetToFill, labels: Mapping[str, str]) -> bytes:
     workbook = Workbook()
     workbook.remove(workbook.worksheets[0])
     lines = {line.code: line for line in sheet.lines}
-    criteria = _add_worksheet(workbook, labels["sheet"], labels, SHEET_LABELS, format_tag(sheet))
+    criteria = _add_worksheet(workbook, labels["sheet"], labels, SHEET_LABELS, format_score_sheet_identifier(sheet))
     for number, criterion in enumerate(sheet.table.criteria, start=FIRST):
-        fill(criteria, number, _list_criterion_values(criterion, lines.get(criterion.code), labels))
-    evidence = _add_worksheet(workbook, labels["evidence"], labels, EVIDENCE_LABELS, format_tag(sheet))
+        write_row_values(criteria, number, _list_criterion_values(criterion, lines.get(criterion.code), labels))
+    evidence = _add_worksheet(
+        workbook, labels["evidence"], labels, EVIDENCE_LABELS, format_score_sheet_identifier(sheet)
+    )
     papers = [(line.code, paper) for line in sheet.lines for paper in line.evidence]
     for number, (code, paper) in enumerate(papers, start=FIRST):
-        fill(evidence, number, (code, paper.sha256, paper.size, paper.media_type, paper.name, paper.kind))
+        write_row_values(evidence, number, (code, paper.sha256, paper.size, paper.media_type, paper.name, paper.kind))
     out = BytesIO()
     workbook.save(out)
     return out.getvalue()
@@ -72,8 +74,8 @@ def _add_worksheet(
     workbook: Workbook, title: str, labels: Mapping[str, str], headings: Sequence[str], tag: str
 ) -> Worksheet:
     page: Worksheet = workbook.create_sheet(title)
-    fill(page, 1, (labels["tag"], tag))
-    fill(page, HEAD, [labels[name] for name in headings])
+    write_row_values(page, 1, (labels["tag"], tag))
+    write_row_values(page, HEAD, [labels[name] for name in headings])
     for column in range(1, len(headings) + 1):
         page.cell(HEAD, column).font = Font(bold=True)
         page.column_dimensions[get_column_letter(column)].width = _WIDTHS.get(column, 18)
@@ -94,7 +96,7 @@ def _list_criterion_values(
     )
 
 
-def fill(page: Worksheet, row: int, values: Sequence[Value]) -> None:
+def write_row_values(page: Worksheet, row: int, values: Sequence[Value]) -> None:
     """Write a row, skipping empty values."""
     for column, value in enumerate(values, start=1):
         if value is None or value == "":

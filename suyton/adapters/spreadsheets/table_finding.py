@@ -17,10 +17,10 @@ from suyton.adapters.spreadsheets.headings import (
     Header,
     HeaderReader,
     Heading,
-    fold_words,
     get_name_heading,
     guess_columns,
     list_column_keys,
+    normalize_heading_text,
     strip_bullet,
 )
 from suyton.adapters.spreadsheets.mapping import TableMapping
@@ -28,10 +28,10 @@ from suyton.adapters.spreadsheets.row_kinds import (
     Group,
     OpenGroups,
     RowClassifier,
+    extract_field_values_from_titles,
     has_row_number,
     is_column_numbering,
-    read_group,
-    read_labels,
+    parse_group_title_row,
 )
 
 HEADINGS_WITHIN = 30
@@ -78,10 +78,10 @@ class Table:
     """Whether hidden and struck-through rows could not be recognized in this file."""
 
     @property
-    def is_read(self) -> bool:
+    def should_be_imported(self) -> bool:
         return not self.reason if self.mapping.is_read is None else self.mapping.is_read
 
-    def is_taken(self, row: SheetRow) -> bool:
+    def should_import_row(self, row: SheetRow) -> bool:
         return self.mapping.rows.get(row.number, not row.reason)
 
     def has_field(self, name: str) -> bool:
@@ -104,9 +104,9 @@ def find_tables(
     tables: list[Table] = []
     header_cells = count(1)
     for page in pages:
-        if not _is_template_choices(page):
+        if not _is_drop_down_options_sheet(page):
             reader = _TableFinder(page, headings, saved or {}, header_cells)
-            for header, numbers in reader.split():
+            for header, numbers in reader.split_sheet_into_tables():
                 mapping = by_number.get(len(tables) + 1, TableMapping(len(tables) + 1))
                 tables.append(reader.read_table(header, numbers, mapping))
     visible = [table for table in tables if not table.reason]
@@ -122,7 +122,7 @@ def find_tables(
     return tables
 
 
-def _is_template_choices(page: WorksheetPage) -> bool:
+def _is_drop_down_options_sheet(page: WorksheetPage) -> bool:
     """Return whether this is the worksheet with our template's drop-down choices."""
     return page.title in {"Danh mục", "Options"} and 1 not in page.rows.get(1, {})
 
@@ -145,16 +145,16 @@ class _TableFinder:
         self._filled = _fill_merged_cells(page)
         self._repeated_headers: set[int] = set()
         self._groups = OpenGroups()
-        self._groups.open(Group("sheet", read_labels([page.title], headings)))
+        self._groups.enter_row_group(Group("sheet", extract_field_values_from_titles([page.title], headings)))
 
-    def split(self) -> Iterator[tuple[Header, list[int]]]:
+    def split_sheet_into_tables(self) -> Iterator[tuple[Header, list[int]]]:
         """Yield each table's header and row numbers. Different headings begin a new table."""
         header, found = self._find_first_header(), 1
         numbers: list[int] = []
         for number, row in self._page.rows.items():
             is_below = number > header.last_row and number not in self._repeated_headers
             if is_below and self._headers.may_be_header(row):
-                other = self._try_header(number)
+                other = self._read_header_within_cell_limit(number)
                 if list_column_keys(other.texts) == list_column_keys(header.texts):
                     self._repeated_headers.update(range(number, other.last_row + 1))
                 elif self._is_header(other, 2) and found < MAX_TABLES_PER_SHEET:
@@ -163,29 +163,29 @@ class _TableFinder:
             numbers.append(number)
         yield header, numbers
 
-    def _try_header(self, number: int) -> Header:
+    def _read_header_within_cell_limit(self, number: int) -> Header:
         if max(next(self._header_cells) for _ in self._page.rows[number]) > MAX_HEADER_CELLS:
             raise FileUnusable("too_many_headings", most=str(MAX_HEADER_CELLS))
         return self._headers.read(number)
 
     def _is_header(self, header: Header, least_known: int) -> bool:
-        return self._name.id in header.fields.values() and header.known_count >= least_known
+        return self._name.id in header.fields.values() and header.recognized_heading_count >= least_known
 
     def _find_first_header(self) -> Header:
         top: list[Header] = []
         for number in islice(self._page.rows, HEADINGS_WITHIN):
-            top.append(self._try_header(number))
+            top.append(self._read_header_within_cell_limit(number))
             if self._is_header(top[-1], 2):
                 return top[-1]
         if found := next((one for one in top if self._is_header(one, 1) and not self._is_label(one)), None):
             return found
-        if (best := max(top, key=lambda one: one.known_count)).known_count > 1:
+        if (best := max(top, key=lambda one: one.recognized_heading_count)).recognized_heading_count > 1:
             return best  # the name's column is found by its cells
         # No heading is known. The first wide row is the header, unless it looks like data.
         widths = {one.first_row: len(self._page.rows[one.first_row]) for one in top}
         wide = next(one for one in top if 3 * widths[one.first_row] >= 2 * max(widths.values()))
         row = self._page.rows[wide.first_row]
-        is_data = not wide.known_count and (
+        is_data = not wide.recognized_heading_count and (
             has_row_number(row) or any(self._name.recognizes(strip_bullet(cell.text)) for cell in row.values())
         )
         return Header(0, 0, {}, {}) if is_data or self._is_label(wide) else wide
@@ -194,12 +194,12 @@ class _TableFinder:
         """Return whether a row that reads like a heading gives a value instead: “Cụm số 1: gồm 3 đơn vị”."""
         text, *others = (cell.text for cell in self._page.rows[header.first_row].values())
         is_name_heading = self._name.id in header.fields.values() and not re.search(r"\d", text)
-        return not (others or is_name_heading) and bool(read_labels([text], self._headings))
+        return not (others or is_name_heading) and bool(extract_field_values_from_titles([text], self._headings))
 
     def read_table(self, guessed: Header, numbers: Sequence[int], mapping: TableMapping) -> Table:
         header = guessed
         if mapping.header_row not in {None, guessed.first_row}:
-            header = self._headers.read_around(mapping.header_row or 0)
+            header = self._headers.read_header_containing_row(mapping.header_row or 0)
         body = [number for number in numbers if number > header.last_row]
         guesses = guess_columns(header, self._sample_columns(body), self._headings, self._saved)
         used = {*header.texts, *(column for number in body for column in self._page.rows[number])}
@@ -209,13 +209,13 @@ class _TableFinder:
             for column in sorted({*used, *guesses})
         )
         columns = {column: name for column, name in chosen if name in ids}
-        rows = [self._read_top_row(n, header) for n in numbers if n <= header.last_row]
+        rows = [self._read_header_or_title_row(n, header) for n in numbers if n <= header.last_row]
         rows += self._read_body(body, columns)
         if labels := self._read_name_heading(header, columns):
             rows = [replace(row, inherited={**labels, **row.inherited}) for row in rows]
         last_row = max((row.number for row in rows if not row.reason), default=header.last_row)
         if mapping.last_row is not None:
-            _move_last_row(rows, last_row, mapping.last_row)
+            _end_table_at_chosen_row(rows, last_row, mapping.last_row)
         reason = "hidden_sheet" if self._page.is_hidden else ""
         title = self._page.title
         table = Table(title, mapping, header, guessed.first_row, guesses, columns, rows, last_row)
@@ -224,7 +224,11 @@ class _TableFinder:
     def _read_name_heading(self, header: Header, columns: Mapping[int, str]) -> dict[str, str]:
         """Return the needed values that a heading such as “Cán bộ phụ trách thi đua” gives to the names below it."""
         texts = {header.texts.get(column, ()) for column in columns if columns[column] == self._name.id}
-        return read_labels(texts.pop(), [one for one in self._headings if one.is_needed]) if len(texts) == 1 else {}
+        return (
+            extract_field_values_from_titles(texts.pop(), [one for one in self._headings if one.is_needed])
+            if len(texts) == 1
+            else {}
+        )
 
     def _sample_columns(self, numbers: Sequence[int]) -> dict[int, list[str]]:
         """Collect the texts of each column from the first rows, preferring numbered rows."""
@@ -242,13 +246,13 @@ class _TableFinder:
                     samples.setdefault(column, []).append(cell.text.strip())
         return samples
 
-    def _read_top_row(self, number: int, header: Header) -> SheetRow:
+    def _read_header_or_title_row(self, number: int, header: Header) -> SheetRow:
         """Read a row of the header, or a title above it."""
         row = self._page.rows[number]
         if number >= header.first_row and (header.fields or len(row) > 1):
             return SheetRow(number, row, "heading", self._groups.values)
-        if group := read_group(row, self._headings, max(row) + 1):
-            self._groups.open(group)
+        if group := parse_group_title_row(row, self._headings, max(row) + 1):
+            self._groups.enter_row_group(group)
         return SheetRow(number, row, "title", self._groups.values)
 
     def _read_body(self, numbers: Sequence[int], columns: Mapping[int, str]) -> Iterator[SheetRow]:
@@ -259,27 +263,27 @@ class _TableFinder:
         reason = "heading"
         for number in numbers:
             own, cells = self._page.rows[number], self._filled[number]
-            group = read_group(own, self._headings, classifier.name_column)
+            group = parse_group_title_row(own, self._headings, classifier.name_column)
             if number in self._repeated_headers or (reason == "heading" and is_column_numbering(own)):
                 reason = "heading"
                 classifier.start_section()
             elif group:
                 reason = "part"
                 classifier.start_section()
-                self._groups.open(group)
+                self._groups.enter_row_group(group)
                 above = {column: cell for column, cell in above.items() if column not in carried}
             elif not (reason := classifier.classify(number, cells)):
-                cells = _copy_from_above(cells, above, carried)
+                cells = _fill_dittos_and_gaps_from_above(cells, above, carried)
                 above |= cells
-                reason = self._find_mark(number, classifier.name_column, columns)
+                reason = self._detect_hidden_or_struck_row(number, classifier.name_column, columns)
             yield SheetRow(number, cells, reason, self._groups.values)
 
-    def _find_mark(self, number: int, name_column: int, columns: Mapping[int, str]) -> str:
+    def _detect_hidden_or_struck_row(self, number: int, name_column: int, columns: Mapping[int, str]) -> str:
         """Return `hidden`, `withdrawn` or `struck` if the author has taken a row off the list, else ""."""
         if number in self._page.hidden_rows:
             return "hidden"
         remarks = (cell.text for column, cell in self._page.rows[number].items() if column not in columns)
-        if any(_WITHDRAWN.fullmatch(fold_words(remark.strip("()"))) for remark in remarks):
+        if any(_WITHDRAWN.fullmatch(normalize_heading_text(remark.strip("()"))) for remark in remarks):
             return "withdrawn"
         name = self._filled[number].get(name_column)
         return "struck" if self._page.is_struck(number) or (name and name.is_struck) else ""
@@ -297,7 +301,7 @@ def _fill_merged_cells(page: WorksheetPage) -> dict[int, Row]:
     return rows
 
 
-def _copy_from_above(row: Row, above: Row, carried: Sequence[int]) -> Row:
+def _fill_dittos_and_gaps_from_above(row: Row, above: Row, carried: Sequence[int]) -> Row:
     """Replace ditto marks, and the gaps in ``carried`` columns, by the cell above."""
     copied = [column for column, cell in row.items() if _DITTO.fullmatch(cell.text)]
     copied += [column for column in carried if column not in row]
@@ -306,7 +310,7 @@ def _copy_from_above(row: Row, above: Row, carried: Sequence[int]) -> Row:
     return dict(sorted((row | {c: above[c] for c in copied if c in above}).items()))
 
 
-def _move_last_row(rows: Iterable[SheetRow], guessed: int, chosen: int) -> None:
+def _end_table_at_chosen_row(rows: Iterable[SheetRow], guessed: int, chosen: int) -> None:
     """Skip the rows below the chosen last row, and take the notes by which it extends the table."""
     for row in rows:
         if row.number > chosen and not row.reason:

@@ -7,12 +7,12 @@ from functools import lru_cache
 from typing import BinaryIO
 
 from suyton.adapters.sandbox import SandboxedProcess
-from suyton.adapters.spreadsheets.builder import place
+from suyton.adapters.spreadsheets.builder import format_cell_reference
 from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
-from suyton.adapters.spreadsheets.read_process import GUESS_ENCODING, decode_result
+from suyton.adapters.spreadsheets.read_process import GUESS_ENCODING, parse_worksheets_from_output
 from suyton.domain.errors import FileTooHard
 
-__all__ = ["MAX_FILE_BYTES", "TABLE_ENDINGS", "place", "read_worksheets"]
+__all__ = ["MAX_FILE_BYTES", "TABLE_ENDINGS", "format_cell_reference", "read_worksheets"]
 
 TABLE_ENDINGS = ".xlsx,.xlsm,.xls,.ods,.csv,.docx"
 MAX_FILE_BYTES = 5 * 1024 * 1024
@@ -39,7 +39,7 @@ def read_worksheets(content: BinaryIO, *, guess_encoding: bool = True) -> tuple[
     if len(data) > MAX_FILE_BYTES:
         raise FileUnusable("too_large", most=f"{MAX_FILE_BYTES // 1024**2} MB")
     try:
-        return decode_result(_read_in_sandbox(data, guess_encoding))
+        return parse_worksheets_from_output(_read_in_sandbox(data, guess_encoding))
     except FileTooHard:
         seconds, memory = str(MAX_CPU_SECONDS), f"{MAX_MEMORY_MB} MB"
         raise FileUnusable("too_complex", seconds=seconds, memory=memory) from None

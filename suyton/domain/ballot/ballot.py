@@ -102,7 +102,7 @@ Choices = Mapping[str, Choice]
 """The choices on one ballot paper, by nomination id."""
 
 
-def list_slate_rules(
+def list_ballot_rules_by_award(
     slate: tuple[Candidate, ...], rulebook: Rulebook, pick_rule: Callable[[AwardRule], BallotRule]
 ) -> tuple[AwardBallotRule, ...]:
     """List the ballot rule of each award; ``pick_rule`` picks the bloc's or council's."""
@@ -357,7 +357,7 @@ class Meeting:
     """The counting team: its head, then its secretary, then its members."""
 
 
-def build_meeting(place: str, tellers: tuple[str, ...]) -> Meeting | None:
+def build_meeting_place_and_tellers(place: str, tellers: tuple[str, ...]) -> Meeting | None:
     """Build a meeting with trimmed texts and no duplicate names, or None if all is empty."""
     names = dict.fromkeys(" ".join(name.split()) for name in tellers)
     meeting = Meeting(" ".join(place.split()), tuple(name for name in names if name))

@@ -283,7 +283,7 @@ def _verify_recount_inputs(published: PublishedCount) -> Iterator[CountFinding]:
         (position for position, one in enumerate(papers, 1) if not _is_paper_valid(ballot, *one)), 0
     )
     yield CountFinding("valid", not invalid_position, {"count": str(len(papers)), "faulty": str(invalid_position)})
-    yield CountFinding("cut", _is_split_correctly(published))
+    yield CountFinding("cut", _are_papers_split_as_required(published))
 
 
 def _list_paper_recusals(ballot: Ballot, paper: PublishedPaper) -> frozenset[str]:
@@ -291,7 +291,7 @@ def _list_paper_recusals(ballot: Ballot, paper: PublishedPaper) -> frozenset[str
     return list_recused_nominations(ballot.slate, ballot.rules, Voter(paper.voter_id, paper.voter_name))
 
 
-def _is_split_correctly(published: PublishedCount) -> bool:
+def _are_papers_split_as_required(published: PublishedCount) -> bool:
     """Return whether papers are split by candidate exactly when secrecy requires it."""
     ballot = published.ballot
     reveals_voter = ballot.secret and any(ballot.recused(one) for one in ballot.slate)

@@ -41,7 +41,7 @@ def find_awaited_chain_id(case: Nomination) -> str:
     return ""
 
 
-def verify_case_still_listed(case: Nomination, *, is_listed: bool) -> Iterator[Violation]:
+def verify_awaited_case_lists_it(case: Nomination, *, is_listed: bool) -> Iterator[Violation]:
     """Check that the round, sitting or decision that a case waits for still lists it."""
     if find_awaited_chain_id(case) and not is_listed:
         detail = f"it is {case.stage} and waits for {find_awaited_chain_id(case)}, which is done with it"

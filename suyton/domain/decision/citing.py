@@ -19,7 +19,7 @@ from suyton.domain.nomination.nomination import Nomination
 _DAY_IN_WORDS = r" ngày \d+ tháng \d+ năm \d+"
 
 
-def update_grant_citation(change: Decision, grant: Decision) -> Decision:
+def cite_current_grant_number_and_date(change: Decision, grant: Decision) -> Decision:
     """Make a correction or cancellation cite its grant's current number and date."""
     day = get_decision_date(grant)
     cited = rf"(?<!\d){re.escape(change.refers_to_number or grant.number)}({_DAY_IN_WORDS})?"
@@ -49,7 +49,7 @@ def sync_change_with_grant(change: Decision, grant: Decision, changes: Iterable[
         )
 
     named = with_namesake_positions(map(sync_recipient_with_grant, change.recipients), grant.standing, current)
-    return with_recipients(update_grant_citation(change, grant), named)
+    return with_recipients(cite_current_grant_number_and_date(change, grant), named)
 
 
 def check_change_matches_grant(change: Decision, grant: Decision, changes: Iterable[Decision]) -> None:
@@ -100,7 +100,7 @@ def check_awards_changeable(change: Decision, changes: Iterable[Decision], nomin
             raise errors.DossierDestroyed(on=f"{case.destroyed_at.astimezone(HANOI):%d/%m/%Y}")
 
 
-def check_undo_not_outdated(restored: Nomination, decisions: Iterable[Decision]) -> None:
+def check_undo_keeps_current_number(restored: Nomination, decisions: Iterable[Decision]) -> None:
     """Raise ActedOnSince if an undo would restore an outdated decision number or date.
 
     A reopened nomination does not follow corrections to the entries of its former decisions.

@@ -48,7 +48,7 @@ def list_acts_on_issue(decision: Decision) -> Iterator[AddressedAct]:
         elif one.name:
             facts["name"] = one.name
         act = ACT_ON_ISSUE[decision.kind]
-        yield one.nomination_id, _build_repeatable_act(decision, act, decision.explanation, facts)
+        yield one.nomination_id, _build_act_keyed_by_annulments(decision, act, decision.explanation, facts)
 
 
 def list_acts_on_annulment(decision: Decision) -> Iterator[AddressedAct]:
@@ -59,7 +59,7 @@ def list_acts_on_annulment(decision: Decision) -> Iterator[AddressedAct]:
     for one in decision.standing:
         facts = {"number": entry.number} | _extract_corrected_fields(one, one)
         act = ACT_ON_ANNULMENT[decision.kind]
-        yield one.nomination_id, _build_repeatable_act(decision, act, entry.reason, facts)
+        yield one.nomination_id, _build_act_keyed_by_annulments(decision, act, entry.reason, facts)
 
 
 def _extract_corrected_fields(correction: Recipient, printed: Recipient) -> dict[str, str]:
@@ -78,7 +78,7 @@ def list_acts_on_renumbering(decision: Decision) -> Iterator[AddressedAct]:
         "numbers_before": "; ".join(decision.numbers_before),
         "decided_on": get_decision_date(decision).isoformat(),
     }
-    act = _build_repeatable_act(decision, NominationAct.NOTE_NUMBER, "", facts)
+    act = _build_act_keyed_by_annulments(decision, NominationAct.NOTE_NUMBER, "", facts)
     act = replace(act, key=f"{act.key}:{len(decision.numbers_before)}")
     for one in decision.standing:
         yield one.nomination_id, replace(act, facts=facts | {"money": str(one.prize_vnd)})
@@ -115,7 +115,9 @@ def _address_to_all_recipients(decision: Decision, act: BodyAct) -> Iterator[Add
             yield one.nomination_id, act
 
 
-def _build_repeatable_act(decision: Decision, act: NominationAct, reason: str, facts: Mapping[str, str]) -> BodyAct:
+def _build_act_keyed_by_annulments(
+    decision: Decision, act: NominationAct, reason: str, facts: Mapping[str, str]
+) -> BodyAct:
     """Build an act that can recur after an annulment, with a new idempotency key each time."""
     made, annulments = _build_nomination_act(decision, act, reason, facts), len(decision.annulled_entries)
     return replace(made, key=f"{made.key}:annulled-{annulments}") if annulments else made

@@ -66,7 +66,7 @@ def build_evidence_query(nomination: Nomination) -> EvidenceQuestion:
     )
 
 
-def build_eligibility_claim(nomination: Nomination, leads_bloc: bool | None, at: datetime) -> Claim:
+def build_eligibility_check_input(nomination: Nomination, leads_bloc: bool | None, at: datetime) -> Claim:
     return Claim(
         award_id=nomination.award_id,
         year=nomination.year,
@@ -85,7 +85,7 @@ def build_eligibility_claim(nomination: Nomination, leads_bloc: bool | None, at:
 def judge_nomination_eligibility(
     nomination: Nomination, evidence: Evidence, rulebook: Rulebook, at: datetime
 ) -> Judgement:
-    claim = build_eligibility_claim(nomination, evidence.leads_bloc, at)
+    claim = build_eligibility_check_input(nomination, evidence.leads_bloc, at)
     return Judgement(judge_eligibility(evidence.record, claim, rulebook), evidence)
 
 
@@ -227,7 +227,7 @@ def build_honour(case: Nomination) -> Honour:
     )
 
 
-def update_honour_from_case(
+def retract_annul_or_amend_honour(
     subject: Subject, fact: RecordedFact, step: Step[Nomination], act: Act
 ) -> Step[RecordedFact]:
     """Update a recorded honour after its award was cancelled, undone or renumbered."""

@@ -73,7 +73,9 @@ _ACTS_FROM_ANY_SOURCE = AWARD_CHANGING_ACTS | {
 }
 
 
-def apply_body_act(nomination: Nomination, body_act: BodyAct, act: Act, rulebook: Rulebook) -> Step[Nomination]:
+def record_act_from_other_case(
+    nomination: Nomination, body_act: BodyAct, act: Act, rulebook: Rulebook
+) -> Step[Nomination]:
     """Apply a round's, sitting's or decision's act; raise NominationNotReady if it does not list the case."""
     if body_act.source != _get_expected_source_chain(nomination, body_act):
         raise NominationNotReady(nomination=nomination.id, stage=nomination.stage.value, wanted=body_act.source)
@@ -84,7 +86,7 @@ def apply_body_act(nomination: Nomination, body_act: BodyAct, act: Act, rulebook
         to=_find_next_stage_override(nomination, body_act),
         outcome=body_act.outcome,
         clock=compute_clock_after_act(nomination, body_act.act, act.at, rulebook),
-        apply_effects=lambda case: _apply_body_act_effects(case, body_act, act, rulebook),
+        apply_effects=lambda case: _set_fields_from_other_case_act(case, body_act, act, rulebook),
     )
 
 
@@ -93,7 +95,7 @@ def _find_next_stage_override(case: Nomination, body_act: BodyAct) -> Nomination
     if body_act.act is _A.TAKE_OFF_SLATE and case.has_complained_rightly:
         return _S.AWAITING_FRESH_BALLOT
     if body_act.act is _A.NOTE_NUMBER and case.recovery and case.recovery.is_whole:
-        corrected = _update_recovery_amount(case, body_act)
+        corrected = _recovery_with_corrected_amount(case, body_act)
         if corrected and not corrected.is_whole:  # the corrected prize exceeds the refund
             return _S.IN_RECOVERY
     return None
@@ -111,7 +113,9 @@ def _get_expected_source_chain(nomination: Nomination, body_act: BodyAct) -> str
     return f"round:{nomination.round_id}"
 
 
-def _apply_body_act_effects(case: Nomination, body_act: BodyAct, act: Act, rulebook: Rulebook) -> Change[Nomination]:
+def _set_fields_from_other_case_act(
+    case: Nomination, body_act: BodyAct, act: Act, rulebook: Rulebook
+) -> Change[Nomination]:
     facts = {"source": body_act.source, **body_act.facts}
     match body_act.act:
         case _A.CORRECT:
@@ -160,7 +164,7 @@ def _apply_renumbering(case: Nomination, body_act: BodyAct, act: Act) -> Change[
         if case.is_decided_above and case.stage is not _S.FORWARDED:
             return Change(case)
         after = replace(
-            _set_decision_number_and_date(case, body_act, act), recovery=_update_recovery_amount(case, body_act)
+            _set_decision_number_and_date(case, body_act, act), recovery=_recovery_with_corrected_amount(case, body_act)
         )
         return Change(after, facts | {"decided_on": body_act.facts["decided_on"]})
     if case.recovery and _is_cancelled_by(case.recovery, body_act):
@@ -175,7 +179,7 @@ def _is_cancelled_by(recovery: Recovery, body_act: BodyAct) -> bool:
     return recovery.cancelled_by in body_act.facts["numbers_before"].split("; ")
 
 
-def _update_recovery_amount(case: Nomination, body_act: BodyAct) -> Recovery | None:
+def _recovery_with_corrected_amount(case: Nomination, body_act: BodyAct) -> Recovery | None:
     """Return the recovery with the amount due after the grant's prize was corrected."""
     if case.recovery and "money" in body_act.facts and body_act.source == f"decision:{case.decision_id}":
         return replace(case.recovery, money_due_vnd=int(body_act.facts["money"]))
@@ -220,7 +224,7 @@ def _undo_annulled_decision(case: Nomination, body_act: BodyAct) -> Change[Nomin
 # --- lists ---------------------------------------------------------------------------------------
 
 
-def check_may_be_listed(nomination: Nomination, case_type: str) -> None:
+def check_may_join_sitting_or_decision(nomination: Nomination, case_type: str) -> None:
     """Check that a sitting or decision may list the case. Raises NominationNotReady, CaseHeld."""
     required, _, act = LISTING_STAGES[case_type]
     if nomination.stage is not required:

@@ -73,7 +73,7 @@ class Achievement:
         return self.name or self.id
 
 
-def resolve_achievement(candidature: Candidature, known: Iterable[Achievement]) -> Candidature:
+def match_or_create_achievement_id(candidature: Candidature, known: Iterable[Achievement]) -> Candidature:
     """Match the candidature's achievement to a known one, or derive a new id from its name.
 
     Users cannot invent ids, because two ids would let one deed be rewarded twice. Raises

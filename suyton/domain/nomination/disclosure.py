@@ -65,7 +65,7 @@ def map_field_disclosures(case_class: type) -> Mapping[str, Disclosure]:
     return {name: one for name, mark in marks for one in mark if isinstance(one, Disclosure)}
 
 
-def reset_fields(case: CaseT, is_left_out: Callable[[Disclosure], bool], **overrides: object) -> CaseT:
+def reset_undisclosed_fields(case: CaseT, is_left_out: Callable[[Disclosure], bool], **overrides: object) -> CaseT:
     """Reset the fields that ``is_left_out`` selects to their defaults, then apply the keyword overrides."""
     by_field = map_field_disclosures(case.__class__)
     blank = {

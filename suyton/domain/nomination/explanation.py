@@ -403,7 +403,7 @@ def with_hypothetical_facts(stored: SubjectRecord, hypothetical: SubjectRecord) 
     )
 
 
-def preview_claim(record: SubjectRecord, claim: Claim, rulebook: Rulebook, now: datetime) -> Foresight:
+def preview_route_and_eligibility(record: SubjectRecord, claim: Claim, rulebook: Rulebook, now: datetime) -> Foresight:
     """Preview the route, papers and verdict of a claim if it were submitted at ``now``.
 
     Raises AwardUnknown, RouteUnknown or UnitsAlone.
@@ -424,7 +424,7 @@ def preview_claim(record: SubjectRecord, claim: Claim, rulebook: Rulebook, now: 
     )
 
 
-def list_relevant_facts(claim: Claim, subject: SubjectKind, rulebook: Rulebook) -> tuple[str, ...]:
+def list_facts_needed_for_award(claim: Claim, subject: SubjectKind, rulebook: Rulebook) -> tuple[str, ...]:
     """List the facts relevant to a claim, such as ``rating:2023``, in the order of the rules.
 
     These are the facts that would change the verdict on an empty record. Raises AwardUnknown.

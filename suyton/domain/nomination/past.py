@@ -6,7 +6,7 @@ from datetime import date, datetime
 
 from suyton.domain.audit import Entry
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.disclosure import Past, reset_fields
+from suyton.domain.nomination.disclosure import Past, reset_undisclosed_fields
 from suyton.domain.nomination.incidents import AgencyAnswer, Complaint, Consultation, Hold, Objection, Publication
 from suyton.domain.nomination.nomination import (
     ACTS_ADDING_PAPERS,
@@ -50,7 +50,7 @@ def rewind_nomination(case: Nomination, entries: Sequence[Entry], at: datetime) 
     if late and not earlier_tags & list_audit_tags(_A.WAIVE_LATENESS):
         late = replace(late, waived_by="", reason="")
     retention = next((one for one in reversed(so_far) if one.tag in _RETENTION_TAGS), None)
-    then = reset_fields(
+    then = reset_undisclosed_fields(
         case,
         lambda field: field.past in {Past.IN_BOOK, Past.FORGOTTEN},
         revision=revision,

@@ -9,7 +9,7 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from suyton.domain.audit import SealedEntry
-from suyton.domain.nomination.disclosure import ReadBy, reset_fields
+from suyton.domain.nomination.disclosure import ReadBy, reset_undisclosed_fields
 from suyton.domain.nomination.incidents import HoldCause, Outcome
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationStage
@@ -25,7 +25,7 @@ _UNREDACTED_TAG_PREFIXES = ("unit:nomination:", "bloc:nomination:")
 def redact_for_other_units(case: Nomination, agency_ids: Collection[str] = ()) -> Nomination:
     """Redact what the bodies above the bloc wrote, except these agencies' consultations."""
     is_reason_visible = (case.returned_from or case.stage) in _BLOC_STAGES and case.outcome not in _HOLD_OUTCOMES
-    return reset_fields(
+    return reset_undisclosed_fields(
         case,
         lambda field: field.read_by is not ReadBy.EVERYBODY,
         consultations=tuple(one for one in case.consultations if one.agency_id in agency_ids),
@@ -38,7 +38,7 @@ def redact_for_own_unit(case: Nomination) -> Nomination:
 
     In a small unit, these would soon reveal who reported it.
     """
-    return reset_fields(
+    return reset_undisclosed_fields(
         case,
         lambda field: field.read_by is ReadBy.NOBODY,
         holds=tuple(replace(one, cause=HoldCause.UNSAID, note="") for one in case.holds),

@@ -177,16 +177,16 @@ class Resubmit(OnNomination):
         if lacking := [one for one in case.to_bring if one not in new_kinds]:
             raise errors.DossierIncomplete(missing=", ".join(lacking))
         is_same_summary = self.summary.split() in ([], case.summary.split())
-        if not new_kinds and is_same_summary and self._merge_particulars(case) == case.particulars:
+        if not new_kinds and is_same_summary and self._merge_honorific_post_address(case) == case.particulars:
             raise errors.NothingChanged()
 
     def apply_change(self, case: Nomination, act: Act, rulebook: Rulebook) -> Change[Nomination]:
-        particulars = self._merge_particulars(case)
+        particulars = self._merge_honorific_post_address(case)
         if particulars != case.particulars:
             particulars.check(case.subject_kind, rulebook.award(case.award_id))
         return Change(replace(case, summary=self.summary or case.summary, particulars=particulars))
 
-    def _merge_particulars(self, case: Nomination) -> Particulars:
+    def _merge_honorific_post_address(self, case: Nomination) -> Particulars:
         before = case.particulars
         return replace(
             before,

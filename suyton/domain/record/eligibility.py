@@ -87,7 +87,7 @@ class ClaimFacts:
             else []
         )
 
-    def list_years_up_to_claim(self, count: int) -> range:
+    def list_years_up_to_award_year(self, count: int) -> range:
         return range(self.claim.year - count + 1, self.claim.year + 1)
 
     def list_disciplines_in_year(self, year: int) -> list[Discipline]:
@@ -351,7 +351,7 @@ def _judge_reused_years(claim_facts: ClaimFacts, ground: Ground) -> Iterator[Fin
     claim, rule = claim_facts.claim, claim_facts.rulebook.general_rule(GeneralRuleId.YEARS_ONCE)
     if rule is None or claim.award_id not in rule.awards:
         return
-    years = claim_facts.list_years_up_to_claim(max([one.years for one in ground.conditions], default=1))
+    years = claim_facts.list_years_up_to_award_year(max([one.years for one in ground.conditions], default=1))
     before = [
         one
         for one in claim_facts.list_other_valid_honours()
@@ -399,7 +399,7 @@ def _build_finding(rule_id: str, code: str, result: RuleResult, citation: Citati
     )
 
 
-def parse_would_change_code(code: str) -> tuple[str, dict[str, str]]:
+def parse_needed_fact_code(code: str) -> tuple[str, dict[str, str]]:
     """Split ``honour:title:2023`` into its message key ``honour`` and the facts ``what`` and ``year``."""
     head, *parts = code.split(":")
     facts = {"year" if part.isdigit() else "what": part for part in parts}
@@ -555,7 +555,7 @@ def _judge_rating_or_honour(claim_facts: ClaimFacts, condition: Condition, year:
     return RuleResult(answer, used, rating.would_change + honour.would_change, facts)
 
 
-def _judge_share_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
+def _judge_minimum_ratio_condition(claim_facts: ClaimFacts, condition: Condition, year: int) -> RuleResult:
     name = condition.any_of[0]
     counted = [one.value for one in claim_facts.shares.get(year, ()) if one.what == name]
     used = tuple(f"share {year}: {name} {value}" for value in counted)
@@ -616,7 +616,7 @@ def _judge_attestation(claim_facts: ClaimFacts, condition: Condition, year: int)
 
 def _judge_each_year(rule: YearRule, claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
     """Apply a rule to every year of the condition's period. A year under discipline fails."""
-    years = claim_facts.list_years_up_to_claim(condition.years)
+    years = claim_facts.list_years_up_to_award_year(condition.years)
     judged = [_judge_year_with_discipline(rule, claim_facts, condition, year) for year in years]
     answer = combine_answers_with_and([one.answer for one in judged])
     facts = (("years", _join_years(years)), ("accepted", ", ".join(condition.any_of)), *judged[-1].facts)
@@ -642,7 +642,7 @@ def _judge_year_with_discipline(rule: YearRule, claim_facts: ClaimFacts, conditi
 
 
 def _judge_initiative_condition(claim_facts: ClaimFacts, condition: Condition) -> RuleResult:
-    years = claim_facts.list_years_up_to_claim(condition.years)
+    years = claim_facts.list_years_up_to_award_year(condition.years)
     # What is recognised after the year, but before the day of judging, still belongs to it.
     found = [
         one
@@ -698,7 +698,7 @@ MEASURE_JUDGES: dict[Measure, MeasureRule] = {
     Measure.HONOUR: partial(_judge_each_year, _judge_honour_condition),
     Measure.RATING_OR_HONOUR: partial(_judge_each_year, _judge_rating_or_honour),
     Measure.INITIATIVE: _judge_initiative_condition,
-    Measure.SHARE: partial(_judge_each_year, _judge_share_condition),
+    Measure.SHARE: partial(_judge_each_year, _judge_minimum_ratio_condition),
     Measure.MEMBER_HONOUR: partial(_judge_each_year, _judge_member_honours),
     Measure.NO_DISCIPLINE: partial(_judge_each_year, _judge_no_discipline),
     Measure.ATTESTED: partial(_judge_each_year, _judge_attestation),

@@ -35,7 +35,7 @@ def list_attainable_awards(record: SubjectRecord, year: int, rulebook: Rulebook,
             continue
         for ground_id in _list_multi_year_grounds(award, record.kind):
             claim = Claim(award.id, year, ground_id=ground_id, on=on)
-            found = _find_prospect(judge_eligibility(record, claim, rulebook), claim)
+            found = _find_award_within_reach(judge_eligibility(record, claim, rulebook), claim)
             if found and (award.id not in nearest or not found.lacking):
                 nearest[award.id] = found
     return tuple(nearest.values())
@@ -52,7 +52,7 @@ def _list_multi_year_grounds(award: AwardRule, subject: SubjectKind) -> Iterator
             yield ground.id
 
 
-def _find_prospect(verdict: Verdict, claim: Claim) -> Prospect | None:
+def _find_award_within_reach(verdict: Verdict, claim: Claim) -> Prospect | None:
     over_years = [one for one in verdict.findings if "," in dict(one.facts).get("years", "")]
     used = tuple(fact for one in over_years for fact in one.used)
     lacking = [gap for one in over_years for gap in _list_missing_facts(one, claim.year)]

@@ -53,7 +53,7 @@ def _find_plan_deadline(start: datetime, limit_name: str, rulebook: Rulebook) ->
     return deadline_in_working_days(start, limit.value, rulebook) if limit else None
 
 
-def list_target_awards(rulebook: Rulebook) -> tuple[str, ...]:
+def list_yearly_unit_merit_awards(rulebook: Rulebook) -> tuple[str, ...]:
     """List the yearly merit awards that the Chairman can give to a unit."""
     return tuple(
         rule.id
@@ -66,4 +66,4 @@ def list_target_awards(rulebook: Rulebook) -> tuple[str, ...]:
 
 def narrow_rulebook_for_round(rulebook: Rulebook) -> Rulebook:
     """Return a round's rulebook, with the awards that its units may aim at or stand for."""
-    return rulebook.to_vote_on((*rulebook.begun_in_blocs(), *list_target_awards(rulebook)))
+    return rulebook.to_vote_on((*rulebook.begun_in_blocs(), *list_yearly_unit_merit_awards(rulebook)))

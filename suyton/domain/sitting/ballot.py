@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from suyton.domain.authority import Role
-from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, list_slate_rules
+from suyton.domain.ballot.ballot import AwardBallotRule, Ballot, Candidate, list_ballot_rules_by_award
 from suyton.domain.rules.rulebook import BallotRule, Rulebook
 from suyton.domain.rules.terms import TieRule, VoteBy
 from suyton.domain.sitting import items as sitting_items
@@ -15,7 +15,7 @@ from suyton.domain.units.organisation import Seat
 def list_council_ballot_rules(
     sitting: Sitting, slate: tuple[Candidate, ...], rulebook: Rulebook
 ) -> tuple[AwardBallotRule, ...]:
-    found = list_slate_rules(slate, rulebook, lambda award: award.council_ballot)
+    found = list_ballot_rules_by_award(slate, rulebook, lambda award: award.council_ballot)
     if not sitting.chairing:
         # Without a chair, nobody could give the casting vote.
         found = tuple(replace(award_rule, rule=_without_casting_vote(award_rule.rule)) for award_rule in found)
@@ -29,15 +29,15 @@ def build_council_ballot(sitting: Sitting, rulebook: Rulebook) -> Ballot:
     only the tied candidates.
     """
     if sitting.second is not None:
-        return _build_ballot_for_slate(sitting, sitting.ballot_id, sitting.second.slate, sitting.second.rules)
+        return _build_ballot_for_candidates(sitting, sitting.ballot_id, sitting.second.slate, sitting.second.rules)
     since = (one for one in sitting.set_aside if one.at > sitting.stage_since)
     slate = (*sitting.agenda, *(one.item for one in since))
-    return _build_ballot_for_slate(
+    return _build_ballot_for_candidates(
         sitting, sitting.ballot_id, slate, list_council_ballot_rules(sitting, slate, rulebook)
     )
 
 
-def build_written_opinion_slate(
+def list_opinion_items_and_rules(
     sitting: Sitting, seat: Seat, rulebook: Rulebook
 ) -> tuple[tuple[Candidate, ...], tuple[AwardBallotRule, ...]]:
     """Return the items that a member answers in writing, all at once, and their rules."""
@@ -54,7 +54,7 @@ def build_item_ballot(sitting: Sitting, vote: ItemVote, rulebook: Rulebook) -> B
         replace(award_rule, rule=replace(award_rule.rule, quota=None))
         for award_rule in list_council_ballot_rules(sitting, slate, rulebook)
     )
-    found = _build_ballot_for_slate(sitting, vote.ballot_id, slate, rules_without_quota)
+    found = _build_ballot_for_candidates(sitting, vote.ballot_id, slate, rules_without_quota)
     return replace(found, opens_at=vote.opened_at, roll=vote_entitlement.list_item_voters(sitting, vote))
 
 
@@ -72,7 +72,7 @@ def _without_casting_vote(rule: BallotRule) -> BallotRule:
     return replace(rule, tie=tie, second_ballots=0)
 
 
-def _build_ballot_for_slate(
+def _build_ballot_for_candidates(
     sitting: Sitting, ballot_id: str, slate: tuple[Candidate, ...], rules: tuple[AwardBallotRule, ...]
 ) -> Ballot:
     if sitting.closes_at is None:

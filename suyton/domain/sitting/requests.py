@@ -14,8 +14,8 @@ from suyton.domain.ballot import ties
 from suyton.domain.ballot.ballot import (
     REVEALS_VOTE,
     Choice,
-    build_meeting,
     build_meeting_audit_facts,
+    build_meeting_place_and_tellers,
     validate_ballot_paper,
 )
 from suyton.domain.calendar import HANOI, check_deadline_extension, check_deadline_in_future
@@ -31,7 +31,7 @@ from suyton.domain.rules.terms import StandIns, VoteBy
 from suyton.domain.sitting import items as sitting_items
 from suyton.domain.sitting import people as sitting_people
 from suyton.domain.sitting import vote_entitlement
-from suyton.domain.sitting.ballot import build_written_opinion_slate
+from suyton.domain.sitting.ballot import list_opinion_items_and_rules
 from suyton.domain.sitting.sitting import compute_attendance_quorum, require_chair_seat
 from suyton.domain.sitting.state import (
     PROCEDURE,
@@ -198,7 +198,7 @@ class RecordPresence(OnSitting):
         check_deadline_in_future(self.closes_at, act.at)
         one_paper = case.vote_by is VoteBy.ONE_PAPER
         ballot_id = f"{case.id}.b{case.times_postponed + 1}" if one_paper else ""
-        meeting = build_meeting(self.place, self.tellers)
+        meeting = build_meeting_place_and_tellers(self.place, self.tellers)
         after = replace(
             after,
             guests=self.guests,
@@ -374,7 +374,7 @@ def _add_written_opinion(
     paper: DocumentReference | None = None,
 ) -> Sitting:
     """Add a member's written opinion on the items on which they have not voted."""
-    slate, rules = build_written_opinion_slate(case, seat, rulebook)
+    slate, rules = list_opinion_items_and_rules(case, seat, rulebook)
     if seat not in vote_entitlement.list_seats_owing_opinion(case):
         has_answered = vote_entitlement.list_member_opinions(case, seat.account_id)
         if has_answered or seat in case.absent:

@@ -57,7 +57,9 @@ def create_bloc(bloc: Bloc, blocs: Iterable[Bloc], standing_body_id: str, act: A
     return Step(bloc, entry)
 
 
-def plan_bloc_year(bloc_id: str, year: int, years: Sequence[BlocYear], units: UnitHistories, day: date) -> BlocYear:
+def get_or_derive_bloc_year(
+    bloc_id: str, year: int, years: Sequence[BlocYear], units: UnitHistories, day: date
+) -> BlocYear:
     """Return the bloc's stored year, or derive one from the latest earlier year.
 
     A derived year keeps the members that still exist, and suggests the earlier deputy as leader if

@@ -98,7 +98,7 @@ class Province:
     """The province-level roles whose holders need a passkey besides the password."""
 
     @property
-    def central_scope_ids(self) -> tuple[str, str, str]:
+    def province_level_scope_ids(self) -> tuple[str, str, str]:
         """The scopes of province-level roles: the province, its standing body and its council."""
         return self.id, self.standing_body_id, self.council_id
 
@@ -256,7 +256,9 @@ def derive_merged_province_roles(
         for merged in provinces.values()
         if merged.merged_on
         for merged_scope, successor_scope in zip(
-            merged.central_scope_ids, get_responsible_province(provinces, merged.id).central_scope_ids, strict=True
+            merged.province_level_scope_ids,
+            get_responsible_province(provinces, merged.id).province_level_scope_ids,
+            strict=True,
         )
         for one in appointments
         if one.scope_id == successor_scope

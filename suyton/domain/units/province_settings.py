@@ -205,7 +205,7 @@ class SeatCouncil(OnCentre):
         members = {seat.account_id for seat in case.council.seats}
         if not {self.chair, *self.vice_chairs, *self.committee} <= members:
             raise errors.NotACouncilMember()
-        seated = map(self._assign_post, case.council.seats)
+        seated = map(self._set_seat_post_and_committee, case.council.seats)
         seats = tuple(sorted(seated, key=lambda seat: POSTS.index(seat.post)))
         council = replace(case.council, founding_decision=self.founding_decision, seats=seats)
         facts = {
@@ -216,7 +216,7 @@ class SeatCouncil(OnCentre):
         }
         return Change(replace(case, council=council), drop_empty_values(facts))
 
-    def _assign_post(self, seat: Seat) -> Seat:
+    def _set_seat_post_and_committee(self, seat: Seat) -> Seat:
         id_ = seat.account_id
         vice = "vice_chair" if id_ in self.vice_chairs else "member"
         post = "chair" if id_ == self.chair else vice
@@ -483,7 +483,9 @@ class HandOver(OnCentre):
 
 def is_passkey_required(actor: Actor, provinces: Iterable[Province], at: datetime) -> bool:
     return any(
-        set(one.central_scope_ids).intersection(actor.scopes(role, at)) for one in provinces for role in one.keyed_roles
+        set(one.province_level_scope_ids).intersection(actor.scopes(role, at))
+        for one in provinces
+        for role in one.keyed_roles
     )
 
 

@@ -11,7 +11,7 @@ from suyton.adapters.toml_reader import DataFileFault
 from suyton.domain.errors import BasesMissing, PeriodReversed, SymbolFaulty, TemplateFailed
 from suyton.domain.units.document_settings import OwnBasis, OwnOffice
 from suyton.domain.units.organisation import Province
-from suyton.papers.office import derive_office
+from suyton.papers.office import build_default_issuing_office
 
 each_province = pytest.mark.parametrize("province", [file.stem for file in sorted(BUILT_IN_OFFICES_DIR.glob("*.toml"))])
 OURS = (BUILT_IN_OFFICES_DIR / "bac-kan.toml").read_text("utf-8")
@@ -103,7 +103,7 @@ def test_a_province_that_begins_heads_its_papers_by_its_own_names(tmp_path):
     model = read_office_file("bac-kan")
     of_its_own = Province("bac-kan", "Tỉnh Bắc Kạn", "snv", "Sở Nội vụ (cơ quan thường trực)", "hd")
     undivided = replace(model.standing, division="")
-    assert derive_office(of_its_own, model) == replace(model, standing=undivided)
+    assert build_default_issuing_office(of_its_own, model) == replace(model, standing=undivided)
     new = Province("hue", "Thành phố Huế", "ban", "Ban Thi đua - Khen thưởng", "hd")
     office = IssuingOffices(tmp_path, lambda _: (new, None))("hue")
     assert (office.province, office.place) == ("thành phố Huế", "Huế")

@@ -226,8 +226,8 @@ def test_a_member_who_has_left_is_awaited_in_vain(database):
         seat = Appointment(Role.COUNCIL_MEMBER, "hoi-dong-tdkt", NOW, later(days=1) if number == 2 else None)
         database.accounts.add_appointment(login, seat)
     database.box.open(_council_ballot(), "open", NOW)
-    assert database.records.list_awaited_former_members(NOW) == {}
-    assert database.records.list_awaited_former_members(later(days=1)) == {"sitting:s-1": ("uv-2",)}
+    assert database.records.list_ex_members_with_vote_tasks(NOW) == {}
+    assert database.records.list_ex_members_with_vote_tasks(later(days=1)) == {"sitting:s-1": ("uv-2",)}
 
 
 def test_the_outbox_forgets_what_was_sent(opened):

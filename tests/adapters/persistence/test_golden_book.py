@@ -102,7 +102,7 @@ def test_decisions_numbered_at_once_share_no_number(database):
 
 def test_certificates_of_an_earlier_version_keep_their_numbers(database, monkeypatch):
     with monkeypatch.context() as earlier:
-        earlier.setattr(case_repository, "update_golden_book", lambda session, step, before: step)
+        earlier.setattr(case_repository, "assign_or_free_golden_numbers", lambda session, step, before: step)
         old = [record(database, numbering(database, name, n)) for name, n in (("a", 3), ("b", 2))]
     assert next_golden_book_number(database) == 4
     assert printed(record(database, numbering(database, "c", 2))) == [4, 5]

@@ -20,7 +20,7 @@ from suyton.domain.errors import (
     Unknown,
 )
 from suyton.domain.nomination import nomination
-from suyton.domain.nomination.bodies import BodyAct, apply_body_act
+from suyton.domain.nomination.bodies import BodyAct, record_act_from_other_case
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.procedure import NominationAct, NominationStage
@@ -78,7 +78,7 @@ def of_later(what: NominationAct, number: str, facts: dict[str, str]) -> BodyAct
 
 def apply_signal(case: Nomination, body_act: BodyAct) -> Step[Nomination]:
     act = Act(body_act.key, SYSTEM_ACTOR, NOW, body_act.reason)
-    return apply_body_act(case, body_act, act, rule_packs().select_rulebook_for_year(2023))
+    return record_act_from_other_case(case, body_act, act, rule_packs().select_rulebook_for_year(2023))
 
 
 def test_an_award_leaves_one_honour_however_often_it_is_written(database):

@@ -28,7 +28,7 @@ def test_the_drafter_is_refused_and_told_who_can_enter_the_paper(database):
     def refusal() -> str:
         with pytest.raises(DrafterCannotIssue) as refused:
             database.register.record_decision(samples.done(draft, entry, "enter"))
-        return Wording.load().say("en", "error.drafter_cannot_issue", **refused.value.facts)
+        return Wording.load().format_message("en", "error.drafter_cannot_issue", **refused.value.facts)
 
     for one, name in ((drafter, "Soạn Thảo"), (CLERK, "Triệu Thị Nga")):
         database.accounts.save_account(Account(one.account_id, one.account_id, name), None)
@@ -79,7 +79,7 @@ def test_a_sheet_without_a_recorded_print_is_not_dated_before_its_draft_changed(
     entry = IssueOnPaper(CLERK, 7, old_day, "", PAPER, None, ASSIGNMENT)
     with pytest.raises(DayBeforeDraft) as refused:
         do(changed, entry, "enter")
-    message = Wording.load().say("en", "error.day_before_draft", **refused.value.facts)
+    message = Wording.load().format_message("en", "error.day_before_draft", **refused.value.facts)
     assert "The draft changed" in message
 
     issued = do(changed, replace(entry, signed_on=new_day), "enter")

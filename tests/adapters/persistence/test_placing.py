@@ -6,7 +6,7 @@ import pytest
 
 from suyton.domain.authority import SYSTEM_ACTOR
 from suyton.domain.decision import outcomes
-from suyton.domain.nomination.bodies import apply_body_act
+from suyton.domain.nomination.bodies import record_act_from_other_case
 from suyton.domain.nomination.procedure import NominationAct
 from suyton.domain.procedure import Act
 from suyton.domain.round.requests import ReportRound
@@ -35,7 +35,7 @@ def record_acts(there, acts, count=None):
     """Record the first of these acts, as the nominations' workflows would."""
     for name, body in [*acts][:count]:
         case, act = there.database.records.get_nomination(name), Act(body.key, SYSTEM_ACTOR, there.now, "x")
-        there.record_and_reload(apply_body_act(case, body, act, there.rulebook))
+        there.record_and_reload(record_act_from_other_case(case, body, act, there.rulebook))
 
 
 def test_each_kind_of_list_counts_who_has_recorded_its_last_act(there):
@@ -48,10 +48,10 @@ def test_each_kind_of_list_counts_who_has_recorded_its_last_act(there):
     def place(case, act, **ids):
         for number, one in enumerate(cases):
             assert progress(there, case) == (number, 3)
-            assert records.count_pending_nominations(case.chain) == 3 - number
-            assert records.count_pending_nominations("", [one.id]) == 3 - number
+            assert records.count_nominations_awaiting_update(case.chain) == 3 - number
+            assert records.count_nominations_awaiting_update("", [one.id]) == 3 - number
             cases[number] = there.process(one, act, **ids)
-            assert records.count_pending_nominations("", [one.id]) == 0
+            assert records.count_nominations_awaiting_update("", [one.id]) == 0
         assert progress(there, case) == (3, 3)
 
     round_ = there.ballot_opened(round_, leader, cases)
@@ -63,7 +63,7 @@ def test_each_kind_of_list_counts_who_has_recorded_its_last_act(there):
 
     cases = [there.appraise(one) for one in cases]
     sitting, secretary = there.sitting("s-1", cases[:1]), there.actor("thu-ky")
-    assert (progress(there, sitting), records.count_pending_nominations(sitting.chain)) == ((0, 1), 0)
+    assert (progress(there, sitting), records.count_nominations_awaiting_update(sitting.chain)) == ((0, 1), 0)
     record_acts(there, sitting_outcomes.list_acts_on_convening(sitting))
     before = there.done(sitting, Postpone(secretary, there.now + timedelta(days=2), "Bận"))
     assert progress(there, before) == (0, 1)
@@ -87,4 +87,4 @@ def test_each_kind_of_list_counts_who_has_recorded_its_last_act(there):
     correction = there.issued(correction)
     record_acts(there, outcomes.list_acts_on_issue(correction), 2)
     assert progress(there, correction) == (2, 3)
-    assert [records.count_pending_nominations("", [one.id]) for one in cases] == [0, 0, 1]
+    assert [records.count_nominations_awaiting_update("", [one.id]) for one in cases] == [0, 0, 1]

@@ -171,4 +171,4 @@ def test_the_embedded_service_also_offers_a_new_folder(sqlite_database, tmp_path
     rulebook = replace(rule_packs().select_rulebook_for_year(2023), pack_sha256="ab" * 32)
     _opened_under(sqlite_database, rulebook)
     with pytest.raises(CannotStart, match="begin a new demonstration: --var"):
-        serve.prepare_database(sqlite_database, FolderStore(tmp_path, limit_mb=1))
+        serve.migrate_and_seed_database(sqlite_database, FolderStore(tmp_path, limit_mb=1))

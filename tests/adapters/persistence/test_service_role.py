@@ -33,7 +33,7 @@ def service(postgres_url: str, ballot_keys: FolderKeys) -> Iterator[Database]:
 def test_the_service_can_do_all_its_work(service):
     assert service.records.is_database_ready()
     fill(service)
-    service.marks.mark_chain_heads()
+    service.marks.record_verified_chain_heads()
     assert found(service) == []
 
 

@@ -160,16 +160,16 @@ def test_a_chain_cut_short_with_its_head_and_revision_set_back_is_found(populate
 def test_a_case_set_back_with_all_that_belongs_to_it_is_known_by_the_last_check(populated):
     before = copy_of(populated)
     samples.send_back(populated, samples.proposed().state)
-    populated.marks.mark_chain_heads()
+    populated.marks.record_verified_chain_heads()
     put_back(populated, before, but="audit_marks")
     assert found(populated) == [NOMINATION]
 
 
 def test_an_old_copy_of_everything_is_detected_by_a_hash_stored_elsewhere(populated):
-    first, old = populated.marks.mark_chain_heads(), copy_of(populated)
+    first, old = populated.marks.record_verified_chain_heads(), copy_of(populated)
     samples.send_back(populated, samples.proposed().state)
-    second = populated.marks.mark_chain_heads()
-    assert populated.marks.mark_chain_heads() == second
+    second = populated.marks.record_verified_chain_heads()
+    assert populated.marks.record_verified_chain_heads() == second
     assert populated.marks.matches_earlier_hash(first)
     assert populated.marks.matches_earlier_hash(second)
     put_back(populated, old)
@@ -179,7 +179,7 @@ def test_an_old_copy_of_everything_is_detected_by_a_hash_stored_elsewhere(popula
 
 
 def test_a_check_does_not_vouch_for_a_chain_that_does_not_hold(populated):
-    populated.marks.mark_chain_heads(failed_chains=[NOMINATION])
+    populated.marks.record_verified_chain_heads(failed_chains=[NOMINATION])
     marked = read_column(populated, "SELECT chain FROM audit_marks")
     assert NOMINATION not in marked
     assert "bloc:vhxh" in marked

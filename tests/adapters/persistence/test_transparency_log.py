@@ -30,7 +30,7 @@ def logged(database: Database) -> Database:
 
 
 def signed(database: Database) -> Checkpoint:
-    found = database.log.ensure_current_checkpoint()
+    found = database.log.sign_checkpoint_if_log_grew()
     assert found is not None
     return found
 
@@ -62,7 +62,7 @@ def test_a_checkpoint_is_made_when_there_is_something_new(logged):
     first = signed(logged)
     assert signed(logged) == first
     propose(logged, "x")
-    assert logged.log.ensure_recent_checkpoint() == first  # strangers cannot have one made for each request
+    assert logged.log.get_recent_or_sign_checkpoint() == first  # strangers cannot have one made for each request
     later = signed(logged)
     path = logged.log.build_tree(later.size).build_consistency_proof(first.size)
     check_consistency_proof(first.size, first.root, later.size, later.root, path)
@@ -71,7 +71,7 @@ def test_a_checkpoint_is_made_when_there_is_something_new(logged):
 def test_a_log_without_a_key_signs_nothing(sqlite_url):
     with Database.connect(sqlite_url) as database:
         propose(database, "x")
-        assert database.log.ensure_recent_checkpoint() is None
+        assert database.log.get_recent_or_sign_checkpoint() is None
         assert database.log.proof(samples.new_nomination("x").chain, "") is None
         assert list(database.log.verify_against_checkpoints()) == []
 

@@ -19,7 +19,7 @@ from suyton.domain.decision.decision import Decision, DecisionKind, build_change
 from suyton.domain.decision.issue import with_calculated_prizes
 from suyton.domain.decision.requests import Draft, IssueOnPaper
 from suyton.domain.documents import DocumentReference
-from suyton.domain.nomination.bodies import AddressedAct, apply_body_act
+from suyton.domain.nomination.bodies import AddressedAct, record_act_from_other_case
 from suyton.domain.nomination.incidents import CancellationGround
 from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.nomination.notices import build_notification_facts
@@ -100,7 +100,7 @@ class Awards:
     def signal(self, acts: Iterable[AddressedAct]) -> None:
         for case_id, body in acts:
             act = Act(body.key, SYSTEM_ACTOR, samples.later(hours=1), body.reason)
-            step = apply_body_act(self.case(case_id), body, act, self.rulebook)
+            step = record_act_from_other_case(self.case(case_id), body, act, self.rulebook)
             self.database.register.record_nomination(step)
             if step.state.is_closed:
                 self.announce(step.state)

@@ -24,7 +24,7 @@ CALLED_OTHERWISE = {"route", "prize", "ground", "requirement", "base_wage"}
 @pytest.mark.parametrize("edition", [*EDITIONS, *ELSEWHERE], ids=lambda one: one.id)
 def test_each_provision_is_described_with_its_own_facts_and_has_a_name(edition, language):
     for one in edition.provisions:
-        assert "{" not in WORDING.say(language, f"provision.{one.code}", **dict(one.facts)), one
+        assert "{" not in WORDING.format_message(language, f"provision.{one.code}", **dict(one.facts)), one
         if one.provision_topic not in CALLED_OTHERWISE and not one.path.startswith("money."):
             assert WORDING.has_message(language, f"rule_name.{one.key}"), one.path
 

@@ -5,7 +5,7 @@ from io import BytesIO
 import pytest
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.criteria_lists import read_criteria, read_pasted
+from suyton.adapters.spreadsheets.criteria_lists import parse_pasted_criteria, read_criteria
 from suyton.wording import LANGUAGES, Wording
 from tests.adapters.spreadsheets.file_builders import build_workbook, save_workbook
 
@@ -95,7 +95,7 @@ def test_unread_columns_hidden_rows_and_points_that_do_not_add_up_are_named():
 
 def test_a_pasted_cell_that_is_too_long_is_refused():
     with pytest.raises(FileUnusable, match="cell_too_long"):
-        read_pasted("Chỉ tiêu" * 20_000 + "\t60")
+        parse_pasted_criteria("Chỉ tiêu" * 20_000 + "\t60")
 
 
 def test_a_table_of_another_kind_is_told_which_headings_it_lacks():

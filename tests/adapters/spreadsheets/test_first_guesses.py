@@ -6,11 +6,11 @@ from types import SimpleNamespace
 import pytest
 from openpyxl.styles import Font
 
-from api.services.imports.people_columns import build_people_format
-from api.services.imports.proposal_columns import build_proposal_format
-from api.services.imports.unit_columns import build_unit_format
+from api.services.imports.people_columns import build_staff_spreadsheet_format
+from api.services.imports.proposal_columns import build_proposal_spreadsheet_format
+from api.services.imports.unit_columns import build_unit_spreadsheet_format
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.choice_lists import read_list
+from suyton.adapters.spreadsheets.choice_lists import read_spreadsheet_list
 from suyton.adapters.spreadsheets.mapping import ListMapping, TableMapping
 from suyton.domain.authority import Role
 from suyton.domain.person import Office
@@ -25,15 +25,15 @@ NAMES = {"y-te": "Sở Y tế", "tinh": "Tỉnh Sơn Hà"}
 CONTEXT = SimpleNamespace(
     wording=WORDING,
     languages=["vi"],
-    say=lambda key: WORDING.say("vi", key),
+    say=lambda key: WORDING.format_message("vi", key),
     find_staffed_province=lambda: "tinh",
-    names=SimpleNamespace(
+    name_lookup=SimpleNamespace(
         provinces_by_id={"tinh": SimpleNamespace(name=NAMES["tinh"])},
         get_unit_name=NAMES.get,
         get_unit_short_name=NAMES.get,
         get_role_scope_name=lambda _, scope: NAMES[scope],
         list_active_units=lambda _: ["y-te"],
-        list_offices=lambda _: [
+        list_assignable_roles=lambda _: [
             Office(Role.UNIT_OFFICER, "y-te"),
             Office(Role.RECORDS_CLERK, "tinh"),
             Office(Role.COUNCIL_MEMBER, "tinh"),
@@ -41,9 +41,11 @@ CONTEXT = SimpleNamespace(
     ),
 )
 FORMATS = {
-    "proposals": lambda mapping: build_proposal_format(CONTEXT, "y-te", RULES, CommendationKind.MERIT, mapping),
-    "people": lambda mapping: build_people_format(CONTEXT, mapping),
-    "units": lambda mapping: build_unit_format(CONTEXT, mapping),
+    "proposals": lambda mapping: build_proposal_spreadsheet_format(
+        CONTEXT, "y-te", RULES, CommendationKind.MERIT, mapping
+    ),
+    "people": lambda mapping: build_staff_spreadsheet_format(CONTEXT, mapping),
+    "units": lambda mapping: build_unit_spreadsheet_format(CONTEXT, mapping),
 }
 WORKER, FIGHTER = "advanced_worker", "grassroots_emulation_fighter"
 MERIT = "provincial_certificate_of_merit"
@@ -60,7 +62,7 @@ def build(text, *merged):
 
 def read(kind, book, mapping=None, saved=None):
     mapping = mapping or ListMapping()
-    return read_list(BytesIO(save_workbook(book)), FORMATS[kind](mapping), mapping, saved)
+    return read_spreadsheet_list(BytesIO(save_workbook(book)), FORMATS[kind](mapping), mapping, saved)
 
 
 def pick(filled, fields):

@@ -12,9 +12,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from suyton.adapters.spreadsheets.cells import FileUnusable
-from suyton.adapters.spreadsheets.choice_lists import ListFormat, read_list
+from suyton.adapters.spreadsheets.choice_lists import ListFormat, read_spreadsheet_list
 from suyton.adapters.spreadsheets.criteria_lists import read_criteria
-from suyton.adapters.spreadsheets.displayed_values import read_serial_number
+from suyton.adapters.spreadsheets.displayed_values import format_excel_number_or_date
 from suyton.adapters.spreadsheets.formats.detection import read_with_formatting
 from suyton.adapters.spreadsheets.legacy_encodings import guess_legacy_encoding
 from tests.adapters.spreadsheets.file_builders import build_ods, build_xlsx
@@ -109,7 +109,7 @@ def test_a_csv_with_quoted_cells_is_read_as_it_was_written(rows, data):
 @fuzz
 @given(st.floats(), join_some(*'0#%dmyhs;"\\[]_*', "[h]", "General"), st.booleans())
 def test_any_number_is_shown_in_any_format(value, number_format, counts_from_1904):
-    assert not read_serial_number(value, number_format, counts_from_1904).is_blank
+    assert not format_excel_number_or_date(value, number_format, counts_from_1904).is_blank
 
 
 @fuzz
@@ -131,6 +131,6 @@ WORDS = [None, "I", "A", "1", "1.1", "a)", "-", "nt", "Tổng số", "II. Điể
 def test_a_table_is_found_among_any_rows_or_refused(headings, rows, position):
     content = BytesIO(build_xlsx(*rows[:position], headings, *rows[position:]))
     with suppress(FileUnusable):
-        assert len(read_list(content, ListFormat(PEOPLE)).rows) <= len(rows)
+        assert len(read_spreadsheet_list(content, ListFormat(PEOPLE)).rows) <= len(rows)
     with suppress(FileUnusable):
         assert len(read_criteria(content).rows) <= len(rows)

@@ -33,7 +33,7 @@ def test_a_repetition_beyond_a_limit_is_refused(rows, code, limit):
     with pytest.raises(FileUnusable, match=code) as refusal:
         read_worksheets(BytesIO(build_ods(rows)))
     for language in LANGUAGES:
-        assert str(limit) in Wording.load().say(language, f"cell_fault.{code}", **refusal.value.facts)
+        assert str(limit) in Wording.load().format_message(language, f"cell_fault.{code}", **refusal.value.facts)
 
 
 def test_cells_are_counted_across_rows(monkeypatch):

@@ -11,7 +11,7 @@ from openpyxl import Workbook
 from openpyxl.styles import Font
 from openpyxl.worksheet.worksheet import Worksheet
 
-from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, ListFormat, read_list
+from suyton.adapters.spreadsheets.choice_lists import Column, FilledList, ListFormat, read_spreadsheet_list
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 
 PEOPLE = [
@@ -48,7 +48,7 @@ def table(*rows: list[object]) -> bytes:
 
 
 def read(content: bytes, columns: list[Column] = PEOPLE) -> FilledList:
-    return read_list(BytesIO(content), ListFormat(columns))
+    return read_spreadsheet_list(BytesIO(content), ListFormat(columns))
 
 
 def list_skipped(filled: FilledList) -> list[str]:
@@ -209,7 +209,7 @@ def test_old_fonts_are_read_as_they_draw(typed, font, seen):
 
 def test_what_lacks_for_want_of_its_column_names_the_column():
     [row] = read(table(["Họ tên", "Hình thức khen thưởng"], ["Lan", "LĐTT"])).rows
-    assert row.fault("deed", "fault.missing").facts == {"column": "Thành tích"}
+    assert row.build_cell_error("deed", "fault.missing").facts == {"column": "Thành tích"}
 
 
 def test_a_name_is_one_line_and_a_number_alone_is_nobody():

@@ -37,11 +37,11 @@ EMPTY = SheetToFill("2024.vhxh", "so-y-te", TABLE)
 
 
 def file_of(lines: tuple[SheetLine, ...]) -> bytes:
-    return sheet_writing.write(replace(EMPTY, lines=lines), LABELS)
+    return sheet_writing.build_score_sheet_xlsx(replace(EMPTY, lines=lines), LABELS)
 
 
 def read(content: bytes, wanted: SheetToFill = EMPTY) -> tuple[SheetLine, ...]:
-    return sheet_reading.read_sheet(BytesIO(content), wanted)
+    return sheet_reading.parse_score_sheet_file(BytesIO(content), wanted)
 
 
 def faults(content: bytes, wanted: SheetToFill = EMPTY) -> list[tuple[str, str]]:

@@ -21,7 +21,7 @@ from docxtpl import DocxTemplate
 from jinja2 import StrictUndefined, TemplateSyntaxError, UndefinedError
 from jinja2.sandbox import ImmutableSandboxedEnvironment
 
-from suyton.adapters.documents.drafts.self_contained import PAGE_NUMBER_FIELD, make_self_contained
+from suyton.adapters.documents.drafts.self_contained import PAGE_NUMBER_FIELD, strip_comments_template_and_fields
 from suyton.adapters.sandbox import apply_resource_limits
 
 MAX_EXCERPT_CHARS = 120
@@ -54,9 +54,9 @@ def _fill_template(template: bytes, content: Any) -> bytes:
     draft = DocxTemplate(io.BytesIO(template))
     try:
         draft.init_docx()
-        make_self_contained(draft.docx.part.package)
+        strip_comments_template_and_fields(draft.docx.part.package)
         sandbox = ImmutableSandboxedEnvironment(undefined=StrictUndefined, autoescape=True)
-        draft.render(_normalize_content(content), sandbox)
+        draft.render(_clean_strings_recursively(content), sandbox)
         _check_no_external_references(draft)
         output = io.BytesIO()
         draft.save(output)
@@ -88,13 +88,13 @@ def _check_no_external_references(draft: DocxTemplate) -> None:
                     raise ExternalReference(f"“{value}” is not fetched from here")
 
 
-def _normalize_content(value: Any) -> Any:
+def _clean_strings_recursively(value: Any) -> Any:
     if isinstance(value, str):
         return _CONTROL_CHARS.sub("", unicodedata.normalize("NFC", value))
     if isinstance(value, dict):
-        return {name: _normalize_content(one) for name, one in value.items()}
+        return {name: _clean_strings_recursively(one) for name, one in value.items()}
     if isinstance(value, list):
-        return [_normalize_content(one) for one in value]
+        return [_clean_strings_recursively(one) for one in value]
     return value
 
 

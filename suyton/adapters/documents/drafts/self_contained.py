@@ -15,7 +15,7 @@ _REMOVED_ELEMENTS = tuple(
 )
 
 
-def make_self_contained(package: OpcPackage) -> None:
+def strip_comments_template_and_fields(package: OpcPackage) -> None:
     """Remove comments and the attached template, and turn fields into static text."""
     for part in package.iter_parts():
         for one in [*part.rels.values()]:

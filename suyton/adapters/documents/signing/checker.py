@@ -58,7 +58,7 @@ class PadesChecker:
             raise DocumentAltered() from None
         _require_intact_signature(evidence)
         # Bytes after the last signature are not displayed, but they are not part of the paper.
-        if not file.is_fully_signed():
+        if not file.last_signature_covers_whole_file():
             raise DocumentAltered()
         if compute_fingerprint(evidence.certificate) not in fingerprints:
             raise WrongCertificate(subject=get_common_name(evidence.certificate.subject))
@@ -82,7 +82,7 @@ class PadesChecker:
             if len(signatures) > MAX_SIGNATURES:
                 return Examination(sha256, readable=False)
             found = tuple(self._examine_signature(file, one) for one in signatures)
-            whole, proof = file.is_fully_signed(), read_log_proof_field(file.reader) if found else ""
+            whole, proof = file.last_signature_covers_whole_file(), read_log_proof_field(file.reader) if found else ""
             return Examination(sha256, True, found, whole, proof)
         except Exception as error:
             # The input is untrusted, so a broken file is a result, not an error.

@@ -12,7 +12,7 @@ from pyhanko.sign.validation import EmbeddedPdfSignature
 DER_NULL = b"\x05\x00"
 
 
-def is_byte_range_gap_clean(pdf: bytes, signature: EmbeddedPdfSignature) -> bool:
+def gap_holds_only_signature(pdf: bytes, signature: EmbeddedPdfSignature) -> bool:
     """Return whether the gap in the byte range contains only the signature."""
     try:
         start, before, after, rest = (int(number) for number in signature.byte_range)

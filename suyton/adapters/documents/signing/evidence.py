@@ -18,7 +18,7 @@ from pyhanko.sign.validation.settings import KeyUsageConstraints
 from pyhanko.sign.validation.status import SignatureCoverageLevel, SignatureStatus
 
 from suyton.adapters.documents.signing.allowed_additions import has_only_allowed_additions
-from suyton.adapters.documents.signing.contents import is_byte_range_gap_clean
+from suyton.adapters.documents.signing.contents import gap_holds_only_signature
 from suyton.adapters.documents.signing.number_fields import FILLABLE_FIELDS, read_log_proof_field
 from suyton.adapters.documents.signing.revocation import is_unrevoked
 from suyton.adapters.documents.signing.trust import TrustSnapshot
@@ -66,14 +66,14 @@ class SignedFile:
         """The signatures of people and offices, oldest first, without document time stamps."""
         return list(self.reader.embedded_regular_signatures)
 
-    def is_fully_signed(self) -> bool:
+    def last_signature_covers_whole_file(self) -> bool:
         """Return whether the last signature or document time stamp covers every byte."""
         signatures = self.reader.embedded_signatures
         if not signatures:
             return False
         last = signatures[-1]
         covers = last.evaluate_signature_coverage() is SignatureCoverageLevel.ENTIRE_FILE
-        return covers and is_byte_range_gap_clean(self.pdf, last)
+        return covers and gap_holds_only_signature(self.pdf, last)
 
     def hash_up_to_signature(self, signature: EmbeddedPdfSignature) -> str:
         _, _, after, rest = (int(number) for number in signature.byte_range)
@@ -88,7 +88,7 @@ class SignedFile:
             certificate=signature.signer_cert,
             others=tuple(signature.other_embedded_certs),
             crls=crls,
-            intact=intact and is_byte_range_gap_clean(self.pdf, signature),
+            intact=intact and gap_holds_only_signature(self.pdf, signature),
             valid=valid,
             covers_file=self._is_unaltered_since_signing(signature),
             signed_at=stamped_at or signature.self_reported_timestamp,
@@ -161,7 +161,7 @@ class SignedFile:
             status = asyncio.run(async_validate_pdf_timestamp(stamp, context, skip_diff=True))
         except (SignatureValidationError, PdfError):
             return False
-        return self._is_trusted_timestamp(status, trusted, at) and is_byte_range_gap_clean(self.pdf, stamp)
+        return self._is_trusted_timestamp(status, trusted, at) and gap_holds_only_signature(self.pdf, stamp)
 
     def _is_trusted_timestamp(self, stamp: SignatureStatus, trusted: TrustSnapshot, at: datetime) -> bool:
         """Return whether a time stamp is valid, and its authority trusted and not revoked."""

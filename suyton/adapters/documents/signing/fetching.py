@@ -91,7 +91,7 @@ class RevocationFetcher:
 
     async def _refresh_source(self, target: _FetchTarget, trusted: TrustSnapshot) -> None:
         try:
-            verified, content = await _fetch_and_verify(target, trusted)
+            verified, content = await _fetch_verified_revocation_data(target, trusted)
         except _FetchFailed as error:
             _log.warning("revocations.failed %s %s", target.source.address, error.failure)
             failed = replace(
@@ -127,7 +127,9 @@ def _make_source_id(*parts: str) -> str:
     return sha256(" ".join(parts).encode()).hexdigest()
 
 
-async def _fetch_and_verify(target: _FetchTarget, trusted: TrustSnapshot) -> tuple[RevocationSource, bytes]:
+async def _fetch_verified_revocation_data(
+    target: _FetchTarget, trusted: TrustSnapshot
+) -> tuple[RevocationSource, bytes]:
     """Return the updated source and its verified CRL or OCSP response as DER."""
     previous = target.source
     try:

@@ -12,7 +12,7 @@ from pyhanko.pdf_utils.generic import (
 from suyton.adapters.documents.signing.revision import Revision
 
 
-def tag_form_field(revision: Revision, field: IndirectObject) -> None:
+def add_field_to_structure_tree(revision: Revision, field: IndirectObject) -> None:
     """Append the field to the PDF's structure tree. Do nothing if the PDF is untagged."""
     if "/StructTreeRoot" not in revision.root:
         return

@@ -20,7 +20,7 @@ from pyhanko.sign.fields import FieldMDPAction, FieldMDPSpec, SigFieldSpec, appe
 
 from suyton.adapters.documents.rendering import FieldPosition, RenderedPdf
 from suyton.adapters.documents.signing.appearance import AppearanceRenderer, Size, import_appearance
-from suyton.adapters.documents.signing.field_tags import tag_form_field
+from suyton.adapters.documents.signing.field_tags import add_field_to_structure_tree
 from suyton.adapters.documents.signing.revision import Revision
 from suyton.ports.documents import ANNEX_DATE, ANNEX_NUMBER, DATE, NUMBER, PROOF, SEAL, SIGNATURE
 
@@ -116,7 +116,7 @@ class NumberFields:
         self._set_appearance(revision, field, "")
         revision.root["/AcroForm"]["/Fields"].append(reference)
         revision.register_annotation(page, reference)
-        tag_form_field(revision, reference)
+        add_field_to_structure_tree(revision, reference)
 
     def _set_appearance(self, revision: Revision, field: DictionaryObject, text: str) -> None:
         is_number = str(field["/T"]) == NUMBER
@@ -158,7 +158,7 @@ def _add_signature_field(revision: Revision, name: str, position: FieldPosition)
     append_signature_field(revision, spec)
     (_, _, reference) = next(enumerate_sig_fields(revision, with_name=name))
     reference.get_object()[NameObject("/F")] = NumberObject(PRINTED)
-    tag_form_field(revision, reference)
+    add_field_to_structure_tree(revision, reference)
 
 
 def convert_to_pdf_rect(revision: Revision, position: FieldPosition) -> tuple[float, float, float, float]:

@@ -164,7 +164,7 @@ class PadesSigner:
             embed_validation_info=is_long_term,
             use_pades_lta=self._level is PadesLevel.ARCHIVE,
             validation_context=(
-                self._trust.load_snapshot().build_embedding_context(wish.at, key.cert_registry)
+                self._trust.load_snapshot().build_long_term_signing_context(wish.at, key.cert_registry)
                 if is_long_term
                 else None
             ),

@@ -102,7 +102,7 @@ class Authority:
     fetched_at: datetime | None = None
     """When its list was last fetched. While that works, nobody has to upload the next one."""
 
-    def needs_attention_at(self, at: datetime) -> bool:
+    def has_missing_or_expiring_data(self, at: datetime) -> bool:
         """Return whether its chain or list is missing, or the list expires soon after ``at``.
 
         A short-lived list counts as expiring from the middle of its validity. A list that is being
@@ -134,7 +134,7 @@ class TrustSnapshot:
         """Build the context for path validation at ``at`` (RFC 5280, 6). It does not check revocation."""
         return self._build_validation_context(at, others)
 
-    def build_embedding_context(self, at: datetime, others: Iterable[x509.Certificate]) -> ValidationContext:
+    def build_long_term_signing_context(self, at: datetime, others: Iterable[x509.Certificate]) -> ValidationContext:
         """Build a context with the CRLs and OCSP responses that long-term signatures embed."""
         crls = [one.load_full_crl() for one in self.crls]
         return self._build_validation_context(at, others, crls=crls, ocsps=self.responses)

@@ -19,16 +19,16 @@ class Archive:
 
     def __init__(self, data: bytes) -> None:
         self._zip = ZipFile(BytesIO(data))
-        self._parts = {_normalize(part.filename): part for part in self._zip.infolist()}
+        self._parts = {_normalize_zip_member_name(part.filename): part for part in self._zip.infolist()}
         size = sum(part.file_size for name, part in self._parts.items() if "media/" not in name)
         if size > MAX_UNPACKED_BYTES:
             raise FileUnusable("unpacks_too_large", most=f"{MAX_UNPACKED_BYTES // 1024**2} MB")
 
     def __contains__(self, name: str) -> bool:
-        return _normalize(name) in self._parts
+        return _normalize_zip_member_name(name) in self._parts
 
     def read(self, name: str) -> bytes:
-        with self._zip.open(self._parts[_normalize(name)]) as part:
+        with self._zip.open(self._parts[_normalize_zip_member_name(name)]) as part:
             return part.read(MAX_UNPACKED_BYTES)
 
     def parse(self, name: str) -> Element:
@@ -62,5 +62,5 @@ class Archive:
         return BytesIO(xml)
 
 
-def _normalize(name: str) -> str:
+def _normalize_zip_member_name(name: str) -> str:
     return name.replace("\\", "/").lstrip("/").lower()

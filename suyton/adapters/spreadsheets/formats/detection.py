@@ -5,7 +5,7 @@ from suyton.adapters.spreadsheets.cells import FileUnusable, WorksheetPage
 from suyton.adapters.spreadsheets.formats.archive import Archive
 from suyton.adapters.spreadsheets.formats.docx import read_docx
 from suyton.adapters.spreadsheets.formats.ods import read_ods
-from suyton.adapters.spreadsheets.formats.separated import read_separated
+from suyton.adapters.spreadsheets.formats.separated import read_delimited_text
 from suyton.adapters.spreadsheets.formats.xlsx import read_xlsx
 
 _OLE, _ZIP = b"\xd0\xcf\x11\xe0", b"PK\x03\x04"
@@ -31,7 +31,7 @@ def read_with_formatting(data: bytes) -> tuple[WorksheetPage, ...]:
 
         read_xls(data, book)
     elif not data.startswith(_ZIP):
-        read_separated(data, book)
+        read_delimited_text(data, book)
     elif "content.xml" in (archive := Archive(data)):
         read_ods(archive, book)
     elif "word/" in archive.find_main_part():

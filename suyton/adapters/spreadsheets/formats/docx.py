@@ -23,7 +23,7 @@ def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
         element.tag = element.tag.rpartition("}")[2]
     caption: deque[DisplayedValue] = deque(maxlen=CAPTION_PARAGRAPHS)
     count = 0
-    for block in _find_outermost(document, "p", "tbl"):
+    for block in _iter_outermost_elements(document, "p", "tbl"):
         if block.tag == "tbl":
             count += 1
             book.start_sheet(f"#{count}")
@@ -40,56 +40,59 @@ def read_docx(archive: Archive, book: WorkbookBuilder) -> None:
 def _read_table(table: Element, book: WorkbookBuilder, first_row: int) -> None:
     merged: list[Merged] = []
     above: dict[int, int] = {}  # maps a column to the index in `merged` of its latest cell
-    for number, row in enumerate(_find_outermost(table, "tr"), start=first_row):
-        column = 1 + int(_get_value(row.find("trPr/gridBefore"), "0"))
-        for cell in _find_outermost(row, "tc"):
-            width = int(_get_value(cell.find("tcPr/gridSpan"), "1"))
+    for number, row in enumerate(_iter_outermost_elements(table, "tr"), start=first_row):
+        column = 1 + int(_get_xml_attribute(row.find("trPr/gridBefore"), "0"))
+        for cell in _iter_outermost_elements(row, "tc"):
+            width = int(_get_xml_attribute(cell.find("tcPr/gridSpan"), "1"))
             vertical = cell.find("tcPr/vMerge")
-            if vertical is not None and _get_value(vertical, "") != "restart" and column in above:
+            if vertical is not None and _get_xml_attribute(vertical, "") != "restart" and column in above:
                 top, left, _, right = merged[above[column]]
                 merged[above[column]] = (top, left, number, right)
             else:
-                text = "\n".join(map(_read_paragraph, _find_outermost(cell, "p")))
-                is_struck = _is_all_marked(cell, "strike", "dstrike")
+                text = "\n".join(map(_read_paragraph, _iter_outermost_elements(cell, "p")))
+                is_struck = _is_all_text_styled(cell, "strike", "dstrike")
                 book.add_cell(number, column, DisplayedValue(text), is_struck=is_struck)
                 above[column] = len(merged)
                 merged.append((number, column, number, column + width - 1))
             column += width
-        if _is_all_marked(row, "vanish"):
+        if _is_all_text_styled(row, "vanish"):
             book.hide_row(number)
     for area in merged:
         if area[:2] != area[2:]:
-            book.merge(area)
+            book.add_merged_range(area)
 
 
-def _find_outermost(parent: Element, *tags: str) -> Iterator[Element]:
+def _iter_outermost_elements(parent: Element, *tags: str) -> Iterator[Element]:
     """Yield the descendants with these tags, looking through wrappers such as content controls."""
     for child in parent:
         if child.tag in tags:
             yield child
         elif child.tag not in _NOT_SHOWN:
-            yield from _find_outermost(child, *tags)
+            yield from _iter_outermost_elements(child, *tags)
 
 
 def _read_paragraph(paragraph: Element) -> str:
     text = "".join(
         (part.text or "") if part.tag == "t" else _CHARACTERS.get(part.tag, "")
-        for run in _find_outermost(paragraph, "r")
+        for run in _iter_outermost_elements(paragraph, "r")
         for part in run
     )
     # Decoded whole, since Word may split a letter and its accent into two runs.
-    return decode_legacy_font(text, _get_value(paragraph.find("r/rPr/rFonts"), "", "ascii"))
+    return decode_legacy_font(text, _get_xml_attribute(paragraph.find("r/rPr/rFonts"), "", "ascii"))
 
 
-def _is_all_marked(parent: Element, *marks: str) -> bool:
+def _is_all_text_styled(parent: Element, *marks: str) -> bool:
     """Return whether every run with text has one of these properties switched on."""
     return all(
-        any(mark.tag in marks and _get_value(mark, "on") in ("1", "true", "on") for mark in run.iterfind("rPr/*"))
-        for run in _find_outermost(parent, "r")
+        any(
+            mark.tag in marks and _get_xml_attribute(mark, "on") in ("1", "true", "on")
+            for mark in run.iterfind("rPr/*")
+        )
+        for run in _iter_outermost_elements(parent, "r")
         if run.findtext("t", "").strip()
     )
 
 
-def _get_value(element: Element | None, default: str, attribute: str = "val") -> str:
+def _get_xml_attribute(element: Element | None, default: str, attribute: str = "val") -> str:
     values = {} if element is None else element.attrib
     return next((values[name] for name in values if name.endswith(f"}}{attribute}")), default)

@@ -5,7 +5,7 @@ from io import BytesIO
 from python_calamine import CalamineWorkbook, SheetTypeEnum, SheetVisibleEnum
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder
-from suyton.adapters.spreadsheets.displayed_values import read_value
+from suyton.adapters.spreadsheets.displayed_values import format_as_displayed
 
 
 def read_with_calamine(data: bytes, book: WorkbookBuilder) -> None:
@@ -19,6 +19,6 @@ def read_with_calamine(data: bytes, book: WorkbookBuilder) -> None:
         for number, row in enumerate(sheet.to_python(skip_empty_area=False), start=1):
             for column, value in enumerate(row, start=1):
                 if value != "":
-                    book.add_cell(number, column, read_value(value))
+                    book.add_cell(number, column, format_as_displayed(value))
         for (top, left), (bottom, right) in sheet.merged_cell_ranges or ():
-            book.merge((top + 1, left + 1, bottom + 1, right + 1))
+            book.add_merged_range((top + 1, left + 1, bottom + 1, right + 1))

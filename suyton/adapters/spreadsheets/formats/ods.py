@@ -9,7 +9,7 @@ from xml.etree.ElementTree import Element
 
 from suyton.adapters.spreadsheets.builder import MAX_CELL_LENGTH, WorkbookBuilder
 from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable
-from suyton.adapters.spreadsheets.displayed_values import read_value
+from suyton.adapters.spreadsheets.displayed_values import format_as_displayed
 from suyton.adapters.spreadsheets.formats.archive import Archive
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 
@@ -60,23 +60,23 @@ class _ContentReader:
         self._column_styles, self._next_row = [], 1
 
     def add_columns(self, columns: Element) -> None:
-        count = _get_count(columns, f"{_TABLE}number-columns-repeated")
+        count = _get_repeat_count(columns, f"{_TABLE}number-columns-repeated")
         style = columns.get(f"{_TABLE}default-cell-style-name", "")
         self._column_styles += [style] * min(count, _LAST_COLUMN - len(self._column_styles))
 
     def read_row(self, row: Element) -> None:
         first = self._next_row
-        self._next_row += _get_count(row, f"{_TABLE}number-rows-repeated")
+        self._next_row += _get_repeat_count(row, f"{_TABLE}number-rows-repeated")
         cells = list(self._list_filled_cells(row))
         # The million empty rows below a table are stored as one repeated row.
         for number in range(first, self._next_row) if cells else ():
             for columns, cell, displayed, is_struck in cells:
-                down = _get_count(cell, f"{_TABLE}number-rows-spanned")
-                across = _get_count(cell, f"{_TABLE}number-columns-spanned")
+                down = _get_repeat_count(cell, f"{_TABLE}number-rows-spanned")
+                across = _get_repeat_count(cell, f"{_TABLE}number-columns-spanned")
                 for column in columns:
                     self._book.add_cell(number, column, displayed, is_struck=is_struck)
                     if down * across > 1:
-                        self._book.merge((number, column, number + down - 1, column + across - 1))
+                        self._book.add_merged_range((number, column, number + down - 1, column + across - 1))
             if row.get(f"{_TABLE}visibility", "visible") != "visible":
                 self._book.hide_row(number)
 
@@ -84,7 +84,7 @@ class _ContentReader:
         """Yield a cell's columns, its element, what it shows, and whether it is struck through."""
         columns = range(1, 1)
         for cell in row:
-            count = _get_count(cell, f"{_TABLE}number-columns-repeated")
+            count = _get_repeat_count(cell, f"{_TABLE}number-columns-repeated")
             columns = range(columns.stop, columns.stop + count)
             if cell.tag != f"{_TABLE}table-cell" or (displayed := _read_cell(cell)).is_blank:
                 continue
@@ -119,7 +119,7 @@ class _ContentReader:
         return ""
 
 
-def _get_count(element: Element, attribute: str) -> int:
+def _get_repeat_count(element: Element, attribute: str) -> int:
     return max(1, int(element.get(attribute, 1)))
 
 
@@ -133,11 +133,11 @@ def _read_cell(cell: Element) -> DisplayedValue:
     with suppress(ValueError):  # the stored value is missing or damaged, so the text counts
         match kind:
             case "float" | "currency" if not (text.isdecimal() and text.startswith("0")):
-                return read_value(float(cell.get(f"{_OFFICE}value", "")))
+                return format_as_displayed(float(cell.get(f"{_OFFICE}value", "")))
             case "date" if not _MONTH_OR_YEAR.fullmatch(text):
-                return read_value(datetime.fromisoformat(cell.get(f"{_OFFICE}date-value", "")))
+                return format_as_displayed(datetime.fromisoformat(cell.get(f"{_OFFICE}date-value", "")))
             case "percentage":
-                return read_value(float(cell.get(f"{_OFFICE}value", "")), "0%")
+                return format_as_displayed(float(cell.get(f"{_OFFICE}value", "")), "0%")
             case "string" | "boolean" if not text:
                 return DisplayedValue(cell.get(f"{_OFFICE}{kind}-value", ""))
     return DisplayedValue(text)
@@ -148,16 +148,16 @@ def _read_paragraphs(cell: Element) -> str:
     text = ""
     for index, paragraph in enumerate(cell.findall(f"{_TEXT}p")):
         text += "\n" if index else ""
-        for piece, count in _list_pieces(paragraph):
+        for piece, count in _iter_text_pieces_with_repeats(paragraph):
             text += piece * min(count, max(1, MAX_CELL_LENGTH + 1 - len(text)))
     return text
 
 
-def _list_pieces(element: Element) -> Iterator[tuple[str, int]]:
+def _iter_text_pieces_with_repeats(element: Element) -> Iterator[tuple[str, int]]:
     """Yield the pieces of an element's text, each with how often it is repeated."""
     if element.tag in _WHITESPACE:
-        yield _WHITESPACE[element.tag], _get_count(element, f"{_TEXT}c")
+        yield _WHITESPACE[element.tag], _get_repeat_count(element, f"{_TEXT}c")
     yield element.text or "", 1
     for child in element:
-        yield from _list_pieces(child)
+        yield from _iter_text_pieces_with_repeats(child)
         yield child.tail or "", 1

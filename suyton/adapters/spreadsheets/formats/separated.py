@@ -6,9 +6,9 @@ import unicodedata
 from io import StringIO
 from itertools import compress, count
 
-from suyton.adapters.spreadsheets.builder import WorkbookBuilder, place
+from suyton.adapters.spreadsheets.builder import WorkbookBuilder, format_cell_reference
 from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable
-from suyton.adapters.spreadsheets.legacy_encodings import guess_legacy_encoding, rate_spelling
+from suyton.adapters.spreadsheets.legacy_encodings import count_valid_accented_syllables, guess_legacy_encoding
 
 SEPARATORS = "\t;,"
 """In the order of preference: the later ones are more likely to be part of a text."""
@@ -27,12 +27,12 @@ _LOST_LETTER = re.compile(
 _NEEDS_UNICODE = re.compile("[Ạ-ỹ]")
 
 
-def read_separated(data: bytes, book: WorkbookBuilder) -> None:
+def read_delimited_text(data: bytes, book: WorkbookBuilder) -> None:
     """Read the file as one untitled worksheet. Raises FileUnusable if it is not intact text."""
     text = _decode(data)
     if not text or _CONTROL_CHARACTER.search(text) or text.startswith("%PDF"):
         raise FileUnusable("no_workbook")
-    _check_accents(text)
+    _check_accents_not_lost(text)
     if hint := re.match(r'(?i)"?sep=([^"\r\n])"?[^\r\n]*\r?\n?', text):  # Excel's first line
         separator, text = hint[1], text[hint.end() :]
     else:
@@ -46,7 +46,7 @@ def read_separated(data: bytes, book: WorkbookBuilder) -> None:
         if not any(row) or row == [_END]:
             continue
         if row[-1].endswith(_END):
-            raise FileUnusable("quote_unclosed", cell=place("", len(row), number))
+            raise FileUnusable("quote_unclosed", cell=format_cell_reference("", len(row), number))
         for column in compress(count(1), row):
             book.add_cell(number, column, DisplayedValue(row[column - 1]))
 
@@ -59,13 +59,13 @@ def _decode(data: bytes) -> str:
         return data.decode("utf-8-sig")
     except UnicodeDecodeError:
         sample = data[:_SAMPLE_LENGTH]
-    as_windows = rate_spelling(sample.decode("cp1258", "replace"))
-    if rate_spelling(guess_legacy_encoding(sample.decode("latin-1"))) > as_windows:
+    as_windows = count_valid_accented_syllables(sample.decode("cp1258", "replace"))
+    if count_valid_accented_syllables(guess_legacy_encoding(sample.decode("latin-1"))) > as_windows:
         return data.decode("cp1252", "replace")  # the builder converts each cell
     return data.decode("cp1258", "replace")
 
 
-def _check_accents(text: str) -> None:
+def _check_accents_not_lost(text: str) -> None:
     """Raise FileUnusable if the text was saved in a code page that lacks Vietnamese letters."""
     sample = text[:_SAMPLE_LENGTH]
     lost = [] if _NEEDS_UNICODE.search(sample) else list(_LOST_LETTER.finditer(sample))

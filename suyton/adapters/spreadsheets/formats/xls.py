@@ -10,7 +10,7 @@ from xlrd.sheet import Cell
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder
 from suyton.adapters.spreadsheets.cells import DisplayedValue, FileUnusable
-from suyton.adapters.spreadsheets.displayed_values import read_value
+from suyton.adapters.spreadsheets.displayed_values import format_as_displayed
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 
 
@@ -42,7 +42,7 @@ def read_xls(data: bytes, book: WorkbookBuilder) -> None:
             if (info := sheet.rowinfo_map.get(row)) and info.hidden:
                 book.hide_row(row + 1)
         for top, bottom, left, right in sheet.merged_cells:
-            book.merge((top + 1, left + 1, bottom, right))
+            book.add_merged_range((top + 1, left + 1, bottom, right))
 
 
 def _get_font(source: Book, cell: Cell) -> Font:
@@ -56,14 +56,14 @@ def _read_cell(source: Book, cell: Cell) -> DisplayedValue:
         case xlrd.XL_CELL_ERROR:
             return DisplayedValue(error_text_from_code.get(value, "#N/A"), fault="error")
         case xlrd.XL_CELL_BOOLEAN:
-            return read_value(bool(value))
+            return format_as_displayed(bool(value))
         case xlrd.XL_CELL_DATE:
             value = xlrd.xldate_as_datetime(value, source.datemode)
         case xlrd.XL_CELL_NUMBER:
             pass
         case _:
             return DisplayedValue(decode_legacy_font(str(value), _get_font(source, cell).name))
-    return read_value(value, source.format_map[style.format_key].format_str)
+    return format_as_displayed(value, source.format_map[style.format_key].format_str)
 
 
 class _Silent:

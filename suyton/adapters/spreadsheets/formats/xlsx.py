@@ -12,7 +12,7 @@ from xml.etree.ElementTree import Element
 
 from suyton.adapters.spreadsheets.builder import WorkbookBuilder
 from suyton.adapters.spreadsheets.cells import DisplayedValue
-from suyton.adapters.spreadsheets.displayed_values import GENERAL, read_serial_number, read_value
+from suyton.adapters.spreadsheets.displayed_values import GENERAL, format_as_displayed, format_excel_number_or_date
 from suyton.adapters.spreadsheets.formats.archive import Archive
 from suyton.adapters.spreadsheets.legacy_encodings import decode_legacy_font
 
@@ -80,7 +80,7 @@ def _read_styles(root: Element) -> dict[str, _Style]:
         for element in root.iterfind("{*}numFmts/{*}numFmt")
     }
     fonts = {
-        str(index): (_get_value(font, "name", ""), _has_strike(font))
+        str(index): (_get_font_property(font, "name", ""), _has_strike(font))
         for index, font in enumerate(root.iterfind("{*}fonts//{*}font"))
     }
     return {
@@ -91,14 +91,14 @@ def _read_styles(root: Element) -> dict[str, _Style]:
     }
 
 
-def _get_value(font: Element, name: str, default: str) -> str:
+def _get_font_property(font: Element, name: str, default: str) -> str:
     """Return a font's property. One that is present without a value is true."""
     element = font.find(f"{{*}}{name}")
     return default if element is None else element.get("val", "true")
 
 
 def _has_strike(font: Element) -> bool:
-    return _get_value(font, "strike", "false") in _TRUE
+    return _get_font_property(font, "strike", "false") in _TRUE
 
 
 def _list_shared_texts(archive: Archive, part: str) -> Iterator[_Text]:
@@ -151,7 +151,7 @@ class _SheetReader:
                 element.clear()
             elif element.tag.endswith("}mergeCell") and ":" in element.get("ref", ""):
                 first, _, last = element.attrib["ref"].partition(":")
-                self.book.merge((*_parse_reference(first), *_parse_reference(last)))
+                self.book.add_merged_range((*_parse_reference(first), *_parse_reference(last)))
 
     def _read_row(self, row: Element, number: int) -> None:
         namespace = row.tag.removesuffix("row")
@@ -189,11 +189,11 @@ class _SheetReader:
         if kind == "e":
             return DisplayedValue(value, fault="error")
         if kind == "b":
-            return read_value(value in _TRUE)
+            return format_as_displayed(value in _TRUE)
         try:
             if kind == "d":
                 iso_type = datetime if "-" in value else time
-                return read_value(iso_type.fromisoformat(value), number_format)
-            return read_serial_number(float(value), number_format, self.counts_from_1904)
+                return format_as_displayed(iso_type.fromisoformat(value), number_format)
+            return format_excel_number_or_date(float(value), number_format, self.counts_from_1904)
         except ValueError:
             return DisplayedValue(value)

@@ -75,7 +75,7 @@ def test_one_working_source_is_enough(online, database, tmp_path, issued, broken
     assert service.fetch(issued) == {broken: "http_status", working: None}
     assert service.judge(issued) == "good"
     assert not any(
-        one.needs_attention_at(datetime.now(UTC)) for one in service.trust.load_snapshot().iter_authorities()
+        one.has_missing_or_expiring_data(datetime.now(UTC)) for one in service.trust.load_snapshot().iter_authorities()
     )
 
     online.authority.revoke(issued, AT)
@@ -202,7 +202,10 @@ def test_nobody_is_asked_to_upload_a_list_that_is_being_fetched(online, service,
     online.replies |= {"/crl": (200, daily), "/ocsp": (404, b"")}
     service.fetch(issued)
     (authority,) = service.trust.list_authorities()
-    assert (authority.needs_attention_at(now), authority.needs_attention_at(now + 3 * HOUR)) == (False, True)
+    assert (authority.has_missing_or_expiring_data(now), authority.has_missing_or_expiring_data(now + 3 * HOUR)) == (
+        False,
+        True,
+    )
 
 
 def test_urls_in_a_certificate_of_an_unknown_authority_are_never_contacted(service):
