@@ -62,8 +62,6 @@ from suyton.domain.authority import Actor, Appointment, Role
 from suyton.domain.decision.decision import Decision
 from suyton.domain.documents import is_scan_paper_kind, is_table_paper_kind
 from suyton.domain.errors import Unknown
-from suyton.domain.nomination.limits import ExplanationLine
-from suyton.domain.nomination.nomination import Nomination
 from suyton.domain.procedure import Procedure
 from suyton.domain.round.bloc_round import BlocRound
 from suyton.domain.rules.edition import Edition
@@ -345,9 +343,6 @@ class PageContext(PageFormatter):
     @cached_property
     def deadline_sources(self) -> DeadlineSources:
         return DeadlineSources(self.container.records, self.container.rulebooks)
-
-    def explain_deadlines(self, nomination: Nomination) -> tuple[ExplanationLine, ...]:
-        return self.deadline_sources.list_nomination_deadlines(nomination, self.now)
 
     def translate_pack_text(self, field_name: str, edition: Edition) -> str:
         """Translate a rule pack's `title` or `because`, falling back to the pack's own text."""

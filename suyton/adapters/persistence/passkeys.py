@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 from datetime import datetime
 
-from sqlalchemy import bindparam, delete, func, select, update
+from sqlalchemy import bindparam, func, select, update
 
 from suyton.adapters.persistence.credentials import delete_sessions_and_tokens
 from suyton.adapters.persistence.mapping import to_row
@@ -74,7 +74,3 @@ class Passkeys(Queries):
             row.sign_count, row.used_at = sign_count, at
             session_row = session.get_one(SessionRow, session_sha256)
             session_row.proved_at, session_row.awaits_key = at, False
-
-    def delete_all_passkeys(self, account_id: str) -> None:
-        with self._transactions.open_write_session() as session:
-            session.execute(delete(PasskeyRow).where(PasskeyRow.account_id == account_id))

@@ -183,10 +183,6 @@ class UnitHistories:
         return unit_id
 
     @property
-    def all_names_by_unit(self) -> Mapping[str, tuple[str, ...]]:
-        return {unit_id: unit.all_names for unit_id, unit in self.by_id.items()}
-
-    @property
     def successions(self) -> list[tuple[str, date, str]]:
         """A (unit, day, successor) triple for each day on which a merged unit gets a successor."""
         return sorted(
